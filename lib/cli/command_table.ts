@@ -22,7 +22,7 @@ export const COMMANDS: readonly CliCommand[] = [
       ["Refresh every second", "status --watch --interval 1"],
       ["Print the id of the leader", "status -o json | jq .leader_id"],
     ],
-    load: () => import("./commands/status.ts"),
+    load: () => import("./commands/cluster/status.ts"),
   },
   {
     name: "init",
@@ -66,7 +66,7 @@ export const COMMANDS: readonly CliCommand[] = [
         "apply -f orders.yaml -f sinks.yaml --server a:50051,b:50051,c:50051",
       ],
     ],
-    load: () => import("./commands/apply.ts"),
+    load: () => import("./commands/pipelines/apply.ts"),
   },
   {
     name: "validate",
@@ -79,7 +79,7 @@ export const COMMANDS: readonly CliCommand[] = [
       ["Validate all manifests in a directory", "validate -f pipelines/"],
       ["Print the errors as JSON", "validate -f orders.yaml -o json"],
     ],
-    load: () => import("./commands/validate.ts"),
+    load: () => import("./commands/pipelines/validate.ts"),
   },
   {
     name: "test",
@@ -97,7 +97,7 @@ export const COMMANDS: readonly CliCommand[] = [
         "test -f orders.yaml --input sample.jsonl -o json | jq 'select(.result == \"dead\")'",
       ],
     ],
-    load: () => import("./commands/test_pipeline.ts"),
+    load: () => import("./commands/pipelines/test_pipeline.ts"),
   },
   {
     name: "graph",
@@ -110,7 +110,7 @@ export const COMMANDS: readonly CliCommand[] = [
       ["Create an SVG file of one pipeline", "graph orders --format dot | dot -Tsvg > orders.svg"],
       ["Draw manifests for a Markdown page", "graph -f pipelines/ --format mermaid"],
     ],
-    load: () => import("./commands/graph.ts"),
+    load: () => import("./commands/pipelines/graph.ts"),
   },
   {
     name: "get",
@@ -148,7 +148,7 @@ NAME selects pipelines, sidecars, groups and sources by id, services by id or na
       ["Show stages, record counts and rejected assignments", "describe pipeline orders"],
       ["Print the definition and status as YAML", "describe pipeline orders -o yaml"],
     ],
-    load: () => import("./commands/describe.ts"),
+    load: () => import("./commands/pipelines/describe.ts"),
   },
   {
     name: "explain",
@@ -168,7 +168,7 @@ NAME selects pipelines, sidecars, groups and sources by id, services by id or na
         "explain orders mask -o json | jq '.sidecars[] | select(.target == null)'",
       ],
     ],
-    load: () => import("./commands/explain.ts"),
+    load: () => import("./commands/pipelines/explain.ts"),
   },
   {
     name: "enable",
@@ -176,7 +176,7 @@ NAME selects pipelines, sidecars, groups and sources by id, services by id or na
     arguments: [PIPELINE, ID],
     flags: ["output", "server"],
     examples: [["Accept records for a pipeline", "enable pipeline orders"]],
-    load: () => import("./commands/enable.ts"),
+    load: () => import("./commands/pipelines/enable.ts"),
   },
   {
     name: "disable",
@@ -192,7 +192,7 @@ NAME selects pipelines, sidecars, groups and sources by id, services by id or na
         "disable pipeline orders --drain",
       ],
     ],
-    load: () => import("./commands/disable.ts"),
+    load: () => import("./commands/pipelines/disable.ts"),
   },
   {
     name: "pause",
@@ -206,7 +206,7 @@ NAME selects pipelines, sidecars, groups and sources by id, services by id or na
       ["Deliver nothing while a database is migrated", "pause pipeline orders"],
       ["Pause one stage", "pause pipeline orders --stage warehouse"],
     ],
-    load: () => import("./commands/pause.ts"),
+    load: () => import("./commands/pipelines/pause.ts"),
   },
   {
     name: "resume",
@@ -217,7 +217,7 @@ NAME selects pipelines, sidecars, groups and sources by id, services by id or na
       ["End all pauses of a pipeline", "resume pipeline orders"],
       ["Resume one stage", "resume pipeline orders --stage warehouse"],
     ],
-    load: () => import("./commands/resume.ts"),
+    load: () => import("./commands/pipelines/resume.ts"),
   },
   {
     name: "delete",
@@ -230,7 +230,7 @@ NAME selects pipelines, sidecars, groups and sources by id, services by id or na
       ["Delete an enabled pipeline and its queued records", "delete pipeline orders --force"],
       ["Delete the checkpoint of the service with the id mask-1", "delete checkpoint mask-1"],
     ],
-    load: () => import("./commands/delete.ts"),
+    load: () => import("./commands/pipelines/delete.ts"),
   },
   {
     name: "offsets",
@@ -250,7 +250,7 @@ A source resumes after the new offset when it starts again; built-in sources do 
       ["Skip the records of a partition up to 5000", "offsets reset shop --to 5000 --partition 3"],
       ["Forget a source", "offsets delete shop"],
     ],
-    load: () => import("./commands/offsets.ts"),
+    load: () => import("./commands/records/offsets.ts"),
   },
   {
     name: "tap",
@@ -268,7 +268,7 @@ A source resumes after the new offset when it starts again; built-in sources do 
       ["Show what a transform makes of records", "tap orders mask"],
       ["Print one record as JSON", "tap orders mask --limit 1 -o json"],
     ],
-    load: () => import("./commands/tap.ts"),
+    load: () => import("./commands/records/tap.ts"),
   },
   {
     name: "dead",
@@ -299,7 +299,7 @@ Without an ID, all dead letters of the stage or pipeline are selected. An ID is 
       ["Replay them with the payloads of the file", "dead replay orders --from dead.jsonl"],
       ["Delete all dead letters of a pipeline", "dead discard orders"],
     ],
-    load: () => import("./commands/dead.ts"),
+    load: () => import("./commands/records/dead.ts"),
   },
   {
     name: "cluster",
@@ -322,7 +322,7 @@ A node hands over its records before it is removed. If it does not respond, --fo
       ["Remove a node whose disk is lost", "cluster remove 1 --force"],
       ["Before maintenance of the leader", "cluster transfer"],
     ],
-    load: () => import("./commands/cluster.ts"),
+    load: () => import("./commands/cluster/cluster.ts"),
   },
   {
     name: "token",
@@ -346,7 +346,7 @@ viewer reads; operator also applies, enables, disables and replays; admin may do
       ["Let a client certificate read", "token create grafana --role viewer --certificate"],
       ["Revoke a token", "token revoke ci"],
     ],
-    load: () => import("./commands/token.ts"),
+    load: () => import("./commands/access/token.ts"),
   },
   {
     name: "backup",
@@ -365,7 +365,7 @@ Records that wait for delivery are not part of a backup.`,
       ["Save the state", "backup save cluster.backup"],
       ["Verify a backup", "backup verify cluster.backup"],
     ],
-    load: () => import("./commands/backup.ts"),
+    load: () => import("./commands/cluster/backup.ts"),
   },
   {
     name: "restore",
@@ -380,7 +380,7 @@ Records that wait for delivery are not part of a backup.`,
       ["Restore a backup", "restore cluster.backup --data-dir restored"],
       ["Restore a cluster that has lost most nodes", "restore data --data-dir restored"],
     ],
-    load: () => import("./commands/restore.ts"),
+    load: () => import("./commands/cluster/restore.ts"),
   },
   {
     name: "certs",
@@ -401,7 +401,7 @@ Records that wait for delivery are not part of a backup.`,
       ],
       ["Add a client certificate", "certs create certs --client ci"],
     ],
-    load: () => import("./commands/certs.ts"),
+    load: () => import("./commands/access/certs.ts"),
   },
   {
     name: "doctor",
@@ -416,7 +416,7 @@ Records that wait for delivery are not part of a backup.`,
       ["Check a restored data directory", "doctor --data-dir /mnt/restored"],
       ["Check a settings file before a rollout", "doctor --config router.yaml"],
     ],
-    load: () => import("./commands/doctor.ts"),
+    load: () => import("./commands/cluster/doctor.ts"),
   },
   {
     name: "health",
@@ -429,7 +429,7 @@ Records that wait for delivery are not part of a backup.`,
       ["Check the local node", "health"],
       ["Check another node", "health --server 10.0.0.1:9000"],
     ],
-    load: () => import("./commands/health.ts"),
+    load: () => import("./commands/cluster/health.ts"),
   },
   {
     name: "version",

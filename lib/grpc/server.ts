@@ -1,4 +1,4 @@
-import "./rpc/patch_http_status.ts";
+import "./rpc/server/patch_http_status.ts";
 import { logVerbosity, Server, ServerCredentials, setLogVerbosity } from "@grpc/grpc-js";
 import {
   type Cancel,
@@ -19,7 +19,7 @@ import type { DeadRecordAccess } from "./records/dead_records.ts";
 import type { TapAccess } from "./records/tap.ts";
 import type { RemoveNode } from "./cluster/members.ts";
 import { registerServices } from "./register_services.ts";
-import { AdmissionControl, type OverloadReason } from "./rpc/admission_control.ts";
+import { AdmissionControl, type OverloadReason } from "./rpc/server/admission_control.ts";
 import {
   type CallObserver,
   type HandlerContext,
@@ -29,9 +29,9 @@ import {
 } from "./rpc/handler_context.ts";
 import { CallGuard } from "./rpc/call_guard.ts";
 import { LocalCalls } from "./rpc/local_calls.ts";
-import { ConnectionListener } from "./rpc/listener.ts";
+import { ConnectionListener } from "./rpc/server/listener.ts";
 import { OpenStreams } from "./rpc/streams.ts";
-import { UnreadBudget } from "./rpc/unread_budget.ts";
+import { UnreadBudget } from "./rpc/server/unread_budget.ts";
 
 export type GrpcSettings = {
   /** In bytes, for received messages. */

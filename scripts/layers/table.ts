@@ -394,9 +394,20 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
     ],
     generatedTypes: true,
     subfolders: {
-      resources: { purpose: "Columns and queries of the resources that `get` lists", folders: [] },
-      dead_letters: { purpose: "Reading, correcting and replaying dead letters", folders: [] },
-      commands: { purpose: "One file per subcommand", folders: ["resources", "dead_letters"] },
+      pipelines: { purpose: "Reading manifests, finding and printing pipelines", folders: [] },
+      records: { purpose: "Ids and payloads of records as text", folders: [] },
+      resources: {
+        purpose: "Columns and queries of the resources that `get` lists",
+        folders: ["pipelines"],
+      },
+      dead_letters: {
+        purpose: "Reading, correcting and replaying dead letters",
+        folders: ["pipelines", "records"],
+      },
+      commands: {
+        purpose: "One file per subcommand",
+        folders: ["pipelines", "records", "resources", "dead_letters"],
+      },
     },
     shared: "all",
   }),

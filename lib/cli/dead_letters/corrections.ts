@@ -3,8 +3,8 @@ import { z } from "zod";
 import type { Record as WireRecord } from "../../../proto/gen/conveyor_etl/common/Record.ts";
 import { CommandError } from "../errors.ts";
 import { formatCount } from "../format.ts";
-import { parseJson } from "../payload.ts";
-import { isRecordId, parseRecordId } from "../record_id.ts";
+import { parseJson } from "../records/payload.ts";
+import { isRecordId, parseRecordId } from "../records/record_id.ts";
 
 /** A line of `dead export`, with a corrected payload. */
 export type Correction = { readonly stageId: string; readonly record: WireRecord };

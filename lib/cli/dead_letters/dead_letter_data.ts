@@ -1,8 +1,8 @@
 import type { DeadRecord__Output } from "../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
 import type { OutputFormat } from "../flags.ts";
 import { formatTime } from "../format.ts";
-import { bytesData, payloadData } from "../payload.ts";
-import { formatRecordId } from "../record_id.ts";
+import { bytesData, payloadData } from "../records/payload.ts";
+import { formatRecordId } from "../records/record_id.ts";
 
 /** A dead letter as data. `dead replay --from` reads it. */
 export function deadLetterData(

@@ -2,8 +2,8 @@ import type { DeadRecord__Output } from "../../../proto/gen/conveyor_etl/router/
 import { loadProtos } from "../../grpc/rpc/protos.ts";
 import type { ClusterClient } from "../client.ts";
 import { CommandError } from "../errors.ts";
-import { findPipeline, pipelineNotFound } from "../pipelines.ts";
-import { formatRecordId } from "../record_id.ts";
+import { findPipeline, pipelineNotFound } from "../pipelines/pipelines.ts";
+import { formatRecordId } from "../records/record_id.ts";
 import type { Selection } from "./selection.ts";
 
 /** Reads dead letters page by page. Throws CommandError at the end if some can be missing. */

@@ -8,7 +8,7 @@ import { CallError, type ClusterClient } from "../client.ts";
 import { CommandError } from "../errors.ts";
 import { formatCount } from "../format.ts";
 import type { Io } from "../io.ts";
-import { findPipeline, pipelineNotFound } from "../pipelines.ts";
+import { findPipeline, pipelineNotFound } from "../pipelines/pipelines.ts";
 import { ProgressLine } from "../progress.ts";
 
 export type ReplayResult = {

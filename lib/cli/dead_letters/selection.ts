@@ -1,6 +1,6 @@
 import type { RecordId } from "../../../proto/gen/conveyor_etl/common/RecordId.ts";
 import type { Invocation } from "../command.ts";
-import { isRecordId, parseRecordId } from "../record_id.ts";
+import { isRecordId, parseRecordId } from "../records/record_id.ts";
 
 /** Selects dead letters as the requests do: no ids select all, and no stage all stages. */
 export type Selection = {

@@ -3,8 +3,8 @@ import type { Invocation } from "../command.ts";
 import { escapeControlCharacters, formatTime } from "../format.ts";
 import type { Io } from "../io.ts";
 import { printItem } from "../output.ts";
-import { formatBytes, payloadData } from "../payload.ts";
-import { formatRecordId } from "../record_id.ts";
+import { formatBytes, payloadData } from "../records/payload.ts";
+import { formatRecordId } from "../records/record_id.ts";
 import { deadLetterData } from "./dead_letter_data.ts";
 
 /** Prints a dead letter with its whole payload. */

@@ -5,8 +5,8 @@ import type { ClusterClient } from "../client.ts";
 import { toPlainData } from "../format.ts";
 import { mapConcurrently } from "../../operations/mod.ts";
 import { formatTable } from "../output.ts";
-import { summarizeProblems } from "../pipeline_status.ts";
-import { findPipeline, listPipelines, pipelineNotFound } from "../pipelines.ts";
+import { summarizeProblems } from "../pipelines/pipeline_status.ts";
+import { findPipeline, listPipelines, pipelineNotFound } from "../pipelines/pipelines.ts";
 import { isSelected, type ResourceList } from "./resource.ts";
 
 const MAX_SHOWN_STAGES = 6;

@@ -8,7 +8,7 @@ import { idAndKeyOf } from "../wire/record.ts";
 import type { SendPermission } from "./stage_calls.ts";
 import type { StageRunner } from "./stage_runner.ts";
 import { tapStage } from "./tap_stage.ts";
-import type { Turn, TurnQueue } from "./turns.ts";
+import type { Turn, TurnQueue } from "./turn_queue.ts";
 
 /** A record in a pipeline. `index` is that of the source record in its batch. */
 export type PipelineRecord = StageRecord & { readonly index: number };

@@ -15,7 +15,7 @@ import { idAndKeyOf } from "../wire/record.ts";
 import { decodeRecordId } from "../wire/record_id.ts";
 import { type BatchPipeline, type BatchResult, BatchRun, type PipelineStage } from "./batch_run.ts";
 import type { StageResult } from "./stage_delivery.ts";
-import { TurnQueue } from "./turns.ts";
+import { TurnQueue } from "./turn_queue.ts";
 
 const numberOf = ({ id }: Pick<StageRecord, "id">) => Number(decodeRecordId(id).sequence);
 

@@ -23,7 +23,7 @@ import { Overflow } from "./overflow.ts";
 import { retryPolicyOf } from "./retry_policy.ts";
 import type { SendPermission } from "./stage_calls.ts";
 import { type DeliveryContext, StageRunner } from "./stage_runner.ts";
-import { TurnQueue } from "./turns.ts";
+import { TurnQueue } from "./turn_queue.ts";
 
 export type PipelineRunnerOptions = DeliveryContext & {
   readonly nodeId: NodeId;

@@ -9,7 +9,7 @@ import type { RevokeTokenResponse } from "../../../proto/gen/conveyor_etl/access
 import type { Token as WireToken } from "../../../proto/gen/conveyor_etl/access/Token.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
-import { toTimestamp } from "../rpc/time.ts";
+import { toTimestamp } from "../rpc/encoding/time.ts";
 import { checkPageSize, RequestErrors, requireId } from "../rpc/validation.ts";
 import type { ClusterAudit, NodeAuditEvent } from "./cluster_audit.ts";
 import { parseCreateToken, ROLES_TO_WIRE } from "./requests.ts";

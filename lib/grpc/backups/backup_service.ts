@@ -8,7 +8,7 @@ import type { StreamSnapshotRequest__Output } from "../../../proto/gen/conveyor_
 import { type BackupInfo, decodeBackup } from "../../backup/mod.ts";
 import { BACKUP_LIMITS, ConveyorError, GRPC_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import { encodeResponse } from "../rpc/codec.ts";
+import { encodeResponse } from "../rpc/encoding/codec.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import type { ResponseStream } from "../rpc/streams.ts";

@@ -27,7 +27,7 @@ import {
   toPipelineCheckpointsResponse,
   toWatermark,
 } from "./responses.ts";
-import { toTimestamp } from "../rpc/time.ts";
+import { toTimestamp } from "../rpc/encoding/time.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { requireId } from "../rpc/validation.ts";

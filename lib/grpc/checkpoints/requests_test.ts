@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { ConveyorError, NODE_LIMITS, REQUEST_LIMITS } from "../../base/mod.ts";
 import { type Command, encodeCommand } from "../../state/mod.ts";
 import * as requests from "./requests.ts";
-import { decodeRequest, type Method } from "../rpc/codec.ts";
+import { decodeRequest, type Method } from "../rpc/encoding/codec.ts";
 import { loadProtos } from "../rpc/protos.ts";
 
 const { checkpoint } = loadProtos();

@@ -17,7 +17,7 @@ import type { PartitionOffsets } from "../../../proto/gen/conveyor_etl/checkpoin
 import type { PartitionOwner } from "../../../proto/gen/conveyor_etl/checkpoint/PartitionOwner.ts";
 import type { Watermark as WireWatermark } from "../../../proto/gen/conveyor_etl/common/Watermark.ts";
 import type { Timestamp as WireTimestamp } from "../../../proto/gen/google/protobuf/Timestamp.ts";
-import { toTimestamp } from "../rpc/time.ts";
+import { toTimestamp } from "../rpc/encoding/time.ts";
 
 type OffsetsByPartition = ReadonlyMap<number, CommittedOffset>;
 

@@ -9,7 +9,7 @@ import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { findHeldPartitions } from "../../state/mod.ts";
 import { toHeldPartition } from "../rpc/held_partition.ts";
-import { toTimestamp } from "../rpc/time.ts";
+import { toTimestamp } from "../rpc/encoding/time.ts";
 
 const NODE_ROLES = {
   leader: "NODE_ROLE_LEADER",

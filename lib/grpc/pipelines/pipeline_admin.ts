@@ -15,7 +15,7 @@ import type { RouterAdminDefinition } from "../../../proto/gen/conveyor_etl/rout
 import type { UpdatePipelineResponse } from "../../../proto/gen/conveyor_etl/router/UpdatePipelineResponse.ts";
 import type { Call } from "../rpc/call.ts";
 import { encodeChunked } from "../rpc/chunked_response.ts";
-import { encodeResponse } from "../rpc/codec.ts";
+import { encodeResponse } from "../rpc/encoding/codec.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { requireId } from "../rpc/validation.ts";

@@ -6,7 +6,7 @@ import type { RouterAdminDefinition } from "../../../proto/gen/conveyor_etl/rout
 import type { StageProblem as WireProblem } from "../../../proto/gen/conveyor_etl/router/StageProblem.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
-import { toTimestamp } from "../rpc/time.ts";
+import { toTimestamp } from "../rpc/encoding/time.ts";
 
 /** RouterAdmin.ListPipelineSummaries. */
 export function addPipelineSummaries(

@@ -22,7 +22,7 @@ import type { StageStatus } from "../../../proto/gen/conveyor_etl/router/StageSt
 import type { RecordLedger, StageDetails } from "../rpc/handler_context.ts";
 import { toHeldPartition } from "../rpc/held_partition.ts";
 import type { Hosting } from "./hosting.ts";
-import { toTimestamp } from "../rpc/time.ts";
+import { toTimestamp } from "../rpc/encoding/time.ts";
 
 const STAGE_TYPE_TO_WIRE = {
   source: "STAGE_TYPE_SOURCE",

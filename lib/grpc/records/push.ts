@@ -10,7 +10,7 @@ import {
   type ResumedOffsets,
 } from "../../delivery/mod.ts";
 import type { PushResponse } from "../../../proto/gen/conveyor_etl/source/PushResponse.ts";
-import { encodeResponse, type Method } from "../rpc/codec.ts";
+import { encodeResponse, type Method } from "../rpc/encoding/codec.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { RequestFlow, RequestListener } from "../rpc/method_registrar.ts";
 import type { ResponseStream } from "../rpc/streams.ts";

@@ -7,9 +7,9 @@ import type {
   SummaryReport,
 } from "../../delivery/mod.ts";
 import type { ControlPlane } from "../../node/api.ts";
-import type { AdmissionControl } from "./admission_control.ts";
+import type { AdmissionControl } from "./server/admission_control.ts";
 import type { CallGuard } from "./call_guard.ts";
-import type { UnreadBudget } from "./unread_budget.ts";
+import type { UnreadBudget } from "./server/unread_budget.ts";
 import type { Logger, Tracing } from "../../telemetry/mod.ts";
 
 /** A finished call. */

@@ -10,7 +10,7 @@ import {
 import { permissionOf } from "../../auth/mod.ts";
 import { GRPC_LIMITS } from "../../base/mod.ts";
 import { Call } from "./call.ts";
-import { decodeRequest, encodeResponse, type Method } from "./codec.ts";
+import { decodeRequest, encodeResponse, type Method } from "./encoding/codec.ts";
 import type { HandlerContext } from "./handler_context.ts";
 import { sendChunked } from "./send_chunked.ts";
 import type { ChunkedResponse } from "./chunked_response.ts";

@@ -1,7 +1,7 @@
 import type { Buffer } from "node:buffer";
 import type { ServerDuplexStream, ServerWritableStream } from "@grpc/grpc-js";
 import { status as Code } from "@grpc/grpc-js";
-import { batchMessages } from "./message_batch.ts";
+import { batchMessages } from "./encoding/message_batch.ts";
 import type { Identity } from "../../auth/mod.ts";
 import { GRPC_LIMITS, type Timers } from "../../base/mod.ts";
 import { Call } from "./call.ts";

@@ -6,9 +6,9 @@ import { systemClock, systemTimers } from "../../base/system.ts";
 import { silentLogger } from "../../telemetry/mod.ts";
 import { MemoryPlane } from "../../../tests/support/memory_plane.ts";
 import { NO_PROGRESS } from "./handler_context.ts";
-import { AdmissionControl } from "./admission_control.ts";
+import { AdmissionControl } from "./server/admission_control.ts";
 import { CallGuard } from "./call_guard.ts";
-import { UnreadBudget } from "./unread_budget.ts";
+import { UnreadBudget } from "./server/unread_budget.ts";
 import { OpenStreams, type RawStream, ResponseStream } from "./streams.ts";
 
 /** Records the operations on a grpc-js stream. */

@@ -4,11 +4,11 @@ import type { ControlPlane, Heartbeat, HeartbeatResult } from "../../node/api.ts
 import type { HeartbeatCommands } from "../../state/mod.ts";
 import type { HeartbeatRequest__Output } from "../../../proto/gen/conveyor_etl/registry/HeartbeatRequest.ts";
 import type { HeartbeatResponse } from "../../../proto/gen/conveyor_etl/registry/HeartbeatResponse.ts";
-import { encodeResponse, type Method } from "../rpc/codec.ts";
+import { encodeResponse, type Method } from "../rpc/encoding/codec.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { BidiHandler, RequestFlow, RequestListener } from "../rpc/method_registrar.ts";
 import type { ResponseStream } from "../rpc/streams.ts";
-import { toDuration } from "../rpc/time.ts";
+import { toDuration } from "../rpc/encoding/time.ts";
 import { DeliveredCommands } from "./delivered_commands.ts";
 import { parseHeartbeat } from "./requests.ts";
 import { toRouterCommand } from "./responses.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { ConveyorError, REQUEST_LIMITS } from "../../base/mod.ts";
 import { registerRequest } from "../../../tests/support/requests.ts";
 import type { RegisterRequest } from "../../../proto/gen/conveyor_etl/registry/RegisterRequest.ts";
-import { decodeRequest, type Method } from "../rpc/codec.ts";
+import { decodeRequest, type Method } from "../rpc/encoding/codec.ts";
 import { loadProtos } from "../rpc/protos.ts";
 import { parseServiceSpec } from "./registration.ts";
 import * as requests from "./requests.ts";

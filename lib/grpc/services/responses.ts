@@ -11,7 +11,7 @@ import {
 import type { EndpointInfo } from "../../../proto/gen/conveyor_etl/registry/EndpointInfo.ts";
 import type { RouterCommand } from "../../../proto/gen/conveyor_etl/registry/RouterCommand.ts";
 import type { ServiceName as WireServiceName } from "../../../proto/gen/conveyor_etl/registry/ServiceName.ts";
-import { toDuration } from "../rpc/time.ts";
+import { toDuration } from "../rpc/encoding/time.ts";
 
 const HEALTH_STATUS_TO_WIRE = {
   healthy: "HEALTH_STATUS_HEALTHY",

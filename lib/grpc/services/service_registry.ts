@@ -16,11 +16,11 @@ import type { RegisterResponse } from "../../../proto/gen/conveyor_etl/registry/
 import { addGroupList } from "../groups/group_list.ts";
 import { parseJoinGroup, parseLeaveGroup } from "../groups/requests.ts";
 import { encodeChunked } from "../rpc/chunked_response.ts";
-import { encodeResponse } from "../rpc/codec.ts";
+import { encodeResponse } from "../rpc/encoding/codec.ts";
 import { filterInSlices } from "../rpc/filter_in_slices.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
-import { toDuration } from "../rpc/time.ts";
+import { toDuration } from "../rpc/encoding/time.ts";
 import { heartbeatHandler } from "./heartbeat.ts";
 import { lastHeartbeats } from "./last_heartbeats.ts";
 import { parseServiceSpec } from "./registration.ts";

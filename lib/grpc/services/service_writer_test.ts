@@ -10,7 +10,7 @@ import {
   type Service,
 } from "../../state/mod.ts";
 import { loadProtos } from "../rpc/protos.ts";
-import { toTimestamp } from "../rpc/time.ts";
+import { toTimestamp } from "../rpc/encoding/time.ts";
 import { encodeServiceEvent, encodeServices, type ListedService } from "./service_writer.ts";
 
 const { ListServices, WatchServices } = loadProtos().registry;

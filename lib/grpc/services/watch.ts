@@ -7,7 +7,7 @@ import type { StreamHandler } from "../rpc/method_registrar.ts";
 import { ResumableError } from "../rpc/status.ts";
 import type { ResponseStream } from "../rpc/streams.ts";
 import { parseRevision } from "../rpc/validation.ts";
-import type { WatchStream } from "../rpc/unread_budget.ts";
+import type { WatchStream } from "../rpc/server/unread_budget.ts";
 import { YieldingQueue } from "../rpc/yielding_queue.ts";
 import { parseServiceFilter } from "./requests.ts";
 import { encodeServiceEvent } from "./service_writer.ts";

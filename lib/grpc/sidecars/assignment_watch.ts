@@ -4,12 +4,12 @@ import type { AssignmentListener } from "../../node/api.ts";
 import type { AssignmentChange } from "../../state/mod.ts";
 import type { PipelineAssignmentEvent } from "../../../proto/gen/conveyor_etl/sidecar/PipelineAssignmentEvent.ts";
 import type { WatchAssignmentsRequest__Output } from "../../../proto/gen/conveyor_etl/sidecar/WatchAssignmentsRequest.ts";
-import { encodeResponse, type Method } from "../rpc/codec.ts";
+import { encodeResponse, type Method } from "../rpc/encoding/codec.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { StreamHandler } from "../rpc/method_registrar.ts";
 import type { ResponseStream } from "../rpc/streams.ts";
 import { requireId } from "../rpc/validation.ts";
-import type { WatchStream } from "../rpc/unread_budget.ts";
+import type { WatchStream } from "../rpc/server/unread_budget.ts";
 import { YieldingQueue } from "../rpc/yielding_queue.ts";
 import { toAssignmentEvent } from "./responses.ts";
 

@@ -14,8 +14,8 @@ import type { SidecarInfo } from "../../../proto/gen/conveyor_etl/sidecar/Sideca
 import { checkByteLength, checkName, checkPageSize, RequestErrors } from "../rpc/validation.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
-import { toTimestamp } from "../rpc/time.ts";
-import { encodeResponse } from "../rpc/codec.ts";
+import { toTimestamp } from "../rpc/encoding/time.ts";
+import { encodeResponse } from "../rpc/encoding/codec.ts";
 import { encodeChunked } from "../rpc/chunked_response.ts";
 
 const LOCAL_SERVICE_TYPE_TO_WIRE = {

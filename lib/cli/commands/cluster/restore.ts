@@ -1,0 +1,25 @@
+import { restoreBackup, restoreDataDir } from "../../../restore/mod.ts";
+import { asCommand, formatBackupInfo, toBackupData } from "../../backup_info.ts";
+import type { Invocation } from "../../command.ts";
+import { EXIT } from "../../errors.ts";
+import type { Io } from "../../io.ts";
+import { printResult } from "../../output.ts";
+
+export async function run(invocation: Invocation, io: Io): Promise<number> {
+  const [source = ""] = invocation.args;
+  const { dataDir = "" } = invocation;
+  const isDataDir = await Deno.stat(source).then((stat) => stat.isDirectory, () => false);
+  const info = await asCommand(() =>
+    isDataDir
+      ? restoreDataDir(source, dataDir, io.version.version, io.clock)
+      : restoreBackup(source, dataDir)
+  );
+  const data = { source, data_dir: dataDir, ...toBackupData(info) };
+  printResult(io, invocation, data, () => {
+    const records = isDataDir ? "they are kept" : "they were not part of the backup";
+    return `restored revision ${info.revision} to ${dataDir}
+${formatBackupInfo(info, records)}
+Start one node with --data-dir ${dataDir}. Nodes of the old cluster must stay stopped.`;
+  });
+  return EXIT.ok;
+}

@@ -1,0 +1,78 @@
+import assert from "node:assert/strict";
+import { MANIFESTS, withFiles, withPipeline, withServer } from "../../fixtures_test.ts";
+
+Deno.test("apply creates new pipelines and updates changed ones", () =>
+  withFiles(MANIFESTS, (dir) =>
+    withServer(async (server, runOnServer) => {
+      assert.deepEqual(await runOnServer("apply", "-f", dir, "--dry-run"), {
+        code: 0,
+        out: "pipeline clean created (dry run)\n",
+        err: "",
+      });
+      assert.equal(server.pipelines.size, 0);
+      assert.equal((await runOnServer("apply", "-f", dir)).out, "pipeline clean created\n");
+      assert.equal((await runOnServer("apply", "-f", dir)).out, "pipeline clean unchanged\n");
+      assert.equal(server.pipelines.get("clean")?.version, 1);
+
+      const path = `${dir}/services.yaml`;
+      const text = await Deno.readTextFile(path);
+      await Deno.writeTextFile(
+        path,
+        text.replace('with: "*"', "keep: 2").replace("warehouse:7001", "warehouse:7002"),
+      );
+      const pipeline = `${dir}/pipelines/clean.yml`;
+      await Deno.writeTextFile(
+        pipeline,
+        (await Deno.readTextFile(pipeline)).replace("dlq: {sink: rejected}", "enabled: false"),
+      );
+      const changes = `  stages[mask].config.with: removed
+  stages[mask].config.keep: added "2"
+  stages[warehouse].endpoint.port: 7001 → 7002
+  enabled: true → false
+  dead_letter: {"config":{},"service_name":"rejected","max_retries":3,"initial_backoff_ms":"100",` +
+        `"max_backoff_ms":"30000","endpoint":{"host":"rejected","port":7001,"use_tls":false},"keep":false,"builtin":""} → none
+`;
+      const dry = await runOnServer("apply", "-f", dir, "--dry-run");
+      assert.equal(dry.out, `pipeline clean updated (dry run)\n${changes}`);
+      assert.equal(server.pipelines.get("clean")?.version, 1);
+      assert.equal(
+        (await runOnServer("apply", "-f", dir)).out,
+        `pipeline clean updated\n${changes}`,
+      );
+      assert.equal(server.pipelines.get("clean")?.version, 2);
+      assert.deepEqual(JSON.parse((await runOnServer("apply", "-f", dir, "-o", "json")).out), {
+        dry_run: false,
+        pipelines: [{ pipeline_id: "clean", action: "unchanged" }],
+      });
+    })));
+
+Deno.test("apply changes nothing if a manifest has an error", () =>
+  withFiles(
+    { ...MANIFESTS, "x.yaml": "kind: Nothing" },
+    (dir) =>
+      withServer(async (server, runOnServer) => {
+        const { code, out, err } = await runOnServer("apply", "-f", dir);
+        assert.deepEqual([code, out], [1, ""]);
+        assert.match(err, /x\.yaml:1: kind: must be one of/);
+        assert.deepEqual(server.calls, []);
+      }),
+  ));
+
+Deno.test("apply does not overwrite a concurrent change and applies the other pipelines", () =>
+  withPipeline(async ({ server, runOnServer, dir }) => {
+    const other = MANIFESTS["pipelines/clean.yml"]?.replace("name: clean", "name: other") ?? "";
+    await Deno.writeTextFile(`${dir}/pipelines/other.yml`, other);
+    const clean = `${dir}/pipelines/clean.yml`;
+    await Deno.writeTextFile(clean, (await Deno.readTextFile(clean)).replace("billing", "sales"));
+    server.beforeCall = (method) => {
+      const stored = server.pipelines.get("clean");
+      if (method === "UpdatePipeline" && stored) stored.version += 1;
+    };
+    const { code, out } = await runOnServer("apply", "-f", dir);
+    assert.equal(code, 1);
+    assert.match(
+      out,
+      /^pipeline clean failed: changed by another client; .*ABORTED: version is 2\)\npipeline other created\n$/,
+    );
+    assert.equal(server.pipelines.get("clean")?.config.metadata["team"], "billing");
+  }));

@@ -1,0 +1,122 @@
+import {
+  PipelineTrial,
+  readSample,
+  type RecordTrial,
+  TrialError,
+  type TrialStep,
+} from "../../../delivery/trial/mod.ts";
+import type { PipelineSpec } from "../../../pipeline/mod.ts";
+import { StepRecord, StepUnavailableError } from "../../../steps/mod.ts";
+import type { Invocation } from "../../command.ts";
+import { CommandError, EXIT } from "../../errors.ts";
+import { escapeControlCharacters, formatCount } from "../../format.ts";
+import type { Io } from "../../io.ts";
+import { readPipelines } from "../../pipelines/manifests.ts";
+import { printItem } from "../../output.ts";
+import { formatBytes, payloadData } from "../../records/payload.ts";
+import { pipelineNotFound } from "../../pipelines/pipelines.ts";
+import {
+  describeStep,
+  MAX_PAYLOAD,
+  type RecordStep,
+  recordStepData,
+} from "../../records/record_step.ts";
+
+/** What became of a record. */
+type Result = "reached" | "filtered" | "dead";
+
+export async function run(invocation: Invocation, io: Io): Promise<number> {
+  const { args: [id], files, input = "" } = invocation;
+  const spec = selectPipeline(readPipelines(files).map(({ spec }) => spec), id);
+  const source = spec.stages.find(({ stageType }) => stageType === "source");
+  if (source === undefined) throw new CommandError(`pipeline ${spec.id} has no source`);
+  const trial = new PipelineTrial(spec);
+  for (const stage of trial.skippedStages) {
+    io.err(`${stage} is not run: its service has no endpoint in the manifest\n`);
+  }
+  const counts = { reached: 0, filtered: 0, dead: 0 };
+  let number = 0;
+  try {
+    await readSample(spec, source, input, async (records) => {
+      for (const record of await trial.run(source.id, records)) {
+        counts[printTrial(++number, record, invocation, io)]++;
+      }
+    });
+  } catch (error) {
+    const isExpected = error instanceof TrialError || error instanceof StepUnavailableError;
+    throw isExpected ? new CommandError(error.message) : error;
+  } finally {
+    trial.close();
+  }
+  const { reached, filtered, dead } = counts;
+  io.err(
+    `${formatCount(number, "record")}: ${reached} reached a sink, ${filtered} filtered out, ` +
+      `${dead} failed\n`,
+  );
+  return dead > 0 ? EXIT.failure : EXIT.ok;
+}
+
+function selectPipeline(pipelines: readonly PipelineSpec[], id: string | undefined): PipelineSpec {
+  const [first, ...others] = pipelines;
+  if (first === undefined) throw new CommandError("the manifests contain no pipeline");
+  if (id === undefined && others.length === 0) return first;
+  const found = pipelines.find((pipeline) => pipeline.id === id);
+  if (found !== undefined) return found;
+  if (id !== undefined) throw pipelineNotFound(id);
+  const ids = pipelines.map((pipeline) => pipeline.id).join(", ");
+  throw new CommandError(`the manifests contain several pipelines; name one of ${ids}`);
+}
+
+function printTrial(
+  number: number,
+  { record, steps }: RecordTrial,
+  invocation: Invocation,
+  io: Io,
+): Result {
+  const result = resultOf(steps);
+  const payload = payloadOf(record);
+  const recordSteps = steps.map((step) => toRecordStep(String(number), step));
+  const data = {
+    record: number,
+    result,
+    ...payloadData(payload, invocation.output),
+    steps: recordSteps.map((step) => {
+      const { id: _, ...data } = recordStepData(step, invocation.output);
+      return data;
+    }),
+  };
+  printItem(io, invocation, data, () => {
+    const lines = recordSteps.flatMap((step) => formatStep(step));
+    return [`${number}  ${formatBytes(payload, MAX_PAYLOAD)}`, ...lines].join("\n");
+  });
+  return result;
+}
+
+/** Payloads are shown where they change. */
+function formatStep(step: RecordStep): string[] {
+  const before = formatBytes(step.payload, MAX_PAYLOAD);
+  const after = step.outputs.map((output) => formatBytes(output, MAX_PAYLOAD));
+  const isUnchanged = after.length === 1 && after[0] === before;
+  const outputs = isUnchanged ? [] : after.map((output) => `   + ${output}`);
+  return [`   ${escapeControlCharacters(describeStep(step))}`, ...outputs];
+}
+
+function toRecordStep(recordId: string, { stageId, input, result }: TrialStep): RecordStep {
+  const { kind, outputs = [], nextStages = [], error = "" } = result;
+  return {
+    ...{ recordId, stageId, nextStages, error },
+    result: kind === "written" ? "reached" : kind,
+    payload: payloadOf(input),
+    outputs: outputs.map(payloadOf),
+    outputCount: outputs.length,
+  };
+}
+
+function resultOf(steps: readonly TrialStep[]): Result {
+  if (steps.some(({ result }) => result.kind === "dead")) return "dead";
+  return steps.some(({ result }) => result.kind === "written") ? "reached" : "filtered";
+}
+
+function payloadOf(record: Uint8Array): Uint8Array {
+  return new StepRecord(record).payload;
+}

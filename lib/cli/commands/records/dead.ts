@@ -1,0 +1,192 @@
+import type { DeadRecord__Output } from "../../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
+import { loadProtos } from "../../../grpc/rpc/protos.ts";
+import { CLI_LIMITS } from "../../../base/mod.ts";
+import { type ClusterClient, withClient } from "../../client.ts";
+import type { Invocation } from "../../command.ts";
+import { batchCorrections } from "../../dead_letters/batch_corrections.ts";
+import { parseCorrections } from "../../dead_letters/corrections.ts";
+import { deadLetterData } from "../../dead_letters/dead_letter_data.ts";
+import {
+  checkComplete,
+  checkFound,
+  readDeadLetters,
+} from "../../dead_letters/read_dead_letters.ts";
+import { Replay } from "../../dead_letters/replay.ts";
+import { type Selection, selectionOf } from "../../dead_letters/selection.ts";
+import { showDeadLetter } from "../../dead_letters/show_dead_letter.ts";
+import { CommandError, EXIT, UsageError } from "../../errors.ts";
+import { formatCount, formatTime } from "../../format.ts";
+import type { Io } from "../../io.ts";
+import { formatTable, printResult } from "../../output.ts";
+import { formatBytes } from "../../records/payload.ts";
+import { formatRecordId } from "../../records/record_id.ts";
+
+/** `dead export` has all of them. */
+const MAX_LISTED = 1_000;
+/** UTF-16 units of a column. */
+const COLUMN_LENGTH = 80;
+
+type Action = (
+  client: ClusterClient,
+  selection: Selection,
+  invocation: Invocation,
+  io: Io,
+) => Promise<number>;
+
+const ACTIONS: Readonly<Record<string, Action>> = {
+  list,
+  show,
+  export: exportDeadLetters,
+  replay,
+  discard,
+};
+
+export async function run(invocation: Invocation, io: Io): Promise<number> {
+  const [name = ""] = invocation.args;
+  const action = ACTIONS[name] ?? list;
+  if (invocation.from !== undefined && action !== replay) {
+    throw new UsageError("--from: is for dead replay only");
+  }
+  const selection = selectionOf(invocation);
+  return await withClient(
+    invocation.servers,
+    io,
+    (client) => action(client, selection, invocation, io),
+  );
+}
+
+async function list(
+  client: ClusterClient,
+  selection: Selection,
+  invocation: Invocation,
+  io: Io,
+): Promise<number> {
+  const records: DeadRecord__Output[] = [];
+  let hasMore = false;
+  let failure: CommandError | undefined;
+  try {
+    for await (const record of readDeadLetters(client, selection)) {
+      hasMore = records.length === MAX_LISTED;
+      if (hasMore) break;
+      records.push(record);
+    }
+  } catch (error) {
+    // A node is away: those of the others help too.
+    if (!(error instanceof CommandError) || records.length === 0) throw error;
+    failure = error;
+  }
+  await checkFound(client, selection, records.length);
+  const data = records.map((record) => deadLetterData(record, invocation.output));
+  printResult(io, invocation, { records: data }, () => formatList(records));
+  if (hasMore) io.err(`Only the first ${MAX_LISTED} are listed; "dead export" prints all.\n`);
+  if (failure !== undefined) throw new CommandError(`the list is incomplete: ${failure.message}`);
+  return EXIT.ok;
+}
+
+function formatList(records: readonly DeadRecord__Output[]): string {
+  return formatTable(
+    ["RECORD", "STAGE", "ATTEMPTS", "FAILED AT", "REASON", "PAYLOAD"],
+    records.map(({ record, stage_id, attempts, failed_at, error }) => [
+      formatRecordId(record?.id),
+      stage_id,
+      String(attempts),
+      formatTime(failed_at),
+      error.length > COLUMN_LENGTH ? `${error.slice(0, COLUMN_LENGTH)}…` : error,
+      formatBytes(record?.payload ?? new Uint8Array(), COLUMN_LENGTH),
+    ]),
+    "no dead letters",
+  );
+}
+
+async function show(
+  client: ClusterClient,
+  selection: Selection,
+  invocation: Invocation,
+  io: Io,
+): Promise<number> {
+  if (selection.ids.length === 0) throw new UsageError("ID: is missing; dead list prints the IDs");
+  let count = 0;
+  for await (const record of readDeadLetters(client, selection)) {
+    if (count++ > 0 && invocation.output === "table") io.out("\n");
+    showDeadLetter(record, invocation, io);
+  }
+  await checkFound(client, selection, count);
+  return EXIT.ok;
+}
+
+async function exportDeadLetters(
+  client: ClusterClient,
+  selection: Selection,
+  _invocation: Invocation,
+  io: Io,
+): Promise<number> {
+  let count = 0;
+  for await (const record of readDeadLetters(client, selection)) {
+    io.out(`${JSON.stringify(deadLetterData(record, "json"))}\n`);
+    count++;
+  }
+  await checkFound(client, selection, count);
+  io.err(`${formatCount(count, "dead letter")} exported\n`);
+  return EXIT.ok;
+}
+
+async function replay(
+  client: ClusterClient,
+  selection: Selection,
+  invocation: Invocation,
+  io: Io,
+): Promise<number> {
+  const { pipeline_id, ids } = selection;
+  const corrections = readCorrections(selection, invocation, io);
+  const requests = corrections === undefined
+    ? [selection]
+    : batchCorrections(selection, corrections);
+  const expected = corrections?.length ?? (ids.length > 0 ? ids.length : undefined);
+  const result = await new Replay(client, pipeline_id, io).run(requests, expected);
+  const { replayed, failed, waiting, blockedBy, unreachable } = result;
+  const isMissing = expected !== undefined && replayed < expected;
+  if (unreachable.size === 0) await checkFound(client, selection, replayed);
+  const data = { pipeline_id, replayed, failed, waiting };
+  printResult(io, invocation, data, () => {
+    const failure = failed > 0 ? `, ${failed} failed again` : "";
+    return `${formatCount(replayed, "record")} replayed${failure}`;
+  });
+  if (waiting > 0) io.err(`${formatCount(waiting, "record")} waiting for ${blockedBy}\n`);
+  checkComplete(selection, replayed, unreachable);
+  if (isMissing) {
+    throw new CommandError(`${formatCount(expected - replayed, "record")} not found`);
+  }
+  return failed > 0 ? EXIT.failure : EXIT.ok;
+}
+
+function readCorrections({ ids }: Selection, { from }: Invocation, io: Io) {
+  if (from === undefined) return undefined;
+  if (ids.length > 0) throw new UsageError("ID: cannot be combined with --from");
+  const content = io.readFile(from);
+  if (content === undefined) throw new CommandError(`${from}: no such file`);
+  return parseCorrections(from, content);
+}
+
+async function discard(
+  client: ClusterClient,
+  selection: Selection,
+  invocation: Invocation,
+  io: Io,
+): Promise<number> {
+  const { DiscardDeadRecords } = loadProtos().admin;
+  const limit = CLI_LIMITS.replayedRecords;
+  const unreachable = new Set<string>();
+  let count = 0;
+  let after = "";
+  do {
+    const part = await client.call(DiscardDeadRecords, { ...selection, limit, after });
+    count += Number(part.discarded);
+    for (const id of part.unreachable_nodes) unreachable.add(id);
+    after = part.next;
+  } while (after !== "");
+  if (unreachable.size === 0) await checkFound(client, selection, count);
+  const data = { pipeline_id: selection.pipeline_id, discarded: count };
+  printResult(io, invocation, data, () => `${formatCount(count, "record")} discarded`);
+  checkComplete(selection, count, unreachable);
+  return EXIT.ok;
+}

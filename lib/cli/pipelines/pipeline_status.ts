@@ -1,0 +1,98 @@
+/** Formats what `describe pipeline` and `get pipelines` show about records and stages. */
+import type { HeldPartition__Output } from "../../../proto/gen/conveyor_etl/router/HeldPartition.ts";
+import type { Ledger__Output } from "../../../proto/gen/conveyor_etl/router/Ledger.ts";
+import type { PipelineStatus__Output } from "../../../proto/gen/conveyor_etl/router/PipelineStatus.ts";
+import type { StageStatus__Output } from "../../../proto/gen/conveyor_etl/router/StageStatus.ts";
+import { formatTime } from "../format.ts";
+import { formatTable } from "../output.ts";
+
+/** UTF-16 units of an error message in a list of pipelines. */
+const MAX_LISTED_ERROR = 100;
+
+type StageEntry = readonly [stageId: string, status: StageStatus__Output];
+
+/** For example `10 accepted: 6 delivered, 1 filtered, 1 dead, 2 waiting`. */
+export function formatLedger({ accepted, ...counts }: Ledger__Output): string {
+  const { delivered, filtered, dead, waiting } = counts;
+  return `${accepted} accepted: ${delivered} delivered, ${filtered} filtered, ${dead} dead, ` +
+    `${waiting} waiting`;
+}
+
+/** Tables of the blocked stages, the last errors, and the records of absent and removed nodes. */
+export function formatProblems(status: PipelineStatus__Output | null): string[] {
+  if (status === null) return [];
+  const { held = [], lost = [] } = status.ledger ?? {};
+  return [
+    formatTable(
+      ["BLOCKED STAGE", "SINCE", "REASON"],
+      blockedStages(status).map(([id, { blocked_by, blocked_since }]) => {
+        return [id, formatTime(blocked_since), blocked_by];
+      }),
+      "",
+    ),
+    formatTable(
+      ["STAGE", "LAST ERROR AT", "LAST ERROR"],
+      failedStages(status).map(([id, { last_error, last_error_at }]) => {
+        return [id, formatTime(last_error_at), last_error];
+      }),
+      "",
+    ),
+    formatTable(
+      ["SOURCE", "PARTITION", "AFTER OFFSET", "RECORDS"],
+      [
+        ...held.map((it) => formatHeldPartition(it, `waiting for node ${it.node_id}`)),
+        ...lost.map((it) => {
+          return formatHeldPartition(it, `lost with node ${it.node_id}; push them again`);
+        }),
+      ],
+      "",
+    ),
+  ].filter((table) => table !== "");
+}
+
+function formatHeldPartition(
+  { source_id, partition, after_offset }: HeldPartition__Output,
+  records: string,
+): string[] {
+  return [source_id, String(partition), after_offset, records];
+}
+
+/** The most urgent problem in one line; "" if there is none. */
+export function summarizeProblems(status: PipelineStatus__Output): string {
+  const blocked = blockedStages(status);
+  const [first] = blocked;
+  if (first !== undefined) {
+    const [id, { blocked_by, blocked_since }] = first;
+    const others = blocked.length > 1 ? ` (and ${blocked.length - 1} more)` : "";
+    const since = blocked_since === null ? "" : ` since ${formatTime(blocked_since)}`;
+    return `${id} blocked${since}${others}: ${truncate(blocked_by)}`;
+  }
+  const [newest] = failedStages(status);
+  if (newest === undefined) return "";
+  const [id, { last_error, last_error_at }] = newest;
+  return `${id} failed at ${formatTime(last_error_at)}: ${truncate(last_error)}`;
+}
+
+/** The stage that has been blocked the longest comes first. */
+function blockedStages(status: PipelineStatus__Output): StageEntry[] {
+  return Object.entries(status.stage_statuses)
+    .filter(([, { blocked_by }]) => blocked_by !== "")
+    .sort(([, a], [, b]) => compareTimes(a.blocked_since, b.blocked_since));
+}
+
+/** The most recent error comes first. */
+function failedStages(status: PipelineStatus__Output): StageEntry[] {
+  return Object.entries(status.stage_statuses)
+    .filter(([, { last_error }]) => last_error !== "")
+    .sort(([, a], [, b]) => compareTimes(b.last_error_at, a.last_error_at));
+}
+
+type Time = StageStatus__Output["last_error_at"];
+
+function compareTimes(a: Time, b: Time): number {
+  return Number(a?.seconds ?? 0) - Number(b?.seconds ?? 0) || (a?.nanos ?? 0) - (b?.nanos ?? 0);
+}
+
+function truncate(text: string): string {
+  return text.length <= MAX_LISTED_ERROR ? text : `${text.slice(0, MAX_LISTED_ERROR)}…`;
+}
