@@ -47,6 +47,11 @@ export class Ledger {
     };
   }
 
+  /** Of the records that have left the store. */
+  get totals(): Readonly<LedgerTotals> {
+    return this.#totals;
+  }
+
   /** Sets what the store had when the node started. */
   restoreTotals(totals: LedgerTotals): void {
     addTotals(this.#totals, totals, 1);
@@ -55,7 +60,7 @@ export class Ledger {
 
   /** Counts records that the store already had. */
   restore(run: RecordRun, slot: number): void {
-    for (let i = 0; i < run.count; i++) this.#stored[nameOf(run.statusOf(i, slot))]++;
+    for (let i = 0; i < run.count; i++) this.#stored[statusName(run.statusOf(i, slot))]++;
   }
 
   accept(count: number): void {
@@ -72,12 +77,12 @@ export class Ledger {
   /** Another node has taken records over, and counts them from now on. */
   giveAway(status: Status, count: number): void {
     this.#add("accepted", -count);
-    this.#stored[nameOf(status)] -= count;
+    this.#stored[statusName(status)] -= count;
   }
 
   settle(outcome: Outcome, count: number): void {
     this.#stored.waiting -= count;
-    this.#stored[nameOf(outcome)] += count;
+    this.#stored[statusName(outcome)] += count;
   }
 
   /** Records that wait again, after a change of ownership. */
@@ -136,6 +141,6 @@ function addTotals(target: LedgerTotals, change: LedgerTotals, sign: 1 | -1): Le
   return target;
 }
 
-function nameOf(status: Status): "waiting" | typeof OUTCOME_NAMES[Outcome] {
+export function statusName(status: Status): "waiting" | typeof OUTCOME_NAMES[Outcome] {
   return status === STATUS.waiting ? "waiting" : OUTCOME_NAMES[status];
 }

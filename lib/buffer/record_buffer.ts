@@ -1,5 +1,5 @@
 import { FlowControl } from "./flow_control.ts";
-import type { Ledger, LedgerChange } from "./ledger.ts";
+import { type Ledger, type LedgerChange, type LedgerTotals, statusName } from "./ledger.ts";
 import { PipelineBacklog } from "./pipeline_backlog.ts";
 import type { Partition } from "./partition.ts";
 import type { RunPart, Slice, StateChange } from "./record_log.ts";
@@ -66,10 +66,6 @@ export class RecordBuffer {
   /** `limit` 0: the node's setting. */
   setPipelineLimit(pipelineId: string, limit: number): void {
     this.backlog(pipelineId).setLimit(limit === 0 ? this.settings.maxPerStage : limit);
-  }
-
-  removeBacklog(pipelineId: string): void {
-    this.#backlogs.delete(pipelineId);
   }
 
   /** Records that all of these pipelines can take. */
@@ -158,6 +154,20 @@ export class RecordBuffer {
     ];
   }
 
+  /** The totals of all ledgers once these offsets are committed, by pipeline. */
+  totalsAfter(offsets: Iterable<readonly [Partition, bigint]>): ReadonlyMap<string, LedgerTotals> {
+    const totals = new Map<string, LedgerTotals>();
+    for (const [id, { ledger }] of this.#backlogs) totals.set(id, { ...ledger.totals });
+    for (const [partition, offset] of offsets) {
+      for (const { run, from, to } of partition.numbered.parts()) {
+        const end = Math.min(to, run.countUpTo(offset));
+        if (end <= from) break;
+        addOutcomes(totals, { run, from, to: end });
+      }
+    }
+    return totals;
+  }
+
   /** Changes of ledgers that must be written together with what they count. */
   takeLedgerChanges(): LedgerChange[] {
     const changes = Array.from(this.#changedLedgers, (ledger) => ledger.takeChange());
@@ -175,6 +185,16 @@ export class RecordBuffer {
     this.flow.capacity.add(count);
     for (const id of pipelineIds) this.flow.add(this.backlog(id), count);
   }
+}
+
+function addOutcomes(totals: ReadonlyMap<string, LedgerTotals>, { run, from, to }: RunPart): void {
+  run.audience.pipelineIds.forEach((id, slot) => {
+    const sum = totals.get(id);
+    for (const range of run.statusRanges(slot, from, to)) {
+      const name = statusName(range.status);
+      if (sum !== undefined && name !== "waiting") sum[name] += range.to - range.from;
+    }
+  });
 }
 
 function isReplay({ audience }: RecordRun): boolean {

@@ -91,7 +91,7 @@ export class RecordRouter {
     const writer = this.writer = new RecordWriter({ ...options, ...recovered, repair });
     const onRemoved = () => this.#onCapacityReleased();
     this.#committer = new OffsetCommitter({
-      ...{ ...options, writer, onRemoved },
+      ...{ ...options, buffer, writer, onRemoved },
       positions: this.positions,
     });
     const common = { ...options, ...recovered, repair, writer, pipelines: this.pipelines };
@@ -126,6 +126,7 @@ export class RecordRouter {
       ...common,
       owners,
       pushTo,
+      onHandedOver: (partition) => this.onProgress(partition),
       findPartition: (sourceId, number) => buffer.findPartition(sourceId, number),
     });
     this.deadLetters = new DeadLetterManager({ ...common, onStored });

@@ -73,6 +73,7 @@ export { restoredState } from "./snapshot/restored_state.ts";
 export { fingerprint } from "./snapshot/fingerprint.ts";
 export { inPartitionBatches } from "./sources/batches.ts";
 export type * from "./sources/commands.ts";
+export type { FinishedCounts } from "./sources/finished_counts.ts";
 export type { Ownership } from "./sources/ownership.ts";
 export * from "./sources/queries.ts";
 export type { LostRecords } from "./sources/removed_nodes.ts";

@@ -36,6 +36,11 @@ import {
 } from "./sidecars/sidecar_table.ts";
 import type { PartitionId } from "./sources/commands.ts";
 import {
+  FinishedCountTable,
+  type PipelineCounts,
+  type ReadonlyFinishedCountTable,
+} from "./sources/finished_counts.ts";
+import {
   type FrozenRemovedNodes,
   type ReadonlyRemovedNodes,
   RemovedNodes,
@@ -82,6 +87,7 @@ export type FrozenState = {
   readonly checkpoints: FrozenCheckpoints;
   readonly sidecars: readonly FrozenSidecar[];
   readonly removedNodes: FrozenRemovedNodes;
+  readonly finishedCounts: readonly PipelineCounts[];
   readonly tokens: readonly Token[];
   readonly featureVersion: number;
 };
@@ -99,6 +105,7 @@ export type StateParts = {
   readonly checkpoints: CheckpointTable;
   readonly sidecars: SidecarTable;
   readonly removedNodes: RemovedNodes;
+  readonly finishedCounts: FinishedCountTable;
   readonly tokens: TokenTable;
   readonly featureVersion: number;
 };
@@ -117,6 +124,7 @@ export class ReplicatedState {
   readonly #checkpoints: CheckpointTable;
   readonly #sidecars: SidecarTable;
   readonly #removedNodes: RemovedNodes;
+  readonly #finishedCounts: FinishedCountTable;
   readonly #tokens: TokenTable;
   #featureVersion: number;
   #revision: Revision;
@@ -135,6 +143,7 @@ export class ReplicatedState {
     this.#checkpoints = parts?.checkpoints ?? new CheckpointTable();
     this.#sidecars = parts?.sidecars ?? new SidecarTable();
     this.#removedNodes = parts?.removedNodes ?? new RemovedNodes();
+    this.#finishedCounts = parts?.finishedCounts ?? new FinishedCountTable();
     this.#tokens = parts?.tokens ?? new TokenTable();
     this.#featureVersion = parts?.featureVersion ?? FIRST_FEATURE_VERSION;
   }
@@ -185,6 +194,10 @@ export class ReplicatedState {
     return this.#removedNodes;
   }
 
+  get finishedCounts(): ReadonlyFinishedCountTable {
+    return this.#finishedCounts;
+  }
+
   get tokens(): ReadonlyTokenTable {
     return this.#tokens;
   }
@@ -230,6 +243,7 @@ export class ReplicatedState {
       checkpoints: this.#checkpoints.freeze(),
       sidecars: this.#sidecars.freeze(),
       removedNodes: this.#removedNodes.freeze(),
+      finishedCounts: this.#finishedCounts.toArray(),
       tokens: this.#tokens.toArray(),
       featureVersion: this.#featureVersion,
     };
@@ -264,6 +278,8 @@ export class ReplicatedState {
       offsets: this.#offsets,
       watermarks: this.#watermarks,
       removedNodes: this.#removedNodes,
+      finishedCounts: this.#finishedCounts,
+      hasPipeline: (id) => this.#pipelines.get(id) !== undefined,
     };
   }
 
@@ -311,8 +327,11 @@ export class ReplicatedState {
         return pipelines.createPipeline(this.#pipelines, command, context);
       case "update_pipeline":
         return pipelines.updatePipeline(this.#pipelines, command, context);
-      case "delete_pipeline":
-        return pipelines.deletePipeline(this.#pipelines, command);
+      case "delete_pipeline": {
+        const effect = pipelines.deletePipeline(this.#pipelines, command);
+        if (effect.outcome.ok) this.#finishedCounts.remove(command.pipelineId);
+        return effect;
+      }
       case "set_pipeline_enabled":
         return pipelines.setPipelineEnabled(this.#pipelines, command, context);
       case "register_sidecar":

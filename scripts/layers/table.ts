@@ -82,8 +82,8 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
         folders: ["collections", "encoding"],
       },
       sources: {
-        purpose: "Owners of source partitions",
-        folders: ["encoding", "checkpoints"],
+        purpose: "Owners of source partitions, counts of finished records",
+        folders: ["collections", "encoding", "checkpoints"],
       },
       groups: {
         purpose: "Consumer groups and their partitions",

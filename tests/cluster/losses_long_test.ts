@@ -11,6 +11,8 @@ import { createPipeline } from "../support/user_pipelines.ts";
 import { collectPayloads, UserService } from "../support/user_services.ts";
 
 const { Register, ListServices } = PROTOS.registry;
+const { GetPipeline } = PROTOS.admin;
+const { GetSourceOffset } = PROTOS.checkpoint;
 
 /** A source that sends records 1, 2, … and a sink that is only sometimes there. */
 class Flow {
@@ -87,6 +89,9 @@ async function loseMajority(cluster: TestCluster, flow: Flow): Promise<void> {
 
 async function loseDisk(cluster: TestCluster, flow: Flow): Promise<void> {
   const [one, two, three] = [cluster.node(1), cluster.node(2), cluster.node(3)];
+  await retry("offset 40 is committed", async () => {
+    assert.equal((await two.client.call(GetSourceOffset, { source_id: "src" })).offsets[0], "40");
+  });
   await flow.pushWaiting(one, 41, 60);
   await one.kill();
   await Deno.remove(one.dataDir, { recursive: true });
@@ -114,6 +119,10 @@ testOutgoingCalls(
         await loseDisk(cluster, flow);
         const inOrder = Array.from({ length: 60 }, (_, i) => i + 1);
         assert.deepEqual([...new Set(flow.received)], inOrder);
+        await until("the ledger counts what the lost node had delivered", async () => {
+          const { status } = await cluster.node(2).client.call(GetPipeline, { pipeline_id: "p" });
+          return status?.ledger?.accepted === "60" && status.ledger.delivered === "60" || undefined;
+        });
       } finally {
         flow.closeSink();
       }

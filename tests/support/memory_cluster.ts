@@ -1,6 +1,6 @@
 // Control planes of several nodes in one process, with the leader's rules for owners of partitions.
 
-import { ConveyorError, type Millis, type NodeId } from "../../lib/base/mod.ts";
+import { ConveyorError, type Millis, NODE_LIMITS, type NodeId } from "../../lib/base/mod.ts";
 import type {
   CallOptions,
   ClusterStatus,
@@ -9,7 +9,7 @@ import type {
 } from "../../lib/node/api.ts";
 import { OwnerActivity } from "../../lib/node/ownership/owner_activity.ts";
 import { MeasuredConfirmation } from "../../lib/node/ownership/owner_confirmation.ts";
-import { type Command, decodeCommand } from "../../lib/state/mod.ts";
+import { type Command, decodeCommand, encodeCommand } from "../../lib/state/mod.ts";
 import { MemoryPlane } from "./memory_plane.ts";
 import type { VirtualTime } from "./virtual_time.ts";
 
@@ -101,6 +101,9 @@ export class MemberPlane extends MemoryPlane {
 
   override async propose<C extends Command>(command: C): Promise<Committed<C>> {
     this.#checkLeader();
+    if (encodeCommand({ at: 0, command }).length > NODE_LIMITS.entryBytes) {
+      throw new ConveyorError("resource_exhausted", "command exceeds the size of a log entry");
+    }
     if (command.type !== "claim_partitions") return await this.cluster.commit(command);
     const { outcome, revision } = await this.cluster.owners.claim(command, async (encoded) => {
       const { command } = decodeCommand(encoded);

@@ -37,6 +37,8 @@ export const PARTITION_BATCH_LIMITS = {
   partitions: 34_000,
   /** Estimated bytes, so that the command fits into one log entry. */
   bytes: 480 * KIB,
+  /** Pipelines whose counts fit into the rest of that log entry. */
+  pipelines: 100,
 } as const;
 
 /** Limits of the replicated state, far above those of client requests. */

@@ -32,7 +32,13 @@ import {
   type ReadUsage,
 } from "./member_requests.ts";
 import { NodeRemoval, type RetireResponse } from "./node_removal.ts";
-import { type PipelineProgress, type StageProgress, sumProgress } from "./pipeline_progress.ts";
+import {
+  addNumbers,
+  ledgerOfAbsentNodes,
+  type PipelineProgress,
+  type StageProgress,
+  sumProgress,
+} from "./pipeline_progress.ts";
 import {
   addSummaries,
   findMissingRecords,
@@ -129,7 +135,7 @@ export class ClusterRecords {
     plane.handleMemberCalls((request) => this.#handle(request));
   }
 
-  /** Accounts for every record of a pipeline, without nodes that do not respond in time. */
+  /** Accounts for every record of a pipeline. Of absent nodes, only finished records are known. */
   async report(pipelineId: string): Promise<PipelineReport> {
     const { plane, records: { pipelines } } = this.#options;
     const { stages, ledger, replays } = await this.#progress(pipelineId);
@@ -150,9 +156,14 @@ export class ClusterRecords {
   }
 
   async #progress(pipelineId: string) {
-    const { responses, unreachable } = await this.#callAll({ type: "progress", pipelineId });
+    const { responses, responders, unreachable } = await this.#callAll({
+      type: "progress",
+      pipelineId,
+    });
     const nodes = responses.map((response) => JSON.parse(response) as PipelineProgress);
-    return { ...sumProgress(nodes), unreachable };
+    const sum = sumProgress(nodes);
+    const absent = ledgerOfAbsentNodes(this.#options.plane.localState, pipelineId, responders);
+    return { ...sum, ledger: addNumbers(sum.ledger, absent), unreachable };
   }
 
   /** Versions and resources of the healthy nodes. */
@@ -169,13 +180,20 @@ export class ClusterRecords {
    */
   async summaries(pipelineId?: string): Promise<SummaryReport> {
     const { plane, records: { pipelines } } = this.#options;
-    const { responses, unreachable } = await this.#callAll({ type: "summaries", pipelineId });
+    const { responses, responders, unreachable } = await this.#callAll({
+      type: "summaries",
+      pipelineId,
+    });
     const summaries = new Map<string, PipelineSummary>();
     for (const response of responses) {
       for (const [id, summary] of JSON.parse(response) as [string, PipelineSummary][]) {
         const sum = summaries.get(id);
         summaries.set(id, sum === undefined ? summary : addSummaries(sum, summary));
       }
+    }
+    for (const [id, summary] of summaries) {
+      const absent = ledgerOfAbsentNodes(plane.localState, id, responders);
+      summaries.set(id, { ...summary, ledger: addNumbers(summary.ledger, absent) });
     }
     const missing = await plane.read(
       (state) => findMissingRecords(state, pipelines),
@@ -389,23 +407,26 @@ export class ClusterRecords {
   /** Calls all nodes, including this one, with a short timeout. */
   async #callAll(request: MemberRequest, nodeIds?: Iterable<NodeId>): Promise<{
     readonly responses: readonly string[];
+    readonly responders: readonly NodeId[];
     readonly unreachable: readonly NodeId[];
   }> {
     const timeout = new AbortController();
     const { timers } = this.#options;
     const cancel = timers.after(DELIVERY_LIMITS.statusTimeoutMs, () => timeout.abort());
     const responses: string[] = [];
+    const responders: NodeId[] = [];
     const unreachable: NodeId[] = [];
     await Promise.all(Array.from(nodeIds ?? await this.#nodeIds(false), async (id) => {
       try {
         responses.push(toString(await this.#call(id, request, timeout)));
+        responders.push(id);
       } catch (error) {
         if (!(error instanceof ConveyorError)) throw error;
         unreachable.push(id);
       }
     }));
     cancel();
-    return { responses, unreachable };
+    return { responses, responders, unreachable };
   }
 
   async #call(id: NodeId, request: MemberRequest, { signal }: CallOptions): Promise<Uint8Array> {

@@ -1,5 +1,6 @@
-import type { Millis } from "../../base/mod.ts";
+import type { Millis, NodeId } from "../../base/mod.ts";
 import type { LedgerCounts, ReplayCounts } from "../../buffer/mod.ts";
+import type { ReplicatedState } from "../../state/mod.ts";
 
 /** State of a stage on one node. Nodes exchange this type as JSON. */
 export type StageProgress = {
@@ -57,6 +58,21 @@ export function sumProgress(nodes: readonly PipelineProgress[]): {
   const ledger = nodes.reduce((sum, node) => addNumbers(sum, node.ledger), EMPTY_LEDGER);
   const replays = nodes.reduce((sum, node) => addNumbers(sum, node.replays), NO_REPLAYS);
   return { stages, ledger, replays };
+}
+
+/** What the nodes other than `responders` had finished before they failed or were removed. */
+export function ledgerOfAbsentNodes(
+  { finishedCounts }: ReplicatedState,
+  pipelineId: string,
+  responders: readonly NodeId[],
+): LedgerCounts {
+  let sum = EMPTY_LEDGER;
+  for (const [nodeId, { delivered, filtered, dead }] of finishedCounts.get(pipelineId) ?? []) {
+    if (responders.includes(nodeId)) continue;
+    const accepted = delivered + filtered + dead;
+    sum = addNumbers(sum, { accepted, delivered, filtered, dead, waiting: 0 });
+  }
+  return sum;
 }
 
 function addStages(a: StageProgress, b: StageProgress): StageProgress {

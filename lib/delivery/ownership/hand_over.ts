@@ -9,7 +9,12 @@ import { sleep } from "../../base/wait.ts";
 import type { Partition, PendingWatermark, RunPart } from "../../buffer/mod.ts";
 import type { ControlPlane } from "../../node/api.ts";
 import { ProtobufWriter } from "../../protobuf/mod.ts";
-import { getOwnership, getUnsettledPartitions, type PartitionEpoch } from "../../state/mod.ts";
+import {
+  getOwnership,
+  getUnsettledPartitions,
+  inPartitionBatches,
+  type PartitionEpoch,
+} from "../../state/mod.ts";
 import type { Logger } from "../../telemetry/mod.ts";
 import type { ResultRange } from "../intake/push.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
@@ -26,6 +31,8 @@ export type HandOverOptions = {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly pushTo: (owner: NodeId, push: RemotePush) => Promise<RemotePushResult>;
+  /** The records of the partition have left this node. */
+  readonly onHandedOver: (partition: Partition) => void;
   readonly findPartition: (sourceId: string, partition: number) => Partition | undefined;
 };
 
@@ -86,7 +93,9 @@ export class HandOver {
     for (let at = 0; at < partitions.length; at += CONCURRENT_PARTITIONS) {
       const results = await Promise.allSettled(
         partitions.slice(at, at + CONCURRENT_PARTITIONS).map(async (partition) => {
-          if (await this.#send(partition)) this.#partitions.delete(partition);
+          if (!await this.#send(partition)) return;
+          this.#partitions.delete(partition);
+          this.#options.onHandedOver(partition);
         }),
       );
       for (const result of results) if (result.status === "rejected") throw result.reason;
@@ -187,8 +196,8 @@ export class HandOver {
         partitions.push({ sourceId, partition: number, epoch });
       } else this.#partitions.add(partition);
     }
-    if (partitions.length > 0) {
-      await plane.propose({ type: "settle_partitions", nodeId, partitions });
+    for (const batch of inPartitionBatches(partitions)) {
+      await plane.propose({ type: "settle_partitions", nodeId, partitions: batch });
     }
     return partitions.length === unsettled.length;
   }

@@ -1,14 +1,17 @@
-import type { Millis, NodeId, Timers } from "../../base/mod.ts";
+import { type Millis, type NodeId, PARTITION_BATCH_LIMITS, type Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import type { Partition } from "../../buffer/mod.ts";
+import type { Partition, RecordBuffer } from "../../buffer/mod.ts";
 import type { ControlPlane } from "../../node/api.ts";
+import { inPartitionBatches, type PartitionOffset } from "../../state/mod.ts";
 import type { Logger } from "../../telemetry/mod.ts";
+import { ReplicatedCounts } from "./replicated_counts.ts";
 import type { SourcePositions } from "./source_positions.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
 
 export type OffsetCommitterOptions = {
   readonly nodeId: NodeId;
   readonly plane: ControlPlane;
+  readonly buffer: RecordBuffer;
   readonly writer: RecordWriter;
   readonly positions: SourcePositions;
   readonly timers: Timers;
@@ -28,11 +31,13 @@ const RETRY_INTERVAL_MS: Millis = 500;
 export class OffsetCommitter {
   readonly #options: OffsetCommitterOptions;
   readonly #changed = new Set<Partition>();
+  readonly #counts: ReplicatedCounts;
   #running: Promise<void> | undefined;
   #isStopped = false;
 
   constructor(options: OffsetCommitterOptions) {
     this.#options = options;
+    this.#counts = new ReplicatedCounts(options);
   }
 
   /** The partition may have finished records. */
@@ -76,35 +81,47 @@ export class OffsetCommitter {
   }
 
   async #commit(partitions: readonly Partition[]): Promise<void> {
-    const { plane, nodeId, writer, positions, onRemoved } = this.#options;
-    const finished = partitions.filter(({ epoch }) => epoch > 0)
-      .map((partition) => ({
-        partition,
-        epoch: partition.epoch,
-        offset: partition.finishedOffset(),
-      }))
-      .map((it) => ({ ...it, position: positions.at(it.partition, it.offset) }))
-      .filter(({ partition, offset, position }) =>
-        offset > partition.committedOffset || position !== undefined
-      );
-    if (finished.length > 0) {
-      const offsets = finished.map(({ partition, epoch, offset, position }) => {
-        const { sourceId, number } = partition;
-        return { sourceId, partition: number, epoch, offset, ...(position && { position }) };
-      });
-      const { applied } = (await plane.propose({
-        type: "commit_partition_offsets",
-        nodeId,
-        offsets,
-      })).result;
-      for (const [i, { partition, offset, position }] of finished.entries()) {
-        // Else another node owns the partition now.
-        if (applied[i]) await writer.applyCommittedOffset(partition, offset);
-        if (position !== undefined) positions.remove(partition, position);
-      }
-      onRemoved();
+    const offsets = partitions.flatMap((partition) => this.#findOffset(partition) ?? []);
+    // Records without numbers change the counts, but no offset.
+    let hasMoreCounts = true;
+    for (const batch of inPartitionBatches(offsets)) hasMoreCounts = await this.#commitBatch(batch);
+    // Bounded, since counts can change faster than they are committed.
+    const { size } = this.#options.plane.localState.pipelines;
+    for (let sent = 0; hasMoreCounts && sent < size; sent += PARTITION_BATCH_LIMITS.pipelines) {
+      hasMoreCounts = await this.#commitBatch([]);
     }
     for (const partition of partitions) await this.#reportWatermark(partition);
+  }
+
+  /** Undefined if there is nothing to commit. */
+  #findOffset(partition: Partition): PartitionOffset | undefined {
+    const { sourceId, number, epoch, committedOffset } = partition;
+    if (epoch === 0) return undefined;
+    const offset = partition.finishedOffset();
+    const position = this.#options.positions.at(partition, offset);
+    if (offset <= committedOffset && position === undefined) return undefined;
+    return { sourceId, partition: number, epoch, offset, ...(position && { position }) };
+  }
+
+  /** Returns whether counts may be left to commit. */
+  async #commitBatch(offsets: readonly PartitionOffset[]): Promise<boolean> {
+    const { plane, nodeId, buffer, writer, positions, onRemoved } = this.#options;
+    const partitionOf = ({ sourceId, partition }: PartitionOffset) =>
+      buffer.source(sourceId).partition(partition);
+    const counts = this.#counts.findChanged(offsets.map((it) => [partitionOf(it), it.offset]));
+    if (offsets.length === 0 && counts.length === 0) return false;
+    const type = "commit_partition_offsets";
+    const { applied } = (await plane.propose({ type, nodeId, offsets, counts })).result;
+    // In parallel, so that the removals share a write.
+    await Promise.all(offsets.map(async (entry, i) => {
+      // Else another node owns the partition now.
+      if (applied[i]) await writer.applyCommittedOffset(partitionOf(entry), entry.offset);
+      if (entry.position !== undefined) positions.remove(partitionOf(entry), entry.position);
+    }));
+    onRemoved();
+    if (applied.includes(false)) return true;
+    this.#counts.onCommitted(counts);
+    return counts.length === PARTITION_BATCH_LIMITS.pipelines;
   }
 
   async #reportWatermark(partition: Partition): Promise<void> {

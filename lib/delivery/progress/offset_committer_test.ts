@@ -1,13 +1,15 @@
+import assert from "node:assert/strict";
 import { type Timers } from "../../base/mod.ts";
 import { STATUS } from "../../buffer/mod.ts";
 import { silentLogger } from "../../telemetry/mod.ts";
 import { eventually } from "../../../tests/support/eventually.ts";
 import { sequences, TestNode } from "../fixtures_test.ts";
+import { TestCluster } from "../ownership/fixtures_test.ts";
 import { OffsetCommitter } from "./offset_committer.ts";
 
 Deno.test("progress at the end of a pause between two commits is committed too", async () => {
   const node = await TestNode.start(["src", "sink"]);
-  const { plane, id: nodeId, router: { writer, positions } } = node;
+  const { plane, id: nodeId, router: { buffer, writer, positions } } = node;
   let endPause: (() => void) | undefined;
   const timers: Timers = {
     after(_delay, work) {
@@ -18,7 +20,7 @@ Deno.test("progress at the end of a pause between two commits is committed too",
   const onRemoved = () => {};
   const logger = silentLogger();
   const committer = new OffsetCommitter({
-    ...{ nodeId, plane, writer, positions, timers, logger, onRemoved },
+    ...{ nodeId, plane, buffer, writer, positions, timers, logger, onRemoved },
   });
   const finish = async () => {
     const slice = node.take(1);
@@ -40,4 +42,30 @@ Deno.test("progress at the end of a pause between two commits is committed too",
     const offset = BigInt(promises + 2);
     await eventually(`offset ${offset} is committed`, () => node.committedOffset() === offset);
   }
+});
+
+Deno.test("offsets that exceed one log entry are committed in several, with exact counts", async () => {
+  const cluster = await TestCluster.start(1);
+  const { router, id } = cluster.node(1);
+  const { state } = cluster.cluster.leader;
+  await cluster.push(1, Array.from({ length: 20 }, (_, partition) => ({ sequence: 1, partition })));
+  const partitions = [...router.buffer.source("src").partitions()];
+  for (const partition of partitions) {
+    router.positions.add(partition, { sequence: 1n, bytes: new Uint8Array(50_000) });
+    const slice = partition.take("p", { records: 1, bytes: Infinity });
+    assert.ok(slice !== undefined);
+    await router.writer.settle(partition, slice, { outcomes: STATUS.delivered, deadLetters: [] });
+  }
+  for (const partition of partitions) router.onProgress(partition);
+  await cluster.time.advance(1_000);
+  assert.deepEqual(partitions.map((it) => it.committedOffset), Array(20).fill(1n));
+  assert.equal(state.finishedCounts.get("p")?.get(id)?.delivered, 20);
+});
+
+Deno.test("records without numbers are counted in the replicated state too", async () => {
+  const cluster = await TestCluster.start(1);
+  await cluster.push(1, [{ sequence: 0, key: "a" }, { sequence: 0, key: "b" }]);
+  await cluster.deliver(500);
+  const { finishedCounts } = cluster.cluster.leader.state;
+  assert.equal(finishedCounts.get("p")?.get(cluster.node(1).id)?.delivered, 2);
 });

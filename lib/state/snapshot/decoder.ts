@@ -25,10 +25,12 @@ import { SidecarTable } from "../sidecars/sidecar_table.ts";
 import {
   OwnershipReader,
   readEpochEnds,
+  readFinishedCounts,
   readLostRecords,
   readNodeId,
   readPosition,
 } from "../sources/codec.ts";
+import { FinishedCountTable } from "../sources/finished_counts.ts";
 import { RemovedNodes } from "../sources/removed_nodes.ts";
 import { type SourceOffset, SourceOffsetTable } from "../sources/source_offset_table.ts";
 import { ReplicatedState } from "../state.ts";
@@ -43,6 +45,7 @@ import {
   EVENT,
   EVENT_HISTORY,
   FEATURES,
+  FINISHED_COUNTS,
   GROUP,
   GROUP_MEMBER,
   GROUP_OFFSET,
@@ -83,6 +86,7 @@ export class SnapshotDecoder {
     checkpoints: new CheckpointTable(),
     sidecars: new SidecarTable(),
     removedNodes: new RemovedNodes(),
+    finishedCounts: new FinishedCountTable(),
     tokens: new TokenTable(),
   };
   #featureVersion = FIRST_FEATURE_VERSION;
@@ -216,6 +220,8 @@ export class SnapshotDecoder {
         return removedNodes.add(readNodeId(fields));
       case LOST_RECORDS:
         return removedNodes.lost.put(fields.string(), fields.integer(), readLostRecords(fields));
+      case FINISHED_COUNTS:
+        return this.#tables.finishedCounts.put(readNodeId(fields), readFinishedCounts(fields));
       case WATERMARK:
         return watermarks.put(fields.string(), fields.integer(), readWatermark(fields));
       case GROUP_OFFSET:

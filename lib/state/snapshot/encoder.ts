@@ -19,7 +19,13 @@ import { packGroup, packMember } from "../groups/codec.ts";
 import { packPipeline } from "../pipelines/codec.ts";
 import { packService } from "../services/codec.ts";
 import { packAssignment, packSidecar } from "../sidecars/codec.ts";
-import { packEpochEnds, packLostRecords, packOwnership, packPosition } from "../sources/codec.ts";
+import {
+  packEpochEnds,
+  packFinishedCounts,
+  packLostRecords,
+  packOwnership,
+  packPosition,
+} from "../sources/codec.ts";
 import { packToken } from "../tokens/codec.ts";
 import type { FrozenState } from "../state.ts";
 import { type EventHistory, packEvents } from "./event_history.ts";
@@ -31,6 +37,7 @@ import {
   EVENT,
   EVENT_HISTORY,
   FEATURES,
+  FINISHED_COUNTS,
   GROUP,
   GROUP_MEMBER,
   GROUP_OFFSET,
@@ -106,6 +113,11 @@ function* packState(frozen: FrozenState, history?: EventHistory): Generator<Pack
   for (const [sourceId, partition, losses] of sortedPartitions(frozen.removedNodes.lost)) {
     const key = [packString(sourceId), packInteger(partition)];
     yield [LOST_RECORDS, ...key, ...packLostRecords(losses)];
+  }
+  for (const { byNode } of frozen.finishedCounts) {
+    for (const [nodeId, counts] of byNode) {
+      yield [FINISHED_COUNTS, packInteger(nodeId), ...packFinishedCounts(counts)];
+    }
   }
   for (const { sidecar, assignments } of frozen.sidecars) {
     yield [SIDECAR, SIDECAR_RECORD, ...packSidecar(sidecar)];

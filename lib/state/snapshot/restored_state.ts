@@ -35,6 +35,8 @@ export function restoredState(
       }),
     })),
     removedNodes: withLosses(state, recordsOf),
+    // The ids of the old nodes can be used again.
+    finishedCounts: [],
   };
 }
 

@@ -1,5 +1,5 @@
 import { PARTITION_BATCH_LIMITS } from "../../base/mod.ts";
-import type { PartitionId } from "./commands.ts";
+import type { PartitionId, PartitionOffset } from "./commands.ts";
 
 /**
  * Splits the entries of a command into batches that each fit into one log entry. A run of partitions
@@ -24,9 +24,9 @@ export function* inPartitionBatches<T extends PartitionId>(
   if (batch.length > 0) yield batch;
 }
 
-/** Size of the numbers of an entry in MessagePack. */
-function estimateBytes(entry: PartitionId): number {
-  let bytes = 0;
+/** Size of an entry in MessagePack, without its source id. */
+function estimateBytes(entry: PartitionId & Pick<PartitionOffset, "position">): number {
+  let bytes = entry.position === undefined ? 0 : 15 + entry.position.bytes.length;
   for (const value of Object.values(entry)) {
     if (typeof value === "number") {
       bytes += value < 128 ? 1 : value < 65_536 ? 3 : value < 2 ** 32 ? 5 : 9;

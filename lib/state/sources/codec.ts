@@ -12,6 +12,7 @@ import {
   packUint64,
 } from "../encoding/record_codec.ts";
 import type { PartitionEpoch, PartitionId, PartitionOffset, SourceCommand } from "./commands.ts";
+import type { FinishedCounts } from "./finished_counts.ts";
 import { NEVER_OWNED, type Ownership } from "./ownership.ts";
 import type { LostRecords } from "./removed_nodes.ts";
 import type { EpochEnd, SourcePosition } from "./source_offset_table.ts";
@@ -21,11 +22,15 @@ export const SOURCE_COMMANDS: FieldCodecs<SourceCommand> = {
   settle_partitions: partitionCommand("settle_partitions"),
   release_partitions: partitionCommand("release_partitions"),
   commit_partition_offsets: {
-    pack: ({ nodeId, offsets }) => [
-      packInteger(nodeId),
-      packEntries(offsets, ({ epoch, offset }) => [packInteger(epoch), packUint64(offset)]),
-      ...packPositions(offsets),
-    ],
+    pack: ({ nodeId, offsets, counts }) => {
+      const positions = packPositions(offsets);
+      return [
+        packInteger(nodeId),
+        packEntries(offsets, ({ epoch, offset }) => [packInteger(epoch), packUint64(offset)]),
+        ...(positions.length > 0 || counts !== undefined ? [packList(positions)] : []),
+        ...(counts === undefined ? [] : [packList(counts.flatMap(packFinishedCounts))]),
+      ];
+    },
     read: (fields) => ({
       type: "commit_partition_offsets",
       nodeId: readNodeId(fields),
@@ -35,6 +40,7 @@ export const SOURCE_COMMANDS: FieldCodecs<SourceCommand> = {
           return { ...id, epoch: fields.integer(), offset: fields.uint64() };
         }),
       ),
+      ...(fields.hasMore && { counts: readCountList(fields.record()) }),
     }),
   },
   reset_partition_offset: {
@@ -78,12 +84,11 @@ export const SOURCE_COMMANDS: FieldCodecs<SourceCommand> = {
   },
 };
 
-/** [index of the offset, sequence, position, ...]; nothing without positions. */
+/** [index of the offset, sequence, position, ...] */
 function packPositions(offsets: readonly PartitionOffset[]): readonly Packed[] {
-  const packed = offsets.flatMap(({ position }, i) =>
+  return offsets.flatMap(({ position }, i) =>
     position === undefined ? [] : [packInteger(i), ...packPosition(position)]
   );
-  return packed.length === 0 ? [] : [packList(packed)];
 }
 
 function readPositions(
@@ -229,4 +234,24 @@ export function readLostRecords(fields: FieldReader): readonly LostRecords[] {
     losses.push({ nodeId: readNodeId(fields), afterOffset: fields.uint64() });
   }
   return losses;
+}
+
+export function packFinishedCounts(counts: FinishedCounts): readonly Packed[] {
+  const { pipelineId, delivered, filtered, dead } = counts;
+  return [packString(pipelineId), packInteger(delivered), packInteger(filtered), packInteger(dead)];
+}
+
+export function readFinishedCounts(fields: FieldReader): FinishedCounts {
+  return {
+    pipelineId: fields.string(),
+    delivered: fields.integer(),
+    filtered: fields.integer(),
+    dead: fields.integer(),
+  };
+}
+
+function readCountList(fields: FieldReader): readonly FinishedCounts[] {
+  const list: FinishedCounts[] = [];
+  while (fields.hasMore) list.push(readFinishedCounts(fields));
+  return list;
 }

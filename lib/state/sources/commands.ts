@@ -4,6 +4,7 @@
  * `inPartitionBatches` splits entries into commands that fit into the log.
  */
 import type { NodeId, Revision } from "../../base/mod.ts";
+import type { FinishedCounts } from "./finished_counts.ts";
 import type { SourcePosition } from "./source_offset_table.ts";
 
 export type PartitionId = { readonly sourceId: string; readonly partition: number };
@@ -27,6 +28,8 @@ export type CommitPartitionOffsets = {
   readonly type: "commit_partition_offsets";
   readonly nodeId: NodeId;
   readonly offsets: readonly PartitionOffset[];
+  /** Totals of the node with the records that these offsets pass. Ignored if an entry is refused. */
+  readonly counts?: readonly FinishedCounts[];
 };
 
 export type PartitionOffset = PartitionEpoch & {

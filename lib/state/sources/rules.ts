@@ -22,6 +22,7 @@ import type {
   ResetPartitionOffset,
   SettlePartitions,
 } from "./commands.ts";
+import type { FinishedCountTable } from "./finished_counts.ts";
 import {
   claimOwnership,
   forgetOwner,
@@ -42,6 +43,8 @@ export type SourceTables = {
   readonly offsets: SourceOffsetTable;
   readonly watermarks: WatermarkTable;
   readonly removedNodes: RemovedNodes;
+  readonly finishedCounts: FinishedCountTable;
+  readonly hasPipeline: (pipelineId: string) => boolean;
 };
 
 /** The outcome of a command, and the partitions of which it changed owner, epoch or earlier owners. */
@@ -79,8 +82,8 @@ export function settlePartitions(
 }
 
 export function commitPartitionOffsets(
-  { offsets: table }: SourceTables,
-  { nodeId, offsets }: CommitPartitionOffsets,
+  { offsets: table, finishedCounts, hasPipeline }: SourceTables,
+  { nodeId, offsets, counts = [] }: CommitPartitionOffsets,
 ): Outcome<CommitPartitionOffsets> {
   const applied = offsets.map(({ sourceId, partition, epoch, offset, position }) => {
     const current = table.get(sourceId)?.get(partition);
@@ -99,6 +102,9 @@ export function commitPartitionOffsets(
     }
     return true;
   });
+  if (!applied.includes(false)) {
+    for (const one of counts) if (hasPipeline(one.pipelineId)) finishedCounts.put(nodeId, one);
+  }
   return { ok: true, result: { applied } };
 }
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type NodeId, nodeId } from "../../base/mod.ts";
 import type { Command, Outcome } from "../command.ts";
-import { Replica, restore } from "../fixtures_test.ts";
+import { FULL_PIPELINE, Replica, restore } from "../fixtures_test.ts";
 import type { PartitionEpoch } from "./commands.ts";
 import {
   getLostRecords,
@@ -297,4 +297,27 @@ Deno.test("a refused deletion deletes no partition of the source", () => {
   });
   assert.equal(outcome.ok, false);
   assert.equal(replica.state.offsets.size, 3);
+});
+
+Deno.test("counts are stored with offsets, outlive their node, and are deleted with the pipeline", () => {
+  const partition = new Partition();
+  const pipelineId = FULL_PIPELINE.id;
+  partition.apply({ type: "create_pipeline", spec: FULL_PIPELINE });
+  partition.claim(ONE);
+  const { epoch } = partition;
+  const countsOf = (delivered: number) => ({ pipelineId, delivered, filtered: 1, dead: 2 });
+  const commit = (delivered: number) =>
+    partition.apply({
+      type: "commit_partition_offsets",
+      nodeId: ONE,
+      offsets: [{ ...P0, epoch, offset: BigInt(delivered + 3) }],
+      counts: [countsOf(delivered)],
+    });
+  commit(5);
+  partition.claim(TWO);
+  commit(9);
+  partition.apply({ type: "forget_node", nodeId: ONE });
+  assert.deepEqual(restore(partition.state).finishedCounts.get(pipelineId)?.get(ONE), countsOf(5));
+  partition.apply({ type: "delete_pipeline", pipelineId, force: true, expectedVersion: 0n });
+  assert.equal(partition.state.finishedCounts.get(pipelineId), undefined);
 });

@@ -17,7 +17,12 @@ export async function checkRecords(context: StormContext): Promise<string> {
   for (const pipeline of context.pipelines) {
     checkSink(pipeline);
     const deadCount = await checkLedger(pipeline, context);
-    await checkDeadLetters(context.cluster, pipeline.id, deadCount);
+    // The dead letters of a lost disk are still counted, but cannot be listed.
+    const gone = context.losses.reduce(
+      (sum, loss) => sum + (loss.finished.get(pipeline.id)?.dead ?? 0),
+      0,
+    );
+    await checkDeadLetters(context.cluster, pipeline.id, deadCount - gone);
   }
   const lost = context.losses.flatMap(({ records }) => [...records.values()]);
   assert.ok(lost.length > 0, "the lost disk had no records that only it had");
@@ -52,24 +57,19 @@ async function checkLedger(pipeline: StormPipeline, context: StormContext): Prom
 }
 
 function countExpected(
-  { id, partitions }: StormPipeline,
+  { partitions }: StormPipeline,
   { sources, losses }: StormContext,
 ): Counts {
   const sum = { accepted: 0, delivered: 0, filtered: 0, dead: 0 };
-  const add = (counts: Counts, sign: 1 | -1) => {
-    for (const name of Object.keys(sum) as (keyof Counts)[]) sum[name] += sign * counts[name];
+  const add = (counts: Counts) => {
+    for (const name of Object.keys(sum) as (keyof Counts)[]) sum[name] += counts[name];
   };
   for (const { name, options: { recordCount } } of sources) {
     if (!partitions.includes(name)) continue;
     const lost = new Set(losses.flatMap(({ records }) => records.get(name) ?? []));
     const indexes = Array.from({ length: recordCount }, (_, index) => index)
       .filter((index) => !lost.has(index));
-    add({ accepted: indexes.length, ...countFates(indexes) }, 1);
-  }
-  // What a removed node has counted is gone with it.
-  for (const { finished } of losses) {
-    const counts = finished.get(id);
-    if (counts !== undefined) add(counts, -1);
+    add({ accepted: indexes.length, ...countFates(indexes) });
   }
   return sum;
 }

@@ -1,0 +1,42 @@
+import { type NodeId, PARTITION_BATCH_LIMITS } from "../../base/mod.ts";
+import type { Partition, RecordBuffer } from "../../buffer/mod.ts";
+import type { ControlPlane } from "../../node/api.ts";
+import type { FinishedCounts } from "../../state/mod.ts";
+
+export type ReplicatedCountsOptions = {
+  readonly nodeId: NodeId;
+  readonly plane: Pick<ControlPlane, "localState">;
+  readonly buffer: RecordBuffer;
+};
+
+const NONE = { delivered: 0, filtered: 0, dead: 0 } as const;
+
+/** Tracks which ledgers of this node differ from their copy in the replicated state. */
+export class ReplicatedCounts {
+  /** A follower's own state can be behind what it has committed. */
+  readonly #committed = new Map<string, FinishedCounts>();
+
+  constructor(private readonly options: ReplicatedCountsOptions) {}
+
+  /** Returns the counts to commit with these offsets, as many as fit into one command. */
+  findChanged(offsets: Iterable<readonly [Partition, bigint]>): readonly FinishedCounts[] {
+    const { nodeId, buffer, plane: { localState: { pipelines, finishedCounts } } } = this.options;
+    const changed: FinishedCounts[] = [];
+    for (const [pipelineId, totals] of buffer.totalsAfter(offsets)) {
+      if (pipelines.get(pipelineId) === undefined) continue;
+      const { delivered, filtered } = totals;
+      // Negative while a dead letter is replayed before the offset has passed its record.
+      const dead = Math.max(0, totals.dead);
+      const known = this.#committed.get(pipelineId) ??
+        finishedCounts.get(pipelineId)?.get(nodeId) ?? NONE;
+      if (known.delivered !== delivered || known.filtered !== filtered || known.dead !== dead) {
+        changed.push({ pipelineId, delivered, filtered, dead });
+      }
+    }
+    return changed.slice(0, PARTITION_BATCH_LIMITS.pipelines);
+  }
+
+  onCommitted(counts: readonly FinishedCounts[]): void {
+    for (const one of counts) this.#committed.set(one.pipelineId, one);
+  }
+}
