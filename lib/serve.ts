@@ -4,7 +4,6 @@ import { randomHex, systemClock, systemRng, systemTimers } from "./base/system.t
 import { commandLine, EXIT, type VersionInfo } from "./cli/mod.ts";
 import type { Config } from "./config/mod.ts";
 import {
-  AbandonedOffsets,
   ClusterRecords,
   Dispatcher,
   findMissingRecords,
@@ -61,7 +60,6 @@ type Components = {
   dispatcher?: Dispatcher;
   sources?: SourceManager;
   clusterRecords?: ClusterRecords;
-  abandonedOffsets?: AbandonedOffsets;
   pipelineFiles?: PipelineFiles;
   grpc?: GrpcServer;
   http?: HttpServer;
@@ -251,13 +249,6 @@ async function start(
     readUsage: async () => ({ version, httpUrl, ...await readNodeUsage(node.dataDir) }),
   });
   components.clusterRecords = clusterRecords;
-  components.abandonedOffsets = AbandonedOffsets.watch({
-    ...system,
-    plane,
-    records,
-    clusterRecords,
-    logger,
-  });
   const memory = new MemoryGuard(config.limits.memoryThreshold, systemClock);
   components.grpc = await startGrpcServer({
     ...system,
@@ -320,7 +311,6 @@ function logAddresses(
 async function stop(components: Components, logger: Logger): Promise<void> {
   components.pipelineFiles?.stop();
   await components.grpc?.stop(STOP_GRACE_MS);
-  components.abandonedOffsets?.stop();
   await components.sources?.stop();
   await components.dispatcher?.stop(STOP_GRACE_MS);
   await components.records?.stop();

@@ -17,7 +17,6 @@ export {
   CREDIT_TTL_MS,
   type CreditPriority,
 } from "../buffer/mod.ts";
-export { AbandonedOffsets } from "./cluster/abandoned_offsets.ts";
 export {
   ClusterRecords,
   type ClusterRecordsOptions,

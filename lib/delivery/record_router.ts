@@ -208,7 +208,10 @@ export class RecordRouter {
 
   async #claim(sourceId: string, numbers: readonly number[]): Promise<readonly Partition[]> {
     const ids = numbers.map((partition) => ({ sourceId, partition }));
-    const { nodeId } = this.#options;
+    const { nodeId, plane } = this.#options;
+    await this.refresh();
+    // A source that has not stopped yet must not bring back the partitions of a deleted pipeline.
+    if (this.pipelines.allPipelinesOf(plane.localState, sourceId).length === 0) return [];
     // The leader refuses to replace an owner that is alive.
     const owners = await this.#owners.findOwners(ids, (owner) => owner !== nodeId);
     if (!owners.some(({ owner }) => owner === nodeId) || !await this.#lease.renewIfExpired()) {

@@ -60,7 +60,7 @@ export function registerServices(
   const warnings = access?.warnings ?? (() => []);
   addClusterStatus(methods, protos.admin, context, dependencies.version, warnings);
   addMembers(methods, protos.admin, context, dependencies.removeNode);
-  addPipelineAdmin(methods, protos.admin, context);
+  addPipelineAdmin(methods, protos.admin, context, dependencies.offsets);
   addPipelineSummaries(methods, protos.admin, context);
   if (deadRecords !== undefined) addDeadRecords(methods, protos.admin, deadRecords);
   if (taps !== undefined) addTap(methods, protos.admin, context, taps);

@@ -108,6 +108,8 @@ export const DELIVERY_LIMITS = {
   statusTimeoutMs: 1_000,
   /** How long records of a removed stage wait for it to return before they become dead letters. */
   removedStageGraceMs: 5_000,
+  /** How long a request waits for partitions to be released, which needs their records finished. */
+  releaseWaitMs: 4_000,
 } as const;
 
 /** Delivery limits of one node. Tests use smaller ones. */

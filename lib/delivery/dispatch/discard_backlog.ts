@@ -9,16 +9,20 @@ export async function discardBacklog(
 ): Promise<void> {
   const { buffer, writer } = records;
   const { batchRecords, batchBytes } = DELIVERY_LIMITS;
-  const error = `pipeline ${JSON.stringify(pipelineId)} was deleted`;
   for (const source of buffer.sources()) {
     for (const partition of source.partitions()) {
       while (hasSpace()) {
         const limits = { records: batchRecords, bytes: batchBytes };
         const slice = partition.take(pipelineId, limits);
         if (slice === undefined) break;
-        await writer.giveUp(partition, slice, { stageId: "", error });
+        await writer.giveUp(partition, slice, deletedPipeline(pipelineId));
       }
       records.onProgress(partition);
     }
   }
+}
+
+/** Stage and reason of such dead letters. */
+export function deletedPipeline(id: string): { readonly stageId: string; readonly error: string } {
+  return { stageId: "", error: `pipeline ${JSON.stringify(id)} was deleted` };
 }

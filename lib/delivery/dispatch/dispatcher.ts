@@ -306,7 +306,10 @@ export class Dispatcher {
     if (this.#discarding.has(pipelineId)) return;
     this.#discarding.add(pipelineId);
     try {
-      await sleep(timers, removedStageGraceMs, this.#abort.signal);
+      // The offsets of built-in sources are deleted with their pipeline, so it cannot continue.
+      const isFinal = runner?.routes.spec.stages
+        .some(({ stageType, builtin }) => stageType === "source" && builtin !== "");
+      if (!isFinal) await sleep(timers, removedStageGraceMs, this.#abort.signal);
       // After a start this node can lag behind, so only a linearizable read proves the deletion.
       const exists = await plane.read(
         ({ pipelines }) => pipelines.get(pipelineId) !== undefined,

@@ -19,6 +19,7 @@ import {
   type SourceCounts,
 } from "./batch_run.ts";
 import { DeadLetterStage } from "./dead_letter_stage.ts";
+import { deletedPipeline } from "./discard_backlog.ts";
 import { Overflow } from "./overflow.ts";
 import { retryPolicyOf } from "./retry_policy.ts";
 import type { SendPermission } from "./stage_calls.ts";
@@ -311,6 +312,9 @@ export class PipelineRunner {
       try {
         result = await run.run(await this.#load(partition, slice));
       } catch (error) {
+        if (this.#isClosed && !this.options.signal.aborted) {
+          return await writer.giveUp(partition, slice, deletedPipeline(slice.pipelineId));
+        }
         // The pipeline has changed: the batch starts again at its first stage.
         if (error instanceof ConveyorError && error.code === "aborted") continue;
         throw error;

@@ -14,8 +14,6 @@ type CompiledPipeline = { readonly spec: PipelineSpec; readonly routes: Pipeline
 
 /** The pipelines of the replicated state, compiled when they change. */
 export class PipelineView {
-  /** Called when a pipeline was deleted. */
-  onRemoved: (routes: PipelineRoutes, state: ReplicatedState) => void = () => {};
   #pipelines = new Map<string, CompiledPipeline>();
   #revision: Revision = -1;
   /** Whether some pipelines belong to one node. */
@@ -85,11 +83,9 @@ export class PipelineView {
     }
     hasChanged ||= pipelines.size !== this.#pipelines.size;
     if (!hasChanged) return false;
-    const removed = [...this.#pipelines].filter(([id]) => !pipelines.has(id));
     this.#pipelines = pipelines;
     this.hasFixedNodes = [...pipelines.values()].some(({ spec }) => spec.nodeId > 0);
     this.#cachedRoutes.clear();
-    for (const [, { routes }] of removed) this.onRemoved(routes, state);
     return true;
   }
 }

@@ -39,6 +39,7 @@ export class PartitionRun {
 
   /** Whether the offset can have been reset since the start. */
   get isOutdated(): boolean {
+    if (this.#abort.signal.aborted) return true;
     return this.partition !== undefined && this.partition.epoch !== this.#epoch;
   }
 
@@ -103,6 +104,9 @@ export class PartitionRun {
     const { partition, number } = this;
     const last = records.at(-1);
     if (last === undefined) return;
+    // Records from the old position would move the new offset past those that are to be read again.
+    if (this.isOutdated) this.stop();
+    this.#abort.signal.throwIfAborted();
     const isNumbered = partition !== undefined && last.sequence > 0n;
     if (isNumbered) {
       router.positions.add(partition, { sequence: last.sequence, bytes: last.position });

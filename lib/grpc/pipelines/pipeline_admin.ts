@@ -9,7 +9,6 @@ import {
   type StoreCommand,
 } from "../../state/mod.ts";
 import { validateNode } from "../../steps/mod.ts";
-import type { DeletePipelineResponse } from "../../../proto/gen/conveyor_etl/router/DeletePipelineResponse.ts";
 import type { GetPipelineResponse } from "../../../proto/gen/conveyor_etl/router/GetPipelineResponse.ts";
 import type { RouterAdminDefinition } from "../../../proto/gen/conveyor_etl/router/RouterAdmin.ts";
 import type { UpdatePipelineResponse } from "../../../proto/gen/conveyor_etl/router/UpdatePipelineResponse.ts";
@@ -19,6 +18,7 @@ import { encodeResponse } from "../rpc/encoding/codec.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { requireId } from "../rpc/validation.ts";
+import { deletePipeline, type OffsetDeletion } from "./delete_pipeline.ts";
 import { getHosting, type Hosting } from "./hosting.ts";
 import * as requests from "./requests.ts";
 import { toPipelineConfig, toPipelineStatus } from "./responses.ts";
@@ -28,9 +28,14 @@ export function addPipelineAdmin(
   methods: MethodRegistrar,
   definition: RouterAdminDefinition,
   context: HandlerContext,
+  offsets: OffsetDeletion,
 ): void {
   addCreateAndUpdate(methods, definition, context);
-  addDelete(methods, definition, context);
+  methods.unary(
+    definition.DeletePipeline,
+    (request, call) =>
+      deletePipeline(context, offsets, requests.parseDeletePipeline(request), call),
+  );
   addEnableAndDisable(methods, definition, context);
   addPauseAndResume(methods, definition, context);
   addQueries(methods, definition, context);
@@ -60,31 +65,6 @@ function addCreateAndUpdate(
       return { success: true, version };
     },
   );
-}
-
-/** If the pipeline is in use, existing clients expect the error in the response, not as status. */
-function addDelete(
-  methods: MethodRegistrar,
-  { DeletePipeline }: RouterAdminDefinition,
-  { plane, progress }: HandlerContext,
-): void {
-  methods.unary(DeletePipeline, async (request, call): Promise<DeletePipelineResponse> => {
-    const command = requests.parseDeletePipeline(request);
-    const pending = command.force ? undefined : await progress.pending(command.pipelineId);
-    if (pending !== undefined && pending.records > 0) {
-      const id = JSON.stringify(command.pipelineId);
-      const error = `pipeline ${id} has ${pending.records} pending records; ` +
-        "disable it with drain first, or use force";
-      return { success: false, error };
-    }
-    try {
-      await plane.propose(command, call);
-      return { success: true };
-    } catch (error) {
-      if (isFailedPrecondition(error)) return { success: false, error: error.message };
-      throw error;
-    }
-  });
 }
 
 function addEnableAndDisable(
@@ -210,10 +190,6 @@ async function validateOnly(
   );
   if (refusal !== undefined) throw new ConveyorError(refusal.code, refusal.message);
   return unchanged?.version ?? (existing?.version ?? 0) + 1;
-}
-
-function isFailedPrecondition(error: unknown): error is ConveyorError {
-  return error instanceof ConveyorError && error.code === "failed_precondition";
 }
 
 /** Empty if all nodes have answered. */

@@ -2,6 +2,7 @@ import { loadProtos } from "../../../grpc/rpc/protos.ts";
 import { type ClusterClient, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";
+import { escapeControlCharacters } from "../../format.ts";
 import type { Io } from "../../io.ts";
 import { printResult } from "../../output.ts";
 
@@ -11,7 +12,7 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
     servers,
     io,
     (client) =>
-      kind === "checkpoint" ? deleteCheckpoint(client, id) : deletePipeline(client, id, force),
+      kind === "checkpoint" ? deleteCheckpoint(client, id) : deletePipeline(client, id, force, io),
   );
   const data = kind === "checkpoint" ? { service_id: id } : { pipeline_id: id };
   printResult(io, invocation, { ...data, action: "deleted" }, () => `${kind} ${id} deleted`);
@@ -22,10 +23,12 @@ async function deletePipeline(
   client: ClusterClient,
   pipeline_id: string,
   force: boolean,
+  io: Io,
 ): Promise<void> {
   const { DeletePipeline } = loadProtos().admin;
   const { success, error } = await client.call(DeletePipeline, { pipeline_id, force });
   if (!success) throw new CommandError(error);
+  if (error !== "") io.err(`${escapeControlCharacters(error)}\n`);
 }
 
 async function deleteCheckpoint(client: ClusterClient, service_id: string): Promise<void> {

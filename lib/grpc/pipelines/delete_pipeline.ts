@@ -1,0 +1,70 @@
+import { ConveyorError } from "../../base/mod.ts";
+import type { ClusterRecords } from "../../delivery/mod.ts";
+import type { DeletePipeline } from "../../state/mod.ts";
+import type { DeletePipelineResponse } from "../../../proto/gen/conveyor_etl/router/DeletePipelineResponse.ts";
+import type { Call } from "../rpc/call.ts";
+import type { HandlerContext } from "../rpc/handler_context.ts";
+import { retryUntilReleased } from "../rpc/retry_until_released.ts";
+
+export type OffsetDeletion = Pick<ClusterRecords, "deleteOffsets">;
+
+/**
+ * Deletes a pipeline, and the offsets of its built-in sources. If the pipeline is in use, existing
+ * clients expect the error in the response, not as status.
+ */
+export async function deletePipeline(
+  context: HandlerContext,
+  offsets: OffsetDeletion,
+  command: DeletePipeline,
+  call: Call,
+): Promise<DeletePipelineResponse> {
+  const { plane, progress } = context;
+  const { pipelineId, force } = command;
+  const pending = force ? 0 : (await progress.pending(pipelineId)).records;
+  if (pending > 0) {
+    const error = `pipeline ${JSON.stringify(pipelineId)} has ${pending} pending records; ` +
+      "disable it with drain first, or use force";
+    return { success: false, error };
+  }
+  const stages = await plane.read(
+    ({ pipelines }) => pipelines.get(pipelineId)?.spec.stages ?? [],
+    { consistency: "linearizable", signal: call.signal },
+  );
+  try {
+    await plane.propose(command, call);
+  } catch (error) {
+    if (!(error instanceof ConveyorError) || error.code !== "failed_precondition") throw error;
+    return { success: false, error: error.message };
+  }
+  const warnings = await Promise.all(
+    stages.filter(({ stageType, builtin }) => stageType === "source" && builtin !== "")
+      .map(({ selector }) => deleteOffsets(context, offsets, pipelineId, selector.serviceName)),
+  );
+  return { success: true, error: warnings.flat().join("; ") };
+}
+
+/** Returns a warning if the offsets remain. Continues if the client cancels its call. */
+async function deleteOffsets(
+  context: HandlerContext,
+  offsets: OffsetDeletion,
+  pipelineId: string,
+  sourceId: string,
+): Promise<string[]> {
+  try {
+    await retryUntilReleased(context, async () => {
+      const isCreatedAgain = await context.plane.read(
+        ({ pipelines }) => pipelines.get(pipelineId) !== undefined,
+        { consistency: "linearizable" },
+      );
+      if (!isCreatedAgain) await offsets.deleteOffsets(sourceId, undefined, {});
+    });
+    return [];
+  } catch (error) {
+    if (!(error instanceof ConveyorError)) throw error;
+    const warning =
+      `the offsets of source ${JSON.stringify(sourceId)} remain (${error.message}); ` +
+      `run offsets delete ${sourceId} later`;
+    context.logger.warn(warning);
+    return [warning];
+  }
+}
