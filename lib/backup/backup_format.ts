@@ -66,10 +66,14 @@ export function* encodeBackup(info: BackupInfo, state: FrozenState): Generator<U
 export async function decodeBackup(
   chunks: AsyncIterable<Uint8Array>,
   name: string,
+  onContent: (content: Uint8Array) => void = () => {},
 ): Promise<Backup> {
   const decoder = new SnapshotDecoder();
   try {
-    const info = await verifyBackup(chunks, name, (content) => decoder.push(content));
+    const info = await verifyBackup(chunks, name, (content) => {
+      decoder.push(content);
+      onContent(content);
+    });
     return { info, state: decoder.finish() };
   } catch (error) {
     const isDamage = error instanceof FatalError ||

@@ -1,7 +1,7 @@
 import { join } from "@std/path";
 import { ConveyorError, FatalError, NODE_LIMITS, type NodeId, nodeId } from "../base/mod.ts";
 import { type RecoveredNode, recoverNode } from "../node/mod.ts";
-import { decodeCommand } from "../state/mod.ts";
+import { decodeCommand, nextState, type ReplicatedState } from "../state/mod.ts";
 import { type DataDir, IdentityFile, openDataDir, RESTORED_BACKUP } from "../storage/mod.ts";
 
 /** Content of a valid data directory. */
@@ -134,9 +134,9 @@ async function readFindings(path: string, expectedNodeId: NodeId | undefined): P
   try {
     const identity = dir.identity.get();
     const recovered = await recoverNode(dir, identity, NODE_LIMITS);
-    const { raft, state, snapshot } = recovered;
+    const { raft, snapshot } = recovered;
     const committed = recovered.position.index;
-    applyUncommitted(recovered);
+    const state = applyUncommitted(recovered);
     return {
       node_id: identity.nodeId,
       incarnation: identity.incarnation,
@@ -158,15 +158,16 @@ async function readFindings(path: string, expectedNodeId: NodeId | undefined): P
 }
 
 /** Applies the entries that a starting node does not apply yet. Throws FatalError if it cannot. */
-export function applyUncommitted({ raft, state }: RecoveredNode): void {
+export function applyUncommitted({ raft, state }: RecoveredNode): ReplicatedState {
   for (const { index, kind, data } of raft.entries) {
     if (kind !== "command") continue;
     try {
-      state.apply(decodeCommand(data), index);
+      state = nextState(state, state.apply(decodeCommand(data), index));
     } catch (error) {
       throw new FatalError(`log entry ${index} cannot be applied: ${error}`);
     }
   }
+  return state;
 }
 
 function count(items: Iterable<unknown>): number {

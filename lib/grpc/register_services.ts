@@ -70,7 +70,13 @@ export function registerServices(
 
   const { backups, version } = dependencies;
   if (backups !== undefined) {
-    addBackupService(methods, protos.backup, context, new Snapshots(backups, context, version));
+    addBackupService(
+      methods,
+      protos.backup,
+      context,
+      new Snapshots(backups, context, version),
+      dependencies.offsets,
+    );
   }
 
   if (access !== undefined) {

@@ -228,6 +228,7 @@ function removerOf(plane: ControlPlane): RemoveNode {
 
 function changesOf(plane: ControlPlane): OffsetChanges {
   return {
+    releaseAll: () => Promise.resolve(),
     resetOffset: async (command, options) => void await plane.propose(command, options),
     deleteOffsets: async (sourceId, partition, options) => {
       const { result } = await plane.propose(

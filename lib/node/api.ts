@@ -182,6 +182,12 @@ export interface ControlPlane {
    */
   propose<C extends Command>(command: C, options?: CallOptions): Promise<Committed<C>>;
 
+  /**
+   * Replicates data that exceeds a log entry, for the command that `publish` proposes. Drops the data if
+   * `publish` fails. Throws like `propose`.
+   */
+  upload<T>(data: Uint8Array, publish: PublishUpload<T>, options: CallOptions): Promise<T>;
+
   /** Saves a checkpoint of any size atomically. Throws like `propose`. */
   saveCheckpoint(
     checkpoint: NewCheckpoint,
@@ -268,3 +274,7 @@ export interface ControlPlane {
     topic?: MemberTopic,
   ): void;
 }
+
+export type PublishUpload<T> = (
+  staged: { readonly uploadId: string; readonly parts: number },
+) => Promise<T>;

@@ -33,6 +33,7 @@ import type {
   NewCheckpoint,
   OwnerConfirmation,
   OwnershipListener,
+  PublishUpload,
   ReadOptions,
   Registration,
   SidecarHeartbeat,
@@ -199,6 +200,10 @@ export class NodeControlPlane implements ControlPlane {
     if (command.type !== "register") return GROWING_COMMANDS.has(command.type);
     // A repeated registration replaces the previous one.
     return this.#options.applier.state.services.get(command.service.serviceId) === undefined;
+  }
+
+  upload<T>(data: Uint8Array, publish: PublishUpload<T>, options: CallOptions): Promise<T> {
+    return this.#uploader.upload(data, publish, options);
   }
 
   saveCheckpoint(

@@ -7,11 +7,18 @@ import {
   NODE_LIMITS,
   type NodeId,
   type NodeLimits,
+  type Revision,
   type Rng,
   type Timers,
 } from "../base/mod.ts";
 import { type Member, RaftCore, type RaftStatus } from "../raft/mod.ts";
-import { checkFeature, type Command, encodeCommand, type ReplicatedState } from "../state/mod.ts";
+import {
+  checkFeature,
+  type Command,
+  encodeCommand,
+  type EventHistory,
+  type ReplicatedState,
+} from "../state/mod.ts";
 import {
   dataLossAdvice,
   type IdentityStore,
@@ -269,10 +276,8 @@ export class Node {
         this.#driver.restore(snapshot, () => {
           const { position } = snapshot;
           this.#applier.replace(state, position);
-          this.#serviceWatches.replaceState(position.index, state.services.toArray(), history);
+          this.#onStateReplaced(history);
           this.#stats.onSnapshotRestored(snapshot);
-          this.#assignmentWatches.onStateReplaced();
-          this.#ownershipWatches.onStateReplaced();
           this.#snapshotTaker.onRestored(position.index);
           this.#updateTransport();
           logger.info("received a snapshot", { index: position.index });
@@ -311,6 +316,7 @@ export class Node {
 
   #addListeners(): void {
     this.#applier.onApplied((entry, result) => {
+      if (result?.backup !== undefined) this.#onBackupRestored(entry.index);
       const event = result?.event;
       this.#serviceWatches.advance(entry.index, event);
       if (event !== undefined) this.#leases.onEvent(event);
@@ -337,6 +343,24 @@ export class Node {
       }
       this.#logStatus(status, previous);
     });
+  }
+
+  #onStateReplaced(history: EventHistory): void {
+    const { index, state } = this.#applier;
+    this.#serviceWatches.replaceState(index, state.services.toArray(), history);
+    this.#assignmentWatches.onStateReplaced();
+    this.#ownershipWatches.onStateReplaced();
+  }
+
+  /** Ends the watches of services, and grants full leases. */
+  #onBackupRestored(revision: Revision): void {
+    this.#options.logger.warn("replaced the state with a backup", { revision });
+    this.#onStateReplaced({ afterRevision: revision, events: [] });
+    if (!this.#leadership.status.ready || this.#isStopping) return;
+    for (const manager of [this.#leases, this.#sidecars]) {
+      manager.stop();
+      manager.start();
+    }
   }
 
   #leaderManagers() {

@@ -14,6 +14,7 @@ import {
   decodeCommand,
   estimateEventBytes,
   type EventHistory,
+  nextState,
   ReplicatedState,
   type ServiceEvent,
   SnapshotDecoder,
@@ -130,7 +131,7 @@ class Replay {
   position: LogPosition;
 
   constructor(
-    readonly state: ReplicatedState,
+    public state: ReplicatedState,
     { afterRevision, events }: EventHistory,
     snapshot: StoredSnapshot | undefined,
     limits: HistoryLimits,
@@ -153,8 +154,10 @@ class Replay {
       return;
     }
     if (entry.kind === "command") {
-      const { event } = this.state.apply(decodeCommand(entry.data), entry.index);
-      if (event !== undefined) this.history.push(event);
+      const result = this.state.apply(decodeCommand(entry.data), entry.index);
+      this.state = nextState(this.state, result);
+      if (result.event !== undefined) this.history.push(result.event);
+      if (result.backup !== undefined) this.history.reset(entry.index, []);
     }
     this.position = { index: entry.index, term: entry.term };
   }

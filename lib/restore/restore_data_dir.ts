@@ -51,13 +51,12 @@ async function readNode(
     }
     const recovered = await recoverNode(dir, dir.identity.get(), NODE_LIMITS);
     // An entry that only this node has may have been acknowledged by a majority that is lost.
-    applyUncommitted(recovered);
-    const { state, raft } = recovered;
+    const state = applyUncommitted(recovered);
     const info = {
       version,
       featureVersion: state.featureVersion,
       clusterId,
-      revision: raft.lastIndex,
+      revision: recovered.raft.lastIndex,
       term,
       createdAt: clock.wall(),
       services: state.services.size,

@@ -10,6 +10,7 @@ import type { GroupCommand, GroupMembership } from "./groups/commands.ts";
 import type { PipelineCommand, PipelineVersion } from "./pipelines/commands.ts";
 import type { ServiceCommand, ServiceRegistration } from "./services/commands.ts";
 import type { SidecarCommand, SidecarRegistration } from "./sidecars/commands.ts";
+import type { RestoreState } from "./snapshot/commands.ts";
 import type { DeletedOffsets, PartitionResults, SourceCommand } from "./sources/commands.ts";
 import type { TokenCommand } from "./tokens/commands.ts";
 
@@ -18,6 +19,7 @@ export type Command =
   | GroupCommand
   | PipelineCommand
   | RaiseFeatureVersion
+  | RestoreState
   | ServiceCommand
   | SidecarCommand
   | SourceCommand
@@ -91,6 +93,7 @@ const RESULT_FIELDS = {
   delete_checkpoint: "changed",
   pause_pipeline: "changed",
   resume_pipeline: "changed",
+  restore_state: "changed",
   create_token: "changed",
   revoke_token: "changed",
   raise_feature_version: "changed",

@@ -11,6 +11,7 @@ import { GROUP_COMMANDS } from "./groups/codec.ts";
 import { PIPELINE_COMMANDS } from "./pipelines/codec.ts";
 import { SERVICE_COMMANDS } from "./services/codec.ts";
 import { SIDECAR_COMMANDS } from "./sidecars/codec.ts";
+import { RESTORE_COMMANDS } from "./snapshot/restore_command.ts";
 import { SOURCE_COMMANDS } from "./sources/codec.ts";
 import { TOKEN_COMMANDS } from "./tokens/codec.ts";
 import type { CommandsByType, FieldCodecs } from "./encoding/command_fields.ts";
@@ -66,6 +67,7 @@ const TYPE_NUMBERS: Readonly<Record<CommandType, number>> = {
   delete_checkpoint: 36,
   pause_pipeline: 37,
   resume_pipeline: 38,
+  restore_state: 39,
   create_token: 60,
   revoke_token: 61,
   raise_feature_version: 70,
@@ -80,6 +82,7 @@ const FIELDS: FieldCodecs<Command> = {
   ...FEATURE_COMMANDS,
   ...GROUP_COMMANDS,
   ...PIPELINE_COMMANDS,
+  ...RESTORE_COMMANDS,
   ...SERVICE_COMMANDS,
   ...SIDECAR_COMMANDS,
   ...SOURCE_COMMANDS,

@@ -24,7 +24,11 @@ export { decodeCommand, decodeProposal, encodeCommand, stampCommand } from "./co
 export { decodeOutcome, encodeOutcome } from "./outcome_codec.ts";
 export * from "./event.ts";
 export type * from "./features/commands.ts";
-export { checkFeature, FEATURE_VERSION } from "./features/feature_version.ts";
+export {
+  checkFeature,
+  FEATURE_VERSION,
+  requireFeatureVersion,
+} from "./features/feature_version.ts";
 export type * from "./groups/commands.ts";
 export type { ConsumerGroup, ConsumerGroupMember } from "./groups/group.ts";
 export { planPartitions } from "./groups/partition_plan.ts";
@@ -69,6 +73,7 @@ export * from "./sidecars/sidecar.ts";
 export { SnapshotDecoder } from "./snapshot/decoder.ts";
 export { encodeSnapshot } from "./snapshot/encoder.ts";
 export { estimateEventBytes, type EventHistory } from "./snapshot/event_history.ts";
+export { nextState } from "./snapshot/next_state.ts";
 export { restoredState } from "./snapshot/restored_state.ts";
 export { fingerprint } from "./snapshot/fingerprint.ts";
 export { inPartitionBatches } from "./sources/batches.ts";

@@ -34,6 +34,7 @@ import {
   type ReadonlySidecarTable,
   SidecarTable,
 } from "./sidecars/sidecar_table.ts";
+import { restoreState } from "./snapshot/restore_command.ts";
 import type { PartitionId } from "./sources/commands.ts";
 import {
   FinishedCountTable,
@@ -61,6 +62,8 @@ export type ApplyResult = {
   readonly sidecarChanges: SidecarChanges | undefined;
   /** Source partitions with another owner, epoch or other earlier owners. */
   readonly ownershipChanges: readonly PartitionId[];
+  /** A snapshot that replaces the state; see `nextState`. */
+  readonly backup?: readonly Uint8Array[];
 };
 
 /** The result of one entity's rules. */
@@ -70,6 +73,7 @@ type CommandEffect = {
   readonly sidecarChanges?: SidecarChanges | undefined;
   readonly pipelineChange?: PipelineChange | undefined;
   readonly ownershipChanges?: readonly PartitionId[];
+  readonly backup?: readonly Uint8Array[];
 };
 
 const NO_CHANGES: readonly PartitionId[] = [];
@@ -226,7 +230,8 @@ export class ReplicatedState {
     const sidecarChanges = pipelineChange === undefined
       ? effect.sidecarChanges
       : this.#updateAssignments(pipelineChange);
-    return { outcome, event, sidecarChanges, ownershipChanges };
+    const result = { outcome, event, sidecarChanges, ownershipChanges };
+    return effect.backup === undefined ? result : { ...result, backup: effect.backup };
   }
 
   /** O(n), but copies only pointers: a few milliseconds for 200,000 services. */
@@ -368,6 +373,8 @@ export class ReplicatedState {
         return { outcome: sources.clearLost(this.#sourceTables(), command) };
       case "delete_offsets":
         return sources.deleteOffsets(this.#sourceTables(), command);
+      case "restore_state":
+        return restoreState(this.#offsets, this.#checkpoints, command);
       case "create_token":
         return { outcome: tokens.createToken(this.#tokens, command, context) };
       case "revoke_token":

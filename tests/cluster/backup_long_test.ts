@@ -1,6 +1,7 @@
 // Backups of real nodes, which are then destroyed and restored.
 
 import assert from "node:assert/strict";
+import { status as Code } from "@grpc/grpc-js";
 import { join } from "@std/path";
 import { type ClusterNode, withCluster } from "../support/cluster.ts";
 import { GrpcClient } from "../support/grpc_client.ts";
@@ -11,7 +12,9 @@ import { retry, until } from "../support/until.ts";
 import { createPipeline } from "../support/user_pipelines.ts";
 import { collectPayloads, UserService } from "../support/user_services.ts";
 
-const { Heartbeat } = PROTOS.registry;
+const { CreateSnapshot, RestoreSnapshot } = PROTOS.backup;
+const { PausePipeline, ResumePipeline } = PROTOS.admin;
+const { Heartbeat, ListServices, Register, WatchServices } = PROTOS.registry;
 const { GetSourceOffset } = PROTOS.checkpoint;
 
 async function runSuccessfully(args: readonly string[], server?: string): Promise<string> {
@@ -98,7 +101,7 @@ testOutgoingCalls(
         assert.equal((await heartbeats.first(1))[0]?.acknowledged, false);
         heartbeats.stream.end();
         assert.ok((await node.register(registerRequest("client"))).success);
-        const watch = node.watch(PROTOS.registry.WatchServices, { start_revision: lastRevision });
+        const watch = node.watch(WatchServices, { start_revision: lastRevision });
         assert.match((await watch.ended).details, /start_revision/);
 
         received.length = 0;
@@ -152,6 +155,65 @@ testOutgoingCalls(
         using successor = new GrpcClient(cluster.node(3).addresses.grpc);
         await push(successor, 51, 60);
         await waitForOffset(successor, 60);
+      } finally {
+        sink.crash();
+      }
+    }),
+);
+
+testOutgoingCalls(
+  "a running cluster returns to a snapshot once no record waits",
+  () =>
+    withCluster({}, async (cluster) => {
+      const received: string[] = [];
+      const sink = await UserService.sink(collectPayloads((some) => void received.push(...some)));
+      using client = new GrpcClient((await cluster.follower()).addresses.grpc);
+      using owner = new GrpcClient((await cluster.leader()).addresses.grpc);
+      const [snapshot, pipeline] = [{ snapshot_id: "before" }, { pipeline_id: "p" }];
+      const register = (id: string) =>
+        retry(
+          `${id} is registered`,
+          () =>
+            client.call(Register, { ...registerRequest(id), heartbeat_interval: { seconds: 600 } }),
+        );
+      const checkServices = (node: ClusterNode) =>
+        retry(`node ${node.id} has the restored state`, async () => {
+          const { services } = await node.client.call(ListServices, {});
+          assert.deepEqual(services.map(({ identity }) => identity?.service_id), ["kept"]);
+        });
+      try {
+        await retry(
+          "the pipeline is created",
+          () => createPipeline(client, { id: "p", edges: [["src", "sink"]], services: { sink } }),
+        );
+        await register("kept");
+        await push(owner, 1, 20);
+        await waitForOffset(owner, 20);
+        await retry("the snapshot is created", () => client.call(CreateSnapshot, snapshot));
+        await register("later");
+        await retry("the pipeline is paused", () => owner.call(PausePipeline, pipeline));
+        await push(owner, 21, 30);
+        await retry("the restore is refused", () =>
+          assert.rejects(client.call(RestoreSnapshot, snapshot), {
+            code: Code.FAILED_PRECONDITION,
+          }));
+        await retry("the pipeline is resumed", () =>
+          owner.call(ResumePipeline, pipeline));
+        await waitForOffset(owner, 30);
+
+        const watch = client.watch(WatchServices, {});
+        await watch.first(2);
+        await retry("the snapshot is restored", () =>
+          client.call(RestoreSnapshot, snapshot));
+        assert.equal((await watch.ended).code, Code.OUT_OF_RANGE);
+        await Promise.all(cluster.nodes.map(checkServices));
+        received.length = 0;
+        await push(owner, 1, 25);
+        await waitForOffset(owner, 25);
+        assert.deepEqual([...new Set(received)], ["21", "22", "23", "24", "25"]);
+        await cluster.node(1).kill();
+        await cluster.node(1).restart();
+        await checkServices(cluster.node(1));
       } finally {
         sink.crash();
       }

@@ -24,6 +24,8 @@ export function identify(command: Command): string {
       return `stage ${command.uploadId} ${command.part}`;
     case "save_checkpoint":
       return `save ${command.serviceId} ${command.checkpointId}`;
+    case "restore_state":
+      return `restore ${command.uploadId}`;
     case "drop_upload":
       return `drop ${command.uploadId}`;
     case "report_health":

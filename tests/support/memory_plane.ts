@@ -21,6 +21,7 @@ import type {
   NewCheckpoint,
   OwnerConfirmation,
   OwnershipListener,
+  PublishUpload,
   ReadOptions,
   Registration,
   SidecarHeartbeat,
@@ -120,6 +121,10 @@ export class MemoryPlane implements ControlPlane {
     if (!outcome.ok) throw new ConveyorError(outcome.code, outcome.message);
     options?.onCommitted?.(revision);
     return { result: outcome.result, revision };
+  }
+
+  upload<T>(data: Uint8Array, publish: PublishUpload<T>, options: CallOptions): Promise<T> {
+    return this.#uploads.upload(data, publish, options);
   }
 
   saveCheckpoint(

@@ -339,6 +339,29 @@ export class ClusterRecords {
     options: CallOptions,
   ): Promise<number> {
     const { plane } = this.#options;
+    const count = await this.#release(sourceId, partition, options);
+    const command = { type: "delete_offsets", sourceId, partition } as const;
+    const { result: { deletedPartitions } } = await plane.propose(command, options);
+    // Those with offset 0 are gone when they have no owner.
+    return Math.max(deletedPartitions, count);
+  }
+
+  /** Makes all owners give up their partitions. Fails like `deleteOffsets`. */
+  async releaseAll(options: CallOptions): Promise<void> {
+    const sourceIds = await this.#options.plane.read(
+      ({ offsets }) => Array.from(offsets.values(), ({ sourceId }) => sourceId),
+      { ...options, consistency: "linearizable" },
+    );
+    await Promise.all(sourceIds.map((sourceId) => this.#release(sourceId, undefined, options)));
+  }
+
+  /** Returns the number of selected partitions, with or without an owner. */
+  async #release(
+    sourceId: string,
+    partition: number | undefined,
+    options: CallOptions,
+  ): Promise<number> {
+    const { plane } = this.#options;
     const partitions = await plane.read(
       (state) => Array.from(getSourcePartitions(state, sourceId, partition)),
       { ...options, consistency: "linearizable" },
@@ -350,10 +373,7 @@ export class ClusterRecords {
       const numbers = partitions.map(({ number }) => number);
       await this.#call(owner, { type: "release", sourceId, partitions: numbers }, options);
     }
-    const command = { type: "delete_offsets", sourceId, partition } as const;
-    const { result: { deletedPartitions } } = await plane.propose(command, options);
-    // Those with offset 0 are gone when they have no owner.
-    return Math.max(deletedPartitions, partitions.length);
+    return partitions.length;
   }
 
   /** See `NodeRemoval.remove`. */

@@ -64,6 +64,8 @@ export class Dispatcher {
   #refreshing: Promise<void> | undefined;
   /** `changeCount` of services and pipelines at the last refresh. */
   #seenChanges = { services: -1, pipelines: -1 };
+  /** A snapshot or a backup replaces the tables, and their counts start again. */
+  #seenPipelines: ReplicatedState["pipelines"] | undefined;
   /** Whether changes are looked for regularly, because records wait. */
   #isPolling = false;
   #batchCount = 0;
@@ -233,6 +235,7 @@ export class Dispatcher {
   async #updateServices(): Promise<void> {
     const isCurrent = await this.#options.plane.read(
       ({ services, pipelines }) =>
+        pipelines === this.#seenPipelines &&
         services.changeCount === this.#seenChanges.services &&
         pipelines.changeCount === this.#seenChanges.pipelines,
       { consistency: "stale" },
@@ -273,6 +276,7 @@ export class Dispatcher {
   /** Only pipelines with records need a runner. */
   #updateRunners(state: ReplicatedState): void {
     const { pipelines, buffer } = this.#options.records;
+    this.#seenPipelines = state.pipelines;
     this.#seenChanges = {
       services: state.services.changeCount,
       pipelines: state.pipelines.changeCount,

@@ -8,12 +8,14 @@ import type { StreamSnapshotRequest__Output } from "../../../proto/gen/conveyor_
 import { type BackupInfo, decodeBackup } from "../../backup/mod.ts";
 import { BACKUP_LIMITS, ConveyorError, GRPC_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
+import { requireFeatureVersion } from "../../state/mod.ts";
 import { encodeResponse } from "../rpc/encoding/codec.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import type { ResponseStream } from "../rpc/streams.ts";
 import { checkByteLength, checkId, RequestErrors } from "../rpc/validation.ts";
 import { encoderOf } from "./compression.ts";
+import { type PartitionRelease, restoreSnapshot } from "./restore_snapshot.ts";
 import type { Snapshots } from "./snapshots.ts";
 import { UploadReceiver } from "./upload_receiver.ts";
 
@@ -22,6 +24,7 @@ export function addBackupService(
   service: BackupServiceDefinition,
   context: HandlerContext,
   snapshots: Snapshots,
+  partitions: PartitionRelease,
 ): void {
   methods.unary(service.CreateSnapshot, async (request, call): Promise<CreateSnapshotResponse> => {
     const requested = request.snapshot_id === "" ? "" : parseId(request);
@@ -75,15 +78,27 @@ export function addBackupService(
     return receiver;
   });
 
-  methods.unary(service.RestoreSnapshot, async (request): Promise<RestoreSnapshotResponse> => {
-    const id = parseId(request);
-    const { info } = await decodeBackup(snapshots.read(id), `snapshot ${JSON.stringify(id)}`);
-    if (request.validate_only) return { success: true, state: toStateMetadata(info) };
-    throw new ConveyorError(
-      "failed_precondition",
-      "a running cluster cannot be replaced; stop its nodes and run conveyor-etl-router restore",
-    );
-  });
+  methods.unary(
+    service.RestoreSnapshot,
+    async (request, call): Promise<RestoreSnapshotResponse> => {
+      const id = parseId(request);
+      const name = `snapshot ${JSON.stringify(id)}`;
+      const content: Uint8Array[] = [];
+      // Decoded here first, since a log entry that cannot be read stops every node.
+      const { info, state } = await decodeBackup(
+        snapshots.read(id),
+        name,
+        (chunk) => content.push(chunk.slice()),
+      );
+      requireFeatureVersion(state.featureVersion, context.plane.localState.featureVersion);
+      if (request.validate_only) {
+        return { success: true, state: toStateMetadata(info) };
+      }
+      const revision = await restoreSnapshot(context, partitions, content, call);
+      const message = `restored ${name} at revision ${revision}`;
+      return { success: true, message, state: toStateMetadata({ ...info, revision }) };
+    },
+  );
 
   methods.unary(service.GetStateMetadata, async (_request, call): Promise<StateMetadata> => {
     return toStateMetadata(await snapshots.describeState(call));

@@ -33,7 +33,7 @@ import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { requireId } from "../rpc/validation.ts";
 
 /** Changes offsets of partitions that may have an owner. */
-export type OffsetChanges = Pick<ClusterRecords, "resetOffset" | "deleteOffsets">;
+export type OffsetChanges = Pick<ClusterRecords, "resetOffset" | "deleteOffsets" | "releaseAll">;
 
 export type CheckpointDependencies = {
   readonly maxMessageSize: number;

@@ -9,7 +9,7 @@ import {
 } from "../../base/mod.ts";
 import { sleep, type Waiter, waitFor } from "../../base/wait.ts";
 import type { SaveCheckpoint, StageCheckpoint } from "../../state/mod.ts";
-import type { CallOptions, Committed, ControlPlane, NewCheckpoint } from "../api.ts";
+import type { CallOptions, Committed, ControlPlane, NewCheckpoint, PublishUpload } from "../api.ts";
 
 const PART_RETRY_MS: Millis = 20;
 
@@ -42,19 +42,26 @@ export class CheckpointUploader {
     { data, ...checkpoint }: NewCheckpoint,
     options: CallOptions,
   ): Promise<Committed<SaveCheckpoint>> {
-    const { plane, entryBytes, idPrefix } = this.#options;
+    const { plane, entryBytes } = this.#options;
     const type = "save_checkpoint";
     // The rest of the entry is left for the source offsets.
     if (data.length <= entryBytes / 8) {
       const content = { kind: "inline", data } as const;
       return plane.propose<SaveCheckpoint>({ type, ...checkpoint, content }, options);
     }
+    return await this.upload(data, (staged) => {
+      const content = { kind: "staged", ...staged } as const;
+      return plane.propose<SaveCheckpoint>({ type, ...checkpoint, content }, options);
+    }, options);
+  }
+
+  /** See `ControlPlane.upload`. */
+  async upload<T>(data: Uint8Array, publish: PublishUpload<T>, options: CallOptions): Promise<T> {
+    const { plane, idPrefix } = this.#options;
     const release = await this.#limiter.acquire(data.length, options);
     const uploadId = `${idPrefix}-${++this.#uploadCount}`;
     try {
-      const parts = await this.#stage(uploadId, data, options);
-      const content = { kind: "staged", uploadId, parts } as const;
-      return await plane.propose<SaveCheckpoint>({ type, ...checkpoint, content }, options);
+      return await publish({ uploadId, parts: await this.#stage(uploadId, data, options) });
     } catch (error) {
       // If this fails too, the state machine drops the upload after some idle time.
       plane.propose({ type: "drop_upload", uploadId }).catch(() => {});

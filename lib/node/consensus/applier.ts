@@ -1,6 +1,11 @@
 import type { LogIndex, Term } from "../../base/mod.ts";
 import type { Entry } from "../../raft/mod.ts";
-import { type ApplyResult, decodeCommand, type ReplicatedState } from "../../state/mod.ts";
+import {
+  type ApplyResult,
+  decodeCommand,
+  nextState,
+  type ReplicatedState,
+} from "../../state/mod.ts";
 
 /** Called for every applied entry, in order; `result` is undefined if it contains no command. */
 export type ApplyListener = (entry: Entry, result: ApplyResult | undefined) => void;
@@ -50,7 +55,9 @@ export class Applier {
     this.#index = entry.index;
     this.#term = entry.term;
     if (entry.kind !== "command") return undefined;
-    return this.#state.apply(decodeCommand(entry.data), entry.index);
+    const result = this.#state.apply(decodeCommand(entry.data), entry.index);
+    this.#state = nextState(this.#state, result);
+    return result;
   }
 
   /** Replaces the state with that of a snapshot. */

@@ -141,7 +141,7 @@ export function saveCheckpoint(
 }
 
 /** Removes the upload. Returns undefined unless it has exactly the parts 0 to `count` - 1. */
-function takeStagedData(
+export function takeStagedData(
   table: CheckpointTable,
   uploadId: string,
   count: number,

@@ -20,7 +20,10 @@ const INTRODUCED_IN: Readonly<Partial<Record<CommandType, number>>> = {};
 
 /** Throws ConveyorError `failed_precondition` if some members may not know the command. */
 export function checkFeature({ type }: Command, clusterVersion: number): void {
-  const needed = INTRODUCED_IN[type] ?? FIRST_FEATURE_VERSION;
+  requireFeatureVersion(INTRODUCED_IN[type] ?? FIRST_FEATURE_VERSION, clusterVersion);
+}
+
+export function requireFeatureVersion(needed: number, clusterVersion: number): void {
   if (needed <= clusterVersion) return;
   throw new ConveyorError(
     "failed_precondition",

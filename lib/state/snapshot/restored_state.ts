@@ -25,8 +25,9 @@ export function restoredState(
   return {
     ...state,
     revision,
-    services: state.services.map((service) => fenceService(service, registrationId)),
+    services: state.services.map((service) => fenceService(service, registrationId, revision)),
     groups: [],
+    checkpoints: { ...state.checkpoints, uploads: [] },
     sidecars: state.sidecars.map((sidecar) => fenceSidecar(sidecar, registrationId, revision)),
     offsets: state.offsets.map(({ sourceId, partitions }) => ({
       sourceId,
@@ -40,8 +41,10 @@ export function restoredState(
   };
 }
 
-function fenceService(service: Service, registrationId: string): Service {
-  const { registeredAt, health, leaseExpired, drain, resumed, modifiedRevision } = service;
+function fenceService(service: Service, registrationId: string, revision: Revision): Service {
+  const { registeredAt, health, leaseExpired, drain, resumed } = service;
+  // The backup of another cluster can have higher revisions than the running one that restores it.
+  const modifiedRevision = Math.min(service.modifiedRevision, revision - 1);
   const status = { registeredAt, health, leaseExpired, drain, resumed, modifiedRevision };
   const ownedPartitions = NO_OWNED_PARTITIONS;
   return createServiceRecord(service, { ...status, registrationId, ownedPartitions });

@@ -273,7 +273,10 @@ function share<T>(change: (current: Ownership) => T): (current: Ownership) => T 
   };
 }
 
-function checkUnowned(offsets: SourceOffsetTable, id: PartitionId): CommandRefusal | undefined {
+export function checkUnowned(
+  offsets: SourceOffsetTable,
+  id: PartitionId,
+): CommandRefusal | undefined {
   const { owner } = offsets.ownership(id.sourceId, id.partition);
   if (owner === undefined) return checkSettled(offsets, id);
   return refuse("failed_precondition", `${describePartition(id)} is owned by node ${owner}`);

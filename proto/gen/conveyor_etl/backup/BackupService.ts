@@ -245,8 +245,8 @@ export interface BackupServiceClient extends grpc.Client {
   ): grpc.ClientUnaryCall;
 
   /**
-   * Validates a snapshot. The state of a running cluster can't be replaced: without `validate_only` the
-   * answer is FAILED_PRECONDITION.
+   * Replaces the state of the cluster with a snapshot on this node, at a new revision. Fails with
+   * FAILED_PRECONDITION while records are in progress.
    */
   RestoreSnapshot(
     argument: _conveyor_etl_backup_RestoreSnapshotRequest,
@@ -269,8 +269,8 @@ export interface BackupServiceClient extends grpc.Client {
     callback: grpc.requestCallback<_conveyor_etl_backup_RestoreSnapshotResponse__Output>,
   ): grpc.ClientUnaryCall;
   /**
-   * Validates a snapshot. The state of a running cluster can't be replaced: without `validate_only` the
-   * answer is FAILED_PRECONDITION.
+   * Replaces the state of the cluster with a snapshot on this node, at a new revision. Fails with
+   * FAILED_PRECONDITION while records are in progress.
    */
   restoreSnapshot(
     argument: _conveyor_etl_backup_RestoreSnapshotRequest,
@@ -392,8 +392,8 @@ export interface BackupServiceHandlers extends grpc.UntypedServiceImplementation
   >;
 
   /**
-   * Validates a snapshot. The state of a running cluster can't be replaced: without `validate_only` the
-   * answer is FAILED_PRECONDITION.
+   * Replaces the state of the cluster with a snapshot on this node, at a new revision. Fails with
+   * FAILED_PRECONDITION while records are in progress.
    */
   RestoreSnapshot: grpc.handleUnaryCall<
     _conveyor_etl_backup_RestoreSnapshotRequest__Output,
