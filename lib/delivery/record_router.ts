@@ -299,6 +299,8 @@ export class RecordRouter {
   async #finishedPartitions(ids: readonly PartitionId[]): Promise<Partition[]> {
     // After a restart, partitions without records aren't known yet.
     await this.#owners.findOwners(ids, () => false);
+    // An idle node lets its lease expire.
+    await this.#lease.renewIfExpired();
     return ids.map(({ sourceId, partition: number }) => {
       const partition = this.buffer.source(sourceId).partition(number);
       const name = `partition ${number} of source ${JSON.stringify(sourceId)}`;

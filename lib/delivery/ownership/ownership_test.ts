@@ -380,3 +380,14 @@ Deno.test("the partitions of a built-in source are spread evenly, and move when 
   await cluster.time.advance(10);
   assert.equal(surplus.length, 2, "it makes room for the node that is back");
 });
+
+Deno.test("an owner that has been idle for longer than its lease resets an offset", async () => {
+  const test = await TestCluster.start(1);
+  const { router, member } = test.node(1);
+  const id = { sourceId: "src", partition: 0 };
+  const claiming = router.claim("src", [0], true);
+  await test.time.advance(60_000);
+  await claiming;
+  await Promise.all([router.resetOffset(id, 7n, {}), test.time.advance(1_000)]);
+  assert.equal(member.state.offsets.get("src")?.get(0)?.offset, 7n);
+});
