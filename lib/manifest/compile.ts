@@ -28,6 +28,8 @@ import type { YamlDocument } from "./yaml.ts";
 
 export type CompiledPipeline = {
   readonly spec: PipelineSpec;
+  /** Whether the manifest says `enabled`. Otherwise an existing pipeline keeps its switch. */
+  readonly setsEnabled: boolean;
   readonly location: Location;
 };
 
@@ -63,7 +65,9 @@ export function compilePipelines(
     const compiler = new PipelineCompiler(manifest, document, definitions, steps, served);
     const spec = compiler.compile();
     errors.push(...compiler.errors);
-    if (spec !== undefined) pipelines.push({ spec, location: document.locationOf([]) });
+    if (spec === undefined) continue;
+    const setsEnabled = manifest.spec.enabled !== undefined;
+    pipelines.push({ spec, setsEnabled, location: document.locationOf([]) });
   }
   return { pipelines, errors };
 }
@@ -125,7 +129,7 @@ class PipelineCompiler {
       description: metadata.annotations[DESCRIPTION] ?? "",
       stages: this.#stages,
       edges: this.#edges,
-      enabled: spec.enabled,
+      enabled: spec.enabled ?? true,
       metadata: this.#metadata(),
       deadLetter: this.#deadLetterConfig(),
       maxBufferedRecords: spec.maxBufferedRecords,

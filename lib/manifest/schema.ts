@@ -62,7 +62,7 @@ const pipeline = z.strictObject({
   steps: z.array(INLINE_STEPS.receiver).default([]),
   sink: INLINE_STEPS.receiver.optional(),
   sinks: z.array(INLINE_STEPS.receiver).min(1, { error: "must not be empty" }).optional(),
-  enabled: z.boolean().default(true),
+  enabled: z.boolean().optional(),
   maxBufferedRecords: integer(PIPELINE_LIMITS.bufferedRecords)
     .default(PIPELINE_DEFAULTS.maxBufferedRecords),
   whenFull: z.enum(["pause", "dead_letter"]).default(PIPELINE_DEFAULTS.whenFull),

@@ -1,8 +1,9 @@
 import { ConveyorError } from "../base/mod.ts";
 import type { GrpcCaller } from "../grpc/mod.ts";
 import { loadProtos } from "../grpc/rpc/protos.ts";
-import type { PipelineConfig__Output } from "../../proto/gen/conveyor_etl/router/PipelineConfig.ts";
+import type { CompiledPipeline } from "../manifest/mod.ts";
 import { diffPipelines } from "./pipeline_diff.ts";
+import { toStoredPipeline } from "./proto_pipeline.ts";
 
 export type AppliedPipeline = {
   readonly action: "created" | "updated" | "unchanged";
@@ -22,11 +23,14 @@ export type ApplyOptions = {
 /** Creates or updates a pipeline, unless it is stored already. */
 export async function applyPipeline(
   caller: GrpcCaller,
-  config: PipelineConfig__Output,
+  { spec, setsEnabled }: CompiledPipeline,
   { isDryRun, expectedVersion }: ApplyOptions,
 ): Promise<AppliedPipeline> {
-  const { CreatePipeline, UpdatePipeline, GetPipeline } = loadProtos().admin;
-  const current = await caller.call(GetPipeline, { pipeline_id: config.id });
+  const { admin } = loadProtos();
+  const { CreatePipeline, UpdatePipeline, GetPipeline } = admin;
+  const current = await caller.call(GetPipeline, { pipeline_id: spec.id });
+  const { enabled } = setsEnabled ? spec : current.config ?? spec;
+  const config = toStoredPipeline(admin, { ...spec, enabled });
   const version = current.found ? current.status?.version ?? "0" : "0";
   if (expectedVersion !== undefined && expectedVersion !== version) {
     const message = `version ${expectedVersion} was expected, but the pipeline has ${version}`;

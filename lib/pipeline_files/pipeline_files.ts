@@ -82,14 +82,17 @@ export class PipelineFiles {
   }
 
   /** A refusal concerns this pipeline only; all other errors are thrown, to try again. */
-  async #apply({ spec, location }: CompiledPipeline): Promise<void> {
+  async #apply({ spec, setsEnabled, location }: CompiledPipeline): Promise<void> {
     const { plane, logger } = this.options;
     const fields = { pipeline: spec.id, file: location.file };
     const command = await plane.read(({ pipelines }): StoreCommand | undefined => {
       const current = pipelines.get(spec.id);
-      const command: StoreCommand = current === undefined
-        ? { type: "create_pipeline", spec }
-        : { type: "update_pipeline", spec, expectedVersion: BigInt(current.version) };
+      const { enabled } = setsEnabled ? spec : current?.spec ?? spec;
+      const command: StoreCommand = current === undefined ? { type: "create_pipeline", spec } : {
+        type: "update_pipeline",
+        spec: { ...spec, enabled },
+        expectedVersion: BigInt(current.version),
+      };
       return findUnchanged(pipelines, command) === undefined ? command : undefined;
     }, { consistency: "linearizable" });
     if (command === undefined) return;

@@ -1,8 +1,7 @@
 import { status as Code } from "@grpc/grpc-js";
-import type { PipelineConfig__Output } from "../../../../proto/gen/conveyor_etl/router/PipelineConfig.ts";
 import { ConveyorError } from "../../../base/mod.ts";
-import { loadProtos } from "../../../grpc/rpc/protos.ts";
-import { applyPipeline, toStoredPipeline } from "../../../operations/mod.ts";
+import type { CompiledPipeline } from "../../../manifest/mod.ts";
+import { applyPipeline } from "../../../operations/mod.ts";
 import { CallError, type ClusterClient, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";
@@ -24,15 +23,14 @@ type Result =
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
   const { files, servers, dryRun } = invocation;
-  const { admin } = loadProtos();
   const pipelines = await readPipelinesFor(
     files,
     () => withClient(servers, io, listPipelineSpecs),
   );
   const results = await withClient(servers, io, async (client) => {
     const results: Result[] = [];
-    for (const { spec } of pipelines) {
-      results.push(await apply(client, toStoredPipeline(admin, spec), dryRun));
+    for (const pipeline of pipelines) {
+      results.push(await apply(client, pipeline, dryRun));
     }
     return results;
   });
@@ -44,12 +42,12 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
 /** Returns failures, so that the other pipelines are still applied. */
 async function apply(
   client: ClusterClient,
-  config: PipelineConfig__Output,
+  pipeline: CompiledPipeline,
   isDryRun: boolean,
 ): Promise<Result> {
-  const { id } = config;
+  const { id } = pipeline.spec;
   try {
-    const { action, changes } = await applyPipeline(client, config, { isDryRun });
+    const { action, changes } = await applyPipeline(client, pipeline, { isDryRun });
     return action === "updated"
       ? { pipeline_id: id, action, changes }
       : { pipeline_id: id, action };

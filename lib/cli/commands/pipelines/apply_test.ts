@@ -76,3 +76,17 @@ Deno.test("apply does not overwrite a concurrent change and applies the other pi
     );
     assert.equal(server.pipelines.get("clean")?.config.metadata["team"], "billing");
   }));
+
+Deno.test("apply enables a disabled pipeline only if the manifest says so", () =>
+  withFiles(MANIFESTS, (dir) =>
+    withServer(async (_server, runOnServer) => {
+      const path = `${dir}/pipelines/clean.yml`;
+      const text = await Deno.readTextFile(path);
+      const applyWith = async (line: string) => {
+        await Deno.writeTextFile(path, text.replace("dlq: {sink: rejected}", line));
+        return (await runOnServer("apply", "-f", dir)).out;
+      };
+      await applyWith("enabled: false");
+      assert.equal(await applyWith(""), "pipeline clean unchanged\n");
+      assert.match(await applyWith("enabled: true"), /enabled: false → true/);
+    })));

@@ -1,6 +1,5 @@
 import { ConveyorError } from "../../../base/mod.ts";
-import { loadProtos } from "../../../grpc/rpc/protos.ts";
-import { type ApplyOptions, applyPipeline, toStoredPipeline } from "../../../operations/mod.ts";
+import { type ApplyOptions, applyPipeline } from "../../../operations/mod.ts";
 import { loadPipelines } from "../../../operations/load_pipelines.ts";
 import type { Output, PipelineChange } from "../contract.ts";
 import type { ApiCaller, Handlers } from "../handler.ts";
@@ -28,13 +27,12 @@ async function applyManifest(
     };
   }
   const changes: PipelineChange[] = [];
-  for (const { spec } of pipelines) {
-    const pipeline_id = spec.id;
+  for (const pipeline of pipelines) {
+    const pipeline_id = pipeline.spec.id;
     try {
-      const config = toStoredPipeline(loadProtos().admin, spec);
       const { action, version, changes: lines } = await applyPipeline(
         grpc,
-        config,
+        pipeline,
         optionsOf(pipeline_id),
       );
       const result = { pipeline_id, action, version: Number(version), changes: [...lines] };
