@@ -224,7 +224,10 @@ async function start(
     nodeId,
     logger,
     serviceSecurity: access.services,
-    limits: { storedDeadLetterBytes: config.records.maxDeadLetterBytes },
+    limits: {
+      storedDeadLetterBytes: config.records.maxDeadLetterBytes,
+      deadLettersInARow: config.records.maxDeadLettersInARow,
+    },
   });
   const { records, dispatcher } = components;
   components.sources = SourceManager.start({ ...system, records, plane, stepAccess, logger });

@@ -41,6 +41,7 @@ export type Config = {
   readonly records: {
     readonly ownerTimeoutSecs: number;
     readonly maxDeadLetterBytes: number;
+    readonly maxDeadLettersInARow: number;
   };
   readonly grpc: {
     readonly maxMessageSize: number;
@@ -119,6 +120,7 @@ export function toConfig(settings: ValidSettings): Config {
     records: {
       ownerTimeoutSecs: records.owner_timeout_secs,
       maxDeadLetterBytes: records.max_dead_letter_bytes,
+      maxDeadLettersInARow: records.max_dead_letters_in_a_row,
     },
     grpc: {
       maxMessageSize: grpc.max_message_size,

@@ -8,6 +8,7 @@ export const CONFIG_LIMITS = {
   maxPerStage: { min: 1, max: 1_000_000_000 },
   backpressureThreshold: { above: 0, max: 1 },
   ownerTimeoutSecs: { min: 2, max: 600 },
+  maxDeadLettersInARow: { min: 1, max: 1_000_000_000 },
   maxDeadLetterBytes: { min: 1_048_576, max: 1_099_511_627_776 },
   /** Protobuf messages are limited to 2 GiB. */
   maxMessageSize: { min: 1_024, max: 1_073_741_824 },

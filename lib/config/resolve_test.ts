@@ -38,7 +38,11 @@ Deno.test("only the node id is required", () => {
       secret: undefined,
     },
     buffer: { maxTotalRecords: 100_000, maxPerStage: 10_000, backpressureThreshold: 0.8 },
-    records: { ownerTimeoutSecs: 10, maxDeadLetterBytes: 1_073_741_824 },
+    records: {
+      ownerTimeoutSecs: 10,
+      maxDeadLetterBytes: 1_073_741_824,
+      maxDeadLettersInARow: 1_000,
+    },
     grpc: {
       maxMessageSize: 16_777_216,
       keepaliveIntervalSecs: 30,
