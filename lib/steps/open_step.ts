@@ -108,8 +108,10 @@ class Opener<T> {
 
   #redactError(error: unknown): Error {
     const message = this.#redactor.redact(error instanceof Error ? error.message : String(error));
-    const isUnavailable = error instanceof StepUnavailableError || error instanceof OptionsError;
-    if (isUnavailable) return new StepUnavailableError(message);
+    if (error instanceof StepUnavailableError) {
+      return new StepUnavailableError(message, error.results.map((it) => this.redactResult(it)));
+    }
+    if (error instanceof OptionsError) return new StepUnavailableError(message);
     if (error instanceof ConveyorError) return new ConveyorError(error.code, message);
     return new Error(message);
   }

@@ -10,7 +10,13 @@ export type StepResult =
   | { readonly kind: "done" }
   /** Encoded records that a transform has made from it. */
   | { readonly kind: "outputs"; readonly records: readonly Uint8Array[] }
-  | { readonly kind: "failed"; readonly error: string; readonly isRetryable: boolean };
+  | {
+    readonly kind: "failed";
+    readonly error: string;
+    readonly isRetryable: boolean;
+    /** The system broke on the record, and may break on any other as well. */
+    readonly isInconclusive?: true;
+  };
 
 export const DONE: StepResult = { kind: "done" };
 
@@ -25,6 +31,11 @@ export function rejected(error: string): StepResult {
  */
 export class StepUnavailableError extends Error {
   override readonly name = "StepUnavailableError";
+
+  /** `results`: of the first records of the call, which are not sent again. */
+  constructor(message?: string, readonly results: readonly StepResult[] = []) {
+    super(message);
+  }
 }
 
 /** A transform or sink of one stage on one node. */

@@ -87,7 +87,10 @@ export const DELIVERY_LIMITS = {
   blockedGraceMs: 300,
   /** How long an unreachable address is not called; it doubles up to the maximum. */
   coolDownMs: 50,
-  coolDownMaxMs: 2_000,
+  /** Leaves time to connect, so that delivery goes on within 2 seconds of the service's return. */
+  coolDownMaxMs: 1_800,
+  /** Different records in a row that break a service, after which the service is to blame. */
+  brokenRecordsInARow: 3,
   /** Consecutive timeouts after which a connection is replaced. */
   timeoutsPerConnection: 2,
   /** An unused connection is closed after this time. */

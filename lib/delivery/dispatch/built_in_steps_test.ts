@@ -85,3 +85,23 @@ Deno.test("a sink whose file cannot be written blocks its stage, and goes on lat
   });
   await Deno.remove(folder, { recursive: true });
 });
+
+Deno.test("a web service with a rate limit gets every record once", async () => {
+  const received: number[] = [];
+  let requestCount = 0;
+  const address = { hostname: "127.0.0.1", port: 0, onListen: () => {} };
+  await using server = Deno.serve(address, async (request) => {
+    const { net } = await request.json();
+    if (++requestCount % 3 === 0) return new Response(null, { status: 429 });
+    received.push(net);
+    return new Response();
+  });
+  const config = new Map([["url", `http://127.0.0.1:${server.addr.port}/`]]);
+  const changeStage = (stage: Stage) =>
+    stage.id === "sink" ? { ...stage, builtin: "http", config } : stage;
+  await TestPipeline.run([["src", "sink"]], { services: {}, changeStage }, async ({ node }) => {
+    await node.push([1, 2, 3, 4, 5].map((sequence) => order(sequence, "new")));
+    await eventually("all records are committed", () => node.committedOffset() === 5n);
+    assert.deepEqual(received, [1, 2, 3, 4, 5]);
+  });
+});

@@ -29,6 +29,8 @@ export type SendPermission = "now" | "later" | "never";
 export type SendOptions = {
   /** Records that broke a call aren't merged with others. */
   readonly isIsolated?: boolean;
+  /** Only asks whether the service can be reached. */
+  readonly isProbe?: boolean;
   readonly getPermission?: () => SendPermission;
 };
 
@@ -36,6 +38,7 @@ type Request = {
   readonly records: readonly StageRecord[];
   readonly bytes: number;
   readonly isIsolated: boolean;
+  readonly isProbe: boolean;
   readonly getPermission: () => SendPermission;
   readonly resolve: (results: readonly ServiceResult[]) => void;
   readonly reject: (error: unknown) => void;
@@ -112,19 +115,30 @@ export class StageCalls {
    */
   send(
     records: readonly StageRecord[],
-    { isIsolated = false, getPermission = () => "now" }: SendOptions = {},
+    { isIsolated = false, isProbe = false, getPermission = () => "now" }: SendOptions = {},
   ): Promise<readonly ServiceResult[]> {
     if (this.#closedBy !== undefined) return Promise.reject(this.#closedBy);
     const bytes = records.reduce((sum, record) => sum + record.bytes.length, 0);
     return new Promise((resolve, reject) => {
-      this.#waiting.push({ records, bytes, isIsolated, getPermission, resolve, reject });
+      this.#waiting.push({ records, bytes, isIsolated, isProbe, getPermission, resolve, reject });
       this.start();
     });
   }
 
   /** Resolves once a service has responded to any call since `time`. Sends a probe if necessary. */
   async waitForResponse(time: Millis): Promise<void> {
-    while (this.#lastResponseAt <= time) await this.send([], { isIsolated: true });
+    while (this.#lastResponseAt <= time) await this.send([], { isIsolated: true, isProbe: true });
+  }
+
+  /** Whether a batch without records ends with the same error: then no record is its cause. */
+  async failsWithoutRecords({ description }: ServiceCallError): Promise<boolean> {
+    try {
+      await this.send([], { isIsolated: true });
+      return false;
+    } catch (error) {
+      if (!(error instanceof ServiceCallError)) throw error;
+      return error.description === description;
+    }
   }
 
   /** Gives up the records that have waited longest. Returns how many. */
@@ -229,7 +243,9 @@ export class StageCalls {
         unavailable = groups;
         this.#requeue(requests);
       } else {
-        const results = await this.#deliver(records, groups, callSignal);
+        const results = first?.isProbe
+          ? await this.#probe(groups, callSignal)
+          : await this.#deliver(records, groups, callSignal);
         const now = clock.monotonic();
         onCall(now - startedAt, records.length);
         this.#onResponse(now);
@@ -253,12 +269,15 @@ export class StageCalls {
       return;
     }
     onFailure(error.description);
-    const isProbe = requests.every(({ records }) => records.length === 0);
+    const isProbe = requests.every(({ isProbe }) => isProbe);
     // A probe without an answer says no more than that the service can't be reached.
     if (error.isUnavailable || callSignal.aborted || isProbe) {
       this.#block(error.describe(this.serviceName));
       this.#requeue(requests);
-    } else for (const { reject } of requests) reject(error);
+    } else if (requests.length > 1) {
+      // The records of one request must not be blamed for those of another.
+      this.#requeue(requests.map((request) => ({ ...request, isIsolated: true })));
+    } else requests[0]?.reject(error);
   }
 
   #requeue(requests: readonly Request[]): void {
@@ -287,6 +306,12 @@ export class StageCalls {
       else group.push(record);
     }
     return groups;
+  }
+
+  async #probe(groups: ServiceGroups, callSignal: AbortSignal): Promise<readonly ServiceResult[]> {
+    const signal = AbortSignal.any([this.#options.signal, callSignal]);
+    for (const service of groups.keys()) await service.probe(signal);
+    return [];
   }
 
   async #deliver(
@@ -323,10 +348,6 @@ export class StageCalls {
   ): Promise<readonly ServiceResult[]> {
     const { inFlight, onFailure } = this.#options;
     const signal = AbortSignal.any([this.#options.signal, callSignal]);
-    if (records.length === 0) {
-      await service.probe(signal);
-      return [];
-    }
     inFlight.add(service.serviceId, records.length);
     this.recordsInFlight += records.length;
     try {

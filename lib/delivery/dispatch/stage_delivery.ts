@@ -5,6 +5,7 @@ import { ServiceCallError } from "../services/service_call_error.ts";
 import type { ServiceResult } from "../services/service_results.ts";
 import type { StageRecord } from "../services/stage_service.ts";
 import type { RetryPolicy } from "./retry_policy.ts";
+import type { ServiceHealth } from "./service_health.ts";
 import type { SendPermission, StageCalls } from "./stage_calls.ts";
 
 /** What a stage has made of a record. */
@@ -17,6 +18,7 @@ export type StageResult =
 /** What a delivery needs of its stage. */
 export interface DeliveryStage {
   readonly calls: StageCalls;
+  readonly health: ServiceHealth;
   readonly retryPolicy: RetryPolicy;
   readonly isOrdered: boolean;
   readonly clock: Clock;
@@ -39,6 +41,12 @@ export class StageDelivery {
   readonly #results: StageResult[];
   /** Failures by index of the record. */
   readonly #attempts = new Map<number, number>();
+  /** Records that have broken the service alone, while it seemed to work otherwise. */
+  readonly #suspects = new Set<number>();
+  /** Records that have broken the service for the first time since its last verdict. */
+  #streak = { verdictCount: 0, indexes: new Set<number>() };
+  /** Verdicts of the stage when the first call broke. */
+  #verdictsAtFirstBreak: number | undefined;
 
   constructor(
     private readonly stage: DeliveryStage,
@@ -47,6 +55,8 @@ export class StageDelivery {
     private readonly isReplay = false,
   ) {
     this.#results = new Array(records.length);
+    // No record waits behind it, so its first failure can count.
+    if (records.length === 1) this.#suspects.add(0);
   }
 
   async run(): Promise<readonly StageResult[]> {
@@ -65,11 +75,13 @@ export class StageDelivery {
   async #send(indexes: readonly number[]): Promise<number[]> {
     const failed: number[] = [];
     let limit = indexes.length;
+    let brokenEnd = 0;
     for (let at = 0; at < indexes.length;) {
       const call = indexes.slice(at, this.#endOfCall(indexes, at, limit));
       const results = await this.#call(call, limit < indexes.length);
       if (results === undefined) {
         limit = Math.ceil(call.length / 2);
+        brokenEnd = at + call.length;
         continue;
       }
       call.forEach((index, i) => {
@@ -77,39 +89,76 @@ export class StageDelivery {
         if (result !== undefined && !this.#settle(index, result)) failed.push(index);
       });
       at += call.length;
-      limit = Math.min(indexes.length, limit * 2);
+      if (at >= brokenEnd) limit = Math.min(indexes.length, limit * 2);
     }
     return failed;
   }
 
-  /** Undefined if the call ended without results, and one of several records can be the cause. */
+  /** Undefined if the call ended without results, and no single record is known to be the cause. */
   async #call(
     indexes: readonly number[],
     isIsolated: boolean,
   ): Promise<readonly ServiceResult[] | undefined> {
-    const { calls, clock } = this.stage;
+    const { calls, health } = this.stage;
     const records = indexes.flatMap((i) => this.records[i] ?? []);
     try {
       const { getPermission } = this;
       return await calls.send(records, { isIsolated, ...(getPermission && { getPermission }) });
     } catch (error) {
       if (!(error instanceof ServiceCallError)) throw error;
-      if (indexes.length > 1) return undefined;
+      this.#verdictsAtFirstBreak ??= health.verdictCount;
+      const [index] = indexes;
+      if (index === undefined || indexes.length > 1) return undefined;
       const { description, isRetryable } = error;
-      // Without another response the service is to blame, not the record.
-      if (isRetryable) await calls.waitForResponse(clock.monotonic());
-      return [{ kind: "failed", error: description, isRetryable }];
+      const result = { kind: "failed", error: description, isRetryable } as const;
+      if (!isRetryable) return [result];
+      return await this.#canBeCause(index, error)
+        ? [{ ...result, isInconclusive: true }]
+        : undefined;
     }
+  }
+
+  /** False if the record must be sent again before any later one, because the service may be to blame. */
+  async #canBeCause(index: number, error: ServiceCallError): Promise<boolean> {
+    const { calls, health, clock } = this.stage;
+    // During an outage, one more call would only delay its end.
+    if (health.outage === undefined) await calls.waitForResponse(clock.monotonic());
+    const hasAnswered = health.verdictCount !== this.#verdictsAtFirstBreak;
+    if (!hasAnswered && await calls.failsWithoutRecords(error)) {
+      health.onOutage(error.description);
+      this.#suspects.clear();
+      return false;
+    }
+    if (hasAnswered || this.#suspects.has(index)) return true;
+    // An outage may have ended just now.
+    this.#suspects.add(index);
+    return false;
+  }
+
+  /** Adds a record that broke the service. Returns whether so many in a row have that it is an outage. */
+  #addToStreak(index: number): boolean {
+    const { health: { verdictCount }, limits } = this.stage;
+    // Dead letters are expected to fail again.
+    if (this.isReplay) return false;
+    if (this.#streak.verdictCount !== verdictCount) {
+      this.#streak = { verdictCount, indexes: new Set() };
+    }
+    const { indexes } = this.#streak;
+    if (!this.#attempts.has(index)) indexes.add(index);
+    return indexes.has(index) && indexes.size >= limits.brokenRecordsInARow;
   }
 
   /** Retries with backoff until every record has a result. Returns the first that succeeded. */
   async #retry(failed: readonly number[]): Promise<number | undefined> {
-    const { timers, rng, signal } = this.stage;
+    const { timers, rng, signal, health, limits } = this.stage;
     const { backoff } = this.stage.retryPolicy;
     let lateSuccess: number | undefined;
     for (let pending = failed; pending.length > 0;) {
       const attempts = pending.reduce((most, i) => Math.max(most, this.#attempts.get(i) ?? 1), 1);
-      await sleep(timers, backoffDelay(backoff, attempts, rng.next()), signal);
+      const delay = health.outage === undefined
+        ? backoffDelay(backoff, attempts, rng.next())
+        : limits.coolDownMaxMs;
+      await sleep(timers, delay, signal);
       const again = await this.#send(pending);
       const hasFailed = new Set(again);
       const succeeded = pending.find((i) => !hasFailed.has(i) && this.#results[i]?.kind !== "dead");
@@ -125,6 +174,7 @@ export class StageDelivery {
       this.#results[index] = result;
       // If it has to come again behind a retried record, it has all its retries again.
       this.#attempts.delete(index);
+      this.stage.health.onVerdict();
       this.stage.onSuccess();
       return true;
     }
@@ -133,9 +183,15 @@ export class StageDelivery {
       this.#results[index] = { kind: "dead", error: result.error, attempts };
       return true;
     }
-    const attempts = (this.#attempts.get(index) ?? 0) + 1;
-    this.#attempts.set(index, attempts);
     this.stage.onError(result.error);
+    if (!result.isInconclusive) this.stage.health.onVerdict();
+    const isOutage = result.isInconclusive && this.#addToStreak(index);
+    const attempts = (this.#attempts.get(index) ?? 0) + (isOutage ? 0 : 1);
+    this.#attempts.set(index, attempts);
+    if (isOutage) {
+      this.stage.health.onOutage(result.error);
+      return false;
+    }
     if (result.isRetryable && attempts <= this.stage.retryPolicy.maxRetries) return false;
     this.#results[index] = { kind: "dead", error: result.error, attempts };
     this.stage.onDeadLetter(result.error, this.isReplay);

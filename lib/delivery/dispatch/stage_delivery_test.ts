@@ -13,6 +13,7 @@ import {
   numberedRecord,
   TestCalls,
 } from "./fake_services_test.ts";
+import { ServiceHealth } from "./service_health.ts";
 import { StageDelivery, type StageResult } from "./stage_delivery.ts";
 
 const MAX_RETRIES = 2;
@@ -25,6 +26,7 @@ function stageOf(handle: Handler, batchRecords = 100) {
   const { calls, stop } = new TestCalls(time, new FakeServices([service]), { batchRecords });
   const stage = {
     calls,
+    health: new ServiceHealth(time),
     retryPolicy: { maxRetries: MAX_RETRIES, backoff: { initial: 10, max: 100 } },
     isOrdered: true,
     clock: time,
@@ -45,7 +47,7 @@ function stageOf(handle: Handler, batchRecords = 100) {
     await running;
     return results;
   };
-  return { time, service, deliver };
+  return { time, service, stage, deliver };
 }
 
 function broken(): never {
@@ -133,4 +135,50 @@ Deno.test("hundreds of thousands of records can fail at once", async () => {
   const { deliver } = stageOf((numbers) => numbers.map(() => refusal(true)), 200_000);
   const results = await deliver(200_000);
   assert.ok(results.every(({ kind }) => kind === "dead"));
+});
+
+Deno.test("a service that fails every call gets all records in order when it is back", async () => {
+  for (const count of [1, 2, 8]) {
+    // The outage ends at every point of the search for a cause.
+    for (let failures = 1; failures <= 20; failures++) {
+      const written: number[] = [];
+      const { service, deliver } = stageOf((numbers) => {
+        if (service.calls.length <= failures) broken();
+        written.push(...numbers);
+        return numbers.map(() => DONE);
+      });
+      await deliver(count);
+      assert.deepEqual(written, [...Array(count).keys()], `${failures} failures`);
+    }
+  }
+});
+
+Deno.test("a service that breaks on every record, but answers other calls, gives up none", async () => {
+  let reason: string | undefined;
+  const { time, stage, deliver } = stageOf((numbers) =>
+    numbers.map(() => time.monotonic() < 20_000 ? broken() : DONE)
+  );
+  time.after(19_000, () => reason = stage.health.outage?.reason);
+  const results = await deliver(DELIVERY_LIMITS.brokenRecordsInARow);
+  assert.ok(results.every(({ kind }) => kind === "done"));
+  assert.equal(reason, "the service fails on every record: INTERNAL: a bug");
+  assert.equal(stage.health.outage, undefined);
+});
+
+Deno.test("many records in a row that break a service die once it answers about another", async () => {
+  const { deliver } = stageOf((numbers) => numbers.map((number) => number < 5 ? broken() : DONE));
+  const results = await deliver(6);
+  assert.deepEqual(results.map(({ kind }) => kind), [...Array(5).fill("dead"), "done"]);
+});
+
+Deno.test("a record is not blamed for one of another partition in the same call", async () => {
+  const { time, stage } = stageOf((numbers) => {
+    if (numbers.includes(2)) throw new ServiceCallError(Code.INVALID_ARGUMENT, "no");
+    return numbers.map(() => DONE);
+  });
+  stage.calls.maxCalls = 1;
+  const running = [0, 1, 2].map((it) => new StageDelivery(stage, [numberedRecord(it)]).run());
+  await time.advance(1_000);
+  const results = (await Promise.all(running)).flat();
+  assert.deepEqual(results.map(({ kind }) => kind), ["done", "done", "dead"]);
 });

@@ -11,6 +11,7 @@ import type { StageRecord } from "../services/stage_service.ts";
 import type { StepAccess } from "../services/step_service.ts";
 import { AverageLatency } from "./average_latency.ts";
 import type { RetryPolicy } from "./retry_policy.ts";
+import { ServiceHealth } from "./service_health.ts";
 import { type Blockage, type SendPermission, StageCalls } from "./stage_calls.ts";
 import { type DeliveryStage, StageDelivery, type StageResult } from "./stage_delivery.ts";
 
@@ -42,6 +43,7 @@ export type StageError = { readonly message: string; readonly at: Millis };
 /** Runs one stage of a pipeline on this node: delivers records, and knows how the stage is doing. */
 export class StageRunner implements DeliveryStage {
   readonly calls: StageCalls;
+  readonly health: ServiceHealth;
   readonly latency = new AverageLatency();
   readonly throughput = new RateMeter();
   retryPolicy: RetryPolicy;
@@ -81,6 +83,7 @@ export class StageRunner implements DeliveryStage {
       access,
     });
     this.limits = limits;
+    this.health = new ServiceHealth(context.clock);
     this.retryPolicy = {
       maxRetries: limits.retries,
       backoff: { initial: limits.initialBackoffMs, max: limits.maxBackoffMs },
@@ -110,7 +113,8 @@ export class StageRunner implements DeliveryStage {
   }
 
   get blockage(): Blockage | undefined {
-    return this.#fullBlockage ?? this.calls.blockage;
+    const outage = this.recordCount > 0 ? this.health.outage : undefined;
+    return this.#fullBlockage ?? this.calls.blockage ?? outage;
   }
 
   update(state: ReplicatedState, stage: Stage, retryPolicy: RetryPolicy): void {

@@ -76,7 +76,9 @@ export class Channel {
 
   #handleFailure({ code, isDeadConnection }: ServiceCallError): void {
     this.#backoff.onFailure();
-    if (isDeadConnection) this.close();
+    // grpc-js has a backoff of its own before it reconnects, which would add to this one.
+    const isUnused = code === Code.UNAVAILABLE && this.#openCalls === 1;
+    if (isDeadConnection || isUnused) this.close();
     if (code !== Code.DEADLINE_EXCEEDED) return;
     // A connection whose packets were dropped takes seconds to recover; a new one works at once.
     if (++this.#consecutiveTimeouts < this.#options.limits.timeoutsPerConnection) return;

@@ -67,7 +67,7 @@ export class ServiceCallError extends Error {
    * on one of the records.
    */
   get isUnavailable(): boolean {
-    if (this.code === Code.UNAVAILABLE) return !BROKEN_CONNECTION.test(this.message);
+    if (this.code === Code.UNAVAILABLE) return this.isStep || !BROKEN_CONNECTION.test(this.message);
     return this.isDeadConnection || MISCONFIGURED.has(this.code);
   }
 }

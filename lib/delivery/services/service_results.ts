@@ -10,6 +10,8 @@ export type FailedResult = {
   readonly kind: "failed";
   readonly error: string;
   readonly isRetryable: boolean;
+  /** The service broke on the record, and may break on any other as well. */
+  readonly isInconclusive?: true;
   /** No service has refused it: its pipeline was full. */
   readonly isOverflow?: true;
 };

@@ -33,6 +33,8 @@ export class StepService implements StageService {
   readonly serviceId = "";
   readonly #step: Step | undefined;
   readonly #backoff: CallBackoff;
+  /** Results of records whose call has to be repeated for later ones. */
+  readonly #finished = new WeakMap<StageRecord, StepResult>();
   #openCalls = 0;
   #isClosed = false;
 
@@ -68,7 +70,7 @@ export class StepService implements StageService {
   async call(records: readonly StageRecord[], signal: AbortSignal): Promise<ServiceResults> {
     const results = await this.#use(
       signal,
-      (step) => step.call(records.map(({ bytes }) => new StepRecord(bytes)), signal),
+      (step) => this.#callUnfinished(step, records, signal),
     );
     if (results.length !== records.length) {
       const message = `returned ${results.length} results for ${records.length} records`;
@@ -88,6 +90,29 @@ export class StepService implements StageService {
   close(): void {
     this.#isClosed = true;
     this.#closeIfIdle();
+  }
+
+  async #callUnfinished(
+    step: Step,
+    records: readonly StageRecord[],
+    signal: AbortSignal,
+  ): Promise<readonly StepResult[]> {
+    const known: StepResult[] = [];
+    for (const record of records) {
+      const result = this.#finished.get(record);
+      if (result === undefined) break;
+      known.push(result);
+      this.#finished.delete(record);
+    }
+    const rest = records.slice(known.length).map(({ bytes }) => new StepRecord(bytes));
+    try {
+      return known.concat(await step.call(rest, signal));
+    } catch (error) {
+      if (!(error instanceof StepUnavailableError)) throw error;
+      if (error.results.length > 0) this.#backoff.reset();
+      known.concat(error.results).forEach((result, i) => this.#finished.set(records[i]!, result));
+      throw error;
+    }
   }
 
   async #use<T>(signal: AbortSignal, task: (step: Step) => Promise<T>): Promise<T> {

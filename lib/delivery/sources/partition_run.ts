@@ -17,7 +17,7 @@ export type PartitionRunOptions = {
   readonly logger: Logger;
 };
 
-const [MIN_RETRY_MS, MAX_RETRY_MS] = [200, 10_000];
+const [MIN_RETRY_MS, MAX_RETRY_MS] = [200, 2_000];
 /** A source that has no new records, but has not failed for so long, has no problem any more. */
 const RECOVERY_MS = 5_000;
 

@@ -40,7 +40,7 @@ same when a record is repeated.
 | ------------------------------------------------- | --------------------------------------------------------- |
 | 2xx                                               | the record is delivered                                   |
 | 400, 409, 410, 413, 415, 422 and other 4xx        | the record becomes a dead letter; a batch is halved first |
-| 500                                               | the record is retried                                     |
+| 500                                               | the record is retried; if all fail so, the stage waits    |
 | 3xx, 401, 403, 404, 408, 429, 501 to 599, or none | the stage waits until the service is back                 |`,
   example: `http:
   url: https://example.com/orders
@@ -72,8 +72,15 @@ class HttpSink implements Step {
       const body = this.options.batch === "lines" ? toLine(record.payload) : record.payload;
       return body === undefined ? [] : [{ index, record, body }];
     });
-    if (this.options.batch !== "none") await this.#sendBatch(parts, results, signal);
-    else for (const part of parts) results[part.index] = await this.#send([part], signal);
+    try {
+      if (this.options.batch !== "none") await this.#sendBatch(parts, results, signal);
+      else for (const part of parts) results[part.index] = await this.#send([part], signal);
+    } catch (error) {
+      if (!(error instanceof StepUnavailableError)) throw error;
+      // Starting over would never get past a rate limit.
+      const unsent = parts.find(({ index }) => results[index] === NO_LINE);
+      throw new StepUnavailableError(error.message, results.slice(0, unsent?.index));
+    }
     return results;
   }
 
@@ -121,7 +128,9 @@ class HttpSink implements Step {
     const text = await readStart(response);
     if (status >= 200 && status < 300) return DONE;
     const message = `${new URL(url).host} responded with ${status}${text && `: ${text}`}`;
-    if (status === 500) return { kind: "failed", error: message, isRetryable: true };
+    if (status === 500) {
+      return { kind: "failed", error: message, isRetryable: true, isInconclusive: true };
+    }
     if (status < 400 || status > 500 || REFUSED.includes(status)) {
       throw new StepUnavailableError(message);
     }
