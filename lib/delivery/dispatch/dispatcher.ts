@@ -81,7 +81,7 @@ export class Dispatcher {
     this.taps = new StageTaps(options);
     const limits = this.#limits = { ...DELIVERY_LIMITS, ...options.limits };
     const connect = options.connect ??
-      connectByGrpc({ clock, limits, security: options.serviceSecurity });
+      connectByGrpc({ limits, security: options.serviceSecurity });
     this.#channels = new ChannelPool({ clock, rng, limits, connect });
     const startedAt = Math.round(clock.wall()).toString(36);
     this.#runnerOptions = {

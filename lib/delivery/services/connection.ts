@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
 import { Client, Metadata, type ServiceError, status as Code } from "@grpc/grpc-js";
-import type { Clock, DeliveryLimits, Endpoint } from "../../base/mod.ts";
+import type { DeliveryLimits, Endpoint } from "../../base/mod.ts";
+import { systemClock } from "../../base/system.ts";
 import { type ServiceSecurity, serviceSecurity } from "../../credentials/channel.ts";
 import { ServiceCallError } from "./service_call_error.ts";
 
@@ -14,7 +15,6 @@ export interface ServiceConnection {
 export type Connect = (endpoint: Endpoint) => ServiceConnection;
 
 export type GrpcConnectionOptions = {
-  readonly clock: Clock;
   readonly limits: DeliveryLimits;
   /** Without it, TLS accepts certificates of public authorities only. */
   readonly security?: ServiceSecurity | undefined;
@@ -32,8 +32,8 @@ class GrpcConnection implements ServiceConnection {
   }
 
   call(path: string, request: Buffer, signal: AbortSignal): Promise<Buffer> {
-    const { clock, limits } = this.options;
-    const options = { deadline: clock.wall() + limits.callTimeoutMs };
+    // grpc-js compares it with the time of the system.
+    const options = { deadline: systemClock.wall() + this.options.limits.callTimeoutMs };
     return new Promise<Buffer>((resolve, reject) => {
       if (signal.aborted) {
         return reject(new ServiceCallError(Code.CANCELLED, "the node is stopping"));
