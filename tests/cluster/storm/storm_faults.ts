@@ -138,9 +138,10 @@ async function recordLoss(
 ): Promise<boolean> {
   const { finished, unfinished } = await readLostDisk(node, offsets);
   const records = new Map<string, readonly number[]>();
-  for (const { name, options: { canReplay, numbering } } of sources) {
-    const numbers = unfinished.get(name);
-    if (!canReplay && numbers !== undefined) records.set(name, numbers.map(numbering.indexOf));
+  for (const { name, acked, options: { canReplay, numbering } } of sources) {
+    // Every source sends again what has no ack.
+    const lost = (unfinished.get(name) ?? []).map(numbering.indexOf).filter((i) => i < acked);
+    if (!canReplay && lost.length > 0) records.set(name, lost);
   }
   if (records.size === 0) return false;
   losses.push({ nodeId: node.id, finished, records });
