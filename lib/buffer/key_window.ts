@@ -1,9 +1,9 @@
-import { OldestKeys, RECORD_LIMITS } from "../base/mod.ts";
+import { OldestKeys, RECORD_LIMITS, type Revision } from "../base/mod.ts";
 
 /** The most recent idempotency keys of a source. Keys are binary strings: one character per byte. */
 export class KeyWindow {
   /** In insertion order. */
-  readonly #keys = new Set<string>();
+  readonly #keys = new Map<string, Revision>();
   readonly #oldest = new OldestKeys(this.#keys);
 
   constructor(private readonly limit: number = RECORD_LIMITS.idempotencyKeysPerSource) {}
@@ -16,8 +16,13 @@ export class KeyWindow {
     return this.#keys.has(key);
   }
 
-  add(key: string): void {
-    this.#keys.add(key);
+  /** Epoch of the partition when the record was accepted; 0 if that was before the start of the node. */
+  epochOf(key: string): Revision | undefined {
+    return this.#keys.get(key);
+  }
+
+  add(key: string, epoch: Revision = 0): void {
+    this.#keys.set(key, epoch);
     if (this.#keys.size <= this.limit) return;
     const oldest = this.#oldest.take();
     if (oldest !== undefined) this.#keys.delete(oldest);

@@ -5,7 +5,6 @@ import {
   type Partition,
   type RecordBuffer,
   RecordRun,
-  type SourceState,
 } from "../../buffer/mod.ts";
 import type { Audiences } from "../store/audiences.ts";
 import { toBinaryString } from "../store/idempotency_key_log.ts";
@@ -124,7 +123,14 @@ export class PushAdmitter {
     const partition = source.partition(id.partition);
     if (this.#isFenced(partition, write)) return undefined;
     const key = id.key.length === 0 ? "" : toBinaryString(id.key);
-    const found = this.#look(source, partition, id.sequence, key, range.count, write);
+    const keyEpoch = key === "" ? undefined : source.keys.epochOf(key);
+    // Since an earlier epoch, this node may have handed the record over, or the offset was reset.
+    const isKeyKnown = id.sequence > 0n || isHandOver
+      ? keyEpoch === partition.epoch
+      : keyEpoch !== undefined;
+    const found = isKeyKnown
+      ? { isKnown: true, count: 1 }
+      : this.#look(partition, id.sequence, range.count, write);
     if (found.isKnown) {
       return { result: this.#duplicate(partition, id.sequence), count: found.count };
     }
@@ -132,7 +138,7 @@ export class PushAdmitter {
     const count = Math.min(found.count, capacity);
     if (count === 0) return undefined;
     if (key !== "") {
-      source.keys.add(key);
+      source.keys.add(key, partition.epoch);
       addKey(write.keys, id.sourceId, id.key);
     }
     const audience = this.audiences.get(pipelineIds);
@@ -151,14 +157,11 @@ export class PushAdmitter {
   }
 
   #look(
-    source: SourceState,
     partition: Partition,
     sequence: bigint,
-    key: string,
     count: number,
     write: PendingWrite,
   ): { readonly isKnown: boolean; readonly count: number } {
-    if (key !== "" && source.keys.has(key)) return { isKnown: true, count: 1 };
     if (sequence === 0n) return { isKnown: false, count };
     // The partition doesn't know the numbers of an open run.
     const open = this.#open;

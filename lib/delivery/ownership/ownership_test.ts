@@ -391,3 +391,17 @@ Deno.test("an owner that has been idle for longer than its lease resets an offse
   await Promise.all([router.resetOffset(id, 7n, {}), test.time.advance(1_000)]);
   assert.equal(member.state.offsets.get("src")?.get(0)?.offset, 7n);
 });
+
+Deno.test("records with idempotency keys are not lost when they return to their first owner", async () => {
+  const cluster = await TestCluster.start(3);
+  await cluster.push(1, [{ sequence: 1, key: "a" }, { sequence: 0, key: "b" }]);
+  for (const [from, to, sequence] of [[1, 2, 2], [2, 1, 3]] as const) {
+    cluster.kill(from);
+    await cluster.push(to, [{ sequence }]);
+    await cluster.revive(from);
+    await cluster.time.advance(5_000);
+  }
+  await cluster.deliver(5_000);
+  assert.deepEqual([cluster.owner?.id, cluster.delivered.length], [1, 4]);
+  assert.deepEqual(await cluster.push(1, [{ sequence: 0, key: "b" }]), ["duplicate"]);
+});

@@ -14,7 +14,8 @@ export interface RecordId {
    */
   "sequence_number"?: number | string | Long;
   /**
-   * Optional. Records with the same key are duplicates.
+   * Optional. Records with the same key are duplicates. For records with a number this holds only
+   * until the owner of the partition restarts or changes, or the offset is reset.
    */
   "idempotency_key"?: Buffer | Uint8Array | string;
 }
@@ -30,7 +31,8 @@ export interface RecordId__Output {
    */
   "sequence_number": string;
   /**
-   * Optional. Records with the same key are duplicates.
+   * Optional. Records with the same key are duplicates. For records with a number this holds only
+   * until the owner of the partition restarts or changes, or the offset is reset.
    */
   "idempotency_key": Buffer;
 }
