@@ -58,6 +58,7 @@ export function openSource(
 class Opener<T> {
   readonly #redactor = new Redactor();
   #opened: Promise<T> | undefined;
+  #previous: T | undefined;
 
   constructor(
     private readonly kind: StepKind,
@@ -98,7 +99,12 @@ class Opener<T> {
       return text;
     });
     // The schema of the kind has validated the options.
-    return this.kind.create(options as never, { ...this.context, logger }) as T;
+    const step = this.kind.create(
+      options as never,
+      { ...this.context, logger },
+      this.#previous as never,
+    );
+    return this.#previous = step as T;
   }
 
   #close(opened: Promise<T>): void {

@@ -149,7 +149,8 @@ type Kind<Role, Created, Options> = {
   readonly fromReference?: (text: string) => unknown;
   /** Belongs to one machine: in a cluster the pipeline names the node. */
   readonly isLocal?: boolean;
-  create(options: Options, context: StepContext): Created;
+  /** `previous`: the instance that this one replaces after a failure. */
+  create(options: Options, context: StepContext, previous?: Created): Created;
 };
 
 export type SourceKind<Options = unknown> = Kind<"source", SourceStep, Options> & {

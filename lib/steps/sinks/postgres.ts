@@ -2,7 +2,7 @@ import { z } from "zod";
 import { sink } from "../define_step.ts";
 import { integer } from "../options/schema.ts";
 import { connect, messageOf, query, type Sql, sqlState, unavailable } from "../postgres/client.ts";
-import { prepareTable } from "../postgres/table.ts";
+import { checkNames, prepareTable } from "../postgres/table.ts";
 import { quoteName, quoteTable } from "../sql/column_types.ts";
 import { groupByColumns, type Row, splitByKey, toRows } from "../sql/rows.ts";
 import { type TableShape, upsertStatement } from "../sql/table_shape.ts";
@@ -35,7 +35,7 @@ With a \`key\`, a record that is repeated changes nothing, and members that a re
 their value. Without a \`key\` a repeated record adds another row.
 
 \`create\` makes columns of the types \`numeric\`, \`text\`, \`boolean\`, \`timestamptz\` and \`jsonb\`, by the first
-value that is not null.
+value that is not null. A column that is renamed or dropped while the step runs is not created again.
 
 A value that does not fit its column and a violated constraint are errors of the record, which becomes a
 dead letter. Everything else, such as a missing column, blocks the stage until it is repaired.`,
@@ -45,18 +45,22 @@ dead letter. Everything else, such as a missing column, blocks the stage until i
   key: [id]
   create: true`,
   options: OPTIONS,
-  create: (options) => new PostgresSink(options),
+  create: (options, _context, previous) => new PostgresSink(options, previous),
 });
 
 class PostgresSink implements Step {
   #sql: Promise<Sql> | undefined;
   #shape: TableShape | undefined;
+  /** After a failure the table may have changed. */
+  #isShapeCurrent = false;
 
-  constructor(private readonly options: Options) {}
+  constructor(private readonly options: Options, previous: Step | undefined) {
+    if (previous instanceof PostgresSink) this.#shape = previous.#shape;
+  }
 
   async call(...[records, signal]: Parameters<Step["call"]>): Promise<readonly StepResult[]> {
     const results: StepResult[] = records.map(() => DONE);
-    const rows = toRows(records, this.options.key, results);
+    const rows = toRows(records, this.options.key, checkNames, results);
     if (rows.length === 0) return results;
     try {
       const sql = await this.#connect();
@@ -95,9 +99,10 @@ class PostgresSink implements Step {
   }
 
   async #prepare(sql: Sql, rows: readonly Row[], signal: AbortSignal): Promise<TableShape> {
-    const isComplete = this.#shape?.hasAll(rows);
-    if (this.#shape !== undefined && isComplete) return this.#shape;
-    return this.#shape = await prepareTable(sql, this.options, rows, signal);
+    if (this.#isShapeCurrent && this.#shape?.hasAll(rows)) return this.#shape;
+    this.#shape = await prepareTable(sql, this.options, rows, this.#shape, signal);
+    this.#isShapeCurrent = true;
+    return this.#shape;
   }
 }
 

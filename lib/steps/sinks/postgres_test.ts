@@ -146,6 +146,22 @@ Deno.test("the postgres sink", async (test) => {
     });
   });
 
+  await test.step("a member that cannot be a column is an error of its record alone", async () => {
+    await write({ table: "names", create: true }, async (sink) => {
+      const names = ["a".repeat(63), "ä".repeat(32), "", "xmin", "a\0"];
+      const [first, ...others] = await call(sink, names.map((name) => record({ [name]: 1 })));
+      assert.equal(first, "done");
+      for (const result of others) assert.match(result, /cannot be a column/);
+    });
+  });
+
+  await test.step("calls that create the table at the same time keep all their members", async () => {
+    await write({ table: "race", create: true }, async (sink) => {
+      await Promise.all([{ id: 1, a: 1 }, { id: 2, b: 2 }].map((row) => call(sink, [record(row)])));
+    });
+    assert.deepEqual(await select("select sum(a)::int as a, sum(b)::int as b from race"), [[1, 2]]);
+  });
+
   await test.step("a server that is away blocks the stage, and its password stays secret", async () => {
     await server.stop();
     env.DATABASE_URL = server.url.replace("postgres@", "postgres:s3cret@");

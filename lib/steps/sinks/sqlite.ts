@@ -60,19 +60,26 @@ missing column, blocks the stage until it is repaired.`,
   create: true`,
   isLocal: true,
   options: OPTIONS,
-  create: (options, context) => new SqliteSink(options, context),
+  create: (options, context, previous) => new SqliteSink(options, context, previous),
 });
 
 class SqliteSink implements Step {
   #database: DatabaseSync | undefined;
+  /** As of the last commit. */
   #shape: TableShape | undefined;
   readonly #statements = new Map<string, StatementSync>();
 
-  constructor(private readonly options: Options, private readonly context: StepContext) {}
+  constructor(
+    private readonly options: Options,
+    private readonly context: StepContext,
+    previous: Step | undefined,
+  ) {
+    if (previous instanceof SqliteSink) this.#shape = previous.#shape;
+  }
 
   async call(...[records, signal]: Parameters<Step["call"]>): Promise<readonly StepResult[]> {
     const results: StepResult[] = records.map(() => DONE);
-    const rows = toRows(records, this.options.key, results);
+    const rows = toRows(records, this.options.key, checkNames, results);
     if (rows.length === 0) return results;
     const database = this.#database ??= await this.#open();
     for (let tries = 1;; tries++) {
@@ -121,24 +128,28 @@ class SqliteSink implements Step {
         }
       }
       database.exec("commit");
+      this.#shape = shape;
     } catch (error) {
       database.exec("rollback");
-      this.#shape = undefined;
       throw error;
     }
   }
 
   #prepareTable(database: DatabaseSync, rows: readonly Row[]): TableShape {
-    if (this.#shape?.hasAll(rows)) return this.#shape;
     const shape = this.#readShape(database);
     const statements = shape.missingFor(rows);
     for (const statement of statements) database.exec(statement);
-    return this.#shape = statements.length === 0 ? shape : this.#readShape(database);
+    return statements.length === 0 ? shape : this.#readShape(database);
   }
 
   #readShape(database: DatabaseSync): TableShape {
     const columns = database.prepare(`pragma table_info(${quoteTable(this.options.table)})`).all();
-    return new TableShape(DIALECT, this.options, columns.map(({ name }) => String(name)));
+    return new TableShape(
+      DIALECT,
+      this.options,
+      columns.map(({ name }) => String(name)),
+      this.#shape,
+    );
   }
 
   #statement(database: DatabaseSync, columns: readonly string[]): StatementSync {
@@ -151,6 +162,16 @@ class SqliteSink implements Step {
     this.#statements.set(sql, statement);
     return statement;
   }
+}
+
+function checkNames(names: readonly string[]): string | undefined {
+  if (names.some((name) => name.includes("\0"))) {
+    return "the name of a member contains a null character";
+  }
+  const isAmbiguous = new Set(names.map((name) => name.toLowerCase())).size < new Set(names).size;
+  return isAmbiguous
+    ? "two members differ only in case, which SQLite ignores; rename one"
+    : undefined;
 }
 
 /** An error of one row leaves the others of the transaction as they are. */

@@ -94,3 +94,30 @@ Deno.test("a file that is no database is reported", () =>
       await assert.rejects(call(sink, [record({})]), /SQLite: file is not a database/);
     });
   }));
+
+Deno.test("a renamed column blocks the stage, and is not created again", () =>
+  withFolder(async (folder) => {
+    const options = { path: `${folder}/a.db`, table: "t", create: true };
+    await withSink(SQLITE_SINK, options, testContext({ folder }), async (sink) => {
+      const write = () => call(sink, [record({ id: 1, net: 1 })]);
+      await write();
+      const database = new DatabaseSync(options.path);
+      database.exec("alter table t rename net to amount");
+      for (let i = 0; i < 3; i++) await assert.rejects(write, /"net" of table t was renamed/);
+      database.exec("alter table t rename amount to net");
+      database.close();
+      assert.deepEqual(await write(), ["done"]);
+    });
+  }));
+
+Deno.test("members that differ only in case share a column, unless one record has both", () =>
+  withFolder(async (folder) => {
+    const options = { path: `${folder}/a.db`, table: "t", create: true };
+    await withSink(SQLITE_SINK, options, testContext({ folder }), async (sink) => {
+      const results = await call(
+        sink,
+        [{ n: 1 }, { N: 2 }, { n: 3, N: 4 }].map((it) => record(it)),
+      );
+      assert.match(results.join(), /^done,done,two members differ only in case/);
+    });
+  }));

@@ -183,7 +183,7 @@ class Reader {
   #from(): string {
     const { table, query } = this.options;
     return table === undefined
-      ? `(${query?.replace(/;\s*$/, "")}) rows`
+      ? `(${query?.replace(/;\s*$/, "")}\n) rows`
       : `${quoteTable(table)} rows`;
   }
 

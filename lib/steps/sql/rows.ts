@@ -19,11 +19,14 @@ export type Row = {
 export function toRows(
   records: readonly StepRecord[],
   key: readonly string[],
+  checkNames: (names: readonly string[]) => string | undefined,
   results: StepResult[],
 ): Row[] {
   return records.flatMap((record, index) => {
     try {
       const { object } = record;
+      const error = checkNames(object.names);
+      if (error !== undefined) throw new RecordError(error);
       return [{ index, json: record.text, object, key: keyOf(object, key) }];
     } catch (error) {
       if (!(error instanceof RecordError || error instanceof InvalidJsonError)) throw error;

@@ -20,14 +20,19 @@ export type Dialect = {
 /** The columns of a table, and how to add those that rows need. */
 export class TableShape {
   readonly #columns: ReadonlySet<string>;
+  /** With those that were renamed or dropped since. */
+  readonly #seenColumns: ReadonlySet<string>;
 
   /** `columns` is empty if there is no such table. */
   constructor(
     private readonly dialect: Dialect,
     private readonly options: TableOptions,
     columns: readonly string[],
+    previous?: TableShape,
   ) {
     this.#columns = new Set(columns.map((column) => this.#normalize(column)));
+    const isSameTable = previous !== undefined && columns.length > 0;
+    this.#seenColumns = isSameTable ? previous.#seenColumns.union(this.#columns) : this.#columns;
   }
 
   /** Members of the record that have a column. */
@@ -50,6 +55,13 @@ export class TableShape {
     const isNew = this.#columns.size === 0;
     const missing = this.#missingColumns(rows);
     if (!create) throw missingError(table, isNew ? undefined : [...missing.keys()][0]);
+    const gone = missing.keys().find((name) => this.#seenColumns.has(this.#normalize(name)));
+    if (gone !== undefined) {
+      throw new StepUnavailableError(
+        `column "${gone}" of table ${table} was renamed or dropped; restore it, or change the ` +
+          "member with `rename` or `remove`",
+      );
+    }
     // Rows of nothing but null do not tell the types of columns.
     if (missing.size === 0) return [];
     const columns = [...missing].map(([name, type]) => {
@@ -62,12 +74,15 @@ export class TableShape {
 
   #missingColumns(rows: readonly Row[]): Map<string, ValueType> {
     const missing = new Map<string, ValueType>();
+    const added = new Set<string>();
     for (const { object } of rows) {
       for (const name of object.names) {
-        if (this.#has(name) || missing.has(name)) continue;
+        if (this.#has(name) || added.has(this.#normalize(name))) continue;
         const type = typeOfValue(object.get(name) ?? "null");
         // There is nothing to store for null.
-        if (type !== undefined) missing.set(name, type);
+        if (type === undefined) continue;
+        missing.set(name, type);
+        added.add(this.#normalize(name));
       }
     }
     return missing;
