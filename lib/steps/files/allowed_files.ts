@@ -47,6 +47,11 @@ async function realPath(path: string): Promise<string> {
     if (!(error instanceof Deno.errors.NotFound) || parent === path) {
       throw new StepUnavailableError(`cannot access ${path}: ${(error as Error).message}`);
     }
+    // Writing to a link creates its target, wherever that is.
+    const target = await Deno.readLink(path).catch(() => undefined);
+    if (target !== undefined) {
+      throw new StepUnavailableError(`${path} is a link to ${target}, which does not exist`);
+    }
     return join(await realPath(parent), relative(parent, path));
   }
 }

@@ -227,7 +227,9 @@ Deno.test("files that cannot be read are reported", () =>
     await Deno.writeTextFile(`${folder}/long.jsonl`, "x".repeat(9 * 1024 * 1024));
     await Deno.mkdir(`${folder}/sub`);
     await Deno.symlink("/etc/hostname", `${folder}/link`);
+    await Deno.symlink("data/new", `${folder}/dangling`);
     const cases: Readonly<Record<string, RegExp>> = {
+      dangling: /is a link to data\/new, which does not exist$/,
       "nope.jsonl": /nope\.jsonl does not exist$/,
       "utf16.csv": /is UTF-16; convert it to UTF-8$/,
       "excel.csv": /first row: only one column, named a;b; set delimiter: ";"$/,
