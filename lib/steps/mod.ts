@@ -20,3 +20,4 @@ export * from "./step.ts";
 export { findStep, STEPS } from "./steps.ts";
 export { MANIFEST_STEPS } from "./manifest_steps.ts";
 export { localSteps, sourceIdOf, validateNode, validateSteps } from "./validate_steps.ts";
+export { parseErrorOf } from "./files/parse_error.ts";

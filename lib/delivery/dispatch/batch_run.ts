@@ -40,6 +40,8 @@ export type BatchPipeline = {
   readonly budget: EvaluationBudget;
   readonly taps: StageTaps;
   readonly getPermission: (partition: Partition, slice: Slice) => SendPermission;
+  /** A record cannot leave the stage, although no service has refused it. */
+  readonly onRoutingError: (stageId: string, error: string) => void;
   /** Sends dead letters to the pipeline's dead-letter service. Returns those to store on this node. */
   readonly sendDeadLetters: (letters: readonly DeadLetter[]) => Promise<readonly DeadLetter[]>;
 };
@@ -163,7 +165,7 @@ export class BatchRun {
         targets.push(routes.next(stageId, routable));
       } catch (error) {
         const message = error instanceof Error ? error.message : String(error);
-        dead.push({ record: input, stageId, error: message, attempts: 1 });
+        this.#fail({ record: input, stageId, error: message, attempts: 1 }, dead);
         return;
       } finally {
         if (budget.consume(routable)) await budget.yield();
@@ -178,7 +180,14 @@ export class BatchRun {
     });
   }
 
-  async #routeSourceRecords(stageId: string, records: readonly PipelineRecord[]): Promise<void> {
+  async #routeSourceRecords(stageId: string, all: readonly PipelineRecord[]): Promise<void> {
+    const dead: DeadLetter[] = [];
+    const errorOf = this.pipeline.routes.parseErrors(stageId);
+    const records = all.filter((record) => {
+      const error = errorOf(record.bytes);
+      if (error !== undefined) this.#fail({ record, stageId, error, attempts: 1 }, dead);
+      return error === undefined;
+    });
     if (this.pipeline.taps.isOpen) tapStage(this.pipeline, this, stageId, records);
     const next = this.pipeline.routes.unconditionalNext(stageId);
     if (next !== undefined) {
@@ -187,11 +196,13 @@ export class BatchRun {
         this.#add(id, records);
         count(sentCounts, id, records.length);
       }
-      return;
-    }
-    const dead: DeadLetter[] = [];
-    for (const record of records) await this.#route(stageId, [record], record, dead);
-    await this.#addDeadLetters(dead);
+    } else for (const record of records) await this.#route(stageId, [record], record, dead);
+    if (dead.length > 0) await this.#addDeadLetters(dead);
+  }
+
+  #fail(letter: DeadLetter, dead: DeadLetter[]): void {
+    dead.push(letter);
+    this.pipeline.onRoutingError(letter.stageId, letter.error);
   }
 
   #sourceCounts(stageId: string): Map<string, number> {

@@ -70,6 +70,7 @@ async function runBatches(delays: readonly number[], batchCount: number) {
     budget: new EvaluationBudget(time),
     taps: new StageTaps({ nodeId: nodeId(1), clock: time, timers: time }),
     getPermission: () => "now",
+    onRoutingError: () => {},
     sendDeadLetters: (letters) => Promise.resolve(letters),
   };
   const partition = new Partition("src", 0);

@@ -23,7 +23,7 @@ import { deletedPipeline } from "./discard_backlog.ts";
 import { Overflow } from "./overflow.ts";
 import { retryPolicyOf } from "./retry_policy.ts";
 import type { SendPermission } from "./stage_calls.ts";
-import { type DeliveryContext, StageRunner } from "./stage_runner.ts";
+import { type DeliveryContext, type StageError, StageRunner } from "./stage_runner.ts";
 import { TurnQueue } from "./turn_queue.ts";
 
 export type PipelineRunnerOptions = DeliveryContext & {
@@ -51,6 +51,8 @@ type Lane = { batches: number; isQueued: boolean };
 export class PipelineRunner {
   readonly stages = new Map<string, PipelineStage>();
   readonly sourceCounts: SourceCounts = new Map();
+  /** Last error and number of errors of source stages, which have no runner. */
+  readonly sourceErrors = new Map<string, StageError & { readonly count: number }>();
   readonly #deadLetters: DeadLetterStage;
   readonly #lanes = new Map<Partition, Lane>();
   /** Partitions that may have records, in the order of their turns. */
@@ -344,8 +346,18 @@ export class PipelineRunner {
       budget: this.options.budget,
       taps: this.options.taps,
       getPermission: (partition, slice) => this.#getPermission(partition, slice),
+      onRoutingError: (stageId, error) => this.#onRoutingError(stageId, error),
       sendDeadLetters: (letters) => this.#sendDeadLetters(letters),
     };
+  }
+
+  #onRoutingError(stageId: string, message: string): void {
+    const runner = this.stages.get(stageId)?.runner;
+    if (runner !== undefined) return runner.onError(message);
+    const { options: { clock, logger }, backlog: { pipelineId: pipeline } } = this;
+    const count = (this.sourceErrors.get(stageId)?.count ?? 0) + 1;
+    this.sourceErrors.set(stageId, { message, at: clock.wall(), count });
+    logger.warn("stage failed", { pipeline, stage: stageId, error: message });
   }
 
   async #sendDeadLetters(letters: readonly DeadLetter[]): Promise<readonly DeadLetter[]> {

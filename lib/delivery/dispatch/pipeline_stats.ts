@@ -105,14 +105,15 @@ export class PipelineStatsReader {
 
 function statsOf(stageId: string, runner: PipelineRunner | undefined): StageStats {
   const stage: StageRunner | undefined = runner?.stages.get(stageId)?.runner;
-  const { lastError, blockage } = stage ?? {};
+  const sourceError = runner?.sourceErrors.get(stageId);
+  const { lastError = sourceError, blockage } = stage ?? {};
   return {
     stageId,
     processed: stage?.processedCount ?? 0,
     buffered: stage?.recordCount ?? 0,
     bytes: stage?.bytes ?? 0,
-    errors: stage?.errorCount ?? 0,
-    deadLettered: stage?.deadLetterCount ?? 0,
+    errors: stage?.errorCount ?? sourceError?.count ?? 0,
+    deadLettered: stage?.deadLetterCount ?? sourceError?.count ?? 0,
     inFlight: stage?.calls.recordsInFlight ?? 0,
     dead: 0,
     oldestBuffered: 0,

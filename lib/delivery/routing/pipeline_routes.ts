@@ -7,6 +7,7 @@ import {
   type RoutingRule,
   type Stage,
 } from "../../pipeline/mod.ts";
+import { parseErrorOf } from "../../steps/mod.ts";
 import { conditionRecord } from "../wire/record.ts";
 
 /** An encoded record, which is decoded when the first condition is evaluated. */
@@ -49,6 +50,12 @@ export class PipelineRoutes {
   /** Stages that a record enters after `stageId`. Throws EvaluationError if a condition fails. */
   next(stageId: string, record: RoutableRecord): readonly string[] {
     return this.#unconditional.get(stageId) ?? this.#match(stageId, record);
+  }
+
+  /** Returns a function that says why the source stage could not decode a record. */
+  parseErrors(stageId: string): (bytes: Uint8Array) => string | undefined {
+    const isFile = this.spec.stages.some(({ id, builtin }) => id === stageId && builtin === "file");
+    return isFile ? parseErrorOf : () => undefined;
   }
 
   /** Stages that every record enters after `stageId`; undefined if they depend on the record. */

@@ -79,7 +79,7 @@ export class PipelineTrial {
       const outputs = result.outputs ?? (result.kind === "sent" ? [input] : []);
       const routed = result.kind === "sent" ? route(this.#routes, stageId, outputs) : result;
       // An unconditional source only repeats what the pipeline says.
-      const isNews = stageId !== sourceStage ||
+      const isNews = stageId !== sourceStage || result.kind === "dead" ||
         this.#routes.unconditionalNext(stageId) === undefined;
       if (isNews) steps[index]?.push({ stageId, input, result: { ...result, ...routed } });
       if (routed.kind !== "sent") return;
@@ -92,8 +92,11 @@ export class PipelineTrial {
         }
       }
     };
+    const errorOf = this.#routes.parseErrors(sourceStage);
     for (const [index, bytes] of records.entries()) {
-      finish(sourceStage, { bytes, ...idAndKeyOf(bytes), index }, { kind: "sent" });
+      const error = errorOf(bytes);
+      const result: TappedResult = error === undefined ? { kind: "sent" } : { kind: "dead", error };
+      finish(sourceStage, { bytes, ...idAndKeyOf(bytes), index }, result);
     }
     for (const { id, stageType } of this.#routes.stages) {
       const items = inputs.get(id) ?? [];

@@ -5,7 +5,7 @@ import { csvObject, parseCsvRow } from "../csv.ts";
 import { RecordError } from "../record.ts";
 import { StepUnavailableError } from "../step.ts";
 
-const [NEWLINE, RETURN, QUOTE] = [0x0a, 0x0d, 0x22];
+const [NEWLINE, RETURN, SPACE, QUOTE] = [0x0a, 0x0d, 0x20, 0x22];
 
 export type FilePayload = {
   readonly payload: Uint8Array;
@@ -91,8 +91,7 @@ function findNewline(bytes: Uint8Array, start: number): number {
 function findRowEnd(bytes: Uint8Array, start: number, delimiter: number): number {
   const newline = bytes.indexOf(NEWLINE, start);
   if (newline < 0) return -1;
-  const firstQuote = bytes.indexOf(QUOTE, start);
-  if (firstQuote < 0 || firstQuote > newline) return newline + 1;
+  if (!bytes.subarray(start, newline).includes(QUOTE)) return newline + 1;
   let state: "start" | "unquoted" | "quoted" | "closed" = "start";
   for (let at = start; at < bytes.length; at++) {
     const byte = bytes[at];
@@ -105,6 +104,11 @@ function findRowEnd(bytes: Uint8Array, start: number, delimiter: number): number
     else state = byte === delimiter ? "start" : "unquoted";
   }
   return -1;
+}
+
+/** Whether it has nothing but spaces. */
+export function isBlank(line: Uint8Array): boolean {
+  return line.every((byte) => byte === SPACE);
 }
 
 /** Without the newline. */

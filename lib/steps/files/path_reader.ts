@@ -9,6 +9,7 @@ import {
 import type { FileFormat } from "./file_formats.ts";
 import { decodeFilePosition, encodeFilePosition } from "./file_position.ts";
 import { type FileIdentity, OpenFile } from "./open_file.ts";
+import { PARSE_ERROR } from "./parse_error.ts";
 import { type FileRecord, RecordReader } from "./record_reader.ts";
 import { type IsOther, nextFile, openRenamed } from "./rotation.ts";
 
@@ -129,7 +130,7 @@ export class PathReader {
 
   #metadataOf(error: string | undefined): ReadonlyMap<string, string> | undefined {
     const { metadata } = this.options;
-    return error === undefined ? metadata : new Map([...metadata ?? [], ["parse_error", error]]);
+    return error === undefined ? metadata : new Map([...metadata ?? [], [PARSE_ERROR, error]]);
   }
 
   /** Waits for more in the file, or for another one. Returns what to read then. */

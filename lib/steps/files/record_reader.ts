@@ -1,6 +1,6 @@
 import { NO_BYTES, RECORD_LIMITS, STEP_LIMITS } from "../../base/mod.ts";
 import { StepUnavailableError } from "../step.ts";
-import { type FileFormat, type FilePayload, trimNewline } from "./file_formats.ts";
+import { type FileFormat, type FilePayload, isBlank, trimNewline } from "./file_formats.ts";
 import type { OpenFile } from "./open_file.ts";
 
 const READ_BYTES = STEP_LIMITS.pushBytes / 4;
@@ -56,7 +56,7 @@ export class RecordReader {
     const line = this.#buffer.slice(0, this.#length);
     this.#offset += this.#length;
     this.#length = 0;
-    if (line.length === 0 || this.#decode === undefined) return [];
+    if (isBlank(line) || this.#decode === undefined) return [];
     return [{ ...this.#decode(trimNewline(line)), end: this.#offset }];
   }
 
@@ -123,7 +123,7 @@ export class RecordReader {
     const copy = bytes.slice(0, taken);
     const records = ends.flatMap((end, i) => {
       const line = trimNewline(copy.subarray(ends[i - 1] ?? 0, end));
-      return line.length === 0 ? [] : [{ ...decode(line), end: this.#offset + end }];
+      return isBlank(line) ? [] : [{ ...decode(line), end: this.#offset + end }];
     });
     this.#buffer.copyWithin(0, taken, this.#length);
     this.#length -= taken;

@@ -38,7 +38,7 @@ export const FILE_SOURCE = source({
   details:
     `A CSV row becomes a JSON object with its values as strings; [parse](parse.md) turns them into
 numbers and times. A line of text becomes \`{"line": "…"}\`. Empty lines are skipped. A row that does not
-fit its columns is passed on as text, so that it becomes a dead letter with the reason.
+fit its columns becomes a dead letter with the reason.
 
 A line counts once its newline is there. The last line of a file that is not followed, or that has been
 replaced, also counts without one.
