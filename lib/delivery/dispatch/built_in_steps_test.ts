@@ -105,3 +105,18 @@ Deno.test("a web service with a rate limit gets every record once", async () => 
     assert.deepEqual(received, [1, 2, 3, 4, 5]);
   });
 });
+
+Deno.test("a stage gets batches that are larger than the default if it asks for them", async () => {
+  const sizes: number[] = [];
+  const services = {
+    sink: await UserService.sink(collectPayloads(({ length }) => void sizes.push(length))),
+  };
+  const changeStage = (stage: Stage) =>
+    stage.id === "sink" ? { ...stage, batch: { maxRecords: 600, maxWaitMs: 0 } } : stage;
+  const buffer = { maxTotalRecords: 600, maxPerStage: 600, backpressureThreshold: 1 };
+  await TestPipeline.run([["src", "sink"]], { services, changeStage, buffer }, async ({ node }) => {
+    await node.push(Array.from({ length: 600 }, (_, i) => order(i + 1, "new")));
+    await eventually("all records are committed", () => node.committedOffset() === 600n);
+    assert.deepEqual(sizes, [600]);
+  });
+});

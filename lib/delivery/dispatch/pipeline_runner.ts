@@ -65,6 +65,8 @@ export class PipelineRunner {
   #state: ReplicatedState | undefined;
   /** Stages ask to let records gather for so long, until there are as many as their batches have. */
   #gathering = { time: 0, records: 0 };
+  /** The largest batch of any stage. */
+  #batchRecords: number;
   #gatheringSince: Millis | undefined;
   #cancelTimer = () => {};
   #isClosed = false;
@@ -79,6 +81,7 @@ export class PipelineRunner {
     private readonly options: PipelineRunnerOptions,
   ) {
     this.#routes = routes;
+    this.#batchRecords = options.limits.batchRecords;
     this.#deadLetters = new DeadLetterStage(backlog.pipelineId, options);
     const { limits, deadLetterBytes } = options;
     this.#overflow = new Overflow({
@@ -119,6 +122,10 @@ export class PipelineRunner {
     }
     const waiting = routes.stages.filter(({ batch }) => batch.maxWaitMs > 0);
     const { batchRecords } = this.options.limits;
+    this.#batchRecords = Math.max(
+      batchRecords,
+      ...routes.stages.map(({ batch }) => batch.maxRecords),
+    );
     this.#gathering = {
       time: Math.max(0, ...waiting.map(({ batch }) => batch.maxWaitMs)),
       records: Math.max(0, ...waiting.map(({ batch }) => batch.maxRecords || batchRecords)),
@@ -276,9 +283,9 @@ export class PipelineRunner {
   /** Records that the next batch may have; 0 if it has to wait for others. */
   #nextBatchRecords(): number {
     const { limits, inProgress } = this.options;
-    if (this.#batches === 0) return limits.batchRecords;
+    if (this.#batches === 0) return this.#batchRecords;
     if (this.#bytes >= limits.pipelineBytes || inProgress.bytes >= limits.bytesInFlight) return 0;
-    return this.#batches >= limits.batchesInProgress ? 0 : limits.batchRecords;
+    return this.#batches >= limits.batchesInProgress ? 0 : this.#batchRecords;
   }
 
   async #runBatch(partition: Partition, lane: Lane, slice: Slice): Promise<void> {
