@@ -1,4 +1,4 @@
-import { ConveyorError, type Millis, NO_BYTES, type NodeId } from "../../base/mod.ts";
+import { ConveyorError, type Millis, NO_BYTES, type NodeId, Queue } from "../../base/mod.ts";
 import { type Partition, type PipelineBacklog, type Slice } from "../../buffer/mod.ts";
 import type { ReplicatedState } from "../../state/mod.ts";
 import type { EvaluationBudget } from "../routing/evaluation_budget.ts";
@@ -56,7 +56,7 @@ export class PipelineRunner {
   readonly #deadLetters: DeadLetterStage;
   readonly #lanes = new Map<Partition, Lane>();
   /** Partitions that may have records, in the order of their turns. */
-  #ready: Partition[] = [];
+  readonly #ready = new Queue<Partition>();
   #routes: PipelineRoutes;
   /** Records of batches in progress. */
   recordsInProgress = 0;
@@ -221,10 +221,10 @@ export class PipelineRunner {
     const { nodeId } = this.#routes.spec;
     // Otherwise the records wait for their hand-over.
     const isHere = nodeId === 0 || nodeId === this.options.nodeId;
-    if (this.#ready.length === 0 || !isHere || this.#isGathering()) return;
-    const partitions = this.#ready;
-    this.#ready = [];
-    for (const partition of partitions) {
+    if (this.#ready.size === 0 || !isHere || this.#isGathering()) return;
+    // Partitions that cannot start are not visited: this runs after every batch.
+    for (let turns = this.#ready.size; turns > 0 && this.#nextBatchRecords() > 0; turns--) {
+      const partition = this.#ready.shift() as Partition;
       const lane = this.#lanes.get(partition);
       if (lane === undefined) continue;
       lane.isQueued = false;
