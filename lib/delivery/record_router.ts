@@ -308,8 +308,9 @@ export class RecordRouter {
         throw new ConveyorError("unavailable", `${name} gets another owner; try again`);
       }
       if (partition.isEmpty) return partition;
-      const message = `${name} has records that are not finished; wait for them, or delete the ` +
-        "pipelines that they wait for";
+      const message =
+        `${name} has records that are not finished on node ${this.#options.nodeId}; ` +
+        "wait for them, or delete the pipelines that they wait for";
       throw new ConveyorError("failed_precondition", message);
     });
   }

@@ -3,7 +3,7 @@ import { nodeId, RECORD_LIMITS } from "../../base/mod.ts";
 import { STATUS } from "../../buffer/mod.ts";
 import { getLostRecords } from "../../state/mod.ts";
 import { OWNER_TIMEOUT_MS } from "../../../tests/support/memory_cluster.ts";
-import { encodeRecord, sequences } from "../fixtures_test.ts";
+import { batchOf, encodeRecord, sequences } from "../fixtures_test.ts";
 import { TestCluster } from "./fixtures_test.ts";
 
 const accepted = (count: number) => Array<string>(count).fill("accepted");
@@ -404,4 +404,17 @@ Deno.test("records with idempotency keys are not lost when they return to their 
   await cluster.deliver(5_000);
   assert.deepEqual([cluster.owner?.id, cluster.delivered.length], [1, 4]);
   assert.deepEqual(await cluster.push(1, [{ sequence: 0, key: "b" }]), ["duplicate"]);
+});
+
+Deno.test("a source is paused while the owner of its partition is away", async () => {
+  const cluster = await TestCluster.start(3);
+  await cluster.push(1, sequences(1, 1));
+  cluster.kill(1);
+  let isPaused = false;
+  const pushing = cluster.node(2).router.pushes.push([batchOf(sequences(2, 2))], {
+    signal: new AbortController().signal,
+    onBackpressure: ({ pause }) => isPaused ||= pause,
+  });
+  await Promise.all([pushing, cluster.time.advance(2 * OWNER_TIMEOUT_MS)]);
+  assert.ok(isPaused);
 });

@@ -195,6 +195,7 @@ export class PushRouter {
       if (!(error instanceof ConveyorError)) throw error;
       // Another node may take the partition over now.
       this.#absent.add(owner);
+      client.onBackpressure(PAUSE);
       return undefined;
     }
   }
