@@ -178,12 +178,12 @@ export class ClusterRecords {
   /**
    * State of one or all pipelines that have, or had, records, without nodes that do not respond in time.
    */
-  async summaries(pipelineId?: string): Promise<SummaryReport> {
+  async summaries(pipelineId?: string, nodeIds?: Iterable<NodeId>): Promise<SummaryReport> {
     const { plane, records: { pipelines } } = this.#options;
     const { responses, responders, unreachable } = await this.#callAll({
       type: "summaries",
       pipelineId,
-    });
+    }, nodeIds);
     const summaries = new Map<string, PipelineSummary>();
     for (const response of responses) {
       for (const [id, summary] of JSON.parse(response) as [string, PipelineSummary][]) {

@@ -37,6 +37,9 @@ export type PipelineStats = {
   readonly stages: readonly StageStats[];
 };
 
+/** A pipeline that holds its sources back. */
+type Holder = { readonly pipelineId: string; readonly since: Millis };
+
 /** Reads the state of pipelines that have, or had, records on this node. */
 export class PipelineStatsReader {
   constructor(private readonly records: RecordRouter, private readonly dispatcher: Dispatcher) {}
@@ -44,9 +47,10 @@ export class PipelineStatsReader {
   all(): PipelineStats[] {
     const ages = this.records.oldestWaiting();
     const dead = Map.groupBy(this.records.deadLetters.counts(), ({ pipelineId }) => pipelineId);
+    const heldSources = this.#findHeldSources();
     return Array.from(this.records.buffer.backlogs(), (backlog) => {
       const { pipelineId } = backlog;
-      return this.#read(backlog, dead.get(pipelineId) ?? [], ages.get(pipelineId));
+      return this.#read(backlog, dead.get(pipelineId) ?? [], heldSources, ages.get(pipelineId));
     });
   }
 
@@ -54,13 +58,14 @@ export class PipelineStatsReader {
     const counts = this.records.deadLetters.counts();
     const dead = counts.filter((count) => count.pipelineId === pipelineId);
     const age = this.records.oldestWaiting(pipelineId).get(pipelineId);
-    return this.#read(this.records.buffer.backlog(pipelineId), dead, age);
+    return this.#read(this.records.buffer.backlog(pipelineId), dead, this.#findHeldSources(), age);
   }
 
   /** `age`: of the oldest waiting record. */
   #read(
     backlog: PipelineBacklog,
     deadLetters: readonly DeadLetterCount[],
+    heldSources: ReadonlyMap<string, Holder>,
     age: Millis = 0,
   ): PipelineStats {
     const { pipelineId, ledger, capacity, replays } = backlog;
@@ -77,6 +82,7 @@ export class PipelineStatsReader {
       const buffered = stats.buffered + (isEntry ? unread : 0);
       return {
         ...stats,
+        ...holderProblem(pipelineId, stage, heldSources),
         ...this.#sourceProblem(stage),
         buffered,
         dead: dead.get(stageId) ?? 0,
@@ -84,6 +90,26 @@ export class PipelineStatsReader {
       };
     });
     return { pipelineId, capacity: capacity.limit, ledger: ledger.counts, replays, stages };
+  }
+
+  /** Sources that a full pipeline with a blocked stage holds back, by their name. */
+  #findHeldSources(): ReadonlyMap<string, Holder> {
+    const holders = new Map<string, Holder>();
+    for (
+      const { pipelineId, capacity: { level }, findBottleneck } of this.records.buffer.backlogs()
+    ) {
+      const runner = this.dispatcher.runner(pipelineId);
+      if (runner === undefined || (level !== "high" && level !== "critical")) continue;
+      const { enabled, whenFull, stages } = runner.routes.spec;
+      const blockage = runner.stages.get(findBottleneck())?.runner.blockage;
+      if (blockage === undefined || !enabled || whenFull !== "pause") continue;
+      for (const { stageType, selector } of stages) {
+        if (stageType === "source") {
+          holders.set(selector.serviceName, { pipelineId, since: blockage.since });
+        }
+      }
+    }
+    return holders;
   }
 
   /** Why a built-in source reads nothing. */
@@ -101,6 +127,19 @@ export class PipelineStatsReader {
     const next = routes.unconditionalNext(source.id) ?? [];
     return next.length === 1 ? next[0] : source.id;
   }
+}
+
+function holderProblem(
+  pipelineId: string,
+  stage: Stage | undefined,
+  holders: ReadonlyMap<string, Holder>,
+): Partial<StageStats> {
+  const holder = stage?.stageType === "source"
+    ? holders.get(stage.selector.serviceName)
+    : undefined;
+  if (holder === undefined || holder.pipelineId === pipelineId) return {};
+  const blockedBy = `pipeline ${holder.pipelineId}, which takes the same source, is full`;
+  return { blockedBy, blockedSince: holder.since };
 }
 
 function statsOf(stageId: string, runner: PipelineRunner | undefined): StageStats {

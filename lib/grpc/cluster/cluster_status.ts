@@ -10,6 +10,7 @@ import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { findHeldPartitions } from "../../state/mod.ts";
 import { toHeldPartition } from "../rpc/held_partition.ts";
 import { toTimestamp } from "../rpc/encoding/time.ts";
+import { findPipelineWarnings } from "./pipeline_warnings.ts";
 
 const NODE_ROLES = {
   leader: "NODE_ROLE_LEADER",
@@ -24,13 +25,18 @@ const NODE_ROLES = {
 export function addClusterStatus(
   methods: MethodRegistrar,
   { GetClusterStatus }: RouterAdminDefinition,
-  { plane, progress }: HandlerContext,
+  context: HandlerContext,
   version: string,
   warnings: () => readonly string[],
 ): void {
-  methods.unary(GetClusterStatus, async (): Promise<GetClusterStatusResponse> => {
-    const [status, usage = []] = await Promise.all([plane.status(), progress.usage?.()]);
+  const { plane, progress } = context;
+  methods.unary(GetClusterStatus, async (_, { access }): Promise<GetClusterStatusResponse> => {
+    const status = await plane.status();
     const healthy = new Set(status.members.filter((it) => it.healthy).map((it) => it.nodeId));
+    const [usage = [], problems] = await Promise.all([
+      progress.usage?.(),
+      findPipelineWarnings(context, access, new Set([status.nodeId, ...healthy])),
+    ]);
     const { ownedCounts, held } = await plane.read((state) => ({
       ownedCounts: new Map(usage.map(({ nodeId }) => [nodeId, state.offsets.ownedCount(nodeId)])),
       held: findHeldPartitions(state).filter(({ nodeId }) => !healthy.has(nodeId)),
@@ -51,7 +57,7 @@ export function addClusterStatus(
       version,
       cluster_id: status.clusterId ?? "",
       feature_version: plane.localState.featureVersion,
-      warnings: [...warnings()],
+      warnings: [...warnings(), ...problems],
       held: held.slice(0, LISTED_HELD_PARTITIONS).map(toHeldPartition),
     };
   });

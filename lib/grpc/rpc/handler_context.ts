@@ -85,7 +85,7 @@ export interface PipelineProgress {
   /** Versions and resources of the healthy nodes. */
   usage?(): Promise<readonly NodeUsage[]>;
   /** State of pipelines with records: of all, or of one. */
-  summaries?(pipelineId?: string): Promise<SummaryReport>;
+  summaries?(pipelineId?: string, nodeIds?: Iterable<NodeId>): Promise<SummaryReport>;
   /** Records queued or in flight in a pipeline; 0 for an unknown pipeline. */
   pending(pipelineId: string): Promise<PendingRecords>;
   /** Records in flight at a registered service. */
