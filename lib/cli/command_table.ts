@@ -282,10 +282,10 @@ Actions:
   replay   deliver dead letters again, and wait for the result; Ctrl-C leaves the rest as it is
   discard  delete dead letters
 
-Without an ID, all dead letters of the stage or pipeline are selected. An ID is printed by list, as SOURCE/PARTITION/SEQUENCE. replay exits with 1 if records failed again.`,
+PIPELINE can be left out with --from, whose file names it. Without an ID, all dead letters of the stage or pipeline are selected. An ID is printed by list, as SOURCE/PARTITION/SEQUENCE. replay exits with 1 if records failed again.`,
     arguments: [
       { name: "ACTION", isRequired: true, choices: DEAD_LETTER_ACTIONS },
-      { name: "PIPELINE", isRequired: true },
+      { name: "PIPELINE", isRequired: false },
       { name: "STAGE", isRequired: false },
       { name: "ID", isRequired: false, isRepeated: true },
     ],

@@ -7,12 +7,17 @@ import { parseJson } from "../records/payload.ts";
 import { isRecordId, parseRecordId } from "../records/record_id.ts";
 
 /** A line of `dead export`, with a corrected payload. */
-export type Correction = { readonly stageId: string; readonly record: WireRecord };
+export type Correction = {
+  readonly pipelineId: string;
+  readonly stageId: string;
+  readonly record: WireRecord;
+};
 
 const MAX_ERRORS = 20;
 
 const LINE = z.object({
   id: z.string().refine(isRecordId, "must be SOURCE/PARTITION/SEQUENCE"),
+  pipeline_id: z.string().optional(),
   stage_id: z.string().optional(),
   payload: z.unknown().optional(),
   payload_text: z.string().optional(),
@@ -50,6 +55,7 @@ function parseLine(text: string): Correction {
   const line = LINE.parse(parseJson(text));
   const id = parseRecordId(line.id);
   return {
+    pipelineId: line.pipeline_id ?? "",
     stageId: line.stage_id ?? "",
     record: {
       id: {

@@ -36,14 +36,21 @@ export function checkComplete(
   throw new CommandError(`node ${nodes} does not respond; its dead letters are left out`);
 }
 
-/** Throws CommandError if nothing was found and the pipeline, or a record, does not exist. */
+/** Throws CommandError if nothing was found and the pipeline, the stage or a record does not exist. */
 export async function checkFound(
   client: ClusterClient,
-  { pipeline_id, ids }: Selection,
+  { pipeline_id, stage_id, ids }: Selection,
   count: number,
 ): Promise<void> {
   if (count > 0) return;
-  if (await findPipeline(client, pipeline_id) === undefined) throw pipelineNotFound(pipeline_id);
+  const pipeline = await findPipeline(client, pipeline_id);
+  if (pipeline === undefined) throw pipelineNotFound(pipeline_id);
+  const stages = pipeline.config?.stages.map(({ id }) => id) ?? [];
+  if (stage_id !== "" && !stages.includes(stage_id)) {
+    throw new CommandError(
+      `pipeline "${pipeline_id}" has no stage "${stage_id}"; its stages are ${stages.join(", ")}`,
+    );
+  }
   if (ids.length === 0) return;
   const names = ids.map((id) => formatRecordId(id)).join(", ");
   throw new CommandError(`no dead letter of pipeline ${pipeline_id}: ${names}`);

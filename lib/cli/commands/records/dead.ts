@@ -4,7 +4,7 @@ import { CLI_LIMITS } from "../../../base/mod.ts";
 import { type ClusterClient, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { batchCorrections } from "../../dead_letters/batch_corrections.ts";
-import { parseCorrections } from "../../dead_letters/corrections.ts";
+import { type Correction, parseCorrections } from "../../dead_letters/corrections.ts";
 import { deadLetterData } from "../../dead_letters/dead_letter_data.ts";
 import {
   checkComplete,
@@ -48,6 +48,9 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
     throw new UsageError("--from: is for dead replay only");
   }
   const selection = selectionOf(invocation);
+  if (selection.pipeline_id === "" && invocation.from === undefined) {
+    throw new UsageError("PIPELINE: is missing");
+  }
   return await withClient(
     invocation.servers,
     io,
@@ -132,12 +135,13 @@ async function exportDeadLetters(
 
 async function replay(
   client: ClusterClient,
-  selection: Selection,
+  given: Selection,
   invocation: Invocation,
   io: Io,
 ): Promise<number> {
+  const corrections = readCorrections(given, invocation, io);
+  const selection = { ...given, pipeline_id: given.pipeline_id || pipelineOf(corrections) };
   const { pipeline_id, ids } = selection;
-  const corrections = readCorrections(selection, invocation, io);
   const requests = corrections === undefined
     ? [selection]
     : batchCorrections(selection, corrections);
@@ -157,6 +161,12 @@ async function replay(
     throw new CommandError(`${formatCount(expected - replayed, "record")} not found`);
   }
   return failed > 0 ? EXIT.failure : EXIT.ok;
+}
+
+function pipelineOf(corrections: readonly Correction[] = []): string {
+  const [id, other] = new Set(corrections.map(({ pipelineId }) => pipelineId));
+  if (id && other === undefined) return id;
+  throw new UsageError("PIPELINE: is missing, and the lines of the file do not name the same one");
 }
 
 function readCorrections({ ids }: Selection, { from }: Invocation, io: Io) {
