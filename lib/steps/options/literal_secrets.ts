@@ -10,15 +10,17 @@ const URL_PASSWORD = /^[a-z][a-z0-9+.-]*:\/\/[^/?#@:]*:([^/?#]+)@/i;
 const SECRET_PARAMETER =
   /^[a-z][a-z0-9+.-]*:\/\/[^#]*[?&][\w-]*(?:password|secret|token|api_?key)=([^&#]+)/i;
 
+/** With `/`, `?` or `#` in it, which makes the URL invalid. What follows a port is no password. */
+const UNESCAPED_PASSWORD = /^[a-z][a-z0-9+.-]*:\/\/[^/?#@:[]*:(?!\d*[/?#,])([^@]+)@/i;
+const PATTERNS = [URL_PASSWORD, UNESCAPED_PASSWORD, SECRET_PARAMETER];
+
 function hasPassword(text: string): boolean {
-  return URL_PASSWORD.test(text) || SECRET_PARAMETER.test(text);
+  return PATTERNS.some((pattern) => pattern.test(text));
 }
 
 /** Parts of a resolved value that must not appear in messages. */
 export function secretParts(text: string): string[] {
-  const parts = [URL_PASSWORD, SECRET_PARAMETER].flatMap((pattern) =>
-    pattern.exec(text)?.[1] ?? []
-  );
+  const parts = PATTERNS.flatMap((pattern) => pattern.exec(text)?.[1] ?? []);
   return [text, ...parts, ...parts.map(decodePart)];
 }
 
@@ -51,7 +53,7 @@ function visitStrings(
   path: readonly PropertyKey[],
   visit: (path: readonly PropertyKey[], text: string) => void,
 ): void {
-  if (typeof value === "string") return visit(path, value);
+  if (typeof value === "string" || typeof value === "number") return visit(path, String(value));
   if (typeof value !== "object" || value === null || asReference(value)) return;
   for (const [key, item] of Object.entries(value)) visitStrings(item, [...path, key], visit);
 }

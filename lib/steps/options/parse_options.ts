@@ -134,6 +134,9 @@ function fieldErrors(
     }));
   }
   const message = issueMessage(issue, valueAt(value, issue.path));
-  const shown = isSecret ? message.replace(/, got .*$/s, "") : message;
+  // An invalid URL can have a password anywhere.
+  const shown = isSecret || issue.path.at(-1) === "url"
+    ? message.replace(/, got .*$/s, "")
+    : message;
   return [{ path: formatPath(issue.path), message: shown }];
 }

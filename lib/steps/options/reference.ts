@@ -25,7 +25,7 @@ export function asReference(value: unknown): Reference | undefined {
 export function referenceError(reference: Reference): string | undefined {
   if ("file" in reference) return reference.file === "" ? "must name a file" : undefined;
   const { env } = reference;
-  if (!/^[^=\0]+$/.test(env)) return "must name an environment variable";
+  if (!/^[^=\0/@\s]+$/.test(env)) return "must name an environment variable";
   if (!RESERVED_VARIABLE.test(env)) return undefined;
   return `cannot read ${env}: variables named CONVEYOR_* are reserved for the node; use another name`;
 }

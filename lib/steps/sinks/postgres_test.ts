@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import postgres from "postgres";
 import { type PostgresKind, TestPostgres } from "../../../tests/support/postgres/start.ts";
 import { call, record, testContext, withSink } from "../fixtures_test.ts";
+import { validateOptions } from "../options/parse_options.ts";
 import type { Step } from "../step.ts";
 import { POSTGRES_SINK } from "./postgres.ts";
 
@@ -171,4 +172,19 @@ Deno.test("the postgres sink", async (test) => {
       await assert.rejects(sink.probe!(new AbortController().signal), { message });
     });
   });
+});
+
+Deno.test("a password is refused without being repeated, however the URL is written", () => {
+  const urls = ["host=db password=s3cret", "postgres://me:s3cret/#@db", {
+    env: "postgres://me:s3cret@db",
+  }];
+  for (const url of urls) {
+    const errors = validateOptions(POSTGRES_SINK, { url, table: "t" });
+    assert.equal(errors.length, 1);
+    assert.doesNotMatch(JSON.stringify(errors), /s3cret/);
+  }
+  assert.deepEqual(
+    validateOptions(POSTGRES_SINK, { url: "postgres://db:5432/a?user=me@example.com", table: "t" }),
+    [],
+  );
 });
