@@ -28,7 +28,7 @@ export function parseNumber(text: string): string {
 
 export function parseBoolean(text: string): string {
   const value = BOOLEANS[text.trim().toLowerCase()];
-  if (value === undefined) throw notA("true or false", text);
+  if (typeof value !== "string") throw notA("true or false", text);
   return value;
 }
 
