@@ -6,6 +6,7 @@ import { source } from "../define_step.ts";
 import { JsonObject } from "../json/json_object.ts";
 import { integer, jsonExpression } from "../options/schema.ts";
 import { type SourceRecord, type StepContext, StepUnavailableError } from "../step.ts";
+import { checkPosition } from "./check_position.ts";
 
 /** Pause between the records of high rates. */
 const TICK_MS = 10;
@@ -41,6 +42,7 @@ with the next number.`,
   create: (options, context) => ({
     partitions: () => Promise.resolve([0]),
     async run(_partition, from, push, signal) {
+      checkPosition(from, NO_BYTES, context);
       const { rate, count = Infinity } = options;
       const first = Number(from?.sequence ?? 0n) + 1;
       const startMs = context.clock.monotonic();

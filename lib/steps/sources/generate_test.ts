@@ -33,3 +33,10 @@ Deno.test("records come at the rate, also after a pause", async () => {
   const seconds = (performance.now() - start) / 1_000;
   assert.ok(run.records.length <= seconds * 100 + 1, `${run.records.length} in ${seconds} s`);
 });
+
+Deno.test("the offset of another kind of source is reported, and skips no records", async () => {
+  const source = openSource(GENERATE, { count: 3 }, testContext());
+  const from = { sequence: 7n, position: Uint8Array.of(1) };
+  const running = source.run(0, from, () => Promise.resolve(), new AbortController().signal);
+  await assert.rejects(running, /"offsets delete orders\/stage"$/);
+});

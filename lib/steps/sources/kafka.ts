@@ -15,6 +15,7 @@ import {
   type StepContext,
   StepUnavailableError,
 } from "../step.ts";
+import { checkPosition } from "./check_position.ts";
 
 /** Time that a broker waits for new messages. */
 const MAX_WAIT_MS = 1_000;
@@ -63,11 +64,13 @@ class KafkaSource implements SourceStep {
   }
 
   run(...[partition, from, push, signal]: Parameters<SourceStep["run"]>): Promise<void> {
+    const position = new TextEncoder().encode(this.options.topic);
+    checkPosition(from, position, this.context);
     return this.#withConsumer(async (consumer) => {
       let offset = await this.#start(consumer, partition, from?.sequence);
       while (!signal.aborted) {
         const response = await this.#fetch(consumer, partition, offset);
-        const records = recordsOf(response, offset);
+        const records = recordsOf(response, offset, position);
         for (let at = 0; at < records.length; at += STEP_LIMITS.pushRecords) {
           await push(records.slice(at, at + STEP_LIMITS.pushRecords));
         }
@@ -165,23 +168,32 @@ class KafkaSource implements SourceStep {
 }
 
 /** The records of the messages from `start` on: a batch can begin before it. */
-function recordsOf(batches: readonly RecordsBatch[], start: bigint): SourceRecord[] {
+function recordsOf(
+  batches: readonly RecordsBatch[],
+  start: bigint,
+  position: Uint8Array,
+): SourceRecord[] {
   return batches.filter(({ attributes }) => (attributes & IS_CONTROL) === 0).flatMap((batch) =>
     batch.records.flatMap((message) => {
       const offset = batch.firstOffset + BigInt(message.offsetDelta);
       if (offset < start) return [];
-      return [toRecord(message, offset, batch.firstTimestamp + message.timestampDelta)];
+      return [toRecord(message, offset, batch.firstTimestamp + message.timestampDelta, position)];
     })
   );
 }
 
-function toRecord(message: KafkaRecord, offset: bigint, timestamp: bigint): SourceRecord {
+function toRecord(
+  message: KafkaRecord,
+  offset: bigint,
+  timestamp: bigint,
+  position: Uint8Array,
+): SourceRecord {
   const metadata = message.headers.map((
     [name, value],
   ) => [String(name ?? ""), String(value ?? "")]);
   return {
     sequence: offset + 1n,
-    position: NO_BYTES,
+    position,
     payload: message.value ?? NO_BYTES,
     ...(message.key && { key: message.key }),
     ...(metadata.length > 0 && { metadata: new Map(metadata as [string, string][]) }),
