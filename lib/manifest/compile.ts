@@ -259,7 +259,10 @@ class PipelineCompiler {
       if (kind === "Source" && this.manifest.spec.sources !== undefined) {
         this.errors.push(this.#errorAt(path, "needs an id, under which its offsets are stored"));
       }
-      return this.#uniqueId(kind === "Transform" ? builtIn?.name ?? "" : STAGE_TYPES[kind], path);
+      return this.#uniqueId(
+        kind === "Transform" ? builtIn?.name ?? "transform" : STAGE_TYPES[kind],
+        path,
+      );
     }
     const firstPath = this.#firstPaths.get(chosen);
     if (firstPath === undefined) this.#firstPaths.set(chosen, formatPath(path));
@@ -414,7 +417,7 @@ function toService(
 }
 
 function endpointOf(step: StepDefinition | InlineStep): Endpoint | undefined {
-  if (!("grpc" in step) || step.grpc === undefined) return undefined;
+  if (step.grpc === undefined) return undefined;
   const { endpoint: { host, port }, tls: useTls } = step.grpc;
   return { host, port, useTls };
 }

@@ -26,6 +26,14 @@ export type ParseResult =
     readonly key: string | undefined;
   };
 
+/** What other tools call a key, for suggestions. */
+const SYNONYMS: ReadonlyMap<string, string> = new Map([
+  ["size", "maxRecords"],
+  ["wait", "maxWaitMs"],
+  ["rateLimit", "maxRecordsPerSecond"],
+  ["attempts", "maxRetries"],
+]);
+
 /** Identifies a manifest. */
 export function manifestKey(kind: Kind, namespace: string, name: string): string {
   return `${kind} ${namespace}/${name}`;
@@ -88,7 +96,7 @@ function toManifestErrors(issue: z.core.$ZodIssue, document: YamlDocument): Mani
       path: formatPath([...issue.path, formatName(key)]),
       message: KNOWN_KEYS.includes(key)
         ? "is not supported here"
-        : `unknown key${didYouMean(closestMatch(key, KNOWN_KEYS))}`,
+        : `unknown key${didYouMean(SYNONYMS.get(key) ?? closestMatch(key, KNOWN_KEYS))}`,
     };
   });
 }

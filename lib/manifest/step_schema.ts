@@ -61,10 +61,10 @@ const INPUT = {
 /** What `{ STEP: OPTIONS }` becomes. */
 const builtIn = z.object({ name: z.string(), options: z.unknown() }).optional();
 
-const SERVICE = { service: service.optional(), config, builtIn };
+const SERVICE = { grpc: grpc.optional(), service: service.optional(), config, builtIn };
 
 const definition = <Shape extends z.ZodRawShape>(options: Shape) =>
-  z.object({ grpc: grpc.optional(), ...SERVICE, ...options }).strict();
+  z.object({ ...SERVICE, ...options }).strict();
 
 const inline = <Shape extends z.ZodRawShape>(options: Shape) =>
   z.strictObject({ id: name().optional(), ref: name().optional(), ...SERVICE, ...options }, {
