@@ -65,7 +65,7 @@ export class RecordRouter {
   /** Accepts records for partitions of any node. */
   readonly pushes: PushRouter;
   readonly deadLetters: DeadLetterManager;
-  readonly pipelines = new PipelineView();
+  readonly pipelines: PipelineView = new PipelineView(() => this.#onPipelineChange());
   /** Called when sources have to wait because pipelines are full. */
   onFull: (pipelineIds: Iterable<string>) => void = () => {};
   /** Of built-in sources. */
@@ -317,12 +317,9 @@ export class RecordRouter {
 
   /** Reads the pipelines from this node's replicated state. */
   async refresh(): Promise<void> {
-    const hasChanged = await this.#options.plane.read((state, revision) => {
-      const hasChanged = this.pipelines.update(state, revision);
-      if (hasChanged) this.#updateLimits();
-      return hasChanged;
-    }, { consistency: "stale" });
-    if (hasChanged) { for (const listener of this.#pipelineListeners) listener(); }
+    await this.#options.plane.read((state, revision) => this.pipelines.update(state, revision), {
+      consistency: "stale",
+    });
   }
 
   /** Accepts no more records. Resolves when the progress so far is on disk. */
@@ -336,13 +333,15 @@ export class RecordRouter {
     await this.#committer.stop();
   }
 
-  #updateLimits(): void {
+  #onPipelineChange(): void {
     const active: string[] = [];
     for (const { spec } of this.pipelines.all()) {
       this.buffer.setPipelineLimit(spec.id, spec.maxBufferedRecords);
       if (spec.enabled) active.push(spec.id);
     }
     this.buffer.flow.setActivePipelines(active);
+    // Listeners read the state themselves.
+    for (const listener of this.#pipelineListeners) queueMicrotask(listener);
   }
 
   /** This node may deliver records again. */

@@ -3,6 +3,7 @@ import { nodeId, RECORD_LIMITS } from "../../base/mod.ts";
 import { STATUS } from "../../buffer/mod.ts";
 import { getLostRecords } from "../../state/mod.ts";
 import { OWNER_TIMEOUT_MS } from "../../../tests/support/memory_cluster.ts";
+import { pipelineOf } from "../../../tests/support/pipelines.ts";
 import { batchOf, encodeRecord, sequences } from "../fixtures_test.ts";
 import { TestCluster } from "./fixtures_test.ts";
 
@@ -417,4 +418,11 @@ Deno.test("a source is paused while the owner of its partition is away", async (
   });
   await Promise.all([pushing, cluster.time.advance(2 * OWNER_TIMEOUT_MS)]);
   assert.ok(isPaused);
+});
+
+Deno.test("the limit of a pipeline holds if a push is the first to see the pipeline", async () => {
+  const test = await TestCluster.start(1);
+  const spec = { ...pipelineOf("small", [["src", "sink"]]), maxBufferedRecords: 2 };
+  await test.cluster.commit({ type: "create_pipeline", spec });
+  assert.deepEqual(await test.push(1, sequences(1, 3), { withinMs: 1_000 }), ["waits"]);
 });

@@ -21,6 +21,9 @@ export class PipelineView {
   /** By source; valid until a pipeline or the source's registration changes. */
   readonly #cachedRoutes = new Map<string, CachedRoute>();
 
+  /** `onChange` is called by the update that finds a pipeline changed, whoever makes it. */
+  constructor(private readonly onChange: () => void = () => {}) {}
+
   get(pipelineId: string): PipelineRoutes | undefined {
     return this.#pipelines.get(pipelineId)?.routes;
   }
@@ -69,9 +72,8 @@ export class PipelineView {
     return undefined;
   }
 
-  /** Returns whether a pipeline has changed. */
-  update(state: ReplicatedState, revision: Revision): boolean {
-    if (revision === this.#revision) return false;
+  update(state: ReplicatedState, revision: Revision): void {
+    if (revision === this.#revision) return;
     this.#revision = revision;
     const pipelines = new Map<string, CompiledPipeline>();
     let hasChanged = false;
@@ -82,10 +84,10 @@ export class PipelineView {
       hasChanged ||= !isSame;
     }
     hasChanged ||= pipelines.size !== this.#pipelines.size;
-    if (!hasChanged) return false;
+    if (!hasChanged) return;
     this.#pipelines = pipelines;
     this.hasFixedNodes = [...pipelines.values()].some(({ spec }) => spec.nodeId > 0);
     this.#cachedRoutes.clear();
-    return true;
+    this.onChange();
   }
 }
