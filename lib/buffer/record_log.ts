@@ -292,7 +292,9 @@ export class RecordLog {
   }
 
   #compact(): void {
-    if (this.#start < COMPACT_AT || this.#start * 2 < this.#parts.length) return;
+    // Idle partitions, of which there can be many, keep nothing.
+    const minimum = this.isEmpty ? 1 : COMPACT_AT;
+    if (this.#start < minimum || this.#start * 2 < this.#parts.length) return;
     this.#parts.splice(0, this.#start);
     for (const reader of this.#readers.values()) {
       reader.part -= this.#start;
