@@ -359,7 +359,7 @@ Deno.test("the partitions of a built-in source are spread evenly, and move when 
       for (const node of cluster.nodes) {
         if (node.member.isDown) continue;
         let isDone = false;
-        void node.router.claim("topic", numbers, false).finally(() => isDone = true);
+        void node.router.claim("src", numbers, false).finally(() => isDone = true);
         while (!isDone) await cluster.time.advance(1);
       }
       await cluster.time.advance(1_000);
@@ -367,7 +367,7 @@ Deno.test("the partitions of a built-in source are spread evenly, and move when 
   };
   const owners = () => {
     const { offsets } = cluster.cluster.leader.state;
-    const counts = numbers.map((number) => offsets.ownership("topic", number).owner ?? 0);
+    const counts = numbers.map((number) => offsets.ownership("src", number).owner ?? 0);
     return [1, 2, 3].map((id) => counts.filter((owner) => owner === id).length);
   };
   await claim(2_000);
@@ -377,7 +377,7 @@ Deno.test("the partitions of a built-in source are spread evenly, and move when 
   assert.deepEqual(owners(), [6, 0, 6]);
   await cluster.revive(2);
   let surplus: readonly number[] = [];
-  void cluster.node(1).router.claim("topic", numbers, false).then((it) => surplus = it.surplus);
+  void cluster.node(1).router.claim("src", numbers, false).then((it) => surplus = it.surplus);
   await cluster.time.advance(10);
   assert.equal(surplus.length, 2, "it makes room for the node that is back");
 });
