@@ -2,6 +2,7 @@
 // runs a tenth of the load. Compare only figures of one run: they depend on the machine.
 
 import { parseArgs } from "@std/cli";
+import { backup } from "./bench/backup.ts";
 import { type Bench, type BenchOptions, formatTable } from "./bench/bench.ts";
 import { delivery } from "./bench/delivery.ts";
 import { failover } from "./bench/failover.ts";
@@ -22,6 +23,7 @@ const BENCHES: readonly Bench[] = [
   idle,
   restart,
   largeState,
+  backup,
   records,
   delivery,
   steps,
