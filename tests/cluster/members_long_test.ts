@@ -1,12 +1,15 @@
 // Nodes that are added and removed under load.
 
 import assert from "node:assert/strict";
+import { freeAddress } from "../../scripts/ports.ts";
 import { type ClusterNode, PROTOS, withNodes } from "../support/cluster.ts";
+import { withNode } from "../support/nodes.ts";
+import { createPipeline } from "../support/user_pipelines.ts";
 import { until } from "../support/until.ts";
 import { type Load, withLoad } from "./load/load.ts";
 import { logMeasurement } from "./load/report.ts";
 
-const { RemoveNode, TransferLeadership } = PROTOS.admin;
+const { AddNode, DisablePipeline, RemoveNode, TransferLeadership } = PROTOS.admin;
 
 /** Snapshots are taken, so that some nodes receive one instead of the whole log. */
 const env = { CONVEYOR_CLUSTER__SNAPSHOT_INTERVAL: "300" };
@@ -63,4 +66,12 @@ Deno.test("a single node grows to three and shrinks again under load", () =>
       await remove(third!, second!);
       await load.waitForWrites(50);
     });
+  }));
+
+Deno.test("a drain does not wait for a node that was added but has not started", () =>
+  withNode(async (node) => {
+    await createPipeline(node, { id: "p", edges: [["src", "sink"]], services: {} });
+    await node.call(AddNode, { node_id: 2, raft_address: freeAddress() });
+    const { error } = await node.call(DisablePipeline, { pipeline_id: "p", drain: true });
+    assert.equal(error, "");
   }));

@@ -420,7 +420,8 @@ export class ClusterRecords {
     const { plane, nodeId } = this.#options;
     if (local) return [nodeId];
     const { members } = await plane.status();
-    const ids = new Set([nodeId, ...members.map(({ nodeId }) => nodeId)]);
+    const started = members.filter(({ role }) => role !== "awaited");
+    const ids = new Set([nodeId, ...started.map(({ nodeId }) => nodeId)]);
     return [...ids].sort((a, b) => a - b);
   }
 

@@ -33,7 +33,9 @@ async function add(
 ): Promise<void> {
   await client.call(loadProtos().admin.AddNode, { node_id, raft_address });
   const nodes = await listNodes(client);
-  const peers = nodes.filter((node) => node.node_id !== String(node_id))
+  const peers = nodes.filter((node) =>
+    node.node_id !== String(node_id) && node.role !== "NODE_ROLE_AWAITED"
+  )
     .map(({ address }) => address);
   printResult(
     io,
