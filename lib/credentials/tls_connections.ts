@@ -72,7 +72,12 @@ export function connectTls(
 
 /** The common name in the certificate of the other side, if it has one that the CA has signed. */
 export function commonNameOf(socket: Socket | TLSSocket): string | undefined {
-  if (!("authorized" in socket) || !socket.authorized) return undefined;
+  if (!isAuthorized(socket)) return undefined;
   const { CN } = socket.getPeerCertificate().subject;
   return Array.isArray(CN) ? CN[0] : CN;
+}
+
+/** The socket of an HTTP/2 session is a proxy, for which `in` finds nothing. */
+function isAuthorized(socket: Socket): socket is TLSSocket {
+  return Reflect.get(socket, "authorized") === true;
 }

@@ -179,3 +179,17 @@ testOutgoingCalls(
       stream.stream.cancel();
     }),
 );
+
+Deno.test("a certificate has the role that was given to its name, until that is revoked", () =>
+  withSecureNode(async (node) => {
+    using client = node.connect();
+    const list = () => client.call(PROTOS.registry.ListServices, {});
+    await assert.rejects(list(), /UNAUTHENTICATED: certificate "client" has no role/);
+    await node.createToken({ name: "client", role: "ROLE_VIEWER", certificate: true });
+    await list();
+    await assert.rejects(client.call(PROTOS.access.ListTokens, {}), /PERMISSION_DENIED/);
+    const { events } = await node.call(PROTOS.access.ListAuditEvents, {});
+    assert.equal(events[0]?.client, "client");
+    await node.call(PROTOS.access.RevokeToken, { name: "client" });
+    await assert.rejects(list(), /UNAUTHENTICATED/);
+  }));
