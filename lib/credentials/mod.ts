@@ -15,6 +15,7 @@ export {
   commonNameOf,
   connectTls,
   superviseTls,
+  tcpSocketOf,
   type TlsServerOptions,
   tlsServerOptions,
 } from "./tls_connections.ts";

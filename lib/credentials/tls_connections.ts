@@ -40,14 +40,48 @@ function contextOf({ certificates: { current: { cert, key, ca } } }: TlsServerOp
 /** Uses new certificates for new connections, and closes connections without a handshake. */
 export function superviseTls(server: Server, options: TlsServerOptions): void {
   options.certificates.onChange(() => server.setSecureContext(contextOf(options)));
+  limitHandshakes(server);
+  collectClosedConnections(server);
   server.on("tlsClientError", (error, socket) => {
     // Only the connection below TLS still has the address.
-    const connection: unknown = Reflect.get(socket, "_parent");
-    const address = connection instanceof Socket ? connection.remoteAddress : undefined;
+    const address = tcpSocketOf(socket).remoteAddress;
     // Deno does not close the connection.
     socket.destroy();
     options.onFailure(error.message, address ?? "unknown");
   });
+}
+
+/** Clients finish their handshake quickly, so the oldest one is the least likely to be a client. */
+function limitHandshakes(server: Server): void {
+  const pending = new Set<Socket>();
+  server.on("secureConnection", (socket) => pending.delete(tcpSocketOf(socket)));
+  server.on("connection", (socket: Socket) => {
+    pending.add(socket);
+    socket.once("close", () => pending.delete(socket));
+    const [oldest = socket] = pending;
+    if (pending.size <= TLS_LIMITS.pendingHandshakes) return;
+    pending.delete(oldest);
+    oldest.destroy();
+  });
+}
+
+/**
+ * Deno frees the native memory of a connection in a major garbage collection, but does not report it to
+ * V8, which then sees no reason for one. A large buffer is a reason, and takes no memory as long as it is
+ * not written. Unlike `gc()`, the collection is incremental, so that a client cannot stall the node.
+ */
+function collectClosedConnections(server: Server): void {
+  let count = 0;
+  server.on("connection", () => {
+    if (++count % TLS_LIMITS.connectionsPerCollection !== 0) return;
+    new ArrayBuffer(TLS_LIMITS.collectionTriggerBytes);
+  });
+}
+
+/** The connection below TLS, or the socket itself if it has no TLS. */
+export function tcpSocketOf(socket: Socket): Socket {
+  const parent: unknown = Reflect.get(socket, "_parent");
+  return parent instanceof Socket ? parent : socket;
 }
 
 /** Returns a function that starts TLS on an accepted connection, and passes it on once it is secure. */

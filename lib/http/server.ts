@@ -1,6 +1,5 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createSecureServer } from "node:https";
-import type { Socket } from "node:net";
 import { allow, HTTP_PERMISSIONS, type HttpPath, matchesNames } from "../auth/mod.ts";
 import { ConveyorError, HTTP_LIMITS } from "../base/mod.ts";
 import { systemTimers } from "../base/system.ts";
@@ -8,6 +7,7 @@ import { superviseTls, type TlsServerOptions, tlsServerOptions } from "../creden
 import type { Logger } from "../telemetry/mod.ts";
 import { PAGE_HEADERS, refuseHost } from "./browser_requests.ts";
 import { hasTokenInUrl, type HttpAccess, identifyClient, isIdentified } from "./client_identity.ts";
+import { Connections } from "./connections.ts";
 import type { NodeUrls } from "./node_urls.ts";
 import { postRequest, type PostRoute, type PostRoutes } from "./post_routes.ts";
 import type { HttpApi } from "./api/http_api.ts";
@@ -59,12 +59,7 @@ const TOKEN_IN_URL =
 /** Throws ConveyorError: `already_exists` if the port is in use, otherwise `unavailable`. */
 export async function startHttpServer(options: HttpServerOptions): Promise<HttpServer> {
   const server = createHttpServer(options);
-  server.maxConnections = HTTP_LIMITS.connections;
-  const sockets = new Set<Socket>();
-  server.on("connection", (socket: Socket) => {
-    sockets.add(socket);
-    socket.once("close", () => sockets.delete(socket));
-  });
+  const connections = new Connections(server, HTTP_LIMITS.connections);
   // Malformed and slow requests get no response.
   server.on("clientError", (_error: Error, socket: { destroy(): void }) => socket.destroy());
   const port = await listen(server, options);
@@ -75,7 +70,7 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
     stop: () =>
       new Promise((resolve) => {
         server.close(() => resolve());
-        for (const socket of sockets) socket.destroy();
+        connections.closeAll();
       }),
   };
 }

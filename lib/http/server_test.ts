@@ -96,7 +96,7 @@ Deno.test("malformed requests and oversized headers close only their own connect
     assert.equal((await get(`${url}/livez`))[0], 200);
   }));
 
-Deno.test("connections beyond the limit are refused until others are closed", () =>
+Deno.test("a connection beyond the limit replaces the oldest idle one", () =>
   withServer(async (server) => {
     const [hostname = "", port] = server.address.split(":");
     const open = () => Deno.connect({ hostname, port: Number(port) });
@@ -114,16 +114,10 @@ Deno.test("connections beyond the limit are refused until others are closed", ()
         connections.push(connection);
         assert.match(await requestOn(connection), /^HTTP\/1\.1 200/);
       }
-      const refused = await open();
-      assert.equal(await requestOn(refused).catch(() => ""), "");
-      refused.close();
-      connections.pop()?.close();
-      // The server's `close` event arrives in a later event-loop turn.
-      for (let isAnswered = false; !isAnswered;) {
-        const retry = await open();
-        isAnswered = (await requestOn(retry).catch(() => "")).startsWith("HTTP/1.1 200");
-        retry.close();
-      }
+      const newest = await open();
+      connections.push(newest);
+      assert.match(await requestOn(newest), /^HTTP\/1\.1 200/);
+      assert.doesNotMatch(await requestOn(connections[0]!).catch(() => ""), /^HTTP/);
     } finally {
       for (const connection of connections) connection.close();
     }

@@ -1,9 +1,17 @@
+import { MIB } from "./units.ts";
+
 /** Limits of TLS connections, and of the files that configure them. */
 export const TLS_LIMITS = {
   /** How often the files are compared with what is in use. */
   reloadIntervalMs: 5_000,
   /** Time for a TLS handshake. */
   handshakeMs: 5_000,
+  /** Unfinished handshakes per port; above it the oldest of them is closed. */
+  pendingHandshakes: 1_000,
+  /** Connections of one port after which the memory of closed ones is freed. */
+  connectionsPerCollection: 500,
+  /** An allocation of this size makes V8 start a garbage collection. */
+  collectionTriggerBytes: 128 * MIB,
   /** Time before its expiry from which a certificate is reported. */
   expiryWarningMs: 7 * 24 * 3_600_000,
   /** Size of one file. */
