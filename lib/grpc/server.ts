@@ -29,6 +29,7 @@ import {
 } from "./rpc/handler_context.ts";
 import { CallGuard } from "./rpc/call_guard.ts";
 import { LocalCalls } from "./rpc/local_calls.ts";
+import { AnonymousBudget } from "./rpc/server/anonymous_budget.ts";
 import { ConnectionListener } from "./rpc/server/listener.ts";
 import { OpenStreams } from "./rpc/streams.ts";
 import { UnreadBudget } from "./rpc/server/unread_budget.ts";
@@ -116,9 +117,12 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
   // grpc-js would write to the console.
   setLogVerbosity(logVerbosity.NONE);
   const { listenAddr, logger, settings, timers, access } = options;
-  const server = new Server(channelOptions(settings));
-  const streams = new OpenStreams();
   const context = handlerContext(options);
+  const interceptors = access?.authenticator.isEnabled
+    ? [new AnonymousBudget(context.guard).interceptor]
+    : [];
+  const server = new Server({ ...channelOptions(settings), interceptors });
+  const streams = new OpenStreams();
   const calls = new LocalCalls(server);
   const health = registerServices(server, calls, streams, context, {
     version: options.version,

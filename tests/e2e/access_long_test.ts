@@ -2,14 +2,16 @@
 
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
+import { connect as connectHttp2 } from "node:http2";
 import { connect as connectTls } from "node:tls";
 import { join } from "@std/path";
 import { ServerCredentials, status as Code } from "@grpc/grpc-js";
+import { GRPC_LIMITS } from "../../lib/base/mod.ts";
 import { filesBelow } from "../../scripts/files.ts";
 import { TestAuthority } from "../support/certificates.ts";
 import { PROTOS, runCommand, testOutgoingCalls } from "../support/nodes.ts";
 import { ADMIN_TOKEN, bearer, type SecureNode, withSecureNode } from "../support/secure_node.ts";
-import { until } from "../support/until.ts";
+import { until, withTimeout } from "../support/until.ts";
 import { createPipeline } from "../support/user_pipelines.ts";
 import { collectPayloads, UserService } from "../support/user_services.ts";
 
@@ -192,4 +194,25 @@ Deno.test("a certificate has the role that was given to its name, until that is 
     assert.equal(events[0]?.client, "client");
     await node.call(PROTOS.access.RevokeToken, { name: "client" });
     await assert.rejects(list(), /UNAUTHENTICATED/);
+  }));
+
+Deno.test("a client without a token that never finishes its requests loses its connection", () =>
+  withSecureNode(async (node) => {
+    const [ca, cert, key] = [node.client.ca, node.client.cert, node.client.key]
+      .map((path) => Deno.readTextFileSync(path));
+    const options = { ca, cert, key, servername: "localhost", maxSessionMemory: 1_000 };
+    const session = connectHttp2(`https://${node.grpcAddress}`, options).on("error", () => {});
+    const closed = new Promise((resolve) => session.on("close", resolve));
+    const unfinished = Buffer.alloc(4_096);
+    unfinished.writeUInt32BE(unfinished.length, 1);
+    for (let sent = 0; sent <= GRPC_LIMITS.anonymousBytes / 1_000; sent += unfinished.length) {
+      session.request({
+        ":method": "POST",
+        ":path": "/grpc.health.v1.Health/Check",
+        "content-type": "application/grpc",
+        "grpc-encoding": "gzip",
+      }).on("error", () => {}).write(unfinished);
+    }
+    await withTimeout("the node closes the connection", closed);
+    await node.call(PROTOS.registry.ListServices, {});
   }));

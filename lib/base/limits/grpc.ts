@@ -41,6 +41,10 @@ export const GRPC_LIMITS = {
   backpressurePollMs: 200,
   /** How often the clients of open streams are checked for revoked and expired tokens. */
   revalidationIntervalMs: 5_000,
+  /** Bytes of all calls of unknown clients; above it the connection with the most is closed. */
+  anonymousBytes: 128 * MIB,
+  /** Bytes that count for each of these calls, besides its requests. */
+  openCallBytes: 12 * KIB,
   /** Names per audit event, and characters per name. */
   auditedNames: 20,
   auditedNameLength: 256,

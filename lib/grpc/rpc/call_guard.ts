@@ -38,6 +38,11 @@ export class CallGuard {
     return this.#identifyNew(client);
   }
 
+  /** Whether the client has a token or certificate that this node knows now, or needs none. */
+  isKnown(raw: Pick<RawCall, "metadata">): boolean {
+    return "role" in (this.authenticator?.identify(this.#clientOf(raw)) ?? FULL_ACCESS);
+  }
+
   /** Whether the identity of a running call has not been revoked and has not expired. */
   isValid(identity: Identity): boolean {
     return identity === ANONYMOUS || (this.authenticator?.isValid(identity) ?? true);
@@ -51,7 +56,7 @@ export class CallGuard {
     throw unauthenticated(result.reason);
   }
 
-  #clientOf(raw: RawCall): Client {
+  #clientOf(raw: Pick<RawCall, "metadata">): Client {
     const [header] = raw.metadata.get("authorization");
     const [, token] = /^bearer +(\S+) *$/i.exec(String(header ?? "")) ?? [];
     return {
@@ -60,7 +65,7 @@ export class CallGuard {
     };
   }
 
-  #nameOf(raw: RawCall): string | undefined {
+  #nameOf(raw: object): string | undefined {
     const session = readProperty(http2StreamOf(raw), "session");
     if (typeof session !== "object" || session === null) return undefined;
     let certificate = this.#certificates.get(session);
