@@ -132,9 +132,16 @@ Deno.test("with TLS, only the certificate of a node opens the port", () =>
       const { address } = node.port;
       assert.notEqual(await introduce(plainSockets, address), "");
       assert.match(await introduce(tlsSockets(others, systemTimers), address), /certificate/);
-      const answer = await helloAs(node, client);
-      assert.match(answer, /not valid for the address of any member/);
-      assert.doesNotMatch(answer, /cluster-1|node 1/);
+      const hello = helloTo(node, PLAYED);
+      assert.ok(hello.purpose?.type === "member");
+      // The name in the client's certificate as its address, and a guess of the incarnation.
+      const peer = { nodeId: node.id, incarnation: PLAYED.incarnation };
+      const guess = { ...hello, purpose: { ...hello.purpose, address: "ops:1", peer } };
+      for (const frame of [hello, guess]) {
+        const answer = await helloAs(node, client, encode(frame));
+        assert.match(answer, /not valid for the address of any member/);
+        assert.doesNotMatch(answer, /cluster-1|node 1/);
+      }
     });
   }));
 
@@ -142,6 +149,7 @@ Deno.test("with TLS, only the certificate of a node opens the port", () =>
 function helloAs(
   node: TransportNode,
   files: { readonly cert: string; readonly key: string; readonly ca: string },
+  hello: Uint8Array,
 ): Promise<string> {
   const [host = "", port] = node.port.address.split(":");
   const [cert, key, ca] = [files.cert, files.key, files.ca].map((file) =>
@@ -150,7 +158,7 @@ function helloAs(
   return new Promise((resolve) => {
     let received = "";
     const socket = connectTls({ host, port: Number(port), cert, key, ca } as never, () => {
-      socket.write(encode(helloTo(node, PLAYED)));
+      socket.write(hello);
     });
     socket.on("data", (chunk: Uint8Array) => received += new TextDecoder().decode(chunk));
     socket.on("error", () => {});

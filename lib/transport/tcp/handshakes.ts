@@ -115,11 +115,13 @@ class PendingHandshake {
    * node, which only members know.
    */
   #hasNodeCertificate(purpose: HelloFrame["purpose"]): boolean {
-    const { sockets } = this.#context;
+    const { sockets, localNode } = this.#context;
     const members = this.#callbacks.transport()?.members;
     if (sockets.isValidFor === undefined || members === undefined) return true;
     const addresses = members.map(({ address }) => address);
-    if (purpose?.type === "member" && isAddress(purpose.address)) addresses.push(purpose.address);
+    const isMember = purpose?.type === "member" &&
+      purpose.peer.incarnation === localNode.incarnation;
+    if (isMember && isAddress(purpose.address)) addresses.push(purpose.address);
     return addresses.some((address) => sockets.isValidFor?.(this.#socket, parseAddress(address)));
   }
 
