@@ -77,7 +77,11 @@ export function openNodeAccess(
   const openness = security.openAddresses.map((address) =>
     `everyone who can reach ${address} has full access (--insecure)`
   );
-  for (const warning of openness) logger.warn(warning);
+  if (tls.raft !== undefined && tls.raft.ca === undefined && node.peers.length > 0) {
+    openness.push("connections between nodes are not encrypted without a CA; set tls.raft_ca");
+  }
+  const warnings = () => [...openness, ...credentials.warnings()];
+  for (const warning of warnings()) logger.warn(warning);
   return {
     grpc: {
       authenticator,
@@ -87,7 +91,7 @@ export function openNodeAccess(
         protocols: ["h2"],
         requiresCertificate: true,
       }),
-      warnings: () => [...openness, ...credentials.warnings()],
+      warnings,
     },
     http: {
       authenticator,

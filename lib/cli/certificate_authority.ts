@@ -2,6 +2,7 @@
 import "reflect-metadata";
 import { isIP } from "node:net";
 import {
+  AuthorityKeyIdentifierExtension,
   BasicConstraintsExtension,
   ExtendedKeyUsage,
   ExtendedKeyUsageExtension,
@@ -20,8 +21,8 @@ import type { Millis } from "../base/mod.ts";
 export type KeyPair = { readonly cert: string; readonly key: string };
 
 const DAY_MS = 24 * 3_600_000;
-/** For clocks that differ a little. */
-const BACKDATE_MS = 3_600_000;
+/** For clocks that are behind, also by a time zone. */
+const BACKDATE_MS = DAY_MS;
 const CURVE = { name: "ECDSA", namedCurve: "P-256" } as const;
 const SIGNATURE = { ...CURVE, hash: "SHA-256" } as const;
 
@@ -93,6 +94,8 @@ export class CertificateAuthority {
       extensions: [
         new BasicConstraintsExtension(false, undefined, true),
         new KeyUsagesExtension(KeyUsageFlags.digitalSignature, true),
+        // Strict clients, such as Python 3.13, require it.
+        await AuthorityKeyIdentifierExtension.create(this.certificate.publicKey),
         ...extensions,
       ],
     });

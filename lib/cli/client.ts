@@ -129,8 +129,10 @@ export class ClusterClient {
     }
     // A server that requires a certificate closes the connection after the handshake.
     const isClosed = /EPIPE|ECONNRESET|socket hang up|CertificateRequired/.test(reason);
-    const isCertificateMissing = isClosed && tls.cert === undefined;
-    return isCertificateMissing ? "requires a certificate; set --tls-cert and --tls-key" : reason;
+    if (!isClosed) return /unable to verify/.test(reason) ? `${reason}; check --tls-ca` : reason;
+    return tls.cert === undefined
+      ? "requires a certificate; set --tls-cert and --tls-key"
+      : "closed the connection; check that --tls-cert is of the node's CA and has not expired";
   }
 
   #metadata(): Metadata {

@@ -18,6 +18,7 @@ export type Certificates = {
   readonly key: Buffer;
   readonly ca: Buffer | undefined;
   readonly files: CertificateFiles;
+  readonly validFrom: Millis;
   readonly expiresAt: Millis;
 };
 
@@ -46,7 +47,7 @@ function parse(
     const times = `expired on ${formatTime(expiresAt)}, and this machine's clock is at`;
     throw invalid(files.cert, `${times} ${formatTime(now)}; renew it or correct the clock`);
   }
-  return { cert, key, ca, files, expiresAt };
+  return { cert, key, ca, files, validFrom: Date.parse(certificate.validFrom), expiresAt };
 }
 
 function parseCertificate(path: string, pem: Buffer): X509Certificate {
@@ -73,8 +74,16 @@ function formatTime(time: Millis): string {
   return new Date(time).toISOString().replace(/\.\d+Z$/, "Z");
 }
 
-/** A message for operators if the certificate has expired or expires soon. */
-export function expiryWarning({ expiresAt, files }: Certificates, now: Millis): string | undefined {
+/** A message for operators if the certificate is not valid yet, has expired or expires soon. */
+export function expiryWarning(
+  { validFrom, expiresAt, files }: Certificates,
+  now: Millis,
+): string | undefined {
+  if (now < validFrom) {
+    return `certificate ${files.cert} is not valid before ${
+      formatTime(validFrom)
+    }; check this machine's clock`;
+  }
   if (expiresAt - now > TLS_LIMITS.expiryWarningMs) return undefined;
   const verb = now >= expiresAt ? "expired" : "expires";
   return `certificate ${files.cert} ${verb} on ${formatTime(expiresAt)}; renew it`;
