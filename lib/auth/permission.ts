@@ -12,8 +12,10 @@ export type Permission<Request = never> = {
 };
 
 /** Whether the role is sufficient. Names are checked when the request is decoded. */
-export function mayCall({ role }: Identity, { roles }: Pick<Permission, "roles">): boolean {
-  return roles === undefined || role === "admin" || roles.includes(role);
+export function mayCall({ role, only }: Identity, { roles }: Pick<Permission, "roles">): boolean {
+  if (roles === undefined || roles.includes(role)) return true;
+  // With tokens, backups or members, a limited admin could lift its own limit.
+  return role === "admin" && (only.length === 0 || roles.length > 0);
 }
 
 type Names<Request> = NonNullable<Permission<Request>["names"]>;

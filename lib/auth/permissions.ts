@@ -89,8 +89,14 @@ const SIDECARS: Permissions<SidecarCoordinatorDefinition> = {
 };
 
 const ADMIN: Permissions<RouterAdminDefinition> = {
-  CreatePipeline: operate(({ config }) => [config?.id ?? ""]),
-  UpdatePipeline: operate(({ pipeline_id, config }) => [pipeline_id, config?.id ?? pipeline_id]),
+  CreatePipeline: {
+    ...operate(({ config }) => [config?.id ?? ""]),
+    isAudited: ({ validate_only }) => !validate_only,
+  },
+  UpdatePipeline: {
+    ...operate(({ pipeline_id, config }) => [pipeline_id, config?.id || pipeline_id]),
+    isAudited: ({ validate_only }) => !validate_only,
+  },
   DeletePipeline: operate(({ pipeline_id }) => [pipeline_id]),
   EnablePipeline: operate(({ pipeline_id }) => [pipeline_id]),
   DisablePipeline: operate(({ pipeline_id }) => [pipeline_id]),
@@ -108,17 +114,17 @@ const ADMIN: Permissions<RouterAdminDefinition> = {
   DiscardDeadRecords: operate(({ pipeline_id }) => [pipeline_id]),
   // Records can contain secrets, so the audit log shows who has looked at them.
   TapPipeline: operate(({ pipeline_id }) => [pipeline_id]),
-  AddNode: administer(),
-  RemoveNode: administer(),
-  TransferLeadership: administer(),
+  AddNode: administer(({ node_id, raft_address }) => [node_id, raft_address]),
+  RemoveNode: administer(({ node_id }) => [node_id]),
+  TransferLeadership: administer(({ node_id }) => [node_id]),
 };
 
 const BACKUPS: Permissions<BackupServiceDefinition> = {
   CreateSnapshot: administer(),
-  StreamSnapshot: administer(),
-  DeleteSnapshot: administer(),
+  StreamSnapshot: administer(({ snapshot_id }) => [snapshot_id]),
+  DeleteSnapshot: administer(({ snapshot_id }) => [snapshot_id]),
   UploadSnapshot: administer(),
-  RestoreSnapshot: administer(),
+  RestoreSnapshot: administer(({ snapshot_id }) => [snapshot_id]),
   GetStateMetadata: allow(READERS),
   ListSnapshots: allow(READERS),
 };

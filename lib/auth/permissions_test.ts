@@ -36,3 +36,17 @@ Deno.test("a limited token must match every name in a request", () => {
   assert.ok(!matchesNames(worker, names!({})), "a missing name is not covered");
   assert.ok(matchesNames(identity("worker"), register("any", "thing")));
 });
+
+Deno.test("a limited admin cannot create a token without the limit", () => {
+  const admin = identity("admin", "team-*");
+  assert.ok(mayCall(admin, permissionOf(REGISTER)));
+  assert.ok(!mayCall(admin, permissionOf("conveyor_etl.access.AccessControl/CreateToken")));
+});
+
+Deno.test("an update may omit the id in its configuration, and a dry run is not audited", () => {
+  const { names, isAudited } = permissionOf("conveyor_etl.router.RouterAdmin/UpdatePipeline");
+  const request = { pipeline_id: "orders", config: { id: "" } };
+  assert.ok(matchesNames(identity("operator", "orders"), names!(request)));
+  assert.ok(isAudited!(request));
+  assert.ok(!isAudited!({ ...request, validate_only: true }));
+});

@@ -51,7 +51,8 @@ export class CallAccess {
   #checkRole(identity: Identity): void {
     this.#identity = identity;
     if (mayCall(identity, this.#permission)) return;
-    const roles = ["admin", ...this.#permission.roles ?? []].join(" or ");
+    const admin = identity.role === "admin" ? "an admin that is not limited to names" : "admin";
+    const roles = [admin, ...this.#permission.roles ?? []].join(" or ");
     const message = `${describe(identity)} has the role ${identity.role}; ` +
       `${this.#method} requires ${roles}`;
     throw new ConveyorError("permission_denied", message);
@@ -62,13 +63,14 @@ export class CallAccess {
     const { names, isAudited } = this.#permission;
     this.#isAudited ||= isAudited?.(request) ?? false;
     if (names === undefined || !(this.#isAudited || this.#identity.only.length > 0)) return;
-    this.#names = names(request);
+    this.#names = [...new Set(names(request))];
     this.checkNames(this.#names);
   }
 
   checkNames(names: readonly string[] | ReadonlySet<string>): void {
     if (matchesNames(this.#identity, names)) return;
     const name = [...names].find((one) => !this.mayUse(one)) ?? "";
+    this.#names = [...names];
     const message =
       `${describe(this.#identity)} is limited to ${this.#identity.only.join(", ")}; ` +
       `it may not use ${JSON.stringify(name)}`;
