@@ -17,6 +17,7 @@ export {
   METHOD_PERMISSIONS,
   type MethodPermission,
   permissionOf,
+  PUSH_PERMISSION,
 } from "./permissions.ts";
 export { allow, EVERYONE, mayCall, type Permission } from "./permission.ts";
 export { isRole, type Role, ROLES } from "./role.ts";

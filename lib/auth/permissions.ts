@@ -155,6 +155,9 @@ export const HTTP_PERMISSIONS = {
   "/metrics": allow(READERS),
 } as const satisfies Record<string, Permission>;
 
+/** `POST /push/…`, unless the HTTP source has a token of its own. */
+export const PUSH_PERMISSION = rolesOf(SOURCES.PushRecords);
+
 export type HttpPath = keyof typeof HTTP_PERMISSIONS;
 
 /**

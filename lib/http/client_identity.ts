@@ -8,6 +8,7 @@ import {
   mayCall,
   type Permission,
 } from "../auth/mod.ts";
+import { GRPC_LIMITS } from "../base/mod.ts";
 import { commonNameOf } from "../credentials/mod.ts";
 import type { BrowserSessions } from "./browser_sessions.ts";
 
@@ -66,7 +67,7 @@ export async function identifyByToken(
   return { status: 401, reason: result.reason };
 }
 
-function recordRefusal(
+export function recordRefusal(
   { socket, url = "" }: IncomingMessage,
   identity: Identity | undefined,
   { audit }: HttpAccess,
@@ -74,7 +75,7 @@ function recordRefusal(
   audit.record({
     client: identity?.name ?? "",
     address: socket.remoteAddress ?? "",
-    method: url.replace(/[?#].*$/s, ""),
+    method: url.replace(/[?#].*$/s, "").slice(0, GRPC_LIMITS.auditedNameLength),
     names: [],
     revision: 0,
     status: identity === undefined ? "UNAUTHENTICATED" : "PERMISSION_DENIED",

@@ -1,12 +1,18 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createSecureServer } from "node:https";
-import { allow, HTTP_PERMISSIONS, type HttpPath, matchesNames } from "../auth/mod.ts";
+import { HTTP_PERMISSIONS, type HttpPath, matchesNames, PUSH_PERMISSION } from "../auth/mod.ts";
 import { ConveyorError, HTTP_LIMITS } from "../base/mod.ts";
 import { systemTimers } from "../base/system.ts";
 import { superviseTls, type TlsServerOptions, tlsServerOptions } from "../credentials/mod.ts";
 import type { Logger } from "../telemetry/mod.ts";
-import { PAGE_HEADERS, refuseHost } from "./browser_requests.ts";
-import { hasTokenInUrl, type HttpAccess, identifyClient, isIdentified } from "./client_identity.ts";
+import { isSameOrigin, PAGE_HEADERS, refuseHost } from "./browser_requests.ts";
+import {
+  hasTokenInUrl,
+  type HttpAccess,
+  identifyClient,
+  isIdentified,
+  recordRefusal,
+} from "./client_identity.ts";
 import { Connections } from "./connections.ts";
 import type { NodeUrls } from "./node_urls.ts";
 import { postRequest, type PostRoute, type PostRoutes } from "./post_routes.ts";
@@ -218,12 +224,16 @@ async function refusePost(
   { sourceId }: PostRoute,
   { access }: HttpServerOptions,
 ): Promise<HttpResponse | undefined> {
+  if (!isSameOrigin(request.headers)) {
+    return { status: 403, type: PLAIN_TEXT, body: "requests from other websites are refused\n" };
+  }
   if (access === undefined || sourceId === undefined) return undefined;
-  const client = await identifyClient(request, allow(["source"]), access);
+  const client = await identifyClient(request, PUSH_PERMISSION, access);
   if ("reason" in client) {
     return { status: client.status, type: PLAIN_TEXT, body: `${client.reason}\n` };
   }
   if (matchesNames(client, [sourceId])) return undefined;
+  recordRefusal(request, client, access);
   const body = `${client.name} may not send records of ${sourceId}\n`;
   return { status: 403, type: PLAIN_TEXT, body };
 }

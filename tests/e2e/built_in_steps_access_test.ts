@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { join } from "@std/path";
-import { withTempDir } from "../support/nodes.ts";
+import { PROTOS, withTempDir } from "../support/nodes.ts";
 import { withSecureNode } from "../support/secure_node.ts";
 import { until } from "../support/until.ts";
 
@@ -25,17 +25,20 @@ Deno.test("an HTTP source without a token of its own takes records from clients 
       const other = await tokenOf("other", "ROLE_SOURCE", ["users*"]);
       const viewer = await tokenOf("viewer", "ROLE_VIEWER");
       using client = Deno.createHttpClient({ caCerts: [await Deno.readTextFile(node.client.ca)] });
-      const push = async (token?: string) => {
+      const push = async (token?: string, headers = {}) => {
         const response = await fetch(`https://${node.httpAddress}/push/orders`, {
           client,
           method: "POST",
           body: '{"id": "order-7"}',
-          ...(token !== undefined && { headers: { authorization: `Bearer ${token}` } }),
+          ...(token !== undefined && { headers: { ...headers, authorization: `Bearer ${token}` } }),
         });
         await response.body?.cancel();
         return response.status;
       };
       await until("the source takes records", async () => await push(shop) === 200 || undefined);
       assert.deepEqual([await push(), await push(viewer), await push(other)], [401, 403, 403]);
+      const { events: [refusal] } = await node.call(PROTOS.access.ListAuditEvents, {});
+      assert.deepEqual([refusal?.client, refusal?.method], ["other", "/push/orders"]);
+      assert.equal(await push(shop, { "sec-fetch-site": "cross-site" }), 403);
     }, [`--pipelines=${folder}`]);
   }));
