@@ -119,8 +119,10 @@ async function startHttp(
 }
 
 function credentialFiles({ tls, security }: Config): string[] {
-  const keys = [tls.grpc, tls.raft, tls.http].map((certificates) => certificates?.key);
-  return [...keys, security.adminTokenFile].filter((file) => file !== undefined);
+  const files = Object.values(tls).flatMap((port) => [port?.cert, port?.key, port?.ca]);
+  return [...files, security.adminTokenFile, security.settingsFile].filter((file) =>
+    file !== undefined
+  );
 }
 
 async function createTracing(

@@ -65,6 +65,8 @@ export type Config = {
   readonly tls: { readonly [Port in PortName]: PortCertificates | undefined };
   readonly security: {
     readonly adminTokenFile: string | undefined;
+    /** It can contain `cluster.secret`, and need not exist. */
+    readonly settingsFile: string;
     /** Addresses at which everyone on the network has full access, as `--insecure` allows. */
     readonly openAddresses: readonly string[];
   };
@@ -80,7 +82,7 @@ export type Config = {
   readonly log: { readonly level: LogLevel; readonly format: LogFormat };
 };
 
-export function toConfig(settings: ValidSettings): Config {
+export function toConfig(settings: ValidSettings, settingsFile: string): Config {
   const {
     node,
     cluster,
@@ -143,6 +145,7 @@ export function toConfig(settings: ValidSettings): Config {
     },
     security: {
       adminTokenFile: security.admin_token_file || undefined,
+      settingsFile,
       openAddresses: findOpenAddresses(settings).map(({ address }) => address.hostPort),
     },
     sidecars: { heartbeatIntervalSecs: sidecars.heartbeat_interval_secs },

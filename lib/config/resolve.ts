@@ -42,7 +42,7 @@ export function resolveConfig({ args, env, readFile }: ConfigInput): Resolution 
     ...(parsed.success ? [] : toConfigErrors(parsed.error.issues, values)),
   ];
   if (!parsed.success || errors.length > 0) return { kind: "invalid", errors };
-  return { kind: "run", config: toConfig(parsed.data) };
+  return { kind: "run", config: toConfig(parsed.data, flags.configFile ?? DEFAULT_CONFIG_FILE) };
 }
 
 function readFileOf(flags: CommandLine, readFile: ConfigInput["readFile"]): RawSettings {

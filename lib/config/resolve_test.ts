@@ -59,7 +59,7 @@ Deno.test("only the node id is required", () => {
     },
     steps: { paths: [] },
     tls: { grpc: undefined, raft: undefined, http: undefined },
-    security: { adminTokenFile: undefined, openAddresses: [] },
+    security: { adminTokenFile: undefined, settingsFile: "config/router.yaml", openAddresses: [] },
     sidecars: { heartbeatIntervalSecs: 10 },
     limits: { maxStateBytes: 1_073_741_824, memoryThreshold: 0.85 },
     log: { level: "info", format: "text" },

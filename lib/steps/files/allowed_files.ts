@@ -6,7 +6,10 @@ export type AllowedFolders = {
   readonly folders: readonly string[];
   /** Steps may not use the files below this folder, even if it is below another. */
   readonly dataDir: string;
-  /** Files with credentials of the node, which steps may not use either. */
+  /**
+   * Files with credentials of the node. Steps may use neither them nor other keys beside its key, such as that
+   * of the CA.
+   */
   readonly credentials?: readonly string[];
 };
 
@@ -21,7 +24,10 @@ export class AllowedFiles implements FileAccess {
       throw new StepUnavailableError(`${path} is in the data directory, which steps may not use`);
     }
     for (const file of this.allowed.credentials ?? []) {
-      if (real !== await realPath(resolve(file))) continue;
+      const credential = await realPath(resolve(file));
+      const isKeyBeside = [real, credential].every((one) => one.endsWith(".key")) &&
+        dirname(real) === dirname(credential);
+      if (real !== credential && !isKeyBeside) continue;
       throw new StepUnavailableError(
         `${path} has credentials of the node, which steps may not use`,
       );
