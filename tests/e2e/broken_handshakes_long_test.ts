@@ -12,8 +12,8 @@ import { type SecureNode, withSecureNode } from "../support/secure_node.ts";
 
 const HANDSHAKES = Number(Deno.env.get("TEST_HANDSHAKES") ?? 60_000);
 const PARALLEL = 100;
-/** Garbage takes up to 720 MB, however long it goes on; 60,000 leaked connections would take 1.2 GB more. */
-const MAX_GROWTH_BYTES = 1_000 * 1024 * 1024;
+/** Garbage takes about 200 MB; without regular collections it would take 500 to 700 MB. */
+const MAX_GROWTH_BYTES = 450 * 1024 * 1024;
 
 /** What clients send before they leave. */
 type Attack = { readonly bytes: Uint8Array; readonly waitsForAnswer: boolean };

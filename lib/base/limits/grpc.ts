@@ -42,9 +42,9 @@ export const GRPC_LIMITS = {
   /** How often the clients of open streams are checked for revoked and expired tokens. */
   revalidationIntervalMs: 5_000,
   /** Bytes of all calls of unknown clients; above it the connection with the most is closed. */
-  anonymousBytes: 128 * MIB,
+  anonymousBytes: 64 * MIB,
   /** Bytes that count for each of these calls, besides its requests. */
-  openCallBytes: 12 * KIB,
+  openCallBytes: 16 * KIB,
   /** Names per audit event, and characters per name. */
   auditedNames: 20,
   auditedNameLength: 256,
