@@ -51,6 +51,7 @@ export function parseArguments(
     intervalMs: parseInterval(lastValue("interval"), errors),
     limit: parseLimit(lastValue("limit"), errors),
     input: lastValue("input"),
+    reason: lastValue("reason"),
     from: lastValue("from"),
     config: lastValue("config"),
     dataDir: lastValue("data-dir"),

@@ -38,6 +38,7 @@ export type Invocation = {
   readonly scratch: string;
   readonly limit: number;
   readonly input: string | undefined;
+  readonly reason: string | undefined;
   readonly from: string | undefined;
   readonly stage: string | undefined;
   readonly partition: string | undefined;

@@ -289,7 +289,7 @@ PIPELINE can be left out with --from, whose file names it. Without an ID, all de
       { name: "STAGE", isRequired: false },
       { name: "ID", isRequired: false, isRepeated: true },
     ],
-    flags: ["from", "output", "server"],
+    flags: ["from", "reason", "output", "server"],
     examples: [
       ["List the dead letters of a pipeline", "dead list orders"],
       ["Show the payload of one", "dead show orders shop/0/17"],

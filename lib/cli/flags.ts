@@ -23,6 +23,7 @@ export type FlagName =
   | "only"
   | "output"
   | "partition"
+  | "reason"
   | "role"
   | "scratch"
   | "server"
@@ -117,6 +118,11 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
     help: `Language: ${LANGUAGES.join(" or ")} (default ${LANGUAGES[0]})`,
   },
   from: { name: "from", value: "FILE", help: "Lines of `dead export`, with corrected payloads" },
+  reason: {
+    name: "reason",
+    value: "TEXT",
+    help: "Only those with this reason, as the web page lists it",
+  },
   input: { name: "input", value: "FILE", help: "Sample records: JSON lines, or CSV" },
   limit: { name: "limit", value: "COUNT", help: "Stop after this many results (default: never)" },
   stage: { name: "stage", value: "STAGE", help: "Only this stage (default: the whole pipeline)" },

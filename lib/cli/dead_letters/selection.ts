@@ -7,13 +7,14 @@ export type Selection = {
   readonly pipeline_id: string;
   readonly stage_id: string;
   readonly ids: RecordId[];
+  readonly reason: string;
 };
 
 /** The arguments are `ACTION PIPELINE [STAGE] [ID...]`. */
-export function selectionOf({ args }: Pick<Invocation, "args">): Selection {
+export function selectionOf({ args, reason = "" }: Pick<Invocation, "args" | "reason">): Selection {
   const [, pipeline_id = "", ...rest] = args;
   const [first] = rest;
   const hasStage = first !== undefined && !isRecordId(first);
   const ids = hasStage ? rest.slice(1) : rest;
-  return { pipeline_id, stage_id: hasStage ? first : "", ids: ids.map(parseRecordId) };
+  return { pipeline_id, stage_id: hasStage ? first : "", ids: ids.map(parseRecordId), reason };
 }

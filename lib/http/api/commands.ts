@@ -10,6 +10,7 @@ type Stage = Pipeline & { readonly stage_id?: string | undefined };
 type DeadLetters = {
   readonly pipeline_id: string;
   readonly stage_id?: string | undefined;
+  readonly reason?: string | undefined;
   readonly ids?: readonly string[] | undefined;
 };
 
@@ -60,6 +61,11 @@ function flag(name: string, value: string | number | undefined): string[] {
   return value === undefined ? [] : [`--${name}`, String(value)];
 }
 
-function selection({ pipeline_id, stage_id, ids = [] }: DeadLetters): string[] {
-  return [pipeline_id, ...(stage_id === undefined ? [] : [stage_id, ...ids])];
+function selection({ pipeline_id, stage_id, ids = [], reason }: DeadLetters): string[] {
+  return [
+    pipeline_id,
+    ...(stage_id === undefined ? [] : [stage_id]),
+    ...ids,
+    ...flag("reason", reason),
+  ];
 }

@@ -169,9 +169,10 @@ function pipelineOf(corrections: readonly Correction[] = []): string {
   throw new UsageError("PIPELINE: is missing, and the lines of the file do not name the same one");
 }
 
-function readCorrections({ ids }: Selection, { from }: Invocation, io: Io) {
+function readCorrections({ ids, reason }: Selection, { from }: Invocation, io: Io) {
   if (from === undefined) return undefined;
   if (ids.length > 0) throw new UsageError("ID: cannot be combined with --from");
+  if (reason !== "") throw new UsageError("--reason: cannot be combined with --from");
   const content = io.readFile(from);
   if (content === undefined) throw new CommandError(`${from}: no such file`);
   return parseCorrections(from, content);
