@@ -109,7 +109,8 @@ const ADMIN: Permissions<RouterAdminDefinition> = {
   GetClusterStatus: allow(EVERYONE),
   GetMetrics: allow(READERS),
   ListDeadRecords: allow(READERS, ({ pipeline_id }) => [pipeline_id]),
-  ListDeadLetterReasons: allow(READERS, ({ pipeline_id }) => [pipeline_id]),
+  // Without a pipeline, a limited token sees those of its own.
+  ListDeadLetterReasons: allow(READERS, ({ pipeline_id }) => pipeline_id ? [pipeline_id] : []),
   ReplayDeadRecords: operate(({ pipeline_id }) => [pipeline_id]),
   DiscardDeadRecords: operate(({ pipeline_id }) => [pipeline_id]),
   // Records can contain secrets, so the audit log shows who has looked at them.

@@ -101,7 +101,9 @@ export const DELIVERY_LIMITS = {
   deadLetterPageSize: 100,
   /** Bytes per page, unless a single record is larger; clients accept 4 MiB by default. */
   deadLetterPageBytes: 2 * MIB,
-  /** Dead letters per pipeline and node that are read to count their reasons. */
+  /** How long counted reasons are reused while the number of dead letters stays the same. */
+  reasonCacheMs: 30_000,
+  /** Dead letters per stage and node that are read to count their reasons. */
   deadLettersWithReason: 1_000,
   /** Dead letters that a page may search for ids. */
   deadLettersPerScan: 10_000,

@@ -17,6 +17,7 @@ import type { RecordWriter } from "../store/record_writer.ts";
 import { encodeRecordId } from "../wire/record_id.ts";
 import { writeTimestamp } from "../wire/timestamp.ts";
 import { reasonOf } from "./reason.ts";
+import { ReasonCounter } from "./reason_counter.ts";
 import { RecordSelection } from "./record_selection.ts";
 
 /** Selects dead letters; "" matches every pipeline or stage. Nodes exchange this type as JSON. */
@@ -38,7 +39,7 @@ export type ReasonCount = {
 
 export type ReasonCounts = {
   readonly reasons: readonly ReasonCount[];
-  /** Whether all dead letters were counted. */
+  /** Whether the reasons of all dead letters were read. */
   readonly isComplete: boolean;
 };
 
@@ -85,10 +86,12 @@ const ALL_RECORDS = new RecordSelection(undefined);
 /** Lists and replays the dead letters that are stored on this node. */
 export class DeadLetterManager {
   readonly #options: DeadLetterManagerOptions;
+  readonly #reasons: ReasonCounter;
   #lastChange: Promise<unknown> = Promise.resolve();
 
   constructor(options: DeadLetterManagerOptions) {
     this.#options = options;
+    this.#reasons = new ReasonCounter((stage) => this.#read(stage, undefined), options.clock);
   }
 
   /** Size of all dead letters on this node. */
@@ -127,27 +130,21 @@ export class DeadLetterManager {
     return { records, next: undefined };
   }
 
-  /** Counts dead letters by stage and reason, up to a limit per pipeline. */
+  /** Counts dead letters by stage and reason. Those beyond a limit per stage have the reason "". */
   async reasons(pipelineId: string): Promise<ReasonCounts> {
-    const counts = new Map<string, ReasonCount>();
-    let total = 0;
-    const totals = this.counts().filter((one) =>
-      pipelineId === "" || one.pipelineId === pipelineId
-    );
-    for (const id of new Set(totals.map((one) => one.pipelineId))) {
-      let readCount = 0;
-      for await (const letter of this.#read({ pipelineId: id, stageId: "" }, undefined)) {
-        if (readCount === DELIVERY_LIMITS.deadLettersWithReason) break;
-        readCount++;
-        const reason = reasonOf(decodeDeadLetterInfo(letter.info).error);
-        const key = JSON.stringify([id, letter.stageId, reason]);
-        const count = (counts.get(key)?.count ?? 0) + 1;
-        counts.set(key, { pipelineId: id, stageId: letter.stageId, reason, count });
+    const reasons: ReasonCount[] = [];
+    let isComplete = true;
+    for (const stage of this.counts()) {
+      if (pipelineId !== "" && stage.pipelineId !== pipelineId) continue;
+      const limit = Math.min(stage.count, DELIVERY_LIMITS.deadLettersWithReason);
+      for (const [reason, count] of await this.#reasons.count({ ...stage, count: limit })) {
+        reasons.push({ ...stage, reason, count });
       }
-      total += readCount;
+      if (stage.count === limit) continue;
+      reasons.push({ ...stage, reason: "", count: stage.count - limit });
+      isComplete = false;
     }
-    const isComplete = total >= totals.reduce((sum, { count }) => sum + count, 0);
-    return { reasons: [...counts.values()], isComplete };
+    return { reasons, isComplete };
   }
 
   /**
@@ -191,7 +188,7 @@ export class DeadLetterManager {
 
   /** Concurrent changes would take the same dead letters twice. */
   #exclusively<T>(change: () => Promise<T>): Promise<T> {
-    const result = this.#lastChange.then(change);
+    const result = this.#lastChange.then(change).finally(() => this.#reasons.clear());
     this.#lastChange = result.catch(() => {});
     return result;
   }

@@ -32,15 +32,16 @@ export function addDeadRecords(
   deadRecords: DeadRecordAccess,
 ): void {
   const { ListDeadRecords, ReplayDeadRecords, DiscardDeadRecords } = definition;
-  methods.unary(definition.ListDeadLetterReasons, async (request) => {
+  methods.unary(definition.ListDeadLetterReasons, async (request, call) => {
     const errors = new RequestErrors();
     checkName(errors, "pipeline_id", request.pipeline_id);
     errors.throwIfAny();
     const { reasons, isComplete, unreachable } = await deadRecords.deadLetterReasons(
       request.pipeline_id,
     );
+    const readable = reasons.filter(({ pipelineId }) => call.access.mayUse(pipelineId));
     return {
-      reasons: reasons.map(({ pipelineId, stageId, reason, count }) => {
+      reasons: readable.map(({ pipelineId, stageId, reason, count }) => {
         return { pipeline_id: pipelineId, stage_id: stageId, reason, count };
       }),
       incomplete: !isComplete,

@@ -21,7 +21,9 @@ export const deadLetterFilter = {
 export const deadLetterReason = z.object({
   pipeline_id: z.string(),
   stage_id: z.string(),
-  reason: z.string().describe("The error without the values of single records"),
+  reason: z.string().describe(
+    "The error without the values of single records; empty for those that were not read",
+  ),
   count: count,
 });
 

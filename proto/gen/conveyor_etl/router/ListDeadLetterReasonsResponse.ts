@@ -12,7 +12,7 @@ export interface ListDeadLetterReasonsResponse {
    */
   "reasons"?: (_conveyor_etl_router_DeadLetterReason)[];
   /**
-   * There are more dead letters than the nodes have read for this response.
+   * There are more dead letters than the nodes have read; the others have an empty reason.
    */
   "incomplete"?: boolean;
   /**
@@ -27,7 +27,7 @@ export interface ListDeadLetterReasonsResponse__Output {
    */
   "reasons": (_conveyor_etl_router_DeadLetterReason__Output)[];
   /**
-   * There are more dead letters than the nodes have read for this response.
+   * There are more dead letters than the nodes have read; the others have an empty reason.
    */
   "incomplete": boolean;
   /**

@@ -19,6 +19,8 @@ export function Filters({ reasons, pipeline, selected }: Props): JSX.Element {
   const { stage, reason } = selected;
   const ofPipeline = select(reasons, { pipeline });
   const count = countOf(select(ofPipeline, { stage, reason }));
+  const isPartial = reason !== undefined && select(ofPipeline, { stage, reason: "" }).length > 0;
+  const bound = isPartial ? "at least " : "";
   const isIdle = bulk.value === undefined && count > 0;
   return (
     <form class="panel" aria-label="Filter" onSubmit={(event) => event.preventDefault()}>
@@ -50,17 +52,17 @@ export function Filters({ reasons, pipeline, selected }: Props): JSX.Element {
               type="button"
               class="btn risk"
               disabled={!isIdle}
-              onClick={() => ask(bulkAction("discard", { ...selected, pipeline }, count))}
+              onClick={() => ask(bulkAction("discard", { ...selected, pipeline }, count, bound))}
             >
-              Discard {formatCount(count)}…
+              Discard {bound + formatCount(count)}…
             </button>
             <button
               type="button"
               class="btn"
               disabled={!isIdle}
-              onClick={() => ask(bulkAction("replay", { ...selected, pipeline }, count))}
+              onClick={() => ask(bulkAction("replay", { ...selected, pipeline }, count, bound))}
             >
-              Replay {formatCount(count)}…
+              Replay {bound + formatCount(count)}…
             </button>
           </div>
         )}
@@ -102,10 +104,10 @@ function Choose(props: ChooseProps): JSX.Element {
   );
 }
 
-function bulkAction(kind: BulkKind, selected: Selection, count: number): Action {
+function bulkAction(kind: BulkKind, selected: Selection, count: number, bound: string): Action {
   const { pipeline = "", stage, reason } = selected;
   const request = { pipeline_id: pipeline, stage_id: stage, reason };
-  const what = plural(count, "dead letter");
+  const what = bound + plural(count, "dead letter");
   const isReplay = kind === "replay";
   const command = isReplay
     ? COMMANDS.replayDeadLetters(request)
@@ -115,7 +117,7 @@ function bulkAction(kind: BulkKind, selected: Selection, count: number): Action 
     text: isReplay
       ? "They are delivered again to the stage where they failed. Those that fail again come back."
       : "They can't be replayed afterwards. The ledger keeps counting them as dead letters.",
-    button: `${isReplay ? "Replay" : "Discard"} ${plural(count, "record")}`,
+    button: `${isReplay ? "Replay" : "Discard"} ${bound}${plural(count, "record")}`,
     isRisk: !isReplay,
     command: () => command,
     run: () => {

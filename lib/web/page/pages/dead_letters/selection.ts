@@ -24,6 +24,8 @@ export function choicesOf(reasons: readonly DeadLetterReason[], key: Key): Choic
   for (const reason of reasons) {
     counts.set(reason[key], (counts.get(reason[key]) ?? 0) + reason.count);
   }
+  // Dead letters whose reason was not read.
+  counts.delete("");
   return [...counts].map(([value, count]) => ({ value, count })).sort((a, b) => b.count - a.count);
 }
 
