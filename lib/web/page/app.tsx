@@ -3,7 +3,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Cluster } from "../../http/api/contract.ts";
 import { call } from "./api/client.ts";
 import { interruption, useLive } from "./api/live.ts";
-import { Badge } from "./components/basics.tsx";
+import { Badge, Notice } from "./components/basics.tsx";
 import { ActionDialog } from "./components/dialog.tsx";
 import { KeyboardHelp } from "./components/help.tsx";
 import { InterruptionNotice } from "./components/interruption.tsx";
@@ -88,6 +88,7 @@ function Frame(): JSX.Element {
       </header>
       <main id="main" tabIndex={-1}>
         <InterruptionNotice />
+        <OpenAccessNotice />
         <Page />
       </main>
       <ActionDialog />
@@ -100,6 +101,16 @@ function Frame(): JSX.Element {
 async function signOut(): Promise<void> {
   await call("DELETE /api/session", {});
   isSignedOut.value = true;
+}
+
+function OpenAccessNotice(): JSX.Element | null {
+  const { data } = useLive("GET /api/cluster", {});
+  if (!data?.warnings.some((warning) => warning.endsWith("(--insecure)"))) return null;
+  return (
+    <Notice state="paused" title="This node runs with --insecure">
+      Everyone who can reach it has full access.
+    </Notice>
+  );
 }
 
 function DeadLetterCount(): JSX.Element | null {

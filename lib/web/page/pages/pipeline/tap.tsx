@@ -17,7 +17,19 @@ import { AskButton, Button } from "./actions.tsx";
 type Props = { readonly pipelineId: string; readonly stage: Stage };
 
 /** A sample of the records that pass a stage, and what the stage changes in one of them. */
-export function TapPanel({ pipelineId, stage }: Props): JSX.Element {
+export function TapPanel(props: Props): JSX.Element {
+  if (canChange.value) return <Sample {...props} />;
+  return (
+    <section class="panel" aria-labelledby="tap">
+      <header>
+        <h2 id="tap">Records passing {props.stage.id}</h2>
+      </header>
+      <p class="body muted">Sampling records requires the role operator.</p>
+    </section>
+  );
+}
+
+function Sample({ pipelineId, stage }: Props): JSX.Element {
   const [isOn, setOn] = useState(true);
   const [kept, setKept] = useState<TappedRecord>();
   const { records, oneIn, error } = useTap(pipelineId, stage.id, isOn);
@@ -42,7 +54,7 @@ export function TapPanel({ pipelineId, stage }: Props): JSX.Element {
             label={isOn ? "Stop sampling" : "Continue sampling"}
             onClick={() => setOn(!isOn)}
           />
-          {canChange.value && (stage.state === "paused"
+          {stage.state === "paused"
             ? (
               <Button
                 label={`Resume ${stage.id}`}
@@ -56,7 +68,7 @@ export function TapPanel({ pipelineId, stage }: Props): JSX.Element {
                 class="desk"
                 action={pause(pipelineId, stage.id)}
               />
-            ))}
+            )}
         </div>
       </header>
       {records.length === 0
