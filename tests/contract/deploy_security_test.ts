@@ -63,3 +63,10 @@ Deno.test("the compose file says that it is open, and is reached from its own ma
     for (const port of ports) assert.match(port, /^127\.0\.0\.1:/);
   }
 });
+
+Deno.test("the README runs this version of the image, open to its own machine only", () => {
+  const [line = ""] = /^docker run .*/m.exec(Deno.readTextFileSync(join(ROOT, "README.md"))) ?? [];
+  const { version } = JSON.parse(Deno.readTextFileSync(join(ROOT, "deno.json")));
+  assert.ok(line.endsWith(` conveyor-etl-router:${version} --node-id 1 --insecure`), line);
+  assert.doesNotMatch(line, / -p (?!127\.0\.0\.1:)/);
+});
