@@ -42,7 +42,10 @@ export function readConnection(
   if (cert !== undefined && key !== undefined && !isKeyPair(cert, key)) {
     throw new UsageError("--tls-cert and --tls-key: must be a certificate and its private key");
   }
-  const token = valueOf("token", TOKEN_VARIABLE);
+  const token = valueOf("token", TOKEN_VARIABLE)?.trim();
+  if (token !== undefined && /[^!-~]/.test(token)) {
+    throw new UsageError("--token: must be one word of printable ASCII characters");
+  }
   return { token, tls: ca === undefined && cert === undefined ? undefined : { ca, cert, key } };
 }
 
