@@ -44,6 +44,8 @@ export class PartitionRun {
   }
 
   stop(): void {
+    // The partition may go on at another node.
+    this.#report(undefined);
     this.#abort.abort();
   }
 
