@@ -106,6 +106,11 @@ function findRowEnd(bytes: Uint8Array, start: number, delimiter: number): number
   return -1;
 }
 
+/** Whether lines end with CR alone. One at the very end may still be followed by LF. */
+export function hasOnlyReturns(bytes: Uint8Array): boolean {
+  return !bytes.includes(NEWLINE) && bytes.subarray(0, -1).includes(RETURN);
+}
+
 /** Whether it has nothing but spaces. */
 export function isBlank(line: Uint8Array): boolean {
   return line.every((byte) => byte === SPACE);

@@ -1,6 +1,12 @@
 import { NO_BYTES, RECORD_LIMITS, STEP_LIMITS } from "../../base/mod.ts";
 import { StepUnavailableError } from "../step.ts";
-import { type FileFormat, type FilePayload, isBlank, trimNewline } from "./file_formats.ts";
+import {
+  type FileFormat,
+  type FilePayload,
+  hasOnlyReturns,
+  isBlank,
+  trimNewline,
+} from "./file_formats.ts";
 import type { OpenFile } from "./open_file.ts";
 
 const READ_BYTES = STEP_LIMITS.pushBytes / 4;
@@ -70,6 +76,11 @@ export class RecordReader {
     const header = new Uint8Array(READ_BYTES);
     const length = await this.file.read(start, header);
     const end = this.format.findEnd(header.subarray(0, length), 0);
+    if (end < 0 && hasOnlyReturns(header.subarray(0, length))) {
+      throw new StepUnavailableError(
+        `${this.file.path}: lines end with CR; convert them to LF or CRLF`,
+      );
+    }
     if (end < 0 && length < READ_BYTES) return undefined;
     if (end < 0) {
       throw new StepUnavailableError(`${this.file.path}: the first row is not a list of columns`);

@@ -228,7 +228,9 @@ Deno.test("files that cannot be read are reported", () =>
     await Deno.mkdir(`${folder}/sub`);
     await Deno.symlink("/etc/hostname", `${folder}/link`);
     await Deno.symlink("data/new", `${folder}/dangling`);
+    await Deno.writeTextFile(`${folder}/mac.csv`, "a,b\r1,2\r");
     const cases: Readonly<Record<string, RegExp>> = {
+      "mac.csv": /lines end with CR; convert them/,
       dangling: /is a link to data\/new, which does not exist$/,
       "nope.jsonl": /nope\.jsonl does not exist$/,
       "utf16.csv": /is UTF-16; convert it to UTF-8$/,

@@ -2,7 +2,8 @@ import { utcFormat, utcParse } from "d3-time-format";
 import { notA } from "./parse_values.ts";
 
 const ISO = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)\s*(Z|[+-]\d\d:?\d\d)?)?$/i;
-const EPOCH = /^\d{1,13}(?:\.\d+)?$/;
+/** 5 to 8 digits are rather a day of a spreadsheet, or 20261217, than a time before 1973. */
+const EPOCH = /^(?:\d{1,4}|\d{9,13})(?:\.\d+)?$/;
 const FROM_FRACTION_OR_ZONE = /%[LfZ].*/;
 const LAST_ZONE = /[+-]\d\d(?::?\d\d)?(?!.*(?:[+-]\d|Z))/;
 /** Below this a number is in seconds: as milliseconds it would be a time before 1973. */
