@@ -1,5 +1,10 @@
 import type { IncomingMessage } from "node:http";
-import { ConveyorError } from "../base/mod.ts";
+import { ConveyorError, type Timers } from "../base/mod.ts";
+import { sleep } from "../base/wait.ts";
+
+/** Time for the source of a pipeline that was just applied to start. */
+const START_MS = 800;
+const POLL_MS = 50;
 
 export type PostRequest = {
   /** Names are in lower case. */
@@ -32,6 +37,14 @@ export class PostRoutes {
     }
     this.#routes.set(path, { handler, sourceId });
     return () => this.#routes.delete(path);
+  }
+
+  /** As `get`, but waits a moment for a path that is about to be added. */
+  async waitFor(path: string, timers: Timers): Promise<PostRoute | undefined> {
+    for (let ms = 0; ms < START_MS && !this.#routes.has(path); ms += POLL_MS) {
+      await sleep(timers, POLL_MS);
+    }
+    return this.get(path);
   }
 
   get(path: string): PostRoute | undefined {

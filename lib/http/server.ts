@@ -163,7 +163,8 @@ async function route(
 ): Promise<HttpResponse | undefined> {
   const path = (request.url ?? "").replace(/[?#].*$/s, "");
   if (hasTokenInUrl(request)) return { status: 400, type: PLAIN_TEXT, body: TOKEN_IN_URL };
-  const post = request.method === "POST" ? options.posts?.get(path) : undefined;
+  const isPush = request.method === "POST" && path.startsWith("/push/");
+  const post = isPush ? await options.posts?.waitFor(path, systemTimers) : undefined;
   if (post !== undefined) {
     const refusal = await refusePost(request, post, options);
     if (refusal !== undefined) return refusal;
