@@ -107,8 +107,9 @@ export function connectTls(
 /** The common name in the certificate of the other side, if it has one that the CA has signed. */
 export function commonNameOf(socket: Socket | TLSSocket): string | undefined {
   if (!isAuthorized(socket)) return undefined;
-  const { CN } = socket.getPeerCertificate().subject;
-  return Array.isArray(CN) ? CN[0] : CN;
+  // Without a CA every client is authorized, and a closed socket has no certificate either.
+  const name = socket.getPeerCertificate()?.subject?.CN;
+  return Array.isArray(name) ? name[0] : name;
 }
 
 /** The socket of an HTTP/2 session is a proxy, for which `in` finds nothing. */

@@ -7,8 +7,10 @@ import { connect as connectTls } from "node:tls";
 import { join } from "@std/path";
 import { ServerCredentials, status as Code } from "@grpc/grpc-js";
 import { GRPC_LIMITS } from "../../lib/base/mod.ts";
+import { tlsChannel } from "../../lib/credentials/channel.ts";
 import { filesBelow } from "../../scripts/files.ts";
 import { TestAuthority } from "../support/certificates.ts";
+import { GrpcClient } from "../support/grpc_client.ts";
 import { PROTOS, runCommand, testOutgoingCalls } from "../support/nodes.ts";
 import { ADMIN_TOKEN, bearer, type SecureNode, withSecureNode } from "../support/secure_node.ts";
 import { until, withTimeout } from "../support/until.ts";
@@ -216,3 +218,21 @@ Deno.test("a client without a token that never finishes its requests loses its c
     await withTimeout("the node closes the connection", closed);
     await node.call(PROTOS.registry.ListServices, {});
   }));
+
+Deno.test("with TLS but without a CA, a token is all that clients need", () =>
+  withSecureNode(async (node) => {
+    const ca = await Deno.readTextFile(node.client.ca);
+    using client = new GrpcClient(
+      node.grpcAddress,
+      tlsChannel("127.0.0.1", { ca: Buffer.from(ca) }),
+    );
+    await client.call(PROTOS.registry.ListServices, {}, bearer(ADMIN_TOKEN));
+    await assert.rejects(client.call(PROTOS.registry.ListServices, {}), /UNAUTHENTICATED/);
+    using http = Deno.createHttpClient({ caCerts: [ca] });
+    const headers = { authorization: `Bearer ${ADMIN_TOKEN}` };
+    const response = await fetch(`https://${node.httpAddress}/api/session`, {
+      client: http,
+      headers,
+    });
+    assert.equal(response.status, 200, await response.text());
+  }, ["--tls-ca="]));
