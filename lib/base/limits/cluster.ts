@@ -63,6 +63,7 @@ export type NodeLimits = { readonly [Name in keyof typeof RAFT_LIMITS]: number }
   readonly historyBytes: number;
   /** Bytes per snapshot chunk; at most `STORAGE_LIMITS.valueBytes`. */
   readonly snapshotChunkBytes: number;
+  readonly writeMs: number;
 };
 
 export const NODE_LIMITS: NodeLimits = {
@@ -70,6 +71,7 @@ export const NODE_LIMITS: NodeLimits = {
   historyEvents: WATCH_LIMITS.historyEvents,
   historyBytes: WATCH_LIMITS.historyBytes,
   snapshotChunkBytes: STORAGE_LIMITS.valueBytes,
+  writeMs: STORAGE_LIMITS.writeMs,
 };
 
 /** Limits of connections between nodes. */

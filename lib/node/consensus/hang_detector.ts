@@ -21,6 +21,7 @@ export class HangDetector {
   /** An operation begins. At most one timer per interval is set, however many operations there are. */
   begin(): void {
     this.#operation++;
+    this.#checks = 0;
     this.#isBusy = true;
     this.#schedule();
   }
@@ -39,7 +40,7 @@ export class HangDetector {
     this.#cancel ??= this.timers.after(CHECK_INTERVAL_MS, () => {
       this.#cancel = undefined;
       if (!this.#isBusy) return;
-      this.#checks = operation === this.#operation ? this.#checks + 1 : 0;
+      if (operation === this.#operation) this.#checks++;
       if (this.#checks * CHECK_INTERVAL_MS >= this.limitMs) return this.onHung();
       this.#schedule();
     });

@@ -1,4 +1,4 @@
-import { FatalError, type LogIndex, STORAGE_LIMITS, type Timers } from "../../base/mod.ts";
+import { FatalError, type LogIndex, type Millis, type Timers } from "../../base/mod.ts";
 import type { Entry, HardState, LogPosition } from "../../raft/mod.ts";
 import type { LogStore } from "../../storage/mod.ts";
 import { HangDetector } from "./hang_detector.ts";
@@ -18,8 +18,10 @@ type LogTask = () => Promise<LogPosition | undefined>;
 
 export type LogWriterOptions = {
   readonly log: Pick<LogStore, "append">;
-  /** Bounds a write, because its entries are applied in one event-loop turn. */
   readonly timers: Timers;
+  /** A write that takes longer counts as failed. */
+  readonly writeTimeoutMs: Millis;
+  /** Bounds a write, because its entries are applied in one event-loop turn. */
   readonly maxBatchEntries: number;
   readonly persisted: Persisted;
   readonly commitIndex: () => LogIndex;
@@ -45,8 +47,8 @@ export class LogWriter {
 
   constructor(options: LogWriterOptions) {
     this.#options = options;
-    this.#hangs = new HangDetector(options.timers, STORAGE_LIMITS.writeMs, () => {
-      const seconds = STORAGE_LIMITS.writeMs / 1_000;
+    this.#hangs = new HangDetector(options.timers, options.writeTimeoutMs, () => {
+      const seconds = options.writeTimeoutMs / 1_000;
       this.#fail(
         new FatalError(`the disk has not finished a write for ${seconds} s; check the disk`),
       );

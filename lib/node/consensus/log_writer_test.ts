@@ -47,6 +47,7 @@ function setup({ onPersisted = () => {} }: { onPersisted?: () => void } = {}) {
   const writer = new LogWriter({
     log: disk,
     timers: time,
+    writeTimeoutMs: 30_000,
     maxBatchEntries: MAX_BATCH,
     persisted: EMPTY,
     commitIndex: () => 7,

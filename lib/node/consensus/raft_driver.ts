@@ -65,6 +65,7 @@ export class RaftDriver {
     this.#writer = new LogWriter({
       log,
       timers: options.timers,
+      writeTimeoutMs: limits.writeMs,
       maxBatchEntries: limits.groupEntries,
       persisted: { last: core.lastPosition, hardState: { term, votedFor } },
       commitIndex: () => core.commitIndex,
