@@ -21,6 +21,9 @@ const MAX_DELAYED_BYTES = 16;
 /** Time until a snapshot is tried again for which there was no disk space. */
 const RETRY_MS: Millis = 10_000;
 
+/** The index of the stored snapshot, and the log bytes since. */
+type LogGrowth = { readonly lastIndex: LogIndex; readonly logBytes: number };
+
 type SnapshotContent = { readonly state: FrozenState; readonly history: EventHistory };
 
 export type SnapshotTakerOptions = {
@@ -81,15 +84,25 @@ export class SnapshotTaker {
   onApplied(entry: Entry): void {
     this.#logBytes += entry.data.length;
     if (this.#running !== undefined || this.#isStopped || !this.#isDue(entry.index)) return;
-    const { isSending, limits } = this.#options;
-    if (this.#logBytes < MAX_DELAYED_BYTES * limits.snapshotLogBytes && isSending()) return;
+    if (this.#mustKeepStored(this.#logBytes)) return;
     const before = { lastIndex: this.#lastIndex, logBytes: this.#logBytes };
     this.#lastIndex = entry.index;
     this.#logBytes = 0;
     // Later, because the other entries of this event-loop turn are not applied yet.
-    this.#running = Promise.resolve().then(() => this.#take())
+    this.#running = Promise.resolve().then(() => this.#take(before))
       .catch((error) => this.#onError(error, before))
       .finally(() => this.#running = undefined);
+  }
+
+  #mustKeepStored(logBytes: number): boolean {
+    const { isSending, limits } = this.#options;
+    return logBytes < MAX_DELAYED_BYTES * limits.snapshotLogBytes && isSending();
+  }
+
+  /** The snapshot was not taken, so it is still due. */
+  #postpone(before: LogGrowth): void {
+    this.#lastIndex = before.lastIndex;
+    this.#logBytes += before.logBytes;
   }
 
   #isDue(index: LogIndex): boolean {
@@ -98,13 +111,12 @@ export class SnapshotTaker {
       this.#logBytes >= limits.snapshotLogBytes) && clock.monotonic() >= this.#retryAt;
   }
 
-  #onError(error: unknown, before: { lastIndex: LogIndex; logBytes: number }): void {
+  #onError(error: unknown, before: LogGrowth): void {
     const { onDelayed, onFailure, clock } = this.#options;
     if (!(error instanceof ConveyorError) || error.code !== "resource_exhausted") {
       return onFailure(error);
     }
-    this.#lastIndex = before.lastIndex;
-    this.#logBytes += before.logBytes;
+    this.#postpone(before);
     this.#retryAt = clock.monotonic() + RETRY_MS;
     onDelayed(error);
   }
@@ -126,7 +138,7 @@ export class SnapshotTaker {
     await this.#running;
   }
 
-  async #take(): Promise<void> {
+  async #take(before: LogGrowth): Promise<void> {
     const { driver, applier, store, clock, recentEvents, onTaken } = this.#options;
     const { position, state } = applier;
     const startedAt = clock.monotonic();
@@ -135,13 +147,14 @@ export class SnapshotTaker {
     this.#lastIndex = position.index;
     const content = { state: state.freeze(), history: recentEvents() };
     const writer = await store.create({ position, membership });
-    let isWritten = false;
+    let canPublish = false;
     try {
-      isWritten = await this.#write(content, writer);
+      // A transfer can start while the snapshot is written.
+      canPublish = await this.#write(content, writer) && !this.#mustKeepStored(before.logBytes);
     } finally {
-      if (!isWritten) await writer.discard();
+      if (!canPublish) await writer.discard();
     }
-    if (!isWritten) return;
+    if (!canPublish) return this.#postpone(before);
     onTaken(await writer.publish(), clock.monotonic() - startedAt);
     this.#takenIndexes.push(position.index);
     this.#compactLog();

@@ -207,6 +207,18 @@ Deno.test("the next snapshot waits while one is sent to a follower, unless the l
   assert.deepEqual(indexes(taken), [10, 301, 317]);
 });
 
+Deno.test("a snapshot is not published if a transfer has started while it was written", async () => {
+  const { taken, followers, time, apply } = setup({ limits: { snapshotSliceBytes: 1 } });
+  await apply(10);
+  followers.isSending = true;
+  await time.advance(1_000);
+  assert.deepEqual(taken, []);
+  followers.isSending = false;
+  await apply(1);
+  await time.advance(1_000);
+  assert.deepEqual(indexes(taken), [11]);
+});
+
 Deno.test("a snapshot without disk space is tried again later", async () => {
   const disk = new MemorySnapshotDisk();
   const store = new MemorySnapshotStore(disk);
