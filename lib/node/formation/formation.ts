@@ -86,6 +86,8 @@ async function storeMembership(
   identity.update({ clusterId, term: 1 });
 }
 
+type ReportedCluster = NonNullable<Introduction["cluster"]>;
+
 class Formation {
   readonly #options: FormationOptions;
   /** Raft addresses of the other members. */
@@ -118,7 +120,7 @@ class Formation {
       if (signal.aborted) {
         throw new ConveyorError("cancelled", "stopped before the cluster was formed");
       }
-      await Promise.all(this.#peers.map((address) => this.#introduce(address)));
+      await this.#introduceToAll();
       // After the first round, so that a misconfigured node is rejected before it rejects others.
       port.onIntroduction((other) => this.#onIntroduction(other));
       const membership = this.#existing ?? this.#agree();
@@ -138,7 +140,22 @@ class Formation {
     }
   }
 
-  async #introduce(address: string): Promise<void> {
+  async #introduceToAll(): Promise<void> {
+    const reports = new Map<string, ReportedCluster>();
+    await Promise.all(this.#peers.map((address) => this.#introduce(address, reports)));
+    const { nodeId } = this.#options.identity.get();
+    // A peer that is behind does not know yet that this node was added; a new one has no log at all.
+    const withLog = [...reports].filter(([, { members }]) => members.length > 0);
+    const withThisNode = withLog.filter(([, { members }]) =>
+      members.some(({ id }) => id === nodeId)
+    );
+    for (const [address, cluster] of withThisNode.length > 0 ? withThisNode : withLog) {
+      this.#join(address, cluster);
+    }
+  }
+
+  /** Adds the cluster of the peer to `reports`, if it has one. */
+  async #introduce(address: string, reports: Map<string, ReportedCluster>): Promise<void> {
     const { port, signal, identity, logger } = this.#options;
     let other: Introduction;
     try {
@@ -156,12 +173,15 @@ class Formation {
       logger.warn(problem);
       return;
     }
-    if (other.cluster !== undefined) return this.#join(address, other.cluster);
-    this.#introductions.set(address, other);
+    if (other.cluster !== undefined) reports.set(address, other.cluster);
+    else this.#introductions.set(address, other);
   }
 
   /** Answers another node's introduction. Throws to reject it. */
   #onIntroduction(other: Introduction): Introduction {
+    if (this.#joining !== undefined) {
+      throw new ConveyorError("unavailable", "this node is joining its cluster; try again");
+    }
     const problem = this.#problemOf(other.address, other);
     if (problem !== undefined) {
       const count = this.#rejectionCounts.get(other.address) ?? 0;
@@ -210,7 +230,7 @@ class Formation {
   }
 
   /** Joins an existing cluster. Throws FatalError unless this node is one of its members. */
-  #join(address: string, { clusterId, members }: NonNullable<Introduction["cluster"]>): void {
+  #join(address: string, { clusterId, members }: ReportedCluster): void {
     const { nodeId, incarnation } = this.#options.identity.get();
     const member = members.find(({ id }) => id === nodeId);
     if (

@@ -1,6 +1,13 @@
 import assert from "node:assert/strict";
-import { ConveyorError, FatalError, type Incarnation, nodeId, seededRng } from "../../base/mod.ts";
-import { decodeMembership } from "../../raft/mod.ts";
+import {
+  type ClusterId,
+  ConveyorError,
+  FatalError,
+  type Incarnation,
+  nodeId,
+  seededRng,
+} from "../../base/mod.ts";
+import { AWAITED, decodeMembership, type Member } from "../../raft/mod.ts";
 import {
   MemoryIdentityStore,
   MemoryLogDisk,
@@ -377,6 +384,31 @@ Deno.test("a node that is not a member of the existing cluster is rejected", asy
   const stranger = cluster.start(3, [1, 2]);
   await cluster.settle();
   assert.match(stranger.message, /has no member 3; check --node-id and --peers/);
+});
+
+/** Starts a member of a running cluster whose log has added these nodes; none if its log is empty. */
+function startMember({ network }: Cluster, id: number, added: readonly number[]): void {
+  const own = { nodeId: nodeId(id), address: `n${id}`, incarnation: `${id}` as Incarnation };
+  const members = added.map((id): Member => {
+    return { id: nodeId(id), address: `n${id}`, incarnation: AWAITED, voter: false };
+  });
+  const clusterId = "cluster" as ClusterId;
+  network.open({ ...own, onFailure: assert.ifError }).onIntroduction(({ addresses }) => {
+    return { ...own, addresses, agreed: clusterId, cluster: { clusterId, members } };
+  });
+}
+
+Deno.test("an added node is not rejected by a peer that is behind, has no log yet, or is joining", async () => {
+  const cluster = new Cluster();
+  startMember(cluster, 1, [3]);
+  startMember(cluster, 2, [3, 4, 5, 6]);
+  startMember(cluster, 3, []);
+  for (const [id, peers] of [[4, [1, 2]], [5, [3]], [6, [2, 4]]] as const) {
+    const node = cluster.start(id, peers);
+    await cluster.settle();
+    assert.equal(node.state, "pending", `node ${id}`);
+  }
+  cluster.stop();
 });
 
 Deno.test("a node that was down while the cluster was formed joins it later", async () => {
