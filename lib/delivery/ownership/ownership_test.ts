@@ -195,6 +195,13 @@ Deno.test("a node that retired but was not removed owns partitions again", async
   assert.equal(cluster.owner?.id, 1);
 });
 
+Deno.test("a node that retires does not wait for a successor that was removed", async () => {
+  const cluster = await TestCluster.start(2);
+  await cluster.node(1).router.retire([nodeId(2)]);
+  await cluster.cluster.commit({ type: "forget_node", nodeId: nodeId(2) });
+  assert.deepEqual(await cluster.push(1, sequences(1, 2), { withinMs: 1_000 }), accepted(2));
+});
+
 /** The partitions of which a removed node has lost records. */
 function lostPartitions({ cluster }: TestCluster): readonly number[] {
   return getLostRecords(cluster.leader.state, "src").map(({ partition }) => partition);

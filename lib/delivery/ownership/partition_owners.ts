@@ -215,7 +215,7 @@ export class PartitionOwners {
     await new Promise<void>((resolve) => void timers.after(0, resolve));
     const claims = this.#unclaimed.take();
     const owners = await this.#read(claims);
-    const successors = this.#successors;
+    const successors = this.#successors.filter((id) => !plane.localState.removedNodes.has(id));
     const ownerOf = ({ sourceId, partition }: PartitionId) =>
       nodeFor(sourceId) ?? successors[partition % successors.length] ?? nodeId;
     const entries = claims.flatMap((id, i) => {
