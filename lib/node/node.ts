@@ -12,13 +12,7 @@ import {
   type Timers,
 } from "../base/mod.ts";
 import { type Member, RaftCore, type RaftStatus } from "../raft/mod.ts";
-import {
-  checkFeature,
-  type Command,
-  encodeCommand,
-  type EventHistory,
-  type ReplicatedState,
-} from "../state/mod.ts";
+import { checkFeature, type Command, encodeCommand, type EventHistory } from "../state/mod.ts";
 import {
   dataLossAdvice,
   type IdentityStore,
@@ -50,6 +44,7 @@ import type { RecoveredNode } from "./recovery.ts";
 import { SnapshotReceiver } from "./snapshots/snapshot_receiver.ts";
 import { SnapshotSender } from "./snapshots/snapshot_sender.ts";
 import { SnapshotTaker } from "./snapshots/snapshot_taker.ts";
+import { admittedNodes } from "./members/admitted_nodes.ts";
 import { MemberManager } from "./members/member_manager.ts";
 import type { NodeStats } from "./stats.ts";
 import { OwnerActivity } from "./ownership/owner_activity.ts";
@@ -155,10 +150,10 @@ export class Node {
     );
     const members = core.membership?.members ?? [];
     const peerHealth = new PeerHealth(clock, settings.electionTimeout);
-    const removed = removedNodes(recovered.state, members);
-    this.#removedCount = removed.size;
+    const admitted = admittedNodes(core, recovered.state, recovered.position.index);
+    this.#removedCount = admitted.removed.size;
     this.#wasVoter = members.some(({ id, voter }) => id === identity.nodeId && voter);
-    this.#transport = options.port.join({ clusterId: identity.clusterId!, members, removed }, {
+    this.#transport = options.port.join({ clusterId: identity.clusterId!, ...admitted }, {
       receive: (from, message) => {
         peerHealth.onMessage(from);
         this.#stats.roundTrips.onReceived(from, message);
@@ -279,7 +274,8 @@ export class Node {
           this.#onStateReplaced(history);
           this.#stats.onSnapshotRestored(snapshot);
           this.#snapshotTaker.onRestored(position.index);
-          this.#updateTransport();
+          // The core adopts the members of the snapshot only after this callback.
+          queueMicrotask(() => this.#updateTransport());
           logger.info("received a snapshot", { index: position.index });
         }),
       onRejected: ({ message }) => logger.warn("rejected a snapshot", { reason: message }),
@@ -376,11 +372,11 @@ export class Node {
 
   /** Connects new members at once, and disconnects removed ones a little later. */
   #updateTransport(): void {
-    const members = this.members();
     const isVoter = this.#isVoter();
     if (isVoter && !this.#wasVoter) this.#options.logger.info("caught up; this node votes now");
     this.#wasVoter = isVoter;
-    const removed = removedNodes(this.#applier.state, members);
+    const { state, index } = this.#applier;
+    const { members, removed } = admittedNodes(this.#driver.core, state, index);
     const hasRemoved = removed.size > this.#removedCount;
     this.#removedCount = removed.size;
     this.#cancelDisconnect();
@@ -459,6 +455,12 @@ export class Node {
     return this.#driver.core.membership?.members ?? [];
   }
 
+  /** Members as of the commit index. */
+  committedMembers(): readonly Member[] {
+    const { core } = this.#driver;
+    return core.membershipAt(core.commitIndex)?.members ?? [];
+  }
+
   stats(): NodeStats {
     return this.#stats.collect();
   }
@@ -499,14 +501,6 @@ export class Node {
       });
     });
   }
-}
-
-/** Nodes that are no longer members. */
-function removedNodes(
-  { removedNodes: { ids } }: ReplicatedState,
-  members: readonly Member[],
-): ReadonlySet<NodeId> {
-  return ids.difference(new Set(members.map(({ id }) => id)));
 }
 
 /** Unique per process: the state may still contain uploads of an earlier one. */

@@ -1,5 +1,5 @@
 import { ConveyorError, FatalError, NODE_LIMITS, type NodeId } from "../base/mod.ts";
-import { isAwaited, type Membership } from "../raft/mod.ts";
+import { AWAITED, isAwaited, type Member, type Membership } from "../raft/mod.ts";
 import type { Introduction } from "../transport/mod.ts";
 import { formCluster } from "./formation/formation.ts";
 import { Node, type NodeOptions } from "./node.ts";
@@ -51,8 +51,20 @@ function answerIntroductions({ port, stores }: NodeOptions, node: Node): void {
       throw new ConveyorError("unavailable", "this node is starting; try again");
     }
     const { address } = port;
-    const cluster = { clusterId, members: node.members() };
+    const cluster = { clusterId, members: reportedMembers(node) };
     return { nodeId, address, incarnation, addresses, agreed: clusterId, cluster };
+  });
+}
+
+/**
+ * A node stays awaited until its start is committed. It would otherwise stop introducing itself, and never be
+ * contacted if that entry is truncated.
+ */
+function reportedMembers(node: Node): readonly Member[] {
+  const committed = node.committedMembers();
+  return node.members().map((member) => {
+    const { incarnation = AWAITED } = committed.find(({ id }) => id === member.id) ?? {};
+    return { ...member, incarnation };
   });
 }
 

@@ -96,11 +96,12 @@ export class MemberManager {
     }
     if (change.type !== "remove") return await this.#propose(change);
     if (this.#plan(change) === undefined) return;
-    if (change.id === nodeId) {
+    const { offsets, removedNodes } = applier.state;
+    // A leader that is being removed starts no other removal: no voter might remain.
+    if (change.id === nodeId || (removedNodes.has(nodeId) && !removedNodes.has(change.id))) {
       this.#options.driver.step({ type: "transfer_leadership" });
       throw new ConveyorError("unavailable", `node ${nodeId} hands over the lead first; try again`);
     }
-    const { offsets, removedNodes } = applier.state;
     if (offsets.ownedCount(change.id) > 0 && this.#options.isActiveOwner(change.id)) {
       const message = `node ${change.id} may still deliver records; try again in some seconds`;
       throw new ConveyorError("unavailable", message);

@@ -1,6 +1,6 @@
 /** Membership changes of whole nodes, in virtual time and on an in-memory network. */
 import assert from "node:assert/strict";
-import { type Incarnation, nodeId, seededRng } from "../../base/mod.ts";
+import { type Incarnation, NODE_LIMITS, nodeId, seededRng } from "../../base/mod.ts";
 import type { MembershipChange } from "../../raft/mod.ts";
 import type { ReplicatedState } from "../../state/mod.ts";
 import {
@@ -45,6 +45,7 @@ class Cluster {
       port: this.network.open({ address: `n${id}:1`, ...own, onFailure: console.error }),
       peers: peers.map((peer) => `n${peer}:1`),
       settings: { electionTimeout: 1_000, heartbeatInterval: 100, snapshotInterval: 50 },
+      limits: { ...NODE_LIMITS, logTailEntries: 10 },
       clock: this.time,
       timers: this.time,
       rng: seededRng(id),
@@ -220,6 +221,43 @@ Deno.test("every node of a cluster can be replaced, one after the other", async 
   }
   assert.equal(cluster.members(4), "4 5 6");
   assert.equal(await cluster.serviceCount(6), 91);
+});
+
+Deno.test("a node that learns the members from a snapshot can call all of them", async () => {
+  const cluster = await threeNodes();
+  const { leader } = cluster;
+  const behind = leader % 3 + 1;
+  cluster.kill(behind);
+  await cluster.add(leader, 4);
+  await cluster.start(4, [leader]);
+  await cluster.untilMembers(leader, "1 2 3 4");
+  await cluster.write(leader, 300);
+  await cluster.start(behind, []);
+  await cluster.untilMembers(behind, "1 2 3 4");
+  await cluster.result(cluster.node(behind).controlPlane.askFeatureVersion(nodeId(4)));
+});
+
+Deno.test("an added node joins although the entry for its first start is truncated", async () => {
+  const cluster = await threeNodes();
+  const { leader } = cluster;
+  await cluster.add(leader, 4);
+  for (const id of [1, 2, 3]) cluster.network.cut(nodeId(leader), nodeId(id));
+  cluster.time.after(5_000, () => cluster.network.healAll());
+  await cluster.start(4, [leader]);
+  await cluster.untilMembers(4, "1 2 3 4");
+});
+
+Deno.test("two voters whose removals overlap do not remove each other", async () => {
+  const cluster = new Cluster();
+  await Promise.all([cluster.start(1, [2]), cluster.start(2, [1])]);
+  await cluster.write(1);
+  const { leader } = cluster;
+  const other = 3 - leader;
+  // An earlier leader has begun to remove this one.
+  const forget = { type: "forget_node", nodeId: nodeId(leader) } as const;
+  await cluster.result(cluster.node(leader).controlPlane.propose(forget));
+  await assert.rejects(cluster.remove(other, other));
+  await cluster.untilMembers(other, `${other}`);
 });
 
 Deno.test("leadership moves to the given node", async () => {
