@@ -1,4 +1,4 @@
-import type { Millis, Timers } from "../../lib/base/mod.ts";
+import type { Clock, Millis, Timers } from "../../lib/base/mod.ts";
 import type { LogBatch, LogStore, WriteScheduler } from "../../lib/storage/mod.ts";
 import type { Random } from "./random.ts";
 
@@ -8,6 +8,8 @@ export type DiskConditions = {
   delay: Millis;
   /** Probability that the next write fails. */
   failure: number;
+  /** Writes that start before this time wait for it. */
+  hangsUntil?: Millis;
 };
 
 type Write = {
@@ -18,7 +20,7 @@ type Write = {
 
 /** The writes of one process to its disk. */
 export class DiskSession {
-  readonly #timers: Timers;
+  readonly #timers: Clock & Timers;
   readonly #random: Random;
   readonly #conditions: DiskConditions;
   readonly #run: (work: () => void) => void;
@@ -28,7 +30,7 @@ export class DiskSession {
   readonly #writes = new Set<Write>();
 
   constructor(options: {
-    timers: Timers;
+    timers: Clock & Timers;
     random: Random;
     conditions: DiskConditions;
     /** Runs callbacks in the process. */
@@ -51,7 +53,8 @@ export class DiskSession {
       const running: Write = { write, reject, state: "running" };
       this.#writes.add(running);
       if (this.#random.chance(this.#conditions.failure)) return this.#failLater(running);
-      const total = this.#random.exponential(this.#conditions.delay);
+      const hangMs = Math.max(0, (this.#conditions.hangsUntil ?? 0) - this.#timers.monotonic());
+      const total = hangMs + this.#random.exponential(this.#conditions.delay);
       const writeDelay = total * this.#random.next();
       this.#timers.after(writeDelay, () => this.#complete(running));
       this.#timers.after(total, () => {

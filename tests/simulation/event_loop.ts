@@ -2,16 +2,20 @@ import type { Millis } from "../../lib/base/mod.ts";
 import { settled } from "../support/virtual_time.ts";
 import type { World } from "./world.ts";
 
+/** Runs events until `condition` holds; returns false after `within`. */
+export type RunUntil = (condition: () => boolean, within: Millis) => Promise<boolean>;
+
 const MAX_EVENTS_AT_ONCE = 10_000;
 
 /** Runs the events of a simulation one after the other, each with all promises that it resolves. */
 export class EventLoop {
   readonly #world: World;
-  #events = 0;
+  #events: number;
   #eventsNow = 0;
   #lastNow: Millis = 0;
 
-  constructor(world: World) {
+  constructor(world: World, eventCount = 0) {
+    this.#events = eventCount;
     this.#world = world;
   }
 
@@ -47,6 +51,11 @@ export class EventLoop {
       world.onEventDone();
     }
     return false;
+  }
+
+  async runEvents(count: number): Promise<void> {
+    const end = this.#events + count;
+    await this.runUntil(() => this.#events >= end, Infinity);
   }
 
   #step(): boolean {

@@ -35,6 +35,8 @@ export type Acknowledgement = {
  */
 export interface Invariant {
   readonly name: string;
+  /** No process runs yet. The ledger has the initial state. */
+  onStart?(): void;
   onExit?(process: NodeProcess): void;
   /** The core has returned an effect, which is not carried out yet. */
   onEffect?(process: NodeProcess, effect: Effect): void;

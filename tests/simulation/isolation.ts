@@ -7,8 +7,23 @@ export class Isolation {
   readonly #cuts = new Set<string>();
   readonly #since = new Map<NodeId, Millis>();
   readonly #periods = new Map<NodeId, Period[]>();
+  readonly #voters = new Map<NodeId, readonly NodeId[]>();
 
-  constructor(readonly nodes: number, readonly now: () => Millis) {}
+  constructor(readonly now: () => Millis) {}
+
+  /** From now on `node` needs a majority of these voters. */
+  setVoters(node: NodeId, voters: readonly NodeId[]): void {
+    this.#voters.set(node, voters);
+    this.#update();
+  }
+
+  get hasCuts(): boolean {
+    return this.#cuts.size > 0;
+  }
+
+  isIsolated(node: NodeId): boolean {
+    return this.#since.has(node);
+  }
 
   cut(from: NodeId, to: NodeId): void {
     this.#cuts.add(link(from, to));
@@ -28,10 +43,9 @@ export class Isolation {
   }
 
   #update(): void {
-    for (let id = 1; id <= this.nodes; id++) {
-      const node = id as NodeId;
+    for (const [node, voters] of this.#voters) {
       const since = this.#since.get(node);
-      const isIsolated = !this.#reachesMajority(node);
+      const isIsolated = !this.#reachesMajority(node, voters);
       if (isIsolated && since === undefined) this.#since.set(node, this.now());
       if (isIsolated || since === undefined) continue;
       this.#since.delete(node);
@@ -41,13 +55,11 @@ export class Isolation {
     }
   }
 
-  #reachesMajority(node: NodeId): boolean {
-    let reached = 0;
-    for (let other = 1; other <= this.nodes; other++) {
-      const cut = this.#cuts.has(link(node, other)) || this.#cuts.has(link(other, node));
-      if (!cut) reached++;
-    }
-    return 2 * reached > this.nodes;
+  #reachesMajority(node: NodeId, voters: readonly NodeId[]): boolean {
+    const reached = voters.filter((other) =>
+      !this.#cuts.has(link(node, other)) && !this.#cuts.has(link(other, node))
+    );
+    return 2 * reached.length > voters.length;
   }
 }
 

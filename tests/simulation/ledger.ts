@@ -1,8 +1,10 @@
 import type { LogIndex, Millis, Revision, Term } from "../../lib/base/mod.ts";
 import {
   decodeMembership,
+  encodeMembership,
   type Entry,
   type LogPosition,
+  type Member,
   type Membership,
   ORIGIN,
 } from "../../lib/raft/mod.ts";
@@ -22,11 +24,14 @@ export class ShadowLog {
   readonly #entries: Entry[];
   /** Index of the last entry that the process has applied. */
   applied: LogIndex;
+  /** The same without snapshots from the leader. */
+  appliedFromLog: LogIndex;
 
   constructor(base: LogPosition, entries: readonly Entry[], applied: LogIndex) {
     this.base = base;
     this.#entries = [...entries];
     this.applied = applied;
+    this.appliedFromLog = applied;
   }
 
   get lastIndex(): LogIndex {
@@ -76,6 +81,8 @@ export type CommittedEntry = {
   readonly at: Millis;
 };
 
+export type RestoredStart = { readonly state: ReplicatedState; readonly membership: Membership };
+
 type Version = { readonly revision: Revision; readonly service: Service | undefined };
 
 /**
@@ -83,8 +90,10 @@ type Version = { readonly revision: Revision; readonly service: Service | undefi
  * applying each of them once.
  */
 export class Ledger {
-  readonly committed: CommittedEntry[] = [];
-  readonly reference = new ReplicatedState();
+  readonly #committed: CommittedEntry[] = [];
+  /** Index of the first entry. */
+  readonly firstIndex: LogIndex;
+  readonly reference: ReplicatedState;
   readonly events: ServiceEvent[] = [];
   /** Every version of every service, oldest first. */
   readonly versions = new Map<string, Version[]>();
@@ -95,20 +104,37 @@ export class Ledger {
   /** Oldest first. */
   readonly #memberships: Membership[] = [];
 
+  /** A restored cluster starts with a state, at the index of its membership. */
+  constructor(restored?: RestoredStart) {
+    this.reference = restored?.state ?? new ReplicatedState();
+    this.firstIndex = restored?.membership.index ?? 1;
+    if (restored === undefined) return;
+    const data = encodeMembership(restored.membership);
+    this.commit({ index: this.firstIndex, term: 1, kind: "membership", data }, 1, 0);
+    for (const service of this.reference.services.values()) {
+      this.versions.set(service.serviceId, [{ revision: service.modifiedRevision, service }]);
+    }
+  }
+
+  /** The newest committed members; none before the cluster is formed. */
+  get members(): readonly Member[] {
+    return this.#memberships.at(-1)?.members ?? [];
+  }
+
   /** Index of the newest committed entry. */
   get index(): LogIndex {
-    return this.committed.length;
+    return this.firstIndex - 1 + this.#committed.length;
   }
 
   at(index: LogIndex): CommittedEntry | undefined {
-    return this.committed[index - 1];
+    return this.#committed[index - this.firstIndex];
   }
 
   /** Appends the next committed entry. */
   commit(entry: Entry, committedBy: Term, at: Millis): CommittedEntry {
     const stamped = entry.kind === "command" ? decodeCommand(entry.data) : undefined;
     const committed = { entry, command: stamped?.command, committedBy, at };
-    this.committed.push(committed);
+    this.#committed.push(committed);
     if (entry.kind === "membership") this.#memberships.push(decodeMembership(entry));
     if (stamped !== undefined) {
       const { event } = this.reference.apply(stamped, entry.index);

@@ -1,17 +1,14 @@
 /** Starts, crashes and stops the real node on simulated machines. */
 import { ConveyorError, FatalError } from "../../lib/base/mod.ts";
 import { startNode } from "../../lib/node/mod.ts";
-import type { IdentityStore, LogStore, SnapshotStore } from "../../lib/storage/mod.ts";
-import { MemoryLogStore, MemorySnapshotStore } from "../../lib/storage/mod.ts";
 import type { Logger } from "../../lib/telemetry/mod.ts";
-import { DiskSession, splitWrites } from "./disk.ts";
-import { ShadowLog } from "./ledger.ts";
+import { DiskSession } from "./disk.ts";
 import { type Machine, NodeProcess } from "./machine.ts";
 import { startRecords } from "./records/start_records.ts";
 import { SkewedClock } from "./skewed_clock.ts";
+import { openStores } from "./stores.ts";
 import type { World } from "./world.ts";
 
-/** Every start has the same flags, including all peers. */
 export function startProcess(world: World, machine: Machine): NodeProcess {
   const { time, trace, settings } = world;
   const process = new NodeProcess(machine, ++machine.processCount, time, time.monotonic());
@@ -35,13 +32,10 @@ export function startProcess(world: World, machine: Machine): NodeProcess {
     onFailure: (error) => onFatal(world, process, error),
   });
   startNode({
-    stores: {
-      identity: identityStore(world, process),
-      log: logStore(world, process),
-      snapshots: snapshotStore(world, process),
-    },
+    stores: openStores(world, process),
     port,
-    peers: world.machines.filter((other) => other !== machine).map(({ address }) => address),
+    peers: machine.peers.map(({ address }) => address),
+    backup: machine === world.machines[0] ? world.oldCluster?.backup : undefined,
     settings: settings.cluster,
     limits: settings.limits,
     clock,
@@ -49,6 +43,7 @@ export function startProcess(world: World, machine: Machine): NodeProcess {
     rng: random,
     logger,
     onFatal: (error) => onFatal(world, process, error),
+    onRemoved: () => onRemoved(world, process),
     signal: new AbortController().signal,
     ownerTimeoutMs: settings.ownerTimeout,
     probe: (effect) => {
@@ -112,6 +107,23 @@ export function loseDisk(world: World, machine: Machine): void {
   world.trace.note(`n${machine.nodeId} loses its disk`);
   if (machine.process !== undefined) crashProcess(world, machine.process, "lost disk");
   machine.replaceDisk();
+  // Without peers, a node that began alone would form another cluster.
+  if (machine.peers.length === 0) {
+    machine.peers = world.machines.filter((other) => other !== machine);
+  }
+}
+
+/** Crashes the machine's process for good. */
+export function switchOff(world: World, machine: Machine): void {
+  machine.isOff = true;
+  if (machine.process !== undefined) crashProcess(world, machine.process, "switched off");
+}
+
+function onRemoved(world: World, process: NodeProcess): void {
+  if (!process.isAlive) return;
+  world.membershipChanges.onRemoved(process);
+  process.machine.isOff = true;
+  if (!process.isStopping) void stopProcess(world, process);
 }
 
 function onFatal(world: World, process: NodeProcess, error: unknown): void {
@@ -125,76 +137,14 @@ function onFatal(world: World, process: NodeProcess, error: unknown): void {
   crashProcess(world, process, "fatal error");
 }
 
-/** Nodes stop after failed writes, and after a lost disk while a cluster is formed. */
-function isExpected(world: World, { disk, machine }: NodeProcess, error: unknown): boolean {
-  if (disk?.hasFailed === true) return true;
-  const isRefusal = error instanceof FatalError || error instanceof ConveyorError;
-  const isForming = machine.identity.get().clusterId === undefined;
-  return isRefusal && isForming && world.machines.some(({ diskLosses }) => diskLosses > 0);
-}
-
-function identityStore(world: World, process: NodeProcess): IdentityStore {
-  const { identity } = process.machine;
-  return {
-    get: () => identity.get(),
-    saveTerm(term) {
-      this.update({ term });
-      return Promise.resolve();
-    },
-    update(change) {
-      if (!process.isAlive) return;
-      identity.update(change);
-      world.formation.onIdentity(process, identity.get());
-    },
-  };
-}
-
-function logStore(world: World, process: NodeProcess): LogStore {
-  const { machine } = process;
-  const store = new MemoryLogStore(machine.log, process.disk!.sync);
-  return {
-    ...splitWrites(store, world.diskRandom),
-    recover(visit) {
-      const { base, entries } = machine.log;
-      const snapshot = machine.snapshots.published?.snapshot.position.index ?? 0;
-      world.ledger.onRecover(process, new ShadowLog(base, entries, snapshot));
-      return store.recover((entry, committed) => {
-        if (entry.index === 1) world.formation.onFormed(process, entry.data);
-        if (committed && entry.index > snapshot) world.onApply(process, entry);
-        visit(entry, committed);
-      });
-    },
-    async reset(base) {
-      if (process.isAlive) world.onReset(process, base);
-      await store.reset(base);
-    },
-    async compact(base) {
-      await store.compact(base);
-      if (process.isAlive) world.onCompact(process, base);
-    },
-  };
-}
-
-function snapshotStore(world: World, process: NodeProcess): SnapshotStore {
-  const { machine } = process;
-  const store = new MemorySnapshotStore(machine.snapshots, process.disk!.sync);
-  return {
-    latest: () => store.latest(),
-    read: (snapshot, from, limit) => store.read(snapshot, from, limit),
-    async create(meta) {
-      const writer = await store.create(meta);
-      return {
-        get chunkCount() {
-          return writer.chunkCount;
-        },
-        write: (chunk) => writer.write(chunk),
-        discard: () => writer.discard(),
-        async publish(expected) {
-          const stored = await writer.publish(expected);
-          if (process.isAlive) world.onSnapshot(machine);
-          return stored;
-        },
-      };
-    },
-  };
+/** Nodes stop after failed or hung writes and after a lost disk, and can be refused while they join. */
+function isExpected(world: World, process: NodeProcess, error: unknown): boolean {
+  const { disk, machine } = process;
+  if (disk?.hasFailed === true || world.hungDisks.hasTimedOut(process)) return true;
+  if (!(error instanceof FatalError || error instanceof ConveyorError)) return false;
+  if (machine.diskLosses > 0) return true;
+  if (machine.identity.get().clusterId !== undefined) return false;
+  // The peers that respond may be behind, or may still be joining themselves.
+  return world.hasChangedMembers ||
+    world.machines.some(({ diskLosses }) => diskLosses > 0);
 }

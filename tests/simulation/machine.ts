@@ -7,7 +7,7 @@ import {
   type NodeId,
   type Timers,
 } from "../../lib/base/mod.ts";
-import type { RecordRouter } from "../../lib/delivery/mod.ts";
+import type { ClusterRecords, RecordRouter } from "../../lib/delivery/mod.ts";
 import type { ControlPlane, Node } from "../../lib/node/mod.ts";
 import type { RaftStatus } from "../../lib/raft/mod.ts";
 import type { IdentityStore } from "../../lib/storage/mod.ts";
@@ -20,7 +20,7 @@ import {
 import type { DiskConditions, DiskSession } from "./disk.ts";
 import type { Skew } from "./skewed_clock.ts";
 
-type Disk = { readonly log: MemoryLogDisk; readonly snapshots: MemorySnapshotDisk };
+type Disk = Pick<Machine, "log" | "snapshots" | "recordDisk" | "identity">;
 
 /** A machine keeps its disk when its process crashes. */
 export class Machine {
@@ -33,7 +33,12 @@ export class Machine {
   /** The running process, or the last one. */
   process: NodeProcess | undefined;
   processCount = 0;
+  /** How often the disk was replaced by an empty one or by an older copy. */
   diskLosses = 0;
+  /** Value of `--peers`. */
+  peers: readonly Machine[] = [];
+  /** A machine that is switched off starts no process. */
+  isOff = false;
   readonly #lostDisks: Disk[] = [];
 
   constructor(
@@ -51,10 +56,31 @@ export class Machine {
 
   /** Replaces the disk by an empty one. */
   replaceDisk(): void {
-    this.diskLosses++;
-    const { log, snapshots } = this;
-    this.#lostDisks.push({ log, snapshots });
+    this.#loseDisk();
     this.#format();
+  }
+
+  /** Copies the disk. Returns a function that replaces the disk by this copy. */
+  copyDisk(): () => void {
+    const identity = new MemoryIdentityStore(this.identity.get());
+    identity.update(this.identity.get());
+    const records = structuredClone({ ...this.recordDisk, store: undefined });
+    const copy: Disk = {
+      identity,
+      log: { ...this.log, entries: [...this.log.entries] },
+      snapshots: { ...this.snapshots },
+      recordDisk: Object.assign(new MemoryRecordDisk(), records),
+    };
+    return () => {
+      this.#loseDisk();
+      Object.assign(this, copy);
+    };
+  }
+
+  #loseDisk(): void {
+    this.diskLosses++;
+    const { log, snapshots, recordDisk, identity } = this;
+    this.#lostDisks.push({ log, snapshots, recordDisk, identity });
   }
 
   #format(): void {
@@ -80,6 +106,7 @@ function hasEntry({ log, snapshots }: Disk, index: number, term: number): boolea
 /** The delivery of records in a process. */
 export type RunningRecords = {
   readonly router: RecordRouter;
+  readonly cluster: ClusterRecords;
   readonly stop: () => Promise<void>;
 };
 
@@ -99,6 +126,8 @@ export class NodeProcess {
   /** Its writes to the Raft log and the snapshots. */
   disk: DiskSession | undefined;
   recordSession: DiskSession | undefined;
+  /** The running write to the Raft log. */
+  logWrite: { readonly since: Millis; readonly isAppend: boolean } | undefined;
   /** Undefined until the node accepts records. */
   records: RunningRecords | undefined;
   status: RaftStatus = FOLLOWER;
@@ -137,6 +166,16 @@ export class NodeProcess {
 
   get incarnation(): Incarnation {
     return this.machine.incarnation;
+  }
+
+  /** Voters according to the log of this process. */
+  get voters(): NodeId[] {
+    return (this.node?.members() ?? []).filter(({ voter }) => voter).map(({ id }) => id);
+  }
+
+  /** End of the last pause, which may be in the future. */
+  get resumedAt(): Millis {
+    return this.pauses.at(-1)?.until ?? this.startedAt;
   }
 
   /** Whether clients can call the node. */

@@ -19,6 +19,15 @@ export type NetworkConditions = {
   readonly maxLateness: Millis;
 };
 
+export const RELIABLE_NETWORK: NetworkConditions = {
+  loss: 0,
+  duplicate: 0,
+  reorder: 0,
+  delay: 2,
+  lateProbability: 0,
+  maxLateness: 0,
+};
+
 /** Shared, because loading the protobuf definition takes longer than many runs. */
 const CODEC = loadFrameCodec();
 
@@ -34,9 +43,8 @@ export class SimulatedNetwork {
     random: Random,
     conditions: NetworkConditions,
     events: NetworkEvents,
-    nodes: number,
   ) {
-    this.isolation = new Isolation(nodes, () => time.monotonic());
+    this.isolation = new Isolation(() => time.monotonic());
     this.#random = random;
     this.transport = new MemoryNetwork({
       clock: time,

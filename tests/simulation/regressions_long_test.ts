@@ -17,6 +17,7 @@ const REGRESSIONS: readonly Regression[] = [
     seeds: [1, 2, 3, 4, 5, 6, 7, 8],
     settings: {
       nodes: 3,
+      isRestored: false,
       limits: { ...NODE_LIMITS, pendingProposals: 2 },
       faults: new Set(["slow_disk"]),
       disk: { delay: 60, failure: 0 },

@@ -10,11 +10,18 @@ export type RunSettings = {
   readonly seed: number;
   /** Number of events with faults, before the recovery check. */
   readonly steps: number;
+  /** Number of nodes that form the cluster. */
   readonly nodes: number;
+  /** Whether the cluster is lost early in the run, and restored from a backup. */
+  readonly isRestored: boolean;
+  /** Whether a node returns with an older copy of its disk after the faults. */
+  readonly hasOlderDisk: boolean;
   readonly cluster: ClusterSettings;
   readonly limits: NodeLimits;
   readonly network: NetworkConditions;
   readonly disk: DiskConditions;
+  /** Duration of a write to the identity file, also after the faults. */
+  readonly identityWriteMs: Millis;
   /** Largest deviation of a clock's rate. */
   readonly drift: number;
   readonly faults: ReadonlySet<FaultKind>;
@@ -64,6 +71,9 @@ export function drawSettings(seed: number, steps: number, overrides: Overrides =
     thinkTime: random.pick([20, 60, 150]),
     records: recordsRandom.chance(0.3),
     ownerTimeout: recordsRandom.pick([500, 1_500]),
+    identityWriteMs: random.pick([1, 100, 2_000]),
+    isRestored: random.chance(0.15),
+    hasOlderDisk: random.chance(0.3),
     disabledInvariants: new Set(),
     ...overrides,
   };
@@ -87,6 +97,7 @@ function drawLimits(random: Random): NodeLimits {
     snapshotWindow: random.pick([1, 3, 8]),
     snapshotChunkBytes: random.pick([100, 500, 4_000]),
     snapshotSliceBytes: 1_000,
+    writeMs: 4_000,
     historyEvents: random.pick([5, 40, 1_000]),
   };
 }

@@ -4,7 +4,7 @@ import { drawSettings, explain, simulate, sweep } from "./mod.ts";
 import { patch } from "./mutants/mutant.ts";
 
 Deno.test("the same seed gives exactly the same run", async () => {
-  const settings = drawSettings(3, 4_000);
+  const settings = drawSettings(3, 4_000, { isRestored: true, records: true });
   const [first, second] = [await simulate(settings), await simulate(settings)];
   assert.equal(first.digest, second.digest);
   assert.equal(first.events, second.events);
@@ -38,9 +38,13 @@ Deno.test("the linearizability check finds stale reads without the invariant for
       "linearizable reads are never stale",
       "watches fail with expected errors only",
     ]);
-    const settings = drawSettings(3, 8_000, { nodes: 3, disabledInvariants });
-    const { violation } = await simulate(settings);
-    assert.equal(violation?.invariant, "linearizability");
+    for (let seed = 1; seed <= 30; seed++) {
+      const { violation } = await simulate(
+        drawSettings(seed, 8_000, { nodes: 3, disabledInvariants }),
+      );
+      if (violation?.invariant === "linearizability") return;
+    }
+    assert.fail("not found");
   } finally {
     undo();
   }

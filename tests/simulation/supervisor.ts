@@ -44,7 +44,7 @@ export class Supervisor implements Invariant {
 
   #startAfter(machine: Machine, delay: Millis): void {
     this.#world.time.after(delay, () => {
-      if (!machine.isRunning) startProcess(this.#world, machine);
+      if (!machine.isRunning && !machine.isOff) startProcess(this.#world, machine);
     });
   }
 }

@@ -28,6 +28,15 @@ const REQUIRED = [
   "status responses",
   "stale reads",
   "record owners replaced",
+  "snapshots installed under load",
+  "identity writes lost",
+  "learners promoted",
+  "nodes removed",
+  "removals of the leader",
+  "leadership transfers",
+  "older disks refused",
+  "old watches fenced",
+  "old registrations fenced",
 ];
 
 /** A coverage requirement for fewer runs would depend on chance. */

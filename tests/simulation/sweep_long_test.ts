@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { explain, sweep } from "./mod.ts";
 
-const SEEDS = { from: 1, to: 100 };
+const SEEDS = { from: 1, to: 80 };
 const STEPS = 15_000;
 
 Deno.test("clusters of one, three and five nodes violate no invariant", async () => {

@@ -20,6 +20,7 @@ import { SidecarClient } from "./clients/sidecar_client.ts";
 import { RegistryClient } from "./clients/registry_client.ts";
 import { WatchClient } from "./clients/watch_client.ts";
 import { SourceClient } from "./records/source_client.ts";
+import { OldClient } from "./restore/old_client.ts";
 import type { World } from "./world.ts";
 
 /** The simulated clients and the histories of their calls. */
@@ -37,9 +38,11 @@ export class Workload {
     this.#services = new HistoryRecorder(() => ++order);
     this.#offsets = new HistoryRecorder(() => ++order);
     this.#checkpoints = new HistoryRecorder(() => ++order);
-    const services = new Keys("svc", 3);
-    const offsets = new Keys("src", 3);
-    const checkpoints = new Keys("ckpt", 1);
+    // Histories start with unused keys.
+    const prefix = world.oldCluster === undefined ? "" : "new-";
+    const services = new Keys(`${prefix}svc`, 3);
+    const offsets = new Keys(`${prefix}src`, 3);
+    const checkpoints = new Keys(`${prefix}ckpt`, 1);
     const { clients } = world.settings;
     this.#clients = Array.from({ length: clients }, (_, i) => {
       if (i % 3 === 2) return new OffsetClient(world, i, "offset client", offsets, this.#offsets);
@@ -61,6 +64,7 @@ export class Workload {
       ...[0, 1, 2].map((i) => new SidecarClient(world, i)),
       new PipelineClient(world, 0),
       new StatusClient(world, 0),
+      ...(world.oldCluster ? [new OldClient(world, world.oldCluster.ledger)] : []),
       ...(world.settings.records ? [0, 1, 2] : []).map((i) => new SourceClient(world, i)),
     );
   }

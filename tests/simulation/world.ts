@@ -14,11 +14,14 @@ import { CommitRule } from "./invariants/commit_rule.ts";
 import { CommittedEntriesKept } from "./invariants/committed_entries_kept.ts";
 import { Drains } from "./invariants/drains.ts";
 import { ElectionSafety } from "./invariants/election_safety.ts";
+import { FencedOwners } from "./invariants/fenced_owners.ts";
+import { HungDisks } from "./invariants/hung_disks.ts";
 import { LeaderCompleteness } from "./invariants/leader_completeness.ts";
 import { LeaderStepsDown } from "./invariants/leader_steps_down.ts";
 import { Leases } from "./invariants/leases.ts";
 import { LinearizableReads } from "./invariants/linearizable_reads.ts";
 import { LogMatching } from "./invariants/log_matching.ts";
+import { MembershipChanges } from "./invariants/membership_changes.ts";
 import { MessageLimits } from "./invariants/message_limits.ts";
 import { MonotonicOffsets } from "./invariants/monotonic_offsets.ts";
 import { PartitionOwners } from "./invariants/partition_owners.ts";
@@ -26,6 +29,7 @@ import { PersistBeforeSend } from "./invariants/persist_before_send.ts";
 import { PipelineVersions } from "./invariants/pipeline_versions.ts";
 import { RecordDelivery } from "./invariants/record_delivery.ts";
 import { SnapshotMembership } from "./invariants/snapshot_membership.ts";
+import { SnapshotTransfers } from "./invariants/snapshot_transfers.ts";
 import { StateMachineSafety } from "./invariants/state_machine_safety.ts";
 import { Watches } from "./invariants/watches.ts";
 import { Ledger } from "./ledger.ts";
@@ -33,6 +37,7 @@ import { Machine, type NodeProcess } from "./machine.ts";
 import { SimulatedNetwork } from "./network.ts";
 import { Random } from "./random.ts";
 import { SimulatedSink } from "./records/sink.ts";
+import type { OldCluster } from "./restore/old_cluster.ts";
 import type { RunSettings } from "./settings.ts";
 import { Trace } from "./trace.ts";
 
@@ -43,9 +48,10 @@ export type Violation = { readonly invariant: string; readonly problem: string }
 export class World implements SimulationView {
   readonly time = new VirtualTime();
   readonly trace = new Trace(() => this.time.monotonic());
-  readonly ledger = new Ledger();
+  readonly ledger: Ledger;
   readonly coverage = new Coverage();
-  readonly machines: readonly Machine[];
+  /** By node id, including those that are switched off. */
+  readonly machines: Machine[] = [];
   readonly network: SimulatedNetwork;
   readonly formation = new ClusterFormation(this);
   readonly electionSafety = new ElectionSafety(this);
@@ -57,6 +63,8 @@ export class World implements SimulationView {
   readonly partitionOwners = new PartitionOwners(this);
   readonly records = new RecordDelivery(this);
   readonly leaderStepsDown = new LeaderStepsDown(this);
+  readonly hungDisks = new HungDisks(this);
+  readonly membershipChanges = new MembershipChanges(this);
   /** Called in this order. */
   readonly invariants: Invariant[] = [
     this.formation,
@@ -71,6 +79,7 @@ export class World implements SimulationView {
     new AcknowledgedWrites(this),
     new AtMostOnce(this),
     new SnapshotMembership(this),
+    new SnapshotTransfers(this),
     new MessageLimits(this),
     new Assignments(this),
     this.linearizableReads,
@@ -81,26 +90,27 @@ export class World implements SimulationView {
     this.partitionOwners,
     this.records,
     this.leaderStepsDown,
+    this.hungDisks,
+    this.membershipChanges,
+    new FencedOwners(this),
   ];
   /** Whether all faults are over. */
   isHealed = false;
+  /** Whether the operator has requested a change of members. */
+  hasChangedMembers = false;
   violation: Violation | undefined;
   readonly #diskRandom: Random;
   /** Gets the records of all sources. */
   readonly sink: SimulatedSink;
 
-  constructor(readonly settings: RunSettings) {
-    const { seed, nodes, drift, disk, network } = settings;
-    const random = this.random("machines");
+  /** With `oldCluster`, the cluster starts as one node that restores its backup. */
+  constructor(readonly settings: RunSettings, readonly oldCluster?: OldCluster) {
+    const { seed, nodes, network } = settings;
     this.#diskRandom = this.random("disk");
     this.sink = new SimulatedSink(this);
-    this.machines = Array.from({ length: nodes }, (_, i) => {
-      const skew = {
-        rate: 1 + random.between(-drift, drift),
-        wallError: drift === 0 ? 0 : random.between(-60_000, 60_000),
-      };
-      return new Machine(nodeId(i + 1), skew, { ...disk });
-    });
+    const founders = Array.from({ length: oldCluster ? 1 : nodes }, () => this.addMachine());
+    for (const machine of founders) machine.peers = founders.filter((other) => other !== machine);
+    this.ledger = new Ledger(oldCluster?.restoreOn(founders[0]!));
     this.network = new SimulatedNetwork(this.time, new Random(seed, "network"), network, {
       sent: (from, to, message) => {
         const process = this.processOf(from);
@@ -112,7 +122,26 @@ export class World implements SimulationView {
         this.coverage.count("lost messages");
         this.trace.note(`lost from n${from} to n${to}`);
       },
-    }, nodes);
+    });
+    this.#notify((invariant) => invariant.onStart?.());
+  }
+
+  addMachine(): Machine {
+    const { drift, disk } = this.settings;
+    const id = nodeId(this.machines.length + 1);
+    const random = this.random(`machine ${id}`);
+    const skew = {
+      rate: 1 + random.between(-drift, drift),
+      wallError: drift === 0 ? 0 : random.between(-60_000, 60_000),
+    };
+    const machine = new Machine(id, skew, { ...disk });
+    this.machines.push(machine);
+    return machine;
+  }
+
+  /** Machines that are switched on. */
+  get activeMachines(): Machine[] {
+    return this.machines.filter(({ isOff }) => !isOff);
   }
 
   get now(): Millis {
@@ -166,6 +195,7 @@ export class World implements SimulationView {
     this.#notify((invariant) => invariant.onEffect?.(process, effect));
     switch (effect.type) {
       case "persist":
+        if (effect.entries.some(({ kind }) => kind !== "command")) this.#updateVoters(process);
         return this.ledger.shadow(process).write(effect.entries);
       case "apply":
         for (const entry of effect.entries) this.onApply(process, entry);
@@ -178,9 +208,15 @@ export class World implements SimulationView {
     }
   }
 
+  #updateVoters({ nodeId, voters }: NodeProcess): void {
+    // A single voter leads before its start has returned.
+    this.network.isolation.setVoters(nodeId, voters.length === 0 ? [nodeId] : voters);
+  }
+
   onApply(process: NodeProcess, entry: Entry): void {
     this.#notify((invariant) => invariant.onApply?.(process, entry));
-    this.ledger.shadow(process).applied = entry.index;
+    const log = this.ledger.shadow(process);
+    log.applied = log.appliedFromLog = entry.index;
     if (entry.index !== this.ledger.index + 1) return;
     const term = Math.max(process.status.term, process.machine.log.hardState.term);
     const committed = this.ledger.commit(entry, term, this.now);
@@ -192,6 +228,8 @@ export class World implements SimulationView {
   onReset(process: NodeProcess, base: LogPosition): void {
     this.trace.note(`${process.name} resets its log to ${format.position(base)}`);
     this.coverage.count("snapshots installed");
+    const isOutdated = this.ledger.index - base.index > this.settings.cluster.snapshotInterval;
+    if (isOutdated) this.coverage.count("snapshots installed under load");
     this.#notify((invariant) => invariant.onReset?.(process, base));
     this.ledger.shadow(process).reset(base);
   }

@@ -72,7 +72,7 @@ export class PipelineClient extends Client {
     return {
       id,
       name: id,
-      description: `p${this.number}-${++this.#count}`,
+      description: `p${this.number}-${this.world.ledger.firstIndex}-${++this.#count}`,
       stages: chosen.map(([serviceName, stageType]) => ({
         id: `stage-${serviceName}`,
         name: serviceName,

@@ -52,7 +52,8 @@ export class StatusClient extends Client {
     const leader = this.world.electionSafety.leaderOf(term);
     const isCorrect = (leaderId === undefined || leader?.nodeId === leaderId) &&
       appliedIndex <= commitIndex && appliedIndex <= this.world.ledger.index &&
-      members.length === this.world.machines.length;
+      (this.world.hasChangedMembers || this.world.isHealed ||
+        members.length === this.world.machines.length);
     if (isCorrect) return;
     this.world.fail(
       "the cluster status is correct",

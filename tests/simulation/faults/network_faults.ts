@@ -1,3 +1,4 @@
+import { TRANSPORT_LIMITS } from "../../../lib/base/mod.ts";
 import type { Machine } from "../machine.ts";
 import type { Random } from "../random.ts";
 import type { World } from "../world.ts";
@@ -8,10 +9,15 @@ function cut(world: World, from: Machine, to: Machine): void {
 }
 
 /** Heals the network after a while, unless another fault changes it before. */
-function scheduleHealing(world: World, random: Random, fault: string): void {
+function scheduleHealing(
+  world: World,
+  random: Random,
+  fault: string,
+  span = faultDuration(world, random),
+): void {
   world.trace.note(`network: ${fault}`);
   const { changeCount } = world.network;
-  world.time.after(faultDuration(world, random), () => {
+  world.time.after(span, () => {
     if (world.network.changeCount !== changeCount) return;
     world.trace.note("network: healed");
     world.network.healAll();
@@ -24,7 +30,7 @@ function healSometimes(world: World, random: Random): void {
 }
 
 export function partition(world: World, random: Random): boolean {
-  const { machines } = world;
+  const { activeMachines: machines } = world;
   if (machines.length === 1) return false;
   healSometimes(world, random);
   const order = random.shuffle(machines);
@@ -42,7 +48,7 @@ export function partition(world: World, random: Random): boolean {
 }
 
 export function oneWayPartition(world: World, random: Random): boolean {
-  const { machines } = world;
+  const { activeMachines: machines } = world;
   if (machines.length === 1) return false;
   healSometimes(world, random);
   const [one, ...others] = random.shuffle(machines);
@@ -57,7 +63,7 @@ export function oneWayPartition(world: World, random: Random): boolean {
 }
 
 export function isolatedLeader(world: World, random: Random): boolean {
-  const { leader, machines } = world;
+  const { leader, activeMachines: machines } = world;
   if (leader === undefined || machines.length === 1) return false;
   healSometimes(world, random);
   const canSend = random.chance(0.3);
@@ -69,6 +75,21 @@ export function isolatedLeader(world: World, random: Random): boolean {
   const fault = canSend ? "receives nothing" : "is isolated";
   scheduleHealing(world, random, `leader n${leader.nodeId} ${fault}`);
   world.leaderStepsDown.onIsolated(leader);
+  return true;
+}
+
+export function isolatedOwner(world: World, random: Random): boolean {
+  const { activeMachines: machines, ledger, network, settings } = world;
+  const owners = machines.filter(({ nodeId }) => ledger.reference.offsets.ownedCount(nodeId) > 0);
+  if (owners.length === 0 || machines.length === 1 || network.isolation.hasCuts) return false;
+  const owner = random.pick(owners);
+  for (const other of machines) {
+    if (other === owner) continue;
+    cut(world, other, owner);
+    cut(world, owner, other);
+  }
+  const span = settings.ownerTimeout + random.between(1, 2) * TRANSPORT_LIMITS.idleMs;
+  scheduleHealing(world, random, `owner n${owner.nodeId} is isolated`, span);
   return true;
 }
 

@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../lib/base/mod.ts";
-import { decodeMembership, type Member, type Message } from "../../../lib/raft/mod.ts";
+import { decodeMembership, type Message } from "../../../lib/raft/mod.ts";
 import type { Identity } from "../../../lib/storage/mod.ts";
 import * as format from "../format.ts";
 import type { Invariant, SimulationView } from "../invariant.ts";
@@ -13,7 +13,8 @@ export class ClusterFormation implements Invariant {
   readonly name = "one cluster is formed, by members that agreed";
   /** The cluster that each data directory agreed to, by incarnation. */
   readonly #agreements = new Map<string, string>();
-  #members: readonly Member[] | undefined;
+  /** The data directory of each node that has sent messages or formed the cluster. */
+  readonly #incarnations = new Map<NodeId, string>();
 
   constructor(readonly world: SimulationView) {}
 
@@ -29,8 +30,8 @@ export class ClusterFormation implements Invariant {
   /** `data` is the first log entry, which has the membership. */
   onFormed(process: NodeProcess, data: Uint8Array): void {
     const { clusterId, members } = decodeMembership({ index: 1, data });
-    this.#members ??= members;
     for (const { id, incarnation } of members) {
+      if (!this.#incarnations.has(id)) this.#incarnations.set(id, incarnation);
       const agreed = this.#agreements.get(incarnation);
       if (agreed === clusterId) continue;
       this.world.fail(this.name, `${process.name} forms ${clusterId}; n${id} agreed to ${agreed}`);
@@ -38,8 +39,9 @@ export class ClusterFormation implements Invariant {
   }
 
   onSend(process: NodeProcess, to: NodeId, message: Message): void {
-    const member = this.#members?.find(({ id }) => id === process.nodeId);
-    if (member?.incarnation === process.incarnation) return;
+    const { nodeId, incarnation } = process;
+    if (!this.#incarnations.has(nodeId)) this.#incarnations.set(nodeId, incarnation);
+    if (this.#incarnations.get(nodeId) === incarnation) return;
     this.world.fail(
       this.name,
       `${process.name} is not a member, but sends ${to} ${format.message(message)}`,

@@ -1,5 +1,11 @@
 import type { LogIndex, NodeId, Term } from "../../../lib/base/mod.ts";
-import { type Effect, isQuorum, type Message } from "../../../lib/raft/mod.ts";
+import {
+  decodeMembership,
+  type Effect,
+  isQuorum,
+  type Membership,
+  type Message,
+} from "../../../lib/raft/mod.ts";
 import type { Invariant, SimulationView } from "../invariant.ts";
 import type { CommittedEntry } from "../ledger.ts";
 import type { NodeProcess } from "../machine.ts";
@@ -13,11 +19,17 @@ export class CommitRule implements Invariant {
   readonly name = "commit rule";
   /** Highest commit index known to any node at the start of each leader's term. */
   readonly #inherited = new Map<Term, LogIndex>();
+  /** Memberships that leaders have appended. */
+  readonly #proposed: Membership[] = [];
   #highestCommit: LogIndex = 0;
 
   constructor(readonly world: SimulationView) {}
 
-  onEffect(_process: NodeProcess, effect: Effect): void {
+  onEffect(process: NodeProcess, effect: Effect): void {
+    if (effect.type === "persist" && process.status.role === "leader") {
+      const changes = effect.entries.filter(({ kind }) => kind === "membership");
+      this.#proposed.push(...changes.map(decodeMembership));
+    }
     if (effect.type !== "status_changed" || effect.status.role !== "leader") return;
     const { term } = effect.status;
     if (this.#inherited.has(term)) return;
@@ -47,7 +59,7 @@ export class CommitRule implements Invariant {
     // A leader counts by the newest members in its log, even if they are not committed yet.
     const memberships = [
       ...[ledger.membershipAt(index) ?? []].flat(),
-      ...ledger.shadow(process).membershipsAfter(index),
+      ...this.#proposed.filter((membership) => membership.index > index),
     ];
     if (memberships.some((membership) => isQuorum(membership, isHolder))) return;
     const names = holders.map(({ nodeId }) => `n${nodeId}`).join() || "no node";

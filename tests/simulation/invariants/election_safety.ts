@@ -7,7 +7,8 @@ import type { NodeProcess } from "../machine.ts";
 export class ElectionSafety implements Invariant {
   readonly name = "election safety";
   readonly #leaders = new Map<Term, NodeProcess>();
-  readonly #ready = new Set<Term>();
+  /** Terms whose leader was ready or has sent messages. */
+  readonly #served = new Set<Term>();
   readonly #votes = new Map<string, NodeId>();
 
   constructor(readonly world: SimulationView) {}
@@ -20,15 +21,15 @@ export class ElectionSafety implements Invariant {
     if (effect.type !== "status_changed" || effect.status.role !== "leader") return;
     const { term, ready } = effect.status;
     this.#addLeader(process, term);
-    if (ready) this.#ready.add(term);
+    if (ready) this.#served.add(term);
   }
 
   #addLeader(process: NodeProcess, term: Term): void {
     const leader = this.#leaders.get(term);
     if (leader === process) return;
-    // A single node leads before its term is on disk, so it can lead the same term after a crash.
+    // A single voter leads before its term is on disk, so it can lead the same term after a crash.
     // It serves only when the term is on disk.
-    const hasServed = this.world.machines.length > 1 || this.#ready.has(term);
+    const hasServed = leader?.nodeId !== process.nodeId || this.#served.has(term);
     if (leader !== undefined && hasServed) {
       this.world.fail(this.name, `${leader.name} and ${process.name} both lead term ${term}`);
     }
@@ -38,7 +39,10 @@ export class ElectionSafety implements Invariant {
 
   onSend(process: NodeProcess, to: NodeId, message: Message): void {
     const { type, term } = message;
-    if (type === "append" || type === "heartbeat") this.#addLeader(process, term);
+    if (type === "append" || type === "heartbeat") {
+      this.#addLeader(process, term);
+      this.#served.add(term);
+    }
     if (type === "vote") this.#addVote(process, process.nodeId, term);
     if (type === "vote_reply" && message.granted) this.#addVote(process, to, term);
   }

@@ -21,6 +21,8 @@ export class MessageLimits implements Invariant {
         return this.#fail(process, to, `${entries.length} entries of ${bytes} bytes`);
       }
       case "snapshot_chunk":
+        // A restored state is stored with the default limits.
+        if (message.snapshot.position.index === this.world.ledger.firstIndex) return;
         if (message.data.length <= snapshotChunkBytes) return;
         return this.#fail(process, to, `a chunk of ${message.data.length} bytes`);
       default:

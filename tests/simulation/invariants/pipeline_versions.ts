@@ -15,6 +15,12 @@ export class PipelineVersions implements Invariant {
 
   constructor(readonly world: SimulationView) {}
 
+  onStart(): void {
+    for (const { spec, version } of this.world.ledger.reference.pipelines.values()) {
+      this.#versions.set(spec.id, version);
+    }
+  }
+
   onCommit({ entry, command }: CommittedEntry): void {
     const id = command === undefined ? undefined : pipelineOf(command);
     if (command === undefined || id === undefined) return;

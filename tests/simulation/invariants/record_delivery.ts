@@ -1,4 +1,4 @@
-import { type ClaimPartitions, getLostRecords } from "../../../lib/state/mod.ts";
+import { type ClaimPartitions, findLostRecords, getLostRecords } from "../../../lib/state/mod.ts";
 import type { Invariant, SimulationView } from "../invariant.ts";
 import type { CommittedEntry } from "../ledger.ts";
 
@@ -15,11 +15,13 @@ type SourceRecords = {
 
 /**
  * Every acknowledged record reaches the sink, in order, before the committed offset passes it.
- * Excepted are records that were lost with a disk, which the replicated state then names.
+ * Excepted are records that were lost with a removed node, which the replicated state then names.
  */
 export class RecordDelivery implements Invariant {
   readonly name = "acknowledged records are delivered in order";
   readonly #sources = new Map<string, SourceRecords>();
+  /** Sources of which a removed node may have had records. */
+  readonly #withLosses = new Set<string>();
   #deliveryCount = 0;
 
   constructor(readonly world: SimulationView) {}
@@ -49,6 +51,11 @@ export class RecordDelivery implements Invariant {
   }
 
   onCommit({ command, entry }: CommittedEntry): void {
+    if (command?.type === "forget_node") {
+      for (const { sourceId, nodeId } of findLostRecords(this.world.ledger.reference)) {
+        if (nodeId === command.nodeId) this.#withLosses.add(sourceId);
+      }
+    }
     if (command?.type === "claim_partitions") this.#countTakeovers(command, entry.index);
     if (command?.type !== "commit_partition_offsets") return;
     for (const { sourceId } of command.offsets) {
@@ -72,13 +79,12 @@ export class RecordDelivery implements Invariant {
   }
 
   describeWaiting(): string {
-    const hasLostDisk = this.world.machines.some(({ diskLosses }) => diskLosses > 0);
     return [...this.#sources].flatMap(([sourceId, { acknowledged, missing }]) => {
       const waiting = [...missing].filter((number) => !this.#isLost(sourceId, number));
       if (waiting.length > 0) return [`${sourceId} ${waiting[0]} is not delivered`];
       const [last, committed] = [Math.max(0, ...acknowledged), this.#committedOffset(sourceId)];
       // The node that has delivered the last records may be the one that is gone.
-      if (hasLostDisk || committed >= last) return [];
+      if (this.#withLosses.has(sourceId) || committed >= last) return [];
       return [`${sourceId} ${last} is not committed, only ${committed}`];
     }).join("; ");
   }
@@ -86,8 +92,8 @@ export class RecordDelivery implements Invariant {
   onEnd(): void {
     const waiting = this.describeWaiting();
     if (waiting !== "") this.world.fail(this.name, waiting);
-    if (this.world.machines.some(({ diskLosses }) => diskLosses > 0)) return;
     for (const [sourceId, { deliveries }] of this.#sources) {
+      if (this.#withLosses.has(sourceId)) continue;
       const numbers = [...deliveries.keys()].sort((a, b) => a - b);
       const stale = numbers.find((number, i) => {
         return (deliveries.get(number) ?? 0) < (deliveries.get(numbers[i - 1] ?? -1) ?? 0);
@@ -126,7 +132,7 @@ export class RecordDelivery implements Invariant {
 
   /** Whether the state names it among those that a removed node may have lost. */
   #isLost(sourceId: string, number: number): boolean {
-    return getLostRecords(this.world.ledger.reference, sourceId)
+    return this.#withLosses.has(sourceId) && getLostRecords(this.world.ledger.reference, sourceId)
       .some(({ afterOffset }) => number > Number(afterOffset));
   }
 }

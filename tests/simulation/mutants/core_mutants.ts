@@ -99,6 +99,13 @@ export const CORE_MUTANTS: readonly Mutant[] = [
     name: "a linearizable read is served before the first commit of the term",
     apply: () =>
       whileLeading((_raft, role) => Object.defineProperty(role, "termStartIndex", { value: 0 })),
+    settings: {
+      nodes: 3,
+      faults: new Set(["isolated_leader", "crash_all"]),
+      faultInterval: 1_000,
+      thinkTime: 20,
+      disk: { delay: 10, failure: 0 },
+    },
   },
   {
     name: "a follower truncates its log without a conflict",

@@ -8,6 +8,8 @@ export type Mutant = {
   readonly apply: () => () => void;
   /** Settings under which the bug has an effect. */
   readonly settings?: Overrides;
+  /** The invariant that must find it; any by default. */
+  readonly foundBy?: string;
 };
 
 // A method of any shape: `patch` infers the real one from the class.
@@ -26,6 +28,14 @@ export function patch<T extends object, K extends keyof T>(
   const original = descriptor.value as Method<T, K>;
   Object.defineProperty(prototype, name, { ...descriptor, value: replace(original) });
   return () => Object.defineProperty(prototype, name, descriptor);
+}
+
+/** Replaces a getter or a constant; returns a function that restores it. */
+export function patchValue<T extends object>(target: T, name: keyof T, value: unknown): () => void {
+  const descriptor = Object.getOwnPropertyDescriptor(target, name);
+  if (descriptor === undefined) throw new Error(`no property ${String(name)} to patch`);
+  Object.defineProperty(target, name, { configurable: true, value });
+  return () => Object.defineProperty(target, name, descriptor);
 }
 
 /** Combines the undo functions of several patches. */

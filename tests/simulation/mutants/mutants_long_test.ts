@@ -1,20 +1,34 @@
 // Mutation tests of the simulator: it must find each bug, and the same seed must pass without the bug.
 
 import assert from "node:assert/strict";
-import { drawSettings, explain, simulate } from "../mod.ts";
+import {
+  drawSettings,
+  explain,
+  type Overrides,
+  type RunResult,
+  type RunSettings,
+  simulate,
+} from "../mod.ts";
 import { type Mutant, MUTANTS } from "./mod.ts";
 
-const SEEDS = 30;
+/** Far more than any bug needs, since every change of the code gives other runs. */
+const SEEDS = 150;
 const STEPS = 8_000;
 
+/** A restored cluster begins as one node, on which most bugs have no effect. */
+function settingsOf(seed: number, overrides: Overrides | undefined): RunSettings {
+  return drawSettings(seed, STEPS, { isRestored: false, ...overrides });
+}
+
 /** The first seed whose run violates an invariant because of the bug. */
-async function findSeed({ apply, settings }: Mutant): Promise<number | undefined> {
+async function findSeed({ apply, settings, foundBy }: Mutant): Promise<number | undefined> {
   for (let seed = 1; seed <= SEEDS; seed++) {
     const undo = apply();
     try {
-      const { violation } = await simulate(drawSettings(seed, STEPS, settings));
+      const { violation } = await simulate(settingsOf(seed, settings));
       // Insufficient coverage does not prove that the bug was found.
-      if (violation !== undefined && violation.invariant !== "coverage is sufficient") return seed;
+      if (violation === undefined || violation.invariant === "coverage is sufficient") continue;
+      if (foundBy === undefined || violation.invariant === foundBy) return seed;
     } finally {
       undo();
     }
@@ -22,11 +36,20 @@ async function findSeed({ apply, settings }: Mutant): Promise<number | undefined
   return undefined;
 }
 
+/** Results by settings and seed: many bugs share them. */
+const cleanRuns = new Map<Overrides | undefined, RunResult[]>();
+
+async function runWithoutBug(seed: number, settings: Overrides | undefined): Promise<RunResult> {
+  const results = cleanRuns.get(settings) ?? [];
+  cleanRuns.set(settings, results);
+  return results[seed] ??= await simulate(settingsOf(seed, settings));
+}
+
 for (const mutant of MUTANTS) {
   Deno.test(`the simulator finds the bug: ${mutant.name}`, async () => {
     const seed = await findSeed(mutant);
     assert.ok(seed !== undefined, `not found with ${SEEDS} seeds of ${STEPS} steps`);
-    const withoutBug = await simulate(drawSettings(seed, STEPS, mutant.settings));
+    const withoutBug = await runWithoutBug(seed, mutant.settings);
     assert.equal(withoutBug.violation, undefined, explain(withoutBug));
   });
 }

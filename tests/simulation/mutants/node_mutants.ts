@@ -1,5 +1,5 @@
 /** Bugs in the parts of a node around the Raft core. */
-import { ConveyorError } from "../../../lib/base/mod.ts";
+import { ConveyorError, NODE_LIMITS } from "../../../lib/base/mod.ts";
 import { Applier } from "../../../lib/node/consensus/applier.ts";
 import { DrainTable } from "../../../lib/node/leases/drain_table.ts";
 import { LeaderClient } from "../../../lib/node/forwarding/leader_client.ts";
@@ -8,6 +8,7 @@ import { LeaseManager } from "../../../lib/node/leases/lease_manager.ts";
 import { LeaseTable } from "../../../lib/node/leases/lease_table.ts";
 import { ReadBarrier } from "../../../lib/node/consensus/read_barrier.ts";
 import { WatchHub } from "../../../lib/node/watches/watch_hub.ts";
+import { RELIABLE_NETWORK } from "../network.ts";
 import type { Overrides } from "../settings.ts";
 import { all, type Mutant, patch } from "./mutant.ts";
 
@@ -155,10 +156,13 @@ export const NODE_MUTANTS: readonly Mutant[] = [
     },
     settings: {
       nodes: 3,
-      cluster: FAST,
+      cluster: { electionTimeout: 150, heartbeatInterval: 70, snapshotInterval: 80 },
+      limits: NODE_LIMITS,
+      network: RELIABLE_NETWORK,
       faults: new Set(["pause"]),
       faultInterval: 400,
-      thinkTime: 150,
+      clients: 1,
+      thinkTime: 400,
     },
   },
   {

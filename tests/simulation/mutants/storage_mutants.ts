@@ -1,4 +1,5 @@
 /** Bugs in storage and recovery. */
+import { NODE_LIMITS } from "../../../lib/base/mod.ts";
 import {
   type LogBatch,
   MemoryLogDisk,
@@ -67,6 +68,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
         function ({ index, term }) {
           return original.call(this, { index: index + 1, term });
         }),
+    settings: { nodes: 1, limits: { ...NODE_LIMITS, logTailEntries: 0 } },
   },
   {
     name: "a node with a lost disk votes with its old id",
@@ -81,6 +83,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
           this.log.commitIndex = 1;
           this.identity.update({ term: 1 });
         }),
-    settings: { nodes: 3, faultInterval: 200 },
+    settings: { nodes: 3, faults: new Set(["lost_disk", "isolated_leader"]), faultInterval: 200 },
   },
 ];

@@ -33,6 +33,8 @@ type Connection = {
 export class SourceClient extends Client {
   readonly #sourceId: string;
   readonly #numbers: number[] = [];
+  /** Committed offset at the start; above 0 only in a restored cluster. */
+  readonly #startOffset: number;
   readonly #usesOffsets: boolean;
   /** Index of the first record without a result. */
   #next = 0;
@@ -43,6 +45,8 @@ export class SourceClient extends Client {
   constructor(world: World, number: number) {
     super(world, number, "source client");
     this.#sourceId = SOURCES[number % SOURCES.length] ?? "";
+    const committed = world.ledger.reference.offsets.get(this.#sourceId)?.get(0);
+    this.#startOffset = Number(committed?.offset ?? 0n);
     this.#usesOffsets = this.random.chance(0.5);
   }
 
@@ -82,7 +86,9 @@ export class SourceClient extends Client {
 
   #addRecords(): void {
     for (let left = this.random.integer(0, BATCH_RECORDS); left > 0; left--) {
-      this.#numbers.push((this.#numbers.at(-1) ?? 0) + this.random.pick([1, 1, 1, 2, 5]));
+      this.#numbers.push(
+        (this.#numbers.at(-1) ?? this.#startOffset) + this.random.pick([1, 1, 1, 2, 5]),
+      );
     }
   }
 

@@ -57,12 +57,12 @@ export async function startRecords(
   });
   const stats = new PipelineStatsReader(records, dispatcher);
   const readUsage = () => Promise.reject(new ConveyorError("unimplemented", "not simulated"));
-  new ClusterRecords({ ...system, records, dispatcher, stats, readUsage });
+  const cluster = new ClusterRecords({ ...system, records, dispatcher, stats, readUsage });
   const stop = async () => {
     await dispatcher.stop(STOP_GRACE_MS);
     await records.stop();
   };
-  process.records = { router: records, stop };
+  process.records = { router: records, cluster, stop };
 }
 
 /** The database of records writes one batch after the other. */
@@ -71,6 +71,9 @@ function scheduleInOrder(world: World, process: NodeProcess): WriteScheduler {
   const conditions = {
     get delay() {
       return diskConditions.delay;
+    },
+    get hangsUntil() {
+      return diskConditions.hangsUntil ?? 0;
     },
     failure: 0,
   };

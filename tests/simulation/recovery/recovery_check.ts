@@ -1,18 +1,31 @@
-import type { Millis } from "../../lib/base/mod.ts";
-import { LONG_LEASE, serviceSpec } from "./clients/service_spec.ts";
-import { crashProcess } from "./lifecycle.ts";
-import type { NodeProcess } from "./machine.ts";
-import type { Supervisor } from "./supervisor.ts";
-import type { Workload } from "./workload.ts";
-import type { World } from "./world.ts";
+import type { Millis } from "../../../lib/base/mod.ts";
+import { LONG_LEASE, serviceSpec } from "../clients/service_spec.ts";
+import type { RunUntil } from "../event_loop.ts";
+import { crashProcess } from "../lifecycle.ts";
+import type { NodeProcess } from "../machine.ts";
+import { RELIABLE_NETWORK } from "../network.ts";
+import type { Operator } from "../operator.ts";
+import { hasClientCoverage } from "../required_coverage.ts";
+import type { Supervisor } from "../supervisor.ts";
+import type { Workload } from "../workload.ts";
+import type { World } from "../world.ts";
+import { checkCatchUp } from "./catch_up.ts";
+import { areMembersSettled, describeNodes, isLed, membersOf } from "./members.ts";
+import type { OlderDisk } from "./older_disk.ts";
 
-/** Runs events until `condition` holds; returns false after `within`. */
-export type RunUntil = (condition: () => boolean, within: Millis) => Promise<boolean>;
+type Actors = {
+  readonly workload: Workload;
+  readonly supervisor: Supervisor;
+  readonly operator: Operator;
+  readonly olderDisk: OlderDisk | undefined;
+};
 
 /** Limits in virtual time for a cluster without faults. */
 const LIMITS_MS = {
   /** All nodes run and follow one leader. Handshakes may have to time out first. */
   leader: 12_000,
+  /** Requested changes of members are complete. */
+  members: 30_000,
   /** A write through any node is acknowledged. */
   write: 5_000,
   /** Calls are answered, unused leases have expired, and nodes and watches have caught up. */
@@ -25,6 +38,9 @@ const MAX_LATENESS: Millis = 2_000;
 /** Two until the loss of the leader is noticed, the others for split votes. */
 const FAILOVER_TIMEOUTS = 8;
 
+/** Time for a resumed process to find out that it has lost its role. */
+const AFTER_PAUSE_MS: Millis = 500;
+
 const RETRY_MS: Millis = 20;
 
 const INVARIANT = "a cluster without faults recovers";
@@ -35,19 +51,30 @@ const INVARIANT = "a cluster without faults recovers";
  */
 export async function checkRecovery(
   world: World,
-  workload: Workload,
-  supervisor: Supervisor,
+  { workload, supervisor, operator, olderDisk }: Actors,
   runUntil: RunUntil,
 ): Promise<void> {
   if (world.violation !== undefined) return;
   healAll(world, supervisor);
-  // Delayed messages still block later ones on their link.
-  await runUntil(() => false, world.settings.network.maxLateness + MAX_LATENESS);
-  if (!await runUntil(() => isLed(world), LIMITS_MS.leader)) {
-    return world.fail(INVARIANT, `no leader: ${describeNodes(world)}`);
-  }
+  const recovers = async (condition: () => boolean, within: Millis, problem: string) => {
+    const isMet = () => {
+      operator.cleanUp();
+      return condition();
+    };
+    if (!await runUntil(isMet, within)) {
+      world.fail(INVARIANT, `${problem}: ${describeNodes(world)}`);
+    }
+  };
+  await runUntil(() => false, remainingFaultsMs(world));
+  await recovers(() => operator.isIdle, LIMITS_MS.members, "the operator gets no response");
+  await recovers(() => isLed(world), LIMITS_MS.leader, "no leader");
+  await checkCatchUp(world, operator, runUntil);
+  const isSettled = () => areMembersSettled(world) && isLed(world);
+  await recovers(isSettled, LIMITS_MS.members, "a change of members is incomplete");
   await writeThroughAllNodes(world, runUntil);
+  await olderDisk?.check(runUntil);
   await removeLostNodes(world, runUntil);
+  await runUntil(() => hasClientCoverage(world.settings, world.coverage), LIMITS_MS.idle);
   workload.stop();
   const isIdle = () =>
     workload.isIdle && isLed(world) && isCaughtUp(world) && world.watches.isCaughtUp() &&
@@ -59,6 +86,17 @@ export async function checkRecovery(
   if (!await becomesIdle()) {
     world.fail(INVARIANT, `not idle after failover: ${describe(world, workload)}`);
   }
+}
+
+/** Delayed messages still block later ones on their link; pauses and hung writes run to their end. */
+function remainingFaultsMs({ settings, processes, now }: World): Millis {
+  const ends = processes.flatMap((
+    { resumedAt, machine },
+  ) => [resumedAt, machine.diskConditions.hangsUntil ?? 0]);
+  return Math.max(
+    settings.network.maxLateness + MAX_LATENESS,
+    Math.max(...ends) - now + AFTER_PAUSE_MS,
+  );
 }
 
 /** Services whose clients no longer send heartbeats. */
@@ -74,11 +112,7 @@ export function healAll(world: World, supervisor: Supervisor): void {
   world.isHealed = true;
   world.network.healAll();
   world.network.conditions = {
-    loss: 0,
-    duplicate: 0,
-    reorder: 0,
-    lateProbability: 0,
-    maxLateness: 0,
+    ...RELIABLE_NETWORK,
     delay: Math.min(1, world.settings.network.delay),
   };
   for (const { diskConditions } of world.machines) {
@@ -86,23 +120,6 @@ export function healAll(world: World, supervisor: Supervisor): void {
   }
   for (const process of world.processes) process.effectsLeft = Infinity;
   supervisor.startImmediately();
-}
-
-/** Serving processes of machines that have not lost their disk. */
-function membersOf(world: World): readonly NodeProcess[] {
-  return world.machines.filter(({ diskLosses }) => diskLosses === 0)
-    .flatMap(({ process }) => process?.isServing ? [process] : []);
-}
-
-/** Whether all members serve and follow the same ready leader. */
-export function isLed(world: World): boolean {
-  const { leader } = world;
-  const members = membersOf(world);
-  return members.length === world.machines.filter(({ diskLosses }) => diskLosses === 0).length &&
-    leader?.status.ready === true &&
-    members.every(({ status }) =>
-      status.leader === leader.nodeId && status.term === leader.status.term
-    );
 }
 
 function isCaughtUp(world: World): boolean {
@@ -116,6 +133,7 @@ async function writeThroughAllNodes(world: World, runUntil: RunUntil): Promise<v
     const until = world.now + LIMITS_MS.write;
     let outcome = "";
     for (let attempt = 1; outcome !== "answered" && world.now < until; attempt++) {
+      if (world.violation !== undefined) return;
       outcome = await writeOnce(world, process, attempt, runUntil);
     }
     if (outcome !== "answered") {
@@ -180,7 +198,7 @@ async function writeOnce(
 async function checkLeaderIsKept(world: World, runUntil: RunUntil): Promise<void> {
   const { leader } = world;
   const follower = membersOf(world).find((process) => process !== leader);
-  const hasQuorum = 2 * (membersOf(world).length - 1) > world.machines.length;
+  const hasQuorum = 2 * (membersOf(world).length - 1) > membersOf(world).length;
   if (leader === undefined || follower === undefined || !hasQuorum) return;
   const span = 6 * world.settings.cluster.electionTimeout;
   const { term } = leader.status;
@@ -209,7 +227,7 @@ async function checkLeaderIsKept(world: World, runUntil: RunUntil): Promise<void
 async function checkFailover(world: World, runUntil: RunUntil): Promise<void> {
   const { leader } = world;
   if (leader === undefined) return;
-  const hasQuorum = 2 * (membersOf(world).length - 1) > world.machines.length;
+  const hasQuorum = 2 * (membersOf(world).length - 1) > membersOf(world).length;
   crashProcess(world, leader, "failover check");
   const hasNewLeader = () => world.leader?.status.ready === true && world.leader !== leader;
   const timeouts = FAILOVER_TIMEOUTS * world.settings.cluster.electionTimeout;
@@ -226,14 +244,4 @@ function describe(world: World, workload: Workload): string {
     world.records.describeWaiting(),
     `${world.ledger.index} entries; ${describeNodes(world)}`,
   ].filter((part) => part !== "").join("; ");
-}
-
-function describeNodes(world: World): string {
-  return world.machines.map(({ nodeId, process, diskLosses }) => {
-    if (diskLosses > 0) return `n${nodeId} lost its disk`;
-    if (process === undefined || !process.isAlive) return `n${nodeId} is down`;
-    const { role, term, leader } = process.status;
-    const { applied } = world.ledger.shadow(process);
-    return `n${nodeId} is ${role} of term ${term}, leader ${leader}, applied ${applied}`;
-  }).join("; ");
 }
