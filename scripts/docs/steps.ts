@@ -59,7 +59,7 @@ value takes effect when the step connects again, which it does after every failu
 ## Files
 
 Steps read and write files below the working directory of the node, or below the folders in the setting
-\`steps.paths\`, but never in the data directory. In a cluster, a
+\`steps.paths\`, but never the data directory, the settings file or the credentials of the node. In a cluster, a
 [pipeline](../pipelines.md#fields-of-a-pipeline) with \`file\` or \`sqlite\` says on which \`node\` it runs.`;
 
 function page(name: string, kinds: readonly StepKind[]): string {
