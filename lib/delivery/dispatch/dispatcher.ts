@@ -42,6 +42,9 @@ export type DispatcherOptions = {
 
 /** Time between two reads of the replicated state. */
 const SERVICE_REFRESH_INTERVAL_MS: Millis = 5;
+/** With many pipelines an update takes long; a longer pause then leaves time for other work. */
+const REFRESH_PAUSE_FACTOR = 5;
+const REFRESH_PAUSE_MAX_MS: Millis = 200;
 const LOG_INTERVAL_MS: Millis = 30_000;
 
 /** Delivers the records of a node. Every pipeline has its own runner, so none holds up another. */
@@ -61,6 +64,7 @@ export class Dispatcher {
   readonly #subscriptions: (() => void)[] = [];
   #cancelTimer = () => {};
   #refreshedAt: Millis = -Infinity;
+  #updateTook: Millis = 0;
   #refreshing: Promise<void> | undefined;
   /** `changeCount` of services and pipelines at the last refresh. */
   #seenChanges = { services: -1, pipelines: -1 };
@@ -263,11 +267,16 @@ export class Dispatcher {
 
   async #readState(): Promise<void> {
     const { plane, records, clock, timers } = this.#options;
-    const earliest = this.#refreshedAt + SERVICE_REFRESH_INTERVAL_MS;
+    const pause = Math.min(this.#updateTook * REFRESH_PAUSE_FACTOR, REFRESH_PAUSE_MAX_MS);
+    const earliest = this.#refreshedAt + Math.max(SERVICE_REFRESH_INTERVAL_MS, pause);
     if (clock.monotonic() < earliest) await sleep(timers, earliest - clock.monotonic());
     this.#refreshedAt = clock.monotonic();
     await records.refresh();
-    await plane.read((state) => this.#updateRunners(state), { consistency: "stale" });
+    await plane.read((state) => {
+      const startedAt = clock.monotonic();
+      this.#updateRunners(state);
+      this.#updateTook = clock.monotonic() - startedAt;
+    }, { consistency: "stale" });
     this.#channels.closeIdle();
     this.#startBatches();
     this.#setTimer();

@@ -15,6 +15,8 @@ type CompiledPipeline = { readonly spec: PipelineSpec; readonly routes: Pipeline
 /** The pipelines of the replicated state, compiled when they change. */
 export class PipelineView {
   #pipelines = new Map<string, CompiledPipeline>();
+  /** By the names that their source stages select. */
+  #bySourceName = new Map<string, readonly { readonly routes: PipelineRoutes }[]>();
   #revision: Revision = -1;
   /** Whether some pipelines belong to one node. */
   hasFixedNodes = false;
@@ -47,7 +49,9 @@ export class PipelineView {
     const registrationId = identity?.registrationId;
     const cached = this.#cachedRoutes.get(sourceId);
     if (cached !== undefined && cached.registrationId === registrationId) return cached;
-    const specs = [...this.all()]
+    const names = identity === undefined ? [sourceId] : [sourceId, identity.name];
+    const candidates = names.flatMap((name) => this.#bySourceName.get(name) ?? []);
+    const specs = [...new Set(candidates.map(({ routes }) => routes))]
       .filter((routes) => sourceStagesFor(routes, sourceId, identity).length > 0)
       .map(({ spec }) => spec).sort((a, b) => a.id < b.id ? -1 : 1);
     const route = {
@@ -86,6 +90,11 @@ export class PipelineView {
     hasChanged ||= pipelines.size !== this.#pipelines.size;
     if (!hasChanged) return;
     this.#pipelines = pipelines;
+    const sources = [...this.all()].flatMap((routes) =>
+      routes.spec.stages.filter(({ stageType }) => stageType === "source")
+        .map(({ selector }) => ({ name: selector.serviceName, routes }))
+    );
+    this.#bySourceName = Map.groupBy(sources, ({ name }) => name);
     this.hasFixedNodes = [...pipelines.values()].some(({ spec }) => spec.nodeId > 0);
     this.#cachedRoutes.clear();
     this.onChange();
