@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { nodeId } from "../base/mod.ts";
-import { fillDir, NODE, openDir } from "../../tests/support/data_dirs.ts";
+import { fillDir, NODE, openDir } from "../../tests/support/storage/data_dirs.ts";
 import { checkDataDir } from "./check_data_dir.ts";
 
 /** Runs `body` with a data directory and a scratch directory, which must be empty afterwards. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
-import { fillDir, openDir } from "../../tests/support/data_dirs.ts";
+import { fillDir, openDir } from "../../tests/support/storage/data_dirs.ts";
 import { encodeBackup } from "../backup/mod.ts";
 import { FEATURE_VERSION, ReplicatedState } from "../state/mod.ts";
 import { saveFile } from "../storage/mod.ts";

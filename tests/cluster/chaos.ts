@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { integerBetween, type Rng, seededRng } from "../../lib/base/mod.ts";
 import { type TestCluster, withCluster } from "../support/cluster.ts";
-import { NetLab } from "../support/net_lab.ts";
+import { NetLab } from "../support/network/net_lab.ts";
 import { sleep } from "../support/until.ts";
 import { type EndFault, type Fault, type FaultContext, FAULTS } from "./faults.ts";
 import { Load } from "./load/load.ts";

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { integerBetween, type Rng, seededRng } from "../../lib/base/mod.ts";
 import { type ClusterNode, withCluster } from "../support/cluster.ts";
-import { copyDir } from "../support/data_dirs.ts";
+import { copyDir } from "../support/storage/data_dirs.ts";
 import { withTimeout } from "../support/until.ts";
 import { logMeasurement } from "./load/report.ts";
 import { type Load, withLoad } from "./load/load.ts";

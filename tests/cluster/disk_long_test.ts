@@ -6,7 +6,7 @@ import { type ClusterNode, PROTOS, type TestCluster, withCluster } from "../supp
 import { succeeds } from "../support/commands.ts";
 import { reportSkip } from "../support/nodes.ts";
 import { registerRequest } from "../support/requests.ts";
-import { fillDisk, withSmallDisk } from "../support/small_disk.ts";
+import { fillDisk, withSmallDisk } from "../support/storage/small_disk.ts";
 import { withTimeout } from "../support/until.ts";
 import { logRecovery } from "./load/report.ts";
 import { type Load, withLoad } from "./load/load.ts";

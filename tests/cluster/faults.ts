@@ -2,8 +2,8 @@
 
 import { integerBetween, type Rng } from "../../lib/base/mod.ts";
 import type { ClusterNode, TestCluster } from "../support/cluster.ts";
-import type { NetLab } from "../support/net_lab.ts";
-import { NO_FAULT } from "../support/tcp_proxy.ts";
+import type { NetLab } from "../support/network/net_lab.ts";
+import { NO_FAULT } from "../support/network/tcp_proxy.ts";
 
 export type FaultContext = {
   readonly cluster: TestCluster;

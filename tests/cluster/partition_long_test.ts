@@ -8,7 +8,7 @@ import {
   type TestCluster,
   withCluster,
 } from "../support/cluster.ts";
-import { NetLab, withNetLab } from "../support/net_lab.ts";
+import { NetLab, withNetLab } from "../support/network/net_lab.ts";
 import { sleep, until } from "../support/until.ts";
 import { assertLeaderStays } from "./stable_leader.ts";
 import { logRecovery } from "./load/report.ts";

@@ -5,7 +5,7 @@ import { type ClusterId, type Incarnation, nodeId, TRANSPORT_LIMITS } from "../.
 import { type HelloFrame, PROTOCOL_VERSION } from "../../lib/transport/frames/frame.ts";
 import { type ClusterNode, type TestCluster, withCluster } from "../support/cluster.ts";
 import { allowedConnections } from "../support/commands.ts";
-import { encode, frameOf, RawPeer } from "../support/raw_peer.ts";
+import { encode, frameOf, RawPeer } from "../support/network/raw_peer.ts";
 import { withTimeout } from "../support/until.ts";
 import { assertLeaderStays } from "./stable_leader.ts";
 import { type Load, withLoad } from "./load/load.ts";

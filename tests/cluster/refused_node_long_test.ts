@@ -9,7 +9,7 @@ import {
   withNodes,
 } from "../support/cluster.ts";
 import { freeAddress } from "../../scripts/ports.ts";
-import { copyDir } from "../support/data_dirs.ts";
+import { copyDir } from "../support/storage/data_dirs.ts";
 import { registerRequest } from "../support/requests.ts";
 
 const { Register, ListServices } = PROTOS.registry;

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { type TestCluster, withCluster } from "../support/cluster.ts";
-import { type NetLab, withNetLab } from "../support/net_lab.ts";
-import { NO_FAULT } from "../support/tcp_proxy.ts";
+import { type NetLab, withNetLab } from "../support/network/net_lab.ts";
+import { NO_FAULT } from "../support/network/tcp_proxy.ts";
 import { sleep } from "../support/until.ts";
 import { logRecovery } from "./load/report.ts";
 import { type Load, withLoad } from "./load/load.ts";

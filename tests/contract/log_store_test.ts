@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { FatalError, nodeId, STORAGE_LIMITS } from "../../lib/base/mod.ts";
 import { ORIGIN } from "../../lib/raft/mod.ts";
 import type { LogStore } from "../../lib/storage/mod.ts";
-import { append, entries, entry, recover } from "../support/entries.ts";
-import { type Disk, testOnEveryDisk } from "../support/stores.ts";
+import { append, entries, entry, recover } from "../support/storage/entries.ts";
+import { type Disk, testOnEveryDisk } from "../support/storage/stores.ts";
 
 const NO_ENTRIES = { hardState: undefined, entries: [], commitIndex: 0 };
 

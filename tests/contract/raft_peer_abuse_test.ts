@@ -7,13 +7,13 @@ import type { ClusterId, Incarnation, Timers } from "../../lib/base/mod.ts";
 import { systemTimers } from "../../lib/base/system.ts";
 import type { Member, Message } from "../../lib/raft/mod.ts";
 import type { Frame, MemberIdentity } from "../../lib/transport/frames/frame.ts";
-import { RawListener, type RawPeer } from "../support/raw_peer.ts";
+import { RawListener, type RawPeer } from "../support/network/raw_peer.ts";
 import {
   CLUSTER,
   tcpTransports,
   type TransportNode,
   TransportNodes,
-} from "../support/transports.ts";
+} from "../support/network/transports.ts";
 import { withTimeout } from "../support/until.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 

@@ -5,8 +5,13 @@ import fc from "fast-check";
 import { nodeId, TRANSPORT_LIMITS, type TransportLimits } from "../../lib/base/mod.ts";
 import type { Incarnation } from "../../lib/base/mod.ts";
 import type { RejectReason } from "../../lib/transport/mod.ts";
-import { encode, frameOf, helloTo, RawPeer } from "../support/raw_peer.ts";
-import { Inbox, tcpTransports, type TransportNode, TransportNodes } from "../support/transports.ts";
+import { encode, frameOf, helloTo, RawPeer } from "../support/network/raw_peer.ts";
+import {
+  Inbox,
+  tcpTransports,
+  type TransportNode,
+  TransportNodes,
+} from "../support/network/transports.ts";
 import { withTimeout } from "../support/until.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 

@@ -13,8 +13,12 @@ import {
 } from "../../lib/transport/mod.ts";
 import { openTestCertificates, TestAuthority } from "../support/certificates.ts";
 import { withTempDir } from "../support/nodes.ts";
-import { encode, helloTo } from "../support/raw_peer.ts";
-import { tcpTransports, type TransportNode, TransportNodes } from "../support/transports.ts";
+import { encode, helloTo } from "../support/network/raw_peer.ts";
+import {
+  tcpTransports,
+  type TransportNode,
+  TransportNodes,
+} from "../support/network/transports.ts";
 
 const SECRET = "the secret of the cluster";
 const PLAYED = { id: nodeId(2), incarnation: "inc-2" as Incarnation };

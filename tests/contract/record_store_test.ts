@@ -9,7 +9,7 @@ import {
   reopened,
   testOnEveryRecordDisk,
   text,
-} from "../support/record_disks.ts";
+} from "../support/storage/record_disks.ts";
 
 const item = (name: string, payload = `payload of ${name}`, state = 1): NewItem => ({
   head: bytes(name),

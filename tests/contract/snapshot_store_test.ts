@@ -6,8 +6,8 @@ import type { ClusterId, Incarnation } from "../../lib/base/mod.ts";
 import { nodeId } from "../../lib/base/mod.ts";
 import type { SnapshotMeta } from "../../lib/raft/mod.ts";
 import type { SnapshotStore, SnapshotWriter, StoredSnapshot } from "../../lib/storage/mod.ts";
-import { noise } from "../support/entries.ts";
-import { type Disk, testOnEveryDisk } from "../support/stores.ts";
+import { noise } from "../support/storage/entries.ts";
+import { type Disk, testOnEveryDisk } from "../support/storage/stores.ts";
 
 function metaAt(index: number, term = 1): SnapshotMeta {
   const member = {

@@ -11,14 +11,14 @@ import {
 } from "../../lib/base/mod.ts";
 import { AWAITED, type Message } from "../../lib/raft/mod.ts";
 import type { Introduction } from "../../lib/transport/mod.ts";
-import { anyIntroduction, anyMessage } from "../support/any_frame.ts";
+import { anyIntroduction, anyMessage } from "../support/network/any_frame.ts";
 import {
   CLUSTER,
   Inbox,
   type TransportFactory,
   type TransportNode,
   TransportNodes,
-} from "../support/transports.ts";
+} from "../support/network/transports.ts";
 import { withTimeout } from "../support/until.ts";
 
 type Run = (lab: TransportNodes) => Promise<void>;

@@ -3,7 +3,7 @@
 import { systemTimers } from "../../lib/base/system.ts";
 import { plainSockets, secretSockets, type Sockets, tlsSockets } from "../../lib/transport/mod.ts";
 import { openTestCertificates, TestAuthority } from "../support/certificates.ts";
-import { memoryTransports, tcpTransports } from "../support/transports.ts";
+import { memoryTransports, tcpTransports } from "../support/network/transports.ts";
 import { testTransport } from "./transport_contract.ts";
 
 const dir = await Deno.makeTempDir({ prefix: "conveyor-certificates-" });

@@ -3,8 +3,8 @@
 
 import { integerBetween, seededRng } from "../../lib/base/mod.ts";
 import type { LogPosition } from "../../lib/raft/mod.ts";
-import { entries, recover } from "../support/entries.ts";
-import { openDir } from "../support/data_dirs.ts";
+import { entries, recover } from "../support/storage/entries.ts";
+import { openDir } from "../support/storage/data_dirs.ts";
 
 /** Entries `from` to `last` replace all existing entries from `from` on. */
 export type Write = { readonly from: number; readonly last: number; readonly term: number };

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { fromFileUrl, join } from "@std/path";
 import { integerBetween, seededRng } from "../../lib/base/mod.ts";
 import type { Report, Write } from "./appending_node.ts";
-import { entry, recover } from "../support/entries.ts";
-import { openDir } from "../support/data_dirs.ts";
+import { entry, recover } from "../support/storage/entries.ts";
+import { openDir } from "../support/storage/data_dirs.ts";
 
 const ROUNDS = 10;
 

@@ -14,7 +14,7 @@ import {
   openDir,
   type Remembered,
   startOn,
-} from "../support/data_dirs.ts";
+} from "../support/storage/data_dirs.ts";
 
 /** Flipped bits per file, each in a separate start. */
 const FLIPS = 40;

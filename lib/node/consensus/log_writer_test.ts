@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { nodeId, STORAGE_LIMITS } from "../../base/mod.ts";
 import type { Entry, HardState, LogPosition } from "../../raft/mod.ts";
 import type { LogBatch } from "../../storage/mod.ts";
-import { entries, entry } from "../../../tests/support/entries.ts";
+import { entries, entry } from "../../../tests/support/storage/entries.ts";
 import { settled, VirtualTime } from "../../../tests/support/virtual_time.ts";
 import { LogWriter, type Persisted } from "./log_writer.ts";
 

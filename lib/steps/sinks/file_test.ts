@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { reportSkip } from "../../../tests/support/nodes.ts";
-import { fillDisk, withSmallDisk } from "../../../tests/support/small_disk.ts";
+import { fillDisk, withSmallDisk } from "../../../tests/support/storage/small_disk.ts";
 import { VirtualTime } from "../../../tests/support/virtual_time.ts";
 import { call, readAll, record, testContext, withFolder, withSink } from "../fixtures_test.ts";
 import { FILE_SOURCE } from "../sources/file.ts";

@@ -2,7 +2,13 @@ import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { FatalError, integerBetween, seededRng, STORAGE_LIMITS } from "../../base/mod.ts";
 import type { Entry } from "../../raft/mod.ts";
-import { append, type Contents, entries, entry, recover } from "../../../tests/support/entries.ts";
+import {
+  append,
+  type Contents,
+  entries,
+  entry,
+  recover,
+} from "../../../tests/support/storage/entries.ts";
 import { encodedBytes } from "./entry_codec.ts";
 import { KvLogStore } from "./kv_log_store.ts";
 import { LogMarkFile } from "./log_mark_file.ts";

@@ -1,6 +1,11 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { bytes, KvRecordDisk, reopened, text } from "../../../tests/support/record_disks.ts";
+import {
+  bytes,
+  KvRecordDisk,
+  reopened,
+  text,
+} from "../../../tests/support/storage/record_disks.ts";
 import { FatalError, RECORD_LIMITS } from "../../base/mod.ts";
 import type { NewItem } from "./record_store.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { anyFrame, anyMessage } from "../../../tests/support/any_frame.ts";
+import { anyFrame, anyMessage } from "../../../tests/support/network/any_frame.ts";
 import {
   type ClusterId,
   ConveyorError,

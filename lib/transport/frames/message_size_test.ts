@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { anyMessage } from "../../../tests/support/any_frame.ts";
+import { anyMessage } from "../../../tests/support/network/any_frame.ts";
 import { RAFT_LIMITS, TRANSPORT_LIMITS } from "../../base/mod.ts";
 import type { Entry, Message } from "../../raft/mod.ts";
 import { loadFrameCodec } from "./frame_codec.ts";

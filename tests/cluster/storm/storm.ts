@@ -3,8 +3,8 @@
 import { seededRng } from "../../../lib/base/mod.ts";
 import type { PipelineConfig } from "../../../proto/gen/conveyor_etl/router/PipelineConfig.ts";
 import { PROTOS, type TestCluster, withCluster } from "../../support/cluster.ts";
-import { NetLab } from "../../support/net_lab.ts";
-import { TcpProxy } from "../../support/tcp_proxy.ts";
+import { NetLab } from "../../support/network/net_lab.ts";
+import { TcpProxy } from "../../support/network/tcp_proxy.ts";
 import { sleep, until } from "../../support/until.ts";
 import { checkRecords } from "./check_records.ts";
 import { CONSECUTIVE, type Numbering, WITH_GAPS } from "./record_numbers.ts";

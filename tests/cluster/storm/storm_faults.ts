@@ -3,7 +3,7 @@
 import { status as Code } from "@grpc/grpc-js";
 import { integerBetween, type Rng } from "../../../lib/base/mod.ts";
 import { type ClusterNode, PROTOS, type TestCluster } from "../../support/cluster.ts";
-import type { NetLab } from "../../support/net_lab.ts";
+import type { NetLab } from "../../support/network/net_lab.ts";
 import { retry, sleep, until } from "../../support/until.ts";
 import { type FinishedCounts, readLostDisk } from "./lost_disk.ts";
 import type { StormSink } from "./storm_sink.ts";

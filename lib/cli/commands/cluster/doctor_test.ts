@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
-import { fillDir } from "../../../../tests/support/data_dirs.ts";
+import { fillDir } from "../../../../tests/support/storage/data_dirs.ts";
 import { run, withFiles } from "../../fixtures_test.ts";
 
 Deno.test("doctor checks the data directory of a configuration", () =>

@@ -6,16 +6,16 @@ import { connect as connectHttp2 } from "node:http2";
 import { connect as connectTls } from "node:tls";
 import { join } from "@std/path";
 import { ServerCredentials, status as Code } from "@grpc/grpc-js";
-import { GRPC_LIMITS } from "../../lib/base/mod.ts";
-import { tlsChannel } from "../../lib/credentials/channel.ts";
-import { filesBelow } from "../../scripts/files.ts";
-import { TestAuthority } from "../support/certificates.ts";
-import { GrpcClient } from "../support/grpc_client.ts";
-import { PROTOS, runCommand, testOutgoingCalls } from "../support/nodes.ts";
-import { ADMIN_TOKEN, bearer, type SecureNode, withSecureNode } from "../support/secure_node.ts";
-import { until, withTimeout } from "../support/until.ts";
-import { createPipeline } from "../support/user_pipelines.ts";
-import { collectPayloads, UserService } from "../support/user_services.ts";
+import { GRPC_LIMITS } from "../../../lib/base/mod.ts";
+import { tlsChannel } from "../../../lib/credentials/channel.ts";
+import { filesBelow } from "../../../scripts/files.ts";
+import { TestAuthority } from "../../support/certificates.ts";
+import { GrpcClient } from "../../support/grpc_client.ts";
+import { PROTOS, runCommand, testOutgoingCalls } from "../../support/nodes.ts";
+import { ADMIN_TOKEN, bearer, type SecureNode, withSecureNode } from "../../support/secure_node.ts";
+import { until, withTimeout } from "../../support/until.ts";
+import { createPipeline } from "../../support/user_pipelines.ts";
+import { collectPayloads, UserService } from "../../support/user_services.ts";
 
 /** The common name of the certificate that the node shows on a new connection. */
 function shownName(node: SecureNode): Promise<string> {

@@ -1,18 +1,18 @@
 // Data directories with the files of a real node, for tests that damage them.
 
 import { join } from "@std/path";
-import type { ClusterId, Incarnation } from "../../lib/base/mod.ts";
-import { NODE_LIMITS, nodeId, STORAGE_LIMITS } from "../../lib/base/mod.ts";
-import { type RecoveredNode, recoverNode } from "../../lib/node/recovery.ts";
-import { encodeMembership, type Entry, type Membership } from "../../lib/raft/mod.ts";
+import type { ClusterId, Incarnation } from "../../../lib/base/mod.ts";
+import { NODE_LIMITS, nodeId, STORAGE_LIMITS } from "../../../lib/base/mod.ts";
+import { type RecoveredNode, recoverNode } from "../../../lib/node/recovery.ts";
+import { encodeMembership, type Entry, type Membership } from "../../../lib/raft/mod.ts";
 import {
   decodeCommand,
   encodeCommand,
   encodeSnapshot,
   fingerprint,
   ReplicatedState,
-} from "../../lib/state/mod.ts";
-import { type DataDir, openDataDir } from "../../lib/storage/mod.ts";
+} from "../../../lib/state/mod.ts";
+import { type DataDir, openDataDir } from "../../../lib/storage/mod.ts";
 
 export const NODE = nodeId(1);
 const INCARNATION = "0011223344556677" as Incarnation;

@@ -2,9 +2,15 @@
 
 import assert from "node:assert/strict";
 import { join } from "@std/path";
-import { PROTOS, runProgram, TestNode, testOutgoingCalls, withTempDir } from "../support/nodes.ts";
-import { recordsOf, SourceStream } from "../support/source_stream.ts";
-import { until } from "../support/until.ts";
+import {
+  PROTOS,
+  runProgram,
+  TestNode,
+  testOutgoingCalls,
+  withTempDir,
+} from "../../support/nodes.ts";
+import { recordsOf, SourceStream } from "../../support/source_stream.ts";
+import { until } from "../../support/until.ts";
 
 const { GetClusterStatus, GetPipeline } = PROTOS.admin;
 

@@ -1,11 +1,11 @@
 // A reset offset survives a crash. The source then delivers its records again.
 
 import assert from "node:assert/strict";
-import { PROTOS, TestNode, testOutgoingCalls, withTempDir } from "../support/nodes.ts";
-import { recordsOf, SourceStream } from "../support/source_stream.ts";
-import { until } from "../support/until.ts";
-import { createPipeline } from "../support/user_pipelines.ts";
-import { collectPayloads, UserService } from "../support/user_services.ts";
+import { PROTOS, TestNode, testOutgoingCalls, withTempDir } from "../../support/nodes.ts";
+import { recordsOf, SourceStream } from "../../support/source_stream.ts";
+import { until } from "../../support/until.ts";
+import { createPipeline } from "../../support/user_pipelines.ts";
+import { collectPayloads, UserService } from "../../support/user_services.ts";
 
 const { CommitOffset, GetSourceOffset } = PROTOS.checkpoint;
 

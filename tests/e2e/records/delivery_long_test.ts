@@ -3,11 +3,11 @@
 // duplicates.
 
 import assert from "node:assert/strict";
-import { PROTOS, TestNode, testOutgoingCalls, withTempDir } from "../support/nodes.ts";
-import { pushRecords } from "../support/push_source.ts";
-import { sleep, until } from "../support/until.ts";
-import { createPipeline } from "../support/user_pipelines.ts";
-import { collectPayloads, mapPayloads, UserService } from "../support/user_services.ts";
+import { PROTOS, TestNode, testOutgoingCalls, withTempDir } from "../../support/nodes.ts";
+import { pushRecords } from "../../support/push_source.ts";
+import { sleep, until } from "../../support/until.ts";
+import { createPipeline } from "../../support/user_pipelines.ts";
+import { collectPayloads, mapPayloads, UserService } from "../../support/user_services.ts";
 
 const RECORDS = 6_000;
 const CRASHES = 3;

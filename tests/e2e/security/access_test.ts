@@ -1,8 +1,8 @@
 // Tokens from the command line: created, used, listed and revoked; who did it is in the audit log.
 
 import assert from "node:assert/strict";
-import { runProgram } from "../support/nodes.ts";
-import { ADMIN_TOKEN, type SecureNode, withSecureNode } from "../support/secure_node.ts";
+import { runProgram } from "../../support/nodes.ts";
+import { ADMIN_TOKEN, type SecureNode, withSecureNode } from "../../support/secure_node.ts";
 
 function runOn(node: SecureNode, token: string, ...args: string[]) {
   const { ca, cert, key } = node.client;

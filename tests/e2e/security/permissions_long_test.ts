@@ -9,16 +9,16 @@ import {
   HTTP_PERMISSIONS,
   METHOD_PERMISSIONS,
   ROLES,
-} from "../../lib/auth/mod.ts";
-import type { RouteName } from "../../lib/http/api/contract.ts";
-import { toRequest } from "../../lib/http/api/request.ts";
-import { ROUTES } from "../../lib/http/api/routes.ts";
-import { SECURITY_PAGE } from "../../scripts/docs/permissions.ts";
-import { ROOT } from "../../scripts/program.ts";
-import { TestAuthority } from "../support/certificates.ts";
-import type { GrpcClient } from "../support/grpc_client.ts";
-import { PROTOS } from "../support/nodes.ts";
-import { ADMIN_TOKEN, bearer, type SecureNode, withSecureNode } from "../support/secure_node.ts";
+} from "../../../lib/auth/mod.ts";
+import type { RouteName } from "../../../lib/http/api/contract.ts";
+import { toRequest } from "../../../lib/http/api/request.ts";
+import { ROUTES } from "../../../lib/http/api/routes.ts";
+import { SECURITY_PAGE } from "../../../scripts/docs/permissions.ts";
+import { ROOT } from "../../../scripts/program.ts";
+import { TestAuthority } from "../../support/certificates.ts";
+import type { GrpcClient } from "../../support/grpc_client.ts";
+import { PROTOS } from "../../support/nodes.ts";
+import { ADMIN_TOKEN, bearer, type SecureNode, withSecureNode } from "../../support/secure_node.ts";
 
 /** A watch that is allowed does not end by itself. */
 const ALLOWED_DEADLINE_MS = 500;

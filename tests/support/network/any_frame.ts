@@ -1,8 +1,8 @@
 // fast-check arbitraries for all frames between nodes and all Raft messages.
 
 import fc from "fast-check";
-import { type ClusterId, ConveyorError, type Incarnation, nodeId } from "../../lib/base/mod.ts";
-import type { ErrorCode, NodeId } from "../../lib/base/mod.ts";
+import { type ClusterId, ConveyorError, type Incarnation, nodeId } from "../../../lib/base/mod.ts";
+import type { ErrorCode, NodeId } from "../../../lib/base/mod.ts";
 import type {
   Entry,
   EntryKind,
@@ -10,13 +10,13 @@ import type {
   Member,
   Message,
   SnapshotMeta,
-} from "../../lib/raft/mod.ts";
-import type { Introduction } from "../../lib/transport/transport.ts";
+} from "../../../lib/raft/mod.ts";
+import type { Introduction } from "../../../lib/transport/transport.ts";
 import {
   type Frame,
   PROTOCOL_VERSION,
   type RefusalReason,
-} from "../../lib/transport/frames/frame.ts";
+} from "../../../lib/transport/frames/frame.ts";
 
 /** Objects with a prototype, like those of the codec. */
 const record = <T>(model: { [K in keyof T]: fc.Arbitrary<T[K]> }) =>

@@ -11,8 +11,8 @@ import {
   MemorySnapshotDisk,
   MemorySnapshotStore,
   type SnapshotStore,
-} from "../../lib/storage/mod.ts";
-import { LogMarkFile } from "../../lib/storage/log/log_mark_file.ts";
+} from "../../../lib/storage/mod.ts";
+import { LogMarkFile } from "../../../lib/storage/log/log_mark_file.ts";
 
 export type Stores = { readonly log: LogStore; readonly snapshots: SnapshotStore };
 

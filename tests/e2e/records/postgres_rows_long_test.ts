@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { join } from "@std/path";
 import postgres from "postgres";
-import { reportSkip, runProgram, TestNode, withTempDir } from "../support/nodes.ts";
-import { TestPostgres } from "../support/postgres/start.ts";
-import { until } from "../support/until.ts";
+import { reportSkip, runProgram, TestNode, withTempDir } from "../../support/nodes.ts";
+import { TestPostgres } from "../../support/postgres/start.ts";
+import { until } from "../../support/until.ts";
 
 /** ROWS=1000000 for a longer run. */
 const ROWS = Number(Deno.env.get("ROWS") ?? 50_000);

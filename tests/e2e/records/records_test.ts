@@ -1,17 +1,17 @@
 // Records pass through a pipeline of real services.
 
 import assert from "node:assert/strict";
-import { PROTOS, TestNode, testOutgoingCalls, withTempDir } from "../support/nodes.ts";
-import { pushRecords } from "../support/push_source.ts";
-import { until } from "../support/until.ts";
-import { createPipeline } from "../support/user_pipelines.ts";
+import { PROTOS, TestNode, testOutgoingCalls, withTempDir } from "../../support/nodes.ts";
+import { pushRecords } from "../../support/push_source.ts";
+import { until } from "../../support/until.ts";
+import { createPipeline } from "../../support/user_pipelines.ts";
 import {
   collectPayloads,
   decodeText,
   mapPayloads,
   UserService,
   type Writer,
-} from "../support/user_services.ts";
+} from "../../support/user_services.ts";
 
 const { ListDeadRecords, ReplayDeadRecords } = PROTOS.admin;
 

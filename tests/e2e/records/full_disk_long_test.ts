@@ -2,12 +2,12 @@
 // and delivery continues once there is space.
 
 import assert from "node:assert/strict";
-import { fillDisk, withSmallDisk } from "../support/small_disk.ts";
-import { reportSkip, TestNode, testOutgoingCalls } from "../support/nodes.ts";
-import { recordsOf, SourceStream } from "../support/source_stream.ts";
-import { until } from "../support/until.ts";
-import { createPipeline } from "../support/user_pipelines.ts";
-import { collectPayloads, mapPayloads, UserService } from "../support/user_services.ts";
+import { fillDisk, withSmallDisk } from "../../support/storage/small_disk.ts";
+import { reportSkip, TestNode, testOutgoingCalls } from "../../support/nodes.ts";
+import { recordsOf, SourceStream } from "../../support/source_stream.ts";
+import { until } from "../../support/until.ts";
+import { createPipeline } from "../../support/user_pipelines.ts";
+import { collectPayloads, mapPayloads, UserService } from "../../support/user_services.ts";
 
 const DISK_BYTES = 64 << 20;
 const BATCH = 20;

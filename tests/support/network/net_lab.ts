@@ -2,10 +2,10 @@
 // can drop packets. The test process always reaches every node.
 
 import { fromFileUrl } from "@std/path";
-import { TextLineStream } from "../../scripts/cluster/lines.ts";
-import type { NodeAddresses } from "./cluster.ts";
-import { run, succeeds } from "./commands.ts";
-import { reportSkip } from "./nodes.ts";
+import { TextLineStream } from "../../../scripts/cluster/lines.ts";
+import type { NodeAddresses } from "../cluster.ts";
+import { run, succeeds } from "../commands.ts";
+import { reportSkip } from "../nodes.ts";
 import type { ProxyCommand } from "./tcp_proxy_main.ts";
 
 /** Reserved for network tests by RFC 2544. */

@@ -2,10 +2,10 @@
 
 import assert from "node:assert/strict";
 import { join } from "@std/path";
-import { TextLineStream } from "../../scripts/cluster/lines.ts";
-import { PROGRAM } from "../../scripts/program.ts";
-import { ROOT, runProgram, TestNode, withTempDir } from "../support/nodes.ts";
-import { until } from "../support/until.ts";
+import { TextLineStream } from "../../../scripts/cluster/lines.ts";
+import { PROGRAM } from "../../../scripts/program.ts";
+import { ROOT, runProgram, TestNode, withTempDir } from "../../support/nodes.ts";
+import { until } from "../../support/until.ts";
 
 const ORDERS = 6_000;
 const KILLS = 1;

@@ -6,8 +6,8 @@ import {
   MemoryRecordDisk,
   MemoryRecordStore,
   type RecordStore,
-} from "../../lib/storage/mod.ts";
-import { RecordMarkFile } from "../../lib/storage/records/record_mark_file.ts";
+} from "../../../lib/storage/mod.ts";
+import { RecordMarkFile } from "../../../lib/storage/records/record_mark_file.ts";
 import { FaultyKv } from "./faulty_kv.ts";
 
 export interface RecordDisk {

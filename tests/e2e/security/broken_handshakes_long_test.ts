@@ -5,10 +5,10 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
-import { usageOf } from "../../scripts/bench/usage.ts";
-import { logMeasurement } from "../cluster/load/report.ts";
-import { PROTOS } from "../support/nodes.ts";
-import { type SecureNode, withSecureNode } from "../support/secure_node.ts";
+import { usageOf } from "../../../scripts/bench/usage.ts";
+import { logMeasurement } from "../../cluster/load/report.ts";
+import { PROTOS } from "../../support/nodes.ts";
+import { type SecureNode, withSecureNode } from "../../support/secure_node.ts";
 
 const HANDSHAKES = Number(Deno.env.get("TEST_HANDSHAKES") ?? 60_000);
 const PARALLEL = 100;

@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { join } from "@std/path";
-import { PROTOS, withTempDir } from "../support/nodes.ts";
-import { withSecureNode } from "../support/secure_node.ts";
-import { until } from "../support/until.ts";
+import { PROTOS, withTempDir } from "../../support/nodes.ts";
+import { withSecureNode } from "../../support/secure_node.ts";
+import { until } from "../../support/until.ts";
 
 const MANIFEST = `
 apiVersion: conveyor.etl/v1

@@ -7,10 +7,10 @@ import {
   nodeId,
   seededRng,
   type TransportLimits,
-} from "../../lib/base/mod.ts";
-import type { NodeId, Timers } from "../../lib/base/mod.ts";
-import { systemClock, systemTimers } from "../../lib/base/system.ts";
-import type { Member, Message } from "../../lib/raft/mod.ts";
+} from "../../../lib/base/mod.ts";
+import type { NodeId, Timers } from "../../../lib/base/mod.ts";
+import { systemClock, systemTimers } from "../../../lib/base/system.ts";
+import type { Member, Message } from "../../../lib/raft/mod.ts";
 import {
   type ClusterTransport,
   MemoryNetwork,
@@ -21,7 +21,7 @@ import {
   type RejectReason,
   type Sockets,
   type TransportHandler,
-} from "../../lib/transport/mod.ts";
+} from "../../../lib/transport/mod.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 
 export const CLUSTER = "cluster-1" as ClusterId;

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
-import { PROTOS, runProgram, TestNode, withTempDir } from "../support/nodes.ts";
-import { pushRecords } from "../support/push_source.ts";
-import { retry } from "../support/until.ts";
+import { PROTOS, runProgram, TestNode, withTempDir } from "../../support/nodes.ts";
+import { pushRecords } from "../../support/push_source.ts";
+import { retry } from "../../support/until.ts";
 
 const { DeletePipeline, GetPipeline, PausePipeline } = PROTOS.admin;
 const pipeline_id = "p";

@@ -2,13 +2,13 @@
 
 import assert from "node:assert/strict";
 import { status as Code } from "@grpc/grpc-js";
-import { DELIVERY_LIMITS, RECORD_LIMITS } from "../../lib/base/mod.ts";
-import type { Record } from "../../proto/gen/conveyor_etl/common/Record.ts";
-import type { RecordId } from "../../proto/gen/conveyor_etl/common/RecordId.ts";
-import { PROTOS, type TestNode, testOutgoingCalls, withNode } from "../support/nodes.ts";
-import { recordsOf, SourceStream } from "../support/source_stream.ts";
-import { until } from "../support/until.ts";
-import { createPipeline } from "../support/user_pipelines.ts";
+import { DELIVERY_LIMITS, RECORD_LIMITS } from "../../../lib/base/mod.ts";
+import type { Record } from "../../../proto/gen/conveyor_etl/common/Record.ts";
+import type { RecordId } from "../../../proto/gen/conveyor_etl/common/RecordId.ts";
+import { PROTOS, type TestNode, testOutgoingCalls, withNode } from "../../support/nodes.ts";
+import { recordsOf, SourceStream } from "../../support/source_stream.ts";
+import { until } from "../../support/until.ts";
+import { createPipeline } from "../../support/user_pipelines.ts";
 import {
   collectPayloads,
   decodeText,
@@ -17,7 +17,7 @@ import {
   type Processor,
   UserService,
   type Writer,
-} from "../support/user_services.ts";
+} from "../../support/user_services.ts";
 
 const text = (sequence: number) => new TextEncoder().encode(`${sequence}`);
 const record = (id: RecordId | null, payload = 1): Record => {

@@ -2,13 +2,13 @@
 // other pipelines.
 
 import assert from "node:assert/strict";
-import { usageOf } from "../../scripts/bench/usage.ts";
-import { PROTOS, TestNode, testOutgoingCalls, withNode, withTempDir } from "../support/nodes.ts";
-import { pushRecords } from "../support/push_source.ts";
-import { recordsOf, SourceStream } from "../support/source_stream.ts";
-import { until } from "../support/until.ts";
-import { createPipeline } from "../support/user_pipelines.ts";
-import { collectPayloads, UserService } from "../support/user_services.ts";
+import { usageOf } from "../../../scripts/bench/usage.ts";
+import { PROTOS, TestNode, testOutgoingCalls, withNode, withTempDir } from "../../support/nodes.ts";
+import { pushRecords } from "../../support/push_source.ts";
+import { recordsOf, SourceStream } from "../../support/source_stream.ts";
+import { until } from "../../support/until.ts";
+import { createPipeline } from "../../support/user_pipelines.ts";
+import { collectPayloads, UserService } from "../../support/user_services.ts";
 
 /** Returns a sink that is not running. */
 async function stoppedSink(): Promise<UserService> {

@@ -3,7 +3,7 @@
 // Arguments: `port=host:port`, the port to listen on and the target. Reads one `ProxyCommand` per
 // line as JSON from stdin and answers each with a line when it is done.
 
-import { TextLineStream } from "../../scripts/cluster/lines.ts";
+import { TextLineStream } from "../../../scripts/cluster/lines.ts";
 import { type LinkFault, NO_FAULT, TcpProxy } from "./tcp_proxy.ts";
 
 export type ProxyCommand =

@@ -2,11 +2,11 @@
 // stops.
 
 import assert from "node:assert/strict";
-import { PROTOS, TestNode, testOutgoingCalls, withTempDir } from "../support/nodes.ts";
-import { recordsOf, SourceStream } from "../support/source_stream.ts";
-import { until } from "../support/until.ts";
-import { createPipeline } from "../support/user_pipelines.ts";
-import { collectPayloads, decodeText, UserService } from "../support/user_services.ts";
+import { PROTOS, TestNode, testOutgoingCalls, withTempDir } from "../../support/nodes.ts";
+import { recordsOf, SourceStream } from "../../support/source_stream.ts";
+import { until } from "../../support/until.ts";
+import { createPipeline } from "../../support/user_pipelines.ts";
+import { collectPayloads, decodeText, UserService } from "../../support/user_services.ts";
 
 const { Register, Deregister } = PROTOS.registry;
 const text = (sequence: number) => new TextEncoder().encode(`${sequence}`);

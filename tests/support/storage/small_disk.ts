@@ -1,6 +1,6 @@
 // Disks with little space.
 
-import { run, succeeds } from "./commands.ts";
+import { run, succeeds } from "../commands.ts";
 
 /** Runs `body` with the directory of a small disk. Returns false if this machine cannot mount one. */
 export async function withSmallDisk(
