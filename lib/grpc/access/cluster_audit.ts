@@ -28,7 +28,8 @@ export class ClusterAudit {
     const timeout = new AbortController();
     const cancel = this.timers.after(DELIVERY_LIMITS.statusTimeoutMs, () => timeout.abort());
     const unreachable: NodeId[] = [];
-    const events = await Promise.all(members.map(async ({ nodeId }): Promise<NodeAuditEvent[]> => {
+    const started = members.filter(({ role }) => role !== "awaited");
+    const events = await Promise.all(started.map(async ({ nodeId }): Promise<NodeAuditEvent[]> => {
       const latest = nodeId === ownId
         ? this.log.latest(limit)
         : await this.#ask(nodeId, limit, timeout.signal).catch(() => void unreachable.push(nodeId));

@@ -1,5 +1,6 @@
 import { mayCall, permissionOf } from "../../auth/mod.ts";
 import type { NodeId } from "../../base/mod.ts";
+import { type Pipeline, WHOLE_PIPELINE } from "../../state/mod.ts";
 import type { CallAccess } from "../rpc/call_access.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 
@@ -21,11 +22,15 @@ export async function findPipelineWarnings(
     const { heldBy = [], lostPartitions = 0 } = report?.missing.get(id) ?? {};
     return [
       ...(blocked ? [`stage ${blocked.stageId} is blocked: ${blocked.message}`] : []),
-      ...(pauses.size > 0 ? [`paused stages: ${[...pauses.keys()].join(", ")}`] : []),
+      ...(pauses.size > 0 ? [describePauses(pauses)] : []),
       ...[...heldBy].map((nodeId) => `records may wait on node ${nodeId}`),
       ...(lostPartitions > 0 ? ["records may have been lost with a removed node"] : []),
     ].map((problem) => `pipeline ${id}: ${problem}`);
   });
   const omitted = warnings.splice(MAX_WARNINGS).length;
   return omitted === 0 ? warnings : [...warnings, `${omitted} more; see "get pipelines"`];
+}
+
+function describePauses(pauses: Pipeline["pauses"]): string {
+  return pauses.has(WHOLE_PIPELINE) ? "paused" : `paused stages: ${[...pauses.keys()].join(", ")}`;
 }
