@@ -101,6 +101,7 @@ async function startHttp(
     ...system,
     access: access.http,
     calls: () => components.grpc?.calls,
+    stateSize: () => components.node?.controlPlane.localState,
     hostnames: names,
     version,
     logger,

@@ -26,6 +26,9 @@ export const API_LIMITS = {
   retryStreamMs: 10_000,
   /** Time between two events for the same path. */
   eventIntervalMs: 1_000,
+  /** Pipelines and services that a watched list reads per second: a large state is read less often. */
+  watchedPipelinesPerSecond: 100,
+  watchedServicesPerSecond: 10_000,
   /** An event is sent again after this time, even if it has not changed. */
   repeatEventMs: 10_000,
   /** Average bytes per second of one watched path: large responses are sent less often. */

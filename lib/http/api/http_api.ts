@@ -24,12 +24,13 @@ import { BodyReader } from "./read_body.ts";
 import { type Route, ROUTES } from "./routes.ts";
 import { getSession, signIn, signOut } from "./session.ts";
 import { checkTap, streamTap, type TapParameters } from "./tap.ts";
-import { WatchedPath } from "./watched_path.ts";
+import { type StateSize, WatchedPath } from "./watched_path.ts";
 
 export type HttpApiOptions = {
   readonly access: HttpAccess;
   /** Undefined until the node has started. */
   readonly calls: () => Pick<LocalCalls, "call" | "stream"> | undefined;
+  readonly stateSize: () => StateSize | undefined;
   /** Names of the node in URLs, besides IP addresses and localhost. */
   readonly hostnames: readonly string[];
   readonly version: string;
@@ -183,7 +184,9 @@ export class HttpApi {
         const { status, body } = await this.#read(name, parameters, client);
         return JSON.stringify({ path, status, body } satisfies Output<"GET /api/events">);
       };
-      watched = new WatchedPath(read, this.#options, () => this.#watched.delete(key));
+      const stateSize = name === "GET /api/pipelines/{id}" ? undefined : this.#options.stateSize;
+      const options = { ...this.#options, stateSize };
+      watched = new WatchedPath(read, options, () => this.#watched.delete(key));
       this.#watched.set(key, watched);
     }
     const remove = watched.add((event) => stream.send(path, event));

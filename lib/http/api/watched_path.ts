@@ -4,6 +4,15 @@ import { ServerEvent } from "./server_event.ts";
 /** Returns the JSON of an event with the current response of a path. */
 type ReadEvent = () => Promise<string>;
 
+export type StateSize = Readonly<Record<"pipelines" | "services", { readonly size: number }>>;
+
+type WatchOptions = {
+  readonly clock: Pick<Clock, "monotonic">;
+  readonly timers: Timers;
+  /** For paths whose cost grows with the state. */
+  readonly stateSize?: (() => StateSize | undefined) | undefined;
+};
+
 type Listener = (event: ServerEvent) => void;
 
 /**
@@ -12,8 +21,7 @@ type Listener = (event: ServerEvent) => void;
  */
 export class WatchedPath {
   readonly #read: ReadEvent;
-  readonly #clock: Pick<Clock, "monotonic">;
-  readonly #timers: Timers;
+  readonly #options: WatchOptions;
   readonly #onUnwatched: () => void;
   readonly #listeners = new Set<Listener>();
   #event: ServerEvent | undefined;
@@ -22,12 +30,11 @@ export class WatchedPath {
 
   constructor(
     read: ReadEvent,
-    { clock, timers }: { readonly clock: Pick<Clock, "monotonic">; readonly timers: Timers },
+    options: WatchOptions,
     onUnwatched: () => void,
   ) {
     this.#read = read;
-    this.#clock = clock;
-    this.#timers = timers;
+    this.#options = options;
     this.#onUnwatched = onUnwatched;
     void this.#update();
   }
@@ -44,8 +51,9 @@ export class WatchedPath {
   }
 
   async #update(): Promise<void> {
+    const { clock, timers, stateSize } = this.#options;
     const event = ServerEvent.withData(await this.#read());
-    const now = this.#clock.monotonic();
+    const now = clock.monotonic();
     // Unchanged ones show clients that the connection works.
     if (event.text !== this.#event?.text || now - this.#sentAt >= API_LIMITS.repeatEventMs) {
       [this.#event, this.#sentAt] = [event, now];
@@ -53,7 +61,18 @@ export class WatchedPath {
     }
     if (this.#listeners.size === 0) return;
     const { eventIntervalMs, eventBytesPerSecond } = API_LIMITS;
-    const delay = Math.max(eventIntervalMs, event.text.length * 1_000 / eventBytesPerSecond);
-    this.#cancelTimer = this.#timers.after(delay, () => void this.#update());
+    const delay = Math.max(
+      eventIntervalMs,
+      event.text.length * 1_000 / eventBytesPerSecond,
+      scanInterval(stateSize?.()),
+    );
+    this.#cancelTimer = timers.after(delay, () => void this.#update());
   }
+}
+
+function scanInterval(state: StateSize | undefined): Millis {
+  if (state === undefined) return 0;
+  const seconds = state.pipelines.size / API_LIMITS.watchedPipelinesPerSecond +
+    state.services.size / API_LIMITS.watchedServicesPerSecond;
+  return Math.min(seconds * 1_000, API_LIMITS.repeatEventMs);
 }

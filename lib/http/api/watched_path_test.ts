@@ -43,3 +43,17 @@ Deno.test("large responses are read less often", async () => {
   await time.advance(200);
   assert.equal(reads, 2);
 });
+
+Deno.test("a large state is read less often, but at least as often as events are repeated", async () => {
+  const cases = [[100, 0, 1_000], [200, 10_000, 3_000], [1_000, 100_000, repeatEventMs]] as const;
+  for (const [pipelines, services, intervalMs] of cases) {
+    const time = new VirtualTime();
+    const readAt: number[] = [];
+    const start = time.monotonic();
+    const read = () => Promise.resolve(`${readAt.push(time.monotonic() - start)}`);
+    const stateSize = () => ({ pipelines: { size: pipelines }, services: { size: services } });
+    new WatchedPath(read, { clock: time, timers: time, stateSize }, () => {}).add(() => {});
+    await time.advance(intervalMs);
+    assert.deepEqual(readAt, [0, intervalMs]);
+  }
+});
