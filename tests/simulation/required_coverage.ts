@@ -21,11 +21,13 @@ function requiredOfClients({ steps }: RunSettings): Required[] {
 function requiredCoverage(settings: RunSettings, coverage: Coverage): Required[] {
   const mayBeAlone = settings.nodes === 1 || settings.isRestored ||
     coverage.of("nodes removed") > 0;
+  // The recovery check cuts links only if the cluster can do without a node.
+  const mayLoseNothing = settings.nodes === 2 && settings.network.loss === 0;
   return [
     ...requiredOfClients(settings),
     ["faults", MIN_FAULTS],
     ["elections won", 2],
-    ["lost messages", mayBeAlone ? 0 : 1],
+    ["lost messages", mayBeAlone || mayLoseNothing ? 0 : 1],
   ];
 }
 
