@@ -23,7 +23,7 @@ export class PipelineView {
   /** By source; valid until a pipeline or the source's registration changes. */
   readonly #cachedRoutes = new Map<string, CachedRoute>();
 
-  /** `onChange` is called by the update that finds a pipeline changed, whoever makes it. */
+  /** Every `update` that finds a changed pipeline calls `onChange`. */
   constructor(private readonly onChange: () => void = () => {}) {}
 
   get(pipelineId: string): PipelineRoutes | undefined {
