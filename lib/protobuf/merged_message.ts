@@ -25,6 +25,6 @@ export class MergedMessage {
 
   /** A view of a single occurrence, or all of them joined; undefined if the field is absent. */
   get bytes(): Uint8Array | undefined {
-    return this.#bytes?.subarray(0, this.#length);
+    return this.#isCopy ? this.#bytes?.subarray(0, this.#length) : this.#bytes;
   }
 }

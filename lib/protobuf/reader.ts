@@ -53,10 +53,24 @@ export class ProtobufReader {
     return tag;
   }
 
+  /** Skips to the value of the next field with this tag. False if there is none. */
+  find(wanted: number): boolean {
+    while (!this.isAtEnd) {
+      const tag = this.tag();
+      if (tag === wanted) return true;
+      this.skip(tag);
+    }
+    return false;
+  }
+
   /** The low 32 bits of a varint, as protobuf reads a uint32. */
   varint32(): number {
+    // Tags and most lengths have one byte.
+    const first = this.#byte();
+    if (first < 0x80) return first;
+    this.#offset--;
     const value = this.varint();
-    return typeof value === "number" ? value % 2 ** 32 : Number(value & 0xffff_ffffn);
+    return typeof value === "number" ? value >>> 0 : Number(value & 0xffff_ffffn);
   }
 
   varint64(): bigint {

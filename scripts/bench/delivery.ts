@@ -5,6 +5,7 @@ import { createPipeline } from "../../tests/support/user_pipelines.ts";
 import { type Processor, UserService } from "../../tests/support/user_services.ts";
 import type { Bench } from "./bench.ts";
 import { startNodes } from "./clusters.ts";
+import { startRawSink, startRawTransform } from "./raw_services.ts";
 import { encodeBatches, pushBatches, type RecordLoad, scaleLoad, SOURCE } from "./record_source.ts";
 import { measure } from "./records.ts";
 
@@ -13,7 +14,6 @@ const LOADS: readonly RecordLoad[] = [
   { payloadBytes: 10_000, batchSize: 500, recordCount: 20_000 },
 ];
 
-/** Changes each record, so that the node has to store the output. */
 const transform: Processor = ({ input_batch }) => ({
   results: (input_batch?.records ?? []).map((record) => ({
     original_id: record.id,
@@ -22,26 +22,38 @@ const transform: Processor = ({ input_batch }) => ({
   })),
 });
 
+type Services = Readonly<Record<"startTransform" | "startSink", () => Promise<UserService>>>;
+
+/** They run in this process. Those that decode records need more CPU than the node. */
+const SERVICES: Readonly<Record<string, Services>> = {
+  raw: { startTransform: startRawTransform, startSink: startRawSink },
+  decoding: {
+    startTransform: () => UserService.transform(transform),
+    startSink: () => UserService.sink(() => ({ status: "WRITE_STATUS_SUCCESS" })),
+  },
+};
+
 export const delivery: Bench = {
   name: "delivery",
   title: "records through a transform and a sink, until their offsets are committed",
   async run({ scale }) {
-    const rows = [["load", "records/s", "CPU µs/record", "resident MB"]];
+    const rows = [["load", "services", "records/s", "CPU µs/record", "resident MB"]];
     for (const load of LOADS) {
       const scaled = scaleLoad(load, scale);
-      rows.push([`${load.payloadBytes} bytes`, ...await measureNode(scaled)]);
+      for (const [name, services] of Object.entries(SERVICES)) {
+        rows.push([`${load.payloadBytes} bytes`, name, ...await measureNode(scaled, services)]);
+      }
     }
     return rows;
   },
 };
 
-/** The services run in this process: on few cores they limit the throughput, not the CPU time. */
-async function measureNode(load: RecordLoad): Promise<string[]> {
+async function measureNode(load: RecordLoad, services: Services): Promise<string[]> {
   const cluster = await startNodes(1);
   const node = cluster.node(1);
   using client = new GrpcClient(node.addresses.grpc);
-  using map = await UserService.transform(transform);
-  using sink = await UserService.sink(() => ({ status: "WRITE_STATUS_SUCCESS" }));
+  using map = await services.startTransform();
+  using sink = await services.startSink();
   try {
     const edges = [[SOURCE, "map"], ["map", "sink"]] as const;
     await createPipeline(client, { id: "bench", edges, services: { map, sink } });

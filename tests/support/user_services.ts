@@ -1,5 +1,6 @@
 // Transform and sink services, such as users write them.
 
+import type { Buffer } from "node:buffer";
 import {
   loadPackageDefinition,
   type sendUnaryData,
@@ -90,6 +91,14 @@ export class UserService {
       Flush: unary(flush),
     });
     return new UserService(server, await bind(server, port, credentials, host), host);
+  }
+
+  /** A service with one method, whose messages stay encoded. */
+  static async raw(path: string, handle: (request: Buffer) => Buffer): Promise<UserService> {
+    const server = newServer();
+    const asBytes = (bytes: Buffer) => bytes;
+    server.register(path, unary(handle), asBytes, asBytes, "unary");
+    return new UserService(server, await bind(server, 0));
   }
 
   get endpoint(): Endpoint {
