@@ -29,7 +29,7 @@ export async function finishRecords(
   slice: Slice,
   outcome: Outcome = STATUS.delivered,
 ): Promise<DeliveredRecord[]> {
-  const found = await records.writer.read(slice.parts.flatMap(positionsOf));
+  const found = await records.writer.read(positionsOf(slice.parts));
   const deadLetters = outcome === STATUS.dead
     ? found.map((bytes, index) => ({ record: { bytes: bytes ?? NO_BYTES, index }, ...FAILURE }))
     : [];

@@ -63,6 +63,8 @@ export const DELIVERY_LIMITS = {
   callTimeoutMs: 30_000,
   /** Bytes per response of a service. */
   responseBytes: 64 * MIB,
+  /** Bytes that a service can send without waiting; the default of HTTP/2 is 64 KiB per round trip. */
+  responseWindowBytes: 4 * MIB,
   /** Outputs of a transform for one record; above it the record becomes a dead letter. */
   outputsPerRecord: 10_000,
   /** UTF-8 bytes of a service's error message that are kept. */

@@ -2,7 +2,7 @@ import { NO_BYTES } from "../../base/mod.ts";
 import type { StoredDeadLetter } from "../../storage/mod.ts";
 import { decodeDeadLetterInfo } from "../store/dead_letter_info.ts";
 import { decodeRecordId, type RecordId } from "../wire/record_id.ts";
-import { changeRecord, idAndKeyOf } from "../wire/record.ts";
+import { changeRecord, encodedIdOf } from "../wire/record.ts";
 
 /** An encoded `common.RecordId`, and a record with the fields to change. */
 export type SelectedRecord = {
@@ -35,7 +35,7 @@ export class RecordSelection {
     | Uint8Array
     | undefined {
     if (this.#selectsAll) return payload;
-    const id = payload.length > 0 ? decodeRecordId(idAndKeyOf(payload).id) : idOf(info);
+    const id = payload.length > 0 ? decodeRecordId(encodedIdOf(payload)) : idOf(info);
     const found = this.#ids.get(placeOf(id))?.find(({ key }) => key === "" || key === keyOf(id));
     if (found?.record === undefined) return found && payload;
     return payload.length > 0 ? changeRecord(payload, found.record) : found.record;

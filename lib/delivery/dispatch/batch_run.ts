@@ -3,15 +3,11 @@ import { type Outcome, STATUS } from "../../buffer/mod.ts";
 import type { EvaluationBudget } from "../routing/evaluation_budget.ts";
 import type { PipelineRoutes } from "../routing/pipeline_routes.ts";
 import type { StageTaps } from "../taps/stage_taps.ts";
-import type { StageRecord } from "../services/stage_service.ts";
-import { idAndKeyOf } from "../wire/record.ts";
+import { PipelineRecord } from "./pipeline_record.ts";
 import type { SendPermission } from "./stage_calls.ts";
 import type { StageRunner } from "./stage_runner.ts";
 import { tapStage } from "./tap_stage.ts";
 import type { Turn, TurnQueue } from "./turn_queue.ts";
-
-/** A record in a pipeline. `index` is that of the source record in its batch. */
-export type PipelineRecord = StageRecord & { readonly index: number };
 
 /** A record that failed for good in a stage, as it arrived there. */
 export type DeadLetter = {
@@ -128,18 +124,18 @@ export class BatchRun {
     const outputs: PipelineRecord[] = [];
     const dead: DeadLetter[] = [];
     const isConditional = this.pipeline.routes.unconditionalNext(stageId) === undefined;
-    for (const [i, result] of results.entries()) {
+    for (let i = 0; i < results.length; i++) {
       const record = records[i];
-      if (record === undefined) continue;
+      const result = results[i];
+      if (record === undefined || result === undefined) continue;
       const { index } = record;
       if (result.kind === "dead") dead.push({ record, stageId, ...result });
       else if (result.kind === "done") {
         if (isSink) this.#setOutcome(index, STATUS.delivered);
-      } else {
-        const made = result.records.map((bytes) => ({ bytes, ...idAndKeyOf(bytes), index }));
-        if (!isConditional) { for (const output of made) outputs.push(output); }
-        else await this.#route(stageId, made, record, dead);
-      }
+      } else if (isConditional) {
+        const made = result.records.map((bytes) => new PipelineRecord(bytes, index));
+        await this.#route(stageId, made, record, dead);
+      } else for (const bytes of result.records) outputs.push(new PipelineRecord(bytes, index));
     }
     if (outputs.length > 0) {
       for (const next of this.pipeline.routes.unconditionalNext(stageId) ?? []) {

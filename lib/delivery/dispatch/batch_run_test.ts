@@ -11,7 +11,7 @@ import { PipelineRoutes } from "../routing/pipeline_routes.ts";
 import type { StageRecord } from "../services/stage_service.ts";
 import { StageTaps } from "../taps/stage_taps.ts";
 import { encodeRecord } from "../fixtures_test.ts";
-import { idAndKeyOf } from "../wire/record.ts";
+import { PipelineRecord } from "./pipeline_record.ts";
 import { decodeRecordId } from "../wire/record_id.ts";
 import { type BatchPipeline, type BatchResult, BatchRun, type PipelineStage } from "./batch_run.ts";
 import type { StageResult } from "./stage_delivery.ts";
@@ -82,7 +82,7 @@ async function runBatches(delays: readonly number[], batchCount: number) {
     assert.ok(slice);
     const records = numbers.map((sequence, index) => {
       const bytes = encodeRecord({ sequence });
-      return { bytes, ...idAndKeyOf(bytes), index };
+      return new PipelineRecord(bytes, index);
     });
     const run = new BatchRun(pipeline, partition, slice);
     results.push(run.run([{ kind: "behind", stageId: "src", records }]));

@@ -2,6 +2,7 @@ import { type DeadLetterConfig, type Stage, STAGE_DEFAULTS } from "../../pipelin
 import type { ReplicatedState } from "../../state/mod.ts";
 import { addFailureMetadata, truncateError } from "../store/dead_letter_info.ts";
 import type { DeadLetter } from "./batch_run.ts";
+import { PipelineRecord } from "./pipeline_record.ts";
 import type { RetryPolicy } from "./retry_policy.ts";
 import { type Blockage, type DeliveryContext, StageRunner } from "./stage_runner.ts";
 
@@ -36,10 +37,10 @@ export class DeadLetterStage {
   async send(letters: readonly DeadLetter[]): Promise<readonly DeadLetter[]> {
     const runner = this.#runner;
     if (runner === undefined) return letters;
-    const results = await runner.deliver(letters.map(({ record, stageId, error, attempts }) => ({
-      ...record,
-      bytes: addFailureMetadata(record.bytes, this.pipelineId, stageId, error, attempts),
-    })));
+    const results = await runner.deliver(letters.map(({ record, stageId, error, attempts }) => {
+      const bytes = addFailureMetadata(record.bytes, this.pipelineId, stageId, error, attempts);
+      return new PipelineRecord(bytes, record.index);
+    }));
     return letters.flatMap((letter, i) => {
       const result = results[i];
       if (result?.kind !== "dead") return this.#keepsCopies ? [letter] : [];

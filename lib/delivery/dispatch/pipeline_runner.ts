@@ -7,14 +7,13 @@ import { sourceStagesFor } from "../routing/source_route.ts";
 import { positionsOf, type RecordWriter } from "../store/record_writer.ts";
 import type { StageTaps } from "../taps/stage_taps.ts";
 import { unlessAborted } from "../unless_aborted.ts";
-import { idAndKeyOf } from "../wire/record.ts";
+import { PipelineRecord } from "./pipeline_record.ts";
 import {
   type BatchPipeline,
   type BatchResult,
   BatchRun,
   type DeadLetter,
   type Entry,
-  type PipelineRecord,
   type PipelineStage,
   type SourceCounts,
 } from "./batch_run.ts";
@@ -379,7 +378,7 @@ export class PipelineRunner {
 
   /** Reads the records, and finds out where they enter the pipeline. */
   async #load(partition: Partition, slice: Slice): Promise<Entry[]> {
-    const positions = slice.parts.flatMap(positionsOf);
+    const positions = positionsOf(slice.parts);
     const payloads = await this.options.writer.read(positions);
     const entries: Entry[] = [];
     let index = 0;
@@ -388,8 +387,8 @@ export class PipelineRunner {
       const records: PipelineRecord[] = [];
       for (let i = from; i < to; i++, index++) {
         const bytes = payloads[index];
-        if (bytes !== undefined) records.push({ bytes, ...idAndKeyOf(bytes), index });
-        else damaged.push({ bytes: NO_BYTES, id: NO_BYTES, key: NO_BYTES, index });
+        if (bytes !== undefined) records.push(new PipelineRecord(bytes, index));
+        else damaged.push(new PipelineRecord(NO_BYTES, index));
       }
       const { stageId } = run.audience;
       if (stageId !== undefined) entries.push(this.#replayInto(stageId, records));

@@ -60,7 +60,7 @@ export class StageDelivery {
   }
 
   async run(): Promise<readonly StageResult[]> {
-    let pending = Array.from(this.records.keys());
+    let pending = this.records.map((_, i) => i);
     while (pending.length > 0) {
       const failed = await this.#send(pending);
       const lateSuccess = failed.length === 0 ? undefined : await this.#retry(failed);
@@ -100,7 +100,7 @@ export class StageDelivery {
     isIsolated: boolean,
   ): Promise<readonly ServiceResult[] | undefined> {
     const { calls, health } = this.stage;
-    const records = indexes.flatMap((i) => this.records[i] ?? []);
+    const records = indexes.map((i) => this.records[i] as StageRecord);
     try {
       const { getPermission } = this;
       return await calls.send(records, { isIsolated, ...(getPermission && { getPermission }) });

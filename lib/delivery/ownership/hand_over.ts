@@ -170,7 +170,7 @@ export class HandOver {
     part: RunPart | undefined,
     watermark: PendingWatermark | undefined,
   ): Promise<Uint8Array> {
-    const records = part === undefined ? [] : await this.#options.writer.read(positionsOf(part));
+    const records = part === undefined ? [] : await this.#options.writer.read(positionsOf([part]));
     const bytes = records.reduce((sum, record) => sum + (record?.length ?? 0) + 8, 64);
     const writer = new ProtobufWriter(bytes);
     // The owner rejects a damaged record, so that it doesn't hold up the others.

@@ -72,6 +72,7 @@ function createClient(
     ...options,
     "grpc.max_receive_message_length": limits.responseBytes,
     "grpc.max_send_message_length": -1,
+    "grpc-node.flow_control_window": limits.responseWindowBytes,
     "grpc.enable_channelz": 0,
     "grpc.enable_retries": 0,
     // Else a new client would reuse the connection that timed out.

@@ -1,6 +1,5 @@
 /** Assigns the results in a service's response to the records of the request. */
-import { Buffer } from "node:buffer";
-import { ConveyorError, DELIVERY_LIMITS, RECORD_LIMITS } from "../../base/mod.ts";
+import { ConveyorError, DELIVERY_LIMITS, equalBytes, RECORD_LIMITS } from "../../base/mod.ts";
 import { ProtobufWriter } from "../../protobuf/mod.ts";
 import { validateRecord } from "../wire/record.ts";
 import { decodeRecordId, recordIdKey } from "../wire/record_id.ts";
@@ -60,11 +59,12 @@ export function transformResults(
 }
 
 /** All failures are retryable: the protocol has no way to say that they are not. */
-function transformResult({ id, status, outputs, message }: TransformResult): ServiceResult {
+function transformResult(result: TransformResult): ServiceResult {
+  const { status, outputs, message } = result;
   switch (status) {
     case "success":
     case "split":
-      return outputs.length === 0 ? DONE : outputsResult(id, outputs);
+      return outputs.length === 0 ? DONE : outputsResult(result, outputs);
     case "filtered":
       return DONE;
     case "error":
@@ -79,7 +79,7 @@ function transformResult({ id, status, outputs, message }: TransformResult): Ser
 }
 
 /** Invalid outputs are permanent failures: the transform would return the same again. */
-export function outputsResult(inputId: Uint8Array, outputs: readonly Uint8Array[]): ServiceResult {
+export function outputsResult(input: SentRecord, outputs: readonly Uint8Array[]): ServiceResult {
   const { outputsPerRecord } = DELIVERY_LIMITS;
   if (outputs.length > outputsPerRecord) {
     return permanent(
@@ -87,7 +87,7 @@ export function outputsResult(inputId: Uint8Array, outputs: readonly Uint8Array[
         `${outputsPerRecord}`,
     );
   }
-  const records: Uint8Array[] = [];
+  const records = outputs.slice();
   for (const [i, output] of outputs.entries()) {
     const { recordBytes } = RECORD_LIMITS;
     if (output.length > recordBytes) {
@@ -95,7 +95,7 @@ export function outputsResult(inputId: Uint8Array, outputs: readonly Uint8Array[
       return permanent(`output_records[${i}]: ${message}`);
     }
     try {
-      records.push(validateRecord(output) ? output : withId(output, inputId));
+      if (!validateRecord(output)) records[i] = withId(output, input.id);
     } catch (error) {
       if (!(error instanceof ConveyorError)) throw error;
       return permanent(`output_records[${i}]: ${error.message}`);
@@ -191,7 +191,7 @@ function matchById<T extends SentRecord>(
 }
 
 function equalIds(a: Uint8Array, b: Uint8Array | undefined): boolean {
-  return b !== undefined && a.length === b.length && Buffer.compare(a, b) === 0;
+  return b !== undefined && equalBytes(a, b);
 }
 
 /** "" for a malformed id. */

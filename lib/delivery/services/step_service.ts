@@ -149,5 +149,5 @@ export class StepService implements StageService {
 
 function toServiceResult(result: StepResult, record: StageRecord | undefined): ServiceResult {
   if (result.kind !== "outputs" || record === undefined) return result as ServiceResult;
-  return outputsResult(record.id, result.records);
+  return outputsResult(record, result.records);
 }

@@ -94,7 +94,7 @@ export class RecordWriter {
     slice: Slice,
     { stageId, error }: { readonly stageId: string; readonly error: string },
   ): Promise<void> {
-    const payloads = await this.read(slice.parts.flatMap(positionsOf));
+    const payloads = await this.read(positionsOf(slice.parts));
     const deadLetters = payloads.map((bytes, index) => {
       return { record: { bytes: bytes ?? NO_BYTES, index }, stageId, error, attempts: 0 };
     });
@@ -106,7 +106,7 @@ export class RecordWriter {
     const removed: StateChange[] = [];
     log.removeWhile(({ run, from, to }) => run.finishedUntil(from, to), (part) => {
       this.#options.buffer.onRemoved(part);
-      for (const position of positionsOf(part)) removed.push({ position, state: 0 });
+      for (const position of positionsOf([part])) removed.push({ position, state: 0 });
     });
     return removed;
   }
@@ -145,7 +145,7 @@ export class RecordWriter {
     const removal: Removal = { stateChanges: [], removedDeadLetters: [] };
     const remove = (part: RunPart, isCounted: boolean) => {
       buffer.onRemoved(part, isCounted ? [] : part.run.audience.pipelineIds);
-      for (const position of positionsOf(part)) removal.stateChanges.push({ position, state: 0 });
+      for (const position of positionsOf([part])) removal.stateChanges.push({ position, state: 0 });
       const deadLetters = deadLetterIndex.take(partition, part);
       if (!isCounted) removal.removedDeadLetters.push(...deadLetters);
     };
@@ -161,7 +161,7 @@ export class RecordWriter {
     buffer.onRemoved(part, part.pipelineIds);
     partition.removeFirst(part);
     await this.write({
-      stateChanges: positionsOf(part).map((position) => ({ position, state: 0 })),
+      stateChanges: positionsOf([part]).map((position) => ({ position, state: 0 })),
       removedDeadLetters: deadLetterIndex.take(partition, part),
     });
   }
@@ -237,8 +237,12 @@ export class RecordWriter {
   }
 }
 
-export function positionsOf({ run, from, to }: RunPart): number[] {
-  return Array.from({ length: to - from }, (_, i) => run.positionOf(from + i));
+export function positionsOf(parts: readonly RunPart[]): number[] {
+  const positions: number[] = [];
+  for (const { run, from, to } of parts) {
+    for (let i = from; i < to; i++) positions.push(run.positionOf(i));
+  }
+  return positions;
 }
 
 function locate(parts: readonly RunPart[], index: number): { run: RunPart["run"]; at: number } {

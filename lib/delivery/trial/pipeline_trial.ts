@@ -13,7 +13,7 @@ import type { ServiceResult } from "../services/service_results.ts";
 import type { StageRecord, StageService } from "../services/stage_service.ts";
 import { StepService } from "../services/step_service.ts";
 import type { TappedResult } from "../taps/tap_event.ts";
-import { idAndKeyOf } from "../wire/record.ts";
+import { PipelineRecord } from "../dispatch/pipeline_record.ts";
 
 /** What a stage has made of a record, or of one of its outputs. */
 export type TrialStep = {
@@ -85,7 +85,7 @@ export class PipelineTrial {
       if (routed.kind !== "sent") return;
       for (const bytes of outputs) {
         for (const next of this.#routes.next(stageId, { bytes })) {
-          const item = { bytes, ...idAndKeyOf(bytes), index };
+          const item = new PipelineRecord(bytes, index);
           const items = inputs.get(next);
           if (items === undefined) inputs.set(next, [item]);
           else items.push(item);
@@ -96,7 +96,7 @@ export class PipelineTrial {
     for (const [index, bytes] of records.entries()) {
       const error = errorOf(bytes);
       const result: TappedResult = error === undefined ? { kind: "sent" } : { kind: "dead", error };
-      finish(sourceStage, { bytes, ...idAndKeyOf(bytes), index }, result);
+      finish(sourceStage, new PipelineRecord(bytes, index), result);
     }
     for (const { id, stageType } of this.#routes.stages) {
       const items = inputs.get(id) ?? [];

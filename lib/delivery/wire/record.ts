@@ -13,7 +13,7 @@ import { decodeRecordId } from "./record_id.ts";
 import { readTimestamp, writeTimestamp } from "./timestamp.ts";
 
 const { bytes: BYTES } = WIRE_TYPE;
-const [ID, METADATA] = [tagOf(1, BYTES), tagOf(5, BYTES)];
+const [ID, KEY, METADATA] = [tagOf(1, BYTES), tagOf(3, BYTES), tagOf(5, BYTES)];
 
 /**
  * Validates a whole record, so that every receiver can decode it. Returns whether it has an id. Throws
@@ -94,21 +94,20 @@ function* fieldsOf(message: Uint8Array): Generator<{ tag: number; bytes: Uint8Ar
   }
 }
 
-/** The encoded id and the key of a valid record; empty for none. */
-export function idAndKeyOf(record: Uint8Array): {
-  readonly id: Uint8Array;
-  readonly key: Uint8Array;
-} {
+/** The encoded id of a valid record; empty for none. */
+export function encodedIdOf(record: Uint8Array): Uint8Array {
   const reader = new ProtobufReader(record);
   const id = new MergedMessage();
+  while (reader.find(ID)) id.add(reader.delimited());
+  return id.bytes ?? NO_BYTES;
+}
+
+/** The key of a valid record; empty for none. */
+export function keyOf(record: Uint8Array): Uint8Array {
+  const reader = new ProtobufReader(record);
   let key = NO_BYTES;
-  while (!reader.isAtEnd) {
-    const tag = reader.tag();
-    if (tag === tagOf(1, BYTES)) id.add(reader.delimited());
-    else if (tag === tagOf(3, BYTES)) key = reader.delimited();
-    else reader.skip(tag);
-  }
-  return { id: id.bytes ?? NO_BYTES, key };
+  while (reader.find(KEY)) key = reader.delimited();
+  return key;
 }
 
 /** Decodes the fields that conditions can use. */

@@ -8,7 +8,7 @@ import {
   seededRng,
 } from "../../base/mod.ts";
 import { ProtobufWriter, tagOf, WIRE_TYPE } from "../../protobuf/mod.ts";
-import { idAndKeyOf } from "./record.ts";
+import { encodedIdOf } from "./record.ts";
 import { decodeBatch, type RecordBatch } from "./record_batch.ts";
 import { decodeRecordId, encodeRecordId } from "./record_id.ts";
 
@@ -130,7 +130,7 @@ Deno.test("a batch returns the same ids and bytes as its records", () => {
       assert.equal(from, next);
       next += count;
       for (let i = from; i < next; i++) {
-        const { id: idBytes } = idAndKeyOf(encoded[i] ?? Buffer.alloc(0));
+        const idBytes = encodedIdOf(encoded[i] ?? Buffer.alloc(0));
         const own = decodeRecordId(idBytes);
         assert.equal(own.sourceId, id?.sourceId);
         assert.equal(own.partition, id?.partition);

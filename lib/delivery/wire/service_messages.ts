@@ -92,11 +92,7 @@ export type TransformResult = {
 export function decodeProcessBatch(bytes: Uint8Array): TransformResult[] {
   const reader = new ProtobufReader(bytes);
   const results: TransformResult[] = [];
-  while (!reader.isAtEnd) {
-    const tag = reader.tag();
-    if (tag === tagOf(2, BYTES)) results.push(readTransformResult(reader));
-    else reader.skip(tag);
-  }
+  while (reader.find(tagOf(2, BYTES))) results.push(readTransformResult(reader));
   return results;
 }
 
@@ -174,11 +170,7 @@ function readWriteResult(reader: ProtobufReader): WriteResult {
 export function decodeFlush(bytes: Uint8Array): boolean {
   const reader = new ProtobufReader(bytes);
   let success = false;
-  while (!reader.isAtEnd) {
-    const tag = reader.tag();
-    if (tag === tagOf(1, VARINT)) success = reader.varint32() !== 0;
-    else reader.skip(tag);
-  }
+  while (reader.find(tagOf(1, VARINT))) success = reader.varint32() !== 0;
   return success;
 }
 

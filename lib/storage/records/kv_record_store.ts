@@ -242,13 +242,16 @@ export class KvRecordStore implements RecordStore {
   #changedStates(writes: readonly RecordWrite[]): Map<Block, Uint32Array> {
     const after = new Map<Block, Uint32Array>();
     for (const { stateChanges } of writes) {
+      let block: Block | undefined;
+      let states: Uint32Array | undefined;
       for (const { position, state } of stateChanges ?? []) {
-        const block = this.#blocks.get(blockIdOf(position));
-        if (block === undefined) continue;
-        const states = after.get(block) ?? block.states.slice();
+        if (block?.id !== blockIdOf(position)) {
+          block = this.#blocks.get(blockIdOf(position));
+          if (block !== undefined && !after.has(block)) after.set(block, block.states.slice());
+          states = block && after.get(block);
+        }
         // A finished item stays finished.
-        if (states[indexInBlock(position)] !== 0) states[indexInBlock(position)] = state;
-        after.set(block, states);
+        if (states?.[indexInBlock(position)]) states[indexInBlock(position)] = state;
       }
     }
     return after;
