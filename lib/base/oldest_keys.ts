@@ -5,20 +5,23 @@
  * microseconds for 100,000 entries.
  */
 export class OldestKeys<K> {
-  readonly #collection: { keys(): Iterator<K> };
-  #keys: Iterator<K>;
+  #keys: Iterator<K, undefined> | undefined;
 
-  constructor(collection: { keys(): Iterator<K> }) {
-    this.#collection = collection;
-    this.#keys = collection.keys();
-  }
+  constructor(private readonly collection: { keys(): Iterator<K, undefined> }) {}
 
   /** Returns the oldest key; undefined if there is none. The caller must delete it. */
   take(): K | undefined {
-    const { done, value } = this.#keys.next();
-    if (!done) return value;
-    this.#keys = this.#collection.keys();
-    const first = this.#keys.next();
-    return first.done ? undefined : first.value;
+    const next = this.#keys?.next();
+    if (next !== undefined && !next.done) return next.value;
+    this.#keys = this.collection.keys();
+    return this.#keys.next().value;
+  }
+
+  /**
+   * Call it after deleting any other key. In V8 an iterator that does not advance retains every earlier
+   * hash table of its collection, and with them the deleted values.
+   */
+  onDelete(): void {
+    this.#keys = undefined;
   }
 }

@@ -13,8 +13,10 @@ Deno.test("take returns the oldest key while others are added and deleted", () =
     const oldest = new OldestKeys(keys);
     for (const { type, key } of commands) {
       if (type === "add") keys.add(key);
-      else if (type === "delete") keys.delete(key);
-      else {
+      else if (type === "delete") {
+        keys.delete(key);
+        oldest.onDelete();
+      } else {
         const expected = [...keys][0];
         const taken = oldest.take();
         assert.equal(taken, expected);

@@ -29,6 +29,6 @@ export class KeyWindow {
   }
 
   delete(key: string): void {
-    this.#keys.delete(key);
+    if (this.#keys.delete(key)) this.#oldest.onDelete();
   }
 }

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import v8 from "node:v8";
-import { runInNewContext } from "node:vm";
+import { referencedBufferBytes } from "../../tests/support/garbage.ts";
 import { RaftLog } from "./log.ts";
 import { type Entry, type LogPosition, ORIGIN } from "./types.ts";
 
@@ -154,23 +153,16 @@ Deno.test("applied entries stay in memory up to a limit, unapplied ones always",
   assert.deepEqual(log.read(9, 100, BIG)?.map(({ term }) => term), [2]);
 });
 
-/** When V8 would do it by itself depends on all other tests. */
-function collectGarbage(): void {
-  v8.setFlagsFromString("--expose-gc");
-  runInNewContext("gc")();
-}
-
 Deno.test("evicted entries release their memory at once", () => {
   const log = emptyLog(MIB);
-  const before = Deno.memoryUsage().external;
+  const before = referencedBufferBytes();
   for (let index = 1; index <= 500; index++) {
     log.append([entry(index, 1, MIB)]);
     log.persistedIndex = index;
     log.commitIndex = index;
     log.takeEntriesToApply();
   }
-  collectGarbage();
-  const grown = Deno.memoryUsage().external - before;
+  const grown = referencedBufferBytes() - before;
   assert.ok(grown < 250 * MIB, `${grown} bytes are still referenced`);
 });
 

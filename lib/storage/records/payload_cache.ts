@@ -19,11 +19,16 @@ export class PayloadCache {
     while (this.#bytes > this.maxBytes) {
       const oldest = this.#oldest.take();
       if (oldest === undefined) return;
-      this.delete(oldest);
+      this.#remove(oldest);
     }
   }
 
   delete(block: number): void {
+    if (this.#blocks.has(block)) this.#oldest.onDelete();
+    this.#remove(block);
+  }
+
+  #remove(block: number): void {
     const parts = this.#blocks.get(block);
     if (parts === undefined) return;
     this.#blocks.delete(block);
