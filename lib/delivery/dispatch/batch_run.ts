@@ -121,29 +121,26 @@ export class BatchRun {
     const getPermission = () => this.pipeline.getPermission(this.partition, this.slice);
     const results = await runner.deliver(records, getPermission, this.#isReplay);
     if (this.pipeline.taps.isOpen) tapStage(this.pipeline, this, stageId, records, results);
-    const outputs: PipelineRecord[] = [];
     const dead: DeadLetter[] = [];
-    const isConditional = this.pipeline.routes.unconditionalNext(stageId) === undefined;
-    for (let i = 0; i < results.length; i++) {
-      const record = records[i];
-      const result = results[i];
-      if (record === undefined || result === undefined) continue;
-      const { index } = record;
+    const outputs: PipelineRecord[] = [];
+    const unrouted: { input: PipelineRecord; outputs: PipelineRecord[] }[] = [];
+    const targets = this.pipeline.routes.unconditionalNext(stageId);
+    results.forEach((result, i) => {
+      const record = records[i] as PipelineRecord;
       if (result.kind === "dead") dead.push({ record, stageId, ...result });
-      else if (result.kind === "done") {
-        if (isSink) this.#setOutcome(index, STATUS.delivered);
-      } else if (isConditional) {
-        const made = result.records.map((bytes) => new PipelineRecord(bytes, index));
-        await this.#route(stageId, made, record, dead);
-      } else for (const bytes of result.records) outputs.push(new PipelineRecord(bytes, index));
-    }
+      else if (result.kind === "outputs") {
+        for (const bytes of result.records) outputs.push(new PipelineRecord(bytes, record.index));
+        if (targets === undefined) unrouted.push({ input: record, outputs: outputs.splice(0) });
+      } else if (isSink) this.#setOutcome(record.index, STATUS.delivered);
+    });
+    for (const { input, outputs } of unrouted) await this.#route(stageId, outputs, input, dead);
     if (outputs.length > 0) {
-      for (const next of this.pipeline.routes.unconditionalNext(stageId) ?? []) {
+      for (const next of targets ?? []) {
         this.#add(next, outputs);
         count(runner.sentCounts, next, outputs.length);
       }
     }
-    await this.#addDeadLetters(dead);
+    await this.#addDeadLetters(dead.sort((a, b) => a.record.index - b.record.index));
   }
 
   /** Evaluates conditions. If one fails, `input` becomes a dead letter and none of `outputs` goes on. */

@@ -88,7 +88,8 @@ export function outputsResult(input: SentRecord, outputs: readonly Uint8Array[])
     );
   }
   const records = outputs.slice();
-  for (const [i, output] of outputs.entries()) {
+  for (let i = 0; i < outputs.length; i++) {
+    const output = outputs[i] as Uint8Array;
     const { recordBytes } = RECORD_LIMITS;
     if (output.length > recordBytes) {
       const message = `is ${output.length} bytes, the limit is ${recordBytes}`;

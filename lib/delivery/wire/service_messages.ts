@@ -98,7 +98,7 @@ export function decodeProcessBatch(bytes: Uint8Array): TransformResult[] {
 
 function readTransformResult(reader: ProtobufReader): TransformResult {
   const outerEnd = reader.enter();
-  const outputs: Uint8Array[] = [];
+  let outputs: Uint8Array[] | undefined;
   const id = new MergedMessage();
   let status = 0;
   let message = NO_BYTES;
@@ -106,7 +106,7 @@ function readTransformResult(reader: ProtobufReader): TransformResult {
     const tag = reader.tag();
     if (tag === tagOf(1, BYTES)) id.add(reader.delimited());
     else if (tag === tagOf(2, VARINT)) status = reader.varint32();
-    else if (tag === tagOf(3, BYTES)) outputs.push(reader.delimited());
+    else if (tag === tagOf(3, BYTES)) outputs = append(outputs, reader.delimited());
     else if (tag === tagOf(4, BYTES)) message = reader.delimited();
     else reader.skip(tag);
   }
@@ -114,9 +114,15 @@ function readTransformResult(reader: ProtobufReader): TransformResult {
   return {
     id: id.bytes ?? NO_BYTES,
     status: TRANSFORM_STATUSES[status] ?? "unspecified",
-    outputs,
+    outputs: outputs ?? [],
     message: toDisplayString(message),
   };
+}
+
+/** Most lists have one member, but V8 allocates space for 17 at the first `push`. */
+function append<T>(list: T[] | undefined, member: T): T[] {
+  list?.push(member);
+  return list ?? [member];
 }
 
 const WRITE_STATUSES = ["unspecified", "success", "partial", "failed", "pending"] as const;
