@@ -10,6 +10,7 @@ export * from "./errors.ts";
 export * from "./ids.ts";
 export { toLeaseTtl } from "./lease_ttl.ts";
 export * from "./limits/mod.ts";
+export { HEALTH_PROBE_SETTINGS, HTTP2_PREFACE } from "./http2.ts";
 export { OldestKeys } from "./oldest_keys.ts";
 export { PROTO_DIR } from "./proto_dir.ts";
 export { Queue } from "./queue.ts";

@@ -5,14 +5,19 @@
  */
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
-import { CLI_LIMITS, concatBytes, type Timers } from "../base/mod.ts";
+import {
+  CLI_LIMITS,
+  concatBytes,
+  HEALTH_PROBE_SETTINGS,
+  HTTP2_PREFACE,
+  type Timers,
+} from "../base/mod.ts";
 import type { Address } from "../config/mod.ts";
 import type { ClientCertificates } from "./connection.ts";
 
 const FRAME = { data: 0, headers: 1, reset: 3, settings: 4, goAway: 7 } as const;
 const FLAG = { ack: 1, endStream: 1, endHeaders: 4, padded: 8 } as const;
 const FRAME_HEAD = 9;
-const PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 const PATH = "/grpc.health.v1.Health/Check";
 /** HealthCheckResponse: the tag of its only field, `status`, and the value SERVING. */
 const [STATUS_TAG, SERVING] = [0x08, 1];
@@ -58,8 +63,8 @@ export function checkHealth(
 
 function encodeRequest(address: Address): Uint8Array {
   return concatBytes([
-    encoder.encode(PREFACE),
-    frame(FRAME.settings, 0, 0, new Uint8Array()),
+    HTTP2_PREFACE,
+    HEALTH_PROBE_SETTINGS,
     frame(FRAME.headers, FLAG.endHeaders, 1, encodeHeaders(address)),
     frame(FRAME.data, FLAG.endStream, 1, EMPTY_MESSAGE),
   ]);

@@ -32,6 +32,7 @@ import { LocalCalls } from "./rpc/local_calls.ts";
 import { AnonymousBudget } from "./rpc/server/anonymous_budget.ts";
 import { ConnectionListener } from "./rpc/server/listener.ts";
 import { OpenStreams } from "./rpc/streams.ts";
+import { SessionStarter } from "./rpc/server/session_starter.ts";
 import { UnreadBudget } from "./rpc/server/unread_budget.ts";
 
 export type GrpcSettings = {
@@ -139,10 +140,15 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
       REQUEST_LIMITS.heartbeatIntervalDefaultMs,
   });
   const connections = server.createConnectionInjector(ServerCredentials.createInsecure());
+  const sessions = new SessionStarter({
+    timers,
+    startSession: (socket) => connections.injectConnection(socket),
+    isServing: () => health.isServing,
+  });
   const listener = await ConnectionListener.listen(
     listenAddr,
     timers,
-    (socket) => connections.injectConnection(socket),
+    (socket) => sessions.accept(socket),
     (error) => logger.error("cannot accept a connection", { error }),
     settings.maxConnections,
     access?.tls,
@@ -163,6 +169,7 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
       stopRevalidation();
       health.setServing(false);
       const closed = listener.close();
+      sessions.close();
       streams.endAll(new ConveyorError("unavailable", "the node is stopping"));
       connections.drain(graceMs);
       const cancels = [

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
+import { status as Code } from "@grpc/grpc-js";
 import { eventually } from "../../../tests/support/eventually.ts";
 import {
   collectPayloads,
+  GrpcError,
   mapPayloads,
   UserService,
   type Writer,
@@ -61,5 +63,18 @@ Deno.test("a refused record is reported at its first failure, not after its retr
     await eventually("the error is shown", () => lastError() !== undefined);
     assert.equal(lastError(), "no such column");
     assert.deepEqual([pipeline.deadLetters(), pipeline.node.ledger.waiting], [[], 1]);
+  });
+});
+
+Deno.test("a service that answers UNAVAILABLE is probed on one connection", async () => {
+  const peers: string[] = [];
+  const sink = await UserService.sink((_, peer) => {
+    if (peers.push(peer) < 5) throw new GrpcError(Code.UNAVAILABLE, "the database is away");
+    return { status: "WRITE_STATUS_SUCCESS" };
+  });
+  await TestPipeline.run([["src", "sink"]], { services: { sink } }, async ({ node }) => {
+    await node.push(sequences(1, 1));
+    await eventually("the record is committed", () => node.committedOffset() === 1n);
+    assert.equal(new Set(peers).size, 1);
   });
 });

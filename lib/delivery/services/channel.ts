@@ -77,7 +77,8 @@ export class Channel {
   #handleFailure({ code, isDeadConnection }: ServiceCallError): void {
     this.#backoff.onFailure();
     // grpc-js has a backoff of its own before it reconnects, which would add to this one.
-    const isUnused = code === Code.UNAVAILABLE && this.#openCalls === 1;
+    const isUnused = code === Code.UNAVAILABLE && this.#openCalls === 1 &&
+      !this.#connection?.isConnected;
     if (isDeadConnection || isUnused) this.close();
     if (code !== Code.DEADLINE_EXCEEDED) return;
     // A connection whose packets were dropped takes seconds to recover; a new one works at once.

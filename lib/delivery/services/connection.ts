@@ -1,5 +1,11 @@
 import { Buffer } from "node:buffer";
-import { Client, Metadata, type ServiceError, status as Code } from "@grpc/grpc-js";
+import {
+  Client,
+  connectivityState,
+  Metadata,
+  type ServiceError,
+  status as Code,
+} from "@grpc/grpc-js";
 import type { DeliveryLimits, Endpoint } from "../../base/mod.ts";
 import { systemClock } from "../../base/system.ts";
 import { type ServiceSecurity, serviceSecurity } from "../../credentials/channel.ts";
@@ -7,6 +13,7 @@ import { ServiceCallError } from "./service_call_error.ts";
 
 /** Carries unary calls to one service. */
 export interface ServiceConnection {
+  readonly isConnected?: boolean;
   /** Returns the encoded response. Fails with an error whose `code` is a gRPC status. */
   call(path: string, request: Buffer, signal: AbortSignal): Promise<Buffer>;
   close(): void;
@@ -29,6 +36,10 @@ class GrpcConnection implements ServiceConnection {
 
   constructor(endpoint: Endpoint, private readonly options: GrpcConnectionOptions) {
     this.#client = createClient(endpoint, options);
+  }
+
+  get isConnected(): boolean {
+    return this.#client.getChannel().getConnectivityState(false) === connectivityState.READY;
   }
 
   call(path: string, request: Buffer, signal: AbortSignal): Promise<Buffer> {

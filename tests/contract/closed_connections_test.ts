@@ -1,0 +1,104 @@
+// What a connection to the gRPC port leaves behind. Deno frees neither sockets nor HTTP/2 sessions by itself.
+
+import "../../lib/transport/tcp/patch_socket_close.ts";
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import * as http2 from "node:http2";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { GRPC_LIMITS, HTTP2_PREFACE } from "../../lib/base/mod.ts";
+import { checkHealth } from "../../lib/cli/health_probe.ts";
+import { SessionStarter } from "../../lib/grpc/rpc/server/session_starter.ts";
+import { eventually } from "../support/eventually.ts";
+import { untilFreed } from "../support/garbage.ts";
+import { VirtualTime } from "../support/virtual_time.ts";
+
+const HOST = "127.0.0.1";
+
+class TestServer {
+  readonly time = new VirtualTime();
+  readonly sockets: WeakRef<Socket>[] = [];
+  sessionCount = 0;
+  isServing = true;
+  readonly #http2 = http2.createServer((_, response) => response.end())
+    .on("session", () => this.sessionCount++);
+  readonly starter = new SessionStarter({
+    timers: this.time,
+    startSession: (socket) => this.#http2.emit("connection", socket),
+    isServing: () => this.isServing,
+  });
+  readonly #server = createServer((socket) => {
+    this.sockets.push(new WeakRef(socket));
+    this.starter.accept(socket);
+  });
+
+  static async start(): Promise<TestServer> {
+    const server = new TestServer();
+    await once(server.#server.listen(0, HOST), "listening");
+    return server;
+  }
+
+  get port(): number {
+    return (this.#server.address() as AddressInfo).port;
+  }
+
+  /** Returns both ends of a new connection. */
+  async connect(): Promise<readonly [client: Socket, accepted: Socket]> {
+    const client = connect(this.port, HOST).on("error", () => {}).resume();
+    const [accepted] = await once(this.#server, "connection");
+    return [client, accepted];
+  }
+
+  [Symbol.dispose](): void {
+    this.#server.close();
+  }
+}
+
+Deno.test("TCP checks and garbage get no session, and their sockets are freed", async () => {
+  using server = await TestServer.start();
+  for (let i = 0; i < 20; i++) {
+    const [client] = await server.connect();
+    if (i % 2 === 0) client.end();
+    else client.write("GET / HTTP/1.1\r\n");
+  }
+  await untilFreed("the sockets", server.sockets);
+  assert.equal(server.sessionCount, 0);
+});
+
+Deno.test("the socket of a closed session is freed", async () => {
+  using server = await TestServer.start();
+  for (let i = 0; i < 20; i++) {
+    const session = http2.connect(`http://${HOST}:${server.port}`);
+    await once(session.request().end().resume(), "end");
+    session.close();
+  }
+  await untilFreed("the sockets", server.sockets);
+});
+
+Deno.test("the health command gets no session while the node is serving", async () => {
+  using server = await TestServer.start();
+  const { port, time } = server;
+  const check = () => checkHealth({ host: HOST, port, hostPort: `${HOST}:${port}` }, time);
+  assert.deepEqual([await check(), server.sessionCount], [undefined, 0]);
+  server.isServing = false;
+  assert.deepEqual([await check(), server.sessionCount], ["not serving", 1]);
+});
+
+Deno.test("a preface can arrive in parts, within its time limit", async () => {
+  using server = await TestServer.start();
+  const [[slow, served], [, silent]] = [await server.connect(), await server.connect()];
+  slow.write(HTTP2_PREFACE.subarray(0, -1));
+  await once(served, "data");
+  await server.time.advance(GRPC_LIMITS.prefaceMs - 1);
+  slow.write(HTTP2_PREFACE.subarray(-1));
+  await eventually("the session has started", () => server.sessionCount === 1);
+  await server.time.advance(1);
+  assert.deepEqual([served.destroyed, silent.destroyed], [false, true]);
+  slow.destroy();
+});
+
+Deno.test("a silent client does not delay a stop", async () => {
+  using server = await TestServer.start();
+  const [, accepted] = await server.connect();
+  server.starter.close();
+  assert.ok(accepted.destroyed);
+});
