@@ -7,6 +7,7 @@ import { randomHex, systemClock, systemTimers } from "./base/system.ts";
 import type { Config } from "./config/mod.ts";
 import {
   type Certificates,
+  HandshakeThrottle,
   openNodeCredentials,
   type Reloaded,
   type TlsServerOptions,
@@ -59,6 +60,7 @@ export function openNodeAccess(
     clock: systemClock,
     intervalMs: HANDSHAKE_LOG_INTERVAL_MS,
   });
+  const throttle = new HandshakeThrottle(system);
   const tlsServer = (
     port: string,
     certificates: Reloaded<Certificates> | undefined,
@@ -67,12 +69,13 @@ export function openNodeAccess(
     certificates && {
       ...options,
       certificates,
+      throttle,
       timers: systemTimers,
       onFailure: (reason, address) =>
         handshakeLogger.info(`${port}: TLS handshake failed`, { from: address, reason }),
     };
   const plainOrTls = tls.raft?.ca !== undefined && credentials.tls.raft !== undefined
-    ? tlsSockets(credentials.tls.raft, systemTimers)
+    ? tlsSockets(credentials.tls.raft, systemTimers, throttle)
     : plainSockets;
   const openness = security.openAddresses.map((address) =>
     `everyone who can reach ${address} has full access (--insecure)`

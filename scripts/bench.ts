@@ -6,6 +6,7 @@ import { backup } from "./bench/backup.ts";
 import { type Bench, type BenchOptions, formatTable } from "./bench/bench.ts";
 import { delivery } from "./bench/delivery.ts";
 import { failover } from "./bench/failover.ts";
+import { flood } from "./bench/flood.ts";
 import { idle } from "./bench/idle.ts";
 import { largeState } from "./bench/large_state.ts";
 import { records } from "./bench/records.ts";
@@ -28,6 +29,7 @@ const BENCHES: readonly Bench[] = [
   delivery,
   steps,
   tls,
+  flood,
   webPage,
 ];
 

@@ -8,6 +8,7 @@
  * Never: decides what an identified client may do; `auth/` does.
  */
 export { type CertificateFiles, type Certificates, openCertificates } from "./certificates.ts";
+export { HandshakeThrottle } from "./handshake_throttle.ts";
 export { type NodeCredentials, openNodeCredentials } from "./node_credentials.ts";
 export type { Reloaded, ReloadOptions } from "./reloaded.ts";
 export {

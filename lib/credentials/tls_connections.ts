@@ -1,21 +1,19 @@
 /** TLS on both sides of a connection. */
 import { isIP, Socket } from "node:net";
 import { connect, createServer, type Server, type TlsOptions, type TLSSocket } from "node:tls";
-import { type Timers, TLS_LIMITS } from "../base/mod.ts";
+import { TLS_LIMITS } from "../base/mod.ts";
 import type { Certificates } from "./certificates.ts";
+import { type HandshakeOptions, PendingHandshake } from "./pending_handshake.ts";
 import type { Reloaded } from "./reloaded.ts";
 
 const MIN_VERSION = "TLSv1.2";
 
-export type TlsServerOptions = {
+export type TlsServerOptions = HandshakeOptions & {
   readonly certificates: Reloaded<Certificates>;
   /** Application protocols, such as `h2`. */
   readonly protocols: readonly string[];
   /** Whether clients without a certificate of the CA are rejected. Without a CA none is requested. */
   readonly requiresCertificate: boolean;
-  readonly timers: Timers;
-  /** A handshake failed; `address` is that of the client. Anyone can cause this. */
-  readonly onFailure: (reason: string, address: string) => void;
 };
 
 export function tlsServerOptions(options: TlsServerOptions): TlsOptions {
@@ -23,7 +21,8 @@ export function tlsServerOptions(options: TlsServerOptions): TlsOptions {
     ...contextOf(options),
     ALPNProtocols: [...options.protocols],
     rejectUnauthorized: options.requiresCertificate,
-    handshakeTimeout: TLS_LIMITS.handshakeMs,
+    // Off: Deno's timer retains closed connections. `PendingHandshake` has its own.
+    handshakeTimeout: -1,
   };
 }
 
@@ -40,28 +39,35 @@ function contextOf({ certificates: { current: { cert, key, ca } } }: TlsServerOp
 /** Uses new certificates for new connections, and closes connections without a handshake. */
 export function superviseTls(server: Server, options: TlsServerOptions): void {
   options.certificates.onChange(() => server.setSecureContext(contextOf(options)));
-  limitHandshakes(server);
   collectClosedConnections(server);
-  server.on("tlsClientError", (error, socket) => {
-    // Only the connection below TLS still has the address.
-    const address = tcpSocketOf(socket).remoteAddress;
-    // Deno does not close the connection.
-    socket.destroy();
-    options.onFailure(error.message, address ?? "unknown");
-  });
+  limitHandshakes(server, options);
 }
 
-/** Clients finish their handshake quickly, so the oldest one is the least likely to be a client. */
-function limitHandshakes(server: Server): void {
-  const pending = new Set<Socket>();
-  server.on("secureConnection", (socket) => pending.delete(tcpSocketOf(socket)));
+function limitHandshakes(server: Server, options: HandshakeOptions): void {
+  const pending = new Map<Socket, PendingHandshake>();
+  // The listeners so far start TLS.
+  const listeners = server.listeners("connection");
+  server.removeAllListeners("connection");
   server.on("connection", (socket: Socket) => {
-    pending.add(socket);
+    const startTls = () => listeners.forEach((listener) => listener.call(server, socket));
+    pending.set(socket, new PendingHandshake(socket, startTls, options));
     socket.once("close", () => pending.delete(socket));
-    const [oldest = socket] = pending;
-    if (pending.size <= TLS_LIMITS.pendingHandshakes) return;
-    pending.delete(oldest);
-    oldest.destroy();
+    // Clients finish their handshake quickly, so the oldest one is the least likely to be a client.
+    for (const [oldest, handshake] of pending) {
+      if (pending.size <= TLS_LIMITS.pendingHandshakes) break;
+      pending.delete(oldest);
+      handshake.fail(`limit of ${TLS_LIMITS.pendingHandshakes} unfinished handshakes reached`);
+    }
+  });
+  server.prependListener("secureConnection", (socket) => {
+    pending.get(tcpSocketOf(socket))?.succeed();
+    pending.delete(tcpSocketOf(socket));
+  });
+  server.prependListener("tlsClientError", (error, socket) => {
+    const handshake = pending.get(tcpSocketOf(socket));
+    // Deno does not close the connection.
+    socket.destroy();
+    handshake?.fail(error.message);
   });
 }
 

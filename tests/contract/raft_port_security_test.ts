@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { connect as connectTls } from "node:tls";
 import { concatBytes, type Incarnation, nodeId } from "../../lib/base/mod.ts";
-import { systemTimers } from "../../lib/base/system.ts";
+import { systemClock, systemTimers } from "../../lib/base/system.ts";
+import { HandshakeThrottle } from "../../lib/credentials/mod.ts";
 import {
   type Introduction,
   plainSockets,
@@ -20,6 +21,7 @@ import {
   TransportNodes,
 } from "../support/network/transports.ts";
 
+const throttle = new HandshakeThrottle({ clock: systemClock, timers: systemTimers });
 const SECRET = "the secret of the cluster";
 const PLAYED = { id: nodeId(2), incarnation: "inc-2" as Incarnation };
 const INTRODUCTION: Introduction = {
@@ -132,10 +134,13 @@ Deno.test("with TLS, only the certificate of a node opens the port", () =>
     );
     own.stop();
     others.stop();
-    await withNode(tlsSockets(own, systemTimers), async (node) => {
+    await withNode(tlsSockets(own, systemTimers, throttle), async (node) => {
       const { address } = node.port;
       assert.notEqual(await introduce(plainSockets, address), "");
-      assert.match(await introduce(tlsSockets(others, systemTimers), address), /certificate/);
+      assert.match(
+        await introduce(tlsSockets(others, systemTimers, throttle), address),
+        /certificate/,
+      );
       const hello = helloTo(node, PLAYED);
       assert.ok(hello.purpose?.type === "member");
       // The name in the client's certificate as its address, and a guess of the incarnation.

@@ -1,11 +1,13 @@
 // Runs the contract of transports for TCP and for memory.
 
-import { systemTimers } from "../../lib/base/system.ts";
+import { systemClock, systemTimers } from "../../lib/base/system.ts";
+import { HandshakeThrottle } from "../../lib/credentials/mod.ts";
 import { plainSockets, secretSockets, type Sockets, tlsSockets } from "../../lib/transport/mod.ts";
 import { openTestCertificates, TestAuthority } from "../support/certificates.ts";
 import { memoryTransports, tcpTransports } from "../support/network/transports.ts";
 import { testTransport } from "./transport_contract.ts";
 
+const throttle = new HandshakeThrottle({ clock: systemClock, timers: systemTimers });
 const dir = await Deno.makeTempDir({ prefix: "conveyor-certificates-" });
 const certificates = openTestCertificates(await (await TestAuthority.create(dir)).node("node-1"));
 await Deno.remove(dir, { recursive: true });
@@ -19,5 +21,5 @@ testTransport(
   "TCP with a secret",
   withSockets(secretSockets(plainSockets, "secret", systemTimers)),
 );
-testTransport("TLS", withSockets(tlsSockets(certificates, systemTimers)));
+testTransport("TLS", withSockets(tlsSockets(certificates, systemTimers, throttle)));
 testTransport("memory", memoryTransports);

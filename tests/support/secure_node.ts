@@ -49,6 +49,12 @@ export class SecureNode {
     return new SecureNode(process, dir, authority, client, String(grpc), String(http));
   }
 
+  /** The gRPC, HTTP and Raft ports. */
+  async ports(): Promise<number[]> {
+    const { grpc, http, raft } = await this.process.event("serving");
+    return [grpc, http, raft].map((address) => Number(String(address).split(":").at(-1)));
+  }
+
   /** Opens a connection. The caller closes it. */
   connect(files: CertificatePaths = this.client): GrpcClient {
     return new GrpcClient(this.grpcAddress, clientSecurity("127.0.0.1", files));

@@ -1,4 +1,4 @@
-import { MIB } from "./units.ts";
+import { KIB, MIB } from "./units.ts";
 
 /** Limits of TLS connections, and of the files that configure them. */
 export const TLS_LIMITS = {
@@ -8,7 +8,16 @@ export const TLS_LIMITS = {
   handshakeMs: 5_000,
   /** Unfinished handshakes per port; above it the oldest of them is closed. */
   pendingHandshakes: 1_000,
-  /** Connections of one port after which the memory of closed ones is freed. */
+  /** Bytes that a client can send before its handshake starts: two TLS records. */
+  helloBytes: 32 * KIB,
+  /** Failed handshakes on all ports within `floodWindowMs` that are a flood. */
+  floodFailures: 50,
+  floodWindowMs: 1_000,
+  /** Pause between two handshakes of unknown clients during a flood. */
+  floodPauseMs: 1,
+  /** Clients whose successful handshake is remembered. */
+  knownClients: 10_000,
+  /** TLS connections of one port after which the memory of closed ones is freed. */
   connectionsPerCollection: 500,
   /** An allocation of this size makes V8 start a garbage collection. */
   collectionTriggerBytes: 128 * MIB,

@@ -1,10 +1,20 @@
 import { checkServerIdentity, TLSSocket } from "node:tls";
 import type { Timers } from "../../base/mod.ts";
-import { acceptTls, type Certificates, connectTls, type Reloaded } from "../../credentials/mod.ts";
+import {
+  acceptTls,
+  type Certificates,
+  connectTls,
+  type HandshakeThrottle,
+  type Reloaded,
+} from "../../credentials/mod.ts";
 import { plainSockets, type Sockets } from "./sockets.ts";
 
 /** TLS in which both sides need a certificate of the same CA, valid for their own address. */
-export function tlsSockets(certificates: Reloaded<Certificates>, timers: Timers): Sockets {
+export function tlsSockets(
+  certificates: Reloaded<Certificates>,
+  timers: Timers,
+  throttle: HandshakeThrottle,
+): Sockets {
   return {
     listen(at, accept, failed) {
       const secure = acceptTls({
@@ -12,6 +22,7 @@ export function tlsSockets(certificates: Reloaded<Certificates>, timers: Timers)
         protocols: [],
         requiresCertificate: true,
         timers,
+        throttle,
         onFailure: (reason, address) => failed(new Error(`${address}: TLS failed: ${reason}`)),
       }, (socket) => accept(socket.setNoDelay()));
       return plainSockets.listen(at, secure, failed);
