@@ -55,6 +55,7 @@ export class BatchRun {
   readonly #deadLetters: DeadLetter[] = [];
   readonly #turns = new Map<string, Turn>();
   readonly #isReplay: boolean;
+  readonly #getPermission = () => this.pipeline.getPermission(this.partition, this.slice);
 
   /** Takes its turn in every stage, so batches must be created in order. */
   constructor(
@@ -102,8 +103,13 @@ export class BatchRun {
   ): Promise<void> {
     if (upstream.length > 0) await Promise.all(upstream);
     const turn = this.#turns.get(id);
-    if (turn?.previous !== undefined) await turn.previous;
     const records = this.#inputs.get(id);
+    if (turn?.previous !== undefined) {
+      const queued = { records: records ?? [], getPermission: this.#getPermission };
+      stage.runner.queuedBatches.add(queued);
+      await turn.previous;
+      stage.runner.queuedBatches.delete(queued);
+    }
     if (records !== undefined) {
       this.#inputs.delete(id);
       // Several upstream stages can send records.
@@ -118,8 +124,7 @@ export class BatchRun {
     { runner, isSink }: PipelineStage,
     records: readonly PipelineRecord[],
   ): Promise<void> {
-    const getPermission = () => this.pipeline.getPermission(this.partition, this.slice);
-    const results = await runner.deliver(records, getPermission, this.#isReplay);
+    const results = await runner.deliver(records, this.#getPermission, this.#isReplay);
     if (this.pipeline.taps.isOpen) tapStage(this.pipeline, this, stageId, records, results);
     const dead: DeadLetter[] = [];
     const outputs: PipelineRecord[] = [];

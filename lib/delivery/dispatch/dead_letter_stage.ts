@@ -37,10 +37,13 @@ export class DeadLetterStage {
   async send(letters: readonly DeadLetter[]): Promise<readonly DeadLetter[]> {
     const runner = this.#runner;
     if (runner === undefined) return letters;
-    const results = await runner.deliver(letters.map(({ record, stageId, error, attempts }) => {
+    const records = letters.map(({ record, stageId, error, attempts }) => {
       const bytes = addFailureMetadata(record.bytes, this.pipelineId, stageId, error, attempts);
       return new PipelineRecord(bytes, record.index);
-    }));
+    });
+    // As in a replay, several failures in a row are no outage: these records have failed before.
+    const isReplay = true;
+    const results = await runner.deliver(records, undefined, isReplay);
     return letters.flatMap((letter, i) => {
       const result = results[i];
       if (result?.kind !== "dead") return this.#keepsCopies ? [letter] : [];

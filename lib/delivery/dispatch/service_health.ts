@@ -4,6 +4,7 @@ import type { Blockage } from "./stage_calls.ts";
 /** Tracks whether the services of a stage, which can be reached, also answer about records. */
 export class ServiceHealth {
   #verdictCount = 0;
+  #brokenCount = 0;
   #outage: Blockage | undefined;
 
   constructor(private readonly clock: Clock) {}
@@ -13,6 +14,11 @@ export class ServiceHealth {
     return this.#verdictCount;
   }
 
+  /** Different records that have broken the services since the last verdict. */
+  get brokenCount(): number {
+    return this.#brokenCount;
+  }
+
   /** Set while the services break on every record. */
   get outage(): Blockage | undefined {
     return this.#outage;
@@ -20,7 +26,12 @@ export class ServiceHealth {
 
   onVerdict(): void {
     this.#verdictCount++;
+    this.#brokenCount = 0;
     this.#outage = undefined;
+  }
+
+  onBrokenRecord(): void {
+    this.#brokenCount++;
   }
 
   onOutage(error: string): void {

@@ -1,12 +1,12 @@
-import type { Clock, DeliveryLimits, Rng, Timers } from "../../base/mod.ts";
+import type { Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { backoffDelay } from "../../buffer/mod.ts";
 import { ServiceCallError } from "../services/service_call_error.ts";
 import type { ServiceResult } from "../services/service_results.ts";
 import type { StageRecord } from "../services/stage_service.ts";
+import { LookAhead, type LookAheadStage } from "./look_ahead.ts";
 import type { RetryPolicy } from "./retry_policy.ts";
-import type { ServiceHealth } from "./service_health.ts";
-import type { SendPermission, StageCalls } from "./stage_calls.ts";
+import type { SendPermission } from "./stage_calls.ts";
 
 /** What a stage has made of a record. */
 export type StageResult =
@@ -16,15 +16,10 @@ export type StageResult =
   | { readonly kind: "dead"; readonly error: string; readonly attempts: number };
 
 /** What a delivery needs of its stage. */
-export interface DeliveryStage {
-  readonly calls: StageCalls;
-  readonly health: ServiceHealth;
+export interface DeliveryStage extends LookAheadStage {
   readonly retryPolicy: RetryPolicy;
   readonly isOrdered: boolean;
-  readonly clock: Clock;
   readonly timers: Timers;
-  readonly rng: Rng;
-  readonly limits: DeliveryLimits;
   readonly signal: AbortSignal;
   onSuccess(): void;
   /** A service has refused a record. */
@@ -137,21 +132,26 @@ export class StageDelivery {
 
   /** Adds a record that broke the service. Returns whether so many in a row have that it is an outage. */
   #addToStreak(index: number): boolean {
-    const { health: { verdictCount }, limits } = this.stage;
+    const { health, limits } = this.stage;
+    const { verdictCount } = health;
     // Dead letters are expected to fail again.
     if (this.isReplay) return false;
     if (this.#streak.verdictCount !== verdictCount) {
       this.#streak = { verdictCount, indexes: new Set() };
     }
     const { indexes } = this.#streak;
-    if (!this.#attempts.has(index)) indexes.add(index);
-    return indexes.has(index) && indexes.size >= limits.brokenRecordsInARow;
+    if (!this.#attempts.has(index)) {
+      indexes.add(index);
+      health.onBrokenRecord();
+    }
+    return indexes.has(index) && health.brokenCount >= limits.brokenRecordsInARow;
   }
 
   /** Retries with backoff until every record has a result. Returns the first that succeeded. */
   async #retry(failed: readonly number[]): Promise<number | undefined> {
     const { timers, rng, signal, health, limits } = this.stage;
     const { backoff } = this.stage.retryPolicy;
+    const lookAhead = new LookAhead(this.stage);
     let lateSuccess: number | undefined;
     for (let pending = failed; pending.length > 0;) {
       const attempts = pending.reduce((most, i) => Math.max(most, this.#attempts.get(i) ?? 1), 1);
@@ -164,6 +164,7 @@ export class StageDelivery {
       const succeeded = pending.find((i) => !hasFailed.has(i) && this.#results[i]?.kind !== "dead");
       if (succeeded !== undefined) lateSuccess = Math.min(lateSuccess ?? succeeded, succeeded);
       pending = again;
+      if (pending.length > 0) await lookAhead.sendIfDue();
     }
     return lateSuccess;
   }

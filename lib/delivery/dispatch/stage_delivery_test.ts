@@ -29,6 +29,7 @@ function stageOf(handle: Handler, batchRecords = 100) {
     health: new ServiceHealth(time),
     retryPolicy: { maxRetries: MAX_RETRIES, backoff: { initial: 10, max: 100 } },
     isOrdered: true,
+    queuedBatches: new Set<never>(),
     clock: time,
     timers: time,
     rng: seededRng(1),
@@ -181,4 +182,14 @@ Deno.test("a record is not blamed for one of another partition in the same call"
   await time.advance(1_000);
   const results = (await Promise.all(running)).flat();
   assert.deepEqual(results.map(({ kind }) => kind), ["done", "done", "dead"]);
+});
+
+Deno.test("records that arrive one by one reveal an outage too", async () => {
+  const { time, deliver } = stageOf((numbers) =>
+    numbers.map(() => time.monotonic() < 240_000 ? broken() : DONE)
+  );
+  const results: StageResult[] = [];
+  for (let i = 0; i < 10; i++) results.push(...await deliver(1));
+  const dead = results.filter(({ kind }) => kind === "dead");
+  assert.equal(dead.length, DELIVERY_LIMITS.brokenRecordsInARow - 1);
 });

@@ -10,6 +10,7 @@ import { ServicePool } from "../services/service_pool.ts";
 import type { StageRecord } from "../services/stage_service.ts";
 import type { StepAccess } from "../services/step_service.ts";
 import { AverageLatency } from "./average_latency.ts";
+import type { QueuedBatch } from "./look_ahead.ts";
 import type { RetryPolicy } from "./retry_policy.ts";
 import { ServiceHealth } from "./service_health.ts";
 import { type Blockage, type SendPermission, StageCalls } from "./stage_calls.ts";
@@ -44,6 +45,7 @@ export type StageError = { readonly message: string; readonly at: Millis };
 export class StageRunner implements DeliveryStage {
   readonly calls: StageCalls;
   readonly health: ServiceHealth;
+  readonly queuedBatches = new Set<QueuedBatch>();
   readonly latency = new AverageLatency();
   readonly throughput = new RateMeter();
   retryPolicy: RetryPolicy;
