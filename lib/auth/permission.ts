@@ -8,7 +8,7 @@ export type Permission<Request = never> = {
   /** Names that the request is about. The patterns of a token must match all of them. */
   readonly names?: (request: Request) => readonly string[];
   /** Whether the audit log records the call. It records every refused call. */
-  readonly isAudited?: (request: Request) => boolean;
+  readonly isAudited?: (request: Request, client: Identity) => boolean;
 };
 
 /** Whether the role is sufficient. Names are checked when the request is decoded. */
@@ -32,6 +32,14 @@ export function allow<Request = unknown>(
   names?: Names<Request>,
 ): Permission<Request> {
   return { roles, ...(names && { names }) };
+}
+
+/** A change of a registration or a group. The audit log records it if the client is identified. */
+export function enroll<Request = unknown>(
+  roles: readonly Role[],
+  names: Names<Request>,
+): Permission<Request> {
+  return { roles, names, isAudited: (_, { name }) => name !== "" };
 }
 
 /** A change by an operator, which the audit log records. */

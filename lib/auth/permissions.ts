@@ -12,6 +12,7 @@ import type { SourceRouterDefinition } from "../../proto/gen/conveyor_etl/source
 import {
   administer,
   allow,
+  enroll,
   EVERYONE,
   operate,
   type Permission,
@@ -31,18 +32,18 @@ type Permissions<Service> = {
 };
 
 const REGISTRY: Permissions<ServiceRegistryDefinition> = {
-  Register: allow(["source", "worker"], ({ identity }) => [
+  Register: enroll(["source", "worker"], ({ identity }) => [
     identity?.service_id ?? "",
     identity?.name ?? "",
   ]),
-  Deregister: allow(["source", "worker"], ({ service_id }) => [service_id]),
+  Deregister: enroll(["source", "worker"], ({ service_id }) => [service_id]),
   Heartbeat: allow(["source", "worker"], ({ service_id }) => [service_id]),
   ListServices: allow(EVERYONE),
   ListServiceNames: allow(EVERYONE),
   WatchServices: allow(EVERYONE),
   GetServiceEndpoints: allow(EVERYONE),
-  JoinGroup: allow(["worker"], ({ service_id, group_id }) => [service_id, group_id]),
-  LeaveGroup: allow(["worker"], ({ service_id, group_id }) => [service_id, group_id]),
+  JoinGroup: enroll(["worker"], ({ service_id, group_id }) => [service_id, group_id]),
+  LeaveGroup: enroll(["worker"], ({ service_id, group_id }) => [service_id, group_id]),
   ListGroups: allow([...READERS, "worker"]),
 };
 
@@ -77,12 +78,12 @@ const SOURCES: Permissions<SourceRouterDefinition> = {
 };
 
 const SIDECARS: Permissions<SidecarCoordinatorDefinition> = {
-  RegisterSidecar: allow(["sidecar"], ({ sidecar_id, local_services }) => [
+  RegisterSidecar: enroll(["sidecar"], ({ sidecar_id, local_services }) => [
     sidecar_id,
     ...local_services.map(({ service_name }) => service_name),
   ]),
   Heartbeat: allow(["sidecar"], ({ sidecar_id }) => [sidecar_id]),
-  DeregisterSidecar: allow(["sidecar"], ({ sidecar_id }) => [sidecar_id]),
+  DeregisterSidecar: enroll(["sidecar"], ({ sidecar_id }) => [sidecar_id]),
   WatchPipelineAssignments: allow(["sidecar"], ({ sidecar_id }) => [sidecar_id]),
   ListSidecars: allow([...READERS, "sidecar"]),
   ExplainStage: allow([...READERS, "sidecar"], ({ pipeline_id }) => [pipeline_id]),

@@ -47,6 +47,6 @@ Deno.test("an update may omit the id in its configuration, and a dry run is not 
   const { names, isAudited } = permissionOf("conveyor_etl.router.RouterAdmin/UpdatePipeline");
   const request = { pipeline_id: "orders", config: { id: "" } };
   assert.ok(matchesNames(identity("operator", "orders"), names!(request)));
-  assert.ok(isAudited!(request));
-  assert.ok(!isAudited!({ ...request, validate_only: true }));
+  assert.ok(isAudited!(request, identity("operator")));
+  assert.ok(!isAudited!({ ...request, validate_only: true }, identity("operator")));
 });

@@ -310,12 +310,14 @@ export class NodeControlPlane implements ControlPlane {
       .catch(() => []);
   }
 
-  async changeMembers(change: MembershipChange, { signal }: CallOptions = {}): Promise<void> {
-    await this.#leader.execute({
+  async changeMembers(change: MembershipChange, options: CallOptions = {}): Promise<void> {
+    const revision = await this.#leader.execute({
       executeLocally: () => this.#handler.changeMembers(change),
       request: { type: "change_members", change },
-      decodeResponse: () => {},
-    }, signal);
+      // Version 0.2.0 responds without a revision.
+      decodeResponse: (bytes) => bytes.length === 0 ? 0 : decodeRevision(bytes),
+    }, options.signal);
+    options.onCommitted?.(revision);
   }
 
   async transferLeadership(

@@ -321,7 +321,9 @@ export class ClusterRecords {
     if (owner === undefined) await plane.propose(command, options);
     else {
       const request = { type: "reset_offset", sourceId, partition, offset: `${offset}` } as const;
-      await this.#call(owner, request, options);
+      const revision = await this.#call(owner, request, options);
+      // Empty, and so 0, from version 0.2.0.
+      options.onCommitted?.(Number(new TextDecoder().decode(revision)));
     }
     // The operator has decided what the source sends again.
     const losses = getPartitionLosses(plane.localState, command)

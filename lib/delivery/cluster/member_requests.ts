@@ -154,9 +154,13 @@ export class MemberRequestHandler {
         return Buffer.from(
           JSON.stringify({ deadLetters: this.#deadLetterCount() } satisfies RetireResponse),
         );
-      case "reset_offset":
-        await this.records.resetOffset(request, BigInt(request.offset), {});
-        return NO_BYTES;
+      case "reset_offset": {
+        let response = NO_BYTES;
+        const onCommitted = (revision: number) =>
+          response = new TextEncoder().encode(`${revision}`);
+        await this.records.resetOffset(request, BigInt(request.offset), { onCommitted });
+        return response;
+      }
       default: {
         const rest: never = request;
         // Sent by a newer version.

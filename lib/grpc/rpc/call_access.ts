@@ -61,7 +61,7 @@ export class CallAccess {
   /** Throws ConveyorError `permission_denied` if the request names what the client may not use. */
   checkRequest(request: unknown): void {
     const { names, isAudited } = this.#permission;
-    this.#isAudited ||= isAudited?.(request) ?? false;
+    this.#isAudited ||= isAudited?.(request, this.#identity) ?? false;
     if (names === undefined || !(this.#isAudited || this.#identity.only.length > 0)) return;
     this.#names = [...new Set(names(request))];
     this.checkNames(this.#names);

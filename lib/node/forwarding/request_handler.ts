@@ -79,8 +79,7 @@ export class RequestHandler {
       case "confirm_owner":
         return encodeRevision(await this.confirmOwner(from));
       case "change_members":
-        await this.changeMembers(request.change);
-        return NO_BYTES;
+        return encodeRevision(await this.changeMembers(request.change));
       case "transfer_leadership":
         await this.transferLeadership(request.from, request.target);
         return NO_BYTES;
@@ -111,7 +110,7 @@ export class RequestHandler {
     return revision;
   }
 
-  changeMembers(change: MembershipChange): Promise<void> {
+  changeMembers(change: MembershipChange): Promise<Revision> {
     return this.#options.memberManager.change(change);
   }
 

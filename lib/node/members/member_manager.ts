@@ -39,7 +39,7 @@ export type MemberManagerOptions = {
 
 type PendingChange = {
   readonly term: Term;
-  readonly resolve: () => void;
+  readonly resolve: (index: LogIndex) => void;
   readonly reject: (error: ConveyorError) => void;
 };
 
@@ -79,15 +79,15 @@ export class MemberManager {
     const change = this.#pending.get(index);
     if (change === undefined) return;
     this.#pending.delete(index);
-    if (change.term === term) change.resolve();
+    if (change.term === term) change.resolve(index);
     else change.reject(notNow());
   }
 
   /**
-   * Resolves once the change is committed, also if nothing had to be changed. Throws ConveyorError;
+   * Returns the index of the committed change; 0 if nothing had to be changed. Throws ConveyorError;
    * `unavailable` if it can succeed later.
    */
-  async change(change: MembershipChange): Promise<void> {
+  async change(change: MembershipChange): Promise<LogIndex> {
     const { applier, nodeId } = this.#options;
     const membership = this.#membership();
     if (change.type === "add") {
@@ -95,7 +95,7 @@ export class MemberManager {
       return await this.#propose(change);
     }
     if (change.type !== "remove") return await this.#propose(change);
-    if (this.#plan(change) === undefined) return;
+    if (this.#plan(change) === undefined) return 0;
     const { offsets, removedNodes } = applier.state;
     // A leader that is being removed starts no other removal: no voter might remain.
     if (change.id === nodeId || (removedNodes.has(nodeId) && !removedNodes.has(change.id))) {
@@ -110,7 +110,7 @@ export class MemberManager {
     if (!removedNodes.has(change.id)) {
       await this.#options.propose({ type: "forget_node", nodeId: change.id });
     }
-    await this.#propose(change);
+    return await this.#propose(change);
   }
 
   /**
@@ -168,11 +168,11 @@ export class MemberManager {
     };
   }
 
-  async #propose(change: MembershipChange): Promise<void> {
+  async #propose(change: MembershipChange): Promise<LogIndex> {
     const membership = this.#plan(change);
-    if (membership === undefined) return;
+    if (membership === undefined) return 0;
     const entry = { kind: "membership", data: encodeMembership(membership) } as const;
-    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    const { promise, resolve, reject } = Promise.withResolvers<LogIndex>();
     const { driver } = this.#options;
     const first = driver.core.lastPosition.index + 1;
     // First, since a single node can apply the entry at once.
@@ -182,7 +182,7 @@ export class MemberManager {
       this.#pending.delete(first);
       reject(notNow());
     }
-    await promise;
+    return await promise;
   }
 
   #scheduleCheck(): void {
