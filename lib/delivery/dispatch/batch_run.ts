@@ -55,7 +55,6 @@ export class BatchRun {
   readonly #deadLetters: DeadLetter[] = [];
   readonly #turns = new Map<string, Turn>();
   readonly #isReplay: boolean;
-  readonly #getPermission = () => this.pipeline.getPermission(this.partition, this.slice);
 
   /** Takes its turn in every stage, so batches must be created in order. */
   constructor(
@@ -66,7 +65,12 @@ export class BatchRun {
     this.#outcomes = new Array(slice.count).fill(STATUS.filtered);
     this.#isReplay = slice.parts.some(({ run }) => run.audience.stageId !== undefined);
     for (const [id, { runner, turns }] of pipeline.stages) {
-      if (runner.isOrdered) this.#turns.set(id, turns.take(partition));
+      if (runner.isOrdered) {
+        this.#turns.set(
+          id,
+          turns.take(partition, () => this.#inputs.get(id) ?? []),
+        );
+      }
     }
   }
 
@@ -104,12 +108,7 @@ export class BatchRun {
     if (upstream.length > 0) await Promise.all(upstream);
     const turn = this.#turns.get(id);
     const records = this.#inputs.get(id);
-    if (turn?.previous !== undefined) {
-      const queued = { records: records ?? [], getPermission: this.#getPermission };
-      stage.runner.queuedBatches.add(queued);
-      await turn.previous;
-      stage.runner.queuedBatches.delete(queued);
-    }
+    if (turn?.previous !== undefined) await turn.previous;
     if (records !== undefined) {
       this.#inputs.delete(id);
       // Several upstream stages can send records.
@@ -124,7 +123,11 @@ export class BatchRun {
     { runner, isSink }: PipelineStage,
     records: readonly PipelineRecord[],
   ): Promise<void> {
-    const results = await runner.deliver(records, this.#getPermission, this.#isReplay);
+    const results = await runner.deliver(records, {
+      getPermission: () => this.pipeline.getPermission(this.partition, this.slice),
+      getLaterRecords: () => this.#turns.get(stageId)?.getLaterRecords() ?? [],
+      isReplay: this.#isReplay,
+    });
     if (this.pipeline.taps.isOpen) tapStage(this.pipeline, this, stageId, records, results);
     const dead: DeadLetter[] = [];
     const outputs: PipelineRecord[] = [];

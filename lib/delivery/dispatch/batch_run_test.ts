@@ -54,13 +54,7 @@ async function runBatches(delays: readonly number[], batchCount: number) {
         isSink ? { kind: "done" } : { kind: "outputs", records: [bytes] }
       );
     };
-    const runner = {
-      deliver,
-      count: () => {},
-      isOrdered: true,
-      sentCounts: new Map(),
-      queuedBatches: new Set(),
-    };
+    const runner = { deliver, count: () => {}, isOrdered: true, sentCounts: new Map() };
     const upstreamIds = routes.stages.flatMap((stage) =>
       routes.targets(stage.id).includes(id) ? [stage.id] : []
     );

@@ -41,9 +41,7 @@ export class DeadLetterStage {
       const bytes = addFailureMetadata(record.bytes, this.pipelineId, stageId, error, attempts);
       return new PipelineRecord(bytes, record.index);
     });
-    // As in a replay, several failures in a row are no outage: these records have failed before.
-    const isReplay = true;
-    const results = await runner.deliver(records, undefined, isReplay);
+    const results = await runner.deliver(records, { isReplay: true });
     return letters.flatMap((letter, i) => {
       const result = results[i];
       if (result?.kind !== "dead") return this.#keepsCopies ? [letter] : [];

@@ -4,9 +4,8 @@ import { backoffDelay } from "../../buffer/mod.ts";
 import { ServiceCallError } from "../services/service_call_error.ts";
 import type { ServiceResult } from "../services/service_results.ts";
 import type { StageRecord } from "../services/stage_service.ts";
-import { LookAhead, type LookAheadStage } from "./look_ahead.ts";
+import { LookAhead, type LookAheadOptions, type LookAheadStage } from "./look_ahead.ts";
 import type { RetryPolicy } from "./retry_policy.ts";
-import type { SendPermission } from "./stage_calls.ts";
 
 /** What a stage has made of a record. */
 export type StageResult =
@@ -27,6 +26,11 @@ export interface DeliveryStage extends LookAheadStage {
   onDeadLetter(error: string, isReplay: boolean): void;
 }
 
+export type DeliveryOptions = LookAheadOptions & {
+  /** The records are dead letters: if they fail again, that is no outage and no flood. */
+  readonly isReplay?: boolean;
+};
+
 /**
  * Delivers records to a stage until each has a result. Only a service's answer about a record can make
  * it a dead letter: after a call without answers the records are sent again in halves, until the
@@ -46,8 +50,7 @@ export class StageDelivery {
   constructor(
     private readonly stage: DeliveryStage,
     private readonly records: readonly StageRecord[],
-    private readonly getPermission?: () => SendPermission,
-    private readonly isReplay = false,
+    private readonly options: DeliveryOptions = {},
   ) {
     this.#results = new Array(records.length);
     // No record waits behind it, so its first failure can count.
@@ -97,8 +100,7 @@ export class StageDelivery {
     const { calls, health } = this.stage;
     const records = indexes.map((i) => this.records[i] as StageRecord);
     try {
-      const { getPermission } = this;
-      return await calls.send(records, { isIsolated, ...(getPermission && { getPermission }) });
+      return await calls.send(records, { ...this.options, isIsolated });
     } catch (error) {
       if (!(error instanceof ServiceCallError)) throw error;
       this.#verdictsAtFirstBreak ??= health.verdictCount;
@@ -134,8 +136,7 @@ export class StageDelivery {
   #addToStreak(index: number): boolean {
     const { health, limits } = this.stage;
     const { verdictCount } = health;
-    // Dead letters are expected to fail again.
-    if (this.isReplay) return false;
+    if (this.options.isReplay) return false;
     if (this.#streak.verdictCount !== verdictCount) {
       this.#streak = { verdictCount, indexes: new Set() };
     }
@@ -151,7 +152,7 @@ export class StageDelivery {
   async #retry(failed: readonly number[]): Promise<number | undefined> {
     const { timers, rng, signal, health, limits } = this.stage;
     const { backoff } = this.stage.retryPolicy;
-    const lookAhead = new LookAhead(this.stage);
+    const lookAhead = new LookAhead(this.stage, this.options);
     let lateSuccess: number | undefined;
     for (let pending = failed; pending.length > 0;) {
       const attempts = pending.reduce((most, i) => Math.max(most, this.#attempts.get(i) ?? 1), 1);
@@ -195,7 +196,7 @@ export class StageDelivery {
     }
     if (result.isRetryable && attempts <= this.stage.retryPolicy.maxRetries) return false;
     this.#results[index] = { kind: "dead", error: result.error, attempts };
-    this.stage.onDeadLetter(result.error, this.isReplay);
+    this.stage.onDeadLetter(result.error, this.options.isReplay ?? false);
     return true;
   }
 

@@ -29,7 +29,6 @@ function stageOf(handle: Handler, batchRecords = 100) {
     health: new ServiceHealth(time),
     retryPolicy: { maxRetries: MAX_RETRIES, backoff: { initial: 10, max: 100 } },
     isOrdered: true,
-    queuedBatches: new Set<never>(),
     clock: time,
     timers: time,
     rng: seededRng(1),

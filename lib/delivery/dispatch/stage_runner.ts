@@ -10,11 +10,15 @@ import { ServicePool } from "../services/service_pool.ts";
 import type { StageRecord } from "../services/stage_service.ts";
 import type { StepAccess } from "../services/step_service.ts";
 import { AverageLatency } from "./average_latency.ts";
-import type { QueuedBatch } from "./look_ahead.ts";
 import type { RetryPolicy } from "./retry_policy.ts";
 import { ServiceHealth } from "./service_health.ts";
-import { type Blockage, type SendPermission, StageCalls } from "./stage_calls.ts";
-import { type DeliveryStage, StageDelivery, type StageResult } from "./stage_delivery.ts";
+import { type Blockage, StageCalls } from "./stage_calls.ts";
+import {
+  type DeliveryOptions,
+  type DeliveryStage,
+  StageDelivery,
+  type StageResult,
+} from "./stage_delivery.ts";
 
 /** Shared by all stages of a node. */
 export type DeliveryContext = {
@@ -45,7 +49,6 @@ export type StageError = { readonly message: string; readonly at: Millis };
 export class StageRunner implements DeliveryStage {
   readonly calls: StageCalls;
   readonly health: ServiceHealth;
-  readonly queuedBatches = new Set<QueuedBatch>();
   readonly latency = new AverageLatency();
   readonly throughput = new RateMeter();
   retryPolicy: RetryPolicy;
@@ -143,16 +146,12 @@ export class StageRunner implements DeliveryStage {
     this.#services.close();
   }
 
-  /**
-   * Resolves with a result for each record. Fails when the node stops. Replayed records that fail again
-   * are no flood: they must not pause the stage for others.
-   */
+  /** Resolves with a result for each record. Fails when the node stops. */
   deliver(
     records: readonly StageRecord[],
-    getPermission?: () => SendPermission,
-    isReplay = false,
+    options: DeliveryOptions,
   ): Promise<readonly StageResult[]> {
-    return new StageDelivery(this, records, getPermission, isReplay).run();
+    return new StageDelivery(this, records, options).run();
   }
 
   /** Resolves once the node may store more dead letters. Blocks the stage meanwhile. */
