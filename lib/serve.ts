@@ -262,7 +262,7 @@ async function start(
     settings: {
       ...grpc,
       // With this runtime, a keepalive ping closes the connection.
-      ...(runtime === "stand-in" ? { keepaliveIntervalSecs: 0 } : {}),
+      ...(runtime === "stand-in" ? { keepaliveIntervalSecs: 0, startsSessionsAtOnce: true } : {}),
       sidecarHeartbeatIntervalMs: config.sidecars.heartbeatIntervalSecs * 1_000,
     },
     version,

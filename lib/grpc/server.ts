@@ -40,6 +40,8 @@ export type GrpcSettings = {
   readonly maxMessageSize: number;
   /** Interval of pings that detect dead connections; 0 disables them. */
   readonly keepaliveIntervalSecs: number;
+  /** For runtimes that cannot start HTTP/2 on a socket that was read before. */
+  readonly startsSessionsAtOnce?: boolean;
   /** Connections beyond this limit are closed at once. */
   readonly maxConnections?: number;
   /** Open calls per connection; the client queues further calls. */
@@ -140,15 +142,16 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
       REQUEST_LIMITS.heartbeatIntervalDefaultMs,
   });
   const connections = server.createConnectionInjector(ServerCredentials.createInsecure());
+  const { injectConnection: startSession } = connections;
   const sessions = new SessionStarter({
     timers,
-    startSession: (socket) => connections.injectConnection(socket),
+    startSession,
     isServing: () => health.isServing,
   });
   const listener = await ConnectionListener.listen(
     listenAddr,
     timers,
-    (socket) => sessions.accept(socket),
+    settings.startsSessionsAtOnce ? startSession : (socket) => sessions.accept(socket),
     (error) => logger.error("cannot accept a connection", { error }),
     settings.maxConnections,
     access?.tls,
