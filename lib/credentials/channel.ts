@@ -4,11 +4,12 @@
  */
 import { Buffer } from "node:buffer";
 import { isIP } from "node:net";
-import { checkServerIdentity, type PeerCertificate, rootCertificates } from "node:tls";
+import { type PeerCertificate, rootCertificates } from "node:tls";
 import { type ChannelCredentials, type ChannelOptions, credentials } from "@grpc/grpc-js";
 import type { Endpoint } from "../base/mod.ts";
 import type { Certificates } from "./certificates.ts";
 import type { Reloaded } from "./reloaded.ts";
+import { serverCheck } from "./verify_chain.ts";
 
 export type ChannelSecurity = {
   readonly credentials: ChannelCredentials;
@@ -33,15 +34,12 @@ export function tlsChannel(
   const authorities = ca ?? Buffer.from(rootCertificates.join("\n"));
   const address = host.replace(/^\[|\]$/g, "");
   const pair = [key ?? null, cert ?? null] as const;
-  if (isIP(address) === 0) {
-    return { credentials: credentials.createSsl(authorities, ...pair), options: {} };
-  }
-  // Deno rejects an IP address as the name of a server, so the check gets the address here.
-  const checkAddress = (_name: string, certificate: PeerCertificate) =>
-    checkServerIdentity(address, certificate);
+  const checkServerIdentity = (_name: string, certificate: PeerCertificate) =>
+    serverCheck(authorities)(address, certificate);
   return {
-    credentials: credentials.createSsl(authorities, ...pair, { checkServerIdentity: checkAddress }),
-    options: { "grpc.ssl_target_name_override": "address.invalid" },
+    credentials: credentials.createSsl(authorities, ...pair, { checkServerIdentity }),
+    // Deno rejects an IP address as the name of a server.
+    options: isIP(address) === 0 ? {} : { "grpc.ssl_target_name_override": "address.invalid" },
   };
 }
 

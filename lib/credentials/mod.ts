@@ -20,3 +20,4 @@ export {
   type TlsServerOptions,
   tlsServerOptions,
 } from "./tls_connections.ts";
+export { serverCheck } from "./verify_chain.ts";

@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
 import type { Socket } from "node:net";
+import { setImmediate } from "node:timers";
 import { type Cancel, type Timers, TLS_LIMITS } from "../base/mod.ts";
 import type { Handshake, HandshakeThrottle } from "./handshake_throttle.ts";
 
@@ -79,6 +80,7 @@ export class PendingHandshake implements Handshake {
     }
     this.#state = "read";
     // Garbage waits for its turn too: a client that is rejected at once comes back at once.
-    this.options.throttle.add(this);
+    // Not within this event, or later bytes of the same read would reach TLS first.
+    setImmediate(() => this.#state === "read" && this.options.throttle.add(this));
   };
 }

@@ -19,7 +19,7 @@ function accept() {
   });
   const send = (bytes: ArrayLike<number>) => {
     socket.write(Uint8Array.from(bytes));
-    return settled();
+    return settled().then(settled);
   };
   return { time, socket, events, handshake, send };
 }

@@ -5,6 +5,7 @@ import { TLS_LIMITS } from "../base/mod.ts";
 import type { Certificates } from "./certificates.ts";
 import { type HandshakeOptions, PendingHandshake } from "./pending_handshake.ts";
 import type { Reloaded } from "./reloaded.ts";
+import { findChainError, serverCheck } from "./verify_chain.ts";
 
 const MIN_VERSION = "TLSv1.2";
 
@@ -43,7 +44,7 @@ export function superviseTls(server: Server, options: TlsServerOptions): void {
   limitHandshakes(server, options);
 }
 
-function limitHandshakes(server: Server, options: HandshakeOptions): void {
+function limitHandshakes(server: Server, options: TlsServerOptions): void {
   const pending = new Map<Socket, PendingHandshake>();
   // The listeners so far start TLS.
   const listeners = server.listeners("connection");
@@ -60,7 +61,12 @@ function limitHandshakes(server: Server, options: HandshakeOptions): void {
     }
   });
   server.prependListener("secureConnection", (socket) => {
-    pending.get(tcpSocketOf(socket))?.succeed();
+    const handshake = pending.get(tcpSocketOf(socket));
+    const error = verifyResumption(socket, options);
+    if (error !== undefined && options.requiresCertificate) {
+      socket.destroy();
+      handshake?.fail(error.message);
+    } else handshake?.succeed();
     pending.delete(tcpSocketOf(socket));
   });
   server.prependListener("tlsClientError", (error, socket) => {
@@ -69,6 +75,15 @@ function limitHandshakes(server: Server, options: HandshakeOptions): void {
     socket.destroy();
     handshake?.fail(error.message);
   });
+}
+
+/** Corrects `authorized`: the session can come from another port or a handshake that was not authorized. */
+function verifyResumption(socket: TLSSocket, options: TlsServerOptions): Error | undefined {
+  const { ca } = options.certificates.current;
+  if (!socket.isSessionReused()) return undefined;
+  const error = ca && findChainError(() => socket.getPeerCertificate(true), ca, "client");
+  socket.authorized = ca !== undefined && error === undefined;
+  return error;
 }
 
 /**
@@ -95,7 +110,9 @@ export function acceptTls(
   options: TlsServerOptions,
   onSecure: (socket: TLSSocket) => void,
 ): (socket: Socket) => void {
-  const server = createServer(tlsServerOptions(options), onSecure);
+  const server = createServer(tlsServerOptions(options), (socket) => {
+    if (!socket.destroyed) onSecure(socket);
+  });
   superviseTls(server, options);
   return (socket) => void server.emit("connection", socket);
 }
@@ -106,7 +123,8 @@ export function connectTls(
   { cert, key, ca }: Certificates,
   onSecure: () => void,
 ): TLSSocket {
-  const options = { host, port, cert, key, ...(ca && { ca }), minVersion: MIN_VERSION } as const;
+  const trust = ca && { ca, checkServerIdentity: serverCheck(ca) };
+  const options = { host, port, cert, key, ...trust, minVersion: MIN_VERSION } as const;
   return connect({ ...options, ...(isIP(host) === 0 && { servername: host }) }, onSecure);
 }
 

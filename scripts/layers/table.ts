@@ -138,7 +138,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
   },
   steps: impure({
     purpose: "Built-in sources, transforms and sinks",
-    folders: ["base", "config", "pipeline", "protobuf"],
+    folders: ["base", "config", "credentials", "pipeline", "protobuf"],
     packages: ["@platformatic/kafka", "@std/path", "d3-time-format", "postgres", "zod"],
     subfolders: {
       sources: {

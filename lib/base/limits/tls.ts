@@ -23,6 +23,8 @@ export const TLS_LIMITS = {
   collectionTriggerBytes: 128 * MIB,
   /** Time before its expiry from which a certificate is reported. */
   expiryWarningMs: 7 * 24 * 3_600_000,
+  /** Certificates of the other side that are used to verify it. */
+  chainCertificates: 6,
   /** Size of one file. */
   fileBytes: 1_048_576,
 } as const;

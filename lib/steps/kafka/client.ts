@@ -1,4 +1,6 @@
+import type { ConnectionOptions } from "node:tls";
 import { STEP_LIMITS } from "../../base/mod.ts";
+import { serverCheck } from "../../credentials/mod.ts";
 import { StepUnavailableError } from "../step.ts";
 import type { Connection } from "./options.ts";
 
@@ -16,7 +18,7 @@ export function clientOptions({ brokers, tls, sasl }: Connection): ClientOptions
     requestTimeout: STEP_LIMITS.callTimeoutMs,
     retries: 1,
     autocreateTopics: false,
-    ...(tls !== false && { tls: tls === true ? {} : definedOnly(tls) }),
+    ...(tls !== false && { tls: tls === true ? {} : tlsOptions(tls) }),
     ...(sasl && { sasl }),
   };
 }
@@ -28,14 +30,16 @@ type ClientOptions = {
   readonly requestTimeout: number;
   readonly retries: number;
   readonly autocreateTopics: boolean;
-  readonly tls?: Record<string, string>;
+  readonly tls?: ConnectionOptions;
   readonly sasl?: NonNullable<Connection["sasl"]>;
 };
 
-function definedOnly(values: Readonly<Record<string, string | undefined>>): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(values).flatMap(([name, value]) => value === undefined ? [] : [[name, value]]),
-  );
+function tlsOptions({ ca, cert, key }: Exclude<Connection["tls"], boolean>): ConnectionOptions {
+  return {
+    ...(ca !== undefined && { ca, checkServerIdentity: serverCheck(ca) }),
+    ...(cert !== undefined && { cert }),
+    ...(key !== undefined && { key }),
+  };
 }
 
 /** The error that explains the others, which contain it. */

@@ -1,0 +1,63 @@
+/** The parts of a certificate (RFC 5280, 4.1) that Deno's `X509Certificate` does not expose. */
+import { Buffer } from "node:buffer";
+
+export type CertificateParts = {
+  readonly signedBytes: Buffer;
+  readonly signature: Buffer;
+  /** Object ids of the extended key usages, in hexadecimal; undefined if it is valid for all. */
+  readonly usages: readonly string[] | undefined;
+};
+
+type Element = { readonly tag: number; readonly bytes: Buffer; readonly content: Buffer };
+
+const TAG = { bitString: 0x03, sequence: 0x30, extensions: 0xa3 } as const;
+const VERSION_3 = Buffer.from("a003020102", "hex");
+const EXTENDED_KEY_USAGE = Buffer.from("0603551d25", "hex");
+
+/** Throws unless the certificate has version 3 and its unsigned bytes have their only valid form. */
+export function readParts(der: Buffer): CertificateParts {
+  const [certificate, trailing] = readElements(der);
+  const [signed, algorithm, signature, extra] = childrenOf(certificate);
+  const fields = childrenOf(signed);
+  if (!fields[0]?.bytes.equals(VERSION_3)) throw new Error("it must have X.509 version 3");
+  if (certificate?.tag !== TAG.sequence || trailing || extra) throw malformed();
+  if (!signed || !algorithm || !fields[2]?.bytes.equals(algorithm.bytes)) throw malformed();
+  if (signature?.tag !== TAG.bitString || signature.content[0] !== 0) throw malformed();
+  const [extensions] = childrenOf(fields.find(({ tag }) => tag === TAG.extensions));
+  const usage = childrenOf(extensions).map(childrenOf).find(([id]) =>
+    id?.bytes.equals(EXTENDED_KEY_USAGE)
+  );
+  const [usages] = childrenOf(usage?.at(-1));
+  return {
+    signedBytes: signed.bytes,
+    signature: signature.content.subarray(1),
+    usages: usage && childrenOf(usages).map(({ content }) => content.toString("hex")),
+  };
+}
+
+function childrenOf(element: Element | undefined): Element[] {
+  return element === undefined ? [] : readElements(element.content);
+}
+
+function readElements(der: Buffer): Element[] {
+  const elements: Element[] = [];
+  for (let at = 0; at < der.length;) {
+    const first = der.readUInt8(at + 1);
+    const lengthBytes = first < 0x80 ? 0 : first - 0x80;
+    const length = first < 0x80 ? first : der.readUIntBE(at + 2, lengthBytes);
+    const isShortest = lengthBytes === 0 || (length >= 0x80 && der[at + 2] !== 0);
+    const end = at + 2 + lengthBytes + length;
+    if (!isShortest || end > der.length) throw malformed();
+    elements.push({
+      tag: der.readUInt8(at),
+      bytes: der.subarray(at, end),
+      content: der.subarray(end - length, end),
+    });
+    at = end;
+  }
+  return elements;
+}
+
+function malformed(): Error {
+  return new Error("it is not valid DER");
+}
