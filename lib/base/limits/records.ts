@@ -93,8 +93,9 @@ export const DELIVERY_LIMITS = {
   coolDownMaxMs: 1_800,
   /** Different records in a row that break a service, after which the service is to blame. */
   brokenRecordsInARow: 3,
-  /** How often a later record is tried during such an outage. */
-  lookAheadMs: 10_000,
+  /** After this time, it takes `brokenRecordsOfLongOutage` of them. */
+  suspectedOutageMs: 300_000,
+  brokenRecordsOfLongOutage: 10,
   /** Consecutive timeouts after which a connection is replaced. */
   timeoutsPerConnection: 2,
   /** An unused connection is closed after this time. */

@@ -65,12 +65,7 @@ export class BatchRun {
     this.#outcomes = new Array(slice.count).fill(STATUS.filtered);
     this.#isReplay = slice.parts.some(({ run }) => run.audience.stageId !== undefined);
     for (const [id, { runner, turns }] of pipeline.stages) {
-      if (runner.isOrdered) {
-        this.#turns.set(
-          id,
-          turns.take(partition, () => this.#inputs.get(id) ?? []),
-        );
-      }
+      if (runner.isOrdered) this.#turns.set(id, turns.take(partition));
     }
   }
 
@@ -107,8 +102,8 @@ export class BatchRun {
   ): Promise<void> {
     if (upstream.length > 0) await Promise.all(upstream);
     const turn = this.#turns.get(id);
-    const records = this.#inputs.get(id);
     if (turn?.previous !== undefined) await turn.previous;
+    const records = this.#inputs.get(id);
     if (records !== undefined) {
       this.#inputs.delete(id);
       // Several upstream stages can send records.
@@ -123,11 +118,8 @@ export class BatchRun {
     { runner, isSink }: PipelineStage,
     records: readonly PipelineRecord[],
   ): Promise<void> {
-    const results = await runner.deliver(records, {
-      getPermission: () => this.pipeline.getPermission(this.partition, this.slice),
-      getLaterRecords: () => this.#turns.get(stageId)?.getLaterRecords() ?? [],
-      isReplay: this.#isReplay,
-    });
+    const getPermission = () => this.pipeline.getPermission(this.partition, this.slice);
+    const results = await runner.deliver(records, getPermission, this.#isReplay);
     if (this.pipeline.taps.isOpen) tapStage(this.pipeline, this, stageId, records, results);
     const dead: DeadLetter[] = [];
     const outputs: PipelineRecord[] = [];

@@ -37,11 +37,10 @@ export class DeadLetterStage {
   async send(letters: readonly DeadLetter[]): Promise<readonly DeadLetter[]> {
     const runner = this.#runner;
     if (runner === undefined) return letters;
-    const records = letters.map(({ record, stageId, error, attempts }) => {
+    const results = await runner.deliver(letters.map(({ record, stageId, error, attempts }) => {
       const bytes = addFailureMetadata(record.bytes, this.pipelineId, stageId, error, attempts);
       return new PipelineRecord(bytes, record.index);
-    });
-    const results = await runner.deliver(records, { isReplay: true });
+    }));
     return letters.flatMap((letter, i) => {
       const result = results[i];
       if (result?.kind !== "dead") return this.#keepsCopies ? [letter] : [];

@@ -78,25 +78,3 @@ Deno.test("a service that answers UNAVAILABLE is probed on one connection", asyn
     assert.equal(new Set(peers).size, 1);
   });
 });
-
-Deno.test("records that break a service at the end of a batch do not block later batches", async () => {
-  const written: number[] = [];
-  const sink = await UserService.sink(({ batch }) => {
-    const numbers = (batch?.records ?? []).map(({ id }) => Number(id?.sequence_number));
-    if (numbers.some((number) => number <= 3)) throw new GrpcError(Code.INTERNAL, "a bug");
-    written.push(...numbers);
-    return { status: "WRITE_STATUS_SUCCESS" };
-  });
-  const options = { services: { sink }, limits: { lookAheadMs: 50 } };
-  await TestPipeline.run([["src", "sink"]], options, async ({ node }) => {
-    await node.push(sequences(1, 3));
-    await eventually("the stage is blocked", () => node.stage("sink").blockedBy !== undefined);
-    await node.push(sequences(4, 6));
-    await eventually("all are committed", () => node.committedOffset() === 6n);
-    assert.deepEqual([written.slice(-3), node.ledger.dead, node.ledger.delivered], [
-      [4, 5, 6],
-      3,
-      3,
-    ]);
-  });
-});

@@ -4,7 +4,6 @@ import type { Blockage } from "./stage_calls.ts";
 /** Tracks whether the services of a stage, which can be reached, also answer about records. */
 export class ServiceHealth {
   #verdictCount = 0;
-  #brokenCount = 0;
   #outage: Blockage | undefined;
 
   constructor(private readonly clock: Clock) {}
@@ -14,11 +13,6 @@ export class ServiceHealth {
     return this.#verdictCount;
   }
 
-  /** Different records that have broken the services since the last verdict. */
-  get brokenCount(): number {
-    return this.#brokenCount;
-  }
-
   /** Set while the services break on every record. */
   get outage(): Blockage | undefined {
     return this.#outage;
@@ -26,12 +20,7 @@ export class ServiceHealth {
 
   onVerdict(): void {
     this.#verdictCount++;
-    this.#brokenCount = 0;
     this.#outage = undefined;
-  }
-
-  onBrokenRecord(): void {
-    this.#brokenCount++;
   }
 
   onOutage(error: string): void {

@@ -1,11 +1,12 @@
-import type { Timers } from "../../base/mod.ts";
+import type { Clock, DeliveryLimits, Rng, Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { backoffDelay } from "../../buffer/mod.ts";
 import { ServiceCallError } from "../services/service_call_error.ts";
 import type { ServiceResult } from "../services/service_results.ts";
 import type { StageRecord } from "../services/stage_service.ts";
-import { LookAhead, type LookAheadOptions, type LookAheadStage } from "./look_ahead.ts";
 import type { RetryPolicy } from "./retry_policy.ts";
+import type { ServiceHealth } from "./service_health.ts";
+import type { SendPermission, StageCalls } from "./stage_calls.ts";
 
 /** What a stage has made of a record. */
 export type StageResult =
@@ -15,21 +16,21 @@ export type StageResult =
   | { readonly kind: "dead"; readonly error: string; readonly attempts: number };
 
 /** What a delivery needs of its stage. */
-export interface DeliveryStage extends LookAheadStage {
+export interface DeliveryStage {
+  readonly calls: StageCalls;
+  readonly health: ServiceHealth;
   readonly retryPolicy: RetryPolicy;
   readonly isOrdered: boolean;
+  readonly clock: Clock;
   readonly timers: Timers;
+  readonly rng: Rng;
+  readonly limits: DeliveryLimits;
   readonly signal: AbortSignal;
   onSuccess(): void;
   /** A service has refused a record. */
   onError(message: string): void;
   onDeadLetter(error: string, isReplay: boolean): void;
 }
-
-export type DeliveryOptions = LookAheadOptions & {
-  /** The records are dead letters: if they fail again, that is no outage and no flood. */
-  readonly isReplay?: boolean;
-};
 
 /**
  * Delivers records to a stage until each has a result. Only a service's answer about a record can make
@@ -43,14 +44,15 @@ export class StageDelivery {
   /** Records that have broken the service alone, while it seemed to work otherwise. */
   readonly #suspects = new Set<number>();
   /** Records that have broken the service for the first time since its last verdict. */
-  #streak = { verdictCount: 0, indexes: new Set<number>() };
+  #streak = { verdictCount: -1, since: 0, indexes: new Set<number>() };
   /** Verdicts of the stage when the first call broke. */
   #verdictsAtFirstBreak: number | undefined;
 
   constructor(
     private readonly stage: DeliveryStage,
     private readonly records: readonly StageRecord[],
-    private readonly options: DeliveryOptions = {},
+    private readonly getPermission?: () => SendPermission,
+    private readonly isReplay = false,
   ) {
     this.#results = new Array(records.length);
     // No record waits behind it, so its first failure can count.
@@ -100,7 +102,8 @@ export class StageDelivery {
     const { calls, health } = this.stage;
     const records = indexes.map((i) => this.records[i] as StageRecord);
     try {
-      return await calls.send(records, { ...this.options, isIsolated });
+      const { getPermission } = this;
+      return await calls.send(records, { isIsolated, ...(getPermission && { getPermission }) });
     } catch (error) {
       if (!(error instanceof ServiceCallError)) throw error;
       this.#verdictsAtFirstBreak ??= health.verdictCount;
@@ -134,25 +137,24 @@ export class StageDelivery {
 
   /** Adds a record that broke the service. Returns whether so many in a row have that it is an outage. */
   #addToStreak(index: number): boolean {
-    const { health, limits } = this.stage;
-    const { verdictCount } = health;
-    if (this.options.isReplay) return false;
+    const { health: { verdictCount }, limits, clock } = this.stage;
+    // Dead letters are expected to fail again.
+    if (this.isReplay) return false;
     if (this.#streak.verdictCount !== verdictCount) {
-      this.#streak = { verdictCount, indexes: new Set() };
+      this.#streak = { verdictCount, since: clock.monotonic(), indexes: new Set() };
     }
-    const { indexes } = this.#streak;
-    if (!this.#attempts.has(index)) {
-      indexes.add(index);
-      health.onBrokenRecord();
-    }
-    return indexes.has(index) && health.brokenCount >= limits.brokenRecordsInARow;
+    const { indexes, since } = this.#streak;
+    if (!this.#attempts.has(index)) indexes.add(index);
+    // A few bad records at the end of a batch look the same, and must not block their partition for good.
+    const isOverdue = clock.monotonic() - since >= limits.suspectedOutageMs;
+    const limit = isOverdue ? limits.brokenRecordsOfLongOutage : limits.brokenRecordsInARow;
+    return indexes.has(index) && indexes.size >= limit;
   }
 
   /** Retries with backoff until every record has a result. Returns the first that succeeded. */
   async #retry(failed: readonly number[]): Promise<number | undefined> {
     const { timers, rng, signal, health, limits } = this.stage;
     const { backoff } = this.stage.retryPolicy;
-    const lookAhead = new LookAhead(this.stage, this.options);
     let lateSuccess: number | undefined;
     for (let pending = failed; pending.length > 0;) {
       const attempts = pending.reduce((most, i) => Math.max(most, this.#attempts.get(i) ?? 1), 1);
@@ -165,7 +167,6 @@ export class StageDelivery {
       const succeeded = pending.find((i) => !hasFailed.has(i) && this.#results[i]?.kind !== "dead");
       if (succeeded !== undefined) lateSuccess = Math.min(lateSuccess ?? succeeded, succeeded);
       pending = again;
-      if (pending.length > 0) await lookAhead.sendIfDue();
     }
     return lateSuccess;
   }
@@ -196,7 +197,7 @@ export class StageDelivery {
     }
     if (result.isRetryable && attempts <= this.stage.retryPolicy.maxRetries) return false;
     this.#results[index] = { kind: "dead", error: result.error, attempts };
-    this.stage.onDeadLetter(result.error, this.options.isReplay ?? false);
+    this.stage.onDeadLetter(result.error, this.isReplay);
     return true;
   }
 

@@ -183,12 +183,14 @@ Deno.test("a record is not blamed for one of another partition in the same call"
   assert.deepEqual(results.map(({ kind }) => kind), ["done", "done", "dead"]);
 });
 
-Deno.test("records that arrive one by one reveal an outage too", async () => {
-  const { time, deliver } = stageOf((numbers) =>
-    numbers.map(() => time.monotonic() < 240_000 ? broken() : DONE)
-  );
-  const results: StageResult[] = [];
-  for (let i = 0; i < 10; i++) results.push(...await deliver(1));
-  const dead = results.filter(({ kind }) => kind === "dead");
-  assert.equal(dead.length, DELIVERY_LIMITS.brokenRecordsInARow - 1);
+Deno.test("a few records that break a service block it for a limited time, many until it is back", async () => {
+  const { suspectedOutageMs, brokenRecordsOfLongOutage: many } = DELIVERY_LIMITS;
+  for (const [count, expected] of [[many - 1, "dead"], [many, "done"]] as const) {
+    const { time, deliver } = stageOf((numbers) =>
+      numbers.map(() => time.monotonic() < 2 * suspectedOutageMs ? broken() : DONE)
+    );
+    const results = await deliver(count);
+    assert.deepEqual(results.map(({ kind }) => kind), Array(count).fill(expected));
+    assert.ok(time.monotonic() >= suspectedOutageMs);
+  }
 });

@@ -12,13 +12,8 @@ import type { StepAccess } from "../services/step_service.ts";
 import { AverageLatency } from "./average_latency.ts";
 import type { RetryPolicy } from "./retry_policy.ts";
 import { ServiceHealth } from "./service_health.ts";
-import { type Blockage, StageCalls } from "./stage_calls.ts";
-import {
-  type DeliveryOptions,
-  type DeliveryStage,
-  StageDelivery,
-  type StageResult,
-} from "./stage_delivery.ts";
+import { type Blockage, type SendPermission, StageCalls } from "./stage_calls.ts";
+import { type DeliveryStage, StageDelivery, type StageResult } from "./stage_delivery.ts";
 
 /** Shared by all stages of a node. */
 export type DeliveryContext = {
@@ -146,12 +141,16 @@ export class StageRunner implements DeliveryStage {
     this.#services.close();
   }
 
-  /** Resolves with a result for each record. Fails when the node stops. */
+  /**
+   * Resolves with a result for each record. Fails when the node stops. Replayed records that fail again
+   * are no flood: they must not pause the stage for others.
+   */
   deliver(
     records: readonly StageRecord[],
-    options: DeliveryOptions,
+    getPermission?: () => SendPermission,
+    isReplay = false,
   ): Promise<readonly StageResult[]> {
-    return new StageDelivery(this, records, options).run();
+    return new StageDelivery(this, records, getPermission, isReplay).run();
   }
 
   /** Resolves once the node may store more dead letters. Blocks the stage meanwhile. */
