@@ -10,7 +10,7 @@ export type CertificateParts = {
 
 type Element = { readonly tag: number; readonly bytes: Buffer; readonly content: Buffer };
 
-const TAG = { bitString: 0x03, sequence: 0x30, extensions: 0xa3 } as const;
+const TAG = { bitString: 0x03, sequence: 0x30, version: 0xa0, extensions: 0xa3 } as const;
 const VERSION_3 = Buffer.from("a003020102", "hex");
 const EXTENDED_KEY_USAGE = Buffer.from("0603551d25", "hex");
 
@@ -33,6 +33,14 @@ export function readParts(der: Buffer): CertificateParts {
     signature: signature.content.subarray(1),
     usages: usage && childrenOf(usages).map(({ content }) => content.toString("hex")),
   };
+}
+
+/** Compares the encoded names, of certificates of any version. */
+export function namesIssuer(certificate: Buffer, issuer: Buffer): boolean {
+  const fieldsOf = (der: Buffer) =>
+    childrenOf(childrenOf(readElements(der)[0])[0]).filter(({ tag }) => tag !== TAG.version);
+  const [issuerName, subjectName] = [fieldsOf(certificate)[2], fieldsOf(issuer)[4]];
+  return subjectName !== undefined && issuerName?.bytes.equals(subjectName.bytes) === true;
 }
 
 function childrenOf(element: Element | undefined): Element[] {

@@ -5,7 +5,7 @@ import { TLS_LIMITS } from "../base/mod.ts";
 import type { Certificates } from "./certificates.ts";
 import { type HandshakeOptions, PendingHandshake } from "./pending_handshake.ts";
 import type { Reloaded } from "./reloaded.ts";
-import { findChainError, serverCheck } from "./verify_chain.ts";
+import { findChainError, findFormatError, serverCheck } from "./verify_chain.ts";
 
 const MIN_VERSION = "TLSv1.2";
 
@@ -62,7 +62,7 @@ function limitHandshakes(server: Server, options: TlsServerOptions): void {
   });
   server.prependListener("secureConnection", (socket) => {
     const handshake = pending.get(tcpSocketOf(socket));
-    const error = verifyResumption(socket, options);
+    const error = verifyClient(socket, options);
     if (error !== undefined && options.requiresCertificate) {
       socket.destroy();
       handshake?.fail(error.message);
@@ -77,12 +77,17 @@ function limitHandshakes(server: Server, options: TlsServerOptions): void {
   });
 }
 
-/** Corrects `authorized`: the session can come from another port or a handshake that was not authorized. */
-function verifyResumption(socket: TLSSocket, options: TlsServerOptions): Error | undefined {
-  const { ca } = options.certificates.current;
-  if (!socket.isSessionReused()) return undefined;
-  const error = ca && findChainError(() => socket.getPeerCertificate(true), ca, "client");
-  socket.authorized = ca !== undefined && error === undefined;
+/** Corrects `authorized`; `verify_chain.ts` has the reasons. */
+function verifyClient(socket: TLSSocket, { certificates }: TlsServerOptions): Error | undefined {
+  const { ca } = certificates.current;
+  const wasAuthorized = socket.authorized;
+  socket.authorized = false;
+  if (ca === undefined) return undefined;
+  if (!wasAuthorized) return new Error("the client has no certificate of the CA");
+  const error = socket.isSessionReused()
+    ? findChainError(socket.getPeerCertificate(true), ca, "client")
+    : findFormatError(socket.getPeerCertificate());
+  socket.authorized = error === undefined;
   return error;
 }
 
@@ -131,8 +136,10 @@ export function connectTls(
 /** The common name in the certificate of the other side, if it has one that the CA has signed. */
 export function commonNameOf(socket: Socket | TLSSocket): string | undefined {
   if (!isAuthorized(socket)) return undefined;
-  // Without a CA every client is authorized, and a closed socket has no certificate either.
-  const name = socket.getPeerCertificate()?.subject?.CN;
+  const certificate = socket.getPeerCertificate();
+  // A closed socket has none.
+  if (certificate?.raw === undefined) return undefined;
+  const name = certificate.subject?.CN ?? "";
   return Array.isArray(name) ? name[0] : name;
 }
 

@@ -1,6 +1,7 @@
 import "reflect-metadata";
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
+import { X509Certificate } from "node:crypto";
 import {
   BasicConstraintsExtension,
   ExtendedKeyUsage,
@@ -50,7 +51,7 @@ async function issue(
 }
 
 function check(chain: PeerChain, ...authorities: Issued[]): string {
-  return findChainError(() => chain, authorities.map(({ pem }) => pem).join("\n"), "client")
+  return findChainError(chain, authorities.map(({ pem }) => pem).join("\n"), "client")
     ?.message ?? "valid";
 }
 
@@ -87,7 +88,7 @@ Deno.test("intermediate certificates must be current authorities, and not too ma
 Deno.test("a certificate must be current and made for its side", async () => {
   const ca = await issue("ca");
   assert.match(check(await issue("leaf", ca, { days: -1 }), ca), /it is valid from/);
-  assert.match(`${findChainError(() => ca, ca.pem, "server")}`, /not for a server/);
+  assert.match(`${findChainError(ca, ca.pem, "server")}`, /not for a server/);
 });
 
 Deno.test("a real certificate in another encoding is refused: Deno would not ask for its key", async () => {
@@ -99,4 +100,21 @@ Deno.test("a real certificate in another encoding is refused: Deno would not ask
     ...Array.from(raw, (byte, i) => Buffer.from(raw.with(i, byte ^ 1))),
   ];
   for (const raw of variants) assert.notEqual(check({ raw }, ca), "valid");
+});
+
+Deno.test("a real certificate in PEM format behind a forged one is refused", async () => {
+  const ca = await issue("ca");
+  const raw = Buffer.from(`0\0\n${(await issue("leaf", ca)).pem}\n`);
+  assert.match(check({ raw }, ca), /it contains another certificate/);
+});
+
+Deno.test("no key of an untrusted certificate is parsed", async () => {
+  const leaf = await issue("leaf", await issue("middle", await issue("other")));
+  const [ca, { prototype }] = [await issue("ca"), X509Certificate];
+  const original = Object.getOwnPropertyDescriptor(prototype, "publicKey")!;
+  let count = 0;
+  Object.defineProperty(prototype, "publicKey", { get: () => count++ });
+  const result = check(leaf, ca);
+  Object.defineProperty(prototype, "publicKey", original);
+  assert.deepEqual([result, count], ["invalid client certificate: the CA has not signed it", 0]);
 });

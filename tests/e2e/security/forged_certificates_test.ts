@@ -3,9 +3,11 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createSecureServer } from "node:http2";
-import type { AddressInfo } from "node:net";
+import { type AddressInfo, createServer as createTcpServer } from "node:net";
+import { connect, createServer } from "node:tls";
 import { fromFileUrl, join } from "@std/path";
-import { connectTls } from "../../../lib/credentials/mod.ts";
+import { systemClock, systemTimers } from "../../../lib/base/system.ts";
+import { acceptTls, connectTls, HandshakeThrottle } from "../../../lib/credentials/mod.ts";
 import {
   type CertificatePaths,
   clientSecurity,
@@ -69,6 +71,52 @@ Deno.test("a server whose certificate only names the CA is refused", () =>
     } finally {
       server.close();
     }
+  }));
+
+Deno.test("a malformed chain of a server fails only its connection", () =>
+  withTempDir(async (dir) => {
+    const certificates = openTestCertificates(await (await TestAuthority.create(dir)).node("node"));
+    certificates.stop();
+    const { cert, key } = certificates.current;
+    const junk = `-----BEGIN CERTIFICATE-----\n${btoa("junk")}\n-----END CERTIFICATE-----\n`;
+    const server = createServer({ cert: `${cert}${junk}`, key }, (it) => it.on("error", () => {}));
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const { port } = server.address() as AddressInfo;
+    const peer = connectTls(
+      { host: "127.0.0.1", port },
+      certificates.current,
+      () => peer.destroy(),
+    );
+    await assert.rejects(
+      once(peer, "secureConnect").finally(() => server.close()),
+      /invalid server certificate/,
+    );
+  }));
+
+Deno.test("a CA certificate of version 1 is not a certificate of a client", () =>
+  withTempDir(async (dir) => {
+    const own = await TestAuthority.create(dir);
+    const [files, cert] = [await own.node("node"), withVersion1(own.authority.pem.cert)];
+    await Deno.writeTextFile(files.ca, cert, { append: true });
+    const certificates = openTestCertificates(files);
+    certificates.stop();
+    const { promise: result, resolve: onFailure } = Promise.withResolvers<string>();
+    const system = { clock: systemClock, timers: systemTimers };
+    const options = { ...system, certificates, onFailure, throttle: new HandshakeThrottle(system) };
+    const accept = acceptTls(
+      { ...options, protocols: [], requiresCertificate: true },
+      () => onFailure("accepted"),
+    );
+    const server = createTcpServer(accept);
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const { port } = server.address() as AddressInfo;
+    const { key } = certificates.current;
+    const client = connect({ host: "127.0.0.1", port, cert, key, rejectUnauthorized: false });
+    client.on("error", () => {});
+    const reason = await result;
+    client.destroy();
+    server.close();
+    assert.match(reason, /X.509 version 3/);
   }));
 
 /** Expects the server under `host`, whatever that name resolves to. */
