@@ -32,13 +32,15 @@ export function isKnownHost({ host = "" }: Headers, hostnames: readonly string[]
 
 /**
  * Why the page and its API refuse the host that a request names; undefined if they do not. Other
- * websites have neither a token nor a certificate for their name.
+ * websites have no certificate for their name and no valid token, but an open node takes any token.
  */
 export function refuseHost(
   { headers, socket }: Pick<IncomingMessage, "headers" | "socket">,
   hostnames: readonly string[],
+  checksTokens: boolean,
 ): string | undefined {
-  const isProtected = headers.authorization !== undefined || "encrypted" in socket;
+  const isProtected = (checksTokens && headers.authorization !== undefined) ||
+    "encrypted" in socket;
   if (isProtected || isKnownHost(headers, hostnames)) return undefined;
   return `the host ${headers.host} is not a name of this node; use its IP address, or add the ` +
     "name to http.hostnames";

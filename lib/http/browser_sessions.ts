@@ -33,7 +33,10 @@ export class BrowserSessions {
     const value = createSecret();
     this.#sessions.set(value, { identity, endsAt: clock.monotonic() + SESSION_LIMITS.durationMs });
     if (this.#sessions.size > SESSION_LIMITS.sessions) {
-      const [oldest = ""] = this.#sessions.keys();
+      const clients = Map.groupBy(this.#sessions, ([, { identity }]) => identity.name).values();
+      const [[oldest] = [""]] = clients.reduce((most, own) =>
+        own.length > most.length ? own : most
+      );
       this.#sessions.delete(oldest);
     }
     return this.#cookie(value, SESSION_LIMITS.durationMs);

@@ -66,3 +66,10 @@ Deno.test("the oldest session ends when there are too many", () => {
   assert.equal(sessions.find(cookies[1]), identity);
   assert.equal(sessions.find(cookies.at(-1)), identity);
 });
+
+Deno.test("a client that signs in again and again ends only its own sessions", () => {
+  const { sessions, identity } = setUp();
+  const cookie = cookieOf(sessions.start(identity));
+  for (let i = 0; i < SESSION_LIMITS.sessions; i++) sessions.start({ ...identity, name: "other" });
+  assert.equal(sessions.find(cookie), identity);
+});

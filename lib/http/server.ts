@@ -179,8 +179,8 @@ async function route(
   }
   const page = options.page?.find(path);
   if (page !== undefined && isRead(request)) {
-    const refusal = refuseHost(request, options.hostnames ?? []);
-    if (refusal !== undefined) return { status: 403, type: PLAIN_TEXT, body: `${refusal}\n` };
+    const refusal = refuseUnknownHost(request, options);
+    if (refusal !== undefined) return refusal;
     if (!isDocument(page)) return serveFile(page, request.headers);
     return serveDocument(page, request.headers, await findNodeUrls(request, options));
   }
@@ -220,11 +220,25 @@ async function findNodeUrls(
   return mayKnow ? await nodeUrls?.all() ?? [] : [];
 }
 
+function refuseUnknownHost(
+  request: IncomingMessage,
+  { hostnames = [], access }: HttpServerOptions,
+): HttpResponse | undefined {
+  const refusal = refuseHost(request, hostnames, access?.authenticator.isEnabled ?? false);
+  return refusal === undefined
+    ? undefined
+    : { status: 403, type: PLAIN_TEXT, body: `${refusal}\n` };
+}
+
 async function refusePost(
   request: IncomingMessage,
   { sourceId }: PostRoute,
-  { access }: HttpServerOptions,
+  options: HttpServerOptions,
 ): Promise<HttpResponse | undefined> {
+  const { access } = options;
+  // Only browsers send `origin`; programs can use any name.
+  const refusal = request.headers.origin && refuseUnknownHost(request, options);
+  if (refusal) return refusal;
   if (!isSameOrigin(request.headers)) {
     return { status: 403, type: PLAIN_TEXT, body: "requests from other websites are refused\n" };
   }

@@ -18,7 +18,7 @@ export const HTTP_LIMITS = {
 
 /** Limits of sessions of the web page. */
 export const SESSION_LIMITS = {
-  /** Above it, the oldest session ends. */
+  /** Above it, the oldest session of the client with the most ends. */
   sessions: 1_000,
   /** A session ends this long after signing in, whatever happens in it. */
   durationMs: 12 * 3_600_000,

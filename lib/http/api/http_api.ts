@@ -122,7 +122,8 @@ export class HttpApi {
 
   /** Throws `permission_denied` for requests that another website has caused. */
   #checkOrigin(request: IncomingMessage): void {
-    const refusal = refuseHost(request, this.#options.hostnames);
+    const { hostnames, access } = this.#options;
+    const refusal = refuseHost(request, hostnames, access.authenticator.isEnabled);
     if (refusal !== undefined) throw new ConveyorError("permission_denied", refusal);
     if (isSameOrigin(request.headers)) return;
     throw new ConveyorError("permission_denied", "requests from other websites are refused");
