@@ -4,7 +4,7 @@ import { STATUS } from "../../buffer/mod.ts";
 import { getLostRecords } from "../../state/mod.ts";
 import { OWNER_TIMEOUT_MS } from "../../../tests/support/memory_cluster.ts";
 import { pipelineOf } from "../../../tests/support/pipelines.ts";
-import { batchOf, encodeRecord, sequences } from "../fixtures_test.ts";
+import { batchOf, encodeRecord, sequences, statusesOf } from "../fixtures_test.ts";
 import { TestCluster } from "./fixtures_test.ts";
 
 const accepted = (count: number) => Array<string>(count).fill("accepted");
@@ -432,4 +432,21 @@ Deno.test("the limit of a pipeline holds if a push is the first to see the pipel
   const spec = { ...pipelineOf("small", [["src", "sink"]]), maxBufferedRecords: 2 };
   await test.cluster.commit({ type: "create_pipeline", spec });
   assert.deepEqual(await test.push(1, sequences(1, 3), { withinMs: 1_000 }), ["waits"]);
+});
+
+Deno.test("records whose acks still wait when their owner is lost go to the next owner", async () => {
+  const cluster = await TestCluster.start(2);
+  await cluster.push(1, sequences(1, 1));
+  await cluster.deliver(500);
+  const last = cluster.node(1).bufferSettings.maxPerStage + 10;
+  const batches = [batchOf(sequences(2, 10)), batchOf(sequences(11, last))];
+  const client = { signal: new AbortController().signal, onBackpressure: () => {} };
+  const pushed = cluster.node(2).router.pushes.push(batches, client);
+  await cluster.time.advance(1_000);
+  cluster.kill(1);
+  await cluster.cluster.commit({ type: "forget_node", nodeId: nodeId(1) });
+  await cluster.deliver(5_000);
+  assert.deepEqual(statusesOf(await pushed), accepted(last - 1));
+  assert.equal(cluster.delivered.length, last);
+  assert.deepEqual([cluster.delivered, lostPartitions(cluster)], [payloads(1, last), []]);
 });

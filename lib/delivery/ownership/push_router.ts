@@ -139,23 +139,38 @@ export class PushRouter {
     known: PushResult["results"] = [],
   ): Promise<PushResult> {
     const results: ResultRange[][] = [];
+    const usedOwners = new Map<string, NodeId>();
     for (const [i, batch] of batches.entries()) {
       const batchResults = new BatchResults(batch);
       const indexes = Array.from({ length: batch.records.length }, (_, index) => index);
       batchResults.add({ indexes, hasWatermark: false }, known[i] ?? []);
-      await this.#pushBatch(batchResults, client);
+      if (!await this.#pushBatch(batchResults, client, usedOwners)) {
+        // The source has no acks yet, and must not get them for a disk that may be gone.
+        return await this.#pushBatches(batches, client, sourceIds, known);
+      }
       results.push(batchResults.ranges());
     }
     return { results, sourceIds, isComplete: true };
   }
 
-  /** Sends the records of a batch to their owners until each has a result. */
-  async #pushBatch(results: BatchResults, client: PushClient): Promise<void> {
+  /**
+   * Sends the records of a batch to their owners until each has a result. False if another node, which
+   * `usedOwners` names by partition, has been replaced since the start of the push.
+   */
+  async #pushBatch(
+    results: BatchResults,
+    client: PushClient,
+    usedOwners: Map<string, NodeId>,
+  ): Promise<boolean> {
     const { nodeId } = this.#options;
     const { batch } = results;
     const { partitions } = await this.#partitionsOf([batch]);
     while (!results.isComplete) {
       const owners = await this.#findOwners(partitions, client);
+      for (const [key, owner] of owners) {
+        if ((usedOwners.get(key) ?? owner) !== owner) return false;
+        if (owner !== nodeId) usedOwners.set(key, owner);
+      }
       // Records that no pipeline takes are rejected here.
       const parts = results.pendingParts((id) => id && owners.get(partitionKey(id)) || nodeId);
       const hasProgress = await Promise.all(Array.from(parts, async ([owner, part]) => {
@@ -165,6 +180,7 @@ export class PushRouter {
       }));
       if (hasProgress.includes(false)) await this.#wait(client);
     }
+    return true;
   }
 
   /** Returns the results of the first records; undefined if the owner could not take any. */
