@@ -9,8 +9,8 @@ import { PROTOS } from "../../support/nodes.ts";
 import { withSecureNode } from "../../support/secure_node.ts";
 
 const HANDSHAKES = Number(Deno.env.get("TEST_HANDSHAKES") ?? 60_000);
-/** Uncollected garbage takes about 100 MB. */
-const MAX_GROWTH_BYTES = 220 * 1024 * 1024;
+/** Uncollected garbage takes about 60 MB. */
+const MAX_GROWTH_BYTES = 150 * 1024 * 1024;
 
 Deno.test("handshakes that are broken off cost the node no memory", () =>
   withSecureNode(async (node) => {
