@@ -3,19 +3,22 @@
 import assert from "node:assert/strict";
 import { fromFileUrl } from "@std/path";
 import { installPython, pythonIn } from "../conformance/languages.ts";
-import { reportSkip, runCommand, withNode, withTempDir } from "../support/nodes.ts";
+import { reportSkip, runCommand, withTempDir } from "../support/nodes.ts";
+import { ADMIN_TOKEN, withSecureNode } from "../support/secure_node.ts";
 
 const SCRIPT = fromFileUrl(new URL("./python_client.py", import.meta.url));
 
-Deno.test("a Python client registers, lists, watches and checks health through reflection", (t) =>
+Deno.test("a Python client registers, lists, watches and checks health with TLS and a token", (t) =>
   withTempDir(async (dir) => {
     const problem = await installPython(dir, "grpcio", "grpcio-reflection")
       .then(() => undefined, String);
     if (problem !== undefined) {
       return reportSkip(t.name, `requires python3 and its package registry: ${problem}`);
     }
-    await withNode(async (node) => {
-      const { code, stdout, stderr } = await runCommand([pythonIn(dir), SCRIPT, node.address]);
+    await withSecureNode(async (node) => {
+      const { ca, cert, key } = node.client;
+      const args = [node.grpcAddress, ca, cert, key, ADMIN_TOKEN];
+      const { code, stdout, stderr } = await runCommand([pythonIn(dir), SCRIPT, ...args]);
       assert.equal(code, 0, stderr);
       assert.deepEqual(JSON.parse(stdout), {
         services: [
