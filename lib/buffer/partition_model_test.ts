@@ -2,8 +2,15 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { audienceOf, runOf, store } from "./fixtures_test.ts";
 import { Partition } from "./partition.ts";
-import type { Slice, StateChange } from "./record_log.ts";
-import { type Audience, type Outcome, RecordRun, STATUS, type Status } from "./record_run.ts";
+import type { Slice } from "./record_log.ts";
+import {
+  type Audience,
+  type Outcome,
+  RecordRun,
+  type StateChange,
+  STATUS,
+  type Status,
+} from "./record_run.ts";
 
 /** More than the store keeps the status of. */
 const PIPELINES = Array.from({ length: 17 }, (_, i) => `p${i}`);
@@ -129,10 +136,12 @@ class Model {
   /** The next writes succeed. */
   #store(): void {
     for (const { changes, slice } of this.#writes.splice(0, 2)) {
-      for (const { position, state } of changes) {
-        const item = this.#disk.get(position);
-        assert.ok(item);
-        item.state = state;
+      for (const { position, count, state } of changes) {
+        for (let i = 0; i < count; i++) {
+          const item = this.#disk.get(position + i);
+          assert.ok(item);
+          item.state = state;
+        }
       }
       slice?.log.markWritten(slice);
     }

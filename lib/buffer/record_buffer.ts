@@ -2,11 +2,12 @@ import { FlowControl } from "./flow_control.ts";
 import { type Ledger, type LedgerChange, type LedgerTotals, statusName } from "./ledger.ts";
 import { PipelineBacklog } from "./pipeline_backlog.ts";
 import type { Partition } from "./partition.ts";
-import type { RunPart, Slice, StateChange } from "./record_log.ts";
+import type { RunPart, Slice } from "./record_log.ts";
 import {
   type Audience,
   type Outcome,
   type RecordRun,
+  type StateChange,
   STATUS,
   type StatusRange,
 } from "./record_run.ts";

@@ -1,5 +1,11 @@
 import type { Millis } from "../base/mod.ts";
-import { type Outcome, type RecordRun, STATUS, type StatusRange } from "./record_run.ts";
+import {
+  type Outcome,
+  type RecordRun,
+  type StateChange,
+  STATUS,
+  type StatusRange,
+} from "./record_run.ts";
 
 /** Consecutive records of one run. */
 export type RunPart = { readonly run: RecordRun; readonly from: number; readonly to: number };
@@ -21,9 +27,6 @@ export type SliceLimits = {
   /** Numbered records above this one aren't available yet. */
   readonly upTo?: bigint | undefined;
 };
-
-/** A change of a record's state in the store; 0 removes it. */
-export type StateChange = { readonly position: number; readonly state: number };
 
 type Writable<T> = { -readonly [Name in keyof T]: T[Name] };
 
@@ -177,17 +180,13 @@ export class RecordLog {
    */
   settle(slice: Slice, outcomes: Outcome | readonly Outcome[]): StateChange[] {
     this.#unwritten.add(slice);
-    const changes: StateChange[] = [];
     let at = 0;
     for (const { run, from, to } of slice.parts) {
       const slot = run.slotOf(slice.pipelineId);
       if (typeof outcomes === "number") run.setStatus(from, to, slot, outcomes);
       else for (let i = from; i < to; i++) run.setStatus(i, i + 1, slot, outcomes[at++] ?? 0);
-      for (let i = from; i < to; i++) {
-        changes.push({ position: run.positionOf(i), state: run.storedState(i) });
-      }
     }
-    return changes;
+    return slice.parts.flatMap(stateChangesOf);
   }
 
   /** From now on the committed offset can pass the records of the slice. */
@@ -219,7 +218,6 @@ export class RecordLog {
    */
   restart(onRestarted: (pipelineId: string, range: StatusRange) => void): StateChange[] {
     this.invalidate();
-    const changes: StateChange[] = [];
     for (const { run, from, to } of this.parts()) {
       run.audience.pipelineIds.forEach((id, slot) => {
         for (const range of run.statusRanges(slot, from, to)) {
@@ -228,11 +226,8 @@ export class RecordLog {
           onRestarted(id, range);
         }
       });
-      for (let i = from; i < to; i++) {
-        changes.push({ position: run.positionOf(i), state: run.storedState(i) });
-      }
     }
-    return changes;
+    return this.parts().flatMap(stateChangesOf).toArray();
   }
 
   /** Index of the first part that ends at `number` or above. */
@@ -340,6 +335,10 @@ function takeFrom(
     slice.parts.push({ run, from: start, to: index });
   }
   return index;
+}
+
+function stateChangesOf({ run, from, to }: RunPart): StateChange[] {
+  return run.stateChanges(from, to);
 }
 
 function firstNumberOf({ run, from }: RunPart): bigint {

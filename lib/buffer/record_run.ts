@@ -29,6 +29,13 @@ export type Numbers = {
 /** Records from `from` up to and excluding `to`. */
 export type StatusRange = { readonly status: Status; readonly from: number; readonly to: number };
 
+/** A new state for `count` consecutive positions of the store; 0 removes their records. */
+export type StateChange = {
+  readonly position: number;
+  readonly count: number;
+  readonly state: number;
+};
+
 /** Whether one run can have both numbers: distances are exact up to 2^53. */
 export function fitInRun(first: bigint, last: bigint): boolean {
   return last - first <= BigInt(Number.MAX_SAFE_INTEGER);
@@ -204,6 +211,19 @@ export class RecordRun {
    */
   storedState(index: number): number {
     return (this.#word(0, index) << 1 | 1) >>> 0;
+  }
+
+  /** Changes that store the current status of the records, or `newState` for all of them. */
+  stateChanges(from: number, to: number, newState?: number): StateChange[] {
+    const changes: StateChange[] = [];
+    let last: { position: number; count: number; state: number } | undefined;
+    for (let i = from; i < to; i++) {
+      const position = this.positionOf(i);
+      const state = newState ?? this.storedState(i);
+      if (last?.state === state && last.position + last.count === position) last.count++;
+      else changes.push(last = { position, count: 1, state });
+    }
+    return changes;
   }
 
   restoreStates(states: readonly number[]): void {

@@ -157,6 +157,26 @@ testOnEveryRecordDisk(
 );
 
 testOnEveryRecordDisk(
+  "a state change covers its range of positions, and no other",
+  async (disk) => {
+    const store = await fresh(disk);
+    // The range spans several blocks.
+    const positions = await store.write({ items: names(3_000).map((name) => item(name)) });
+    const [position = 0, deleted = 0, end = 0] = [5, 1_500, 2_990].map((i) => positions[i]);
+    await store.write({
+      stateChanges: [{ position: deleted, state: 0 }, {
+        position,
+        count: end - position,
+        state: 7,
+      }],
+    });
+    const expected = positions.filter((at) => at !== deleted)
+      .map((at) => at >= position && at < end ? 7 : 1);
+    assert.deepEqual((await reopened(disk)).items.map(({ state }) => state), expected);
+  },
+);
+
+testOnEveryRecordDisk(
   "a position is never reused, even if all items are deleted",
   async (disk) => {
     const store = await fresh(disk);

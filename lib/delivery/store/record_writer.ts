@@ -82,9 +82,9 @@ export class RecordWriter {
     // The partition has begun a new epoch: its records are delivered again.
     if (!slice.log.isCurrent(slice)) return;
     const letters = deadLetters.map((letter) => this.#deadLetterOf(partition, slice, letter));
-    const stateChanges = buffer.settle(slice, outcomes);
-    if (slice.log !== partition.numbered) stateChanges.push(...this.#removeFinished(slice.log));
-    await this.write({ stateChanges, deadLetters: letters });
+    const settled = buffer.settle(slice, outcomes);
+    const removed = slice.log === partition.numbered ? [] : this.#removeFinished(slice.log);
+    await this.write({ stateChanges: settled.concat(removed), deadLetters: letters });
     slice.log.markWritten(slice);
   }
 
@@ -103,12 +103,12 @@ export class RecordWriter {
 
   /** Removes the first records of a log whose records have no numbers. */
   #removeFinished(log: RecordLog): StateChange[] {
-    const removed: StateChange[] = [];
+    const removed: RunPart[] = [];
     log.removeWhile(({ run, from, to }) => run.finishedUntil(from, to), (part) => {
       this.#options.buffer.onRemoved(part);
-      for (const position of positionsOf([part])) removed.push({ position, state: 0 });
+      removed.push(part);
     });
-    return removed;
+    return removed.flatMap(removalsOf);
   }
 
   /**
@@ -136,23 +136,25 @@ export class RecordWriter {
   ): Promise<void> {
     partition.beginEpoch(epoch, committedOffset);
     const removal = this.#removeCommitted(partition, committedOffset, countedUpTo);
-    if (isNew) removal.stateChanges.push(...this.#options.buffer.restart(partition));
-    if (removal.stateChanges.length > 0) await this.write(removal);
+    const restarted = isNew ? this.#options.buffer.restart(partition) : [];
+    const stateChanges = removal.stateChanges.concat(restarted);
+    if (stateChanges.length > 0) await this.write({ ...removal, stateChanges });
   }
 
   #removeCommitted(partition: Partition, offset: bigint, countedUpTo: bigint): Removal {
     const { buffer, deadLetterIndex } = this.#options;
-    const removal: Removal = { stateChanges: [], removedDeadLetters: [] };
+    const parts: RunPart[] = [];
+    const uncounted: (readonly DeadLetterKey[])[] = [];
     const remove = (part: RunPart, isCounted: boolean) => {
       buffer.onRemoved(part, isCounted ? [] : part.run.audience.pipelineIds);
-      for (const position of positionsOf([part])) removal.stateChanges.push({ position, state: 0 });
+      parts.push(part);
       const deadLetters = deadLetterIndex.take(partition, part);
-      if (!isCounted) removal.removedDeadLetters.push(...deadLetters);
+      if (!isCounted) uncounted.push(deadLetters);
     };
     const counted = countedUpTo < offset ? countedUpTo : offset;
     partition.applyCommittedOffset(counted, (part) => remove(part, true));
     partition.applyCommittedOffset(offset, (part) => remove(part, false));
-    return removal;
+    return { stateChanges: parts.flatMap(removalsOf), removedDeadLetters: uncounted.flat() };
   }
 
   /** Removes records that another node has taken over. */
@@ -161,7 +163,7 @@ export class RecordWriter {
     buffer.onRemoved(part, part.pipelineIds);
     partition.removeFirst(part);
     await this.write({
-      stateChanges: positionsOf([part]).map((position) => ({ position, state: 0 })),
+      stateChanges: removalsOf(part),
       removedDeadLetters: deadLetterIndex.take(partition, part),
     });
   }
@@ -243,6 +245,10 @@ export function positionsOf(parts: readonly RunPart[]): number[] {
     for (let i = from; i < to; i++) positions.push(run.positionOf(i));
   }
   return positions;
+}
+
+function removalsOf({ run, from, to }: RunPart): StateChange[] {
+  return run.stateChanges(from, to, 0);
 }
 
 function locate(parts: readonly RunPart[], index: number): { run: RunPart["run"]; at: number } {

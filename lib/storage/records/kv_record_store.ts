@@ -15,6 +15,7 @@ import {
   verifyChecksum,
 } from "./block.ts";
 import { BlockBuilder, type BuiltBlock } from "./block_builder.ts";
+import { changedStates } from "./changed_states.ts";
 import { checkWrite } from "./check_write.ts";
 import { type DeadLetterSize, DeadLetterTable } from "./dead_letter_table.ts";
 import { keyBytes, KEYS } from "./keys.ts";
@@ -190,11 +191,8 @@ export class KvRecordStore implements RecordStore {
   #fail(error: unknown, group: readonly PendingWrite[]): void {
     const failure = new ConveyorError("unavailable", `records cannot be written: ${error}`);
     this.#failure = failure;
-    for (const { write } of group) {
-      for (const { position } of write.stateChanges ?? []) {
-        this.#uncertainBlocks.add(blockIdOf(position));
-      }
-    }
+    const writes = group.map(({ write }) => write);
+    for (const { id } of changedStates(this.#blocks, writes).keys()) this.#uncertainBlocks.add(id);
     for (const { reject } of [...group, ...this.#pendingWrites.splice(0)]) reject(failure);
   }
 
@@ -213,7 +211,7 @@ export class KvRecordStore implements RecordStore {
       for (const item of deadLetters ?? []) await this.#deadLetters.put(batch, item);
     }
     for (const { notes } of writes) await this.#putNotes(batch, notes);
-    const states = this.#changedStates(writes);
+    const states = changedStates(this.#blocks, writes);
     for (const [block, after] of states) await putStates(batch, block, after);
     const removed = await this.#removeDeadLetters(batch, writes);
     await this.#commit(batch);
@@ -237,24 +235,6 @@ export class KvRecordStore implements RecordStore {
       if (stored === undefined) batch.delete(KEYS.note(key), bytes);
       else batch.set(KEYS.note(key), stored, bytes);
     }
-  }
-
-  #changedStates(writes: readonly RecordWrite[]): Map<Block, Uint32Array> {
-    const after = new Map<Block, Uint32Array>();
-    for (const { stateChanges } of writes) {
-      let block: Block | undefined;
-      let states: Uint32Array | undefined;
-      for (const { position, state } of stateChanges ?? []) {
-        if (block?.id !== blockIdOf(position)) {
-          block = this.#blocks.get(blockIdOf(position));
-          if (block !== undefined && !after.has(block)) after.set(block, block.states.slice());
-          states = block && after.get(block);
-        }
-        // A finished item stays finished.
-        if (states?.[indexInBlock(position)]) states[indexInBlock(position)] = state;
-      }
-    }
-    return after;
   }
 
   async #removeDeadLetters(batch: KvBatch, writes: readonly RecordWrite[]) {

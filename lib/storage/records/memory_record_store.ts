@@ -8,6 +8,7 @@ import type {
   DeadLetterQuery,
   DiskUse,
   ItemPosition,
+  ItemStateChange,
   NewDeadLetter,
   NewItem,
   PackedItems,
@@ -89,14 +90,18 @@ export class MemoryRecordStore implements RecordStore {
       if (value === undefined) this.disk.notes.delete(key);
       else this.disk.notes.set(key, value.slice());
     }
-    for (const { position, state } of write.stateChanges ?? []) {
+    for (const change of write.stateChanges ?? []) this.#changeStates(change);
+    for (const key of write.removedDeadLetters ?? []) this.disk.deadLetters.delete(keyOf(key));
+    return positions;
+  }
+
+  #changeStates({ position: first, count = 1, state }: ItemStateChange): void {
+    for (let position = first; position < first + count; position++) {
       const item = this.disk.items.get(position);
       if (item === undefined) continue;
       if (state === 0) this.disk.items.delete(position);
       else this.disk.items.set(position, { ...item, state });
     }
-    for (const key of write.removedDeadLetters ?? []) this.disk.deadLetters.delete(keyOf(key));
-    return positions;
   }
 
   #put(items: PackedItems): ItemPosition[] {

@@ -33,7 +33,12 @@ export interface PackedItems {
   copyPayload(index: number, target: Uint8Array, at: number): void;
 }
 
-export type ItemStateChange = { readonly position: ItemPosition; readonly state: ItemState };
+export type ItemStateChange = {
+  readonly position: ItemPosition;
+  /** Consecutive positions that get the state; 1 by default. */
+  readonly count?: number;
+  readonly state: ItemState;
+};
 
 /**
  * Sets or deletes (value undefined) a note. Key and value are limited by
