@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { TestCluster } from "./fixtures_test.ts";
 
 /** More than one command can claim. */
-const PARTITIONS = 40_000;
+const PARTITIONS = 100_000;
 const BATCH = 10_000;
 
-Deno.test("tens of thousands of partitions are taken over at once, and handed over", async () => {
+Deno.test("100,000 partitions are taken over at once, and handed over", async () => {
   const cluster = await TestCluster.start(2, {
     maxTotalRecords: 2 * PARTITIONS,
     maxPerStage: 2 * PARTITIONS,
