@@ -44,8 +44,11 @@ export const RECORD_LIMITS = {
 
 /** Limits of the delivery of records to services. */
 export const DELIVERY_LIMITS = {
-  /** Records per call. */
+  /** Records per call, unless the stage sets a size. */
   batchRecords: 500,
+  /** Factor for that size while a gRPC service answers full batches within `fastCallMs`. */
+  fastBatchFactor: 4,
+  fastCallMs: 250,
   /** Bytes per call, unless a single record is larger; services accept 4 MiB by default. */
   batchBytes: 1 * MIB,
   /** Concurrent calls per stage without a `parallelism`. */

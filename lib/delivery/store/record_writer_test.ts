@@ -20,6 +20,6 @@ Deno.test("a partition with a large backlog starts again in a new epoch", async 
     isNew: true,
     countedUpTo: 0n,
   });
-  await node.restart();
   assert.equal(node.ledger.waiting, RECORDS);
+  assert.equal(new Set(node.disk.items.values().map(({ state }) => state)).size, 1);
 });
