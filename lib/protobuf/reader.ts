@@ -65,12 +65,18 @@ export class ProtobufReader {
 
   /** The low 32 bits of a varint, as protobuf reads a uint32. */
   varint32(): number {
-    // Tags and most lengths have one byte.
+    // Tags and most lengths have one byte. This part is small, so that V8 inlines it.
     const first = this.#byte();
-    if (first < 0x80) return first;
-    this.#offset--;
-    const value = this.varint();
-    return typeof value === "number" ? value >>> 0 : Number(value & 0xffff_ffffn);
+    return first < 0x80 ? first : this.#restOfVarint32(first & 0x7f);
+  }
+
+  #restOfVarint32(low: number): number {
+    for (let shift = 7; shift < 70; shift += 7) {
+      const byte = this.#byte();
+      if (shift < 32) low |= (byte & 0x7f) << shift;
+      if (byte < 0x80) return low >>> 0;
+    }
+    throw malformedMessage("varint longer than 10 bytes");
   }
 
   varint64(): bigint {
@@ -118,7 +124,7 @@ export class ProtobufReader {
   skip(tag: number): void {
     switch (tag & 7) {
       case WIRE_TYPE.varint:
-        this.varint();
+        this.#skipVarint();
         break;
       case WIRE_TYPE.fixed64:
         this.#skipBytes(8);
@@ -142,15 +148,20 @@ export class ProtobufReader {
     return end;
   }
 
+  #skipVarint(): void {
+    for (let i = 0; i < 10; i++) if (this.#byte() < 0x80) return;
+    throw malformedMessage("varint longer than 10 bytes");
+  }
+
   #skipBytes(count: number): void {
     this.#offset += count;
     if (this.#offset > this.#end) throw truncated();
   }
 
   #byte(): number {
-    const byte = this.bytes[this.#offset];
-    if (byte === undefined || this.#offset++ >= this.#end) throw truncated();
-    return byte;
+    const at = this.#offset++;
+    if (at >= this.#end) throw truncated();
+    return this.bytes[at] as number;
   }
 }
 

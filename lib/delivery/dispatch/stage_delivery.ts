@@ -176,7 +176,7 @@ export class StageDelivery {
     if (result.kind !== "failed") {
       this.#results[index] = result;
       // If it has to come again behind a retried record, it has all its retries again.
-      this.#attempts.delete(index);
+      if (this.#attempts.size > 0) this.#attempts.delete(index);
       this.stage.health.onVerdict();
       this.stage.onSuccess();
       return true;

@@ -1,6 +1,7 @@
 import { status as Code } from "@grpc/grpc-js";
 import { ConveyorError, type Millis } from "../../base/mod.ts";
 import type { Stage } from "../../pipeline/mod.ts";
+import { readMappedRecords } from "../wire/mapped_records.ts";
 import {
   decodeFlush,
   decodeProcessBatch,
@@ -32,6 +33,10 @@ export async function callTransform(
   const batch = { batchId, records: records.map(({ bytes }) => bytes) };
   const request = encodeProcessBatch(id, batch, config);
   const response = await channel.call(PATHS.processBatch, request, signal);
+  const mapped = readMappedRecords(response, batch.records);
+  if (mapped !== undefined) {
+    return { results: mapped.map((it) => ({ kind: "outputs", records: [it] })), unmatchedCount: 0 };
+  }
   return decode(() => transformResults(records, decodeProcessBatch(response)));
 }
 

@@ -38,14 +38,16 @@ export class BatchRecordsReader {
     const { reader } = this;
     const outerEnd = reader.enter();
     const from = reader.offset;
-    let [idFrom, idTo] = [0, 0];
+    let idFrom = 0;
+    let idTo = 0;
     let merged: MergedMessage | undefined;
     while (!reader.isAtEnd) {
       const tag = reader.tag();
       if (tag !== tagOf(1, WIRE_TYPE.bytes)) validateRecordField(reader, tag);
       else if (idTo === 0) {
         const recordEnd = reader.enter();
-        [idFrom, idTo] = [reader.offset, reader.end];
+        idFrom = reader.offset;
+        idTo = reader.end;
         this.#readId();
         reader.leave(recordEnd);
       } else {
@@ -83,10 +85,11 @@ export class BatchRecordsReader {
   #readSourceId(): void {
     const { reader } = this;
     const outerEnd = reader.enter();
-    const [from, to] = [reader.offset, reader.end];
+    const { offset: from, end: to } = reader;
     if (!this.#isDecoded(from, to)) {
       this.#decodedSourceId = decodeString(reader.bytes.subarray(from, to));
-      [this.#decodedFrom, this.#decodedTo] = [from, to];
+      this.#decodedFrom = from;
+      this.#decodedTo = to;
     }
     this.#sourceId = this.#decodedSourceId;
     reader.leave(outerEnd);
@@ -125,7 +128,8 @@ export class BatchRecordsReader {
 
   #isNextOf({ sourceId, partition }: RecordId): boolean {
     if (this.#sourceId !== sourceId || this.#partition !== partition) return false;
-    const [previous, next] = [this.#previousSequence, this.#sequence];
+    const previous = this.#previousSequence;
+    const next = this.#sequence;
     if (typeof previous === "number" && typeof next === "number") return next === previous + 1;
     return BigInt(next) === BigInt(previous) + 1n;
   }

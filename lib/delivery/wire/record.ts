@@ -20,7 +20,11 @@ const [ID, KEY, METADATA] = [tagOf(1, BYTES), tagOf(3, BYTES), tagOf(5, BYTES)];
  * ConveyorError `invalid_argument`.
  */
 export function validateRecord(bytes: Uint8Array): boolean {
-  const reader = new ProtobufReader(bytes);
+  return validateRecordAt(new ProtobufReader(bytes));
+}
+
+/** As `validateRecord`, for the message that the reader has entered. */
+export function validateRecordAt(reader: ProtobufReader): boolean {
   let hasId = false;
   while (!reader.isAtEnd) {
     const tag = reader.tag();

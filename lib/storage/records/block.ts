@@ -145,7 +145,7 @@ export function decodeHeads(id: number, bytes: Uint8Array): DecodedHeads {
 export function encodeStates(id: number, states: Uint32Array): Uint8Array {
   const bytes = new Uint8Array(4 + states.length * 4);
   const view = new DataView(bytes.buffer);
-  states.forEach((state, i) => view.setUint32(4 + i * 4, state));
+  for (let i = 0; i < states.length; i++) view.setUint32(4 + i * 4, states[i] ?? 0);
   view.setUint32(0, checksumOf(id, "states", bytes.subarray(4)));
   return bytes;
 }

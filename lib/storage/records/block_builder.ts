@@ -40,7 +40,7 @@ export class BlockBuilder {
     const isFull = buffer.payloadBytes + payloadBytes > STORAGE_LIMITS.valueBytes;
     if (isFull || !buffer.fits(headBytes)) this.#finishBlock();
     if (payloadBytes > STORAGE_LIMITS.valueBytes) this.#large = new Uint8Array(payloadBytes);
-    const [index, from] = [buffer.items, buffer.payloadBytes];
+    const { items: index, payloadBytes: from } = buffer;
     const payload = this.#large ?? buffer.payload;
     items.copyPayload(i, payload, from);
     const bytes = payload.subarray(from, from + payloadBytes);

@@ -279,14 +279,11 @@ export class KvRecordStore implements RecordStore {
   async read(positions: readonly ItemPosition[]): Promise<(Uint8Array | undefined)[]> {
     const blocks = new Map<number, BlockPayload | undefined>();
     const found: (Uint8Array | undefined)[] = [];
-    for (const position of positions) {
-      const block = this.#blocks.get(blockIdOf(position));
-      if (block === undefined || block.states[indexInBlock(position)] === 0) {
-        found.push(undefined);
-        continue;
-      }
-      if (!blocks.has(block.id)) blocks.set(block.id, await this.#readPayloads(block));
-      found.push(payloadAt(block, indexInBlock(position), blocks.get(block.id)));
+    while (found.length < positions.length) {
+      const id = blockIdOf(positions[found.length] ?? 0);
+      const block = this.#blocks.get(id);
+      if (block !== undefined && !blocks.has(id)) blocks.set(id, await this.#readPayloads(block));
+      addPayloads(found, positions, block, blocks.get(id));
     }
     return found;
   }
@@ -366,11 +363,27 @@ type BlockPayload = {
   readonly isVerified: boolean;
 };
 
+/** Adds the payloads of the next positions, as far as they are in the same block. */
+function addPayloads(
+  found: (Uint8Array | undefined)[],
+  positions: readonly ItemPosition[],
+  block: Block | undefined,
+  payloads: BlockPayload | undefined,
+): void {
+  do {
+    const index = indexInBlock(positions[found.length] ?? 0);
+    found.push(block?.states[index] ? payloadAt(block, index, payloads) : undefined);
+  } while (
+    found.length < positions.length && blockIdOf(positions[found.length] ?? 0) === block?.id
+  );
+}
+
 /** Returns the payload of one item; undefined if it is damaged. */
 function payloadAt(block: Block, index: number, payloads: BlockPayload | undefined) {
   if (payloads === undefined) return undefined;
   const { bytes, isVerified } = payloads;
-  const [from, to] = [block.offsets[index] ?? 0, block.offsets[index + 1] ?? 0];
+  const from = block.offsets[index] ?? 0;
+  const to = block.offsets[index + 1] ?? 0;
   const payload = bytes.subarray(from, to);
   const isIntact = isVerified || payload.length === to - from &&
       payloadChecksum(block.id, index, payload) === block.checksums[index];
