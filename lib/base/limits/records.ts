@@ -44,11 +44,8 @@ export const RECORD_LIMITS = {
 
 /** Limits of the delivery of records to services. */
 export const DELIVERY_LIMITS = {
-  /** Records per call, unless the stage sets a size. */
+  /** Records per call. */
   batchRecords: 500,
-  /** Factor for that size while a gRPC service answers full batches within `fastCallMs`. */
-  fastBatchFactor: 4,
-  fastCallMs: 250,
   /** Bytes per call, unless a single record is larger; services accept 4 MiB by default. */
   batchBytes: 1 * MIB,
   /** Concurrent calls per stage without a `parallelism`. */

@@ -118,7 +118,6 @@ export class TestCalls {
   constructor(time: VirtualTime, services: StageServices, limits: Partial<DeliveryLimits> = {}) {
     this.calls = new StageCalls({
       services,
-      batchSize: { records: limits.batchRecords ?? DELIVERY_LIMITS.batchRecords },
       inFlight: new InFlightRecords(),
       clock: time,
       timers: time,

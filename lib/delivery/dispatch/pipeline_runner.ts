@@ -64,6 +64,8 @@ export class PipelineRunner {
   #state: ReplicatedState | undefined;
   /** Stages ask to let records gather for so long, until there are as many as their batches have. */
   #gathering = { time: 0, records: 0 };
+  /** The largest batch of any stage. */
+  #batchRecords: number;
   #gatheringSince: Millis | undefined;
   #cancelTimer = () => {};
   #isClosed = false;
@@ -78,6 +80,7 @@ export class PipelineRunner {
     private readonly options: PipelineRunnerOptions,
   ) {
     this.#routes = routes;
+    this.#batchRecords = options.limits.batchRecords;
     this.#deadLetters = new DeadLetterStage(backlog.pipelineId, options);
     const { limits, deadLetterBytes } = options;
     this.#overflow = new Overflow({
@@ -118,6 +121,10 @@ export class PipelineRunner {
     }
     const waiting = routes.stages.filter(({ batch }) => batch.maxWaitMs > 0);
     const { batchRecords } = this.options.limits;
+    this.#batchRecords = Math.max(
+      batchRecords,
+      ...routes.stages.map(({ batch }) => batch.maxRecords),
+    );
     this.#gathering = {
       time: Math.max(0, ...waiting.map(({ batch }) => batch.maxWaitMs)),
       records: Math.max(0, ...waiting.map(({ batch }) => batch.maxRecords || batchRecords)),
@@ -270,15 +277,6 @@ export class PipelineRunner {
       batches += runner.isOrdered ? 1 : runner.calls.maxCalls;
     }
     return batches;
-  }
-
-  /** The largest batch of any stage. */
-  get #batchRecords(): number {
-    let records = this.options.limits.batchRecords;
-    for (const { runner } of this.stages.values()) {
-      records = Math.max(records, runner.calls.batchRecords);
-    }
-    return records;
   }
 
   /** Records that the next batch may have; 0 if it has to wait for others. */

@@ -48,7 +48,6 @@ type ServiceGroups = ReadonlyMap<StageService, readonly StageRecord[]>;
 
 export type StageCallsOptions = {
   readonly services: StageServices;
-  readonly batchSize: { readonly records: number };
   readonly inFlight: InFlightRecords;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -75,6 +74,8 @@ export class StageCalls {
   readonly #waiting = new Queue<Request>();
   /** Concurrent calls. */
   maxCalls: number;
+  /** Records that a call may have. */
+  batchRecords: number;
   /** 0 for no limit. */
   maxRecordsPerSecond = 0;
   /** When the rate limit allows the next call. */
@@ -95,17 +96,13 @@ export class StageCalls {
   constructor(options: StageCallsOptions) {
     this.#options = options;
     this.maxCalls = options.limits.concurrentCalls;
+    this.batchRecords = options.limits.batchRecords;
     options.signal.addEventListener("abort", () => this.close(stopping()));
   }
 
   /** Why nothing moves; undefined if it does. */
   get blockage(): Blockage | undefined {
     return this.#blockage;
-  }
-
-  /** Records that a call may have. */
-  get batchRecords(): number {
-    return this.#options.batchSize.records;
   }
 
   get isIdle(): boolean {

@@ -202,7 +202,7 @@ export class StageDelivery {
   }
 
   #endOfCall(indexes: readonly number[], from: number, limit: number): number {
-    const { calls: { batchRecords }, limits: { batchBytes } } = this.stage;
+    const { batchRecords, batchBytes } = this.stage.limits;
     const most = Math.min(indexes.length, from + Math.min(limit, batchRecords));
     let to = from;
     for (let bytes = 0; to < most; to++) {

@@ -10,7 +10,6 @@ import { ServicePool } from "../services/service_pool.ts";
 import type { StageRecord } from "../services/stage_service.ts";
 import type { StepAccess } from "../services/step_service.ts";
 import { AverageLatency } from "./average_latency.ts";
-import { BatchSize } from "./batch_size.ts";
 import type { RetryPolicy } from "./retry_policy.ts";
 import { ServiceHealth } from "./service_health.ts";
 import { type Blockage, type SendPermission, StageCalls } from "./stage_calls.ts";
@@ -48,8 +47,8 @@ export class StageRunner implements DeliveryStage {
   readonly latency = new AverageLatency();
   readonly throughput = new RateMeter();
   retryPolicy: RetryPolicy;
-  readonly batchSize: BatchSize;
-  readonly limits: DeliveryLimits;
+  /** With the stage's own size of batches. */
+  limits: DeliveryLimits;
   /** Whether a partition's records must reach the services in order. */
   isOrdered = true;
   /** Records that the stage has finished since the start of the node. */
@@ -84,7 +83,6 @@ export class StageRunner implements DeliveryStage {
       access,
     });
     this.limits = limits;
-    this.batchSize = new BatchSize(limits);
     this.health = new ServiceHealth(context.clock);
     this.retryPolicy = {
       maxRetries: limits.retries,
@@ -93,10 +91,8 @@ export class StageRunner implements DeliveryStage {
     this.calls = new StageCalls({
       ...context,
       services: this.#services,
-      batchSize: this.batchSize,
       onCall: (took, count) => {
         this.latency.add(took);
-        this.batchSize.onCall(took, count);
         this.throughput.add(context.clock.monotonic(), count);
       },
       onFailure: (error) => this.#setError(error),
@@ -123,8 +119,14 @@ export class StageRunner implements DeliveryStage {
 
   update(state: ReplicatedState, stage: Stage, retryPolicy: RetryPolicy): void {
     const { concurrentCalls, concurrentCallsMax } = this.limits;
-    this.batchSize.update(stage);
-    this.calls.maxRecordsPerSecond = stage.maxRecordsPerSecond;
+    const { batch, maxRecordsPerSecond } = stage;
+    const batchRecords = Math.min(
+      batch.maxRecords || this.context.limits.batchRecords,
+      maxRecordsPerSecond || Infinity,
+    );
+    this.limits = { ...this.context.limits, batchRecords };
+    this.calls.batchRecords = batchRecords;
+    this.calls.maxRecordsPerSecond = maxRecordsPerSecond;
     this.retryPolicy = retryPolicy;
     this.calls.maxCalls = Math.min(stage.parallelism || concurrentCalls, concurrentCallsMax);
     this.calls.serviceName = stage.selector.serviceName || stage.id;
@@ -190,7 +192,6 @@ export class StageRunner implements DeliveryStage {
   }
 
   #setError(message: string): void {
-    this.batchSize.onError();
     this.lastError = { message, at: this.clock.wall() };
     this.context.logger.warn("stage failed", {
       pipeline: this.pipelineId,
