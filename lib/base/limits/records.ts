@@ -65,6 +65,10 @@ export const DELIVERY_LIMITS = {
   responseBytes: 64 * MIB,
   /** Bytes that a service can send without waiting; the default of HTTP/2 is 64 KiB per round trip. */
   responseWindowBytes: 4 * MIB,
+  /** Bytes of open requests on a connection to a service, from which further calls use another one. */
+  requestWindowBytes: 64 * KIB,
+  /** Connections of a node to one address of a service. */
+  connectionsPerAddress: 8,
   /** Outputs of a transform for one record; above it the record becomes a dead letter. */
   outputsPerRecord: 10_000,
   /** UTF-8 bytes of a service's error message that are kept. */

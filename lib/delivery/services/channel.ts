@@ -4,21 +4,26 @@ import type { Endpoint, Millis } from "../../base/mod.ts";
 import { connectionFailure } from "../../credentials/channel.ts";
 import { CallBackoff, type CallBackoffOptions } from "./call_backoff.ts";
 import type { Connect, ServiceConnection } from "./connection.ts";
+import { ConnectionPool } from "./connection_pool.ts";
 import { ServiceCallError } from "./service_call_error.ts";
 
 export type ChannelOptions = CallBackoffOptions & { readonly connect: Connect };
 
+/** Returns the encoded response. Fails with ServiceCallError. */
+export type Call = (path: string, request: Buffer) => Promise<Buffer>;
+
 /** Calls the service at one address. After a failure it backs off before the next call. */
 export class Channel {
   readonly #options: ChannelOptions;
-  #connection: ServiceConnection | undefined;
+  readonly #connections: ConnectionPool;
   #lastUsedAt: Millis;
   readonly #backoff: CallBackoff;
   #consecutiveTimeouts = 0;
   #openCalls = 0;
 
-  constructor(private readonly endpoint: Endpoint, options: ChannelOptions) {
+  constructor(endpoint: Endpoint, options: ChannelOptions) {
     this.#options = options;
+    this.#connections = new ConnectionPool(() => options.connect(endpoint), options);
     this.#backoff = new CallBackoff(options);
     this.#lastUsedAt = options.clock.monotonic();
   }
@@ -42,23 +47,29 @@ export class Channel {
     return this.#openCalls === 0 && clock.monotonic() - this.#lastUsedAt > limits.idleConnectionMs;
   }
 
-  /** Returns the encoded response. Fails with ServiceCallError. */
-  async call(path: string, request: Buffer, signal: AbortSignal): Promise<Buffer> {
-    this.#openCalls++;
-    try {
-      this.#connection ??= this.#options.connect(this.endpoint);
-      const response = await this.#connection.call(path, request, signal);
-      this.#backoff.reset();
-      this.#consecutiveTimeouts = 0;
-      return response;
-    } catch (error) {
-      const callError = toCallError(error);
-      if (!signal.aborted) this.#handleFailure(callError);
-      throw callError;
-    } finally {
-      this.#openCalls--;
-      this.#lastUsedAt = this.#options.clock.monotonic();
-    }
+  /**
+   * All calls of a session use one connection. Behind a load balancer another one can lead to another
+   * server, whose flush says nothing about a batch that this one has buffered.
+   */
+  openSession(signal: AbortSignal): Call {
+    let connection: ServiceConnection | undefined;
+    return async (path, request) => {
+      this.#openCalls++;
+      try {
+        connection ??= this.#connections.choose();
+        const response = await connection.call(path, request, signal);
+        this.#backoff.reset();
+        this.#consecutiveTimeouts = 0;
+        return response;
+      } catch (error) {
+        const callError = toCallError(error);
+        if (!signal.aborted) this.#handleFailure(callError, connection);
+        throw callError;
+      } finally {
+        this.#openCalls--;
+        this.#lastUsedAt = this.#options.clock.monotonic();
+      }
+    };
   }
 
   /** Forgets earlier failures, and connects again for the next call. */
@@ -70,15 +81,14 @@ export class Channel {
   }
 
   close(): void {
-    this.#connection?.close();
-    this.#connection = undefined;
+    this.#connections.close();
   }
 
-  #handleFailure({ code, isDeadConnection }: ServiceCallError): void {
+  #handleFailure({ code, isDeadConnection }: ServiceCallError, connection: ServiceConnection | undefined): void {
     this.#backoff.onFailure();
     // grpc-js has a backoff of its own before it reconnects, which would add to this one.
     const isUnused = code === Code.UNAVAILABLE && this.#openCalls === 1 &&
-      !this.#connection?.isConnected;
+      !connection?.isConnected;
     if (isDeadConnection || isUnused) this.close();
     if (code !== Code.DEADLINE_EXCEEDED) return;
     // A connection whose packets were dropped takes seconds to recover; a new one works at once.

@@ -25,7 +25,8 @@ export class GrpcStageService implements StageService {
 
   async call(records: readonly StageRecord[], signal: AbortSignal): Promise<ServiceResults> {
     const { timeoutMs, nextBatchId } = this.options;
-    const context = { channel: this.getChannel(), batchId: nextBatchId(), timeoutMs, signal };
+    const call = this.getChannel().openSession(signal);
+    const context = { call, batchId: nextBatchId(), timeoutMs };
     return this.stage.stageType === "sink"
       ? await callSink(this.stage.id, records, context)
       : await callTransform(this.stage, records, context);
@@ -34,7 +35,7 @@ export class GrpcStageService implements StageService {
   async probe(signal: AbortSignal): Promise<void> {
     const path = this.stage.stageType === "sink" ? PATHS.getCapacity : PATHS.getCapabilities;
     try {
-      await this.getChannel().call(path, Buffer.alloc(0), signal);
+      await this.getChannel().openSession(signal)(path, Buffer.alloc(0));
     } catch (error) {
       // The method is optional; any answer of the service will do.
       if (error instanceof ServiceCallError && error.code === Code.UNIMPLEMENTED) return;

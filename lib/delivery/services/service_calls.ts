@@ -12,27 +12,26 @@ import {
   PATHS,
   type WriteResponse,
 } from "../wire/service_messages.ts";
-import type { Channel } from "./channel.ts";
+import type { Call } from "./channel.ts";
 import { ServiceCallError } from "./service_call_error.ts";
 import type { StageRecord } from "./stage_service.ts";
 import { type ServiceResults, sinkResults, transformResults } from "./service_results.ts";
 
 export type CallContext = {
-  readonly channel: Channel;
+  readonly call: Call;
   readonly batchId: string;
   readonly timeoutMs: Millis;
-  readonly signal: AbortSignal;
 };
 
 /** Fails with ServiceCallError. */
 export async function callTransform(
   { id, config }: Stage,
   records: readonly StageRecord[],
-  { channel, batchId, signal }: CallContext,
+  { call, batchId }: CallContext,
 ): Promise<ServiceResults> {
   const batch = { batchId, records: records.map(({ bytes }) => bytes) };
   const request = encodeProcessBatch(id, batch, config);
-  const response = await channel.call(PATHS.processBatch, request, signal);
+  const response = await call(PATHS.processBatch, request);
   const mapped = readMappedRecords(response, batch.records);
   if (mapped !== undefined) {
     return { results: mapped.map((it) => ({ kind: "outputs", records: [it] })), unmatchedCount: 0 };
@@ -44,24 +43,23 @@ export async function callTransform(
 export async function callSink(
   sinkId: string,
   records: readonly StageRecord[],
-  context: CallContext,
+  { call, batchId, timeoutMs }: CallContext,
 ): Promise<ServiceResults> {
-  const { channel, batchId, timeoutMs, signal } = context;
   const batch = { batchId, records: records.map(({ bytes }) => bytes) };
   const request = encodeWriteBatch(sinkId, batch, timeoutMs);
-  const bytes = await channel.call(PATHS.writeBatch, request, signal);
+  const bytes = await call(PATHS.writeBatch, request);
   const response = decode(() => decodeWriteBatch(bytes));
   if (response.status !== "pending") return sinkResults(records, response);
-  return sinkResults(records, await flush(sinkId, response, context));
+  return sinkResults(records, await flush(sinkId, response, call));
 }
 
 /** A sink that has only buffered the batch must flush it before the records count as written. */
 async function flush(
   sinkId: string,
   response: WriteResponse,
-  { channel, signal }: CallContext,
+  call: Call,
 ): Promise<WriteResponse> {
-  const bytes = await channel.call(PATHS.flush, encodeFlush(sinkId), signal);
+  const bytes = await call(PATHS.flush, encodeFlush(sinkId));
   return decode(() => decodeFlush(bytes)) ? response : { ...response, status: "failed" };
 }
 

@@ -1,0 +1,83 @@
+import type { Buffer } from "node:buffer";
+import { status as Code } from "@grpc/grpc-js";
+import type { Clock, DeliveryLimits, Millis } from "../../base/mod.ts";
+import type { ServiceConnection } from "./connection.ts";
+import { ServiceCallError } from "./service_call_error.ts";
+
+export type ConnectionPoolOptions = { readonly clock: Clock; readonly limits: DeliveryLimits };
+
+/**
+ * The connections to one address. Many servers accept only 64 KiB per connection and round trip, and
+ * nothing while they process a batch. With more connections the next batches arrive meanwhile.
+ */
+export class ConnectionPool {
+  #connections: PooledConnection[] = [];
+
+  constructor(
+    private readonly connect: () => ServiceConnection,
+    private readonly options: ConnectionPoolOptions,
+  ) {}
+
+  /** Returns the first connection with a free window, else a new one, else the least busy one. */
+  choose(): ServiceConnection {
+    const { clock, limits } = this.options;
+    this.#closeIdle(clock.monotonic() - limits.idleConnectionMs);
+    const connections = this.#connections;
+    const free = connections.find(({ requestBytes }) => requestBytes < limits.requestWindowBytes);
+    if (free !== undefined) return free;
+    if (connections.length >= limits.connectionsPerAddress) {
+      return connections.reduce((least, it) => it.requestBytes < least.requestBytes ? it : least);
+    }
+    const added = new PooledConnection(this.connect(), clock);
+    connections.push(added);
+    return added;
+  }
+
+  /** Calls in progress go on. */
+  close(): void {
+    for (const connection of this.#connections.splice(0)) connection.close();
+  }
+
+  /** A firewall may have dropped them without notice. */
+  #closeIdle(usedSince: Millis): void {
+    this.#connections = this.#connections.filter((connection) => {
+      const isIdle = connection.openCalls === 0 && connection.lastUsedAt < usedSince;
+      if (isIdle) connection.close();
+      return !isIdle;
+    });
+  }
+}
+
+class PooledConnection implements ServiceConnection {
+  openCalls = 0;
+  /** Size of the requests of open calls. */
+  requestBytes = 0;
+  lastUsedAt: Millis;
+  #isClosed = false;
+
+  constructor(private readonly connection: ServiceConnection, private readonly clock: Clock) {
+    this.lastUsedAt = clock.monotonic();
+  }
+
+  get isConnected(): boolean {
+    return !this.#isClosed && this.connection.isConnected === true;
+  }
+
+  async call(path: string, request: Buffer, signal: AbortSignal): Promise<Buffer> {
+    if (this.#isClosed) throw new ServiceCallError(Code.UNAVAILABLE, "the connection was closed");
+    this.openCalls++;
+    this.requestBytes += request.length;
+    try {
+      return await this.connection.call(path, request, signal);
+    } finally {
+      this.openCalls--;
+      this.requestBytes -= request.length;
+      this.lastUsedAt = this.clock.monotonic();
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.connection.close();
+  }
+}
