@@ -28,10 +28,6 @@ export const GRPC_LIMITS = {
   unreadBytes: 64 * MIB,
   /** Time to read the rest of a watch that has ended because of that limit. */
   unreadMs: 20_000,
-  /** Bytes that a source can send on a stream without waiting for the node to read them. */
-  pushStreamWindowBytes: 512 * KIB,
-  /** The same for all streams of its connection. */
-  pushConnectionWindowBytes: 2 * MIB,
   /** Bytes of batches queued per push stream; at this size the stream is not read. */
   queuedPushBytes: 4 * MIB,
   queuedPushBatches: 1_024,

@@ -7,7 +7,6 @@ import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { checkId, checkName, parseEnum, RequestErrors } from "../rpc/validation.ts";
 import { PushSession } from "./push.ts";
 import { PushBudget } from "./push_budget.ts";
-import { ReceiveWindows } from "./receive_window.ts";
 import { BACKPRESSURE_LEVEL_TO_WIRE } from "./responses.ts";
 import { decodePush, type PushMessage } from "./source_codec.ts";
 
@@ -24,17 +23,13 @@ export function addSourceRouter(
   intake: PushRouter,
 ): void {
   const dependencies = { method: PushRecords, intake, budget: new PushBudget(), context };
-  const windows = new ReceiveWindows();
   methods.bidiWithDecoder(
     PushRecords.path,
     decodePush,
     (message, { access }) => {
       if (access.identity.only.length > 0) access.checkNames(sourceIdsOf(message));
     },
-    (stream, flow) => {
-      windows.enlarge(flow);
-      return new PushSession(dependencies, stream, flow);
-    },
+    (stream, flow) => new PushSession(dependencies, stream, flow),
   );
 
   methods.unary(RequestCredits, async (request): Promise<CreditResponse> => {

@@ -1,4 +1,3 @@
-import { setImmediate } from "node:timers/promises";
 import { concatBytes, ConveyorError, FatalError, RECORD_LIMITS } from "../../base/mod.ts";
 import { checkFormat, FORMAT } from "../files/checksummed_json.ts";
 import { KvBatch } from "../files/kv_batch.ts";
@@ -161,9 +160,9 @@ export class KvRecordStore implements RecordStore {
   async #processPendingWrites(): Promise<void> {
     if (this.#isBusy) return;
     this.#isBusy = true;
+    // Waits, so that all writes of the current event-loop turn are in one group.
+    await Promise.resolve();
     while (this.#pendingWrites.length > 0) {
-      // Waits, so that all writes of the current event-loop turn are in one group.
-      await setImmediate();
       const group = this.#takeGroup();
       try {
         const positions = await this.#writeGroup(group.map(({ write }) => write));
