@@ -17,6 +17,8 @@ Deno.test("every 64-bit value is read exactly", () => {
       assert.equal(reader.tag(), tagOf(1, WIRE_TYPE.varint));
       assert.equal(reader.varint64(), value);
       assert.equal(reader.isAtEnd, true);
+      const low = new ProtobufReader(message.subarray(1));
+      assert.deepEqual([low.varint32(), low.isAtEnd], [Number(BigInt.asUintN(32, value)), true]);
     }
   }
 });
@@ -52,6 +54,7 @@ Deno.test("malformed messages are refused", () => {
     [readAll(13, 1, 2, 3), /ends within a field/],
     [readAll(11), /unknown wire type 3/],
     [readAll(8, ...Array<number>(10).fill(255)), /varint longer than 10 bytes/],
+    [readAll(...Array<number>(10).fill(255), 1), /varint longer than 10 bytes/],
     [() => new ProtobufReader(Uint8Array.of(1, 255)).string(), /not UTF-8/],
     [() => new ProtobufReader(Uint8Array.of(1, 255)).checkString(), /not UTF-8/],
   ];

@@ -60,7 +60,7 @@ export function never<T>(): Promise<T> {
 }
 
 export type SinkOptions = {
-  readonly flush?: () => FlushResponse;
+  readonly flush?: (request: unknown, peer: string) => FlushResponse;
   readonly credentials?: ServerCredentials;
   /** Address that it listens on. */
   readonly host?: string;

@@ -443,6 +443,30 @@ Deno.test("records that a sink has only buffered are finished after a flush", as
   });
 });
 
+Deno.test("large batches use several connections, and each is flushed on its own", async () => {
+  const partitions = [0, 1, 2];
+  const writePeers: string[] = [];
+  const flushPeers: string[] = [];
+  const allArrived = Promise.withResolvers<void>();
+  const sink = await UserService.sink(
+    async (_, peer) => {
+      if (writePeers.push(peer) === partitions.length) allArrived.resolve();
+      await allArrived.promise;
+      return { status: "WRITE_STATUS_PENDING" };
+    },
+    0,
+    { flush: (_, peer) => ({ success: flushPeers.push(peer) > 0 }) },
+  );
+  const payload = "x".repeat(DELIVERY_LIMITS.requestWindowBytes);
+  const options = { services: { sink }, limits: { batchRecords: 1 } };
+  await TestPipeline.run([["src", "sink"]], options, async ({ node }) => {
+    await node.push(partitions.map((partition) => ({ partition, sequence: 1, payload })));
+    await eventually("all records are delivered", () => node.ledger.waiting === 0);
+    assert.equal(new Set(writePeers).size, partitions.length);
+    assert.deepEqual(flushPeers.toSorted(), writePeers.toSorted());
+  });
+});
+
 /** A transform with `count` outputs per record, and a sink that counts them. */
 async function multiplyingServices(count: number, received: { count: number }) {
   return {

@@ -84,7 +84,10 @@ export class Channel {
     this.#connections.close();
   }
 
-  #handleFailure({ code, isDeadConnection }: ServiceCallError, connection: ServiceConnection | undefined): void {
+  #handleFailure(
+    { code, isDeadConnection }: ServiceCallError,
+    connection: ServiceConnection | undefined,
+  ): void {
     this.#backoff.onFailure();
     // grpc-js has a backoff of its own before it reconnects, which would add to this one.
     const isUnused = code === Code.UNAVAILABLE && this.#openCalls === 1 &&
