@@ -24,6 +24,8 @@ export const STEP_LIMITS = {
   httpBytesInFlight: 64 * MIB,
   /** Bytes of an HTTP response that are read for an error message. */
   httpResponseBytes: 4 * KIB,
+  /** HTTP requests with a record that get no response, after which the record may be the cause. */
+  httpUnansweredRequests: 2,
   /** Time for another system to accept a connection. */
   connectTimeoutMs: 10_000,
   /** Time for another system to answer. */

@@ -1,4 +1,8 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
 import type { Stage } from "../../pipeline/mod.ts";
 import { eventually } from "../../../tests/support/eventually.ts";
 import { collectPayloads, UserService } from "../../../tests/support/user_services.ts";
@@ -120,3 +124,53 @@ Deno.test("a stage gets batches that are larger than the default if it asks for 
     assert.deepEqual(sizes, [600]);
   });
 });
+
+type WebService = { readonly received: number[]; hangsUp: (body: string) => boolean };
+
+/** Runs a pipeline to a web service that can close the connection in place of a response. */
+async function withWebService(
+  batch: string,
+  test: (pipeline: TestPipeline, service: WebService) => Promise<void>,
+): Promise<void> {
+  const service: WebService = { received: [], hangsUp: () => false };
+  const server = createServer(async (request, response) => {
+    const body = await text(request);
+    if (service.hangsUp(body)) return void request.socket.destroy();
+    if (body !== "") service.received.push(...[JSON.parse(body)].flat().map(({ net }) => net));
+    response.end();
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+  const config = new Map([["url", url], ["batch", batch]]);
+  const changeStage = (stage: Stage) =>
+    stage.id === "sink" ? { ...stage, builtin: "http", config } : stage;
+  try {
+    const options = { services: {}, changeStage };
+    await TestPipeline.run([["src", "sink"]], options, (pipeline) => test(pipeline, service));
+  } finally {
+    server.closeAllConnections();
+    server.close();
+  }
+}
+
+for (const batch of ["none", "json"]) {
+  Deno.test(`a record on which a web service hangs up dies alone (batch: ${batch})`, () =>
+    withWebService(batch, async (pipeline, service) => {
+      service.hangsUp = (body) => body.includes("poison");
+      await pipeline.node.push([1, 2, 3, 4, 5].map((n) => order(n, n === 3 ? "poison" : "new")));
+      await eventually("all records are committed", () => pipeline.node.committedOffset() === 5n);
+      assert.deepEqual(service.received, [1, 2, 4, 5]);
+      const [letter, ...others] = pipeline.deadLetters();
+      assert.deepEqual([letter?.sequence, others], ["3", []]);
+      assert.match(letter?.error ?? "", /does not answer: connection closed/);
+    }));
+
+  Deno.test(`no record dies while a proxy hangs up on every request (batch: ${batch})`, () =>
+    withWebService(batch, async (pipeline, service) => {
+      let requestCount = 0;
+      service.hangsUp = () => ++requestCount <= 30;
+      await pipeline.node.push([order(1, "new")]);
+      await eventually("the record is committed", () => pipeline.node.committedOffset() === 1n);
+      assert.deepEqual([service.received, pipeline.deadLetters()], [[1], []]);
+    }));
+}

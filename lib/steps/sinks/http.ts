@@ -5,6 +5,7 @@ import { STEP_LIMITS } from "../../base/mod.ts";
 import { sink } from "../define_step.ts";
 import type { StepRecord } from "../record.ts";
 import { DONE, rejected, type Step, type StepResult, StepUnavailableError } from "../step.ts";
+import { NoResponseError, request } from "./http_request.ts";
 import { NO_LINE, toLine } from "./lines.ts";
 
 /** These headers carry credentials. */
@@ -41,13 +42,16 @@ same when a record is repeated.
 | 2xx                                               | the record is delivered                                   |
 | 400, 409, 410, 413, 415, 422 and other 4xx        | the record becomes a dead letter; a batch is halved first |
 | 500                                               | the record is retried; if all fail so, the stage waits    |
-| 3xx, 401, 403, 404, 408, 429, 501 to 599, or none | the stage waits until the service is back                 |`,
+| 3xx, 401, 403, 404, 408, 429, 501 to 599, or none | the stage waits until the service is back                 |
+
+If the same record gets no response twice (a closed connection, or 30 seconds), the sink sends \`OPTIONS\` before
+each further attempt. If the service answers that but not the record, it counts as status 500.`,
   example: `http:
   url: https://example.com/orders
   headers: { Authorization: { env: ORDERS_AUTHORIZATION } }`,
   secrets: SECRET_HEADERS,
   options: OPTIONS,
-  create: (options) => new HttpSink(options),
+  create: (options, _, previous) => new HttpSink(options, previous),
 });
 
 /** A record and what of the body it becomes. */
@@ -64,7 +68,12 @@ const FRAMES = {
 } as const;
 
 class HttpSink implements Step {
-  constructor(private readonly options: Options) {}
+  /** Requests without a response, by encoded record. */
+  readonly #unanswered: WeakMap<Uint8Array, number>;
+
+  constructor(private readonly options: Options, previous: Step | undefined) {
+    this.#unanswered = previous instanceof HttpSink ? previous.#unanswered : new WeakMap();
+  }
 
   async call(...[records, signal]: Parameters<Step["call"]>): Promise<readonly StepResult[]> {
     const results: StepResult[] = records.map(() => NO_LINE);
@@ -111,41 +120,48 @@ class HttpSink implements Step {
     return Buffer.concat([before, ...bodies, after]);
   }
 
+  /** Records are blamed for a request without a response only if the service has just answered a probe. */
   async #send(parts: readonly Part[], signal: AbortSignal): Promise<StepResult> {
-    const { url, method, batch } = this.options;
-    const response = await this.#fetch(url, {
-      method,
-      headers: {
-        "content-type": batch === "lines" ? "application/x-ndjson" : "application/json",
-        ...idempotencyKey(parts.map(({ record }) => record)),
-        ...this.options.headers,
-      },
-      body: this.#bodyOf(parts),
-      redirect: "manual",
-      signal: AbortSignal.any([signal, AbortSignal.timeout(STEP_LIMITS.callTimeoutMs)]),
-    });
-    const { status } = response;
-    const text = await readStart(response);
-    if (status >= 200 && status < 300) return DONE;
-    const message = `${new URL(url).host} responded with ${status}${text && `: ${text}`}`;
-    if (status === 500) {
-      return { kind: "failed", error: message, isRetryable: true, isInconclusive: true };
+    const countOf = ({ record }: Part) => this.#unanswered.get(record.bytes) ?? 0;
+    const isSuspect = parts.some((part) => countOf(part) >= STEP_LIMITS.httpUnansweredRequests);
+    if (isSuspect) await this.#probe(signal);
+    try {
+      return await this.#sendOnce(parts, signal);
+    } catch (error) {
+      if (!(error instanceof NoResponseError) || signal.aborted) throw error;
+      if (isSuspect) return inconclusive(error.message);
+      for (const part of parts) this.#unanswered.set(part.record.bytes, countOf(part) + 1);
+      throw error;
     }
+  }
+
+  async #sendOnce(parts: readonly Part[], signal: AbortSignal): Promise<StepResult> {
+    const { url, method, batch } = this.options;
+    const headers = {
+      "content-type": batch === "lines" ? "application/x-ndjson" : "application/json",
+      ...idempotencyKey(parts.map(({ record }) => record)),
+      ...this.options.headers,
+    };
+    const body = this.#bodyOf(parts);
+    const { status, message } = await request(url, { method, headers, body }, signal);
+    if (status >= 200 && status < 300) return DONE;
+    if (status === 500) return inconclusive(message);
     if (status < 400 || status > 500 || REFUSED.includes(status)) {
       throw new StepUnavailableError(message);
     }
     return rejected(message);
   }
 
-  async #fetch(url: string, init: RequestInit): Promise<Response> {
-    try {
-      return await fetch(url, init);
-    } catch (error) {
-      // Deno names all layers, from the request to the system call; the last one is the cause.
-      const cause = (error as Error).message.split(": ").at(-1)?.replace(/ \(os error \d+\)$/, "");
-      throw new StepUnavailableError(`${new URL(url).host} does not answer: ${cause}`);
-    }
+  /** The service need not support the method: any response of its own will do. */
+  async #probe(signal: AbortSignal): Promise<void> {
+    const { url, headers } = this.options;
+    const { status, message } = await request(url, { method: "OPTIONS", headers }, signal);
+    if (status > 501) throw new StepUnavailableError(message);
   }
+}
+
+function inconclusive(error: string): StepResult {
+  return { kind: "failed", error, isRetryable: true, isInconclusive: true };
 }
 
 /**
@@ -162,24 +178,4 @@ function idempotencyKey(records: readonly StepRecord[]): Record<string, string> 
   });
   const key = ids.length === 1 ? encodeURI(ids.join()) : hash("sha256", ids.join("\n"), "hex");
   return { "idempotency-key": key };
-}
-
-/** The beginning of the body, for error messages. */
-async function readStart(response: Response): Promise<string> {
-  const parts: Uint8Array[] = [];
-  let length = 0;
-  try {
-    for await (const part of response.body ?? []) {
-      parts.push(part);
-      length += part.length;
-      if (length >= STEP_LIMITS.httpResponseBytes) break;
-    }
-  } catch {
-    // The status is known, so that the rest does not matter.
-  }
-  const { httpResponseBytes } = STEP_LIMITS;
-  return Buffer.concat(parts).subarray(0, httpResponseBytes).toString().trim().replaceAll(
-    /\s+/g,
-    " ",
-  );
 }
