@@ -66,6 +66,16 @@ export class Partition {
     return [this.numbered, this.unnumbered, this.replayed];
   }
 
+  /** The pipelines that its records enter. */
+  pipelineIds(): ReadonlySet<string> {
+    const ids = new Set<string>();
+    for (const log of this.logs()) {
+      if (log.isEmpty) continue;
+      for (const { run } of log.parts()) for (const id of run.audience.pipelineIds) ids.add(id);
+    }
+    return ids;
+  }
+
   /** The watermark is reached once all records so far are finished. */
   addWatermark(position: bigint, timestamp: Timestamp | undefined): void {
     const { lastNumber } = this.numbered;

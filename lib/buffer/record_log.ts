@@ -139,7 +139,9 @@ export class RecordLog {
 
   /** When the first record that waits for the pipeline was stored. */
   oldestWaiting(pipelineId: string): Millis | undefined {
-    for (const { run, from, to } of this.parts()) {
+    // Without a generator: every status visits all partitions.
+    for (let i = this.#start; i < this.#parts.length; i++) {
+      const { run, from, to } = this.#parts[i] as RunPart;
       const slot = run.slotOf(pipelineId);
       if (slot >= 0 && run.isStored && run.countWaiting(slot, from, to) > 0) return run.storedAt;
     }

@@ -347,17 +347,16 @@ export class RecordRouter {
   /** This node may deliver records again. */
   #resume(): void {
     for (const source of this.buffer.sources()) {
-      for (const partition of source.partitions()) this.#resumePartition(partition);
+      for (const partition of source.partitions()) {
+        // Records of other owners wait for their hand-over.
+        if (partition.epoch > 0 || !partition.replayed.isEmpty) this.#resumePartition(partition);
+      }
     }
   }
 
   #resumePartition(partition: Partition): void {
     this.#committer.add(partition);
-    const pipelineIds = new Set(
-      partition.logs().flatMap((log) =>
-        [...log.parts()].flatMap(({ run }) => run.audience.pipelineIds)
-      ),
-    );
+    const pipelineIds = partition.pipelineIds();
     for (const listener of this.#recordsListeners) listener(partition, pipelineIds);
   }
 

@@ -135,9 +135,7 @@ export class Dispatcher {
     };
     for (const source of records.buffer.sources()) {
       for (const partition of source.partitions()) {
-        for (const log of partition.logs()) {
-          for (const { run } of log.parts()) dispatcher.#add(partition, run.audience.pipelineIds);
-        }
+        dispatcher.#add(partition, partition.pipelineIds());
       }
     }
     return dispatcher;
