@@ -6,9 +6,8 @@ import {
   type Timers,
 } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import type { Partition, PendingWatermark, RunPart } from "../../buffer/mod.ts";
+import type { Partition } from "../../buffer/mod.ts";
 import type { ControlPlane } from "../../node/api.ts";
-import { ProtobufWriter } from "../../protobuf/mod.ts";
 import {
   getOwnership,
   getUnsettledPartitions,
@@ -18,9 +17,8 @@ import {
 import type { Logger } from "../../telemetry/mod.ts";
 import type { ResultRange } from "../intake/push.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
-import { positionsOf } from "../store/record_writer.ts";
+import { HandOverSender } from "./hand_over_sender.ts";
 import { committedOffsetsOf, type PartitionOwners } from "./partition_owners.ts";
-import { encodeWatermark } from "../wire/record_batch.ts";
 import type { RemotePush, RemotePushResult } from "./remote_push.ts";
 
 export type HandOverOptions = {
@@ -37,8 +35,8 @@ export type HandOverOptions = {
 };
 
 const RETRY_INTERVAL_MS: Millis = 500;
-/** Handed over in parallel, so that their writes are committed together, here and at the owner. */
-const CONCURRENT_PARTITIONS = 32;
+/** Handed over in parallel, so that they share pushes and writes. */
+const CONCURRENT_PARTITIONS = 1_000;
 
 /**
  * For partitions that another node owns now: deletes the records that the committed offset has passed. Sends
@@ -46,6 +44,7 @@ const CONCURRENT_PARTITIONS = 32;
  */
 export class HandOver {
   readonly #options: HandOverOptions;
+  readonly #sender: HandOverSender;
   readonly #partitions = new Set<Partition>();
   #isRunning = false;
   /** Something may have changed since the current round began. */
@@ -54,6 +53,7 @@ export class HandOver {
 
   constructor(options: HandOverOptions) {
     this.#options = options;
+    this.#sender = new HandOverSender(options);
   }
 
   /** Another node owns the partition, or this node may be an earlier owner of some. */
@@ -72,6 +72,7 @@ export class HandOver {
 
   async #run(): Promise<void> {
     const { timers, logger } = this.#options;
+    let lastError = "";
     while (!this.#isStopped) {
       this.#isRequested = false;
       try {
@@ -81,7 +82,9 @@ export class HandOver {
         if (hasSettled && this.#partitions.size === 0) break;
       } catch (error) {
         if (!(error instanceof ConveyorError)) throw error;
-        logger.warn("cannot hand records over to their owner; retrying", { error: error.message });
+        const fields = { error: error.message };
+        if (error.message !== lastError) logger.warn("cannot hand records over to their owner; retrying", fields);
+        lastError = error.message;
       }
       await sleep(timers, RETRY_INTERVAL_MS);
     }
@@ -104,7 +107,7 @@ export class HandOver {
 
   /** Returns false if some records have to wait. */
   async #send(partition: Partition): Promise<boolean> {
-    const { plane, nodeId, owners, pushTo, writer } = this.#options;
+    const { plane, nodeId, owners, writer } = this.#options;
     const id = { sourceId: partition.sourceId, partition: partition.number };
     for (;;) {
       const { owner, offset, countedUpTo } = await plane.read((state) => {
@@ -125,10 +128,10 @@ export class HandOver {
         continue;
       }
       const watermark = partition.watermarks.findReached(part.run.numberAt(part.to - 1));
-      const { results } = await pushTo(owner, {
-        batch: await this.#encode(partition, part, watermark),
-        resumed: [],
-        pipelineIds: part.pipelineIds,
+      const results = await this.#sender.send({
+        owner,
+        part,
+        watermark: watermark && { ...id, ...watermark },
       });
       // This node may have become the owner again in the meantime.
       const next = partition.firstToHandOver(batchRecords, batchBytes);
@@ -145,14 +148,12 @@ export class HandOver {
 
   /** Sends the source's newest watermark if it waits for no record here. */
   async #sendWatermark(partition: Partition, owner: NodeId | undefined): Promise<boolean> {
-    const { writer, pushTo } = this.#options;
+    const { writer } = this.#options;
+    const { sourceId, number } = partition;
     const watermark = partition.watermarks.list.at(-1);
     if (watermark === undefined) return true;
     if (owner === undefined) return false;
-    await pushTo(owner, {
-      batch: await this.#encode(partition, undefined, watermark),
-      resumed: [],
-    });
+    await this.#sender.send({ owner, watermark: { sourceId, partition: number, ...watermark } });
     if (partition.epoch === 0) await writer.removeWatermark(partition, watermark);
     return true;
   }
@@ -163,24 +164,6 @@ export class HandOver {
       const fields = { source: sourceId, partition: number, records: count, reason: result.reason };
       this.#options.logger.error("lost records that were damaged on disk", fields);
     }
-  }
-
-  async #encode(
-    { sourceId, number }: Partition,
-    part: RunPart | undefined,
-    watermark: PendingWatermark | undefined,
-  ): Promise<Uint8Array> {
-    const records = part === undefined ? [] : await this.#options.writer.read(positionsOf([part]));
-    const bytes = records.reduce((sum, record) => sum + (record?.length ?? 0) + 8, 64);
-    const writer = new ProtobufWriter(bytes);
-    // The owner rejects a damaged record, so that it doesn't hold up the others.
-    for (const record of records) {
-      writer.message(2, () => writer.append(record ?? new Uint8Array()));
-    }
-    if (watermark !== undefined) {
-      encodeWatermark(writer, 3, { sourceId, partition: number, ...watermark });
-    }
-    return writer.finish();
   }
 
   /** Leaves the earlier owners of partitions of which nothing is left. */
