@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { PROTOS, type TestCluster } from "../../support/cluster.ts";
 import { until } from "../../support/until.ts";
-import { countFates } from "./record_numbers.ts";
+import { countFates, WITH_GAPS } from "./record_numbers.ts";
 import type { StormContext, StormPipeline } from "./storm_faults.ts";
 import { REFUSAL } from "./storm_sink.ts";
 
@@ -47,13 +47,24 @@ async function checkLedger(pipeline: StormPipeline, context: StormContext): Prom
     pipeline.partitions.filter((name) => records.has(name)).map((name) => `${name}, node ${nodeId}`)
   );
   const expected = JSON.stringify({ ...counts, waiting: 0, held: [], lost: lost.sort() });
+  const uncertain = findUncertainLosses(context).filter((loss) => !lost.includes(loss));
   let found = "";
   // Earlier owners settle in the background.
   await until(`the ledger of ${pipeline.id} agrees`, async () => {
-    found = await readLedger(context.cluster, pipeline.id);
+    found = await readLedger(context.cluster, pipeline.id, uncertain);
     return found === expected || undefined;
   }, { everyMs: 500, state: () => `${found}, expected ${expected}` });
   return counts.dead;
+}
+
+/**
+ * The ledger can list these although nothing was lost. If a source has gaps and does not say where it
+ * resumes, no node knows whether a missing number was on the lost disk.
+ */
+function findUncertainLosses({ sources, losses }: StormContext): string[] {
+  return sources
+    .filter(({ options: { canReplay, numbering } }) => !canReplay && numbering === WITH_GAPS)
+    .flatMap(({ name }) => losses.map(({ nodeId }) => `${name}, node ${nodeId}`));
 }
 
 function countExpected(
@@ -74,7 +85,11 @@ function countExpected(
   return sum;
 }
 
-async function readLedger(cluster: TestCluster, pipelineId: string): Promise<string> {
+async function readLedger(
+  cluster: TestCluster,
+  pipelineId: string,
+  ignoredLosses: readonly string[],
+): Promise<string> {
   const [node] = cluster.running;
   const response = await node?.client.call(GetPipeline, { pipeline_id: pipelineId });
   const ledger = response?.status?.ledger;
@@ -82,7 +97,8 @@ async function readLedger(cluster: TestCluster, pipelineId: string): Promise<str
   const { accepted, delivered, filtered, dead, waiting, held } = ledger;
   const counts = Object.entries({ accepted, delivered, filtered, dead, waiting })
     .map(([name, count]) => [name, Number(count)]);
-  const lost = ledger.lost.map((it) => `${it.source_id}/${it.partition}, node ${it.node_id}`);
+  const lost = ledger.lost.map((it) => `${it.source_id}/${it.partition}, node ${it.node_id}`)
+    .filter((loss) => !ignoredLosses.includes(loss));
   return JSON.stringify({ ...Object.fromEntries(counts), held, lost: lost.sort() });
 }
 

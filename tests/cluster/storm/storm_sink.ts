@@ -13,7 +13,7 @@ const LOST = 2;
 
 /** What the sink has of one partition. */
 type Arrivals = {
-  /** 0, `DELIVERED` or `LOST` by index. */
+  /** Flags `DELIVERED` and `LOST` by index. */
   readonly states: Uint8Array;
   /** Index of the last record, and the batch that it came in. */
   last: number;
@@ -72,10 +72,10 @@ export class StormSink {
     this.#paused.set(nodeId, new Set());
   }
 
-  /** These records were on a lost disk, and don't come any more. */
+  /** These records were on a lost disk: they don't come any more, not even to be repeated. */
   setLost(partition: string, indexes: readonly number[]): void {
     const { states } = this.#arrivals(partition);
-    for (const index of indexes) states[index] ||= LOST;
+    for (const index of indexes) states[index] = (states[index] ?? 0) | LOST;
   }
 
   /** Indexes of records that should have arrived, and have not. */
@@ -145,7 +145,7 @@ export class StormSink {
 
 /** The first record from `index` on that the sink has to get. */
 function nextExpected(states: Uint8Array, index: number): number {
-  while (fateOf(index) !== "delivered" || states[index] === LOST) index++;
+  while (fateOf(index) !== "delivered" || ((states[index] ?? 0) & LOST) !== 0) index++;
   return index;
 }
 
