@@ -1,5 +1,5 @@
 import { stringify } from "@std/yaml";
-import Table from "cli-table3";
+import stringWidth from "string-width";
 import type { Invocation } from "./command.ts";
 import { escapeControlCharacters } from "./format.ts";
 import type { Io } from "./io.ts";
@@ -41,11 +41,7 @@ function withNewline(text: string): string {
   return text.endsWith("\n") ? text : `${text}\n`;
 }
 
-const NO_BORDERS = Object.fromEntries(
-  ["top", "bottom", "left", "right", "mid"].flatMap((side) =>
-    ["", "-mid", "-left", "-right"].map((end) => [`${side}${end}`, ""])
-  ),
-);
+const COLUMN_GAP = 3;
 
 /** Formats rows in aligned columns. Returns `emptyText` if there are no rows. */
 export function formatTable(
@@ -54,10 +50,12 @@ export function formatTable(
   emptyText: string,
 ): string {
   if (rows.length === 0) return emptyText;
-  const table = new Table({
-    chars: { ...NO_BORDERS, middle: "   " },
-    style: { "padding-left": 0, "padding-right": 0, head: [], border: [] },
-  });
-  table.push([...head], ...rows.map((row) => row.map(escapeControlCharacters)));
-  return table.toString().split("\n").map((line) => line.trimEnd()).join("\n");
+  const lines = [head, ...rows].map((row) =>
+    row.map(escapeControlCharacters).map((text) => ({ text, width: stringWidth(text) }))
+  );
+  const widths = head.map((_, i) => lines.reduce((most, row) => Math.max(most, row[i]?.width ?? 0), 0));
+  return lines.map((row) =>
+    row.map(({ text, width }, i) => text + " ".repeat((widths[i] ?? width) - width + COLUMN_GAP))
+      .join("").trimEnd()
+  ).join("\n");
 }

@@ -388,7 +388,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       "@std/cli",
       "@std/path",
       "@std/yaml",
-      "cli-table3",
+      "string-width",
       "reflect-metadata",
       "zod",
     ],

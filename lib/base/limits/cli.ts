@@ -19,6 +19,8 @@ export const CLI_LIMITS = {
   concurrentCalls: 8,
   /** Pipelines in one list whose status is read, which asks every node for its records. */
   pipelineStatuses: 100,
+  /** Held or lost partitions that `describe` shows in its table. */
+  listedPartitions: 100,
   /** Time for a health check, including the connection. */
   probeTimeoutMs: 3_000,
   /** Bytes of one HTTP/2 frame that a health check accepts; the response has a dozen. */

@@ -3,6 +3,7 @@ import type { HeldPartition__Output } from "../../../proto/gen/conveyor_etl/rout
 import type { Ledger__Output } from "../../../proto/gen/conveyor_etl/router/Ledger.ts";
 import type { PipelineStatus__Output } from "../../../proto/gen/conveyor_etl/router/PipelineStatus.ts";
 import type { StageStatus__Output } from "../../../proto/gen/conveyor_etl/router/StageStatus.ts";
+import { CLI_LIMITS } from "../../base/mod.ts";
 import { formatTime } from "../format.ts";
 import { formatTable } from "../output.ts";
 
@@ -37,17 +38,22 @@ export function formatProblems(status: PipelineStatus__Output | null): string[] 
       }),
       "",
     ),
-    formatTable(
-      ["SOURCE", "PARTITION", "AFTER OFFSET", "RECORDS"],
-      [
-        ...held.map((it) => formatHeldPartition(it, `waiting for node ${it.node_id}`)),
-        ...lost.map((it) => {
-          return formatHeldPartition(it, `lost with node ${it.node_id}; push them again`);
-        }),
-      ],
-      "",
-    ),
+    formatMissingRecords(held, lost),
   ].filter((table) => table !== "");
+}
+
+/** Lost records come first: held ones arrive by themselves. */
+function formatMissingRecords(
+  held: readonly HeldPartition__Output[],
+  lost: readonly HeldPartition__Output[],
+): string {
+  const rows = [
+    ...lost.map((it) => formatHeldPartition(it, `lost with node ${it.node_id}; push them again`)),
+    ...held.map((it) => formatHeldPartition(it, `waiting for node ${it.node_id}`)),
+  ];
+  const omitted = rows.splice(CLI_LIMITS.listedPartitions).length;
+  const table = formatTable(["SOURCE", "PARTITION", "AFTER OFFSET", "RECORDS"], rows, "");
+  return omitted === 0 ? table : `${table}\n… and ${omitted} more; -o json lists all`;
 }
 
 function formatHeldPartition(
