@@ -53,7 +53,9 @@ export function formatTable(
   const lines = [head, ...rows].map((row) =>
     row.map(escapeControlCharacters).map((text) => ({ text, width: stringWidth(text) }))
   );
-  const widths = head.map((_, i) => lines.reduce((most, row) => Math.max(most, row[i]?.width ?? 0), 0));
+  const widths = head.map((_, i) =>
+    lines.reduce((most, row) => Math.max(most, row[i]?.width ?? 0), 0)
+  );
   return lines.map((row) =>
     row.map(({ text, width }, i) => text + " ".repeat((widths[i] ?? width) - width + COLUMN_GAP))
       .join("").trimEnd()

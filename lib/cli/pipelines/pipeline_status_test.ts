@@ -19,5 +19,8 @@ Deno.test("a long list of partitions is cut off, after the lost ones", () => {
   assert.match(linesOf(listedPartitions - 1).at(-1) ?? "", /waiting for node 2$/);
   const [, first = "", ...rest] = linesOf(listedPartitions);
   assert.match(first, /^src +7 +0 +lost with node 2/);
-  assert.deepEqual([rest.length, rest.at(-1)], [listedPartitions, "… and 1 more; -o json lists all"]);
+  assert.deepEqual([rest.length, rest.at(-1)], [
+    listedPartitions,
+    "… and 1 more; -o json lists all",
+  ]);
 });

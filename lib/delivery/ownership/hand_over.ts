@@ -83,7 +83,9 @@ export class HandOver {
       } catch (error) {
         if (!(error instanceof ConveyorError)) throw error;
         const fields = { error: error.message };
-        if (error.message !== lastError) logger.warn("cannot hand records over to their owner; retrying", fields);
+        if (error.message !== lastError) {
+          logger.warn("cannot hand records over to their owner; retrying", fields);
+        }
         lastError = error.message;
       }
       await sleep(timers, RETRY_INTERVAL_MS);

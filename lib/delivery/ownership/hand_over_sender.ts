@@ -1,4 +1,4 @@
-import { DELIVERY_LIMITS, type NodeId, NO_BYTES } from "../../base/mod.ts";
+import { DELIVERY_LIMITS, NO_BYTES, type NodeId } from "../../base/mod.ts";
 import type { HandOverPart } from "../../buffer/mod.ts";
 import { ProtobufWriter } from "../../protobuf/mod.ts";
 import type { ResultRange } from "../intake/push.ts";
@@ -75,7 +75,8 @@ function splitIntoBatches(requests: readonly Request[]): Request[][] {
   let [records, bytes] = [0, 0];
   for (const request of requests) {
     const last = batches.at(-1);
-    const isFull = records + countOf(request) > batchRecords || bytes + bytesOf(request) > batchBytes;
+    const isFull = records + countOf(request) > batchRecords ||
+      bytes + bytesOf(request) > batchBytes;
     if (last === undefined || isFull || last.at(-1)?.watermark !== undefined) {
       batches.push([request]);
       [records, bytes] = [0, 0];

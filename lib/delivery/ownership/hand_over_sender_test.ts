@@ -28,7 +28,9 @@ async function send(
     writer: { read: (positions) => Promise.resolve(positions.map(() => encodeRecord({}))) },
     pushTo(owner, { batch, pipelineIds }) {
       const { records: { length }, watermark } = decodeBatch(batch);
-      pushes.push(`${owner} ${pipelineIds} ${length}${watermark === undefined ? "" : " watermark"}`);
+      pushes.push(
+        `${owner} ${pipelineIds} ${length}${watermark === undefined ? "" : " watermark"}`,
+      );
       const results = respond(length, owner);
       return Promise.resolve({ results, resumed: [], credits: 0, backpressure: undefined });
     },
