@@ -85,7 +85,8 @@ export class CreditManager {
     const ungranted = Math.max(0, Math.min(capacity.free, available) - granted);
     const factor = priority === "critical" ? 1 : capacity.creditFactor;
     const share = capacity.free * factor / divisorOf(sourceCount, priority);
-    return Math.floor(Math.min(ungranted, share));
+    // At least 1: otherwise a source would stop before the limit, where no signal says why.
+    return Math.min(ungranted, Math.max(1, Math.floor(share)));
   }
 
   #removeExpired(now: Millis): void {

@@ -340,6 +340,8 @@ export class RecordRouter {
       if (spec.enabled) active.push(spec.id);
     }
     this.buffer.flow.setActivePipelines(active);
+    // A pipeline that pushes wait for can have a larger limit now, or take no more records.
+    this.#onCapacityReleased();
     // Listeners read the state themselves.
     for (const listener of this.#pipelineListeners) queueMicrotask(listener);
   }

@@ -68,3 +68,23 @@ Deno.test("at the limit of dead letters their stage waits, until some are discar
     await eventually("it goes on", () => node.partition().committedOffset > committedOffset);
   });
 });
+
+const REMEDIES = {
+  "a larger limit": { maxBufferedRecords: 200 },
+  "overflow into dead letters": { whenFull: "dead_letter" },
+} as const;
+
+for (const [name, change] of Object.entries(REMEDIES)) {
+  Deno.test(`a push that waits for a full pipeline goes on when that gets ${name}`, async () => {
+    const options = { services: {}, limits: { overflowGraceMs: 10 }, buffer: BUFFER };
+    await TestPipeline.run([["src", "sink"]], options, async (pipeline) => {
+      const { node } = pipeline;
+      const push = node.push(sequences(1, 150));
+      await eventually("the stage is blocked", () => node.stage("sink").blockedBy !== undefined);
+      const spec = { ...pipeline.spec([["src", "sink"]]), ...change };
+      await node.plane.propose({ type: "update_pipeline", spec, expectedVersion: 0n });
+      await eventually("all records are accepted", () => node.ledger.accepted === 150);
+      await push;
+    });
+  });
+}

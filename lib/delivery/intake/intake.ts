@@ -130,9 +130,11 @@ export class Intake {
       const message = `${pipeline} records of source ${JSON.stringify(sourceId)}`;
       throw new ConveyorError("not_found", message);
     }
-    const { buffer, clock, repair } = this.#options;
-    const backlogs = pipelineIds.map((id) => buffer.backlog(id));
-    const backpressure = this.#backpressureOf(pipelineIds);
+    const { buffer, clock, repair, pipelines } = this.#options;
+    // The others make space when a push waits for them.
+    const limiting = pipelineIds.filter((id) => pipelines.get(id)?.spec.whenFull !== "dead_letter");
+    const backlogs = limiting.map((id) => buffer.backlog(id));
+    const backpressure = this.#backpressureOf(limiting);
     const limit = repair.isActive ? 0 : requested;
     const now = clock.monotonic();
     const credits = buffer.flow.grantCredits(sourceId, backlogs, limit, priority, now);

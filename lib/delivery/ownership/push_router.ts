@@ -8,7 +8,7 @@ import {
   type Timers,
 } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import { type Backpressure, CREDIT_TTL_MS, type CreditPriority } from "../../buffer/mod.ts";
+import { type Backpressure, type CreditPriority } from "../../buffer/mod.ts";
 import type { Ownership, PartitionId } from "../../state/mod.ts";
 import type { CreditGrant, Intake } from "../intake/intake.ts";
 import type { PushClient, PushResult, ResultRange, ResumedOffsets } from "../intake/push.ts";
@@ -18,6 +18,7 @@ import { type BatchPart, BatchResults, encodePart } from "./batch_split.ts";
 import type { OwnerLease } from "./owner_lease.ts";
 import type { PartitionOwners } from "./partition_owners.ts";
 import { partitionKey } from "./partition_queue.ts";
+import { RemoteGrants } from "./remote_grants.ts";
 import type { RemotePush, RemotePushResult } from "./remote_push.ts";
 
 export type PushRouterOptions = {
@@ -51,8 +52,7 @@ const PAUSE: Backpressure = {
  */
 export class PushRouter {
   readonly #options: PushRouterOptions;
-  /** Credits that other nodes grant to a source. */
-  readonly #remoteCredits = new Map<string, { readonly credits: number; readonly at: Millis }>();
+  readonly #remoteGrants: RemoteGrants;
   /** Owners that didn't respond. */
   readonly #absent = new Set<NodeId>();
   /** Where sources have resumed, and in which epoch, by partition. */
@@ -61,6 +61,7 @@ export class PushRouter {
 
   constructor(options: PushRouterOptions) {
     this.#options = options;
+    this.#remoteGrants = new RemoteGrants(options);
   }
 
   /**
@@ -91,11 +92,8 @@ export class PushRouter {
     priority: CreditPriority,
     pipelineId = "",
   ): Promise<CreditGrant> {
-    const { intake, clock } = this.#options;
-    const grant = await intake.grant(sourceId, requested, priority, pipelineId);
-    const remote = this.#remoteCredits.get(sourceId);
-    if (remote === undefined || clock.monotonic() - remote.at > CREDIT_TTL_MS) return grant;
-    return { ...grant, credits: Math.min(grant.credits, remote.credits) };
+    const grant = await this.#options.intake.grant(sourceId, requested, priority, pipelineId);
+    return this.#remoteGrants.limit(sourceId, grant);
   }
 
   initialCredits(sourceId: string): Promise<number> {
@@ -104,7 +102,7 @@ export class PushRouter {
 
   /** Accepts records that another node has forwarded, as far as there is room. */
   async acceptForwarded(
-    { batch: bytes, resumed, pipelineIds }: RemotePush,
+    { batch: bytes, resumed, pipelineIds, creditsFor }: RemotePush,
   ): Promise<RemotePushResult> {
     const { intake, lease, owners, nodeId } = this.#options;
     const batch = decodeBatch(bytes);
@@ -120,7 +118,7 @@ export class PushRouter {
       pipelineIds,
     });
     if (pipelineIds === undefined) this.#reportSent(batch, results, resumedOffsets);
-    const [sourceId] = sourceIds;
+    const [sourceId = creditsFor] = sourceIds;
     const grant = sourceId === undefined
       ? undefined
       : await intake.grant(sourceId, Number.MAX_SAFE_INTEGER, "normal").catch(() => undefined);
@@ -190,7 +188,7 @@ export class PushRouter {
     part: BatchPart,
     client: PushClient,
   ): Promise<readonly ResultRange[] | undefined> {
-    const { nodeId, pushTo, clock } = this.#options;
+    const { nodeId, pushTo } = this.#options;
     const bytes = encodePart(batch, part);
     if (owner === nodeId) return (await this.#pushHere([decodeBatch(bytes)], client)).results[0];
     try {
@@ -202,10 +200,7 @@ export class PushRouter {
       }
       if (response.backpressure !== undefined) client.onBackpressure(response.backpressure);
       const [sourceId] = batch.records.ranges.flatMap(({ id }) => id?.sourceId ?? []);
-      if (sourceId !== undefined) {
-        const { credits } = response;
-        this.#remoteCredits.set(sourceId, { credits, at: clock.monotonic() });
-      }
+      if (sourceId !== undefined) this.#remoteGrants.update(sourceId, owner, response);
       return response.results;
     } catch (error) {
       if (!(error instanceof ConveyorError)) throw error;

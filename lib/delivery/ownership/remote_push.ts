@@ -12,6 +12,8 @@ export type RemotePush = {
   readonly resumed: readonly (readonly [partition: number, offset: bigint])[];
   /** Records that an earlier owner hands over enter the same pipelines as there. */
   readonly pipelineIds?: readonly string[] | undefined;
+  /** The source whose credits an empty batch asks for. Version 0.2.0 ignores it. */
+  readonly creditsFor?: string | undefined;
 };
 
 export type RemotePushResult = {
@@ -51,10 +53,7 @@ function decodeResumed(resumed: Resumed): RemotePush["resumed"] {
   return resumed.map(([partition, offset]) => [partition, BigInt(offset)]);
 }
 
-type PushHeader = {
-  readonly resumed: Resumed;
-  readonly pipelineIds?: readonly string[] | undefined;
-};
+type PushHeader = Omit<RemotePush, "batch" | "resumed"> & { readonly resumed: Resumed };
 
 type PushResponse = Omit<RemotePushResult, "resumed"> & { readonly resumed: Resumed };
 
@@ -62,8 +61,8 @@ type PushResponse = Omit<RemotePushResult, "resumed"> & { readonly resumed: Resu
 export function callPush(
   plane: Pick<ControlPlane, "callMember">,
 ): (owner: NodeId, push: RemotePush) => Promise<RemotePushResult> {
-  return async (owner, { batch, resumed, pipelineIds }) => {
-    const header: PushHeader = { resumed: encodeResumed(resumed), pipelineIds };
+  return async (owner, { batch, resumed, ...rest }) => {
+    const header: PushHeader = { resumed: encodeResumed(resumed), ...rest };
     const bytes = await plane.callMember(owner, encodeWithHeader(header, batch));
     const response = JSON.parse(Buffer.from(bytes).toString()) as PushResponse;
     return { ...response, resumed: decodeResumed(response.resumed) };
@@ -80,8 +79,7 @@ export async function handlePush(
   accept: (push: RemotePush) => Promise<RemotePushResult>,
 ): Promise<Uint8Array> {
   const { header, body: batch } = decodeWithHeader<PushHeader>(request);
-  const { resumed, pipelineIds } = header;
-  const result = await accept({ batch, resumed: decodeResumed(resumed), pipelineIds });
+  const result = await accept({ ...header, batch, resumed: decodeResumed(header.resumed) });
   const response: PushResponse = { ...result, resumed: encodeResumed(result.resumed) };
   return Buffer.from(JSON.stringify(response));
 }

@@ -182,6 +182,7 @@ export class PushSession implements RequestListener<PushMessage>, PushClient, Pu
     }
     this.#credits = { granted: credits, grantedAt: now, used: 0 };
     this.#sendBackpressure(backpressure);
+    if (credits === 0) this.#pollWhilePaused();
   }
 
   /** Sends a signal if it differs from the last one. */
@@ -196,13 +197,14 @@ export class PushSession implements RequestListener<PushMessage>, PushClient, Pu
     if (pause) this.#pollWhilePaused();
   }
 
-  /** A paused source sends nothing, so only polling detects that it can resume. */
+  /** A source that is paused or has no credits sends nothing, so only polling detects that it can resume. */
   #pollWhilePaused(): void {
     if (this.#isPolling) return;
     this.#isPolling = true;
     this.dependencies.context.timers.after(GRPC_LIMITS.backpressurePollMs, () => {
       this.#isPolling = false;
-      if (this.stream.hasEnded || this.#backpressure?.pause !== true) return;
+      const isWaiting = this.#backpressure?.pause === true || this.#credits.granted === 0;
+      if (this.stream.hasEnded || !isWaiting) return;
       void this.#process();
       this.#pollWhilePaused();
     });
