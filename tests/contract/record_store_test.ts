@@ -193,8 +193,10 @@ testOnEveryRecordDisk("notes are stored, replaced and deleted", async (disk) => 
   const store = await fresh(disk);
   const largest = "x".repeat(RECORD_LIMITS.noteBytes);
   await store.write({
-    definitions: [{ key: "route", value: bytes("a") }],
-    notes: [{ key: "offset", value: bytes("1") }, { key: "k", value: bytes(largest) }],
+    notes: [{ key: "route", value: bytes("a") }, { key: "offset", value: bytes("1") }, {
+      key: "k",
+      value: bytes(largest),
+    }],
   });
   await store.write({
     notes: [{ key: "offset", value: bytes("2") }, { key: "route", value: undefined }],
@@ -283,7 +285,7 @@ testOnEveryRecordDisk("rejects values above their limits", async (disk) => {
       { stateChanges: [{ position: 1, state: 2 ** 32 }] },
       { stateChanges: [{ position: 1, state: -1 }] },
       { notes: [{ key: `${key}k`, value: of(0) }] },
-      { definitions: [{ key: "k", value: of(noteBytes + 1) }] },
+      { notes: [{ key: "k", value: of(noteBytes + 1) }] },
       { deadLetters: [{ ...dead, info: of(deadLetterInfoBytes + 1) }] },
     ]
   ) {

@@ -45,10 +45,11 @@ export const RAFT_LIMITS = {
   snapshotPauseMs: 5,
 } as const;
 
-/** Deno KV allows 64 KiB per value, and 800 KiB and 1,000 mutations per atomic write. */
+/** Deno KV allows 64 KiB per value, and per atomic write 800 KiB, 80 KiB of keys and 1,000 mutations. */
 export const STORAGE_LIMITS = {
   valueBytes: 60 * KIB,
   atomicBytes: 700 * KIB,
+  atomicKeyBytes: 70 * KIB,
   atomicMutations: 900,
   listBatch: 500,
   /** How often the commit index is written to disk. */

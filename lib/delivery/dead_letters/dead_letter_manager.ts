@@ -245,7 +245,7 @@ export class DeadLetterManager {
     if (requeued.length === 0) return 0;
     const definitions = audiences.unstoredDefinitions();
     const positions = await writer.write({
-      definitions: definitions.notes,
+      notes: definitions.notes,
       items: requeued.map(({ item }) => item),
       removedDeadLetters: letters.slice(0, requeued.length).map(({ deadLetter }) =>
         keyOf(deadLetter)

@@ -215,9 +215,8 @@ export class Intake {
     const keyNotes = keys.notesFor(pending.keys);
     // Duplicates need a write too: it completes after that of the first occurrence.
     const positions = await writer.writeOnce({
-      definitions: definitions.notes,
       packed: pending.items,
-      notes: [...keyNotes.notes, ...this.#addWatermarks(pending)],
+      notes: [...definitions.notes, ...keyNotes.notes, ...this.#addWatermarks(pending)],
     });
     definitions.markStored();
     keyNotes.markStored();

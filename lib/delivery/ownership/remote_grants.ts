@@ -1,4 +1,4 @@
-import { type Clock, ConveyorError, NO_BYTES, type Millis, type NodeId } from "../../base/mod.ts";
+import { type Clock, ConveyorError, type Millis, NO_BYTES, type NodeId } from "../../base/mod.ts";
 import { CREDIT_TTL_MS } from "../../buffer/mod.ts";
 import type { CreditGrant } from "../intake/intake.ts";
 import type { RemotePush, RemotePushResult } from "./remote_push.ts";

@@ -169,12 +169,17 @@ export function addChecksum(name: string, value: Uint8Array): Uint8Array {
 
 /** Returns the value without its checksum. Throws FatalError if the checksum does not match. */
 export function verifyChecksum(name: string, stored: unknown): Uint8Array {
-  if (stored instanceof Uint8Array && stored.length >= 4) {
-    const value = stored.subarray(4);
-    const checksum = new DataView(stored.buffer, stored.byteOffset).getUint32(0);
-    if (crc32(value, crc32(name)) === checksum) return value;
-  }
-  throw damagedError(`${JSON.stringify(name)}`);
+  const value = withoutChecksum(name, stored);
+  if (value === undefined) throw damagedError(`${JSON.stringify(name)}`);
+  return value;
+}
+
+/** As `verifyChecksum`, but undefined if the checksum does not match. */
+export function withoutChecksum(name: string, stored: unknown): Uint8Array | undefined {
+  if (!(stored instanceof Uint8Array) || stored.length < 4) return undefined;
+  const value = stored.subarray(4);
+  const checksum = new DataView(stored.buffer, stored.byteOffset).getUint32(0);
+  return crc32(value, crc32(name)) === checksum ? value : undefined;
 }
 
 function checksumOf(id: number, kind: string, ...parts: Uint8Array[]): number {

@@ -5,7 +5,7 @@ import type { RecordWrite } from "./record_store.ts";
 
 /** Throws RangeError if the write exceeds a limit, which is a bug in the caller. */
 export function checkWrite(write: RecordWrite): void {
-  const { definitions, deadLetters, notes, stateChanges } = write;
+  const { deadLetters, notes, stateChanges } = write;
   for (const items of allItems(write)) {
     for (let i = 0; i < items.length; i++) {
       check("item head", items.headBytes(i), RECORD_LIMITS.headBytes);
@@ -19,7 +19,7 @@ export function checkWrite(write: RecordWrite): void {
     check("dead letter info", info.length, RECORD_LIMITS.deadLetterInfoBytes);
     check("dead letter payload", payload.length, RECORD_LIMITS.payloadBytes);
   }
-  for (const { key, value } of [...definitions ?? [], ...notes ?? []]) {
+  for (const { key, value } of notes ?? []) {
     check("note key", Buffer.byteLength(key), RECORD_LIMITS.noteKeyBytes);
     check("note", value?.length ?? 0, RECORD_LIMITS.noteBytes);
   }

@@ -1,8 +1,8 @@
 import { crc32 } from "node:zlib";
 import { concatBytes, splitBytes, STORAGE_LIMITS } from "../../base/mod.ts";
-import type { KvBatch } from "../files/kv_batch.ts";
+import type { KvMutation } from "../files/kv_batch.ts";
 import { addChecksum, verifyChecksum } from "./block.ts";
-import { keyBytes, KEYS } from "./keys.ts";
+import { KEYS } from "./keys.ts";
 import type {
   DeadLetterCount,
   DeadLetterKey,
@@ -61,43 +61,6 @@ export class DeadLetterTable {
     else this.#counts.delete(key);
   }
 
-  async put(batch: KvBatch, item: NewDeadLetter): Promise<void> {
-    const { pipelineId, stageId, info, payload } = item;
-    const extraKeyBytes = keyBytes(pipelineId, stageId);
-    const parts = splitBytes(payload, STORAGE_LIMITS.valueBytes);
-    for (const [i, part] of parts.entries()) {
-      await batch.reserve(1, part.length + extraKeyBytes);
-      batch.set(KEYS.deadPayload(item, i), part, part.length + extraKeyBytes);
-    }
-    const header = new Uint8Array(HEADER_BYTES);
-    const view = new DataView(header.buffer);
-    view.setUint32(0, parts.length);
-    view.setUint32(4, crc32(payload));
-    view.setUint32(8, payload.length);
-    const value = addChecksum(checksumName(item), concatBytes([header, info]));
-    await batch.reserve(1, value.length + extraKeyBytes);
-    batch.set(KEYS.dead(item), value, value.length + extraKeyBytes);
-  }
-
-  /** Returns undefined if there is no such dead letter. */
-  async remove(
-    kv: Deno.Kv,
-    batch: KvBatch,
-    key: DeadLetterKey,
-  ): Promise<DeadLetterSize | undefined> {
-    const { value } = await kv.get(KEYS.dead(key));
-    if (value === null) return undefined;
-    const extraKeyBytes = keyBytes(key.pipelineId, key.stageId);
-    await batch.reserve(1, extraKeyBytes);
-    batch.delete(KEYS.dead(key), extraKeyBytes);
-    const { parts, bytes } = decodeDeadLetter(key, value);
-    for (let part = 0; part < parts; part++) {
-      await batch.reserve(1, extraKeyBytes);
-      batch.delete(KEYS.deadPayload(key, part), extraKeyBytes);
-    }
-    return { ...key, bytes };
-  }
-
   async list(kv: Deno.Kv, query: DeadLetterQuery): Promise<StoredDeadLetter[]> {
     const { pipelineId, limit } = query;
     const found: StoredDeadLetter[] = [];
@@ -116,6 +79,43 @@ export class DeadLetterTable {
     }
     return found;
   }
+}
+
+export function putDeadLetter(item: NewDeadLetter): KvMutation[] {
+  const { info, payload } = item;
+  const parts = splitBytes(payload, STORAGE_LIMITS.valueBytes);
+  const header = new Uint8Array(HEADER_BYTES);
+  const view = new DataView(header.buffer);
+  view.setUint32(0, parts.length);
+  view.setUint32(4, crc32(payload));
+  view.setUint32(8, payload.length);
+  return [
+    ...parts.map((value, i) => ({ key: KEYS.deadPayload(item, i), value })),
+    { key: KEYS.dead(item), value: addChecksum(checksumName(item), concatBytes([header, info])) },
+  ];
+}
+
+/** A stored dead letter, and how to delete it. */
+export type DeadLetterRemoval = DeadLetterSize & { readonly mutations: readonly KvMutation[] };
+
+/** Leaves out dead letters that do not exist. */
+export async function findRemovals(
+  kv: Deno.Kv,
+  keys: readonly DeadLetterKey[],
+): Promise<DeadLetterRemoval[]> {
+  const removals: DeadLetterRemoval[] = [];
+  for (const key of keys) {
+    const { value } = await kv.get(KEYS.dead(key));
+    if (value === null) continue;
+    const { parts, bytes } = decodeDeadLetter(key, value);
+    const payloads = Array.from({ length: parts }, (_, part) => KEYS.deadPayload(key, part));
+    removals.push({
+      ...key,
+      bytes,
+      mutations: [KEYS.dead(key), ...payloads].map((key) => ({ key })),
+    });
+  }
+  return removals;
 }
 
 function toSelector({ pipelineId, stageId, after }: DeadLetterQuery): Deno.KvListSelector {

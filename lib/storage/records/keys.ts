@@ -1,13 +1,13 @@
-/** The keys of the records database, and their size in an atomic operation. */
-import { Buffer } from "node:buffer";
+/** The keys of the records database. */
 import type { DeadLetterKey } from "./record_store.ts";
 
 export const KEYS = {
   format: ["format"],
   /** Id of the next block. Ids are never reused, not even if all blocks are deleted. */
   next: ["next"],
-  /** Number of writes so far. Written last in each write. */
+  /** Number of writes so far. */
   writes: ["writes"],
+  journal: (part: number) => ["journal", part],
   probe: (i: number) => ["probe", i],
   heads: (block: number) => ["heads", block],
   states: (block: number) => ["states", block],
@@ -24,8 +24,3 @@ export const KEYS = {
     part,
   ],
 } as const;
-
-/** Bytes that the strings in a key add to an atomic operation, in which keys count twice. */
-export function keyBytes(...strings: readonly string[]): number {
-  return strings.reduce((sum, value) => sum + 2 * Buffer.byteLength(value), 0);
-}

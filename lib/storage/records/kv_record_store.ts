@@ -1,8 +1,7 @@
 import { concatBytes, ConveyorError, FatalError, RECORD_LIMITS } from "../../base/mod.ts";
 import { checkFormat, FORMAT } from "../files/checksummed_json.ts";
-import { KvBatch } from "../files/kv_batch.ts";
+import { KvBatch, type KvMutation } from "../files/kv_batch.ts";
 import {
-  addChecksum,
   type Block,
   BlockBuffer,
   blockIdOf,
@@ -17,8 +16,14 @@ import {
 import { BlockBuilder, type BuiltBlock } from "./block_builder.ts";
 import { changedStates } from "./changed_states.ts";
 import { checkWrite } from "./check_write.ts";
-import { type DeadLetterSize, DeadLetterTable } from "./dead_letter_table.ts";
-import { keyBytes, KEYS } from "./keys.ts";
+import {
+  type DeadLetterSize,
+  DeadLetterTable,
+  findRemovals,
+  putDeadLetter,
+} from "./dead_letter_table.ts";
+import { commitAtomically, recoverJournal } from "./journal.ts";
+import { KEYS } from "./keys.ts";
 import { allItems } from "./packed_items.ts";
 import { PayloadCache } from "./payload_cache.ts";
 import type { RecordMarkFile } from "./record_mark_file.ts";
@@ -28,7 +33,6 @@ import type {
   DiskUse,
   ItemPosition,
   NewDeadLetter,
-  NoteChange,
   RecordStore,
   RecordVisitor,
   RecordWrite,
@@ -39,8 +43,10 @@ import {
   deleteOrphanedPayloads,
   getNumber,
   isFinished,
-  putBlock,
+  putHeads,
+  putNote,
   putNumber,
+  putPayload,
   putStates,
   throwUnreadable,
   valuesUnder,
@@ -106,6 +112,7 @@ export class KvRecordStore implements RecordStore {
     const { value: format } = await this.#kv.get(KEYS.format).catch(throwUnreadable);
     if (format === null) await this.#kv.set(KEYS.format, FORMAT);
     else checkFormat("the records database", format);
+    await recoverJournal(this.#kv);
     this.#nextBlockId = await getNumber(this.#kv, "next", this.#nextBlockId);
     this.#writeCount = await getNumber(this.#kv, "writes", 0);
     this.#options.mark.verify(this.#writeCount);
@@ -197,7 +204,6 @@ export class KvRecordStore implements RecordStore {
   }
 
   async #writeGroup(writes: readonly RecordWrite[]): Promise<ItemPosition[][]> {
-    const batch = new KvBatch(this.#kv);
     const builder = new BlockBuilder(this.#nextBlockId, this.#blockBuffer);
     const positions = writes.map((write) => {
       const found: ItemPosition[] = [];
@@ -205,47 +211,29 @@ export class KvRecordStore implements RecordStore {
       return found;
     });
     const blocks = builder.finish();
-    for (const { definitions } of writes) await this.#putNotes(batch, definitions);
-    for (const block of blocks) await putBlock(batch, block);
-    for (const { deadLetters } of writes) {
-      for (const item of deadLetters ?? []) await this.#deadLetters.put(batch, item);
-    }
-    for (const { notes } of writes) await this.#putNotes(batch, notes);
     const states = changedStates(this.#blocks, writes);
-    for (const [block, after] of states) await putStates(batch, block, after);
-    const removed = await this.#removeDeadLetters(batch, writes);
-    await this.#commit(batch);
+    const removed = await findRemovals(
+      this.#kv,
+      writes.flatMap((it) => it.removedDeadLetters ?? []),
+    );
+    await this.#commit(blocks.flatMap(putPayload), [
+      ...putHeads(blocks),
+      ...writes.flatMap(({ deadLetters = [] }) => deadLetters.flatMap(putDeadLetter)),
+      ...writes.flatMap(({ notes = [] }) => notes).map(putNote),
+      ...[...states].flatMap(([block, after]) => putStates(block, after)),
+      ...removed.flatMap(({ mutations }) => mutations),
+    ]);
     this.#apply(writes, blocks, states, removed);
     return positions;
   }
 
-  /** The write count is written last, so it includes only complete writes. */
-  async #commit(batch: KvBatch): Promise<void> {
-    if (!batch.isUsed) return;
-    await putNumber(batch, "writes", this.#writeCount + 1);
-    await batch.commit();
+  /** Payloads, which are most of the bytes, have no effect by themselves: they need not be atomic. */
+  async #commit(payloads: readonly KvMutation[], others: readonly KvMutation[]): Promise<void> {
+    if (others.length === 0) return;
+    const batch = new KvBatch(this.#kv);
+    await batch.addEach(payloads);
+    await commitAtomically(batch, [...others, putNumber("writes", this.#writeCount + 1)]);
     this.#options.mark.write(++this.#writeCount);
-  }
-
-  async #putNotes(batch: KvBatch, changes: readonly NoteChange[] | undefined): Promise<void> {
-    for (const { key, value } of changes ?? []) {
-      const stored = value === undefined ? undefined : addChecksum(key, value);
-      const bytes = (stored?.length ?? 0) + keyBytes(key);
-      await batch.reserve(1, bytes);
-      if (stored === undefined) batch.delete(KEYS.note(key), bytes);
-      else batch.set(KEYS.note(key), stored, bytes);
-    }
-  }
-
-  async #removeDeadLetters(batch: KvBatch, writes: readonly RecordWrite[]) {
-    const removed = [];
-    for (const { removedDeadLetters } of writes) {
-      for (const key of removedDeadLetters ?? []) {
-        const size = await this.#deadLetters.remove(this.#kv, batch, key);
-        if (size !== undefined) removed.push(size);
-      }
-    }
-    return removed;
   }
 
   #apply(
@@ -259,11 +247,11 @@ export class KvRecordStore implements RecordStore {
       this.#nextBlockId = block.id + 1;
       this.#cache.put(block.id, payload);
     }
-    for (const { definitions, notes, deadLetters } of writes) {
-      for (const { key, value } of [...definitions ?? [], ...notes ?? []]) {
-        if (value === undefined) this.#notes.delete(key);
-        else this.#notes.set(key, value.slice());
-      }
+    for (const { key, value } of writes.flatMap(({ notes = [] }) => notes)) {
+      if (value === undefined) this.#notes.delete(key);
+      else this.#notes.set(key, value.slice());
+    }
+    for (const { deadLetters } of writes) {
       for (const item of deadLetters ?? []) this.#deadLetters.add(sizeOf(item), 1);
     }
     for (const size of removedDeadLetters) this.#deadLetters.add(size, -1);

@@ -86,7 +86,7 @@ export class MemoryRecordStore implements RecordStore {
     for (const item of write.deadLetters ?? []) {
       this.disk.deadLetters.set(keyOf(item), copyOf(item));
     }
-    for (const { key, value } of [...write.definitions ?? [], ...write.notes ?? []]) {
+    for (const { key, value } of write.notes ?? []) {
       if (value === undefined) this.disk.notes.delete(key);
       else this.disk.notes.set(key, value.slice());
     }

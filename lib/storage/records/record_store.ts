@@ -66,17 +66,11 @@ export type DeadLetterCount = {
   readonly count: number;
 };
 
-/**
- * A small write is atomic. A crash can leave a prefix of a large one, in this order: definitions,
- * items, packed, deadLetters, notes, stateChanges, removedDeadLetters.
- */
+/** A crash leaves all of a write or nothing, whatever its size. */
 export type RecordWrite = {
-  /** Notes that the items refer to. */
-  readonly definitions?: readonly NoteChange[];
   readonly items?: readonly NewItem[];
   readonly packed?: readonly PackedItems[];
   readonly deadLetters?: readonly NewDeadLetter[];
-  /** Notes that refer to the items. */
   readonly notes?: readonly NoteChange[];
   /** For existing items; ignored for deleted ones. */
   readonly stateChanges?: readonly ItemStateChange[];

@@ -1,8 +1,9 @@
-import { RECORD_LIMITS, STORAGE_LIMITS } from "../../base/mod.ts";
+import { STORAGE_LIMITS } from "../../base/mod.ts";
 import { KvBatch } from "../files/kv_batch.ts";
-import { addChecksum, type Block, damagedError, decodeHeads, encodeStates } from "./block.ts";
-import { keyBytes, KEYS } from "./keys.ts";
-import { deleteBlock, deleteOrphanedPayloads, putNumber, valuesUnder } from "./values.ts";
+import { type Block, damagedError, decodeHeads, encodeStates } from "./block.ts";
+import { discardJournal } from "./journal.ts";
+import { KEYS } from "./keys.ts";
+import { deleteBlock, deleteOrphanedPayloads, putNote, putNumber, valuesUnder } from "./values.ts";
 
 /** All acknowledged data, as kept in memory. */
 export type AcknowledgedRecords = {
@@ -28,10 +29,13 @@ export async function repairRecords(
 ): Promise<number[]> {
   await writeProbe(kv);
   const batch = new KvBatch(kv);
+  await discardJournal(kv, batch);
   const finished = await repairBlocks(kv, batch, acknowledged);
   await repairNotes(kv, batch, acknowledged.notes);
-  await putNumber(batch, "next", acknowledged.nextBlockId);
-  await putNumber(batch, "writes", acknowledged.writeCount);
+  await batch.addTogether([
+    putNumber("next", acknowledged.nextBlockId),
+    putNumber("writes", acknowledged.writeCount),
+  ]);
   await batch.commit();
   return finished;
 }
@@ -56,7 +60,7 @@ async function repairBlocks(
     const id = Number(key[1]);
     const { block } = decodeHeads(id, value);
     const known = blocks.get(id);
-    if (known === undefined) await deleteBlock(batch, block);
+    if (known === undefined) await batch.addTogether(deleteBlock(block));
     else if (block.headsChecksum === known.headsChecksum) stored.add(id);
     else throw damagedError(`block ${id} differs from what was written`);
   }
@@ -80,13 +84,7 @@ async function repairNotes(
 ): Promise<void> {
   for await (const { key } of valuesUnder(kv, "note")) {
     const name = String(key[1]);
-    if (notes.has(name)) continue;
-    await batch.reserve(1, RECORD_LIMITS.noteKeyBytes * 2);
-    batch.delete(KEYS.note(name), keyBytes(name));
+    if (!notes.has(name)) await batch.addEach([{ key }]);
   }
-  for (const [name, value] of notes) {
-    const bytes = addChecksum(name, value);
-    await batch.reserve(1, bytes.length + keyBytes(name));
-    batch.set(KEYS.note(name), bytes, bytes.length + keyBytes(name));
-  }
+  await batch.addEach(Array.from(notes, ([key, value]) => putNote({ key, value })));
 }

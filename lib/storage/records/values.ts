@@ -1,48 +1,36 @@
 /** Reads and writes the values of the records database. */
 import { FatalError, STORAGE_LIMITS } from "../../base/mod.ts";
-import type { KvBatch } from "../files/kv_batch.ts";
+import type { KvBatch, KvMutation } from "../files/kv_batch.ts";
 import { addChecksum, type Block, damagedError, encodeStates, verifyChecksum } from "./block.ts";
 import type { BuiltBlock } from "./block_builder.ts";
 import { KEYS } from "./keys.ts";
+import type { NoteChange } from "./record_store.ts";
 
-/** A number with its checksum. */
-const NUMBER_BYTES = 12;
+/** Payloads count only once the heads of their block are stored. */
+export function putPayload({ block, payload }: BuiltBlock): KvMutation[] {
+  return payload.map((value, part) => ({ key: KEYS.payload(block.id, part), value }));
+}
 
-export async function putBlock(
-  batch: KvBatch,
-  { block, heads, payload }: BuiltBlock,
-): Promise<void> {
-  for (const [part, bytes] of payload.entries()) {
-    await batch.reserve(1, bytes.length);
-    batch.set(KEYS.payload(block.id, part), bytes, bytes.length);
-  }
-  // Heads make the block valid, so they are written last, together with the next block id.
-  await batch.reserve(2, heads.length + NUMBER_BYTES);
-  batch.set(KEYS.heads(block.id), heads, heads.length);
-  await putNumber(batch, "next", block.id + 1);
+export function putHeads(blocks: readonly BuiltBlock[]): KvMutation[] {
+  const last = blocks.at(-1);
+  if (last === undefined) return [];
+  const heads = blocks.map(({ block, heads }) => ({ key: KEYS.heads(block.id), value: heads }));
+  return [...heads, putNumber("next", last.block.id + 1)];
 }
 
 /** If all items are finished, deletes the whole block instead. */
-export async function putStates(
-  batch: KvBatch,
-  block: Block,
-  states: Uint32Array,
-): Promise<void> {
-  if (isFinished(states)) return await deleteBlock(batch, block);
-  const bytes = encodeStates(block.id, states);
-  await batch.reserve(1, bytes.length);
-  batch.set(KEYS.states(block.id), bytes, bytes.length);
+export function putStates(block: Block, states: Uint32Array): KvMutation[] {
+  if (isFinished(states)) return deleteBlock(block);
+  return [{ key: KEYS.states(block.id), value: encodeStates(block.id, states) }];
 }
 
-/** In one atomic operation, so a block is never deleted partially. */
-export async function deleteBlock(
-  batch: KvBatch,
-  { id, parts }: Pick<Block, "id" | "parts">,
-): Promise<void> {
-  await batch.reserve(2 + parts, 0);
-  batch.delete(KEYS.heads(id));
-  batch.delete(KEYS.states(id));
-  for (let part = 0; part < parts; part++) batch.delete(KEYS.payload(id, part));
+export function deleteBlock({ id, parts }: Pick<Block, "id" | "parts">): KvMutation[] {
+  const payloads = Array.from({ length: parts }, (_, part) => KEYS.payload(id, part));
+  return [KEYS.heads(id), KEYS.states(id), ...payloads].map((key) => ({ key }));
+}
+
+export function putNote({ key, value }: NoteChange): KvMutation {
+  return { key: KEYS.note(key), value: value && addChecksum(key, value) };
 }
 
 /**
@@ -67,12 +55,10 @@ export function isFinished(states: Uint32Array): boolean {
 
 type NumberName = "next" | "writes";
 
-export async function putNumber(batch: KvBatch, name: NumberName, value: number): Promise<void> {
+export function putNumber(name: NumberName, value: number): KvMutation {
   const bytes = new Uint8Array(8);
   new DataView(bytes.buffer).setFloat64(0, value);
-  const stored = addChecksum(name, bytes);
-  await batch.reserve(1, stored.length);
-  batch.set(KEYS[name], stored, stored.length);
+  return { key: KEYS[name], value: addChecksum(name, bytes) };
 }
 
 /** Returns `defaultValue` if there is no such number. Throws FatalError if it is damaged. */
@@ -91,13 +77,13 @@ export async function getNumber(
 export async function* valuesUnder(
   kv: Deno.Kv,
   prefix: string,
-): AsyncGenerator<{ key: Deno.KvKey; value: Uint8Array }> {
+): AsyncGenerator<{ key: KvMutation["key"]; value: Uint8Array }> {
   const values = kv.list({ prefix: [prefix] }, { batchSize: STORAGE_LIMITS.listBatch });
   for (;;) {
     const { done, value: found } = await values.next().catch(throwUnreadable);
     if (done) return;
     if (!(found.value instanceof Uint8Array)) throw damagedError(JSON.stringify(found.key));
-    yield { key: found.key, value: found.value };
+    yield { key: found.key as KvMutation["key"], value: found.value };
   }
 }
 

@@ -5,6 +5,8 @@ export type KvFaults = {
   full: boolean;
   /** The next commit is written but reports an error. */
   lostAnswer: boolean;
+  /** After so many commits all writes fail, as if the process had crashed. */
+  commitsLeft: number;
 };
 
 export type KvSeen = { commits: number; readonly read: Deno.KvKey[] };
@@ -43,6 +45,7 @@ export class FaultyKv {
     atomic.commit = async () => {
       this.#check();
       this.seen.commits++;
+      this.faults.commitsLeft--;
       const result = await commit();
       if (!this.faults.lostAnswer) return result;
       this.faults.lostAnswer = false;
@@ -56,6 +59,8 @@ export class FaultyKv {
   }
 
   #check(): void {
-    if (this.faults.full) throw new Error("database or disk is full");
+    if (this.faults.full || this.faults.commitsLeft <= 0) {
+      throw new Error("database or disk is full");
+    }
   }
 }

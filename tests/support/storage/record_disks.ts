@@ -40,7 +40,7 @@ export class KvRecordDisk implements RecordDisk {
   #store: KvRecordStore | undefined;
   #mark: RecordMarkFile | undefined;
 
-  readonly faults = { full: false, lostAnswer: false };
+  readonly faults = { full: false, lostAnswer: false, commitsLeft: Infinity };
   readonly seen = { commits: 0, read: [] as Deno.KvKey[] };
 
   constructor(readonly dir: string) {}
