@@ -1,3 +1,4 @@
+import { ConveyorError } from "../../base/mod.ts";
 import { type DeadLetterConfig, type Stage, STAGE_DEFAULTS } from "../../pipeline/mod.ts";
 import type { ReplicatedState } from "../../state/mod.ts";
 import { addFailureMetadata, truncateError } from "../store/dead_letter_info.ts";
@@ -15,7 +16,8 @@ export class DeadLetterStage {
 
   /** Why dead letters, and with them their stages, wait. */
   get blockage(): Blockage | undefined {
-    return this.#runner?.blockage;
+    const blockage = this.#runner?.blockage;
+    return blockage && { ...blockage, reason: `cannot send dead letters: ${blockage.reason}` };
   }
 
   update(
@@ -25,6 +27,7 @@ export class DeadLetterStage {
   ): void {
     // Without a service the configuration only says how to retry.
     if (config === undefined || (config.serviceName === "" && config.endpoint === undefined)) {
+      this.close(new ConveyorError("aborted", "the dead-letter service was removed"));
       this.#runner = undefined;
       return;
     }
@@ -33,14 +36,25 @@ export class DeadLetterStage {
     this.#runner.update(state, sinkOf(config), policy);
   }
 
+  /** Fails the dead letters that wait. */
+  close(error: ConveyorError): void {
+    this.#runner?.close(error);
+  }
+
   /** Returns the dead letters that have to be stored on this node. */
   async send(letters: readonly DeadLetter[]): Promise<readonly DeadLetter[]> {
     const runner = this.#runner;
     if (runner === undefined) return letters;
-    const results = await runner.deliver(letters.map(({ record, stageId, error, attempts }) => {
+    const records = letters.map(({ record, stageId, error, attempts }) => {
       const bytes = addFailureMetadata(record.bytes, this.pipelineId, stageId, error, attempts);
       return new PipelineRecord(bytes, record.index);
-    }));
+    });
+    runner.count(records, 1);
+    const results = await runner.deliver(records).catch((error) => {
+      if (runner === this.#runner) throw error;
+    }).finally(() => runner.count(records, -1));
+    // The pipeline no longer has that service.
+    if (results === undefined) return await this.send(letters);
     return letters.flatMap((letter, i) => {
       const result = results[i];
       if (result?.kind !== "dead") return this.#keepsCopies ? [letter] : [];

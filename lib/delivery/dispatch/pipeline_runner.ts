@@ -19,6 +19,7 @@ import {
 } from "./batch_run.ts";
 import { DeadLetterStage } from "./dead_letter_stage.ts";
 import { deletedPipeline } from "./discard_backlog.ts";
+import { Lane, type LaneBatch } from "./lane.ts";
 import { Overflow } from "./overflow.ts";
 import { retryPolicyOf } from "./retry_policy.ts";
 import type { SendPermission } from "./stage_calls.ts";
@@ -43,9 +44,6 @@ export type PipelineRunnerOptions = DeliveryContext & {
   readonly onProgress: (partition: Partition) => void;
 };
 
-/** A partition with records for the pipeline. */
-type Lane = { batches: number; isQueued: boolean };
-
 /** Delivers the records of one pipeline: batches of a partition follow each other through the stages. */
 export class PipelineRunner {
   readonly stages = new Map<string, PipelineStage>();
@@ -57,6 +55,8 @@ export class PipelineRunner {
   /** Partitions that may have records, in the order of their turns. */
   readonly #ready = new Queue<Partition>();
   #routes: PipelineRoutes;
+  /** Rises when a stage is removed. */
+  #generation = 0;
   /** Records of batches in progress. */
   recordsInProgress = 0;
   #bytes = 0;
@@ -118,6 +118,7 @@ export class PipelineRunner {
       if (ids.has(id)) continue;
       runner.close(new ConveyorError("aborted", `stage ${JSON.stringify(id)} was removed`));
       this.stages.delete(id);
+      this.#generation++;
     }
     const waiting = routes.stages.filter(({ batch }) => batch.maxWaitMs > 0);
     const { batchRecords } = this.options.limits;
@@ -199,16 +200,16 @@ export class PipelineRunner {
   /** Ends all batches in progress: the pipeline was deleted. */
   close(): void {
     this.#cancelTimer();
-    for (const { runner } of this.stages.values()) {
-      runner.close(new ConveyorError("cancelled", "the pipeline was deleted"));
-    }
+    const error = new ConveyorError("cancelled", "the pipeline was deleted");
+    for (const { runner } of this.stages.values()) runner.close(error);
+    this.#deadLetters.close(error);
     this.#isClosed = true;
   }
 
   /** The partition may have records for the pipeline. */
   add(partition: Partition): void {
     let lane = this.#lanes.get(partition);
-    if (lane === undefined) this.#lanes.set(partition, lane = { batches: 0, isQueued: false });
+    if (lane === undefined) this.#lanes.set(partition, lane = new Lane());
     if (lane.isQueued) return;
     lane.isQueued = true;
     this.#ready.push(partition);
@@ -227,7 +228,9 @@ export class PipelineRunner {
       const lane = this.#lanes.get(partition);
       if (lane === undefined) continue;
       lane.isQueued = false;
-      while (!signal.aborted && lane.batches < this.#maxBatches()) {
+      while (
+        !signal.aborted && lane.mayStart(this.#generation) && lane.batches < this.#maxBatches()
+      ) {
         const records = this.#nextBatchRecords();
         if (records === 0) {
           this.add(partition);
@@ -288,14 +291,14 @@ export class PipelineRunner {
   }
 
   async #runBatch(partition: Partition, lane: Lane, slice: Slice): Promise<void> {
-    lane.batches++;
+    const batch = lane.start(this.#generation);
     this.#batches++;
     this.#bytes += slice.bytes;
     this.recordsInProgress += slice.count;
     this.options.inProgress.bytes += slice.bytes;
     try {
       // The disk may not be writable, and the node stops nevertheless.
-      await unlessAborted(this.#deliver(partition, slice), this.options.signal);
+      await unlessAborted(this.#deliver(partition, slice, batch), this.options.signal);
     } catch (error) {
       if (!this.options.signal.aborted && !this.#isClosed) {
         const { options: { logger }, backlog: { pipelineId: pipeline } } = this;
@@ -306,27 +309,28 @@ export class PipelineRunner {
     this.#bytes -= slice.bytes;
     this.recordsInProgress -= slice.count;
     this.#batches--;
-    lane.batches--;
+    batch.end();
     this.add(partition);
     this.options.onProgress(partition);
   }
 
-  async #deliver(partition: Partition, slice: Slice): Promise<void> {
+  async #deliver(partition: Partition, slice: Slice, batch: LaneBatch): Promise<void> {
     const { writer, clock } = this.options;
     // Otherwise another node delivers the records.
     while (slice.log.isCurrent(slice)) {
+      const generation = this.#generation;
       const run = new BatchRun(this.#batchPipeline(), partition, slice);
-      let result: BatchResult;
+      let result: BatchResult | undefined;
       try {
         result = await run.run(await this.#load(partition, slice));
       } catch (error) {
         if (this.#isClosed && !this.options.signal.aborted) {
           return await writer.giveUp(partition, slice, deletedPipeline(slice.pipelineId));
         }
-        // The pipeline has changed: the batch starts again at its first stage.
-        if (error instanceof ConveyorError && error.code === "aborted") continue;
-        throw error;
+        if (!(error instanceof ConveyorError && error.code === "aborted")) throw error;
       }
+      if (generation !== this.#generation && await batch.mustRepeat(result === undefined)) continue;
+      if (result === undefined) continue;
       await writer.settle(partition, slice, result);
       this.backlog.throughput.add(clock.monotonic(), slice.count);
       return;
@@ -345,13 +349,15 @@ export class PipelineRunner {
   }
 
   #batchPipeline(): BatchPipeline {
+    const generation = this.#generation;
     return {
       routes: this.#routes,
       stages: new Map(this.stages),
       sourceCounts: this.sourceCounts,
       budget: this.options.budget,
       taps: this.options.taps,
-      getPermission: (partition, slice) => this.#getPermission(partition, slice),
+      getPermission: (partition, slice) =>
+        generation === this.#generation ? this.#getPermission(partition, slice) : "never",
       onRoutingError: (stageId, error) => this.#onRoutingError(stageId, error),
       sendDeadLetters: (letters) => this.#sendDeadLetters(letters),
     };
@@ -366,13 +372,14 @@ export class PipelineRunner {
     logger.warn("stage failed", { pipeline, stage: stageId, error: message });
   }
 
+  /** The dead letters are of one stage. */
   async #sendDeadLetters(letters: readonly DeadLetter[]): Promise<readonly DeadLetter[]> {
-    const stored = await this.#deadLetters.send(letters);
     const [first] = this.stages.values();
-    for (const id of new Set(stored.map(({ stageId }) => stageId))) {
-      // Source stages have no runner.
-      await (this.stages.get(id) ?? first)?.runner.waitForDeadLetterSpace();
-    }
+    // Source stages have no runner.
+    const runner = (this.stages.get(letters[0]?.stageId ?? "") ?? first)?.runner;
+    const sending = this.#deadLetters.send(letters);
+    const stored = await (runner?.waitFor(sending, () => this.#deadLetters.blockage) ?? sending);
+    if (stored.length > 0) await runner?.waitForDeadLetterSpace();
     return stored;
   }
 

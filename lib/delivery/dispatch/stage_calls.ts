@@ -22,7 +22,7 @@ export type Blockage = { readonly reason: string; readonly since: Millis };
 
 /**
  * Whether records may be sent: `later` while their partition may have got another owner, `never` once it
- * has one.
+ * has one, or their batch has to start again.
  */
 export type SendPermission = "now" | "later" | "never";
 
@@ -374,7 +374,10 @@ export class StageCalls {
 }
 
 function replaced(): ConveyorError {
-  return new ConveyorError("aborted", "the partition has another owner");
+  return new ConveyorError(
+    "aborted",
+    "the partition has another owner, or the pipeline has changed",
+  );
 }
 
 function stopping(): ConveyorError {

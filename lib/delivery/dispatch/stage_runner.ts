@@ -66,6 +66,8 @@ export class StageRunner implements DeliveryStage {
   #deadLettersInARow = 0;
   /** Set while its dead letters have to wait for space. */
   #fullBlockage: Blockage | undefined;
+  /** What its dead letters wait for. */
+  readonly #waits = new Set<() => Blockage | undefined>();
   readonly #closing = new AbortController();
 
   constructor(
@@ -114,7 +116,8 @@ export class StageRunner implements DeliveryStage {
 
   get blockage(): Blockage | undefined {
     const outage = this.recordCount > 0 ? this.health.outage : undefined;
-    return this.#fullBlockage ?? this.calls.blockage ?? outage;
+    const [getBlockage] = this.#waits;
+    return this.#fullBlockage ?? this.calls.blockage ?? outage ?? getBlockage?.();
   }
 
   update(state: ReplicatedState, stage: Stage, retryPolicy: RetryPolicy): void {
@@ -151,6 +154,16 @@ export class StageRunner implements DeliveryStage {
     isReplay = false,
   ): Promise<readonly StageResult[]> {
     return new StageDelivery(this, records, getPermission, isReplay).run();
+  }
+
+  /** Until `work` ends, what blocks it also blocks the stage. */
+  async waitFor<T>(work: Promise<T>, getBlockage: () => Blockage | undefined): Promise<T> {
+    this.#waits.add(getBlockage);
+    try {
+      return await work;
+    } finally {
+      this.#waits.delete(getBlockage);
+    }
   }
 
   /** Resolves once the node may store more dead letters. Blocks the stage meanwhile. */

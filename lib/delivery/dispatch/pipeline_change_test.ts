@@ -1,0 +1,118 @@
+import assert from "node:assert/strict";
+import { eventually } from "../../../tests/support/eventually.ts";
+import type { Edge } from "../../../tests/support/pipelines.ts";
+import {
+  collectPayloads,
+  mapPayloads,
+  UserService,
+  type Writer,
+} from "../../../tests/support/user_services.ts";
+import type { PipelineSpec } from "../../pipeline/mod.ts";
+import { sequences } from "../fixtures_test.ts";
+import { TestPipeline } from "./fixtures_test.ts";
+
+function update({ node }: TestPipeline, spec: PipelineSpec): Promise<unknown> {
+  return node.plane.propose({ type: "update_pipeline", spec, expectedVersion: 0n });
+}
+
+const CHANGES: Readonly<Record<string, readonly [before: Edge[], after: Edge[]]>> = {
+  "a transform is removed": [
+    [["src", "slow"], ["slow", "old"], ["old", "sink"]],
+    [["src", "slow"], ["slow", "sink"]],
+  ],
+  "the sink is replaced": [
+    [["src", "slow"], ["slow", "old"]],
+    [["src", "slow"], ["slow", "sink"]],
+  ],
+};
+
+for (const [change, [before, after]] of Object.entries(CHANGES)) {
+  Deno.test(`later records do not overtake those in progress when ${change}`, async () => {
+    const received: string[] = [];
+    const gate = Promise.withResolvers<void>();
+    const map = mapPayloads((payload) => payload);
+    const services = {
+      slow: await UserService.transform((request) => gate.promise.then(() => map(request))),
+      sink: await UserService.sink(collectPayloads((payloads) => void received.push(...payloads))),
+    };
+    await TestPipeline.run(before, { services }, async (pipeline) => {
+      const { node } = pipeline;
+      await node.push(sequences(1, 1));
+      await eventually("the first record is in progress", () => node.stage("slow").inFlight === 1);
+      await update(pipeline, pipeline.spec(after));
+      await eventually(
+        "the stage is gone",
+        () => !pipeline.dispatcher.runner("p")?.stages.has("old"),
+      );
+      await node.push(sequences(2, 2));
+      gate.resolve();
+      await eventually("both records are committed", () => node.committedOffset() === 2n);
+      assert.deepEqual(received, ["payload 1", "payload 2"]);
+    });
+  });
+}
+
+Deno.test("a sink that gets a batch again after a change also gets the later ones again", async () => {
+  const received: string[] = [];
+  const services = {
+    sink: await UserService.sink(collectPayloads((payloads) => void received.push(...payloads))),
+  };
+  const onlyFirst = { type: "expression", expression: "record.sequence_number == 1" } as const;
+  const edges: Edge[] = [["src", "old", onlyFirst], ["src", "sink"]];
+  await TestPipeline.run(edges, { services, limits: { batchRecords: 1 } }, async (pipeline) => {
+    await pipeline.node.push(sequences(1, 2));
+    await eventually(
+      "the sink has both records",
+      () => pipeline.node.stage("sink").processed === 2,
+    );
+    await update(pipeline, pipeline.spec([["src", "sink"]]));
+    await eventually("both records are committed", () => pipeline.node.committedOffset() === 2n);
+    assert.deepEqual(received.slice(2), ["payload 1", "payload 2"]);
+  });
+});
+
+const refuse: Writer = ({ batch }) => ({
+  status: "WRITE_STATUS_PARTIAL",
+  results: (batch?.records ?? []).map(({ id }) => {
+    return { record_id: id, success: false, error: "no", retryable: false };
+  }),
+});
+
+/** A refused record waits for a dead-letter service that is not registered. */
+async function withAbsentDeadLetterService(
+  test: (pipeline: TestPipeline) => Promise<void>,
+): Promise<void> {
+  const options = { services: { sink: await UserService.sink(refuse) }, deadLetter: {} };
+  await TestPipeline.run([["src", "sink"]], options, async (pipeline) => {
+    await pipeline.node.push(sequences(1, 1));
+    await eventually("the record is refused", () => pipeline.node.stage("sink").errors > 0);
+    await test(pipeline);
+  });
+}
+
+Deno.test("a stage says that its dead letters wait for their service", () =>
+  withAbsentDeadLetterService(async ({ node }) => {
+    await eventually("the stage is blocked", () => node.stage("sink").blockedBy !== undefined);
+    const expected = 'cannot send dead letters: no healthy service "dead" is registered';
+    assert.equal(node.stage("sink").blockedBy, expected);
+  }));
+
+Deno.test("dead letters that wait for their service are stored once the pipeline has none", () =>
+  withAbsentDeadLetterService(async (pipeline) => {
+    await update(pipeline, { ...pipeline.spec([["src", "sink"]]), deadLetter: undefined });
+    await eventually("the record is committed", () => pipeline.node.committedOffset() === 1n);
+    assert.deepEqual(pipeline.deadLetters().map(({ error }) => error), ["no"]);
+    assert.equal(pipeline.node.stage("sink").blockedBy, undefined);
+  }));
+
+Deno.test("dead letters that wait for their service are stored when the pipeline is deleted", () =>
+  withAbsentDeadLetterService(async (pipeline) => {
+    await pipeline.node.plane.propose({
+      type: "delete_pipeline",
+      pipelineId: "p",
+      force: true,
+      expectedVersion: 0n,
+    });
+    await eventually("the record is stored", () => pipeline.deadLetters().length === 1);
+    assert.equal(pipeline.node.ledger.waiting, 0);
+  }));
