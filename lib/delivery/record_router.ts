@@ -350,6 +350,7 @@ export class RecordRouter {
   #resume(): void {
     for (const source of this.buffer.sources()) {
       for (const partition of source.partitions()) {
+        void this.#owners.applyOwnCommits(partition);
         // Records of other owners wait for their hand-over.
         if (partition.epoch > 0 || !partition.replayed.isEmpty) this.#resumePartition(partition);
       }

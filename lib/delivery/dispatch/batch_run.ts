@@ -83,7 +83,9 @@ export class BatchRun {
         const upstream = stage.upstreamIds.flatMap((upstreamId) => finished.get(upstreamId) ?? []);
         finished.set(id, this.#runStage(id, stage, upstream));
       }
-      await Promise.all(finished.values());
+      // Calls of other branches have to end first: a repetition could overtake them.
+      const results = await Promise.allSettled(finished.values());
+      for (const result of results) if (result.status === "rejected") throw result.reason;
     } finally {
       for (const turn of this.#turns.values()) turn.end();
       for (const [id, records] of this.#inputs) {

@@ -163,3 +163,24 @@ Deno.test("after a crash with a blocked branch, the last deliveries are in order
     assert.deepEqual(last, Array.from({ length: 10 }, (_, i) => `payload ${i + 1}`));
   });
 });
+
+for (const ordering of ["partition", "none"] as const) {
+  Deno.test(`a batch is not finished before one that waits in a branch with ordering ${ordering}`, async () => {
+    const received: string[] = [];
+    const sink = await UserService.sink(collectPayloads((all) => void received.push(...all)));
+    const onlyFirst = { type: "expression", expression: "record.sequence_number == 1" } as const;
+    await TestPipeline.run([["src", "absent", onlyFirst], ["src", "sink"]], {
+      services: { sink },
+      limits: { batchRecords: 1 },
+      changeStage: (stage) => stage.id === "absent" ? { ...stage, ordering } : stage,
+    }, async (pipeline) => {
+      const { node } = pipeline;
+      await node.push(sequences(1, 2));
+      await eventually("the sink has both records", () => node.stage("sink").processed === 2);
+      await pipeline.crash();
+      await node.push(sequences(3, 3));
+      await eventually("the sink has the third", () => received.includes("payload 3"));
+      assert.deepEqual(received.slice(2), ["payload 1", "payload 2", "payload 3"]);
+    });
+  });
+}

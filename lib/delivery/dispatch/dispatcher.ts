@@ -1,5 +1,6 @@
 import {
   type Clock,
+  ConveyorError,
   DELIVERY_LIMITS,
   type DeliveryLimits,
   type Millis,
@@ -11,7 +12,7 @@ import { sleep } from "../../base/wait.ts";
 import type { Partition } from "../../buffer/mod.ts";
 import type { ServiceSecurity } from "../../credentials/channel.ts";
 import type { ControlPlane } from "../../node/api.ts";
-import type { ReplicatedState } from "../../state/mod.ts";
+import type { PausePipeline, ReplicatedState } from "../../state/mod.ts";
 import { type Logger, rateLimited } from "../../telemetry/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { EvaluationBudget } from "../routing/evaluation_budget.ts";
@@ -133,11 +134,7 @@ export class Dispatcher {
         else runner.onFull();
       }
     };
-    for (const source of records.buffer.sources()) {
-      for (const partition of source.partitions()) {
-        dispatcher.#add(partition, partition.pipelineIds());
-      }
-    }
+    dispatcher.#addStored(() => true);
     return dispatcher;
   }
 
@@ -177,6 +174,16 @@ export class Dispatcher {
     this.taps.close();
     for (const runner of this.#runners.values()) runner.close();
     this.#channels.close();
+  }
+
+  /** Adds the partitions that have records for the selected pipelines. */
+  #addStored(isSelected: (pipelineId: string) => boolean): void {
+    for (const source of this.#options.records.buffer.sources()) {
+      for (const partition of source.partitions()) {
+        const pipelineIds = [...partition.pipelineIds()].filter(isSelected);
+        if (pipelineIds.length > 0) this.#add(partition, pipelineIds);
+      }
+    }
   }
 
   #add(partition: Partition, pipelineIds: Iterable<string>): void {
@@ -229,8 +236,22 @@ export class Dispatcher {
       stage: stageId,
       reason,
     });
-    const command = { type: "pause_pipeline", pipelineId, stageId, reason } as const;
-    this.#runners.get(pipelineId)?.pause(stageId, reason, this.#options.plane.propose(command));
+    const applied = this.#replicatePause({ type: "pause_pipeline", pipelineId, stageId, reason });
+    this.#runners.get(pipelineId)?.pause(stageId, reason, applied);
+  }
+
+  /** Resolves once this node has applied the pause. Only a replicated pause can be resumed. */
+  async #replicatePause(command: PausePipeline): Promise<void> {
+    const { plane, timers } = this.#options;
+    for (;;) {
+      try {
+        await plane.propose(command);
+        return await plane.read(() => {}, { consistency: "linearizable" });
+      } catch (error) {
+        if (error instanceof ConveyorError && error.code === "not_found") return;
+        await sleep(timers, this.#limits.pollIntervalMs, this.#abort.signal);
+      }
+    }
   }
 
   /** A service that has left, or a paused stage, must not get another call, so this comes before each. */
@@ -332,6 +353,9 @@ export class Dispatcher {
       await discardBacklog(pipelineId, records, () => {
         return records.deadLetters.bytes < this.#limits.storedDeadLetterBytes;
       });
+      // What is left goes to a new pipeline with the same id.
+      this.#newWork.delete(pipelineId);
+      this.#addStored((id) => id === pipelineId);
     } catch (error) {
       if (this.#abort.signal.aborted) return;
       const fields = { pipeline: pipelineId, error: `${error}` };

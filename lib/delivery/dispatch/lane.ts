@@ -28,8 +28,8 @@ export class Lane {
     this.#batches++;
     let restarts = this.#restarts;
     return {
-      mustRepeat: async (wasAborted) => {
-        await previous;
+      previous,
+      mustRepeat: (wasAborted) => {
         // A sink that has got an earlier batch again needs this one again too.
         const mustRepeat = wasAborted || restarts !== this.#restarts;
         if (mustRepeat) restarts = ++this.#restarts;
@@ -44,7 +44,9 @@ export class Lane {
 }
 
 export type LaneBatch = {
-  /** For a batch of an old generation. Resolves once the earlier batches are finished. */
-  readonly mustRepeat: (wasAborted: boolean) => Promise<boolean>;
+  /** Resolves once the earlier batches have ended. */
+  readonly previous: Promise<void>;
+  /** For a batch of an old generation, after `previous`. */
+  readonly mustRepeat: (wasAborted: boolean) => boolean;
   readonly end: () => void;
 };

@@ -7,12 +7,17 @@ import {
   UserService,
   type Writer,
 } from "../../../tests/support/user_services.ts";
+import { ConveyorError } from "../../base/mod.ts";
 import type { PipelineSpec } from "../../pipeline/mod.ts";
 import { sequences } from "../fixtures_test.ts";
 import { TestPipeline } from "./fixtures_test.ts";
 
 function update({ node }: TestPipeline, spec: PipelineSpec): Promise<unknown> {
   return node.plane.propose({ type: "update_pipeline", spec, expectedVersion: 0n });
+}
+
+function deletePipeline({ node: { plane } }: TestPipeline): Promise<unknown> {
+  return plane.propose({ type: "delete_pipeline", pipelineId: "p", force: true, expectedVersion: 0n });
 }
 
 const CHANGES: Readonly<Record<string, readonly [before: Edge[], after: Edge[]]>> = {
@@ -71,6 +76,45 @@ Deno.test("a sink that gets a batch again after a change also gets the later one
   });
 });
 
+Deno.test("a batch starts again only when its open calls have ended", async () => {
+  const received: string[] = [];
+  const gate = Promise.withResolvers<void>();
+  const write = collectPayloads((payloads) => void received.push(...payloads));
+  let callCount = 0;
+  const sink = await UserService.sink(async (...call) => {
+    if (callCount++ === 0) await gate.promise;
+    return await write(...call);
+  });
+  const options = { services: { sink }, limits: { batchRecords: 1 } };
+  await TestPipeline.run([["src", "old"], ["src", "sink"]], options, async (pipeline) => {
+    const { node } = pipeline;
+    await node.push(sequences(1, 2));
+    await eventually("the first call is open", () => callCount === 1);
+    await update(pipeline, pipeline.spec([["src", "sink"]]));
+    // Another partition takes as long as the first would to overtake its call.
+    await node.push([1, 2, 3].map((sequence) => ({ partition: 1, sequence, payload: "other" })));
+    await eventually("the other partition is committed", () => node.committedOffset(1) === 3n);
+    gate.resolve();
+    await eventually("all have arrived", () => received.length === 6 && node.ledger.waiting === 0);
+    assert.deepEqual(received.slice(3), ["payload 1", "payload 1", "payload 2"]);
+  });
+});
+
+Deno.test("a pipeline that is created again gets the records that could not be discarded", async () => {
+  const services = { sink: await UserService.sink(collectPayloads(() => {})) };
+  const limits = { batchRecords: 1, batchesBehindBlocked: 2, storedDeadLetterBytes: 0 };
+  await TestPipeline.run([["src", "absent"]], { services, limits }, async (pipeline) => {
+    const { node } = pipeline;
+    await node.push(sequences(1, 20));
+    await eventually("the stage is blocked", () => node.stage("absent").blockedBy !== undefined);
+    await deletePipeline(pipeline);
+    await eventually("its batches are discarded", () => node.ledger.dead > 0);
+    await node.plane.propose({ type: "create_pipeline", spec: pipeline.spec([["src", "sink"]]) });
+    await eventually("the others are delivered", () => node.ledger.waiting === 0);
+    assert.ok(node.ledger.delivered > 0);
+  });
+});
+
 const refuse: Writer = ({ batch }) => ({
   status: "WRITE_STATUS_PARTIAL",
   results: (batch?.records ?? []).map(({ id }) => {
@@ -107,12 +151,26 @@ Deno.test("dead letters that wait for their service are stored once the pipeline
 
 Deno.test("dead letters that wait for their service are stored when the pipeline is deleted", () =>
   withAbsentDeadLetterService(async (pipeline) => {
-    await pipeline.node.plane.propose({
-      type: "delete_pipeline",
-      pipelineId: "p",
-      force: true,
-      expectedVersion: 0n,
-    });
+    await deletePipeline(pipeline);
     await eventually("the record is stored", () => pipeline.deadLetters().length === 1);
     assert.equal(pipeline.node.ledger.waiting, 0);
   }));
+
+Deno.test("a stage that has paused itself without a leader can be resumed", async () => {
+  const services = { sink: await UserService.sink(refuse) };
+  const options = { services, limits: { deadLettersInARow: 2 } };
+  await TestPipeline.run([["src", "sink"]], options, async ({ node }) => {
+    const { plane } = node;
+    const propose = plane.propose.bind(plane);
+    let failures = 2;
+    plane.propose = (command, options) =>
+      command.type === "pause_pipeline" && failures-- > 0
+        ? Promise.reject(new ConveyorError("unavailable", "there is no leader"))
+        : propose(command, options);
+    await node.push(sequences(1, 2));
+    await eventually("the pause is replicated", () => plane.state.pipelines.get("p")?.pauses.size === 1);
+    await node.push(sequences(3, 3));
+    await plane.propose({ type: "resume_pipeline", pipelineId: "p", stageId: "sink" });
+    await eventually("the stage goes on", () => node.committedOffset() === 3n);
+  });
+});

@@ -156,10 +156,14 @@ export class PipelineRunner {
   }
 
   /** Pauses a stage before the replicated state says so. */
-  pause(stageId: string, reason: string, replicated: Promise<unknown>): void {
+  pause(stageId: string, reason: string, applied: Promise<unknown>): void {
     this.#pendingPauses.add(stageId);
     this.stages.get(stageId)?.runner.calls.setPaused(`paused: ${reason}`);
-    replicated.catch(() => {}).finally(() => this.#pendingPauses.delete(stageId));
+    applied.catch(() => {}).finally(() => {
+      this.#pendingPauses.delete(stageId);
+      // Updates have skipped the stage meanwhile.
+      this.#seen = undefined;
+    });
   }
 
   /** Sources have to wait, perhaps for this pipeline. */
@@ -315,7 +319,7 @@ export class PipelineRunner {
   }
 
   async #deliver(partition: Partition, slice: Slice, batch: LaneBatch): Promise<void> {
-    const { writer, clock } = this.options;
+    const { writer, clock, signal } = this.options;
     // Otherwise another node delivers the records.
     while (slice.log.isCurrent(slice)) {
       const generation = this.#generation;
@@ -329,7 +333,10 @@ export class PipelineRunner {
         }
         if (!(error instanceof ConveyorError && error.code === "aborted")) throw error;
       }
-      if (generation !== this.#generation && await batch.mustRepeat(result === undefined)) continue;
+      // If it were finished before an earlier batch, a restart would repeat that one without it.
+      if (this.#isOrdered() || generation !== this.#generation) await batch.previous;
+      signal.throwIfAborted();
+      if (generation !== this.#generation && batch.mustRepeat(result === undefined)) continue;
       if (result === undefined) continue;
       await writer.settle(partition, slice, result);
       this.backlog.throughput.add(clock.monotonic(), slice.count);

@@ -76,8 +76,9 @@ export class HandOver {
     while (!this.#isStopped) {
       this.#isRequested = false;
       try {
-        await this.#sendAll();
+        const errors = await this.#sendAll();
         const hasSettled = await this.#settle();
+        if (errors.length > 0) throw errors[0];
         if (this.#isRequested) continue;
         if (hasSettled && this.#partitions.size === 0) break;
       } catch (error) {
@@ -93,7 +94,9 @@ export class HandOver {
     this.#isRunning = false;
   }
 
-  async #sendAll(): Promise<void> {
+  /** Returns the errors of partitions that could not be sent: they must not hold up the others. */
+  async #sendAll(): Promise<unknown[]> {
+    const errors: unknown[] = [];
     const partitions = [...this.#partitions];
     for (let at = 0; at < partitions.length; at += CONCURRENT_PARTITIONS) {
       const results = await Promise.allSettled(
@@ -103,8 +106,9 @@ export class HandOver {
           this.#options.onHandedOver(partition);
         }),
       );
-      for (const result of results) if (result.status === "rejected") throw result.reason;
+      for (const result of results) if (result.status === "rejected") errors.push(result.reason);
     }
+    return errors;
   }
 
   /** Returns false if some records have to wait. */

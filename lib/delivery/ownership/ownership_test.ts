@@ -5,7 +5,7 @@ import { getLostRecords } from "../../state/mod.ts";
 import { OWNER_TIMEOUT_MS } from "../../../tests/support/memory_cluster.ts";
 import { pipelineOf } from "../../../tests/support/pipelines.ts";
 import { batchOf, encodeRecord, sequences, statusesOf } from "../fixtures_test.ts";
-import { TestCluster } from "./fixtures_test.ts";
+import { ClusterNode, TestCluster } from "./fixtures_test.ts";
 
 const accepted = (count: number) => Array<string>(count).fill("accepted");
 const payloads = (from: number, to: number) =>
@@ -449,4 +449,38 @@ Deno.test("records whose acks still wait when their owner is lost go to the next
   assert.deepEqual(statusesOf(await pushed), accepted(last - 1));
   assert.equal(cluster.delivered.length, last);
   assert.deepEqual([cluster.delivered, lostPartitions(cluster)], [payloads(1, last), []]);
+});
+
+Deno.test("an owner that restarts with an older state knows the offset that it had committed", async () => {
+  const test = await TestCluster.start(1);
+  const { cluster } = test;
+  await test.push(1, sequences(1, 4));
+  const { length: appliedCount } = cluster.log;
+  await test.node(1).deliver(2);
+  await test.time.until(() => test.node(1).disk.items.size === 2);
+  test.kill(1);
+  // A node stores its commit index only now and then.
+  const later = cluster.log.splice(appliedCount);
+  const member = cluster.join(test.node(1).id);
+  await member.follow();
+  cluster.log.push(...later);
+  member.isCutOff = true;
+  test.time.after(1_000, () => member.isCutOff = false);
+  const { disk, clock, timers } = test.node(1);
+  test.nodes[0] = Object.assign(new ClusterNode(member), { disk, clock, timers });
+  await test.node(1).restart();
+  assert.deepEqual(await test.push(1, sequences(1, 4)), Array(4).fill("duplicate"));
+  assert.equal(test.ledger.accepted, 4);
+});
+
+Deno.test("an absent owner of one partition does not hold up the hand-over of another", async () => {
+  const test = await TestCluster.start(3);
+  await test.push(1, [{ sequence: 1 }, { sequence: 1, partition: 1 }]);
+  test.kill(1);
+  await test.push(2, [{ sequence: 5 }]);
+  await test.push(3, [{ sequence: 5, partition: 1 }]);
+  test.kill(3);
+  await test.revive(1);
+  await test.deliver(2_000);
+  assert.deepEqual(test.delivered, ["payload 1", "payload 5"]);
 });

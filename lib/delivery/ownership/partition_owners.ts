@@ -111,6 +111,18 @@ export class PartitionOwners {
     this.#checkLosses(id);
   }
 
+  /**
+   * Applies the offset that this node has committed in the current epoch. After a start its state lags
+   * behind its records until its lease is valid, and commits are not reported as changes.
+   */
+  async applyOwnCommits(partition: Partition): Promise<void> {
+    const { plane, writer } = this.#options;
+    const { sourceId, number, epoch, committedOffset } = partition;
+    const { offset = 0n, ownership } = plane.localState.offsets.get(sourceId)?.get(number) ?? {};
+    if (epoch === 0 || ownership?.epoch !== epoch || offset <= committedOffset) return;
+    await writer.applyCommittedOffset(partition, offset);
+  }
+
   /** Compares all partitions of this node with the replicated state. */
   async syncAll(): Promise<void> {
     await this.#changed.add(
@@ -303,10 +315,12 @@ export class PartitionOwners {
     if (partition.epoch !== epoch) {
       // After a restart within the epoch the status of the records is that on disk.
       const isNew = epoch > this.#syncedRevision;
-      await writer.beginEpoch(partition, epoch, offset, {
-        isNew,
-        countedUpTo: isNew ? countedUpTo : offset,
-      });
+      const options = { isNew, countedUpTo: isNew ? countedUpTo : offset };
+      // In the same turn: from here on the partition accepts records.
+      await Promise.all([
+        writer.beginEpoch(partition, epoch, offset, options),
+        this.applyOwnCommits(partition),
+      ]);
     }
     onOwned(partition);
   }

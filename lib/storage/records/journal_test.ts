@@ -42,7 +42,8 @@ async function afterEachCommit(
   large: RecordWrite,
   test: (disk: KvRecordDisk, store: RecordStore, isComplete: boolean) => Promise<void>,
 ): Promise<void> {
-  for (let commits = 0, isComplete = false; !isComplete; commits++) {
+  let isComplete = false;
+  for (let commits = 0; !isComplete; commits++) {
     assert.ok(commits < 30, "the write never succeeds");
     const disk = await KvRecordDisk.make();
     try {
@@ -83,11 +84,12 @@ for (const [name, large] of Object.entries(LARGE_WRITES)) {
       });
       assert.deepEqual(await contentOf(disk), { ...content, ledger: "later" });
     }));
-}
 
-Deno.test("a large write that a repair has reverted is not completed by the next start", () =>
-  afterEachCommit(LARGE_WRITES["many heads"]!, async (disk, store, isComplete) => {
-    if (isComplete) return;
-    await store.repair();
-    assert.deepEqual(await contentOf(disk), BEFORE);
-  }));
+  Deno.test(`a repair reverts a write with ${name} for good`, () =>
+    afterEachCommit(large, async (disk, store, isComplete) => {
+      if (isComplete) return;
+      await store.repair();
+      assert.equal(store.deadLetterBytes, 0);
+      assert.deepEqual(await contentOf(disk), BEFORE);
+    }));
+}

@@ -85,6 +85,8 @@ export class KvRecordStore implements RecordStore {
   #failure: ConveyorError | undefined;
   /** Blocks that a failed write may have finished and deleted. */
   readonly #uncertainBlocks = new Set<number>();
+  /** Dead letters that it may have stored. */
+  #uncertainDeadLetters: readonly NewDeadLetter[] = [];
 
   constructor(kv: Deno.Kv, options: KvRecordOptions) {
     this.#kv = kv;
@@ -200,6 +202,7 @@ export class KvRecordStore implements RecordStore {
     this.#failure = failure;
     const writes = group.map(({ write }) => write);
     for (const { id } of changedStates(this.#blocks, writes).keys()) this.#uncertainBlocks.add(id);
+    this.#uncertainDeadLetters = writes.flatMap(({ deadLetters = [] }) => deadLetters);
     for (const { reject } of [...group, ...this.#pendingWrites.splice(0)]) reject(failure);
   }
 
@@ -303,6 +306,7 @@ export class KvRecordStore implements RecordStore {
       const finished = await repairRecords(this.#kv, {
         blocks: this.#blocks,
         uncertainBlocks: this.#uncertainBlocks,
+        uncertainDeadLetters: this.#uncertainDeadLetters,
         notes: this.#notes,
         nextBlockId: this.#nextBlockId,
         writeCount: this.#writeCount,
@@ -313,6 +317,7 @@ export class KvRecordStore implements RecordStore {
       }
       await this.#deadLetters.recover(this.#kv);
       this.#uncertainBlocks.clear();
+      this.#uncertainDeadLetters = [];
       this.#failure = undefined;
     } catch (error) {
       if (error instanceof FatalError) throw error;

@@ -1,8 +1,10 @@
 import { STORAGE_LIMITS } from "../../base/mod.ts";
 import { KvBatch } from "../files/kv_batch.ts";
 import { type Block, damagedError, decodeHeads, encodeStates } from "./block.ts";
+import { putDeadLetter } from "./dead_letter_table.ts";
 import { discardJournal } from "./journal.ts";
 import { KEYS } from "./keys.ts";
+import type { NewDeadLetter } from "./record_store.ts";
 import { deleteBlock, deleteOrphanedPayloads, putNote, putNumber, valuesUnder } from "./values.ts";
 
 /** All acknowledged data, as kept in memory. */
@@ -10,6 +12,8 @@ export type AcknowledgedRecords = {
   readonly blocks: ReadonlyMap<number, Block>;
   /** Blocks that a failed write may have finished and deleted. */
   readonly uncertainBlocks: ReadonlySet<number>;
+  /** Dead letters that it may have stored. */
+  readonly uncertainDeadLetters: readonly NewDeadLetter[];
   readonly notes: ReadonlyMap<string, Uint8Array>;
   readonly nextBlockId: number;
   readonly writeCount: number;
@@ -32,6 +36,8 @@ export async function repairRecords(
   await discardJournal(kv, batch);
   const finished = await repairBlocks(kv, batch, acknowledged);
   await repairNotes(kv, batch, acknowledged.notes);
+  const deadLetters = acknowledged.uncertainDeadLetters.flatMap(putDeadLetter);
+  await batch.addEach(deadLetters.toReversed().map(({ key }) => ({ key })));
   await batch.addTogether([
     putNumber("next", acknowledged.nextBlockId),
     putNumber("writes", acknowledged.writeCount),

@@ -67,8 +67,8 @@ STAGE   LAST ERROR AT          LAST ERROR
 mask    2023-11-14T22:13:25Z   no such column: e\\u{1b}[mail
 
 SOURCE   PARTITION   AFTER OFFSET   RECORDS
-orders   1           17             waiting for node 3
 orders   2           40             lost with node 4; push them again
+orders   1           17             waiting for node 3
 
 clean (enabled)
 `;
