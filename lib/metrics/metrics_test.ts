@@ -107,6 +107,7 @@ Deno.test("statistics are exported with names, units and labels", () =>
       'conveyor_stage_dead_letters_total{pipeline="orders",stage="a\\"b"}': 1,
       'conveyor_buffer_utilization_ratio{pipeline="orders",stage="a\\"b"}': 0.4,
       'conveyor_buffer_oldest_record_seconds{pipeline="orders",stage="a\\"b"}': 1.5,
+      'conveyor_stage_last_error_timestamp_seconds{pipeline="orders",stage="a\\"b"}': 0.005,
       'conveyor_stage_blocked{pipeline="orders",stage="a\\"b"}': 1,
       'conveyor_ledger_records{pipeline="orders",state="accepted"}': 30,
       'conveyor_ledger_records{pipeline="orders",state="waiting"}': 5,

@@ -139,6 +139,12 @@ function addStages(families: MetricFamilies, getPipelines: () => readonly Pipeli
     labels: STAGE_LABELS,
     read: perStage(({ blockedBy }) => blockedBy === undefined ? 0 : 1),
   });
+  families.gauge({
+    name: "conveyor_stage_last_error_timestamp_seconds",
+    help: "When a call or a record last failed in a stage; 0 if none has since the start.",
+    labels: STAGE_LABELS,
+    read: perStage(({ lastErrorAt = 0 }) => lastErrorAt / 1_000),
+  });
   families.counter({
     name: "conveyor_stage_records_processed_total",
     help: "Records processed by a stage.",
