@@ -13,11 +13,15 @@ export type ReplayCounts = {
 /** The records that wait for one pipeline on this node. */
 export class PipelineBacklog {
   readonly ledger: Ledger;
+  /** For records of audiences with `isUncounted`. It is neither stored nor shown. */
+  readonly uncounted: Ledger;
   /** Records that leave the backlog. */
   readonly throughput = new RateMeter();
   replays: ReplayCounts = { waiting: 0, failed: 0 };
   /** Returns the stage that holds up the others; "" if unknown. */
   findBottleneck: () => string = () => "";
+  /** Whether its stages have to wait before they store more dead letters. */
+  lacksDeadLetterSpace: () => boolean = () => false;
   #capacity: CapacityTracker;
 
   constructor(
@@ -26,7 +30,13 @@ export class PipelineBacklog {
     private readonly threshold: number,
   ) {
     this.ledger = new Ledger(pipelineId);
+    this.uncounted = new Ledger(pipelineId);
     this.#capacity = new CapacityTracker(limit, threshold);
+  }
+
+  /** Unfinished records, including those that the ledger does not count. */
+  get waiting(): number {
+    return this.ledger.waiting + this.uncounted.waiting;
   }
 
   get capacity(): CapacityTracker {

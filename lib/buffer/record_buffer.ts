@@ -77,14 +77,14 @@ export class RecordBuffer {
   /** Counts records that are about to be stored. */
   accept(audience: Audience, count: number): void {
     this.#count(audience, count);
-    for (const id of audience.pipelineIds) this.#changedLedger(id).accept(count);
+    for (const id of audience.pipelineIds) this.#changedLedger(id, audience).accept(count);
   }
 
   /** Counts dead letters that are delivered again, as new records. */
   replay(audience: Audience, count: number): void {
     this.#count(audience, count);
     for (const id of audience.pipelineIds) {
-      this.#changedLedger(id).replay(count);
+      this.#changedLedger(id, audience).replay(count);
       this.backlog(id).addReplays(count);
     }
   }
@@ -102,7 +102,7 @@ export class RecordBuffer {
     this.flow.capacity.add(run.count);
     run.audience.pipelineIds.forEach((id, slot) => {
       const backlog = this.backlog(id);
-      backlog.ledger.restore(run, slot);
+      this.#ledger(id, run.audience).restore(run, slot);
       const waiting = run.countWaiting(slot, 0, run.count);
       this.flow.add(backlog, waiting);
       if (isReplay(run)) backlog.addReplays(waiting);
@@ -113,8 +113,12 @@ export class RecordBuffer {
   settle(slice: Slice, outcomes: Outcome | readonly Outcome[]): StateChange[] {
     const backlog = this.backlog(slice.pipelineId);
     this.flow.add(backlog, -slice.count);
-    if (typeof outcomes === "number") backlog.ledger.settle(outcomes, slice.count);
-    else for (const outcome of outcomes) backlog.ledger.settle(outcome, 1);
+    let at = 0;
+    for (const { run, from, to } of slice.parts) {
+      const ledger = this.#ledger(slice.pipelineId, run.audience);
+      if (typeof outcomes === "number") ledger.settle(outcomes, to - from);
+      else for (const outcome of outcomes.slice(at, at += to - from)) ledger.settle(outcome, 1);
+    }
     if (slice.parts.some(({ run }) => isReplay(run))) {
       backlog.addReplays(-slice.count, countDead(outcomes, slice.count));
     }
@@ -129,7 +133,7 @@ export class RecordBuffer {
     this.flow.capacity.add(from - to);
     run.audience.pipelineIds.forEach((id, slot) => {
       const backlog = this.backlog(id);
-      const ledger = this.#changedLedger(id);
+      const ledger = this.#changedLedger(id, run.audience);
       const isHandedOver = handedOverTo.includes(id);
       for (const { status, from: start, to: end } of run.statusRanges(slot, from, to)) {
         if (status === STATUS.waiting) {
@@ -176,9 +180,14 @@ export class RecordBuffer {
     return changes;
   }
 
-  #changedLedger(pipelineId: string): Ledger {
-    const { ledger } = this.backlog(pipelineId);
-    this.#changedLedgers.add(ledger);
+  #ledger(pipelineId: string, { isUncounted }: Audience): Ledger {
+    const { ledger, uncounted } = this.backlog(pipelineId);
+    return isUncounted ? uncounted : ledger;
+  }
+
+  #changedLedger(pipelineId: string, audience: Audience): Ledger {
+    const ledger = this.#ledger(pipelineId, audience);
+    if (!audience.isUncounted) this.#changedLedgers.add(ledger);
     return ledger;
   }
 

@@ -11,6 +11,8 @@ export type Audience = {
   readonly pipelineIds: readonly string[];
   /** Where delivery starts: a replayed dead letter starts at the stage that it failed in. */
   readonly stageId: string | undefined;
+  /** Set for replays of dead letters that the ledger does not count: another one has the same record. */
+  readonly isUncounted?: true | undefined;
 };
 
 const BITS = 2;

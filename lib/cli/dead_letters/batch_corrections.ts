@@ -3,28 +3,35 @@ import { CLI_LIMITS } from "../../base/mod.ts";
 import type { Correction } from "./corrections.ts";
 import type { Selection } from "./selection.ts";
 
-type Batch = ReplayDeadRecordsRequest & { readonly records: Correction["record"][] };
-
 /** Requests of limited size. A record can be a dead letter of several stages. */
 export function batchCorrections(
   { pipeline_id, stage_id }: Selection,
   corrections: readonly Correction[],
 ): ReplayDeadRecordsRequest[] {
-  const batches: Batch[] = [];
-  const byStage = Map.groupBy(corrections, ({ stageId }) => stageId || stage_id);
-  for (const [stage, ofStage] of byStage) {
-    let batch: Batch | undefined;
-    let bytes = 0;
-    for (const { record } of ofStage) {
-      bytes += record.payload?.length ?? 0;
-      const isFull = batch === undefined || bytes > CLI_LIMITS.correctedBytes ||
-        batch.records.length >= CLI_LIMITS.replayedRecords;
-      if (isFull) {
-        batches.push(batch = { pipeline_id, stage_id: stage, records: [] });
-        bytes = record.payload?.length ?? 0;
-      }
-      batch?.records.push(record);
-    }
+  const stageOf = ({ stageId }: Correction) => stageId || stage_id;
+  // A request has checksums for all of its records or for none.
+  const groups = Map.groupBy(corrections, (it) => `${it.checksum === undefined} ${stageOf(it)}`);
+  return [...groups.values()].flatMap(splitBySize).map((batch) => ({
+    pipeline_id,
+    stage_id: stageOf(batch[0] as Correction),
+    records: batch.map(({ record }) => record),
+    replaced_checksums: batch.flatMap(({ checksum }) => checksum ?? []),
+  }));
+}
+
+function splitBySize(corrections: readonly Correction[]): Correction[][] {
+  const batches: Correction[][] = [];
+  let bytes = 0;
+  for (const correction of corrections) {
+    const size = correction.record.payload?.length ?? 0;
+    const last = batches.at(-1);
+    bytes += size;
+    const isFull = last === undefined || bytes > CLI_LIMITS.correctedBytes ||
+      last.length >= CLI_LIMITS.replayedRecords;
+    if (isFull) {
+      batches.push([correction]);
+      bytes = size;
+    } else last.push(correction);
   }
   return batches;
 }

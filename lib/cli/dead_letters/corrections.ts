@@ -11,6 +11,8 @@ export type Correction = {
   readonly pipelineId: string;
   readonly stageId: string;
   readonly record: WireRecord;
+  /** CRC-32 of the payload that it replaces. */
+  readonly checksum?: number;
 };
 
 const MAX_ERRORS = 20;
@@ -19,6 +21,7 @@ const LINE = z.object({
   id: z.string().refine(isRecordId, "must be SOURCE/PARTITION/SEQUENCE"),
   pipeline_id: z.string().optional(),
   stage_id: z.string().optional(),
+  checksum: z.uint32().optional(),
   payload: z.unknown().optional(),
   payload_text: z.string().optional(),
   payload_base64: z.base64().optional(),
@@ -57,6 +60,7 @@ function parseLine(text: string): Correction {
   return {
     pipelineId: line.pipeline_id ?? "",
     stageId: line.stage_id ?? "",
+    ...(line.checksum !== undefined && { checksum: line.checksum }),
     record: {
       id: {
         ...id,
@@ -70,10 +74,13 @@ function parseLine(text: string): Correction {
   };
 }
 
-function payloadOf({ payload, payload_text, payload_base64 }: z.output<typeof LINE>): Buffer {
+function payloadOf(
+  { payload, payload_text, payload_base64, checksum }: z.output<typeof LINE>,
+): Buffer {
   const text = payload === undefined ? payload_text : JSON.stringify(payload);
   const bytes = toBytes(text, payload_base64);
-  if (bytes.length > 0) return bytes;
+  // An empty payload leaves the stored one, so it is valid only if that is empty too.
+  if (bytes.length > 0 || checksum === 0) return bytes;
   throw new CommandError("payload: is missing; set payload, payload_text or payload_base64");
 }
 

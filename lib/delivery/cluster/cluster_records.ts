@@ -151,8 +151,8 @@ export class ClusterRecords {
   }
 
   async pending(pipelineId: string): Promise<PendingRecords> {
-    const { ledger, unreachable } = await this.#progress(pipelineId);
-    return { records: ledger.waiting, unreachable };
+    const { ledger, replays, unreachable } = await this.#progress(pipelineId);
+    return { records: Math.max(ledger.waiting, replays.waiting), unreachable };
   }
 
   async #progress(pipelineId: string) {

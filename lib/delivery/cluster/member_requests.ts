@@ -32,7 +32,11 @@ export type NodeUsage = {
 export type ReadUsage = () => Promise<Omit<NodeUsage, "nodeId" | "deadLetters">>;
 
 /** A record of a `SelectedRecord`, in base64. */
-type EncodedRecord = { readonly id: string; readonly record?: string | undefined };
+type EncodedRecord = {
+  readonly id: string;
+  readonly record?: string | undefined;
+  readonly checksum?: number | undefined;
+};
 
 /** A request from one node to another, as JSON. */
 export type MemberRequest =
@@ -78,7 +82,8 @@ export type MemberRequest =
 export function encodeSelection(
   records: readonly SelectedRecord[] | undefined,
 ): readonly EncodedRecord[] | null {
-  return records?.map(({ id, record }) => ({
+  return records?.map(({ id, record, checksum }) => ({
+    checksum,
     id: Buffer.from(id).toString("base64"),
     record: record && Buffer.from(record).toString("base64"),
   })) ?? null;
@@ -86,7 +91,8 @@ export function encodeSelection(
 
 function decodeSelection(records: readonly EncodedRecord[] | null): RecordSelection {
   return new RecordSelection(
-    records?.map(({ id, record }) => ({
+    records?.map(({ id, record, checksum }) => ({
+      checksum,
       id: decodeRecordId(Buffer.from(id, "base64")),
       record: record === undefined ? undefined : Buffer.from(record, "base64"),
     })),

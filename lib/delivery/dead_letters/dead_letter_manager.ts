@@ -151,7 +151,7 @@ export class DeadLetterManager {
    * Delivers dead letters again, starting at the stage that they failed in. `selection` selects some by
    * their ids, and can correct their payloads. Those that fail again meanwhile aren't replayed twice.
    * Stops when the pipeline is full. Fails with ConveyorError: `failed_precondition` (the stage was
-   * removed), `resource_exhausted` (the pipeline is full already).
+   * removed, a correction is ambiguous), `resource_exhausted` (the pipeline is full already).
    */
   replay(
     filter: DeadLetterFilter,
@@ -159,6 +159,7 @@ export class DeadLetterManager {
     range: DeadLetterRange,
   ): Promise<DeadLetterChange> {
     return this.#exclusively(async () => {
+      if (range.after === null) await this.#checkCorrections(filter, selection);
       // A damaged record can't be delivered.
       const isReadable = (record: Uint8Array) => record.length > 0;
       const requeue = (letters: readonly SelectedLetter[]) => this.#requeue(letters);
@@ -184,6 +185,14 @@ export class DeadLetterManager {
       await this.#options.writer.write({ removedDeadLetters });
       return change;
     });
+  }
+
+  /** A correction must not overwrite other outputs of the same record. */
+  async #checkCorrections(filter: DeadLetterFilter, selection: RecordSelection): Promise<void> {
+    if (!selection.mayBeAmbiguous) return;
+    for await (const deadLetter of this.#read(filter, undefined)) {
+      if (select(filter, selection, deadLetter) !== undefined) selection.checkAmbiguity(deadLetter);
+    }
   }
 
   /** Concurrent changes would take the same dead letters twice. */
@@ -232,9 +241,9 @@ export class DeadLetterManager {
     for (const { deadLetter } of letters) this.#checkStage(deadLetter);
     const requeued = letters.slice(0, this.#freeCapacity(letters)).map(({ deadLetter, record }) => {
       const { pipelineId, stageId, info } = deadLetter;
-      const { sourceId, partition: number } = decodeDeadLetterInfo(info);
+      const { sourceId, partition: number, isUncounted } = decodeDeadLetterInfo(info);
       const partition = buffer.source(sourceId).partition(number);
-      const audience = audiences.get([pipelineId], stageId);
+      const audience = audiences.get([pipelineId], stageId, isUncounted);
       // Without a number: the committed offset has passed the record already.
       const run = new RecordRun(audience, { first: 0n }, Uint32Array.of(record.length));
       partition.add(run);
@@ -262,7 +271,10 @@ export class DeadLetterManager {
   /** Records that all pipelines of the letters have room for. */
   #freeCapacity(letters: readonly SelectedLetter[]): number {
     const pipelineIds = [...new Set(letters.map(({ deadLetter }) => deadLetter.pipelineId))];
-    return pipelineIds.length === 0 ? 0 : this.#options.buffer.freeCapacity(pipelineIds);
+    const { buffer } = this.#options;
+    // Such a pipeline stays full until dead letters are removed.
+    const isStuck = pipelineIds.every((id) => buffer.backlog(id).lacksDeadLetterSpace());
+    return isStuck ? letters.length : buffer.freeCapacity(pipelineIds);
   }
 
   #checkStage({ pipelineId, stageId }: StoredDeadLetter): void {

@@ -10,6 +10,7 @@ import {
   never,
   UserService,
 } from "../../../tests/support/user_services.ts";
+import { RecordSelection } from "../dead_letters/record_selection.ts";
 import { sequences } from "../fixtures_test.ts";
 import { TestPipeline } from "./fixtures_test.ts";
 
@@ -184,3 +185,25 @@ for (const ordering of ["partition", "none"] as const) {
     });
   });
 }
+
+Deno.test("a record that is replayed in two branches counts once, also after a crash", async () => {
+  const refusing = await UserService.sink(() => {
+    throw new GrpcError(Code.INVALID_ARGUMENT);
+  });
+  const services = { a: refusing, b: refusing };
+  await TestPipeline.run([["src", "a"], ["src", "b"]], { services }, async (pipeline) => {
+    const { node } = pipeline;
+    await node.push(sequences(1, 1));
+    await eventually("the record is committed", () => node.committedOffset() === 1n);
+    refusing.crash();
+    const all = [{ pipelineId: "p", stageId: "" }, new RecordSelection(undefined)] as const;
+    await node.router.deadLetters.replay(...all, { after: null, end: null, limit: 10 });
+    await pipeline.crash();
+    assert.deepEqual(node.ledger, { accepted: 1, delivered: 0, filtered: 0, dead: 0, waiting: 1 });
+    let writeCount = 0;
+    using _ = await UserService.sink(collectPayloads(() => void writeCount++), refusing.port);
+    await eventually("both are delivered", () => node.router.buffer.backlog("p").waiting === 0);
+    assert.equal(writeCount, 2);
+    assert.deepEqual(node.ledger, { accepted: 1, delivered: 1, filtered: 0, dead: 0, waiting: 0 });
+  });
+});

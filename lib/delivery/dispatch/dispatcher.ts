@@ -313,12 +313,12 @@ export class Dispatcher {
       const { pipelineId } = backlog;
       const routes = pipelines.get(pipelineId);
       if (routes === undefined) {
-        if (backlog.ledger.waiting > 0) void this.#discardDeleted(pipelineId);
+        if (backlog.waiting > 0) void this.#discardDeleted(pipelineId);
         continue;
       }
       let runner = this.#runners.get(pipelineId);
       if (runner === undefined) {
-        if (backlog.ledger.waiting === 0) continue;
+        if (backlog.waiting === 0) continue;
         runner = new PipelineRunner(routes, backlog, this.#runnerOptions);
         this.#runners.set(pipelineId, runner);
       }
@@ -372,7 +372,7 @@ export class Dispatcher {
     this.#cancelTimer();
     if (this.#isStopping) return;
     const { timers, records } = this.#options;
-    const hasBacklog = [...records.buffer.backlogs()].some(({ ledger }) => ledger.waiting > 0);
+    const hasBacklog = [...records.buffer.backlogs()].some(({ waiting }) => waiting > 0);
     this.#isPolling = hasBacklog;
     if (!hasBacklog) return;
     this.#cancelTimer = timers.after(this.#limits.pollIntervalMs, () => this.#scheduleRefresh());

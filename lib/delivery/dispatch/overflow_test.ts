@@ -88,3 +88,28 @@ for (const [name, change] of Object.entries(REMEDIES)) {
     });
   });
 }
+
+Deno.test("at the limit of dead letters they can be replayed, although the pipeline is full", async () => {
+  let isRepaired = false;
+  const sink = await UserService.sink(({ batch }) => ({
+    status: "WRITE_STATUS_PARTIAL",
+    results: (batch?.records ?? []).map(({ id }) => ({ record_id: id, success: isRepaired })),
+  }));
+  const limits = { storedDeadLetterBytes: 1_000, batchRecords: 1 };
+  const options = { services: { sink }, limits, buffer: BUFFER };
+  await TestPipeline.run([["src", "sink"]], options, async ({ node }) => {
+    const push = node.push(sequences(1, 150));
+    await eventually("the stage is blocked, and the pipeline is full", () => {
+      return node.stage("sink").blockedBy !== undefined && node.ledger.waiting === 100;
+    });
+    isRepaired = true;
+    const { count } = await node.router.deadLetters.replay(
+      ALL,
+      new RecordSelection(undefined),
+      ALL_LETTERS,
+    );
+    assert.ok(count > 0);
+    await push;
+    await eventually("all records are finished", () => node.ledger.waiting === 0);
+  });
+});

@@ -17,7 +17,12 @@ function update({ node }: TestPipeline, spec: PipelineSpec): Promise<unknown> {
 }
 
 function deletePipeline({ node: { plane } }: TestPipeline): Promise<unknown> {
-  return plane.propose({ type: "delete_pipeline", pipelineId: "p", force: true, expectedVersion: 0n });
+  return plane.propose({
+    type: "delete_pipeline",
+    pipelineId: "p",
+    force: true,
+    expectedVersion: 0n,
+  });
 }
 
 const CHANGES: Readonly<Record<string, readonly [before: Edge[], after: Edge[]]>> = {
@@ -168,7 +173,10 @@ Deno.test("a stage that has paused itself without a leader can be resumed", asyn
         ? Promise.reject(new ConveyorError("unavailable", "there is no leader"))
         : propose(command, options);
     await node.push(sequences(1, 2));
-    await eventually("the pause is replicated", () => plane.state.pipelines.get("p")?.pauses.size === 1);
+    await eventually(
+      "the pause is replicated",
+      () => plane.state.pipelines.get("p")?.pauses.size === 1,
+    );
     await node.push(sequences(3, 3));
     await plane.propose({ type: "resume_pipeline", pipelineId: "p", stageId: "sink" });
     await eventually("the stage goes on", () => node.committedOffset() === 3n);

@@ -83,9 +83,10 @@ export class PipelineRunner {
     this.#batchRecords = options.limits.batchRecords;
     this.#deadLetters = new DeadLetterStage(backlog.pipelineId, options);
     const { limits, deadLetterBytes } = options;
+    backlog.lacksDeadLetterSpace = () => deadLetterBytes() >= limits.storedDeadLetterBytes;
     this.#overflow = new Overflow({
       ...{ ...options, backlog, graceMs: limits.overflowGraceMs },
-      isFull: () => options.isFull(backlog) && deadLetterBytes() < limits.storedDeadLetterBytes,
+      isFull: () => options.isFull(backlog) && !backlog.lacksDeadLetterSpace(),
       giveUp: () => this.#giveUpOldest(),
     });
     backlog.findBottleneck = () => this.#findBottleneck();
@@ -258,7 +259,7 @@ export class PipelineRunner {
     const now = clock.monotonic();
     this.#gatheringSince ??= now;
     const remaining = this.#gatheringSince + this.#gathering.time - now;
-    const available = this.backlog.ledger.waiting - this.recordsInProgress;
+    const available = this.backlog.waiting - this.recordsInProgress;
     this.#cancelTimer();
     if (remaining <= 0 || available === 0 || available >= this.#gathering.records) {
       this.#gatheringSince = undefined;

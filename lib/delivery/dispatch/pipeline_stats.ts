@@ -72,7 +72,7 @@ export class PipelineStatsReader {
     const runner = this.dispatcher.runner(pipelineId);
     const dead = new Map(deadLetters.map(({ stageId, count }) => [stageId, count]));
     const entry = this.#entryStageOf(pipelineId);
-    const unread = Math.max(0, ledger.waiting - (runner?.recordsInProgress ?? 0));
+    const unread = Math.max(0, backlog.waiting - (runner?.recordsInProgress ?? 0));
     const routes = this.records.pipelines.get(pipelineId);
     const ids = new Set([...routes?.spec.stages.map(({ id }) => id) ?? [], ...dead.keys()]);
     const stages = Array.from(ids, (stageId) => {

@@ -2,7 +2,11 @@ import type { Audience } from "../../buffer/mod.ts";
 import type { NoteChange } from "../../storage/mod.ts";
 import { decodeJson, encodeJson, NOTE_KEYS } from "./notes.ts";
 
-type AudienceNote = { readonly pipelines: readonly string[]; readonly stage?: string };
+type AudienceNote = {
+  readonly pipelines: readonly string[];
+  readonly stage?: string;
+  readonly isUncounted?: true;
+};
 
 /** Numbers the sets of pipelines that records enter, and defines them in the store. */
 export class Audiences {
@@ -16,11 +20,11 @@ export class Audiences {
   }
 
   /** Creates the audience if it is new; its definition must go with the next write. */
-  get(pipelineIds: readonly string[], stageId?: string): Audience {
-    const key = JSON.stringify([pipelineIds, stageId]);
+  get(pipelineIds: readonly string[], stageId?: string, isUncounted?: true): Audience {
+    const key = JSON.stringify([pipelineIds, stageId, isUncounted]);
     let audience = this.#byKey.get(key);
     if (audience === undefined) {
-      audience = { id: ++this.#lastId, pipelineIds, stageId };
+      audience = { id: ++this.#lastId, pipelineIds, stageId, isUncounted };
       this.#add(key, audience);
       this.#unstored.add(audience);
     }
@@ -28,9 +32,9 @@ export class Audiences {
   }
 
   restore(id: number, value: Uint8Array): void {
-    const { pipelines, stage } = decodeJson<AudienceNote>(value);
-    const audience = { id, pipelineIds: pipelines, stageId: stage };
-    this.#add(JSON.stringify([pipelines, stage]), audience);
+    const { pipelines, stage, isUncounted } = decodeJson<AudienceNote>(value);
+    const audience = { id, pipelineIds: pipelines, stageId: stage, isUncounted };
+    this.#add(JSON.stringify([pipelines, stage, isUncounted]), audience);
     this.#lastId = Math.max(this.#lastId, id);
   }
 
@@ -50,9 +54,9 @@ export class Audiences {
   unstoredDefinitions(): { readonly notes: NoteChange[]; markStored(): void } {
     const audiences = [...this.#unstored];
     return {
-      notes: audiences.map(({ id, pipelineIds: pipelines, stageId: stage }) => ({
+      notes: audiences.map(({ id, pipelineIds: pipelines, stageId: stage, isUncounted }) => ({
         key: NOTE_KEYS.audience(id),
-        value: encodeJson({ pipelines, stage }),
+        value: encodeJson({ pipelines, stage, isUncounted }),
       })),
       markStored: () => audiences.forEach((audience) => this.#unstored.delete(audience)),
     };

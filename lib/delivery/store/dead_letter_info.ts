@@ -14,6 +14,8 @@ export type DeadLetterInfo = {
   readonly partition: number;
   /** In decimal notation. */
   readonly sequence: string;
+  /** The ledger counts the source record by another dead letter, of another branch or output. */
+  readonly isUncounted?: true | undefined;
 };
 
 export function encodeDeadLetterInfo(info: DeadLetterInfo): Uint8Array {

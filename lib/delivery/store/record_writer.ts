@@ -81,7 +81,12 @@ export class RecordWriter {
     const { buffer } = this.#options;
     // The partition has begun a new epoch: its records are delivered again.
     if (!slice.log.isCurrent(slice)) return;
-    const letters = deadLetters.map((letter) => this.#deadLetterOf(partition, slice, letter));
+    const counted = new Set<number>();
+    const letters = deadLetters.map((letter) => {
+      const isFirst = !counted.has(letter.record.index);
+      counted.add(letter.record.index);
+      return this.#deadLetterOf(partition, slice, letter, isFirst);
+    });
     const settled = buffer.settle(slice, outcomes);
     const removed = slice.log === partition.numbered ? [] : this.#removeFinished(slice.log);
     await this.write({ stateChanges: settled.concat(removed), deadLetters: letters });
@@ -221,6 +226,7 @@ export class RecordWriter {
     partition: Partition,
     { parts, pipelineId }: Slice,
     { record: { bytes, index }, stageId, error, attempts }: FailedRecord,
+    isFirstOfRecord: boolean,
   ): NewDeadLetter {
     const { store, clock, deadLetterIndex } = this.#options;
     const { run, at } = locate(parts, index);
@@ -232,6 +238,7 @@ export class RecordWriter {
       sourceId: partition.sourceId,
       partition: partition.number,
       sequence: String(sequence),
+      isUncounted: isFirstOfRecord ? run.audience.isUncounted : true,
     });
     const key = { pipelineId, stageId, position: store.nextDeadLetterPosition() };
     if (sequence > 0n) deadLetterIndex.add(partition, sequence, key);

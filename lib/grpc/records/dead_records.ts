@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { DELIVERY_LIMITS, RECORD_LIMITS } from "../../base/mod.ts";
+import { DELIVERY_LIMITS, equalBytes, RECORD_LIMITS } from "../../base/mod.ts";
 import {
   type ClusterRecords,
   encodeFullRecordId,
@@ -71,7 +71,7 @@ export function addDeadRecords(
   methods.unary(ReplayDeadRecords, async (request, call) => {
     const errors = new RequestErrors();
     const filter = checkSelection(errors, request);
-    const corrected = checkCorrections(errors, request.records);
+    const corrected = checkCorrections(errors, request.records, request.replaced_checksums);
     errors.throwIfAny();
     const selected = [...corrected, ...request.ids.map((id) => ({ id: toEncodedId(id) }))];
     // Without any id, all dead letters are replayed.
@@ -137,8 +137,15 @@ function checkSelection(
 function checkCorrections(
   errors: RequestErrors,
   records: readonly Record__Output[],
+  checksums: readonly number[],
 ): SelectedRecord[] {
   if (!checkCount(errors, "records", records.length, DELIVERY_LIMITS.replayIds)) return [];
+  if (checksums.length > 0 && checksums.length !== records.length) {
+    errors.add(
+      "replaced_checksums",
+      `has ${checksums.length} entries, must have ${records.length} or none`,
+    );
+  }
   const corrected = new Map<string, SelectedRecord>();
   for (const [i, record] of records.entries()) {
     const path = `records[${i}]`;
@@ -147,13 +154,17 @@ function checkCorrections(
       continue;
     }
     const id = toEncodedId(record.id);
-    const key = Buffer.from(id).toString("latin1");
-    if (corrected.has(key)) errors.add(`${path}.id`, "is a duplicate");
+    const checksum = checksums[i];
+    const key = `${checksum} ${Buffer.from(id).toString("latin1")}`;
     const encoded = encodeRecord(record);
+    const earlier = corrected.get(key)?.record;
+    // Equal outputs of a transform have equal lines in an export.
+    const isRepeated = checksum !== undefined && equalBytes(earlier ?? encoded, encoded);
+    if (earlier !== undefined && !isRepeated) errors.add(`${path}.id`, "is a duplicate");
     if (encoded.length > RECORD_LIMITS.recordBytes) {
       errors.add(path, `is ${encoded.length} bytes, the limit is ${RECORD_LIMITS.recordBytes}`);
     }
-    corrected.set(key, { id, record: encoded });
+    corrected.set(key, { id, record: encoded, ...(checksum !== undefined && { checksum }) });
   }
   return [...corrected.values()];
 }

@@ -6,6 +6,7 @@ import type { Invocation } from "../../command.ts";
 import { batchCorrections } from "../../dead_letters/batch_corrections.ts";
 import { type Correction, parseCorrections } from "../../dead_letters/corrections.ts";
 import { deadLetterData } from "../../dead_letters/dead_letter_data.ts";
+import { exportLines } from "../../dead_letters/export_lines.ts";
 import {
   checkComplete,
   checkFound,
@@ -124,8 +125,8 @@ async function exportDeadLetters(
   io: Io,
 ): Promise<number> {
   let count = 0;
-  for await (const record of readDeadLetters(client, selection)) {
-    io.out(`${JSON.stringify(deadLetterData(record, "json"))}\n`);
+  for await (const line of exportLines(client, selection)) {
+    io.out(`${line}\n`);
     count++;
   }
   await checkFound(client, selection, count);

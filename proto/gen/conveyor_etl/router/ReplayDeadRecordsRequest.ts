@@ -32,6 +32,11 @@ export interface ReplayDeadRecordsRequest {
    * Only dead letters with this reason, as in ListDeadLetterReasons.
    */
   "reason"?: string;
+  /**
+   * Empty, or for each of `records` the CRC-32 of the payload that it replaces. Needed where dead
+   * letters with different payloads share an id.
+   */
+  "replaced_checksums"?: (number)[];
 }
 
 /**
@@ -57,4 +62,9 @@ export interface ReplayDeadRecordsRequest__Output {
    * Only dead letters with this reason, as in ListDeadLetterReasons.
    */
   "reason": string;
+  /**
+   * Empty, or for each of `records` the CRC-32 of the payload that it replaces. Needed where dead
+   * letters with different payloads share an id.
+   */
+  "replaced_checksums": (number)[];
 }
