@@ -174,7 +174,7 @@ function audienceOf(audiences: Audiences, id: number): Audience {
   throw new FatalError(`the record store is damaged: audience ${id} has no definition`);
 }
 
-/** After a crash between two commits the note with the key can be missing. */
+/** After a crash of version 0.2.0, whose large writes were not atomic, the note with the key can be missing. */
 function restoreKey(buffer: RecordBuffer, { sourceId, key }: RecordId): void {
   if (key.length === 0) return;
   const { keys } = buffer.source(sourceId);
