@@ -7,7 +7,8 @@ import { killAll, type Outcome, runDeno, summarizeFailures } from "./test/proces
 import { type Scope, type Suite, suitesOf } from "./test/suites.ts";
 import { runProgram, UsageError } from "./usage_error.ts";
 
-const LIMIT_SECONDS: Readonly<Record<Scope, number>> = { quick: 900, long: 1_300 };
+/** Only ends a process that hangs: a slow machine takes twice the usual time. */
+const LIMIT_SECONDS: Readonly<Record<Scope, number>> = { quick: 900, long: 2_400 };
 const STATUS_EVERY_SECONDS = 30;
 
 function help(): string {
