@@ -12,16 +12,17 @@ export async function* exportLines(
   client: ClusterClient,
   selection: Selection,
 ): AsyncGenerator<string> {
-  const shared = await findSharedIds(client, selection);
+  const unique = await findUniqueIds(client, selection);
   for await (const letter of readDeadLetters(client, selection)) {
     const payload = letter.record?.payload ?? "";
-    const needsChecksum = shared.has(idOf(letter)) || payload.length === 0;
+    const needsChecksum = !unique.has(idOf(letter)) || payload.length === 0;
     const checksum = needsChecksum ? crc32(payload) : undefined;
     yield JSON.stringify({ ...deadLetterData(letter, "json"), checksum });
   }
 }
 
-async function findSharedIds(client: ClusterClient, selection: Selection): Promise<Set<string>> {
+/** Dead letters that arrive later count as not unique. */
+async function findUniqueIds(client: ClusterClient, selection: Selection): Promise<Set<string>> {
   const [seen, shared] = [new Set<string>(), new Set<string>()];
   try {
     // A dead letter that is not selected can have the same id as one that is.
@@ -33,7 +34,7 @@ async function findSharedIds(client: ClusterClient, selection: Selection): Promi
     // The export reports it, after the dead letters that it can read.
     if (!(error instanceof CommandError)) throw error;
   }
-  return shared;
+  return seen.difference(shared);
 }
 
 function idOf({ stage_id, record }: DeadRecord__Output): string {
