@@ -1,18 +1,12 @@
 // One record can become several dead letters, which have the same id.
 
 import assert from "node:assert/strict";
-import { status as Code } from "@grpc/grpc-js";
 import { join } from "@std/path";
 import { PROTOS, runProgram, testOutgoingCalls, withNode } from "../../support/nodes.ts";
 import { pushRecords } from "../../support/push_source.ts";
 import { until } from "../../support/until.ts";
 import { createPipeline } from "../../support/user_pipelines.ts";
-import {
-  collectPayloads,
-  GrpcError,
-  mapPayloads,
-  UserService,
-} from "../../support/user_services.ts";
+import { collectPayloads, mapPayloads, UserService } from "../../support/user_services.ts";
 
 testOutgoingCalls(
   "the outputs of a record are corrected one by one, and count as one record",
@@ -21,10 +15,15 @@ testOutgoingCalls(
       const received: string[] = [];
       let isRepaired = false;
       using split = await UserService.transform(mapPayloads(() => ["a", "b", "b", ""]));
-      using sink = await UserService.sink(collectPayloads((payloads) => {
-        if (!isRepaired) throw new GrpcError(Code.INVALID_ARGUMENT);
-        received.push(...payloads);
-      }));
+      const write = collectPayloads((payloads) => void received.push(...payloads));
+      using sink = await UserService.sink((request, peer) => {
+        if (isRepaired) return write(request, peer);
+        const results = (request.batch?.records ?? []).map(({ id }) => ({
+          record_id: id,
+          success: false,
+        }));
+        return { status: "WRITE_STATUS_PARTIAL", results };
+      });
       const edges = [["src", "split"], ["split", "sink"]] as const;
       await createPipeline(node, { id: "p", edges, services: { split, sink } });
       const readLedger = async () => {
