@@ -22,11 +22,11 @@ import { callPush } from "./ownership/remote_push.ts";
 import { planSource } from "./ownership/source_plan.ts";
 import { OffsetCommitter } from "./progress/offset_committer.ts";
 import { SourcePositions } from "./progress/source_positions.ts";
-import { SourceProblems } from "./progress/source_problems.ts";
 import { PipelineView } from "./routing/pipeline_view.ts";
 import { Audiences } from "./store/audiences.ts";
 import { DeadLetterIndex } from "./store/dead_letter_index.ts";
 import { IdempotencyKeyLog } from "./store/idempotency_key_log.ts";
+import type { StageNotices } from "../steps/mod.ts";
 import { RecordWriter } from "./store/record_writer.ts";
 import { recoverRecords } from "./store/recovery.ts";
 import { StoreRepair } from "./store/store_repair.ts";
@@ -70,7 +70,8 @@ export class RecordRouter {
   onFull: (pipelineIds: Iterable<string>) => void = () => {};
   /** Of built-in sources. */
   readonly positions = new SourcePositions();
-  readonly sourceProblems: SourceProblems;
+  /** What the built-in sources that run on this node report, by source id. */
+  readonly sourceNotices = new Map<string, StageNotices>();
   readonly #options: RecordRouterOptions;
   readonly #repair: StoreRepair;
   readonly #committer: OffsetCommitter;
@@ -85,7 +86,6 @@ export class RecordRouter {
   private constructor(options: RecordRouterOptions, recovered: RecoveredParts) {
     const { buffer } = recovered;
     this.#options = options;
-    this.sourceProblems = new SourceProblems(options.clock);
     this.buffer = buffer;
     const repair = this.#repair = new StoreRepair(options);
     const writer = this.writer = new RecordWriter({ ...options, ...recovered, repair });

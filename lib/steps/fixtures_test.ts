@@ -7,6 +7,7 @@ import { until } from "../../tests/support/until.ts";
 import { AllowedFiles } from "./files/allowed_files.ts";
 import { openSource, openStep } from "./open_step.ts";
 import { StepRecord } from "./record.ts";
+import { StageNotices } from "./stage_notices.ts";
 import type {
   HttpHandler,
   ResumePoint,
@@ -45,6 +46,7 @@ export function testContext(
     files: new AllowedFiles({ folders: [folder], dataDir: `${folder}/data` }),
     http: new TestRoutes(),
     env: (name) => env[name],
+    status: new StageNotices(systemClock),
     ...rest,
   };
 }

@@ -16,8 +16,15 @@ export { DEFINITIONS, type JsonSchema, optionsSchema, stepSchema } from "./optio
 export { OptionsError, validateOptions, withShorthand } from "./options/parse_options.ts";
 export { fromStageConfig, toStageConfig } from "./options/stage_config.ts";
 export { StepRecord } from "./record.ts";
+export { StageNotices, type Wait } from "./stage_notices.ts";
 export * from "./step.ts";
 export { findStep, STEPS } from "./steps.ts";
 export { MANIFEST_STEPS } from "./manifest_steps.ts";
-export { localSteps, sourceIdOf, validateNode, validateSteps } from "./validate_steps.ts";
+export {
+  checkSteps,
+  localSteps,
+  sourceIdOf,
+  validateNode,
+  validateSteps,
+} from "./validate_steps.ts";
 export { parseErrorOf } from "./files/parse_error.ts";

@@ -93,6 +93,7 @@ class Opener<T> {
 
   async #open(): Promise<T> {
     const logger = this.#redactor.wrap(this.context.logger);
+    const status = this.#redactor.wrapStatus(this.context.status);
     const options = await resolveOptions(this.kind, this.options, async (reference) => {
       const text = await resolveReference(reference, this.context);
       this.#redactor.add(text);
@@ -101,7 +102,7 @@ class Opener<T> {
     // The schema of the kind has validated the options.
     const step = this.kind.create(
       options as never,
-      { ...this.context, logger },
+      { ...this.context, logger, status },
       this.#previous as never,
     );
     return this.#previous = step as T;
@@ -115,7 +116,10 @@ class Opener<T> {
   #redactError(error: unknown): Error {
     const message = this.#redactor.redact(error instanceof Error ? error.message : String(error));
     if (error instanceof StepUnavailableError) {
-      return new StepUnavailableError(message, error.results.map((it) => this.redactResult(it)));
+      return new StepUnavailableError(
+        message,
+        error.results.map((it) => it && this.redactResult(it)),
+      );
     }
     if (error instanceof OptionsError) return new StepUnavailableError(message);
     if (error instanceof ConveyorError) return new ConveyorError(error.code, message);

@@ -1,6 +1,6 @@
 /** The interface of built-in steps. Delivery calls them in the same way as gRPC services. */
 import type { z } from "zod";
-import type { Clock, Rng, Timers } from "../base/mod.ts";
+import type { Clock, FieldError, Rng, Timers } from "../base/mod.ts";
 import type { Logger } from "../telemetry/mod.ts";
 import type { StepRecord } from "./record.ts";
 
@@ -32,8 +32,8 @@ export function rejected(error: string): StepResult {
 export class StepUnavailableError extends Error {
   override readonly name = "StepUnavailableError";
 
-  /** `results`: of the first records of the call, which are not sent again. */
-  constructor(message?: string, readonly results: readonly StepResult[] = []) {
+  /** `results`: by the index in the call. Records that have one are not sent again. */
+  constructor(message?: string, readonly results: readonly (StepResult | undefined)[] = []) {
     super(message);
   }
 }
@@ -63,6 +63,11 @@ export type SourceRecord = {
   readonly idempotencyKey?: Uint8Array;
   readonly metadata?: ReadonlyMap<string, string>;
   readonly eventTimeMs?: number;
+  /**
+   * Why the source could not make a record of its input: the place, the cause and the remedy. The record
+   * becomes a dead letter, and `payload` is the input or its beginning.
+   */
+  readonly error?: string;
 };
 
 /** The committed offset of a partition and the position that was stored with it. */
@@ -97,9 +102,24 @@ export type StepContext = {
   readonly files: FileAccess;
   readonly http: HttpRoutes;
   readonly env: (name: string) => string | undefined;
-  /** Tells operators what a source waits for; undefined once it reads. */
-  readonly reportWait?: (partition: number, reason: string | undefined) => void;
+  readonly status: StepStatus;
 };
+
+/** Identifies a notice within its stage. A number stands for the partition of a source. */
+export type NoticeKey = string | number | symbol;
+
+/** What `describe`, the web page and the metrics show of a step. `undefined` withdraws a notice. */
+export interface StepStatus {
+  /** The stage is blocked for this reason. */
+  setWait(key: NoticeKey, reason: string | undefined): void;
+  /** The stage works, but its results may not be what the user expects. */
+  setWarning(key: NoticeKey, message: string | undefined): void;
+  /** Records that a source cannot read any more. `count` is the total for `key`. */
+  setSkipped(key: NoticeKey, count: number, reason: string): void;
+}
+
+/** A result of `check`. An error refuses a new pipeline, and is a warning for a stored one. */
+export type Finding = FieldError & { readonly severity: "error" | "warning" };
 
 export interface FileAccess {
   /** The absolute path. Throws StepUnavailableError if steps may not use it. */
@@ -140,7 +160,13 @@ type Kind<Role, Created, Options> = {
   readonly details: string;
   /** YAML of the step as in a manifest. */
   readonly example: string;
+  /** Must accept what earlier releases accepted: stored pipelines are opened with it. */
   readonly options: z.ZodType<Options>;
+  /**
+   * Finds likely mistakes in options that the schema accepts. It gets them as they are written: without
+   * defaults, and with references in place of values.
+   */
+  readonly check?: (written: Readonly<Record<string, unknown>>) => readonly Finding[];
   /** The option that a bare value sets: `filter: EXPRESSION` is `filter: { where: EXPRESSION }`. */
   readonly shorthand?: string;
   /** Paths of options that must not be written literally. */

@@ -1,24 +1,36 @@
 import type { FieldError } from "../base/mod.ts";
 import { closestMatch, didYouMean } from "../config/mod.ts";
 import type { PipelineSpec, Stage } from "../pipeline/mod.ts";
-import { validateOptions } from "./options/parse_options.ts";
+import { checkOptions, validateOptions } from "./options/parse_options.ts";
 import { fromStageConfig } from "./options/stage_config.ts";
+import type { Finding } from "./step.ts";
 import { findStep, STEPS } from "./steps.ts";
 
 /** Errors of the built-in steps of a pipeline, with paths as those of `validatePipeline`. */
-export function validateSteps({ id, stages, deadLetter }: PipelineSpec): FieldError[] {
+export function validateSteps(spec: PipelineSpec): FieldError[] {
+  return checkSteps(spec).filter(({ severity }) => severity === "error")
+    .map(({ path, message }) => ({ path, message }));
+}
+
+/** The errors of `validateSteps`, and warnings. */
+export function checkSteps({ id, stages, deadLetter }: PipelineSpec): Finding[] {
   const sink = deadLetter?.builtIn;
-  const sinkErrors = sink === undefined ? [] : validateStep({ stageType: "sink", ...sink });
-  const stageErrors = stages.flatMap((stage, i) => {
+  const ofSink = sink === undefined ? [] : checkStep({ stageType: "sink", ...sink });
+  const ofStages = stages.flatMap((stage, i) => {
     if (stage.builtin === "") return [];
-    const errors = validateStep(stage);
-    if (stage.stageType === "source") errors.push(...validateSourceId(id, stage));
-    return errors.map(({ path, message }) => ({ path: `config.stages[${i}].${path}`, message }));
+    const findings = checkStep(stage);
+    if (stage.stageType === "source") findings.push(...validateSourceId(id, stage).map(asError));
+    return findings.map((finding) => below(`config.stages[${i}]`, finding));
   });
-  return [
-    ...stageErrors,
-    ...sinkErrors.map(({ path, message }) => ({ path: `config.dead_letter.${path}`, message })),
-  ];
+  return [...ofStages, ...ofSink.map((finding) => below("config.dead_letter", finding))];
+}
+
+function asError(error: FieldError): Finding {
+  return { ...error, severity: "error" };
+}
+
+function below(parent: string, finding: Finding): Finding {
+  return { ...finding, path: `${parent}.${finding.path}` };
 }
 
 /** The steps of the pipeline that belong to one machine. */
@@ -49,16 +61,18 @@ export function validateNode(spec: PipelineSpec, nodeIds: readonly number[]): Fi
 
 type StepUse = Pick<Stage, "stageType" | "builtin" | "config">;
 
-function validateStep({ stageType, builtin, config }: StepUse): FieldError[] {
+function checkStep({ stageType, builtin, config }: StepUse): Finding[] {
   const kind = findStep(stageType, builtin);
   if (kind === undefined) {
     const names = STEPS.filter(({ role }) => role === stageType).map(({ name }) => name);
     const hint = didYouMean(closestMatch(builtin, names)) || `; use ${names.join(", ")}`;
     const message = `unknown built-in ${stageType} ${JSON.stringify(builtin)}${hint}`;
-    return [{ path: "builtin", message }];
+    return [asError({ path: "builtin", message })];
   }
-  return validateOptions(kind, fromStageConfig(config))
-    .map(({ path, message }) => ({ path: `config.${path}`, message }));
+  const options = fromStageConfig(config);
+  const errors = validateOptions(kind, options).map(asError);
+  const findings = errors.length > 0 ? errors : checkOptions(kind, options);
+  return findings.map((finding) => below("config", finding));
 }
 
 /** Offsets and positions belong to a source id, so no two stages may share one. */

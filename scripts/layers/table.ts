@@ -157,7 +157,15 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       postgres: { purpose: "Connections, cursors and tables of PostgreSQL", folders: ["sql"] },
       kafka: { purpose: "Connections to Kafka", folders: [] },
     },
-    shared: ["csv.ts", "define_step.ts", "record.ts", "semaphore.ts", "step.ts"],
+    shared: [
+      "csv.ts",
+      "define_step.ts",
+      "record.ts",
+      "semaphore.ts",
+      "step.ts",
+      "time_limit.ts",
+      "write_records.ts",
+    ],
   }),
   storage: impure({
     purpose: "Log, snapshots, records and identity on disk",

@@ -28,6 +28,8 @@ export const STEP_LIMITS = {
   httpUnansweredRequests: 2,
   /** Time for another system to accept a connection. */
   connectTimeoutMs: 10_000,
+  /** Time after which a stage says what it waits for. */
+  slowCallMs: 5_000,
   /** Time for another system to answer. */
   callTimeoutMs: 30_000,
 } as const;

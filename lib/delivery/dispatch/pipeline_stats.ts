@@ -115,7 +115,7 @@ export class PipelineStatsReader {
   /** Why a built-in source reads nothing. */
   #sourceProblem(stage: Stage | undefined): Partial<StageStats> {
     if (stage?.stageType !== "source" || stage.builtin === "") return {};
-    const problem = this.records.sourceProblems.get(stage.selector.serviceName);
+    const problem = this.records.sourceNotices.get(stage.selector.serviceName)?.wait;
     return problem === undefined ? {} : { blockedBy: problem.reason, blockedSince: problem.since };
   }
 

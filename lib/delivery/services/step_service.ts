@@ -5,6 +5,7 @@ import {
   findStep,
   fromStageConfig,
   openStep,
+  StageNotices,
   type Step,
   type StepContext,
   StepRecord,
@@ -31,6 +32,7 @@ export type StepServiceOptions = CallBackoffOptions & {
 /** A built-in transform or sink, which runs in this process. */
 export class StepService implements StageService {
   readonly serviceId = "";
+  readonly notices: StageNotices;
   readonly #step: Step | undefined;
   readonly #backoff: CallBackoff;
   /** Results of records whose call has to be repeated for later ones. */
@@ -42,7 +44,19 @@ export class StepService implements StageService {
     const { access, pipelineId, clock, timers, rng, logger } = options;
     this.#backoff = new CallBackoff(options);
     const kind = findStep(stage.stageType === "sink" ? "sink" : "transform", stage.builtin);
-    const context = { ...access, pipelineId, stageId: stage.id, clock, timers, rng, logger };
+    const status = this.notices = new StageNotices(clock, (warning) => {
+      logger.warn(warning, { pipeline: pipelineId, stage: stage.id });
+    });
+    const context = {
+      ...access,
+      pipelineId,
+      stageId: stage.id,
+      clock,
+      timers,
+      rng,
+      logger,
+      status,
+    };
     this.#step = kind && openStep(kind, fromStageConfig(stage.config), context);
   }
 
@@ -97,22 +111,24 @@ export class StepService implements StageService {
     records: readonly StageRecord[],
     signal: AbortSignal,
   ): Promise<readonly StepResult[]> {
-    const known: StepResult[] = [];
-    for (const record of records) {
-      const result = this.#finished.get(record);
-      if (result === undefined) break;
-      known.push(result);
-      this.#finished.delete(record);
-    }
-    const rest = records.slice(known.length).map(({ bytes }) => new StepRecord(bytes));
+    const open = records.filter((record) => !this.#finished.has(record));
+    const remember = (results: readonly (StepResult | undefined)[]) =>
+      results.forEach((result, i) => result && this.#finished.set(open[i]!, result));
     try {
-      return known.concat(await step.call(rest, signal));
+      const results = await step.call(open.map(({ bytes }) => new StepRecord(bytes)), signal);
+      if (open.length === records.length) return results;
+      remember(results);
     } catch (error) {
       if (!(error instanceof StepUnavailableError)) throw error;
-      if (error.results.length > 0) this.#backoff.reset();
-      known.concat(error.results).forEach((result, i) => this.#finished.set(records[i]!, result));
+      if (error.results.some((result) => result?.kind === "done")) this.#backoff.reset();
+      remember(error.results);
       throw error;
     }
+    return records.flatMap((record) => {
+      const result = this.#finished.get(record);
+      this.#finished.delete(record);
+      return result ?? [];
+    });
   }
 
   async #use<T>(signal: AbortSignal, task: (step: Step) => Promise<T>): Promise<T> {

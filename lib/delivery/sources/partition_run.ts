@@ -2,7 +2,7 @@ import { ConveyorError, type Revision, type Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { Partition } from "../../buffer/mod.ts";
 import type { ControlPlane } from "../../node/api.ts";
-import type { SourceRecord, SourceStep } from "../../steps/mod.ts";
+import type { SourceRecord, SourceStep, StepStatus } from "../../steps/mod.ts";
 import type { Logger } from "../../telemetry/mod.ts";
 import type { PushClient } from "../intake/push.ts";
 import type { RecordRouter } from "../record_router.ts";
@@ -11,6 +11,7 @@ import { toBatch } from "./source_batch.ts";
 export type PartitionRunOptions = {
   readonly source: SourceStep;
   readonly sourceId: string;
+  readonly status: StepStatus;
   readonly records: RecordRouter;
   readonly plane: ControlPlane;
   readonly timers: Timers;
@@ -46,6 +47,7 @@ export class PartitionRun {
   stop(): void {
     // The partition may go on at another node.
     this.#report(undefined);
+    this.options.status.setWait(this.number, undefined);
     this.#abort.abort();
   }
 
@@ -74,8 +76,8 @@ export class PartitionRun {
   }
 
   #report(problem: string | undefined): void {
-    const { records, sourceId } = this.options;
-    if (!this.#abort.signal.aborted) records.sourceProblems.set(sourceId, this.number, problem);
+    if (this.#abort.signal.aborted) return;
+    this.options.status.setWait(`run ${this.number}`, problem);
   }
 
   async #read(onProgress: () => void): Promise<void> {

@@ -6,18 +6,21 @@ import {
   openSource,
   type SourceKind,
   type SourceStep,
+  StageNotices,
 } from "../../steps/mod.ts";
 import { rateLimited } from "../../telemetry/mod.ts";
 import type { StepAccess } from "../services/step_service.ts";
 import { PartitionRun, type PartitionRunOptions } from "./partition_run.ts";
 
-export type RunningSourceOptions = Omit<PartitionRunOptions, "source" | "sourceId"> & {
+export type RunningSourceOptions = Omit<PartitionRunOptions, "source" | "sourceId" | "status"> & {
   readonly stepAccess: StepAccess;
   readonly clock: Clock;
   readonly rng: Rng;
 };
 
 const LOG_INTERVAL_MS = 10_000;
+/** Key of the notice that the partitions cannot be listed. */
+const LISTING = Symbol();
 
 /** A stage with a built-in source. */
 export type SourceStage = {
@@ -49,14 +52,23 @@ export class RunningSource {
     const { stepAccess, clock, timers, rng } = options;
     this.#clock = clock;
     const logger = rateLimited(options.logger, { clock, intervalMs: LOG_INTERVAL_MS });
-    const { sourceProblems } = options.records;
+    const sourceId = stage.selector.serviceName;
+    const status = new StageNotices(clock, (warning) => {
+      options.logger.warn(warning, { source: sourceId });
+    });
+    options.records.sourceNotices.set(sourceId, status);
     const context = {
-      ...{ ...stepAccess, pipelineId, stageId: stage.id, clock, timers, rng, logger },
-      reportWait: (partition: number, reason: string | undefined) =>
-        sourceProblems.set(stage.selector.serviceName, partition, reason),
+      ...stepAccess,
+      pipelineId,
+      stageId: stage.id,
+      clock,
+      timers,
+      rng,
+      logger,
+      status,
     };
     const source = this.#source = openSource(kind, fromStageConfig(stage.config), context);
-    this.#options = { ...options, logger, source, sourceId: stage.selector.serviceName };
+    this.#options = { ...options, logger, source, sourceId, status };
   }
 
   /** Undefined if this version does not know the source. */
@@ -72,9 +84,9 @@ export class RunningSource {
   update(): void {
     this.#update ??= this.#updateRuns().catch((error: unknown) => {
       if (this.#abort.signal.aborted) return;
-      const { sourceId, logger } = this.#options;
+      const { sourceId, logger, status } = this.#options;
       const message = error instanceof Error ? error.message : String(error);
-      this.#options.records.sourceProblems.set(sourceId, undefined, message);
+      status.setWait(LISTING, message);
       logger.warn("cannot find the partitions of the source; retrying", {
         source: sourceId,
         error: message,
@@ -89,13 +101,13 @@ export class RunningSource {
     for (const run of this.#runs.values()) run.stop();
     await this.#update;
     await Promise.all([...this.#runs.values()].map(({ ended }) => ended));
-    this.#options.records.sourceProblems.clear(this.#options.sourceId);
+    this.#options.records.sourceNotices.delete(this.#options.sourceId);
   }
 
   async #updateRuns(): Promise<void> {
-    const { records, sourceId } = this.#options;
+    const { records, sourceId, status } = this.#options;
     const numbers = await this.#source.partitions(this.#abort.signal);
-    records.sourceProblems.set(sourceId, undefined, undefined);
+    status.setWait(LISTING, undefined);
     if (this.kind.runsEverywhere) return this.#start(new Map(numbers.map((it) => [it, undefined])));
     const { owned, surplus } = await records.claim(sourceId, numbers, this.found.isLocal);
     const leaving = this.#leaving(surplus);

@@ -1,7 +1,13 @@
 import { systemClock, systemRng, systemTimers } from "../../base/system.ts";
 import { ProtobufWriter } from "../../protobuf/mod.ts";
 import type { PipelineSpec, Stage } from "../../pipeline/mod.ts";
-import { findStep, fromStageConfig, openSource, type SourceRecord } from "../../steps/mod.ts";
+import {
+  findStep,
+  fromStageConfig,
+  openSource,
+  type SourceRecord,
+  StageNotices,
+} from "../../steps/mod.ts";
 import { silentLogger } from "../../telemetry/mod.ts";
 import { writeSourceRecord } from "../sources/source_batch.ts";
 import { TRIAL_ACCESS } from "./pipeline_trial.ts";
@@ -23,6 +29,7 @@ export async function readSample(
     ...TRIAL_ACCESS,
     ...{ pipelineId, stageId: source.id },
     ...{ clock: systemClock, timers: systemTimers, rng: systemRng, logger: silentLogger() },
+    status: new StageNotices(systemClock),
   });
   let count = 0n;
   const encode = (record: SourceRecord) => {

@@ -45,7 +45,7 @@ export class PathReader {
 
   constructor(
     private readonly options: PathOptions,
-    private readonly context: Pick<StepContext, "clock" | "timers" | "logger" | "reportWait">,
+    private readonly context: Pick<StepContext, "clock" | "timers" | "logger" | "status">,
     private readonly push: Push,
     private readonly signal: AbortSignal,
   ) {}
@@ -97,7 +97,7 @@ export class PathReader {
     for (;;) {
       const file = await OpenFile.open(path);
       const problem = file === undefined ? `${path} does not exist` : undefined;
-      this.context.reportWait?.(partition, problem);
+      this.context.status.setWait(partition, problem);
       if (file !== undefined) return file;
       if (!follow) throw new StepUnavailableError(problem);
       await sleep(this.context.timers, MAX_POLL_MS, this.signal);

@@ -12,7 +12,7 @@ import {
   valueAt,
 } from "../../config/mod.ts";
 import type { z } from "zod";
-import type { StepKind } from "../step.ts";
+import type { Finding, StepKind } from "../step.ts";
 import { literalSecrets } from "./literal_secrets.ts";
 import { optionNames } from "./json_schema.ts";
 import { withValueAt } from "./with_value_at.ts";
@@ -21,7 +21,7 @@ import { asReference, type Reference, referenceError } from "./reference.ts";
 export type Located = { readonly path: readonly PropertyKey[]; readonly reference: Reference };
 
 type Parsed =
-  | { readonly ok: true; readonly options: unknown }
+  | { readonly ok: true; readonly options: unknown; readonly value: unknown }
   | { readonly ok: false; readonly issues: readonly z.core.$ZodIssue[]; readonly value: unknown };
 
 /** `value` as in a manifest, or with strings in place of other values, as in a stage's config. */
@@ -41,6 +41,13 @@ export function validateOptions(kind: StepKind, value: unknown): FieldError[] {
       return message === undefined ? [] : [{ path: formatPath(path), message }];
     }),
   ];
+}
+
+/** Likely mistakes in options that the schema accepts. */
+export function checkOptions(kind: StepKind, value: unknown): readonly Finding[] {
+  if (kind.check === undefined) return [];
+  const { value: written } = parse(kind, withShorthand(kind, value));
+  return kind.check(written as Readonly<Record<string, unknown>>);
 }
 
 /** Parses valid options and resolves their references. Throws what `resolve` throws. */
@@ -84,7 +91,7 @@ export function withShorthand({ shorthand }: StepKind, value: unknown): unknown 
 /** A string that the schema does not accept may be JSON, as in a stage's config. */
 function parse(kind: StepKind, value: unknown): Parsed {
   const parsed = kind.options.safeParse(value);
-  if (parsed.success) return { ok: true, options: parsed.data };
+  if (parsed.success) return { ok: true, options: parsed.data, value };
   const { issues } = parsed.error;
   let decoded = value;
   for (const { path } of issues) {

@@ -1,4 +1,5 @@
 import type { Fields, Logger } from "../../telemetry/mod.ts";
+import type { StepStatus } from "../step.ts";
 import { secretParts } from "./literal_secrets.ts";
 
 /** Shorter texts occur in messages by chance. */
@@ -16,6 +17,14 @@ export class Redactor {
 
   redact(message: string): string {
     return this.#secrets.reduce((text, secret) => text.replaceAll(secret, "***"), message);
+  }
+
+  wrapStatus(status: StepStatus): StepStatus {
+    return {
+      setWait: (key, reason) => status.setWait(key, reason && this.redact(reason)),
+      setWarning: (key, message) => status.setWarning(key, message && this.redact(message)),
+      setSkipped: (key, count, reason) => status.setSkipped(key, count, this.redact(reason)),
+    };
   }
 
   /** A logger that redacts messages and fields. */

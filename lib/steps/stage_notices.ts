@@ -1,0 +1,55 @@
+import type { Clock, Millis } from "../base/mod.ts";
+import type { NoticeKey, StepStatus } from "./step.ts";
+
+export type Wait = { readonly reason: string; readonly since: Millis };
+
+/** Warnings of one stage that are shown; the others are counted. */
+const SHOWN_WARNINGS = 10;
+
+/** What the built-in step of one stage has reported on this node. */
+export class StageNotices implements StepStatus {
+  readonly #waits = new Map<NoticeKey, Wait>();
+  readonly #warnings = new Map<NoticeKey, string>();
+  readonly #skipped = new Map<NoticeKey, { readonly count: number; readonly reason: string }>();
+
+  /** `onWarning` is called for each new warning. */
+  constructor(
+    private readonly clock: Clock,
+    private readonly onWarning: (message: string) => void = () => {},
+  ) {}
+
+  setWait(key: NoticeKey, reason: string | undefined): void {
+    if (reason === undefined) return void this.#waits.delete(key);
+    this.#waits.set(key, { reason, since: this.#waits.get(key)?.since ?? this.clock.wall() });
+  }
+
+  setWarning(key: NoticeKey, message: string | undefined): void {
+    if (message === undefined) return void this.#warnings.delete(key);
+    if (!this.#warnings.has(key)) this.onWarning(message);
+    this.#warnings.set(key, message);
+  }
+
+  setSkipped(key: NoticeKey, count: number, reason: string): void {
+    if (count === 0) return void this.#skipped.delete(key);
+    if (count !== this.#skipped.get(key)?.count) this.onWarning(reason);
+    this.#skipped.set(key, { count, reason });
+  }
+
+  /** The oldest one. */
+  get wait(): Wait | undefined {
+    const [oldest] = this.#waits.values();
+    return oldest;
+  }
+
+  get skippedCount(): number {
+    return this.#skipped.values().reduce((sum, { count }) => sum + count, 0);
+  }
+
+  /** With the reasons why records were skipped. */
+  get warnings(): string[] {
+    const reasons = this.#skipped.values().map(({ reason }) => reason);
+    const all = [...new Set([...reasons, ...this.#warnings.values()])];
+    if (all.length <= SHOWN_WARNINGS) return all;
+    return [...all.slice(0, SHOWN_WARNINGS), `and ${all.length - SHOWN_WARNINGS} more warnings`];
+  }
+}

@@ -1,0 +1,49 @@
+import { type Millis, STEP_LIMITS } from "../base/mod.ts";
+import { type StepContext, StepUnavailableError } from "./step.ts";
+
+/** An outside system has not answered in time. The outcome of the call is unknown. */
+export class TimeLimitError extends StepUnavailableError {}
+
+export type TimeLimit = {
+  /** What the step waits for, such as `PostgreSQL at db:5432`. */
+  readonly waitsFor: string;
+  readonly signal: AbortSignal;
+  readonly limitMs?: Millis;
+};
+
+/**
+ * Runs a call to an outside system. While the call is slow, the stage says what it waits for. At the
+ * limit, or when `signal` is aborted, the signal of `call` is aborted and this function throws, whether
+ * the call ends or not.
+ */
+export async function withTimeLimit<T>(
+  { timers, status }: Pick<StepContext, "timers" | "status">,
+  { waitsFor, signal, limitMs = STEP_LIMITS.callTimeoutMs }: TimeLimit,
+  call: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  signal.throwIfAborted();
+  const controller = new AbortController();
+  const aborted = Promise.withResolvers<never>();
+  const abort = (reason: unknown) => {
+    aborted.reject(reason);
+    controller.abort(reason);
+  };
+  const onAbort = () => abort(signal.reason);
+  const key = Symbol();
+  const cancelNotice = timers.after(
+    STEP_LIMITS.slowCallMs,
+    () => status.setWait(key, `waiting for ${waitsFor}`),
+  );
+  const cancelLimit = timers.after(limitMs, () => {
+    abort(new TimeLimitError(`no answer from ${waitsFor} within ${limitMs / 1_000} s`));
+  });
+  signal.addEventListener("abort", onAbort);
+  try {
+    return await Promise.race([aborted.promise, call(controller.signal)]);
+  } finally {
+    signal.removeEventListener("abort", onAbort);
+    cancelNotice();
+    cancelLimit();
+    status.setWait(key, undefined);
+  }
+}

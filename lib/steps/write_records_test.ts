@@ -1,0 +1,89 @@
+import assert from "node:assert/strict";
+import { type StepResult, StepUnavailableError } from "./step.ts";
+import { type ErrorCause, WriteError, writeRecords } from "./write_records.ts";
+
+type Item = { readonly index: number; readonly name: string };
+
+/** Writes one item per letter to a system that answers a write with what `refuse` returns. */
+async function write(
+  names: string,
+  refuse: (items: readonly Item[], stored: string) => Error | undefined,
+) {
+  const items = [...names].map((name, index) => ({ index, name }));
+  let stored = "";
+  const attempt = (some: readonly Item[]) => {
+    const error = refuse(some, stored);
+    const written = some.filter((it) =>
+      !error || error instanceof WriteError && error.written.has(it)
+    );
+    stored += written.map(({ name }) => name).join("");
+    return error ? Promise.reject(error) : Promise.resolve();
+  };
+  const writer = { write: attempt, writeNothing: () => attempt([]) };
+  try {
+    const results = await writeRecords(items, items.map(() => undefined), writer);
+    return { results: results.map(describe).join(" "), stored };
+  } catch (error) {
+    assert(error instanceof StepUnavailableError);
+    return { results: error.results.map(describe).join(" "), stored, blocked: error.message };
+  }
+}
+
+function describe(result: StepResult | undefined): string {
+  if (result?.kind !== "failed") return result?.kind ?? "open";
+  return result.isInconclusive ? "retry" : "dead";
+}
+
+const refuseX = (cause: ErrorCause) => (items: readonly Item[]) =>
+  items.some(({ name }) => name === "x") ? new WriteError("no x", cause) : undefined;
+
+Deno.test("a record that fails alone before a success is dead, whatever the error", async () => {
+  assert.deepEqual(await write("axxxxbc", refuseX("unknown")), {
+    results: "done dead dead dead dead done done",
+    stored: "abc",
+  });
+});
+
+Deno.test("without a later success, only an error about the record makes it dead", async () => {
+  assert.equal((await write("ax", refuseX("unknown"))).results, "done retry");
+  assert.equal((await write("ax", refuseX("record"))).results, "done dead");
+  assert.equal((await write("xa", refuseX("transient"))).results, "retry done");
+});
+
+Deno.test("an error that a write without records gets too blocks the stage", async () => {
+  const full = (_: unknown, stored: string) =>
+    stored ? new WriteError("full", "unknown") : undefined;
+  const refuse = (items: readonly Item[], stored: string) =>
+    items.length > 2 ? new WriteError("large", "load") : full(items, stored);
+  assert.deepEqual(await write("abcd", refuse), {
+    results: "done done open open",
+    stored: "ab",
+    blocked: "full",
+  });
+});
+
+Deno.test("a record that fails alone only once is written in its place", async () => {
+  let failures = 2;
+  const refuse = (items: readonly Item[]) =>
+    items[0]?.name === "a" && failures-- > 0 ? new WriteError("deadlock", "unknown") : undefined;
+  assert.deepEqual(await write("ab", refuse), { results: "done done", stored: "ab" });
+});
+
+Deno.test("a record that is too slow alone blocks the stage and is not dead", async () => {
+  assert.deepEqual(await write("axb", refuseX("load")), {
+    results: "done open open",
+    stored: "a",
+    blocked: "no x",
+  });
+});
+
+Deno.test("what a refused write has stored is not written again", async () => {
+  const refuse = (items: readonly Item[]) => {
+    const others = new Set(items.filter(({ index }) => index % 2 === 0));
+    return refuseX("record")(items) && new WriteError("no x", "record", others);
+  };
+  assert.deepEqual(await write("axbcd", refuse), {
+    results: "done dead done done done",
+    stored: "abdc",
+  });
+});
