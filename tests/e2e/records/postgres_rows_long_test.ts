@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { join } from "@std/path";
 import postgres from "postgres";
-import { reportSkip, runProgram, TestNode, withTempDir } from "../../support/nodes.ts";
-import { TestPostgres } from "../../support/postgres/start.ts";
+import { runProgram, TestNode, withTempDir } from "../../support/nodes.ts";
+import { TestPostgres, testWithPostgres } from "../../support/postgres/start.ts";
 import { until } from "../../support/until.ts";
 
 /** ROWS=1000000 for a longer run. */
@@ -83,5 +83,4 @@ async function run(folder: string): Promise<void> {
   assert.deepEqual({ ...sums }, { count: expected.length, ids, right: expected.length });
 }
 
-if (Deno.build.target === "x86_64-unknown-linux-gnu") Deno.test(TEST, () => withTempDir(run));
-else reportSkip(TEST, "the npm registry has PostgreSQL servers for Linux on x86-64");
+testWithPostgres(TEST, () => withTempDir(run));

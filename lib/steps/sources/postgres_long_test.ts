@@ -1,17 +1,12 @@
 import assert from "node:assert/strict";
 import postgres from "postgres";
-import { TestPostgres } from "../../../tests/support/postgres/start.ts";
-import { reportSkip } from "../../../tests/support/nodes.ts";
+import { TestPostgres, testWithPostgres } from "../../../tests/support/postgres/start.ts";
 import { until } from "../../../tests/support/until.ts";
 import { readAll, SourceRun, testContext } from "../fixtures_test.ts";
 import { openSource } from "../open_step.ts";
 import { POSTGRES_SOURCE } from "./postgres.ts";
 
-const TEST = "the postgres source";
-const isSupported = Deno.build.target === "x86_64-unknown-linux-gnu";
-
-if (!isSupported) reportSkip(TEST, "the npm registry has PostgreSQL servers for Linux on x86-64");
-else Deno.test(TEST, (test) => runSteps(test));
+testWithPostgres("the postgres source", runSteps);
 
 async function runSteps(test: Deno.TestContext): Promise<void> {
   await using server = await TestPostgres.start("server");
