@@ -282,7 +282,7 @@ Actions:
   replay   deliver dead letters again, and wait for the result; Ctrl-C leaves the rest as it is
   discard  delete dead letters
 
-PIPELINE can be left out with --from, whose file names it. Without an ID, all dead letters of the stage or pipeline are selected. An ID is printed by list, as SOURCE/PARTITION/SEQUENCE. replay exits with 1 if records failed again.`,
+PIPELINE can be left out with --from, whose file names it. Without an ID, all dead letters of the stage or pipeline are selected. An ID is printed by list, as SOURCE/PARTITION/SEQUENCE with a suffix where records share that; one that names several records is refused. replay exits with 1 if records failed again.`,
     arguments: [
       { name: "ACTION", isRequired: true, choices: DEAD_LETTER_ACTIONS },
       { name: "PIPELINE", isRequired: false },

@@ -1,6 +1,6 @@
 /**
  * operations: what takes several calls of the gRPC interface, for commands and the HTTP API: applying
- * manifests, resetting offsets.
+ * manifests, resetting offsets, finding dead letters.
  *
  * In:  a `GrpcCaller`: a client of a cluster, or a node that calls itself.
  * Out: results as data; ConveyorError for what the operation itself refuses, the caller's own errors
@@ -8,6 +8,7 @@
  * Never: prints, reads files, or retries.
  */
 export { type AppliedPipeline, type ApplyOptions, applyPipeline } from "./apply_pipeline.ts";
+export * from "./dead_letter_ids.ts";
 export { formatCondition } from "./format_condition.ts";
 export { mapConcurrently } from "./map_concurrently.ts";
 export { diffPipelines } from "./pipeline_diff.ts";

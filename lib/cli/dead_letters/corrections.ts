@@ -4,7 +4,7 @@ import type { Record as WireRecord } from "../../../proto/gen/conveyor_etl/commo
 import { CommandError } from "../errors.ts";
 import { formatCount } from "../format.ts";
 import { parseJson } from "../records/payload.ts";
-import { isRecordId, parseRecordId } from "../records/record_id.ts";
+import { ID_FORMAT, parseDeadLetterId } from "../../operations/mod.ts";
 
 /** A line of `dead export`, with a corrected payload. */
 export type Correction = {
@@ -18,7 +18,7 @@ export type Correction = {
 const MAX_ERRORS = 20;
 
 const LINE = z.object({
-  id: z.string().refine(isRecordId, "must be SOURCE/PARTITION/SEQUENCE"),
+  id: z.string(),
   pipeline_id: z.string().optional(),
   stage_id: z.string().optional(),
   checksum: z.uint32().optional(),
@@ -56,16 +56,16 @@ export function parseCorrections(path: string, content: string): Correction[] {
 
 function parseLine(text: string): Correction {
   const line = LINE.parse(parseJson(text));
-  const id = parseRecordId(line.id);
+  const named = parseDeadLetterId(line.id);
+  if (named === undefined) throw new CommandError(`id: must be ${ID_FORMAT}`);
+  const checksum = line.checksum ?? named.checksum;
+  const key = toBytes(line.idempotency_key, line.idempotency_key_base64);
   return {
     pipelineId: line.pipeline_id ?? "",
     stageId: line.stage_id ?? "",
-    ...(line.checksum !== undefined && { checksum: line.checksum }),
+    ...(checksum !== undefined && { checksum }),
     record: {
-      id: {
-        ...id,
-        idempotency_key: toBytes(line.idempotency_key, line.idempotency_key_base64),
-      },
+      id: { ...named.id, ...(key.length > 0 && { idempotency_key: key }) },
       key: toBytes(line.key, line.key_base64),
       record_type: line.record_type ?? "",
       metadata: line.metadata ?? {},

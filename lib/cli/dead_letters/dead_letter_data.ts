@@ -2,16 +2,16 @@ import type { DeadRecord__Output } from "../../../proto/gen/conveyor_etl/router/
 import type { OutputFormat } from "../flags.ts";
 import { formatTime } from "../format.ts";
 import { bytesData, payloadData } from "../records/payload.ts";
-import { formatRecordId } from "../records/record_id.ts";
+import { formatRecordId } from "../../operations/mod.ts";
 
 /** A dead letter as data. `dead replay --from` reads it. */
 export function deadLetterData(
   { record, pipeline_id, stage_id, node_id, error, attempts, failed_at }: DeadRecord__Output,
   output: OutputFormat,
+  id: string = formatRecordId(record?.id),
 ): Record<string, unknown> {
   const data = {
-    id: formatRecordId(record?.id),
-    ...{ pipeline_id, stage_id, node_id: Number(node_id), error, attempts },
+    ...{ id, pipeline_id, stage_id, node_id: Number(node_id), error, attempts },
     failed_at: formatTime(failed_at),
   };
   if (record === null) return data;

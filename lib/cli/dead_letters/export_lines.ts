@@ -2,7 +2,7 @@ import { crc32 } from "node:zlib";
 import type { DeadRecord__Output } from "../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
 import type { ClusterClient } from "../client.ts";
 import { CommandError } from "../errors.ts";
-import { formatRecordId } from "../records/record_id.ts";
+import { formatRecordId } from "../../operations/mod.ts";
 import { deadLetterData } from "./dead_letter_data.ts";
 import { readDeadLetters } from "./read_dead_letters.ts";
 import type { Selection } from "./selection.ts";
@@ -38,6 +38,5 @@ async function findUniqueIds(client: ClusterClient, selection: Selection): Promi
 }
 
 function idOf({ stage_id, record }: DeadRecord__Output): string {
-  const key = record?.id?.idempotency_key.toString("hex");
-  return JSON.stringify([stage_id, formatRecordId(record?.id), key]);
+  return JSON.stringify([stage_id, formatRecordId(record?.id)]);
 }

@@ -3,7 +3,7 @@ import { loadProtos } from "../../grpc/rpc/protos.ts";
 import type { ClusterClient } from "../client.ts";
 import { CommandError } from "../errors.ts";
 import { findPipeline, pipelineNotFound } from "../pipelines/pipelines.ts";
-import { formatRecordId } from "../records/record_id.ts";
+import { formatRecordId, isNamedBy } from "../../operations/mod.ts";
 import type { Selection } from "./selection.ts";
 
 /** Reads dead letters page by page. Throws CommandError at the end if some can be missing. */
@@ -12,13 +12,18 @@ export async function* readDeadLetters(
   selection: Selection,
 ): AsyncGenerator<DeadRecord__Output> {
   const { ListDeadRecords } = loadProtos().admin;
+  const { ids } = selection;
+  const request = { ...selection, ids: ids.map(({ id }) => id) };
   const unreachable = new Set<string>();
   let after = "";
   let count = 0;
   do {
-    const page = await client.call(ListDeadRecords, { ...selection, after });
-    yield* page.records;
-    count += page.records.length;
+    const page = await client.call(ListDeadRecords, { ...request, after });
+    const letters = page.records.filter((letter) =>
+      ids.length === 0 || ids.some((id) => isNamedBy(id, letter))
+    );
+    yield* letters;
+    count += letters.length;
     for (const id of page.unreachable_nodes) unreachable.add(id);
     after = page.next;
   } while (after !== "");
@@ -52,6 +57,6 @@ export async function checkFound(
     );
   }
   if (ids.length === 0) return;
-  const names = ids.map((id) => formatRecordId(id)).join(", ");
+  const names = ids.map(({ id, checksum }) => formatRecordId(id, checksum)).join(", ");
   throw new CommandError(`no dead letter of pipeline ${pipeline_id}: ${names}`);
 }

@@ -1,20 +1,26 @@
-import type { RecordId } from "../../../proto/gen/conveyor_etl/common/RecordId.ts";
+import {
+  type DeadLetterId,
+  type DeadLetterSelection,
+  ID_FORMAT,
+  parseDeadLetterId,
+} from "../../operations/mod.ts";
 import type { Invocation } from "../command.ts";
-import { isRecordId, parseRecordId } from "../records/record_id.ts";
+import { UsageError } from "../errors.ts";
 
 /** Selects dead letters as the requests do: no ids select all, and no stage all stages. */
-export type Selection = {
-  readonly pipeline_id: string;
-  readonly stage_id: string;
-  readonly ids: RecordId[];
-  readonly reason: string;
-};
+export type Selection = DeadLetterSelection;
 
 /** The arguments are `ACTION PIPELINE [STAGE] [ID...]`. */
 export function selectionOf({ args, reason = "" }: Pick<Invocation, "args" | "reason">): Selection {
   const [, pipeline_id = "", ...rest] = args;
   const [first] = rest;
-  const hasStage = first !== undefined && !isRecordId(first);
+  const hasStage = first !== undefined && parseDeadLetterId(first) === undefined;
   const ids = hasStage ? rest.slice(1) : rest;
-  return { pipeline_id, stage_id: hasStage ? first : "", ids: ids.map(parseRecordId), reason };
+  return { pipeline_id, stage_id: hasStage ? first : "", ids: ids.map(parseId), reason };
+}
+
+function parseId(text: string): DeadLetterId {
+  const id = parseDeadLetterId(text);
+  if (id !== undefined) return id;
+  throw new UsageError(`ID: must be ${ID_FORMAT}, got ${JSON.stringify(text)}`);
 }

@@ -4,7 +4,7 @@ import { escapeControlCharacters, formatTime } from "../format.ts";
 import type { Io } from "../io.ts";
 import { printItem } from "../output.ts";
 import { formatBytes, payloadData } from "../records/payload.ts";
-import { formatRecordId } from "../records/record_id.ts";
+import { formatRecordId } from "../../operations/mod.ts";
 import { deadLetterData } from "./dead_letter_data.ts";
 
 /** Prints a dead letter with its whole payload. */

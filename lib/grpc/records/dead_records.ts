@@ -73,7 +73,7 @@ export function addDeadRecords(
     const filter = checkSelection(errors, request);
     const corrected = checkCorrections(errors, request.records, request.replaced_checksums);
     errors.throwIfAny();
-    const selected = [...corrected, ...request.ids.map((id) => ({ id: toEncodedId(id) }))];
+    const selected = [...corrected, ...selectedIds(request) ?? []];
     // Without any id, all dead letters are replayed.
     const records = selected.length > 0 ? selected : undefined;
     const options = changeOptions(request, call);
@@ -101,11 +101,15 @@ export function addDeadRecords(
 }
 
 /** Without any id, all dead letters are selected. */
-function selectedIds(
-  { ids }: { readonly ids: readonly RecordId__Output[] },
-): SelectedRecord[] | undefined {
-  return ids.length === 0 ? undefined : ids.map((id) => ({ id: toEncodedId(id) }));
+function selectedIds({ ids, id_checksums = [] }: RequestIds): SelectedRecord[] | undefined {
+  if (ids.length === 0) return undefined;
+  return ids.map((id, i) => ({ id: toEncodedId(id), checksum: id_checksums[i] }));
 }
+
+type RequestIds = {
+  readonly ids: readonly RecordId__Output[];
+  readonly id_checksums?: readonly number[];
+};
 
 function changeOptions(
   { after, limit }: { readonly after: string; readonly limit: number },
@@ -120,17 +124,27 @@ function reasonIn({ reason }: { readonly reason: string }): Pick<DeadLetterFilte
 
 function checkSelection(
   errors: RequestErrors,
-  { pipeline_id: pipelineId, stage_id: stageId, ids, reason }: {
+  { pipeline_id: pipelineId, stage_id: stageId, ids, id_checksums = [], reason }: RequestIds & {
     readonly pipeline_id: string;
     readonly stage_id: string;
-    readonly ids: readonly RecordId__Output[];
     readonly reason: string;
   },
 ): DeadLetterFilter {
   checkId(errors, "pipeline_id", pipelineId);
   checkName(errors, "stage_id", stageId);
   checkCount(errors, "ids", ids.length, DELIVERY_LIMITS.replayIds);
+  checkChecksums(errors, "id_checksums", id_checksums, ids.length);
   return { pipelineId, stageId, ...reasonIn({ reason }) };
+}
+
+function checkChecksums(
+  errors: RequestErrors,
+  path: string,
+  { length }: readonly number[],
+  expected: number,
+): void {
+  if (length === 0 || length === expected) return;
+  errors.add(path, `has ${length} entries, must have ${expected} or none`);
 }
 
 /** Records that replace the dead letters with the same ids. */
@@ -140,12 +154,7 @@ function checkCorrections(
   checksums: readonly number[],
 ): SelectedRecord[] {
   if (!checkCount(errors, "records", records.length, DELIVERY_LIMITS.replayIds)) return [];
-  if (checksums.length > 0 && checksums.length !== records.length) {
-    errors.add(
-      "replaced_checksums",
-      `has ${checksums.length} entries, must have ${records.length} or none`,
-    );
-  }
+  checkChecksums(errors, "replaced_checksums", checksums, records.length);
   const corrected = new Map<string, SelectedRecord>();
   for (const [i, record] of records.entries()) {
     const path = `records[${i}]`;

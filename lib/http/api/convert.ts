@@ -1,11 +1,8 @@
 /** Converts parts of gRPC messages to JSON. */
 import { Buffer, isUtf8 } from "node:buffer";
 import type { Record__Output } from "../../../proto/gen/conveyor_etl/common/Record.ts";
-import type { RecordId } from "../../../proto/gen/conveyor_etl/common/RecordId.ts";
-import type { RecordId__Output } from "../../../proto/gen/conveyor_etl/common/RecordId.ts";
 import type { HeldPartition__Output } from "../../../proto/gen/conveyor_etl/router/HeldPartition.ts";
 import type { Timestamp__Output } from "../../../proto/gen/google/protobuf/Timestamp.ts";
-import { invalidArgument } from "../../base/mod.ts";
 import type { ApiBytes, ApiRecord, HeldPartition } from "./contract.ts";
 
 export function toTime(time: Timestamp__Output): string;
@@ -66,29 +63,4 @@ export function toRecord(record: Record__Output | null, payloadLimit?: number): 
     metadata: record?.metadata ?? {},
     event_time: toTime(record?.event_time),
   };
-}
-
-/**
- * `SOURCE/PARTITION/SEQUENCE`, as in `dead list`. Records without a number have their idempotency key
- * behind it, after `#`.
- */
-export function formatRecordId(id: RecordId__Output | null | undefined): string {
-  if (!id) return "";
-  const key = Buffer.from(id.idempotency_key);
-  const suffix = id.sequence_number === "0" && key.length > 0
-    ? `#${key.toString("base64url")}`
-    : "";
-  return `${id.source_id}/${id.partition}/${id.sequence_number}${suffix}`;
-}
-
-/** Throws `invalid_argument`. */
-export function parseRecordId(text: string): RecordId {
-  const pattern = /^(.+)\/(\d{1,10})\/(\d{1,20})(?:#([\w-]+))?$/s;
-  const [, source_id, partition, sequence_number, key = ""] = pattern.exec(text) ?? [];
-  if (source_id === undefined || sequence_number === undefined) {
-    const message = `must be SOURCE/PARTITION/SEQUENCE, got ${JSON.stringify(text)}`;
-    throw invalidArgument([{ path: "id", message }]);
-  }
-  const idempotency_key = Buffer.from(key, "base64url");
-  return { source_id, partition: Number(partition), sequence_number, idempotency_key };
 }

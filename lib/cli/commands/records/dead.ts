@@ -20,7 +20,7 @@ import { formatCount, formatTime } from "../../format.ts";
 import type { Io } from "../../io.ts";
 import { formatTable, printResult } from "../../output.ts";
 import { formatBytes } from "../../records/payload.ts";
-import { formatRecordId } from "../../records/record_id.ts";
+import { findDeadLetters, formatDeadLetterIds } from "../../../operations/mod.ts";
 
 /** `dead export` has all of them. */
 const MAX_LISTED = 1_000;
@@ -80,18 +80,25 @@ async function list(
     failure = error;
   }
   await checkFound(client, selection, records.length);
-  const data = records.map((record) => deadLetterData(record, invocation.output));
-  printResult(io, invocation, { records: data }, () => formatList(records));
+  const ids = formatDeadLetterIds(records);
+  const data = records.map((record, i) => deadLetterData(record, invocation.output, ids[i]));
+  printResult(io, invocation, { records: data }, () => formatList(records, ids));
   if (hasMore) io.err(`Only the first ${MAX_LISTED} are listed; "dead export" prints all.\n`);
   if (failure !== undefined) throw new CommandError(`the list is incomplete: ${failure.message}`);
   return EXIT.ok;
 }
 
-function formatList(records: readonly DeadRecord__Output[]): string {
+function formatList(records: readonly DeadRecord__Output[], ids: readonly string[]): string {
+  const places = records.map(({ record }) => {
+    const { file, line } = record?.metadata ?? {};
+    return file === undefined || line === undefined ? "" : `${file}:${line}`;
+  });
+  const ifPlaces = (cell = "") => places.some(Boolean) ? [cell] : [];
   return formatTable(
-    ["RECORD", "STAGE", "ATTEMPTS", "FAILED AT", "REASON", "PAYLOAD"],
-    records.map(({ record, stage_id, attempts, failed_at, error }) => [
-      formatRecordId(record?.id),
+    ["RECORD", ...ifPlaces("READ FROM"), "STAGE", "ATTEMPTS", "FAILED AT", "REASON", "PAYLOAD"],
+    records.map(({ record, stage_id, attempts, failed_at, error }, i) => [
+      ids[i] ?? "",
+      ...ifPlaces(places[i]),
       stage_id,
       String(attempts),
       formatTime(failed_at),
@@ -109,12 +116,13 @@ async function show(
   io: Io,
 ): Promise<number> {
   if (selection.ids.length === 0) throw new UsageError("ID: is missing; dead list prints the IDs");
-  let count = 0;
-  for await (const record of readDeadLetters(client, selection)) {
-    if (count++ > 0 && invocation.output === "table") io.out("\n");
-    showDeadLetter(record, invocation, io);
+  const { letters, unreachableNodes } = await findDeadLetters(client, selection);
+  for (const [i, letter] of letters.entries()) {
+    if (i > 0 && invocation.output === "table") io.out("\n");
+    showDeadLetter(letter, invocation, io);
   }
-  await checkFound(client, selection, count);
+  checkComplete(selection, letters.length, unreachableNodes);
+  await checkFound(client, selection, letters.length);
   return EXIT.ok;
 }
 
@@ -144,7 +152,7 @@ async function replay(
   const selection = { ...given, pipeline_id: given.pipeline_id || pipelineOf(corrections) };
   const { pipeline_id, ids } = selection;
   const requests = corrections === undefined
-    ? [selection]
+    ? [await requestFor(client, selection)]
     : batchCorrections(selection, corrections);
   const expected = corrections?.length ?? (ids.length > 0 ? ids.length : undefined);
   const result = await new Replay(client, pipeline_id, io).run(requests, expected);
@@ -162,6 +170,12 @@ async function replay(
     throw new CommandError(`${formatCount(expected - replayed, "record")} not found`);
   }
   return failed > 0 ? EXIT.failure : EXIT.ok;
+}
+
+/** Throws if an id names several records. */
+async function requestFor(client: ClusterClient, selection: Selection) {
+  const { exact } = await findDeadLetters(client, selection);
+  return { ...selection, ...exact };
 }
 
 function pipelineOf(corrections: readonly Correction[] = []): string {
@@ -186,12 +200,13 @@ async function discard(
   io: Io,
 ): Promise<number> {
   const { DiscardDeadRecords } = loadProtos().admin;
+  const request = await requestFor(client, selection);
   const limit = CLI_LIMITS.replayedRecords;
   const unreachable = new Set<string>();
   let count = 0;
   let after = "";
   do {
-    const part = await client.call(DiscardDeadRecords, { ...selection, limit, after });
+    const part = await client.call(DiscardDeadRecords, { ...request, limit, after });
     count += Number(part.discarded);
     for (const id of part.unreachable_nodes) unreachable.add(id);
     after = part.next;

@@ -111,7 +111,7 @@ Deno.test("dead works without nodes that do not respond, and names them", () =>
       const { code, out, err } = await runOnServer("dead", action, "clean");
       assert.deepEqual([code, out, err], [1, `3 records ${action}ed\n`, missing]);
     }
-    assert.equal((await runOnServer("dead", "show", "clean", "shops/eu/0/2")).code, 0);
+    assert.equal((await runOnServer("dead", "show", "clean", "shops/eu/4/2")).code, 0);
   }));
 
 Deno.test("a replay ends if a stage stays blocked, and names it", () =>

@@ -6,7 +6,7 @@ import { EXIT } from "../../errors.ts";
 import { formatCount, formatTime } from "../../format.ts";
 import type { Io } from "../../io.ts";
 import { printItem } from "../../output.ts";
-import { formatRecordId } from "../../records/record_id.ts";
+import { formatRecordId } from "../../../operations/mod.ts";
 import { formatRecordStep, type RecordStep, recordStepData } from "../../records/record_step.ts";
 
 const RESULTS = {

@@ -1,11 +1,19 @@
 import { Buffer } from "node:buffer";
+import type { RecordId } from "../../../../proto/gen/conveyor_etl/common/RecordId.ts";
 import type { DeadRecord__Output } from "../../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
 import type { DiscardDeadRecordsResponse__Output } from "../../../../proto/gen/conveyor_etl/router/DiscardDeadRecordsResponse.ts";
 import type { ReplayDeadRecordsResponse__Output } from "../../../../proto/gen/conveyor_etl/router/ReplayDeadRecordsResponse.ts";
-import { API_LIMITS, ConveyorError } from "../../../base/mod.ts";
+import { API_LIMITS, ConveyorError, invalidArgument } from "../../../base/mod.ts";
 import { loadProtos } from "../../../grpc/rpc/protos.ts";
+import {
+  type DeadLetterId,
+  findDeadLetters,
+  formatDeadLetterIds,
+  ID_FORMAT,
+  parseDeadLetterId,
+} from "../../../operations/mod.ts";
 import type { DeadLetter } from "../contract.ts";
-import { formatRecordId, parseRecordId, toRecord, toTime } from "../convert.ts";
+import { toRecord, toTime } from "../convert.ts";
 import type { Handlers } from "../handler.ts";
 
 const { pageSize, deadLettersPerRequest: limit } = API_LIMITS;
@@ -20,8 +28,11 @@ export const DEAD_LETTER_HANDLERS: Handlers<DeadLetterRoute> = {
     const request = { pipeline_id, stage_id, reason, limit, after };
     const { ListDeadRecords } = loadProtos().admin;
     const { records, next, unreachable_nodes } = await grpc.call(ListDeadRecords, request);
+    const ids = formatDeadLetterIds(records);
     return {
-      dead_letters: records.map((record) => toDeadLetter(record, API_LIMITS.listedPayloadBytes)),
+      dead_letters: records.map((it, i) =>
+        toDeadLetter(ids[i]!, it, API_LIMITS.listedPayloadBytes)
+      ),
       next: next || null,
       unreachable_nodes: unreachable_nodes.map(Number),
     };
@@ -39,40 +50,50 @@ export const DEAD_LETTER_HANDLERS: Handlers<DeadLetterRoute> = {
   },
   "GET /api/dead-letters/{pipeline_id}/{id}": async (parameters, { grpc }) => {
     const { pipeline_id, id, stage_id = "" } = parameters;
-    const ids = [parseRecordId(id)];
-    let after = "";
-    do {
-      const request = { pipeline_id, stage_id, ids, after };
-      const page = await grpc.call(loadProtos().admin.ListDeadRecords, request);
-      const [found] = page.records;
-      if (found !== undefined) return toDeadLetter(found);
-      after = page.next;
-    } while (after !== "");
+    const selection = { pipeline_id, stage_id, reason: "", ids: [parseId(id)] };
+    const { letters: [found] } = await findDeadLetters(grpc, selection);
+    if (found !== undefined) return toDeadLetter(id, found);
     const message = `pipeline ${JSON.stringify(pipeline_id)} has no dead letter ${id}`;
     throw new ConveyorError("not_found", message);
   },
   "POST /api/dead-letters/replay": async (selection, { grpc }) => {
     const { pipeline_id, stage_id = "", reason = "", ids = [], corrected = [], after = "" } =
       selection;
+    const filter = { pipeline_id, stage_id, reason };
+    const { exact } = await findDeadLetters(grpc, { ...filter, ids: ids.map(parseId) });
+    const records: Correction[] = [];
+    for (const { id, payload: { encoding, value } } of corrected) {
+      const payload = Buffer.from(value, encoding === "text" ? "utf8" : encoding);
+      const { exact } = await findDeadLetters(grpc, { ...filter, ids: [parseId(id)] });
+      records.push(
+        ...exact.ids.map((id, i) => ({ id, payload, checksum: exact.id_checksums[i]! })),
+      );
+    }
     const response = await grpc.call(loadProtos().admin.ReplayDeadRecords, {
-      ...{ pipeline_id, stage_id, reason, after, limit },
-      ids: ids.map(parseRecordId),
-      records: corrected.map(({ id, payload: { encoding, value } }) => {
-        const payload = Buffer.from(value, encoding === "text" ? "utf8" : encoding);
-        return { id: parseRecordId(id), payload };
-      }),
+      ...{ ...filter, ...exact, after, limit },
+      records: records.map(({ id, payload }) => ({ id, payload })),
+      replaced_checksums: records.map(({ checksum }) => checksum),
     });
     return { replayed: Number(response.replayed), ...toProgress(response) };
   },
   "POST /api/dead-letters/discard": async (selection, { grpc }) => {
     const { pipeline_id, stage_id = "", reason = "", ids = [], after = "" } = selection;
-    const response = await grpc.call(loadProtos().admin.DiscardDeadRecords, {
-      ...{ pipeline_id, stage_id, reason, after, limit },
-      ids: ids.map(parseRecordId),
-    });
+    const filter = { pipeline_id, stage_id, reason };
+    const { exact } = await findDeadLetters(grpc, { ...filter, ids: ids.map(parseId) });
+    const request = { ...filter, ...exact, after, limit };
+    const response = await grpc.call(loadProtos().admin.DiscardDeadRecords, request);
     return { discarded: Number(response.discarded), ...toProgress(response) };
   },
 };
+
+type Correction = { readonly id: RecordId; readonly payload: Buffer; readonly checksum: number };
+
+function parseId(text: string): DeadLetterId {
+  const id = parseDeadLetterId(text);
+  if (id !== undefined) return id;
+  const message = `must be ${ID_FORMAT}, got ${JSON.stringify(text)}`;
+  throw invalidArgument([{ path: "id", message }]);
+}
 
 function toProgress(
   { next, unreachable_nodes }:
@@ -82,11 +103,14 @@ function toProgress(
   return { next: next || null, unreachable_nodes: unreachable_nodes.map(Number) };
 }
 
-function toDeadLetter(deadRecord: DeadRecord__Output, payloadLimit?: number): DeadLetter {
+function toDeadLetter(
+  id: string,
+  deadRecord: DeadRecord__Output,
+  payloadLimit?: number,
+): DeadLetter {
   const { record, pipeline_id, stage_id, node_id, error, attempts, failed_at } = deadRecord;
   return {
-    id: formatRecordId(record?.id),
-    ...{ pipeline_id, stage_id, error, attempts },
+    ...{ id, pipeline_id, stage_id, error, attempts },
     node_id: Number(node_id),
     failed_at: toTime(failed_at) ?? new Date(0).toISOString(),
     record: toRecord(record, payloadLimit),

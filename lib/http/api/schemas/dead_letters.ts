@@ -2,7 +2,7 @@ import { z } from "zod";
 import { count, givenBytes, next, page, record, time, unreachable } from "./common.ts";
 
 export const deadLetter = z.object({
-  id: z.string().describe("As in `dead list`: SOURCE/PARTITION/SEQUENCE"),
+  id: z.string().describe("As in `dead list`: SOURCE/PARTITION/SEQUENCE[#KEY][~CHECKSUM]"),
   pipeline_id: z.string(),
   stage_id: z.string(),
   node_id: count,

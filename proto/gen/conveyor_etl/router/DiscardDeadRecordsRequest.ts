@@ -18,6 +18,7 @@ export interface DiscardDeadRecordsRequest {
   "limit"?: number;
   "after"?: string;
   "reason"?: string;
+  "id_checksums"?: (number)[];
 }
 
 /**
@@ -33,4 +34,5 @@ export interface DiscardDeadRecordsRequest__Output {
   "limit": number;
   "after": string;
   "reason": string;
+  "id_checksums": (number)[];
 }

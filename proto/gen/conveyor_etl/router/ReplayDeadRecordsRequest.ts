@@ -37,6 +37,10 @@ export interface ReplayDeadRecordsRequest {
    * letters with different payloads share an id.
    */
   "replaced_checksums"?: (number)[];
+  /**
+   * Empty, or for each of `ids` the CRC-32 of the payload that the dead letter must have.
+   */
+  "id_checksums"?: (number)[];
 }
 
 /**
@@ -67,4 +71,8 @@ export interface ReplayDeadRecordsRequest__Output {
    * letters with different payloads share an id.
    */
   "replaced_checksums": (number)[];
+  /**
+   * Empty, or for each of `ids` the CRC-32 of the payload that the dead letter must have.
+   */
+  "id_checksums": (number)[];
 }

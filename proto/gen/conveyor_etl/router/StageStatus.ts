@@ -45,6 +45,14 @@ export interface StageStatus {
    * Healthy services that the stage selects.
    */
   "healthy_instances"?: number;
+  /**
+   * Why the results of a built-in step may not be what is expected.
+   */
+  "warnings"?: (string)[];
+  /**
+   * Records that a built-in source could not read any more; `warnings` has the reason.
+   */
+  "records_skipped"?: number | string | Long;
 }
 
 export interface StageStatus__Output {
@@ -86,4 +94,12 @@ export interface StageStatus__Output {
    * Healthy services that the stage selects.
    */
   "healthy_instances": number;
+  /**
+   * Why the results of a built-in step may not be what is expected.
+   */
+  "warnings": (string)[];
+  /**
+   * Records that a built-in source could not read any more; `warnings` has the reason.
+   */
+  "records_skipped": string;
 }
