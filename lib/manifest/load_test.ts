@@ -351,7 +351,7 @@ const INVALID_MANIFESTS: Readonly<
     "a.yaml:2: invalid YAML: Tabs are not allowed as indentation",
   ]],
   "an undefined alias": ["a: *b", [
-    "a.yaml:1: invalid YAML: Unresolved alias (the anchor must be set before the alias): b",
+    "a.yaml:1: invalid YAML: a value begins with *; put it in quotes",
   ]],
   "not a map": ["- a", [
     'a.yaml:1: must be a map with apiVersion, kind, metadata and spec, got ["a"]',

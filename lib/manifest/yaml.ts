@@ -4,6 +4,7 @@
  */
 import {
   type Document,
+  isAlias,
   isCollection,
   isMap,
   isNode,
@@ -13,6 +14,7 @@ import {
   type Node,
   parseAllDocuments,
   type ParsedNode,
+  visit,
   type YAMLParseError,
 } from "yaml";
 import { MANIFEST_LIMITS } from "../base/mod.ts";
@@ -61,7 +63,7 @@ function readDocuments(file: string, content: string): YamlFile {
   const errors: ManifestError[] = [];
   const lineAt = (offset: number) => Math.max(1, lines.linePos(offset).line);
   for (const document of Array.isArray(parsed) ? parsed : []) {
-    const check = checkDocument(file, document, lineAt);
+    const check = checkDocument(file, content, document, lineAt);
     errors.push(...check.errors);
     if (!check.isReadable || document.contents === null) continue;
     const value = toValue(document);
@@ -73,17 +75,19 @@ function readDocuments(file: string, content: string): YamlFile {
 
 function checkDocument(
   file: string,
+  content: string,
   document: Document.Parsed,
   lineAt: (offset: number) => number,
 ): { readonly errors: readonly ManifestError[]; readonly isReadable: boolean } {
   if (document.errors.length > 0) {
-    const { message, offset } = describeSyntaxError(document.errors);
+    const { message, offset } = describeSyntaxError(content, document.errors);
     return { errors: [{ file, line: lineAt(offset), path: "", message }], isReadable: false };
   }
-  const tag = document.warnings.find(({ code }) => code === "TAG_RESOLVE_FAILED");
-  if (tag !== undefined) {
-    const message = "invalid YAML: a value begins with !; put it in quotes";
-    return { errors: [{ file, line: lineAt(tag.pos[0]), path: "", message }], isReadable: false };
+  const indicator = findIndicator(document);
+  if (indicator !== undefined) {
+    const message = `invalid YAML: ${beginsWith(indicator.character)}`;
+    const line = lineAt(indicator.offset);
+    return { errors: [{ file, line, path: "", message }], isReadable: false };
   }
   const errors: ManifestError[] = [];
   checkStructure(document.contents, [], (node, path, message) => {
@@ -91,6 +95,35 @@ function checkDocument(
   });
   return { errors, isReadable: errors.every(({ message }) => message === DUPLICATE_KEY) };
 }
+
+type Indicator = { readonly character: string; readonly offset: number };
+
+/** The first value that YAML takes for a tag or an alias, although it is meant as a string. */
+function findIndicator(document: Document.Parsed): Indicator | undefined {
+  const tag = document.warnings.find(({ code }) => code === "TAG_RESOLVE_FAILED");
+  if (tag !== undefined) return { character: "!", offset: tag.pos[0] };
+  const anchors = new Set<string>();
+  let found: Indicator | undefined;
+  visit(document, {
+    Node(_, node) {
+      if (node.anchor !== undefined) anchors.add(node.anchor);
+      const isUnknownAlias = isAlias(node) && !anchors.has(node.source);
+      if (!isUnknownAlias && node.tag !== "!") return undefined;
+      found = { character: isUnknownAlias ? "*" : "!", offset: node.range?.[0] ?? 0 };
+      return visit.BREAK;
+    },
+  });
+  return found;
+}
+
+function beginsWith(character: string): string {
+  return `a value begins with ${character}; put it in quotes`;
+}
+
+const QUOTED = /"(?:[^"\\]|\\.)*"|'[^']*'/g;
+/** A value without quotes whose first character has a meaning in YAML. */
+const INDICATOR_VALUE =
+  /(?:: +|^ *- +|[[,] *)([*%@`!]|[|>](?![-+\d]* *(?:#.*)?$)|,(?= *(?:[,}]|$)))/;
 
 /** Start of V8's message, which the parser reports as a syntax error. */
 const STACK_OVERFLOW = "Maximum call stack";
@@ -103,6 +136,7 @@ const UNQUOTED = 'a value contains ": " or " ? "; put it in quotes';
  * in terms of YAML's grammar.
  */
 function describeSyntaxError(
+  content: string,
   errors: readonly YAMLParseError[],
 ): { readonly message: string; readonly offset: number } {
   if (errors.some(({ message }) => message.startsWith(STACK_OVERFLOW))) {
@@ -114,6 +148,9 @@ function describeSyntaxError(
     message: `invalid YAML: ${problem}`,
     offset: at,
   });
+  const [line = ""] = content.slice(content.lastIndexOf("\n", offset - 1) + 1).split(/\r?\n/, 1);
+  const [, character] = INDICATOR_VALUE.exec(line.replaceAll(QUOTED, '""')) ?? [];
+  if (character !== undefined) return invalid(beginsWith(character));
   switch (first?.code) {
     case "BLOCK_IN_FLOW":
       return invalid(UNQUOTED);
