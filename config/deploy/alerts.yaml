@@ -207,6 +207,15 @@ groups:
             It is paused, or its service cannot be reached. `describe pipeline {{ $labels.pipeline }}` shows
             the reason. Records wait on disk.
 
+      - alert: ConveyorRecordsSkipped
+        expr: conveyor_stage_skipped_records > 0
+        labels: { severity: warning }
+        annotations:
+          summary: Source {{ $labels.stage }} of pipeline {{ $labels.pipeline }} has skipped records.
+          description: >-
+            They were gone before they were read. `describe pipeline {{ $labels.pipeline }}` shows the
+            reason.
+
       - alert: ConveyorLedgerMismatch
         expr: >-
           conveyor_ledger_records{state="accepted"}

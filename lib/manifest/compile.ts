@@ -31,6 +31,8 @@ export type CompiledPipeline = {
   /** Whether the manifest says `enabled`. Otherwise an existing pipeline keeps its switch. */
   readonly setsEnabled: boolean;
   readonly location: Location;
+  /** Likely mistakes that do not make it invalid. */
+  readonly warnings: readonly ManifestError[];
 };
 
 type CompileResult = {
@@ -67,7 +69,8 @@ export function compilePipelines(
     errors.push(...compiler.errors);
     if (spec === undefined) continue;
     const setsEnabled = manifest.spec.enabled !== undefined;
-    pipelines.push({ spec, setsEnabled, location: document.locationOf([]) });
+    const { warnings } = compiler;
+    pipelines.push({ spec, setsEnabled, location: document.locationOf([]), warnings });
   }
   return { pipelines, errors };
 }
@@ -96,6 +99,7 @@ type Processor = Pick<Stage, "selector" | "config" | "endpoint" | "builtin"> & {
 
 class PipelineCompiler {
   readonly errors: ManifestError[] = [];
+  readonly warnings: ManifestError[] = [];
   #hasInvalidReference = false;
   readonly #stages: Stage[] = [];
   readonly #origins: StageOrigin[] = [];
@@ -138,7 +142,10 @@ class PipelineCompiler {
     };
     if (this.errors.length > 0 || this.#hasInvalidReference) return undefined;
     this.errors.push(...this.#locate(validatePipeline(pipeline)));
-    if (this.errors.length === 0) this.errors.push(...this.#locate(this.steps.validate(pipeline)));
+    if (this.errors.length > 0) return undefined;
+    const found = Object.groupBy(this.steps.check(pipeline), ({ severity }) => severity);
+    this.errors.push(...this.#locate(found.error ?? []));
+    this.warnings.push(...this.#locate(found.warning ?? []));
     return this.errors.length === 0 ? pipeline : undefined;
   }
 

@@ -1,6 +1,6 @@
 export type Location = {
   readonly file: string;
-  /** Starts at 1. */
+  /** Starts at 1; 0 for the whole file. */
   readonly line: number;
 };
 
@@ -13,7 +13,7 @@ export type ManifestError = Location & {
 };
 
 export function formatLocation({ file, line }: Location): string {
-  return `${file}:${line}`;
+  return line === 0 ? file : `${file}:${line}`;
 }
 
 /** For example `orders.yaml:12: spec.sink: is missing`. */

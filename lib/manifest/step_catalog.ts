@@ -12,6 +12,8 @@ export interface StepCatalog {
   ): ReadonlyMap<string, string> | undefined;
   /** The source id of a built-in source. */
   sourceIdOf(pipelineId: string, stageId: string): string;
-  /** Errors of the built-in steps, with paths as those of `validatePipeline`. */
-  validate(pipeline: PipelineSpec): readonly FieldError[];
+  /** Errors and warnings of the built-in steps, with paths as those of `validatePipeline`. */
+  check(
+    pipeline: PipelineSpec,
+  ): readonly (FieldError & { readonly severity: "error" | "warning" })[];
 }

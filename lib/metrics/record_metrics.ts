@@ -140,6 +140,18 @@ function addStages(families: MetricFamilies, getPipelines: () => readonly Pipeli
     read: perStage(({ blockedBy }) => blockedBy === undefined ? 0 : 1),
   });
   families.gauge({
+    name: "conveyor_stage_warnings",
+    help: "Warnings that the built-in step of a stage reports while it runs.",
+    labels: STAGE_LABELS,
+    read: perStage(({ warnings }) => warnings.length),
+  });
+  families.gauge({
+    name: "conveyor_stage_skipped_records",
+    help: "Records that a built-in source could not read any more.",
+    labels: STAGE_LABELS,
+    read: perStage(({ skipped }) => skipped),
+  });
+  families.gauge({
     name: "conveyor_stage_last_error_timestamp_seconds",
     help: "When a call or a record last failed in a stage; 0 if none has since the start.",
     labels: STAGE_LABELS,

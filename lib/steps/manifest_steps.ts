@@ -2,7 +2,7 @@ import type { StageType } from "../pipeline/mod.ts";
 import { withShorthand } from "./options/parse_options.ts";
 import { toStageConfig } from "./options/stage_config.ts";
 import { findStep } from "./steps.ts";
-import { sourceIdOf, validateSteps } from "./validate_steps.ts";
+import { checkSteps, sourceIdOf } from "./validate_steps.ts";
 
 /** The steps as manifests see them. */
 export const MANIFEST_STEPS = {
@@ -20,5 +20,5 @@ export const MANIFEST_STEPS = {
     return isMap ? toStageConfig(given as Readonly<Record<string, unknown>>) : undefined;
   },
   sourceIdOf,
-  validate: validateSteps,
+  check: checkSteps,
 };

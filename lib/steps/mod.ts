@@ -24,7 +24,8 @@ export {
   checkSteps,
   localSteps,
   sourceIdOf,
+  stageWarnings,
   validateNode,
   validateSteps,
 } from "./validate_steps.ts";
-export { parseErrorOf } from "./files/parse_error.ts";
+export { sourceErrorMetadata, sourceErrorOf } from "./source_error.ts";

@@ -25,6 +25,18 @@ export function checkSteps({ id, stages, deadLetter }: PipelineSpec): Finding[] 
   return [...ofStages, ...ofSink.map((finding) => below("config.dead_letter", finding))];
 }
 
+/** Expressions are compiled for a check, and every status needs its result. */
+const FINDINGS = new WeakMap<PipelineSpec, readonly Finding[]>();
+
+/** What `checkSteps` finds in a stage of a stored pipeline, which runs nevertheless. */
+export function stageWarnings(spec: PipelineSpec, stage: Stage): string[] {
+  const findings = FINDINGS.get(spec) ?? checkSteps(spec);
+  FINDINGS.set(spec, findings);
+  const prefix = `config.stages[${spec.stages.indexOf(stage)}].config.`;
+  return findings.filter(({ path }) => path.startsWith(prefix))
+    .map(({ path, message }) => `${path.slice(prefix.length)}: ${message}`);
+}
+
 function asError(error: FieldError): Finding {
   return { ...error, severity: "error" };
 }

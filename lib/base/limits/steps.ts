@@ -8,6 +8,10 @@ export const STEP_LIMITS = {
   secretBytes: 64 * KIB,
   /** Time that a transform works before other work runs. */
   sliceMs: 10,
+  /** Bytes of a record that a source reads. It leaves room for the fields that the node adds. */
+  sourceRecordBytes: 8 * MIB - 4 * KIB,
+  /** Bytes that the dead letter of a larger record keeps. */
+  excerptBytes: 4 * KIB,
   /** Records that a source pushes at once. */
   pushRecords: 1_000,
   /** Bytes that a source pushes at once, unless a single record is larger. */

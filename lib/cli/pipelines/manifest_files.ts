@@ -1,15 +1,18 @@
 import { join } from "@std/path";
 import { MANIFEST_LIMITS } from "../../base/mod.ts";
-import type { ManifestFile } from "../../manifest/mod.ts";
+import type { ManifestError, ManifestFile } from "../../manifest/mod.ts";
 import { CommandError } from "../errors.ts";
 
 const MANIFEST_NAME = /\.ya?ml$/;
 
 /**
- * Reads files, and the .yaml and .yml files in directories, recursively and sorted by name. Throws
- * CommandError if a file cannot be read or a limit is exceeded.
+ * Reads files, and the .yaml and .yml files in directories, recursively and sorted by name. A file
+ * that cannot be read is one of the errors. Throws CommandError if a path does not exist, or if there are
+ * too many files.
  */
-export function readManifestFiles(paths: readonly string[]): ManifestFile[] {
+export function readManifestFiles(
+  paths: readonly string[],
+): { readonly files: readonly ManifestFile[]; readonly errors: readonly ManifestError[] } {
   const filePaths = new Set<string>();
   for (const path of paths) {
     const previousCount = filePaths.size;
@@ -24,7 +27,7 @@ export function readManifestFiles(paths: readonly string[]): ManifestFile[] {
   }
   const files: ManifestFile[] = [];
   const { totalBytes } = MANIFEST_LIMITS;
-  const errors: string[] = [];
+  const errors: ManifestError[] = [];
   let byteCount = 0;
   for (const name of filePaths) {
     try {
@@ -33,14 +36,13 @@ export function readManifestFiles(paths: readonly string[]): ManifestFile[] {
       files.push({ name, content: file.content });
     } catch (error) {
       if (!(error instanceof CommandError)) throw error;
-      errors.push(error.message);
+      errors.push({ file: name, line: 0, path: "", message: error.message.slice(name.length + 2) });
     }
     if (byteCount > totalBytes) {
       throw new CommandError(`${name}: exceeds the limit of ${totalBytes} bytes for all files`);
     }
   }
-  if (errors.length > 0) throw new CommandError(errors.join("\n"));
-  return files;
+  return { files, errors };
 }
 
 function collectFiles(directory: string, filePaths: Set<string>, depth: number): void {
@@ -89,7 +91,8 @@ function readFile(path: string): { content: string; byteCount: number } {
   }
   try {
     // PowerShell writes redirected output as UTF-16.
-    const encoding = buffer[0] === 0xff && buffer[1] === 0xfe ? "utf-16le" : "utf-8";
+    const mark = buffer.subarray(0, 2).toHex();
+    const encoding = mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8";
     const decoder = new TextDecoder(encoding, { fatal: true });
     return { content: decoder.decode(buffer.subarray(0, byteCount)), byteCount };
   } catch {

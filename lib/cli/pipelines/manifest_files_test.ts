@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { MANIFEST_LIMITS } from "../../base/mod.ts";
 import { readManifestFiles } from "./manifest_files.ts";
+import { formatManifestError } from "../../manifest/mod.ts";
 import { withFiles } from "../fixtures_test.ts";
 
 Deno.test("directories are read recursively, sorted by name", () =>
@@ -13,10 +14,12 @@ Deno.test("directories are read recursively, sorted by name", () =>
     "d/e/f.yaml": "f",
   }, (dir) => {
     const names = (...paths: string[]) =>
-      readManifestFiles(paths).map(({ name }) => name.slice(dir.length + 1));
+      readManifestFiles(paths).files.map(({ name }) => name.slice(dir.length + 1));
     assert.deepEqual(names(dir), ["a.yml", "b.yaml", "d/e/f.yaml", "z/c.yaml"]);
     assert.deepEqual(names(`${dir}/z`, `${dir}/b.yaml`, `${dir}/b.yaml`), ["z/c.yaml", "b.yaml"]);
-    assert.deepEqual(readManifestFiles([`${dir}/notes.txt`]).map(({ content }) => content), [""]);
+    assert.deepEqual(readManifestFiles([`${dir}/notes.txt`]).files.map(({ content }) => content), [
+      "",
+    ]);
     return Promise.resolve();
   }));
 
@@ -24,7 +27,7 @@ Deno.test("a file that PowerShell has written is read as UTF-16", () =>
   withFiles({}, async (dir) => {
     const path = `${dir}/a.yaml`;
     await Deno.writeFile(path, Uint8Array.of(0xff, 0xfe, 0x61, 0, 0x3a, 0));
-    assert.deepEqual(readManifestFiles([path]).map(({ content }) => content), ["a:"]);
+    assert.deepEqual(readManifestFiles([path]).files.map(({ content }) => content), ["a:"]);
   }));
 
 Deno.test("unreadable files are reported together", () =>
@@ -35,25 +38,26 @@ Deno.test("unreadable files are reported together", () =>
       message: `${dir}/x: no .yaml or .yml files in this directory`,
     });
     await Deno.writeFile(`${dir}/bad.yaml`, new Uint8Array([0x61, 0xff]));
-    assert.throws(of(`${dir}/bad.yaml`), { message: `${dir}/bad.yaml: is not valid UTF-8` });
     await Deno.writeTextFile(`${dir}/huge.yaml`, "#".repeat(MANIFEST_LIMITS.fileBytes + 1));
     await Deno.writeTextFile(`${dir}/valid.yaml`, "");
-    assert.throws(of(dir), {
-      message: `${dir}/bad.yaml: is not valid UTF-8
-${dir}/huge.yaml: exceeds the limit of 1048576 bytes`,
-    });
+    const { files, errors } = readManifestFiles([dir]);
+    assert.deepEqual(files, [{ name: `${dir}/valid.yaml`, content: "" }]);
+    assert.deepEqual(errors.map(formatManifestError), [
+      `${dir}/bad.yaml: is not valid UTF-8`,
+      `${dir}/huge.yaml: exceeds the limit of 1048576 bytes`,
+    ]);
   }));
 
 Deno.test("a file above the size limit is not read completely", () =>
   withFiles({ "a.yaml": "#".repeat(MANIFEST_LIMITS.fileBytes) }, async (dir) => {
-    assert.equal(readManifestFiles([dir])[0]?.content.length, MANIFEST_LIMITS.fileBytes);
-    const message = /exceeds the limit of 1048576 bytes$/;
+    assert.equal(readManifestFiles([dir]).files[0]?.content.length, MANIFEST_LIMITS.fileBytes);
+    const message = "exceeds the limit of 1048576 bytes";
     await Deno.writeTextFile(`${dir}/a.yaml`, "#", { append: true });
-    assert.throws(() => readManifestFiles([dir]), { message });
+    assert.equal(readManifestFiles([dir]).errors[0]?.message, message);
     // A sparse file of 100 MB, and an endless device.
     await Deno.truncate(`${dir}/a.yaml`, 100_000_000);
-    assert.throws(() => readManifestFiles([dir]), { message });
-    assert.throws(() => readManifestFiles(["/dev/zero"]), { message });
+    assert.equal(readManifestFiles([dir]).errors[0]?.message, message);
+    assert.equal(readManifestFiles(["/dev/zero"]).errors[0]?.message, message);
   }));
 
 Deno.test("the total size of all files is limited", () =>
@@ -62,7 +66,7 @@ Deno.test("the total size of all files is limited", () =>
     for (let i = 0; i < full; i++) {
       await Deno.writeTextFile(`${dir}/${i}.yaml`, "#".repeat(MANIFEST_LIMITS.fileBytes));
     }
-    assert.equal(readManifestFiles([dir]).length, full);
+    assert.equal(readManifestFiles([dir]).files.length, full);
     await Deno.writeTextFile(`${dir}/x.yaml`, "#");
     assert.throws(() => readManifestFiles([dir]), {
       message:
@@ -75,7 +79,7 @@ Deno.test("the number of files is limited", () =>
     for (let i = 0; i < MANIFEST_LIMITS.files; i++) {
       await Deno.create(`${dir}/${i}.yaml`).then((f) => f.close());
     }
-    assert.equal(readManifestFiles([dir]).length, MANIFEST_LIMITS.files);
+    assert.equal(readManifestFiles([dir]).files.length, MANIFEST_LIMITS.files);
     await Deno.writeTextFile(`${dir}/x.yaml`, "");
     assert.throws(() => readManifestFiles([dir]), {
       message: `exceeds the limit of ${MANIFEST_LIMITS.files} manifest files`,

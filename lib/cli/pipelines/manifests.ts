@@ -10,6 +10,7 @@ import type { PipelineSpec } from "../../pipeline/mod.ts";
 import { PROGRAM } from "../command.ts";
 import { CommandError } from "../errors.ts";
 import { escapeControlCharacters, formatCount } from "../format.ts";
+import type { Io } from "../io.ts";
 import { readManifestFiles } from "./manifest_files.ts";
 
 /**
@@ -20,7 +21,9 @@ export function readManifests(
   paths: readonly string[],
   served: readonly PipelineSpec[] = [],
 ): Manifests {
-  const manifests = loadPipelines(readManifestFiles(paths), served);
+  const { files, errors } = readManifestFiles(paths);
+  const loaded = loadPipelines(files, served);
+  const manifests = { ...loaded, errors: [...errors, ...loaded.errors] };
   const isEmpty = Object.values(manifests.counts).every((count) => count === 0);
   if (isEmpty && manifests.errors.length === 0) {
     throw new CommandError(
@@ -51,6 +54,12 @@ export async function readPipelinesFor(
 function validPipelines({ pipelines, errors }: Manifests): readonly CompiledPipeline[] {
   if (errors.length > 0) throw new CommandError(formatManifestErrors(errors));
   return pipelines;
+}
+
+export function printWarnings(io: Io, pipelines: readonly CompiledPipeline[]): void {
+  for (const warning of pipelines.flatMap(({ warnings }) => warnings)) {
+    io.err(`warning: ${escapeControlCharacters(formatManifestError(warning))}\n`);
+  }
 }
 
 /** One line per error, and a last line with their number. */

@@ -4,7 +4,7 @@ import type { Ledger__Output } from "../../../proto/gen/conveyor_etl/router/Ledg
 import type { PipelineStatus__Output } from "../../../proto/gen/conveyor_etl/router/PipelineStatus.ts";
 import type { StageStatus__Output } from "../../../proto/gen/conveyor_etl/router/StageStatus.ts";
 import { CLI_LIMITS } from "../../base/mod.ts";
-import { formatTime } from "../format.ts";
+import { formatCount, formatTime } from "../format.ts";
 import { formatTable } from "../output.ts";
 
 /** UTF-16 units of an error message in a list of pipelines. */
@@ -19,7 +19,7 @@ export function formatLedger({ accepted, ...counts }: Ledger__Output): string {
     `${waiting} waiting`;
 }
 
-/** Tables of the blocked stages, the last errors, and the records of absent and removed nodes. */
+/** Tables of blocked stages, last errors, warnings, and the records of absent and removed nodes. */
 export function formatProblems(status: PipelineStatus__Output | null): string[] {
   if (status === null) return [];
   const { held = [], lost = [] } = status.ledger ?? {};
@@ -38,6 +38,7 @@ export function formatProblems(status: PipelineStatus__Output | null): string[] 
       }),
       "",
     ),
+    formatTable(["STAGE", "WARNING"], warningsOf(status), ""),
     formatMissingRecords(held, lost),
   ].filter((table) => table !== "");
 }
@@ -74,9 +75,25 @@ export function summarizeProblems(status: PipelineStatus__Output): string {
     return `${id} blocked${since}${others}: ${truncate(blocked_by)}`;
   }
   const [newest] = failedStages(status);
-  if (newest === undefined) return "";
+  if (newest === undefined) {
+    const [id, warning] = warningsOf(status)[0] ?? [];
+    return warning === undefined ? "" : `${id}: ${truncate(warning)}`;
+  }
   const [id, { last_error, last_error_at }] = newest;
   return `${id} failed at ${formatTime(last_error_at)}: ${truncate(last_error)}`;
+}
+
+function warningsOf({ stage_statuses }: PipelineStatus__Output): [string, string][] {
+  return Object.entries(stage_statuses).flatMap(([id, { warnings }]) =>
+    warnings.map((warning): [string, string] => [id, warning])
+  );
+}
+
+/** For example `10 records that the source could not read`; "" for none. */
+export function formatSkipped(status: PipelineStatus__Output | null): string {
+  const count = Object.values(status?.stage_statuses ?? {})
+    .reduce((sum, { records_skipped }) => sum + Number(records_skipped), 0);
+  return count === 0 ? "" : `${formatCount(count, "record")} that the source could not read`;
 }
 
 /** The stage that has been blocked the longest comes first. */

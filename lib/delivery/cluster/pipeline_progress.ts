@@ -25,6 +25,9 @@ export type StageProgress = {
   readonly blockedSince?: Millis | undefined;
   /** Records sent on, by next stage. */
   readonly recordsSent?: Readonly<Record<string, number>> | undefined;
+  /** Of its built-in step. Nodes of 0.2.0 omit this field and the next. */
+  readonly warnings?: readonly string[] | undefined;
+  readonly skipped?: number | undefined;
 };
 
 /** State of a pipeline on one node. Nodes exchange this type as JSON. */
@@ -94,6 +97,8 @@ function addStages(a: StageProgress, b: StageProgress): StageProgress {
     blockedBy: blocked.blockedBy,
     blockedSince: blocked.blockedSince,
     recordsSent: addNumbers(a.recordsSent ?? {}, b.recordsSent ?? {}),
+    warnings: [...new Set([...a.warnings ?? [], ...b.warnings ?? []])],
+    skipped: (a.skipped ?? 0) + (b.skipped ?? 0),
   };
 }
 

@@ -26,6 +26,10 @@ export type StageStats = {
   readonly blockedBy: string | undefined;
   readonly blockedSince: Millis | undefined;
   readonly recordsSent: Readonly<Record<string, number>>;
+  /** Of its built-in step. */
+  readonly warnings: readonly string[];
+  /** Records that its built-in source could not read any more. */
+  readonly skipped: number;
 };
 
 export type PipelineStats = {
@@ -83,7 +87,7 @@ export class PipelineStatsReader {
       return {
         ...stats,
         ...holderProblem(pipelineId, stage, heldSources),
-        ...this.#sourceProblem(stage),
+        ...this.#sourceNotices(stage),
         buffered,
         dead: dead.get(stageId) ?? 0,
         oldestBuffered: buffered > 0 ? age : 0,
@@ -112,11 +116,13 @@ export class PipelineStatsReader {
     return holders;
   }
 
-  /** Why a built-in source reads nothing. */
-  #sourceProblem(stage: Stage | undefined): Partial<StageStats> {
+  /** What a built-in source reports. */
+  #sourceNotices(stage: Stage | undefined): Partial<StageStats> {
     if (stage?.stageType !== "source" || stage.builtin === "") return {};
-    const problem = this.records.sourceNotices.get(stage.selector.serviceName)?.wait;
-    return problem === undefined ? {} : { blockedBy: problem.reason, blockedSince: problem.since };
+    const notices = this.records.sourceNotices.get(stage.selector.serviceName);
+    if (notices === undefined) return {};
+    const { wait, warnings, skippedCount: skipped } = notices;
+    return { warnings, skipped, ...(wait && { blockedBy: wait.reason, blockedSince: wait.since }) };
   }
 
   /** The stage that unread records wait for. If that depends on the record, it is the source stage. */
@@ -161,6 +167,8 @@ function statsOf(stageId: string, runner: PipelineRunner | undefined): StageStat
     lastErrorAt: lastError?.at,
     blockedBy: blockage?.reason,
     blockedSince: blockage?.since,
+    warnings: stage?.notices?.warnings ?? [],
+    skipped: 0,
     recordsSent: Object.fromEntries(
       stage?.sentCounts ?? runner?.sourceCounts.get(stageId) ?? [],
     ),

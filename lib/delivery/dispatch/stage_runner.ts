@@ -3,6 +3,7 @@ import { sleep } from "../../base/wait.ts";
 import { RateMeter } from "../../buffer/mod.ts";
 import type { Stage } from "../../pipeline/mod.ts";
 import type { ReplicatedState } from "../../state/mod.ts";
+import type { StageNotices } from "../../steps/mod.ts";
 import type { Logger } from "../../telemetry/mod.ts";
 import type { ChannelPool } from "../services/channel_pool.ts";
 import type { InFlightRecords } from "../services/in_flight_records.ts";
@@ -117,7 +118,12 @@ export class StageRunner implements DeliveryStage {
   get blockage(): Blockage | undefined {
     const outage = this.recordCount > 0 ? this.health.outage : undefined;
     const [getBlockage] = this.#waits;
-    return this.#fullBlockage ?? this.calls.blockage ?? outage ?? getBlockage?.();
+    return this.#fullBlockage ?? this.calls.blockage ?? outage ?? getBlockage?.() ??
+      this.notices?.wait;
+  }
+
+  get notices(): StageNotices | undefined {
+    return this.#services.notices;
   }
 
   update(state: ReplicatedState, stage: Stage, retryPolicy: RetryPolicy): void {

@@ -7,7 +7,7 @@ import {
   type RoutingRule,
   type Stage,
 } from "../../pipeline/mod.ts";
-import { parseErrorOf } from "../../steps/mod.ts";
+import { sourceErrorOf } from "../../steps/mod.ts";
 import { conditionRecord } from "../wire/record.ts";
 
 /** An encoded record, which is decoded when the first condition is evaluated. */
@@ -54,8 +54,8 @@ export class PipelineRoutes {
 
   /** Returns a function that says why the source stage could not decode a record. */
   parseErrors(stageId: string): (bytes: Uint8Array) => string | undefined {
-    const isFile = this.spec.stages.some(({ id, builtin }) => id === stageId && builtin === "file");
-    return isFile ? parseErrorOf : () => undefined;
+    const { builtin = "" } = this.spec.stages.find(({ id }) => id === stageId) ?? {};
+    return builtin === "" ? () => undefined : (bytes) => sourceErrorOf(builtin, bytes);
   }
 
   /** Stages that every record enters after `stageId`; undefined if they depend on the record. */

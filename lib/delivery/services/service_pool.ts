@@ -1,6 +1,7 @@
 import type { Endpoint, Millis, Rng } from "../../base/mod.ts";
 import type { LoadBalance, Stage } from "../../pipeline/mod.ts";
 import { findEndpoints, type ReplicatedState } from "../../state/mod.ts";
+import type { StageNotices } from "../../steps/mod.ts";
 import type { ChannelPool } from "./channel_pool.ts";
 import { type CallOptions, GrpcStageService } from "./grpc_stage_service.ts";
 import { type BalancingTarget, LoadBalancer } from "./load_balancer.ts";
@@ -37,6 +38,11 @@ export class ServicePool implements StageServices {
     private readonly stepOptions: StepServiceOptions,
   ) {
     this.#balancer = new LoadBalancer(rng);
+  }
+
+  /** Undefined unless the stage has a built-in step. */
+  get notices(): StageNotices | undefined {
+    return this.#step?.notices;
   }
 
   /** Whether the choice depends on the key of the record. */

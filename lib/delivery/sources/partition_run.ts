@@ -1,4 +1,4 @@
-import { ConveyorError, type Revision, type Timers } from "../../base/mod.ts";
+import { type Clock, ConveyorError, type Revision, type Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { Partition } from "../../buffer/mod.ts";
 import type { ControlPlane } from "../../node/api.ts";
@@ -14,6 +14,7 @@ export type PartitionRunOptions = {
   readonly status: StepStatus;
   readonly records: RecordRouter;
   readonly plane: ControlPlane;
+  readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
 };
@@ -27,6 +28,7 @@ export class PartitionRun {
   readonly ended: Promise<void>;
   readonly #epoch: Revision;
   readonly #abort = new AbortController();
+  #skippedCount = 0;
 
   /** `partition` is undefined for a source that runs on all nodes and has no position. */
   constructor(
@@ -104,7 +106,7 @@ export class PartitionRun {
   }
 
   async #push(records: readonly SourceRecord[], client: PushClient): Promise<void> {
-    const { records: router, sourceId, logger } = this.options;
+    const { records: router, sourceId, clock, status } = this.options;
     const { partition, number } = this;
     const last = records.at(-1);
     if (last === undefined) return;
@@ -115,13 +117,15 @@ export class PartitionRun {
     if (isNumbered) {
       router.positions.add(partition, { sequence: last.sequence, bytes: last.position });
     }
-    const { results } = await router.pushes.push([toBatch(sourceId, number, records)], client);
+    const origin = { sourceId, partition: number, wallMs: clock.wall() };
+    const { results } = await router.pushes.push([toBatch(origin, records)], client);
     for (const { result, count } of results.flat()) {
       if (result.status !== "rejected") continue;
       // The pipeline was disabled or deleted: the records must be read again.
       if (!await this.#isTaken()) throw new ConveyorError("unavailable", result.reason);
-      const fields = { source: sourceId, records: count, reason: result.reason };
-      logger.error("invalid records were skipped", fields);
+      this.#skippedCount += count;
+      const reason = `partition ${number}: invalid records were skipped: ${result.reason}`;
+      status.setSkipped(`run ${number}`, this.#skippedCount, reason);
     }
     // Records that were read again can be finished already.
     if (isNumbered) router.onProgress(partition);

@@ -14,7 +14,6 @@ import { PartitionRun, type PartitionRunOptions } from "./partition_run.ts";
 
 export type RunningSourceOptions = Omit<PartitionRunOptions, "source" | "sourceId" | "status"> & {
   readonly stepAccess: StepAccess;
-  readonly clock: Clock;
   readonly rng: Rng;
 };
 

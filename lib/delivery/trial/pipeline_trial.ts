@@ -1,7 +1,7 @@
 import { DELIVERY_LIMITS } from "../../base/mod.ts";
 import { systemClock, systemRng, systemTimers } from "../../base/system.ts";
 import type { PipelineSpec, Stage } from "../../pipeline/mod.ts";
-import { AllowedFiles } from "../../steps/mod.ts";
+import { AllowedFiles, sourceErrorOf } from "../../steps/mod.ts";
 import { silentLogger } from "../../telemetry/mod.ts";
 import { route } from "../dispatch/tap_stage.ts";
 import { PipelineRoutes } from "../routing/pipeline_routes.ts";
@@ -71,6 +71,13 @@ export class PipelineTrial {
     ).map(({ id }) => id);
   }
 
+  /** What the built-in transforms have reported so far, each with the id of its stage. */
+  get warnings(): readonly string[] {
+    return [...this.#services].flatMap(([id, service]) =>
+      service instanceof StepService ? service.notices.warnings.map((it) => `${id}: ${it}`) : []
+    );
+  }
+
   /** `records` enter behind the source stage. Throws TrialError. */
   async run(sourceStage: string, records: readonly Uint8Array[]): Promise<RecordTrial[]> {
     const steps: TrialStep[][] = records.map(() => []);
@@ -92,9 +99,8 @@ export class PipelineTrial {
         }
       }
     };
-    const errorOf = this.#routes.parseErrors(sourceStage);
     for (const [index, bytes] of records.entries()) {
-      const error = errorOf(bytes);
+      const error = sourceErrorOf("file", bytes);
       const result: TappedResult = error === undefined ? { kind: "sent" } : { kind: "dead", error };
       finish(sourceStage, new PipelineRecord(bytes, index), result);
     }

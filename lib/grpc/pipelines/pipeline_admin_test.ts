@@ -235,6 +235,8 @@ Deno.test("status and pending records come from the record delivery", () => {
       blocked_by: "",
       blocked_since: null,
       records_sent: {},
+      records_skipped: "0",
+      warnings: [],
       healthy_instances: 0,
     };
     assert.deepEqual(status?.stage_statuses["in"], inStatus);

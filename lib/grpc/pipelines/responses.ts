@@ -11,6 +11,7 @@ import type {
   WhenFull,
 } from "../../pipeline/mod.ts";
 import { getPause, type Pipeline } from "../../state/mod.ts";
+import { stageWarnings } from "../../steps/mod.ts";
 import type { Endpoint as WireEndpoint } from "../../../proto/gen/conveyor_etl/common/Endpoint.ts";
 import type { Condition as WireCondition } from "../../../proto/gen/conveyor_etl/router/Condition.ts";
 import type { Ledger } from "../../../proto/gen/conveyor_etl/router/Ledger.ts";
@@ -85,9 +86,11 @@ export function toPipelineStatus(
   hosting: Hosting,
 ): PipelineStatus {
   const { spec, version, createdAt, updatedAt } = pipeline;
-  const stages = spec.stages.map(({ id }): [string, StageStatus] => {
+  const stages = spec.stages.map((stage): [string, StageStatus] => {
+    const { id } = stage;
+    const warnings = [...stageWarnings(spec, stage), ...progress.get(id)?.warnings ?? []];
     const healthy_instances = hosting.healthyInstances.get(id) ?? 0;
-    return [id, { ...toStageStatus(progress.get(id)), healthy_instances }];
+    return [id, { ...toStageStatus(progress.get(id)), healthy_instances, warnings }];
   });
   return {
     enabled: spec.enabled,
@@ -135,6 +138,7 @@ function toStageStatus(progress: StageProgress & StageDetails | undefined): Stag
     blocked_by: progress.blockedBy ?? "",
     blocked_since: blockedSince === undefined ? null : toTimestamp(blockedSince),
     records_sent: progress.recordsSent ?? {},
+    records_skipped: progress.skipped ?? 0,
   };
 }
 

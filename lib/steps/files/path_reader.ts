@@ -9,7 +9,6 @@ import {
 import type { FileFormat } from "./file_formats.ts";
 import { decodeFilePosition, encodeFilePosition } from "./file_position.ts";
 import { type FileIdentity, OpenFile } from "./open_file.ts";
-import { PARSE_ERROR } from "./parse_error.ts";
 import { type FileRecord, RecordReader } from "./record_reader.ts";
 import { type IsOther, nextFile, openRenamed } from "./rotation.ts";
 
@@ -121,16 +120,17 @@ export class PathReader {
     current.identity ??= await reader.file.identify(last.end);
     const position = current.position ??= encodeFilePosition({ ...current.identity, base });
     await this.push(records.map(({ payload, error, end }): SourceRecord => {
-      const metadata = this.#metadataOf(error);
+      const metadata = this.options.metadata;
       const sequence = base + BigInt(end);
-      return { sequence, position, payload, ...(metadata && { metadata }) };
+      return {
+        sequence,
+        position,
+        payload,
+        ...(metadata && { metadata }),
+        ...(error && { error }),
+      };
     }));
     this.#sequence = base + BigInt(last.end);
-  }
-
-  #metadataOf(error: string | undefined): ReadonlyMap<string, string> | undefined {
-    const { metadata } = this.options;
-    return error === undefined ? metadata : new Map([...metadata ?? [], [PARSE_ERROR, error]]);
   }
 
   /** Waits for more in the file, or for another one. Returns what to read then. */

@@ -75,7 +75,7 @@ Deno.test("CSV rows become objects, with quotes and line breaks", () =>
       "3,short",
       '{"id":"4","full name":"","note":"x"}',
     ]);
-    const errors = run.records.map(({ metadata }) => metadata?.get("parse_error"));
+    const errors = run.records.map(({ error }) => error);
     assert.deepEqual(errors, [
       undefined,
       undefined,
@@ -101,7 +101,7 @@ Deno.test("lines of text become objects; what is not UTF-8 is passed on with an 
     const run = new SourceRun(source);
     await run.finished;
     assert.deepEqual(run.payloads, ['{"line":"a\\""}', "\ufffd"]);
-    assert.match(run.records[1]?.metadata?.get("parse_error") ?? "", /not UTF-8/);
+    assert.match(run.records[1]?.error ?? "", /not UTF-8/);
   }));
 
 Deno.test(

@@ -7,7 +7,7 @@ import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";
 import { escapeControlCharacters } from "../../format.ts";
 import type { Io } from "../../io.ts";
-import { readPipelinesFor } from "../../pipelines/manifests.ts";
+import { printWarnings, readPipelinesFor } from "../../pipelines/manifests.ts";
 import { printResult } from "../../output.ts";
 import { listPipelineSpecs } from "../../pipelines/pipelines.ts";
 
@@ -27,6 +27,7 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
     files,
     () => withClient(servers, io, listPipelineSpecs),
   );
+  printWarnings(io, pipelines);
   const results = await withClient(servers, io, async (client) => {
     const results: Result[] = [];
     for (const pipeline of pipelines) {

@@ -11,7 +11,7 @@ import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";
 import { escapeControlCharacters, formatCount } from "../../format.ts";
 import type { Io } from "../../io.ts";
-import { readPipelines } from "../../pipelines/manifests.ts";
+import { printWarnings, readPipelines } from "../../pipelines/manifests.ts";
 import { printItem } from "../../output.ts";
 import { formatBytes, payloadData } from "../../records/payload.ts";
 import { pipelineNotFound } from "../../pipelines/pipelines.ts";
@@ -27,7 +27,9 @@ type Result = "reached" | "filtered" | "dead";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
   const { args: [id], files, input = "" } = invocation;
-  const spec = selectPipeline(readPipelines(files).map(({ spec }) => spec), id);
+  const pipelines = readPipelines(files);
+  const spec = selectPipeline(pipelines.map(({ spec }) => spec), id);
+  printWarnings(io, pipelines.filter((pipeline) => pipeline.spec === spec));
   const source = spec.stages.find(({ stageType }) => stageType === "source");
   if (source === undefined) throw new CommandError(`pipeline ${spec.id} has no source`);
   const trial = new PipelineTrial(spec);
@@ -37,11 +39,14 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   const counts = { reached: 0, filtered: 0, dead: 0 };
   let number = 0;
   try {
-    await readSample(spec, source, input, async (records) => {
+    const ofSource = await readSample(spec, source, input, async (records) => {
       for (const record of await trial.run(source.id, records)) {
         counts[printTrial(++number, record, invocation, io)]++;
       }
     });
+    for (const warning of [...ofSource, ...trial.warnings]) {
+      io.err(`warning: ${escapeControlCharacters(warning)}\n`);
+    }
   } catch (error) {
     const isExpected = error instanceof TrialError || error instanceof StepUnavailableError;
     throw isExpected ? new CommandError(error.message) : error;

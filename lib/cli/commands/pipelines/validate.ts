@@ -1,9 +1,9 @@
-import type { Manifests } from "../../../manifest/mod.ts";
+import type { ManifestError, Manifests } from "../../../manifest/mod.ts";
 import type { Invocation } from "../../command.ts";
 import { EXIT } from "../../errors.ts";
 import { formatCount } from "../../format.ts";
 import type { Io } from "../../io.ts";
-import { formatManifestErrors, readManifests } from "../../pipelines/manifests.ts";
+import { formatManifestErrors, printWarnings, readManifests } from "../../pipelines/manifests.ts";
 import { printResult } from "../../output.ts";
 
 export function run(invocation: Invocation, io: Io): number {
@@ -14,11 +14,17 @@ export function run(invocation: Invocation, io: Io): number {
     valid: isValid,
     counts,
     pipelines: pipelines.map(({ spec }) => spec.id),
-    errors: errors.map(({ file, line, path, message }) => ({ file, line, path, message })),
+    errors: errors.map(toData),
+    warnings: pipelines.flatMap(({ warnings }) => warnings).map(toData),
   };
+  if (invocation.output === "table") printWarnings(io, pipelines);
   if (invocation.output === "table" && !isValid) io.err(`${formatManifestErrors(errors)}\n`);
   else printResult(io, invocation, data, () => formatCounts(manifests));
   return isValid ? EXIT.ok : EXIT.failure;
+}
+
+function toData({ file, line, path, message }: ManifestError): ManifestError {
+  return { file, line, path, message };
 }
 
 function formatCounts({ counts }: Manifests): string {

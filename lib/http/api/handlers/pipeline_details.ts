@@ -66,6 +66,8 @@ function toStage(
     last_error: status === undefined || errorAt === null
       ? null
       : { message: status.last_error, at: errorAt },
+    warnings: status?.warnings ?? [],
+    skipped: Number(status?.records_skipped ?? 0),
     processed,
     processed_per_second: rates.read(JSON.stringify([pipelineId, id]), processed),
     backlog: Number(status?.records_buffered ?? 0),

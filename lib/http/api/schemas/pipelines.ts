@@ -44,6 +44,8 @@ export const stage = z.object({
   blocked_by: z.string().describe("Why nothing moves; empty if records move"),
   blocked_since: time.nullable(),
   last_error: stageError.omit({ stage_id: true }).nullable(),
+  warnings: z.array(z.string()).describe("Why the results may not be what is expected"),
+  skipped: count.describe("Records that a built-in source could not read any more"),
   processed: count,
   processed_per_second: rate,
   backlog: count,

@@ -59,6 +59,26 @@ export function PipelineNotice({ pipeline, finishedPerSecond }: Props): JSX.Elem
   return null;
 }
 
+/** What the built-in steps warn of, also while records flow. */
+export function StageWarnings({ pipeline }: Pick<Props, "pipeline">): JSX.Element {
+  const stages = pipeline.stages.filter(({ warnings }) => warnings.length > 0);
+  return (
+    <>
+      {stages.map(({ id, warnings, skipped }) => (
+        <Notice
+          key={id}
+          state={skipped > 0 ? "dead" : "held"}
+          title={skipped > 0
+            ? `${id} has skipped ${plural(skipped, "record")}`
+            : `Warning at ${id}`}
+        >
+          {warnings.map((warning) => <div key={warning}>{warning}</div>)}
+        </Notice>
+      ))}
+    </>
+  );
+}
+
 /** When the sources will have to pause. */
 function QueueFull({ pipeline, finishedPerSecond }: Props): JSX.Element | null {
   const { max_backlog: max, backlog, accepted_per_second: accepted } = pipeline;

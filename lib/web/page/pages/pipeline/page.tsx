@@ -11,7 +11,7 @@ import { ChartsPanel } from "./charts.tsx";
 import { StageGraph } from "./graph.tsx";
 import { historyOf } from "./history.ts";
 import { LedgerPanel } from "./ledger.tsx";
-import { PipelineNotice } from "./notice.tsx";
+import { PipelineNotice, StageWarnings } from "./notice.tsx";
 import { TapPanel } from "./tap.tsx";
 
 export function PipelinePage(): JSX.Element {
@@ -60,6 +60,7 @@ function Panels({ pipeline }: { readonly pipeline: Pipeline }): JSX.Element {
   return (
     <>
       <PipelineNotice pipeline={pipeline} finishedPerSecond={history.finishedPerSecond} />
+      <StageWarnings pipeline={pipeline} />
       <section class="panel" aria-labelledby="stages">
         <header>
           <h2 id="stages">Stages</h2>
