@@ -139,7 +139,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
   steps: impure({
     purpose: "Built-in sources, transforms and sinks",
     folders: ["base", "config", "credentials", "pipeline", "protobuf"],
-    packages: ["@platformatic/kafka", "@std/path", "d3-time-format", "postgres", "zod"],
+    packages: ["@platformatic/kafka", "@std/path", "d3-time-format", "pg", "zod"],
     subfolders: {
       sources: {
         purpose: "One file per source",
@@ -148,13 +148,17 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       transforms: { purpose: "One file per transform", folders: ["options", "json"] },
       sinks: {
         purpose: "One file per sink",
-        folders: ["options", "files", "sql", "postgres", "kafka"],
+        folders: ["options", "files", "sql", "postgres", "sqlite", "kafka"],
       },
       options: { purpose: "Validation of options, references to secrets", folders: [] },
       json: { purpose: "Changes JSON text without touching the rest", folders: [] },
       files: { purpose: "Reading files as they grow and rotate, appending to files", folders: [] },
       sql: { purpose: "Records as rows, columns as they are needed", folders: ["json"] },
-      postgres: { purpose: "Connections, cursors and tables of PostgreSQL", folders: ["sql"] },
+      postgres: {
+        purpose: "Connections, cursors and tables of PostgreSQL",
+        folders: ["json", "sql"],
+      },
+      sqlite: { purpose: "Files, tables and values of SQLite", folders: ["sql"] },
       kafka: { purpose: "Connections to Kafka", folders: [] },
     },
     shared: [

@@ -30,6 +30,16 @@ export const STEP_LIMITS = {
   httpResponseBytes: 4 * KIB,
   /** HTTP requests with a record that get no response, after which the record may be the cause. */
   httpUnansweredRequests: 2,
+  /** Bytes of the name of a table or column in PostgreSQL. */
+  postgresNameBytes: 63,
+  /** Columns of a table in PostgreSQL. */
+  postgresColumns: 1_600,
+  /** Columns of a table in SQLite. */
+  sqliteColumns: 2_000,
+  /** Time that a statement waits for a lock in PostgreSQL. */
+  postgresLockWaitMs: 20_000,
+  /** Time for a statement of the PostgreSQL source, up to which `callTimeoutMs` is doubled. */
+  postgresReadMs: 3_600_000,
   /** Time for another system to accept a connection. */
   connectTimeoutMs: 10_000,
   /** Time after which a stage says what it waits for. */

@@ -2,46 +2,62 @@
  * Transactions that can still add rows before those that are visible: a row with id 6 can be committed
  * before the one with id 5.
  */
+import { STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { StepContext } from "../step.ts";
-import { query, READER_NAME, type Sql } from "./client.ts";
+import type { Query } from "./database.ts";
+
+/** Transactions of sources have this name: they only read. */
+export const READER_NAME = "conveyor-etl-router source";
 
 const [MIN_POLL_MS, MAX_POLL_MS] = [20, 1_000];
 const WARN_AFTER_MS = 60_000;
 
-/** A subquery for the ids of the open transactions, as a JSON list. Some only read. */
-export const OPEN_TRANSACTIONS = `
-  select coalesce(json_agg(locks.virtualtransaction), '[]')::text
+type Transaction = { readonly id: string; readonly name: string };
+
+/** Autovacuum has no user. Its `backend_type` is hidden from ordinary roles. */
+const RUNNING = `
+  select locks.virtualtransaction as id, 'process ' || pid as name
   from pg_locks locks join pg_stat_activity activity using (pid)
-  where locks.locktype = 'virtualxid' and activity.pid <> pg_backend_pid()
-    and activity.datname = current_database()
+  where locks.locktype = 'virtualxid' and locks.granted and pid <> pg_backend_pid()
+    and activity.datname = current_database() and activity.usesysid is not null
     and activity.application_name not in ('${READER_NAME}', 'pg_dump')
-    and activity.backend_type is distinct from 'autovacuum worker'`;
+    and pid not in (select pid from pg_stat_progress_vacuum)`;
 
-const STILL_OPEN = `
-  select pid from pg_locks
-  where locktype = 'virtualxid'
-    and virtualtransaction in (select json_array_elements_text($1::text::json))`;
+const PREPARED = `
+  select transaction::text as id, 'prepared transaction ' || quote_literal(gid) as name
+  from pg_prepared_xacts where database = current_database()`;
 
-/** Waits until all `transactions` have ended. */
+/** Waits until all transactions that are open now have ended. Each `query` is a transaction. */
 export async function waitForTransactions(
-  sql: Sql,
-  transactions: string,
-  { clock, timers, logger }: Pick<StepContext, "clock" | "timers" | "logger">,
+  query: Query,
+  { clock, timers, logger, status, pipelineId, stageId }: StepContext,
   signal: AbortSignal,
 ): Promise<void> {
-  if (transactions === "[]") return;
   const startMs = clock.monotonic();
   let hasWarned = false;
-  for (let pauseMs = MIN_POLL_MS;; pauseMs = Math.min(2 * pauseMs, MAX_POLL_MS)) {
-    const open = await query<{ readonly pid: number }>(sql, STILL_OPEN, [transactions], signal);
-    if (open.length === 0) return;
-    if (!hasWarned && clock.monotonic() - startMs > WARN_AFTER_MS) {
-      hasWarned = true;
-      logger.warn("postgres: new rows wait for transactions that have been open for a minute", {
-        pids: open.map(({ pid }) => pid),
-      });
+  const report = (open: readonly Transaction[]) => {
+    const waitedMs = clock.monotonic() - startMs;
+    if (waitedMs < STEP_LIMITS.slowCallMs) return;
+    const reason = "new rows wait for open transactions in PostgreSQL, which may add rows before " +
+      `them; commit or end ${open.map(({ name }) => name).join(", ")}`;
+    status.setWait("transactions", reason);
+    if (hasWarned || waitedMs < WARN_AFTER_MS) return;
+    hasWarned = true;
+    logger.warn(`postgres: source ${pipelineId}/${stageId}: ${reason}`);
+  };
+  try {
+    // In this order: a running transaction can end by being prepared.
+    for (const statement of [RUNNING, PREPARED]) {
+      let open = await query<Transaction>(statement);
+      for (let ms = MIN_POLL_MS; open.length > 0; ms = Math.min(2 * ms, MAX_POLL_MS)) {
+        report(open);
+        await sleep(timers, ms, signal);
+        const ids = new Set((await query<Transaction>(statement)).map(({ id }) => id));
+        open = open.filter(({ id }) => ids.has(id));
+      }
     }
-    await sleep(timers, pauseMs, signal);
+  } finally {
+    status.setWait("transactions", undefined);
   }
 }

@@ -1,12 +1,24 @@
 import { z } from "zod";
 import { sink } from "../define_step.ts";
 import { integer } from "../options/schema.ts";
-import { connect, messageOf, query, type Sql, sqlState, unavailable } from "../postgres/client.ts";
-import { checkNames, prepareTable } from "../postgres/table.ts";
-import { quoteName, quoteTable } from "../sql/column_types.ts";
-import { groupByColumns, type Row, splitByKey, toRows } from "../sql/rows.ts";
-import { type TableShape, upsertStatement } from "../sql/table_shape.ts";
-import { DONE, rejected, type Step, type StepResult, StepUnavailableError } from "../step.ts";
+import { checkOptions } from "../postgres/checks.ts";
+import { Database, type Query } from "../postgres/database.ts";
+import { toWriteError, unavailable } from "../postgres/errors.ts";
+import {
+  checkNames,
+  type PostgresColumn,
+  type PostgresTable,
+  prepareTable,
+} from "../postgres/table.ts";
+import { upsertStatement } from "../postgres/upsert.ts";
+import { URL_DETAILS } from "../postgres/url_details.ts";
+import { encodeRows } from "../postgres/values.ts";
+import { type Row, type Run, splitIntoRuns, toRows } from "../sql/rows.ts";
+import type { Step, StepContext, StepResult } from "../step.ts";
+import { WriteError, writeRecords } from "../write_records.ts";
+
+/** By which the size of writes recovers with each call, after the server was overloaded. */
+const GROWTH = 1.05;
 
 const OPTIONS = z.strictObject({
   url: z.string().regex(/^postgres(ql)?:\/\//, {
@@ -15,7 +27,7 @@ const OPTIONS = z.strictObject({
   table: z.string().min(1).meta({ description: "Name of the table, or `schema.table`" }),
   key: z.array(z.string().min(1)).default([]).meta({
     description:
-      "Columns that identify a row; a record with the same key replaces its members. They " +
+      "Columns that identify a row; a record with the same key replaces its fields. They " +
       "need a primary key or unique index",
   }),
   create: z.boolean().default(false).meta({
@@ -30,105 +42,113 @@ export const POSTGRES_SINK = sink({
   name: "postgres",
   summary: "Writes records to a PostgreSQL table",
   details:
-    `Members of the JSON payload become columns of the same name; nested ones are stored as JSON.
-With a \`key\`, a record that is repeated changes nothing, and members that a record does not have keep
-their value. Without a \`key\` a repeated record adds another row.
+    `Fields of the JSON payload become columns of the same name; nested ones are stored as JSON.
+With a \`key\`, a record that is repeated changes nothing, and fields that a record does not have keep
+their value. Without a \`key\` a repeated record adds another row. Records are written in their order.
+
+- A time with an offset is converted to UTC for a column without a time zone.
+- A column with a precision, such as \`numeric(10, 2)\` or \`real\`, rounds to it.
+- A field for a generated column is ignored. An identity column takes the value of the record when its row
+  is inserted, which does not advance its sequence.
+- \`null\` is SQL null, also in a JSON column, unless that column is \`not null\`.
 
 \`create\` makes columns of the types \`numeric\`, \`text\`, \`boolean\`, \`timestamptz\` and \`jsonb\`, by the first
-value that is not null. A column that is renamed or dropped while the step runs is not created again.
+value that is not null. Later strings are converted to that type: \`"12"\` to 12, \`"no"\` to false. \`"01067"\` and
+\`"tomorrow"\` are dead letters. A created column has a comment that names its field, and is not created
+again after it was renamed. Neither is a column that is dropped while the step runs.
 
-A value that does not fit its column and a violated constraint are errors of the record, which becomes a
-dead letter. Everything else, such as a missing column, blocks the stage until it is repaired.`,
+A record that the database refuses while it takes others becomes a dead letter. A missing table or column,
+and an error that every record gets, block the stage until they are repaired. After a timeout of a statement,
+smaller batches are written.
+
+${URL_DETAILS}`,
   example: `postgres:
   url: { env: DATABASE_URL }
   table: orders
   key: [id]
   create: true`,
   options: OPTIONS,
-  create: (options, _context, previous) => new PostgresSink(options, previous),
+  check: checkOptions,
+  create: (options, context, previous) => new PostgresSink(options, context, previous),
 });
 
 class PostgresSink implements Step {
-  #sql: Promise<Sql> | undefined;
-  #shape: TableShape | undefined;
-  /** After a failure the table may have changed. */
-  #isShapeCurrent = false;
+  readonly #database: Database;
+  /** As of the last commit. */
+  #table: PostgresTable | undefined;
+  #maxRows = Infinity;
 
-  constructor(private readonly options: Options, previous: Step | undefined) {
-    if (previous instanceof PostgresSink) this.#shape = previous.#shape;
+  constructor(private readonly options: Options, context: StepContext, previous: Step | undefined) {
+    this.#database = new Database({ ...options, applicationName: "conveyor-etl-router" }, context);
+    if (previous instanceof PostgresSink) this.#table = previous.#table;
   }
 
-  async call(...[records, signal]: Parameters<Step["call"]>): Promise<readonly StepResult[]> {
-    const results: StepResult[] = records.map(() => DONE);
+  call(...[records, signal]: Parameters<Step["call"]>): Promise<readonly StepResult[]> {
+    const results: (StepResult | undefined)[] = records.map(() => undefined);
     const rows = toRows(records, this.options.key, checkNames, results);
-    if (rows.length === 0) return results;
-    try {
-      const sql = await this.#connect();
-      const shape = await this.#prepare(sql, rows, signal);
-      for (const part of splitByKey(rows)) {
-        for (const [columns, group] of groupByColumns(part, shape, results)) {
-          // PostgreSQL converts the JSON itself, so that numbers keep all their digits.
-          const table = quoteTable(this.options.table);
-          const values = `select ${columns.map(quoteName).join(", ")} ` +
-            `from json_populate_recordset(null::${table}, $1::text::json)`;
-          const statement = upsertStatement(this.options, columns, values);
-          await write(group, results, (json) => query(sql, statement, [json], signal));
-        }
-      }
-      return results;
-    } catch (error) {
-      throw error instanceof StepUnavailableError ? error : unavailable(error);
-    }
+    let last: readonly Row[] = [];
+    this.#maxRows *= GROWTH;
+    return writeRecords(rows, results, {
+      maxItems: Math.max(1, Math.min(rows.length, Math.floor(this.#maxRows))),
+      write: (part) => this.#write(last = part, signal),
+      writeNothing: () => this.#writeNothing(last, signal),
+    });
   }
 
   async probe(signal: AbortSignal): Promise<void> {
-    try {
-      await query(await this.#connect(), "select 1", [], signal);
-    } catch (error) {
+    await this.#database.transaction(signal, () => Promise.resolve()).catch((error: unknown) => {
       throw unavailable(error);
+    });
+  }
+
+  close(): Promise<void> {
+    return this.#database.close();
+  }
+
+  /** One transaction, so that a record that fails leaves no column behind either. */
+  async #write(rows: readonly Row[], signal: AbortSignal): Promise<void> {
+    try {
+      this.#table = await this.#database.transaction(signal, async (query) => {
+        const table = await this.#prepare(query, rows);
+        await this.#upsert(query, table, splitIntoRuns(rows, (row) => table.shape.columnsOf(row)));
+        return table;
+      });
+    } catch (thrown) {
+      const error = toWriteError(thrown);
+      if (error.cause === "load") this.#maxRows = Math.ceil(rows.length / 2);
+      throw error;
     }
   }
 
-  async close(): Promise<void> {
-    const sql = await this.#sql;
-    await sql?.end({ timeout: 1 });
+  /** Runs the statements for `rows` without them. */
+  async #writeNothing(rows: readonly Row[], signal: AbortSignal): Promise<void> {
+    await this.#database.transaction(signal, async (query) => {
+      const table = await this.#prepare(query, rows);
+      const runs = rows.map((row) => ({ columns: table.shape.columnsOf(row), rows: [] }));
+      await this.#upsert(query, table, runs);
+      // Takes back the new columns.
+      await query("rollback; begin");
+    }).catch((error: unknown) => {
+      throw unavailable(error);
+    });
   }
 
-  #connect(): Promise<Sql> {
-    return this.#sql ??= connect(this.options.url, this.options);
+  #prepare(query: Query, rows: readonly Row[]): Promise<PostgresTable> {
+    return prepareTable(query, this.options, rows, this.#table).catch((error: unknown) => {
+      throw error instanceof WriteError ? error : unavailable(error);
+    });
   }
 
-  async #prepare(sql: Sql, rows: readonly Row[], signal: AbortSignal): Promise<TableShape> {
-    if (this.#isShapeCurrent && this.#shape?.hasAll(rows)) return this.#shape;
-    this.#shape = await prepareTable(sql, this.options, rows, this.#shape, signal);
-    this.#isShapeCurrent = true;
-    return this.#shape;
+  async #upsert(
+    query: Query,
+    { shape }: PostgresTable,
+    runs: readonly Run<PostgresColumn>[],
+  ): Promise<void> {
+    const statements = runs.map((run) => ({
+      text: upsertStatement(this.options, shape.columns, run.columns),
+      json: encodeRows(run, this.options.create),
+    }));
+    const repeated = await Promise.all(statements.map(({ text, json }) => query(text, [json])));
+    if (repeated.flat().length > 0) throw new WriteError("records have the same key", "unknown");
   }
-}
-
-/** Writes rows together. If one of them is at fault, they are halved until it is alone. */
-async function write(
-  rows: readonly Row[],
-  results: StepResult[],
-  insert: (json: string) => Promise<unknown>,
-): Promise<void> {
-  const [first] = rows;
-  if (first === undefined) return;
-  try {
-    await insert(`[${rows.map(({ json }) => json).join(",")}]`);
-  } catch (error) {
-    if (!isRecordError(error)) throw error;
-    if (rows.length === 1) {
-      results[first.index] = rejected(messageOf(error));
-      return;
-    }
-    const half = Math.ceil(rows.length / 2);
-    await write(rows.slice(0, half), results, insert);
-    await write(rows.slice(half), results, insert);
-  }
-}
-
-/** Class 22: invalid value; 23: violated constraint; 21000: one key in different notations, as 1 and 1.0. */
-function isRecordError(error: unknown): boolean {
-  return /^2[23]|^21000/.test(sqlState(error) ?? "");
 }

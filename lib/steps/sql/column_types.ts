@@ -31,3 +31,11 @@ export function quoteName(name: string): string {
 export function quoteTable(name: string): string {
   return name.split(".").map(quoteName).join(".");
 }
+
+/** The clause of an insert that sets the columns `updated` in a row whose key exists. */
+export function onConflict(key: readonly string[], updated: readonly string[]): string {
+  if (key.length === 0) return "";
+  const updates = updated.map(quoteName).map((name) => `${name} = excluded.${name}`);
+  const action = updates.length === 0 ? "nothing" : `update set ${updates.join(", ")}`;
+  return `on conflict (${key.map(quoteName).join(", ")}) do ${action}`;
+}

@@ -1,8 +1,10 @@
 import { JsonObject } from "../json/json_object.ts";
 import { InvalidJsonError } from "../json/scan.ts";
 import { RecordError, type StepRecord } from "../record.ts";
-import type { StepResult } from "../step.ts";
-import { rejected } from "../step.ts";
+import { rejected, type StepResult } from "../step.ts";
+import { WriteError } from "../write_records.ts";
+
+const SHOWN_CHARS = 60;
 
 /** A record that is to be a row. */
 export type Row = {
@@ -11,6 +13,8 @@ export type Row = {
   /** The whole payload. */
   readonly json: string;
   readonly object: JsonObject;
+  /** Of its fields. */
+  readonly names: readonly string[];
   /** Text of the values of the key; rows with the same key replace each other. Undefined without one. */
   readonly key: string | undefined;
 };
@@ -20,14 +24,15 @@ export function toRows(
   records: readonly StepRecord[],
   key: readonly string[],
   checkNames: (names: readonly string[]) => string | undefined,
-  results: StepResult[],
+  results: (StepResult | undefined)[],
 ): Row[] {
   return records.flatMap((record, index) => {
     try {
       const { object } = record;
-      const error = checkNames(object.names);
+      const { names } = object;
+      const error = checkNames(names);
       if (error !== undefined) throw new RecordError(error);
-      return [{ index, json: record.text, object, key: keyOf(object, key) }];
+      return [{ index, json: record.text, object, names, key: keyOf(object, key) }];
     } catch (error) {
       if (!(error instanceof RecordError || error instanceof InvalidJsonError)) throw error;
       results[index] = rejected(error.message);
@@ -47,38 +52,47 @@ function keyOf(object: JsonObject, key: readonly string[]): string | undefined {
   return values.join();
 }
 
-/** Splits rows where a key occurs again, so that the rows of a part do not depend on their order. */
-export function splitByKey(rows: readonly Row[]): Row[][] {
-  const parts: Row[][] = [];
-  let keys = new Set<string>();
+/** Consecutive rows that have the same columns. */
+export type Run<C> = { readonly columns: readonly C[]; readonly rows: readonly Row[] };
+
+/** Splits rows where their columns change or a key occurs again. The order stays. */
+export function splitIntoRuns<C>(
+  rows: readonly Row[],
+  columnsOf: (row: Row) => readonly C[],
+): Run<C>[] {
+  const runs: { readonly columns: readonly C[]; readonly rows: Row[] }[] = [];
+  const keys = new Set<string | undefined>();
+  let names: readonly string[] = [];
   for (const row of rows) {
-    const isRepeated = row.key !== undefined && keys.has(row.key);
-    if (parts.length === 0 || isRepeated) {
-      parts.push([]);
-      keys = new Set();
+    const run = runs.at(-1);
+    const columns = run && isSame(names, row.names) ? run.columns : columnsOf(row);
+    if (run && isSame(run.columns, columns) && !keys.has(row.key)) run.rows.push(row);
+    else {
+      runs.push({ columns, rows: [row] });
+      keys.clear();
     }
-    parts.at(-1)?.push(row);
     if (row.key !== undefined) keys.add(row.key);
+    names = row.names;
   }
-  return parts;
+  return runs;
 }
 
-/** Groups rows that have the same columns. Rows without any get their result at once. */
-export function groupByColumns(
-  rows: readonly Row[],
-  shape: { columnsOf(row: Row): readonly string[] },
-  results: StepResult[],
-): Map<readonly string[], Row[]> {
-  const groups = new Map<string, { readonly columns: readonly string[]; readonly rows: Row[] }>();
-  for (const row of rows) {
-    const columns = shape.columnsOf(row);
-    if (columns.length === 0) results[row.index] = rejected("the record has no values");
-    else {
-      const key = JSON.stringify(columns);
-      const group = groups.get(key) ?? { columns, rows: [] };
-      group.rows.push(row);
-      groups.set(key, group);
-    }
+function isSame<T>(a: readonly T[], b: readonly T[]): boolean {
+  return a === b || (a.length === b.length && a.every((item, i) => item === b[i]));
+}
+
+/** The value of a JSON string. */
+export function parseString(json: string, field: string): string {
+  try {
+    const text = String(JSON.parse(json));
+    if (text.isWellFormed()) return text;
+  } catch {
+    // Reported below.
   }
-  return new Map([...groups.values()].map(({ columns, rows }) => [columns, rows]));
+  throw invalidValue(field, json, "is not a valid string of Unicode characters");
+}
+
+export function invalidValue(field: string, json: string, problem: string): WriteError {
+  const value = json.length > SHOWN_CHARS ? `${json.slice(0, SHOWN_CHARS).toWellFormed()}…` : json;
+  return new WriteError(`field "${field}": ${value} ${problem}`, "record");
 }

@@ -1,5 +1,6 @@
 import { StepUnavailableError } from "../step.ts";
-import { quoteName, quoteTable, typeOfValue, type ValueType } from "./column_types.ts";
+import { WriteError } from "../write_records.ts";
+import { typeOfValue, type ValueType } from "./column_types.ts";
 import type { Row } from "./rows.ts";
 
 export type TableOptions = {
@@ -8,117 +9,108 @@ export type TableOptions = {
   readonly create: boolean;
 };
 
-/** What differs between databases. */
-export type Dialect = {
-  readonly types: Readonly<Record<ValueType, string>>;
-  /** Whether `Id` and `id` are different columns. */
-  readonly isCaseSensitive: boolean;
-  /** Returns statements that add columns, each with its type. */
-  readonly addColumns: (table: string, columns: readonly string[]) => string[];
+export type Column = {
+  readonly name: string;
+  /** The database computes its value. */
+  readonly isGenerated: boolean;
 };
 
-/** The columns of a table, and how to add those that rows need. */
-export class TableShape {
-  readonly #columns: ReadonlySet<string>;
-  /** With those that were renamed or dropped since. */
-  readonly #seenColumns: ReadonlySet<string>;
+export type Table<C> = {
+  /** Empty if there is no such table. */
+  readonly columns: readonly C[];
+  /** The fields for which `create` has made one of the columns, whatever its name is now. */
+  readonly createdFields: readonly string[];
+};
 
-  /** `columns` is empty if there is no such table. */
+/** What differs between databases. */
+export type Dialect = {
+  readonly maxColumns: number;
+  /** Names with the same result are the same column. */
+  readonly normalize: (name: string) => string;
+};
+
+/** The columns of a table, and those that rows need in addition. */
+export class TableShape<C extends Column> {
+  readonly columns: readonly C[];
+  /** By normalized name. */
+  readonly #positions: ReadonlyMap<string, number>;
+  /** With those that were renamed or dropped since. */
+  readonly #seenNames: ReadonlySet<string>;
+
   constructor(
     private readonly dialect: Dialect,
     private readonly options: TableOptions,
-    columns: readonly string[],
-    previous?: TableShape,
+    { columns, createdFields }: Table<C>,
+    previous?: TableShape<C>,
   ) {
-    this.#columns = new Set(columns.map((column) => this.#normalize(column)));
-    const isSameTable = previous !== undefined && columns.length > 0;
-    this.#seenColumns = isSameTable ? previous.#seenColumns.union(this.#columns) : this.#columns;
+    this.columns = columns;
+    this.#positions = new Map(columns.map(({ name }, i) => [dialect.normalize(name), i]));
+    const earlier = previous !== undefined && columns.length > 0 ? previous.#seenNames : [];
+    const created = createdFields.map(dialect.normalize);
+    this.#seenNames = new Set([...earlier, ...created, ...this.#positions.keys()]);
   }
 
-  /** Members of the record that have a column. */
-  columnsOf({ object }: Row): readonly string[] {
-    return [...new Set(object.names)].filter((name) => this.#has(name));
+  find(field: string): C | undefined {
+    return this.columns[this.#positions.get(this.dialect.normalize(field)) ?? -1];
   }
 
-  /** Whether every row has only members with a column, or null. */
-  hasAll(rows: readonly Row[]): boolean {
-    return this.#columns.size > 0 && this.#missingColumns(rows).size === 0;
+  /** The columns for which the record has a field, in the order of the table. */
+  columnsOf({ names }: Row): readonly C[] {
+    const found = new Set(names.map((name) => this.find(name)));
+    const columns = this.columns.filter((column) => found.has(column));
+    if (columns.some(({ isGenerated }) => !isGenerated)) return columns;
+    throw new WriteError("the record has no values", "record");
   }
 
   /**
-   * Statements that create what `rows` need and the table lacks. Throws StepUnavailableError if the
-   * step may not create it.
+   * The columns that `rows` need and the table lacks. Throws StepUnavailableError if the step may not
+   * create them.
    */
-  missingFor(rows: readonly Row[]): readonly string[] {
-    const { table, key, create } = this.options;
-    if (this.hasAll(rows)) return [];
-    const isNew = this.#columns.size === 0;
+  missingFor(rows: readonly Row[]): ReadonlyMap<string, ValueType> {
+    const { table, create } = this.options;
     const missing = this.#missingColumns(rows);
-    if (!create) throw missingError(table, isNew ? undefined : [...missing.keys()][0]);
-    const gone = missing.keys().find((name) => this.#seenColumns.has(this.#normalize(name)));
-    if (gone !== undefined) {
+    if (!create && this.columns.length === 0) {
       throw new StepUnavailableError(
-        `column "${gone}" of table ${table} was renamed or dropped; restore it, or change the ` +
-          "member with `rename` or `remove`",
+        `there is no table ${table}; create it or set \`create: true\``,
       );
     }
-    // Rows of nothing but null do not tell the types of columns.
-    if (missing.size === 0) return [];
-    const columns = [...missing].map(([name, type]) => {
-      return `${quoteName(name)} ${this.dialect.types[type]}`.trimEnd();
-    });
-    if (!isNew) return this.dialect.addColumns(quoteTable(table), columns);
-    if (key.length > 0) columns.push(`primary key (${key.map(quoteName).join(", ")})`);
-    return [`create table if not exists ${quoteTable(table)} (${columns.join(", ")})`];
+    for (const name of missing.keys()) {
+      if (!create) {
+        throw new StepUnavailableError(
+          `table ${table} has no column "${name}"; add it, set \`create: true\`, or drop the field ` +
+            `with \`remove: [${name}]\``,
+        );
+      }
+      if (this.#seenNames.has(this.dialect.normalize(name))) {
+        throw new StepUnavailableError(
+          `column "${name}" of table ${table} was renamed or dropped; restore it, add it again, or ` +
+            "change the field with `rename` or `remove`",
+        );
+      }
+    }
+    const count = this.columns.length + missing.size;
+    if (count <= this.dialect.maxColumns) return missing;
+    throw new WriteError(
+      `table ${table} would have ${count} columns; the limit is ${this.dialect.maxColumns}; ` +
+        "nest fields in an object, or drop them with `remove`",
+      "record",
+    );
   }
 
   #missingColumns(rows: readonly Row[]): Map<string, ValueType> {
     const missing = new Map<string, ValueType>();
     const added = new Set<string>();
-    for (const { object } of rows) {
-      for (const name of object.names) {
-        if (this.#has(name) || added.has(this.#normalize(name))) continue;
+    for (const { object, names } of rows) {
+      for (const name of names) {
+        const normalized = this.dialect.normalize(name);
+        if (this.#positions.has(normalized) || added.has(normalized)) continue;
         const type = typeOfValue(object.get(name) ?? "null");
         // There is nothing to store for null.
         if (type === undefined) continue;
         missing.set(name, type);
-        added.add(this.#normalize(name));
+        added.add(normalized);
       }
     }
     return missing;
   }
-
-  #has(name: string): boolean {
-    return this.#columns.has(this.#normalize(name));
-  }
-
-  #normalize(name: string): string {
-    return this.dialect.isCaseSensitive ? name : name.toLowerCase();
-  }
-}
-
-/** `column` is undefined if the table itself is missing. */
-function missingError(table: string, column: string | undefined): StepUnavailableError {
-  return new StepUnavailableError(
-    column === undefined
-      ? `there is no table ${table}; create it or set \`create: true\``
-      : `table ${table} has no column "${column}"; add it, set \`create: true\`, or drop the member ` +
-        `with \`remove: [${column}]\``,
-  );
-}
-
-/** An insert with `values` that updates the rows whose key exists. */
-export function upsertStatement(
-  { table, key }: TableOptions,
-  columns: readonly string[],
-  values: string,
-): string {
-  const insert = `insert into ${quoteTable(table)} (${
-    columns.map(quoteName).join(", ")
-  }) ${values}`;
-  if (key.length === 0) return insert;
-  const updates = columns.filter((column) => !key.includes(column)).map(quoteName)
-    .map((name) => `${name} = excluded.${name}`);
-  const action = updates.length === 0 ? "nothing" : `update set ${updates.join(", ")}`;
-  return `${insert} on conflict (${key.map(quoteName).join(", ")}) do ${action}`;
 }

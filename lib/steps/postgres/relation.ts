@@ -1,0 +1,117 @@
+/** The table or query of a source, and what the catalog says about it. */
+import { quoteTable } from "../sql/column_types.ts";
+import { StepUnavailableError } from "../step.ts";
+import { columnOf, type Origin } from "./cursor.ts";
+import type { Query } from "./database.ts";
+
+export type ReadOptions = {
+  readonly table?: string | undefined;
+  readonly query?: string | undefined;
+  readonly cursor: readonly string[];
+  readonly follow: boolean;
+};
+
+/** What stays the same while a source runs. */
+export type Relation = {
+  /** For a `from` clause, with the alias `r`. */
+  readonly from: string;
+  /** Of the cursor. */
+  readonly columns: readonly [string, ...string[]];
+  /** Columns that the primary key includes without being ordered by them. */
+  readonly included: readonly string[];
+  /** `instant` if the first cursor column is a `timestamptz`, `local` for a time in an unknown zone. */
+  readonly clock: "instant" | "date" | "local" | undefined;
+};
+
+/** What can change. The fields are about the first cursor column. */
+export type Facts = Origin & {
+  readonly isStandby: boolean;
+  readonly isRandom: boolean | null;
+  /** Whether a table of some size has no index that starts with the column. */
+  readonly lacksIndex: boolean | null;
+  /** The sequence that fills the column. */
+  readonly sequence:
+    | { readonly name: string; readonly cache: number; readonly rises: boolean }
+    | null;
+};
+
+const CLOCKS = new Map<string | undefined, Relation["clock"]>([
+  ["timestamp with time zone", "instant"],
+  ["timestamp without time zone", "local"],
+  ["date", "date"],
+]);
+
+const PRIMARY_KEY = `
+  select attname as name, position <= indnkeyatts as "isKey"
+  from (select to_regclass($1) as oid) named
+  left join pg_index on indrelid = named.oid and indisprimary
+  left join unnest(indkey) with ordinality keys (number, position) on true
+  left join pg_attribute on attrelid = named.oid and attnum = number
+  where named.oid is not null order by position`;
+
+const TABLE_FACTS = `
+  select concat_ws('.', current_database(), nspname, relname) as name, c.oid::text as oid,
+    array[pg_relation_filenode(c.oid)::text, pg_relation_filenode(seqrelid)::text] as files,
+    pg_is_in_recovery() as "isStandby",
+    pg_get_expr(adbin, adrelid) ~ 'random|uuid_generate_v4|uuidv4' as "isRandom",
+    relpages > 100 and not exists (
+      select from pg_index where indrelid = c.oid and indkey[0] = attnum) as "lacksIndex",
+    case when seqrelid is not null then json_build_object('name', seqrelid::regclass::text,
+      'cache', seqcache, 'rises', seqincrement > 0 and not seqcycle) end as sequence
+  from pg_class c join pg_namespace n on n.oid = relnamespace
+  left join pg_attribute on attrelid = c.oid and attname = $2
+  left join pg_attrdef d on adrelid = c.oid and adnum = attnum
+  left join pg_sequence on seqrelid in (
+    select refobjid from pg_depend where classid = 'pg_attrdef'::regclass and objid = d.oid
+    union all
+    select objid from pg_depend where refclassid = 'pg_class'::regclass and refobjid = c.oid
+      and refobjsubid = attnum and deptype = 'i')
+  where c.oid = to_regclass($1)`;
+
+const QUERY_FACTS = `
+  select current_database() || '.query ' || left(encode(sha256(convert_to($1, 'UTF8')), 'hex'), 8) as name,
+    null as oid, array[null, null] as files, pg_is_in_recovery() as "isStandby",
+    false as "isRandom", false as "lacksIndex", null as sequence`;
+
+export async function readRelation(query: Query, options: ReadOptions): Promise<Relation> {
+  const { table, cursor } = options;
+  type KeyColumn = { readonly name: string | null; readonly isKey: boolean };
+  const key = table === undefined ? [] : await query<KeyColumn>(PRIMARY_KEY, [quoteTable(table)]);
+  if (table !== undefined && key.length === 0) throw noTable(table);
+  const names = (isKey: boolean) => key.flatMap((it) => it.isKey === isKey ? it.name ?? [] : []);
+  const [first, ...rest] = new Set([...cursor, ...names(true)]);
+  if (first === undefined) {
+    throw new StepUnavailableError(`table ${table} has no primary key; name its cursor columns`);
+  }
+  const from = table === undefined
+    ? `(${options.query?.replace(/;\s*$/, "")}\n) r`
+    : `${quoteTable(table)} r`;
+  // `coalesce` turns a domain into its base type.
+  const [column] = await query<{ readonly type: string }>(
+    `select pg_typeof(coalesce((select ${
+      columnOf(first)
+    } from ${from} limit 0), null))::text as type`,
+  );
+  return {
+    from,
+    columns: [first, ...rest],
+    included: names(false),
+    clock: CLOCKS.get(column?.type),
+  };
+}
+
+export async function readFacts(
+  query: Query,
+  { table, query: text = "" }: ReadOptions,
+  { columns }: Relation,
+): Promise<Facts> {
+  const [facts] = table === undefined
+    ? await query<Facts>(QUERY_FACTS, [text])
+    : await query<Facts>(TABLE_FACTS, [quoteTable(table), columns[0]]);
+  if (facts === undefined) throw noTable(table);
+  return facts;
+}
+
+function noTable(table: string | undefined): StepUnavailableError {
+  return new StepUnavailableError(`there is no table ${table}`);
+}

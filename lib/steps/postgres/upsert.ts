@@ -1,0 +1,63 @@
+import { onConflict, quoteName, quoteTable } from "../sql/column_types.ts";
+import type { TableOptions } from "../sql/table_shape.ts";
+import type { PostgresColumn } from "./table.ts";
+
+/**
+ * A statement that writes the JSON list `$1`, whose objects have the fields `columns`. If two of them have
+ * the same key, as 1 and "1" do, it fails or returns a row, and must be rolled back.
+ */
+export function upsertStatement(
+  { table, key }: TableOptions,
+  allColumns: readonly PostgresColumn[],
+  columns: readonly PostgresColumn[],
+): string {
+  const target = quoteTable(table);
+  const read = columns.filter(({ name, isGenerated }) => !isGenerated || key.includes(name));
+  const inserted = read.filter(({ isGenerated }) => !isGenerated);
+  const updated = inserted.filter((it) => !key.includes(it.name) && !it.isAlwaysIdentity);
+  const valueOf = (column: PostgresColumn) => readAs(column).value(`r.c${read.indexOf(column)}`);
+  // Numbered names cannot collide with the name of the position.
+  const records = `rows from (json_to_recordset($1::json) as (${
+    read.map((column) => `${quoteName(column.name)} ${readAs(column).type}`).join(", ")
+  })) with ordinality r (${read.map((_, i) => `c${i}`).join(", ")}, position)`;
+  const insert = (from: string) =>
+    `insert into ${target} (${inserted.map(({ name }) => quoteName(name)).join(", ")})
+     overriding system value select ${inserted.map(valueOf).join(", ")} from ${from}
+     ${onConflict(key, updated.map(({ name }) => name))}`;
+  const isPartial = allColumns.some((it) => it.isNeededToInsert && !columns.includes(it));
+  if (key.length === 0 || !isPartial) return insert(records);
+
+  // An insert checks its row before it looks for the key, so existing rows need an update.
+  const keyColumns = read.filter(({ name }) => key.includes(name));
+  const equate = (prefix: string) => (column: PostgresColumn) =>
+    `${prefix}${quoteName(column.name)} = ${valueOf(column)}`;
+  const hasKey = keyColumns.map(equate("t.")).join(" and ");
+  // Names with a dot cannot hide the table.
+  const list = `"record.list" r`;
+  const update = updated.length === 0 ? "" : `"record.updated" as (
+    update ${target} t set ${updated.map(equate("")).join(", ")} from ${list} where ${hasKey}),`;
+  const isNew = `not exists (select from ${target} t where ${hasKey})`;
+  return `with "record.list" as (select * from ${records}), ${update}
+    "record.inserted" as (${insert(`${list} where ${isNew} order by r.position`)})
+    select 1 from ${list} group by ${keyColumns.map(valueOf).join(", ")} having count(*) > 1`;
+}
+
+/** The type as which a field is read, and the expression that makes the column's value of it. */
+function readAs(
+  { baseType, isArray, isNotNull, definition }: PostgresColumn,
+): { readonly type: string; readonly value: (name: string) => string } {
+  // The types without a time zone ignore an offset in their input.
+  if (baseType === "timestamp") {
+    const list = isArray ? "[]" : "";
+    return { type: `timestamptz${list}`, value: (name) => `${name}::${definition}` };
+  }
+  if (baseType === "time" && !isArray) {
+    const value = (name: string) =>
+      `(${name} at time zone current_setting('TimeZone'))::${definition}`;
+    return { type: "timetz", value };
+  }
+  if (/^jsonb?$/.test(baseType) && isNotNull && !isArray) {
+    return { type: baseType, value: (name) => `coalesce(${name}, 'null')` };
+  }
+  return { type: definition, value: (name) => name };
+}

@@ -1,0 +1,64 @@
+import { dirname } from "@std/path";
+import type { DatabaseSync } from "node:sqlite";
+
+/** An open database. SQLite goes on writing to a file that was deleted, so this class checks. */
+export class DatabaseFile {
+  private constructor(
+    private readonly database: DatabaseSync,
+    private readonly paths: readonly string[],
+    private readonly identity: string,
+  ) {}
+
+  /** `writtenPath` leads to `path`, possibly through links. */
+  static async open(path: string, writtenPath: string): Promise<DatabaseFile> {
+    // Loaded when it is needed: a node without such a step saves the memory.
+    const { DatabaseSync } = await import("node:sqlite");
+    await Deno.mkdir(dirname(path), { recursive: true });
+    // Waiting for a lock would stop the node.
+    const database = new DatabaseSync(path, { timeout: 0 });
+    try {
+      // The first read creates the log.
+      database.exec(
+        "pragma journal_mode = wal; pragma synchronous = full; select count(*) from sqlite_schema",
+      );
+      const paths = [writtenPath, `${path}-wal`];
+      return new DatabaseFile(database, paths, await identify(paths));
+    } catch (error) {
+      database.close();
+      throw error;
+    }
+  }
+
+  /** Whether the path still leads to the open file and its log. */
+  async isAtPath(): Promise<boolean> {
+    return await identify(this.paths).catch(() => undefined) === this.identity;
+  }
+
+  /** Commits unless `body` throws. */
+  transaction<T>(body: (database: DatabaseSync) => T): T {
+    this.database.prepare("begin immediate").run();
+    try {
+      const result = body(this.database);
+      this.database.prepare("commit").run();
+      return result;
+    } finally {
+      // A constraint may have rolled it back already.
+      if (this.database.isTransaction) this.database.exec("rollback");
+    }
+  }
+
+  close(): void {
+    try {
+      // SQLite leaves this out for a file that was moved, which would lose what is in its log.
+      this.database.exec("pragma wal_checkpoint(truncate)");
+    } catch {
+      // The log stays, and is read when the file is opened.
+    }
+    this.database.close();
+  }
+}
+
+async function identify(paths: readonly string[]): Promise<string> {
+  const files = await Promise.all(paths.map((path) => Deno.stat(path)));
+  return files.map(({ dev, ino }) => `${dev}:${ino}`).join();
+}
