@@ -28,6 +28,8 @@ export type Refusal = { readonly status: 401 | 403; readonly reason: string };
 
 /** Whether the URL has a parameter with a token, which would end up in logs and histories. */
 export function hasTokenInUrl({ url = "" }: Pick<IncomingMessage, "url">): boolean {
+  // The URLs of webhooks have parameters of their sender, such as page_token.
+  if (url.startsWith("/push/")) return /[?&#]((access|auth|api|bearer)[_-]?)?token=/i.test(url);
   return /[?&#][^=&#]*token[^=&#]*=/i.test(url);
 }
 

@@ -10,6 +10,7 @@ export { compileJson } from "./cel_json.ts";
 export { compileCondition } from "./conditions.ts";
 export { type Graph, reachableFrom, reversed, topologicalPositions } from "./graph.ts";
 export { EvaluationError } from "./evaluation_error.ts";
+export { explainPayload } from "./explain_payload.ts";
 export { type ConditionRecord, EvaluationContext } from "./record.ts";
 export type { Compiled, PatternBudget } from "./regex.ts";
 export * from "./spec.ts";

@@ -1,5 +1,5 @@
 import { ConveyorError, NO_BYTES, type Timestamp } from "../base/mod.ts";
-import { type ConditionRecord, EvaluationContext } from "../pipeline/mod.ts";
+import { type ConditionRecord, EvaluationContext, explainPayload } from "../pipeline/mod.ts";
 import {
   decodeString,
   MergedMessage,
@@ -79,15 +79,15 @@ export class StepRecord implements ConditionRecord {
       return decodeString(this.payload);
     } catch (error) {
       if (!(error instanceof ConveyorError)) throw error;
-      throw new RecordError("the payload is not UTF-8");
+      throw new RecordError(explainPayload(this.payload) ?? "the payload is not UTF-8");
     }
   }
 
   /** Throws RecordError if the payload is not a JSON object. */
   get object(): JsonObject {
     const object = JsonObject.parse(this.text);
-    if (object === undefined) throw new RecordError("the payload is not a JSON object");
-    return object;
+    if (object !== undefined) return object;
+    throw new RecordError(explainPayload(this.payload) ?? "the payload is not a JSON object");
   }
 
   /** The encoded record with another payload, and if it is one of several, with its number. */

@@ -74,7 +74,12 @@ export type SourceRecord = {
 export type ResumePoint = Pick<SourceRecord, "sequence" | "position">;
 
 /** Resolves when the records are on disk, which applies backpressure. */
-export type Push = (records: readonly SourceRecord[]) => Promise<void>;
+export type Push = (records: readonly SourceRecord[]) => Promise<PushOutcome | void>;
+
+export type PushOutcome = {
+  /** Records that had been accepted before. */
+  readonly duplicateCount: number;
+};
 
 export interface SourceStep {
   /** Numbers of the partitions. More can be added later. */

@@ -148,7 +148,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       transforms: { purpose: "One file per transform", folders: ["options", "json"] },
       sinks: {
         purpose: "One file per sink",
-        folders: ["options", "files", "sql", "postgres", "sqlite", "kafka"],
+        folders: ["options", "json", "files", "sql", "postgres", "sqlite", "kafka"],
       },
       options: { purpose: "Validation of options, references to secrets", folders: [] },
       json: { purpose: "Changes JSON text without touching the rest", folders: [] },

@@ -12,6 +12,8 @@ export const STEP_LIMITS = {
   sourceRecordBytes: 8 * MIB - 4 * KIB,
   /** Bytes that the dead letter of a larger record keeps. */
   excerptBytes: 4 * KIB,
+  /** Lists directly inside lists that a path goes through. Each level reads its content again. */
+  nestedLists: 32,
   /** Records that a source pushes at once. */
   pushRecords: 1_000,
   /** Bytes that a source pushes at once, unless a single record is larger. */
@@ -40,6 +42,8 @@ export const STEP_LIMITS = {
   postgresLockWaitMs: 20_000,
   /** Time for a statement of the PostgreSQL source, up to which `callTimeoutMs` is doubled. */
   postgresReadMs: 3_600_000,
+  /** Time that the sink waits if a response asks for more with `Retry-After`. */
+  httpRetryAfterMs: 15 * 60_000,
   /** Time for another system to accept a connection. */
   connectTimeoutMs: 10_000,
   /** Time after which a stage says what it waits for. */

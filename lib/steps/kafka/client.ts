@@ -1,22 +1,35 @@
+import { createPrivateKey } from "node:crypto";
 import type { ConnectionOptions } from "node:tls";
+import type * as Kafka from "@platformatic/kafka";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { serverCheck } from "../../credentials/mod.ts";
-import { StepUnavailableError } from "../step.ts";
-import type { Connection } from "./options.ts";
+import { type StepContext, StepUnavailableError } from "../step.ts";
+import { withTimeLimit } from "../time_limit.ts";
+import { type Connection, isPem } from "./options.ts";
+import { patchLibrary } from "./patch_library.ts";
+
+type Client = Pick<Kafka.Producer, "metadata" | "connections"> & {
+  close(force: boolean): Promise<void>;
+};
+
+let library: Promise<typeof Kafka> | undefined;
 
 /** Loaded when it is needed: a node without such a step saves the memory. */
-export function loadKafka(): Promise<typeof import("@platformatic/kafka")> {
-  return import("@platformatic/kafka");
+export function loadKafka(): Promise<typeof Kafka> {
+  return library ??= import("@platformatic/kafka").then((kafka) => {
+    patchLibrary(kafka);
+    return kafka;
+  });
 }
 
-/** Options that all clients have. Delivery retries, so that the clients need not. */
+/** Options that all clients have. */
 export function clientOptions({ brokers, tls, sasl }: Connection): ClientOptions {
   return {
     clientId: "conveyor-etl-router",
     bootstrapBrokers: brokers,
     connectTimeout: STEP_LIMITS.connectTimeoutMs,
-    requestTimeout: STEP_LIMITS.callTimeoutMs,
-    retries: 1,
+    // Behind the limit of `callBrokers`, whose message is better.
+    requestTimeout: 2 * STEP_LIMITS.callTimeoutMs,
     autocreateTopics: false,
     ...(tls !== false && { tls: tls === true ? {} : tlsOptions(tls) }),
     ...(sasl && { sasl }),
@@ -28,13 +41,25 @@ type ClientOptions = {
   readonly bootstrapBrokers: string[];
   readonly connectTimeout: number;
   readonly requestTimeout: number;
-  readonly retries: number;
   readonly autocreateTopics: boolean;
   readonly tls?: ConnectionOptions;
   readonly sasl?: NonNullable<Connection["sasl"]>;
 };
 
-function tlsOptions({ ca, cert, key }: Exclude<Connection["tls"], boolean>): ConnectionOptions {
+function tlsOptions(tls: Exclude<Connection["tls"], boolean>): ConnectionOptions {
+  for (const [name, text] of Object.entries(tls)) {
+    if (text === undefined || isPem(text)) continue;
+    throw new StepUnavailableError(
+      `tls.${name} is not PEM text, which has a line -----BEGIN; to read a file, write { file: PATH }`,
+    );
+  }
+  const { ca, cert, key } = tls;
+  try {
+    // TLS would connect without a certificate.
+    if (key !== undefined) createPrivateKey(key);
+  } catch {
+    throw new StepUnavailableError("tls.key is not a private key in PEM without a passphrase");
+  }
   return {
     ...(ca !== undefined && { ca, checkServerIdentity: serverCheck(ca) }),
     ...(cert !== undefined && { cert }),
@@ -42,21 +67,32 @@ function tlsOptions({ ca, cert, key }: Exclude<Connection["tls"], boolean>): Con
   };
 }
 
-/** The error that explains the others, which contain it. */
-export function rootError(error: unknown): Error {
-  if (error instanceof AggregateError && error.errors.length > 0) return rootError(error.errors[0]);
-  if (!(error instanceof Error)) return new Error(String(error));
-  return error.cause instanceof Error ? rootError(error.cause) : error;
+/** Runs a call with the time limit. */
+export function callBrokers<T>(
+  { brokers }: Connection,
+  context: StepContext,
+  signal: AbortSignal,
+  call: () => Promise<T>,
+): Promise<T> {
+  return withTimeLimit(context, { waitsFor: `Kafka at ${brokers.join(", ")}`, signal }, call);
 }
 
-/** Kafka's name of an error, such as MESSAGE_TOO_LARGE. */
-export function errorId(error: unknown): string | undefined {
-  const root = rootError(error);
-  return "apiId" in root && typeof root.apiId === "string" ? root.apiId : undefined;
+/** From the client's cache unless `forceUpdate` is set. */
+export async function findTopic(
+  client: Client,
+  topic: string,
+  forceUpdate: boolean,
+): Promise<Kafka.ClusterTopicMetadata> {
+  const { topics } = await client.metadata({ topics: [topic], forceUpdate });
+  const metadata = topics.get(topic);
+  if (metadata !== undefined) return metadata;
+  throw new StepUnavailableError(`Kafka: ${topic} is an internal topic; use another one`);
 }
 
-export function unavailable(error: unknown): StepUnavailableError {
-  if (error instanceof StepUnavailableError) return error;
-  const { message } = rootError(error);
-  return new StepUnavailableError(`Kafka: ${message.replace(/\.$/, "")}`);
+/** Does not wait for a broker that has stopped reading. */
+export async function closeClient(client: Client): Promise<void> {
+  const connections = [...client.connections];
+  const closed = client.close(true).catch(() => {});
+  for (const [, connection] of connections) connection.socket?.destroy();
+  await closed;
 }

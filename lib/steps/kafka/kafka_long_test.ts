@@ -2,20 +2,24 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { Admin, Producer } from "@platformatic/kafka";
 import { TestKafka, whyNoKafka } from "../../../tests/support/kafka/start.ts";
+import { TestAuthority } from "../../../tests/support/certificates.ts";
 import { reportSkip } from "../../../tests/support/nodes.ts";
-import { call, record, SourceRun, testContext, withSink } from "../fixtures_test.ts";
+import { call, record, SourceRun, testContext, withFolder, withSink } from "../fixtures_test.ts";
 import { openSource } from "../open_step.ts";
 import { KAFKA_SINK } from "../sinks/kafka.ts";
 import { KAFKA_SOURCE } from "../sources/kafka.ts";
+import { testConnections } from "./connection_steps_test.ts";
+import { testMessages } from "./message_steps_test.ts";
 
 const TEST = "the kafka source and sink";
 const reason = await whyNoKafka();
 
 if (reason !== undefined) reportSkip(TEST, reason);
-else Deno.test(TEST, (test) => runSteps(test));
+else Deno.test(TEST, (test) => withFolder((folder) => runSteps(test, folder)));
 
-async function runSteps(test: Deno.TestContext): Promise<void> {
-  await using kafka = await TestKafka.start();
+async function runSteps(test: Deno.TestContext, folder: string): Promise<void> {
+  const certificates = await (await TestAuthority.create(folder)).node("127.0.0.1");
+  await using kafka = await TestKafka.start(certificates);
   const client = { clientId: "test", bootstrapBrokers: [kafka.address] };
   const admin = new Admin(client);
   const brokers = [kafka.address];
@@ -121,8 +125,11 @@ async function runSteps(test: Deno.TestContext): Promise<void> {
       const large = record({ text: "x".repeat(2_000_000) });
       const results = await call(sink, [record(1), large, record(3)]);
       assert.deepEqual([results[0], results[2]], ["done", "done"]);
-      assert.match(results[1] ?? "", /larger than the max message size/);
+      assert.match(results[1] ?? "", /MESSAGE_TOO_LARGE/);
     }));
+
+  await testMessages(test, kafka, admin);
+  await testConnections(test, kafka, folder, certificates);
 
   await test.step("an unknown topic and brokers that are away block the stage", async () => {
     const unavailable = (message: RegExp) => ({ name: "StepUnavailableError", message });

@@ -1,6 +1,7 @@
 /** How to connect to Kafka, for sources and sinks. */
 import { z } from "zod";
 import { parseAddress } from "../../config/mod.ts";
+import type { Finding } from "../step.ts";
 
 const MECHANISMS = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"] as const;
 
@@ -29,9 +30,30 @@ export const CONNECTION = {
     mechanism: z.enum(MECHANISMS).default("SCRAM-SHA-512"),
     username: z.string().min(1),
     password: z.string().min(1),
-  }).optional().meta({ description: "Credentials: `mechanism`, `username` and `password`" }),
+  }).optional().meta({
+    description: "Credentials: `username`, `password` and `mechanism`, which is `PLAIN`, " +
+      "`SCRAM-SHA-256` or by default `SCRAM-SHA-512`",
+  }),
 };
 
 export type Connection = z.output<z.ZodObject<typeof CONNECTION>>;
 
 export const SECRETS = /^(sasl\.password|tls\.key)$/;
+
+export function isPem(text: string): boolean {
+  return text.includes("-----BEGIN ");
+}
+
+export function checkConnection({ tls }: Readonly<Record<string, unknown>>): Finding[] {
+  if (typeof tls !== "object" || tls === null) return [];
+  const findings = Object.entries(tls).flatMap(([name, value]): Finding[] => {
+    if (!["ca", "cert"].includes(name) || typeof value !== "string" || isPem(value)) return [];
+    const path = /^[\w./~-]{1,200}$/.test(value) ? value : "PATH";
+    const message = `is not PEM text; to read a file, write \`${name}: { file: ${path} }\``;
+    return [{ severity: "error", path: `tls.${name}`, message }];
+  });
+  if ("cert" in tls === "key" in tls) return findings;
+  const path = "cert" in tls ? "tls.key" : "tls.cert";
+  const message = "is missing; a client certificate needs both cert and key";
+  return [...findings, { severity: "error", path, message }];
+}

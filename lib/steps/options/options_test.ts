@@ -3,7 +3,7 @@ import { z } from "zod";
 import { testContext, withFolder } from "../fixtures_test.ts";
 import type { StepKind } from "../step.ts";
 import { findStep } from "../steps.ts";
-import { OptionsError, resolveOptions, validateOptions } from "./parse_options.ts";
+import { checkOptions, OptionsError, resolveOptions, validateOptions } from "./parse_options.ts";
 import { resolveReference } from "./reference.ts";
 import { fromStageConfig, toStageConfig } from "./stage_config.ts";
 
@@ -173,4 +173,26 @@ Deno.test("options survive the config of a stage, whose values are strings", asy
     password: "secret",
     headers: { Accept: "secret" },
   });
+});
+
+Deno.test("references, secrets and PEM texts are found in the maps of a stage's config", async () => {
+  const kafka = kind("sink", "kafka");
+  const stored = (options: object) =>
+    fromStageConfig(toStageConfig({ brokers: ["a:1"], topic: "t", ...options }));
+  const tls = { ca: { file: "ca.pem" }, cert: { env: "CERT" }, key: { env: "KEY" } };
+  assert.deepEqual(errorsOf(kafka, stored({ tls })), []);
+  assert.deepEqual(checkOptions(kafka, stored({ tls })), []);
+  const literal = stored({ tls: { ...tls, key: "k" }, sasl: { username: "a", password: "b" } });
+  assert.deepEqual(validateOptions(kafka, literal).map(({ path }) => path), [
+    "tls.key",
+    "sasl.password",
+  ]);
+  // A pipeline that was stored with them goes on running.
+  const resolved = await resolveOptions(kafka, literal, () => Promise.resolve("text"));
+  assert.deepEqual((resolved as { tls: unknown }).tls, { ca: "text", cert: "text", key: "k" });
+  assert.deepEqual(checkOptions(kafka, stored({ tls: { ca: "ca.pem" } })), [{
+    severity: "error",
+    path: "tls.ca",
+    message: "is not PEM text; to read a file, write `ca: { file: ca.pem }`",
+  }]);
 });

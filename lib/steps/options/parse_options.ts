@@ -26,9 +26,9 @@ type Parsed =
 
 /** `value` as in a manifest, or with strings in place of other values, as in a stage's config. */
 export function validateOptions(kind: StepKind, value: unknown): FieldError[] {
-  const given = withShorthand(kind, value);
-  const secrets = literalSecrets(kind, given);
-  const parsed = parse(kind, given);
+  const parsed = parse(kind, withShorthand(kind, value));
+  // Only now are the maps of a stage's config more than text.
+  const secrets = literalSecrets(kind, parsed.value);
   if (parsed.ok) return secrets;
   const references = referencesIn(parsed);
   const others = parsed.issues.filter(({ path }) => !references.some((one) => contains(one, path)));
@@ -92,13 +92,24 @@ export function withShorthand({ shorthand }: StepKind, value: unknown): unknown 
 function parse(kind: StepKind, value: unknown): Parsed {
   const parsed = kind.options.safeParse(value);
   if (parsed.success) return { ok: true, options: parsed.data, value };
-  const { issues } = parsed.error;
+  const issues = parsed.error.issues.flatMap((issue) => withinUnion(issue, value));
   let decoded = value;
   for (const { path } of issues) {
     const json = parseJson(valueAt(value, path));
     if (json !== undefined) decoded = withValueAt(decoded, path, json);
   }
   return decoded === value ? { ok: false, issues, value } : parse(kind, decoded);
+}
+
+/** A union reports one issue for itself. If an alternative fails at a reference, its issues count. */
+function withinUnion(issue: z.core.$ZodIssue, value: unknown): z.core.$ZodIssue[] {
+  if (issue.code !== "invalid_union") return [issue];
+  const alternatives = issue.errors.map((issues) =>
+    issues.flatMap((one) => withinUnion({ ...one, path: [...issue.path, ...one.path] }, value))
+  );
+  const isAtReference = ({ path }: z.core.$ZodIssue) =>
+    path.length > issue.path.length && asReference(valueAt(value, path)) !== undefined;
+  return alternatives.find((issues) => issues.some(isAtReference)) ?? [issue];
 }
 
 function parseJson(text: unknown): unknown {

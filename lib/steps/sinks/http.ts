@@ -1,11 +1,21 @@
-import { Buffer } from "node:buffer";
+import { Buffer, isUtf8 } from "node:buffer";
 import { hash } from "node:crypto";
 import { z } from "zod";
-import { STEP_LIMITS } from "../../base/mod.ts";
+import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
+import { explainPayload } from "../../pipeline/mod.ts";
 import { sink } from "../define_step.ts";
+import { isJson } from "../json/find_error.ts";
 import type { StepRecord } from "../record.ts";
-import { DONE, rejected, type Step, type StepResult, StepUnavailableError } from "../step.ts";
-import { NoResponseError, request } from "./http_request.ts";
+import {
+  rejected,
+  type Step,
+  type StepContext,
+  type StepResult,
+  StepUnavailableError,
+} from "../step.ts";
+import { WriteError, writeRecords } from "../write_records.ts";
+import { checkHeaders, mergeHeaders } from "./http_headers.ts";
+import { type Answer, NoResponseError, request } from "./http_request.ts";
 import { NO_LINE, toLine } from "./lines.ts";
 
 /** These headers carry credentials. */
@@ -17,7 +27,8 @@ const OPTIONS = z.strictObject({
   method: z.enum(["POST", "PUT", "PATCH"]).default("POST").meta({ description: "HTTP method" }),
   headers: z.record(z.string().min(1), z.string(), { error: "must be a map of headers" })
     .default({}).meta({
-      description: "Further headers; those with credentials must be references",
+      description:
+        "Further headers, which replace the defaults; those with credentials must be references",
     }),
   batch: z.enum(["none", "json", "lines"]).default("none").meta({
     description:
@@ -29,6 +40,8 @@ type Options = z.output<typeof OPTIONS>;
 
 /** The request is refused, whatever it contains. */
 const REFUSED: readonly number[] = [401, 402, 403, 404, 405, 407, 408, 421, 425, 426, 429, 451];
+/** The content of the request is refused. */
+const INVALID: readonly number[] = [400, 409, 413, 422];
 
 export const HTTP_SINK = sink({
   name: "http",
@@ -40,9 +53,16 @@ same when a record is repeated.
 | Response                                          | Effect                                                    |
 | ------------------------------------------------- | --------------------------------------------------------- |
 | 2xx                                               | the record is delivered                                   |
-| 400, 409, 410, 413, 415, 422 and other 4xx        | the record becomes a dead letter; a batch is halved first |
+| 400, 409, 413, 422                                | the record becomes a dead letter; a batch is halved first |
+| 410, 415 and other 4xx                            | the same if other records succeed; else the stage waits   |
 | 500                                               | the record is retried; if all fail so, the stage waits    |
 | 3xx, 401, 403, 404, 408, 429, 501 to 599, or none | the stage waits until the service is back                 |
+
+After an error with \`Retry-After\`, the node sends no request before that time, for at most
+${
+      STEP_LIMITS.httpRetryAfterMs / 60_000
+    } minutes. Redirections are not followed. With \`batch: json\`, a payload that is not JSON becomes a
+dead letter.
 
 If the same record gets no response twice (a closed connection, or 30 seconds), the sink sends \`OPTIONS\` before
 each further attempt. If the service answers that but not the record, it counts as status 500.`,
@@ -51,7 +71,8 @@ each further attempt. If the service answers that but not the record, it counts 
   headers: { Authorization: { env: ORDERS_AUTHORIZATION } }`,
   secrets: SECRET_HEADERS,
   options: OPTIONS,
-  create: (options, _, previous) => new HttpSink(options, previous),
+  check: checkHeaders,
+  create: (options, context, previous) => new HttpSink(options, context, previous),
 });
 
 /** A record and what of the body it becomes. */
@@ -67,51 +88,44 @@ const FRAMES = {
   lines: { before: NOTHING, between: NEWLINE, after: NEWLINE },
 } as const;
 
-class HttpSink implements Step {
+/** What outlives an instance of the sink, which is replaced after every failure. */
+type History = {
   /** Requests without a response, by encoded record. */
-  readonly #unanswered: WeakMap<Uint8Array, number>;
+  readonly unanswered: WeakMap<Uint8Array, number>;
+  /** From `Retry-After`, on the monotonic clock. */
+  pause?: { readonly until: Millis; readonly reason: string };
+};
 
-  constructor(private readonly options: Options, previous: Step | undefined) {
-    this.#unanswered = previous instanceof HttpSink ? previous.#unanswered : new WeakMap();
+class HttpSink implements Step {
+  readonly #history: History;
+
+  constructor(
+    private readonly options: Options,
+    private readonly context: StepContext,
+    previous: Step | undefined,
+  ) {
+    this.#history = previous instanceof HttpSink
+      ? previous.#history
+      : { unanswered: new WeakMap() };
   }
 
-  async call(...[records, signal]: Parameters<Step["call"]>): Promise<readonly StepResult[]> {
-    const results: StepResult[] = records.map(() => NO_LINE);
+  call(records: readonly StepRecord[], signal: AbortSignal): Promise<readonly StepResult[]> {
+    const { batch } = this.options;
+    const results: (StepResult | undefined)[] = records.map(() => undefined);
     const parts = records.flatMap((record, index): Part[] => {
-      const body = this.options.batch === "lines" ? toLine(record.payload) : record.payload;
-      return body === undefined ? [] : [{ index, record, body }];
+      const body = toBody(record.payload, batch);
+      if (body instanceof Uint8Array) return [{ index, record, body }];
+      results[index] = body;
+      return [];
     });
-    try {
-      if (this.options.batch !== "none") await this.#sendBatch(parts, results, signal);
-      else for (const part of parts) results[part.index] = await this.#send([part], signal);
-    } catch (error) {
-      if (!(error instanceof StepUnavailableError)) throw error;
-      // Starting over would never get past a rate limit.
-      const unsent = parts.find(({ index }) => results[index] === NO_LINE);
-      throw new StepUnavailableError(error.message, results.slice(0, unsent?.index));
-    }
-    return results;
+    return writeRecords(parts, results, {
+      write: (some) => this.#send(some, signal),
+      ...(batch === "none" && { maxItems: 1 }),
+    });
   }
 
   close(): Promise<void> {
     return Promise.resolve();
-  }
-
-  /** If a batch is refused, it is halved until the records at fault are alone. */
-  async #sendBatch(
-    parts: readonly Part[],
-    results: StepResult[],
-    signal: AbortSignal,
-  ): Promise<void> {
-    if (parts.length === 0) return;
-    const result = await this.#send(parts, signal);
-    if (result.kind === "done" || parts.length === 1) {
-      for (const { index } of parts) results[index] = result;
-      return;
-    }
-    const half = Math.ceil(parts.length / 2);
-    await this.#sendBatch(parts.slice(0, half), results, signal);
-    await this.#sendBatch(parts.slice(half), results, signal);
   }
 
   #bodyOf(parts: readonly Part[]): Buffer<ArrayBuffer> {
@@ -121,47 +135,71 @@ class HttpSink implements Step {
   }
 
   /** Records are blamed for a request without a response only if the service has just answered a probe. */
-  async #send(parts: readonly Part[], signal: AbortSignal): Promise<StepResult> {
-    const countOf = ({ record }: Part) => this.#unanswered.get(record.bytes) ?? 0;
+  async #send(parts: readonly Part[], signal: AbortSignal): Promise<void> {
+    const { unanswered } = this.#history;
+    const countOf = ({ record }: Part) => unanswered.get(record.bytes) ?? 0;
     const isSuspect = parts.some((part) => countOf(part) >= STEP_LIMITS.httpUnansweredRequests);
     if (isSuspect) await this.#probe(signal);
     try {
-      return await this.#sendOnce(parts, signal);
+      await this.#sendOnce(parts, signal);
     } catch (error) {
       if (!(error instanceof NoResponseError) || signal.aborted) throw error;
-      if (isSuspect) return inconclusive(error.message);
-      for (const part of parts) this.#unanswered.set(part.record.bytes, countOf(part) + 1);
+      if (isSuspect) throw new WriteError(error.message, "transient");
+      for (const part of parts) unanswered.set(part.record.bytes, countOf(part) + 1);
       throw error;
     }
   }
 
-  async #sendOnce(parts: readonly Part[], signal: AbortSignal): Promise<StepResult> {
-    const { url, method, batch } = this.options;
-    const headers = {
+  async #sendOnce(parts: readonly Part[], signal: AbortSignal): Promise<void> {
+    const { method, batch } = this.options;
+    const headers = mergeHeaders({
       "content-type": batch === "lines" ? "application/x-ndjson" : "application/json",
       ...idempotencyKey(parts.map(({ record }) => record)),
-      ...this.options.headers,
-    };
+    }, this.options.headers);
     const body = this.#bodyOf(parts);
-    const { status, message } = await request(url, { method, headers, body }, signal);
-    if (status >= 200 && status < 300) return DONE;
-    if (status === 500) return inconclusive(message);
-    if (status < 400 || status > 500 || REFUSED.includes(status)) {
-      throw new StepUnavailableError(message);
-    }
-    return rejected(message);
+    const { status, message } = await this.#request({ method, headers, body }, signal);
+    if (status >= 200 && status < 300) return;
+    if (status === 500) throw new WriteError(message, "transient");
+    if (isOutage(status)) throw new StepUnavailableError(message);
+    throw new WriteError(message, INVALID.includes(status) ? "record" : "unknown");
   }
 
   /** The service need not support the method: any response of its own will do. */
   async #probe(signal: AbortSignal): Promise<void> {
-    const { url, headers } = this.options;
-    const { status, message } = await request(url, { method: "OPTIONS", headers }, signal);
+    const headers = mergeHeaders({}, this.options.headers);
+    const { status, message } = await this.#request({ method: "OPTIONS", headers }, signal);
     if (status > 501) throw new StepUnavailableError(message);
+  }
+
+  /** Throws StepUnavailableError for as long as the service has asked for a pause. */
+  async #request(init: RequestInit, signal: AbortSignal): Promise<Answer> {
+    const { clock } = this.context;
+    const { pause } = this.#history;
+    if (pause && clock.monotonic() < pause.until) throw new StepUnavailableError(pause.reason);
+    const answer = await request(this.options.url, init, this.context, signal);
+    const { status, message, retryAfterMs } = answer;
+    if (retryAfterMs === 0) return answer;
+    const until = clock.monotonic() + retryAfterMs;
+    const reason = `${message}; waiting ${Math.ceil(retryAfterMs / 1_000)} s for its Retry-After`;
+    if (until > (this.#history.pause?.until ?? -Infinity)) this.#history.pause = { until, reason };
+    if (isOutage(status)) throw new StepUnavailableError(reason);
+    return answer;
   }
 }
 
-function inconclusive(error: string): StepResult {
-  return { kind: "failed", error, isRetryable: true, isInconclusive: true };
+function isOutage(status: number): boolean {
+  return status < 400 || status > 500 || REFUSED.includes(status);
+}
+
+/** The record's part of a body, or why it cannot be one. */
+function toBody(payload: Uint8Array, batch: Options["batch"]): Uint8Array | StepResult {
+  if (batch === "none") return payload;
+  if (batch === "lines" && payload.length > 0) return toLine(payload) ?? NO_LINE;
+  if (isUtf8(payload) && isJson(Buffer.from(payload).toString())) return payload;
+  return rejected(
+    explainPayload(payload) ??
+      "the payload is not JSON, so it cannot be an item of a list; set batch to none or lines",
+  );
 }
 
 /**

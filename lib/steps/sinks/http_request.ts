@@ -1,53 +1,103 @@
 import { Buffer } from "node:buffer";
-import { STEP_LIMITS } from "../../base/mod.ts";
-import { StepUnavailableError } from "../step.ts";
+import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
+import { type StepContext, StepUnavailableError } from "../step.ts";
+import { TimeLimitError, withTimeLimit } from "../time_limit.ts";
 
 /** A request may have reached the service, which has closed the connection or run out of time. */
 export class NoResponseError extends StepUnavailableError {}
 
 /** Deno has no error codes for these. */
 const NO_CONNECTION = /client error \(Connect\)|^Fetch failed/;
+/** Time for the body of an error. */
+const ERROR_BODY_MS = 1_000;
+/** Time for the body of a success. It is read only so that the connection can be used again. */
+const SUCCESS_BODY_MS = 100;
 
-/** Returns the status, and a message for the case that it is an error. Fails with StepUnavailableError. */
+export type Answer = {
+  readonly status: number;
+  /** For the case that it is an error. */
+  readonly message: string;
+  /** What `Retry-After` asks for, up to the limit; 0 without it. */
+  readonly retryAfterMs: Millis;
+};
+
+/** Fails with StepUnavailableError. */
 export async function request(
   url: string,
   init: RequestInit,
+  context: StepContext,
   signal: AbortSignal,
-): Promise<{ readonly status: number; readonly message: string }> {
+): Promise<Answer> {
   const { host } = new URL(url);
-  const timeout = AbortSignal.timeout(STEP_LIMITS.callTimeoutMs);
   let response: Response;
   try {
-    const signals = AbortSignal.any([signal, timeout]);
-    response = await fetch(url, { ...init, redirect: "manual", signal: signals });
+    response = await withTimeLimit(
+      context,
+      { waitsFor: host, signal },
+      (signal) => fetch(url, { ...init, redirect: "manual", signal }),
+    );
   } catch (error) {
-    const { message } = error as Error;
+    if (error instanceof TimeLimitError) throw new NoResponseError(error.message);
+    const message = error instanceof Error ? error.message : String(error);
     // Deno names all layers, from the request to the system call; the last one is the cause.
     const cause = message.split(": ").at(-1)?.replace(/ \(os error \d+\)$/, "");
     const Failure = NO_CONNECTION.test(message) ? StepUnavailableError : NoResponseError;
     throw new Failure(`${host} does not answer: ${cause}`);
   }
-  const { status } = response;
-  const text = await readStart(response);
-  return { status, message: `${host} responded with ${status}${text && `: ${text}`}` };
+  const { status, headers, ok } = response;
+  const reading = readStart(response, context, ok ? SUCCESS_BODY_MS : ERROR_BODY_MS);
+  if (ok) return { status, message: "", retryAfterMs: 0 };
+  const text = redirection(response, url) ?? await reading;
+  return {
+    status,
+    message: `${host} responded with ${status}${text && `: ${text}`}`,
+    retryAfterMs: retryAfterMs(headers, context.clock.wall()),
+  };
 }
 
-/** The beginning of the body, for error messages. */
-async function readStart(response: Response): Promise<string> {
-  const parts: Uint8Array[] = [];
-  let length = 0;
-  try {
-    for await (const part of response.body ?? []) {
-      parts.push(part);
-      length += part.length;
-      if (length >= STEP_LIMITS.httpResponseBytes) break;
-    }
-  } catch {
-    // The status is known, so that the rest does not matter.
-  }
+function redirection({ status, headers }: Response, url: string): string | undefined {
+  const target = status < 400 ? URL.parse(headers.get("location") ?? "//", url) : null;
+  // The query can repeat a secret of the URL.
+  return target === null
+    ? undefined
+    : `it redirects to ${target.origin}${target.pathname}; if that is right, set url to it`;
+}
+
+/** Seconds or a date (RFC 9110, 10.2.3). A date counts from the service's own clock. */
+function retryAfterMs(headers: Headers, now: Millis): Millis {
+  const value = headers.get("retry-after") ?? "";
+  const ms = /^\d+(\.\d+)?$/.test(value)
+    ? Number(value) * 1_000
+    : parseDate(value) - (parseDate(headers.get("date") ?? "") || now);
+  return ms > 0 ? Math.min(ms, STEP_LIMITS.httpRetryAfterMs) : 0;
+}
+
+/** One of the formats of HTTP has no zone. */
+function parseDate(text: string): number {
+  return Date.parse(/ \d{4}$/.test(text) ? `${text} GMT` : text);
+}
+
+/** The beginning of the body, as far as it comes in time. Never fails. */
+async function readStart(
+  { body }: Response,
+  { timers }: StepContext,
+  limitMs: Millis,
+): Promise<string> {
+  if (body === null) return "";
+  const reader = body.getReader();
+  const stop = () => void reader.cancel().catch(() => {});
+  const cancelTimer = timers.after(limitMs, stop);
   const { httpResponseBytes } = STEP_LIMITS;
-  return Buffer.concat(parts).subarray(0, httpResponseBytes).toString().trim().replaceAll(
-    /\s+/g,
-    " ",
-  );
+  const parts: Uint8Array[] = [];
+  for (let length = 0; length < httpResponseBytes;) {
+    // The status is known, so that the rest does not matter.
+    const part = (await reader.read().catch(() => undefined))?.value;
+    if (part === undefined) break;
+    parts.push(part);
+    length += part.length;
+  }
+  cancelTimer();
+  stop();
+  const text = Buffer.concat(parts).subarray(0, httpResponseBytes).toString();
+  return text.trim().replaceAll(/\s+/g, " ");
 }

@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
 import { STEP_LIMITS } from "../../base/mod.ts";
-import { validateOptions } from "../options/parse_options.ts";
+import { systemClock } from "../../base/system.ts";
+import { checkOptions, validateOptions } from "../options/parse_options.ts";
 import { call, record, testContext, withSink } from "../fixtures_test.ts";
 import { openStep } from "../open_step.ts";
+import { fromStageConfig, toStageConfig } from "../options/stage_config.ts";
 import { StepRecord } from "../record.ts";
 import type { Step } from "../step.ts";
 import { SPLIT } from "../transforms/split.ts";
@@ -106,10 +108,105 @@ Deno.test("a service that does not answer is not available", async () => {
 
 Deno.test("headers with credentials must be references", () => {
   const headers = { Authorization: "Bearer s3cret", Accept: "x", "X-Api-Key": { env: "KEY" } };
-  const errors = validateOptions(HTTP_SINK, { url: "https://example.com", headers });
+  const config = toStageConfig({ url: "https://example.com", headers });
+  const errors = validateOptions(HTTP_SINK, fromStageConfig(config));
   assert.deepEqual(errors, [{
     path: "headers.Authorization",
     message: "contains a secret, which would be stored and shown; write " +
       "`Authorization: { env: HTTP_AUTHORIZATION }` and set HTTP_AUTHORIZATION where the node runs",
   }]);
 });
+
+Deno.test("a header replaces the default in any case", () =>
+  withService({ headers: { "Content-Type": "a/b", "IDEMPOTENCY-KEY": "k" } }, async (sink, got) => {
+    await call(sink, [record(1)]);
+    const values = ["content-type", "idempotency-key"].map((name) => got[0]?.headers.get(name));
+    assert.deepEqual(values, ["a/b", "k"]);
+  }));
+
+Deno.test("headers that cannot be sent are named", async () => {
+  const headers = { "X-City": "Łódź", "X Bad": "a", Host: "b", A: "1\n2", B: "", b: "", C: "ok" };
+  const findings = checkOptions(HTTP_SINK, { url: "https://example.com", headers });
+  assert.deepEqual(
+    findings.map(({ path }) => path.replace(/^headers\.|"/g, "")),
+    ["X-City", "X Bad", "Host", "A", "b"],
+  );
+  await withService({ headers }, async (sink) => {
+    await assert.rejects(call(sink, [record(1)]), /headers.X-City has a character that/);
+  });
+});
+
+Deno.test("a JSON list has one item per record", () =>
+  withService({ batch: "json" }, async (sink, received) => {
+    const results = await call(sink, [record({ id: 1 }), record(""), record("7,8"), record(2)]);
+    assert.deepEqual(received.map(({ body }) => body), ['[{"id":1},2]']);
+    assert.match(
+      results.join("\n"),
+      /^done\nthe payload is empty.*\nthe payload is not JSON.*\ndone$/,
+    );
+  }));
+
+Deno.test("a status that every record gets is not the fault of one", () =>
+  withService({}, async (sink) => {
+    const all = await call(sink, [record("bad 415"), record("bad 415")]);
+    assert.match(all.join("\n"), /^retryable: .*\nretryable: /);
+    assert.match((await call(sink, [record("bad 415"), record(1)])).join(), /^127.*415,done$/);
+  }));
+
+/** A sink on a clock that the test moves. */
+async function withResponses(
+  respond: () => Response,
+  body: (send: () => Promise<string[]>, advance: (ms: number) => void) => Promise<void>,
+): Promise<void> {
+  await using server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen: () => {} }, respond);
+  let now = 0;
+  const context = testContext({ clock: { ...systemClock, monotonic: () => now } });
+  await withSink(
+    HTTP_SINK,
+    { url: `http://127.0.0.1:${server.addr.port}/old` },
+    context,
+    (sink) => body(() => call(sink, [record(1)]), (ms) => now += ms),
+  );
+}
+
+Deno.test("no request is sent before Retry-After", async () => {
+  const date = "Thu, 01 Jan 2026 10:00:00 GMT";
+  for (
+    const [value, ms] of [
+      ["20", 20_000],
+      ["Thu, 01 Jan 2026 10:00:30 GMT", 30_000],
+      ["999999999", STEP_LIMITS.httpRetryAfterMs],
+    ] as const
+  ) {
+    let count = 0;
+    const headers = { "retry-after": value, date };
+    const respond = () => new Response(null, count++ === 0 ? { status: 429, headers } : {});
+    await withResponses(respond, async (send, advance) => {
+      await assert.rejects(send(), /429; waiting \d+ s for its Retry-After/);
+      advance(ms - 1);
+      await assert.rejects(send(), /Retry-After/);
+      assert.equal(count, 1);
+      advance(1);
+      assert.deepEqual(await send(), ["done"]);
+    });
+  }
+});
+
+Deno.test("the body of a response need not end", async () => {
+  let status = 200;
+  const start = (stream: ReadableStreamDefaultController) => stream.enqueue(Uint8Array.of(0x61));
+  await withResponses(
+    () => new Response(new ReadableStream({ start }), { status }),
+    async (send) => {
+      assert.deepEqual(await send(), ["done"]);
+      status = 400;
+      assert.match((await send()).join(), /responded with 400: a$/);
+    },
+  );
+});
+
+Deno.test("a redirection is reported with its target", () =>
+  withResponses(
+    () => new Response(null, { status: 308, headers: { location: "/new" } }),
+    (send) => assert.rejects(send(), /308: it redirects to http:\/\/127.0.0.1:\d+\/new; /),
+  ));

@@ -1,10 +1,10 @@
 import { Buffer } from "node:buffer";
-import { hash, randomUUID, timingSafeEqual } from "node:crypto";
+import { createHash, hash, randomUUID, timingSafeEqual } from "node:crypto";
 import { z } from "zod";
 import { concatBytes, NO_BYTES, RECORD_LIMITS, STEP_LIMITS } from "../../base/mod.ts";
 import { source } from "../define_step.ts";
-import { itemsOf } from "../json/scan.ts";
 import type { HttpRequest, HttpResponse, Push, SourceRecord } from "../step.ts";
+import { decompress, isCompressed, RequestError, splitBody } from "./http_body.ts";
 
 const PREFIX = "/push/";
 const RETRY_SECONDS = "1";
@@ -29,11 +29,23 @@ curl -d '{"id": 7}' http://127.0.0.1:9090${PREFIX}orders
 A JSON object is a record, a JSON list a record per item, and JSON lines a record per line. A body that
 starts with neither \`{\` nor \`[\` is one record as it is.
 
+| Header                               | Effect                                                                    |
+| ------------------------------------ | ------------------------------------------------------------------------- |
+| \`Content-Type: application/x-ndjson\` | every line is a record, also one that is a list                           |
+| \`Content-Type: text/plain\`           | text such as \`[10:00] started\` is one record                              |
+| \`charset\` in \`Content-Type\`          | the body is converted to UTF-8; without it, JSON must be UTF-8            |
+| \`Content-Encoding\`                   | \`gzip\`, \`deflate\` and \`br\` are unpacked; others get status 415            |
+| \`Idempotency-Key\`                    | a repeated request changes nothing, and \`duplicates\` counts its records   |
+
+A request with one record is a repeat if its key came with one record before. A request with several is a
+repeat if the key came with the same records.
+
 Without \`token\`, a node with authentication requires a token of the role \`source\` for the pipeline's id.
 
 The response \`{"accepted": 1}\` comes when the records are on disk. Status 503 means that the node has no
-room now: send the request again. A request that is repeated with the same \`Idempotency-Key\` header
-changes nothing. Requests may have ${STEP_LIMITS.httpSourceRequestBytes / 1024 ** 2} MiB.`,
+room now: send the request again. Requests may have ${
+    STEP_LIMITS.httpSourceRequestBytes / 1024 ** 2
+  } MiB, also when unpacked.`,
   example: "http: { token: { env: ORDERS_TOKEN } }",
   secrets: /^token$/,
   runsEverywhere: true,
@@ -57,16 +69,8 @@ changes nothing. Requests may have ${STEP_LIMITS.httpSourceRequestBytes / 1024 *
   }),
 });
 
-/** A request that is not accepted. */
-class RequestError extends Error {
-  constructor(
-    readonly status: number,
-    message: string,
-    readonly headers: Readonly<Record<string, string>> = {},
-  ) {
-    super(message);
-  }
-}
+/** `duplicates` are those of the accepted records that were on disk already. */
+type Ack = { readonly accepted: number; readonly duplicates?: number };
 
 class Receiver {
   #bytesInFlight = 0;
@@ -76,8 +80,7 @@ class Receiver {
   async receive(request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {
     try {
       this.#authenticate(request);
-      const count = await this.#accept(request, signal);
-      return { status: 200, body: `{"accepted":${count}}\n` };
+      return { status: 200, body: `${JSON.stringify(await this.#accept(request, signal))}\n` };
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       const { status, message, headers } = error;
@@ -87,34 +90,44 @@ class Receiver {
 
   #authenticate({ headers: { authorization = "" } }: HttpRequest): void {
     const { token } = this.options;
-    if (token === undefined || equalTexts(authorization, `Bearer ${token}`)) return;
+    const given = /^bearer +(.*)$/i.exec(authorization)?.[1] ?? "";
+    if (token === undefined || equalTexts(given, token)) return;
     throw new RequestError(401, "missing or wrong token", { "www-authenticate": "Bearer" });
   }
 
-  /** Returns the number of records, which are on disk. */
-  async #accept({ headers, body }: HttpRequest, signal: AbortSignal): Promise<number> {
-    // Records need a key, since they have no number.
-    const { "idempotency-key": key = randomUUID() } = headers;
+  /** Resolves when the records are on disk. */
+  async #accept({ headers, body }: HttpRequest, signal: AbortSignal): Promise<Ack> {
+    const { "idempotency-key": key = "", "content-encoding": encoding = "" } = headers;
     if (Buffer.byteLength(key) > MAX_KEY_BYTES) {
       throw new RequestError(400, `the Idempotency-Key is longer than ${MAX_KEY_BYTES} bytes`);
     }
-    const chunks: Uint8Array[] = [];
     let bytes = 0;
-    try {
-      for await (const chunk of body) {
+    const read = async (parts: AsyncIterable<Uint8Array>, name: string) => {
+      const chunks: Uint8Array[] = [];
+      const start = bytes;
+      for await (const chunk of parts) {
         bytes += chunk.length;
         this.#bytesInFlight += chunk.length;
-        this.#checkRoom(bytes);
+        this.#checkRoom(bytes - start, name);
         chunks.push(chunk);
       }
-      const records = payloadsOf(concatBytes(chunks)).map((payload, i): SourceRecord => ({
+      return concatBytes(chunks);
+    };
+    try {
+      const sent = await read(body, "request");
+      const unpacked = isCompressed(encoding)
+        ? await read(decompress(sent, encoding), "unpacked request")
+        : sent;
+      const payloads = payloadsOf(unpacked, headers["content-type"] ?? "");
+      const prefix = keyPrefix(key, payloads);
+      const outcome = await this.push(payloads.map((payload, i): SourceRecord => ({
         sequence: 0n,
         position: NO_BYTES,
         payload,
-        idempotencyKey: Buffer.from(`${key}/${i}`),
-      }));
-      await this.push(records);
-      return records.length;
+        idempotencyKey: Buffer.from(`${prefix}/${i}`),
+      })));
+      const duplicates = outcome?.duplicateCount ?? 0;
+      return { accepted: payloads.length, ...(duplicates > 0 && { duplicates }) };
     } catch (error) {
       if (signal.aborted) throw noRoom();
       throw error;
@@ -123,10 +136,10 @@ class Receiver {
     }
   }
 
-  #checkRoom(requestBytes: number): void {
+  #checkRoom(requestBytes: number, name: string): void {
     const { httpSourceRequestBytes, httpBytesInFlight } = STEP_LIMITS;
     if (requestBytes > httpSourceRequestBytes) {
-      throw new RequestError(413, `the request is larger than ${httpSourceRequestBytes} bytes`);
+      throw new RequestError(413, `the ${name} is larger than ${httpSourceRequestBytes} bytes`);
     }
     if (this.#bytesInFlight > httpBytesInFlight) throw noRoom();
   }
@@ -134,6 +147,18 @@ class Receiver {
 
 /** Leaves room for the number of the record in the request. */
 const MAX_KEY_BYTES = RECORD_LIMITS.keyBytes - 10;
+
+/**
+ * Records need a key, since they have no number. Those of a request with other records differ in all
+ * keys: otherwise a part of it would be taken for a repeat.
+ */
+function keyPrefix(key: string, payloads: readonly Uint8Array[]): string {
+  if (key === "" || key === '""') return randomUUID();
+  if (payloads.length === 1) return key;
+  const digest = createHash("sha256").update(key);
+  for (const payload of payloads) digest.update("\n").update(payload);
+  return digest.digest("hex").slice(0, 32);
+}
 
 function noRoom(): RequestError {
   return new RequestError(503, "no room now; retry later", { "retry-after": RETRY_SECONDS });
@@ -144,8 +169,8 @@ function equalTexts(a: string, b: string): boolean {
   return timingSafeEqual(Buffer.from(hash("sha256", a)), Buffer.from(hash("sha256", b)));
 }
 
-function payloadsOf(body: Uint8Array): Uint8Array[] {
-  const payloads = splitBody(body);
+function payloadsOf(body: Uint8Array, contentType: string): Uint8Array[] {
+  const payloads = splitBody(body, contentType);
   const { batchRecords, recordBytes } = RECORD_LIMITS;
   if (payloads.length > batchRecords) {
     throw new RequestError(413, `the request has more than ${batchRecords} records`);
@@ -154,24 +179,4 @@ function payloadsOf(body: Uint8Array): Uint8Array[] {
   const large = payloads.findIndex(({ length }) => length > maxBytes);
   if (large < 0) return payloads;
   throw new RequestError(413, `record ${large + 1} is larger than ${maxBytes} bytes`);
-}
-
-function splitBody(body: Uint8Array): Uint8Array[] {
-  const text = Buffer.from(body).toString().trim();
-  if (text === "") throw new RequestError(400, "the request has no body");
-  if (!/^[[{]/.test(text)) return [body];
-  if (isJson(text)) return (itemsOf(text) ?? [{ text }]).map(({ text }) => Buffer.from(text));
-  const lines = text.split("\n").map((line) => line.trim());
-  const invalid = lines.findIndex((line) => line !== "" && !isJson(line));
-  if (invalid >= 0) throw new RequestError(400, `line ${invalid + 1} is not JSON`);
-  return lines.filter((line) => line !== "").map((line) => Buffer.from(line));
-}
-
-function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
 }

@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
+import { brotliCompressSync, deflateSync, gzipSync } from "node:zlib";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { PostRoutes, startHttpServer } from "../../http/mod.ts";
 import { silentLogger } from "../../telemetry/mod.ts";
 import { until } from "../../../tests/support/until.ts";
-import { SourceRun, testContext } from "../fixtures_test.ts";
+import { SourceRun, testContext, TestRoutes } from "../fixtures_test.ts";
 import { openSource } from "../open_step.ts";
 import { HTTP_SOURCE } from "./http.ts";
 
@@ -96,12 +98,104 @@ Deno.test("every record has a key, since it has no number", () =>
     assert.ok(!keys.has("undefined"));
   }));
 
-Deno.test("records of a request with an Idempotency-Key have keys of their own", () =>
+Deno.test("with an Idempotency-Key, all records of a request are repeats or none is", () =>
   withSource({}, async (run, post) => {
-    await post("[1, 2]", { "idempotency-key": "abc" });
-    const keys = run.records.map(({ idempotencyKey }) => String(idempotencyKey));
-    assert.deepEqual(keys, ["abc/0", "abc/1"]);
+    const countNewKeys = async (body: string, key: string) => {
+      const countKeys = () => new Set(run.records.map((it) => String(it.idempotencyKey))).size;
+      const before = countKeys();
+      await post(body, { "idempotency-key": key });
+      return countKeys() - before;
+    };
+    assert.equal(await countNewKeys('{"o":1}', "abc"), 1);
+    assert.equal(String(run.records[0]?.idempotencyKey), "abc/0");
+    assert.equal(await countNewKeys('{"o":1}', "abc"), 0);
+    assert.equal(await countNewKeys("[2, 3]", "abc"), 2);
+    assert.equal(await countNewKeys("[2,3]", "abc"), 0);
+    assert.equal(await countNewKeys("[2, 3]", "other"), 2);
+    assert.equal(await countNewKeys("[4, 5, 6]", "abc"), 3);
+    assert.equal(await countNewKeys("1", "") + await countNewKeys("1", ""), 2);
     assert.equal((await post("1", { "idempotency-key": "x".repeat(247) }))[0], 400);
+  }));
+
+Deno.test("the response counts the records that were repeats", async () => {
+  const posts = new TestRoutes();
+  const controller = new AbortController();
+  const running = openSource(HTTP_SOURCE, {}, testContext({ http: posts }))
+    .run(0, undefined, () => Promise.resolve({ duplicateCount: 2 }), controller.signal);
+  const handler = await until("the path is added", () => posts.handlers.get("/push/orders"));
+  const { body } = await handler({
+    headers: {},
+    body: ReadableStream.from([Buffer.from("[1,2]")]),
+  });
+  assert.deepEqual(JSON.parse(body), { accepted: 2, duplicates: 2 });
+  controller.abort();
+  await running;
+});
+
+Deno.test("a compressed body is unpacked, up to the limit", () =>
+  withSource({}, async (run, post) => {
+    const send = (body: Uint8Array, encoding: string) =>
+      post(new Uint8Array(body), { "content-encoding": encoding });
+    const lines = '{"a":1}\n{"a":2}\n';
+    assert.deepEqual(await send(gzipSync(lines), "GZIP"), [200, { accepted: 2 }]);
+    assert.deepEqual(await send(deflateSync(lines), "deflate"), [200, { accepted: 2 }]);
+    assert.deepEqual(await send(brotliCompressSync(lines), "br"), [200, { accepted: 2 }]);
+    assert.equal((await send(Buffer.from(lines), "compress"))[0], 415);
+    assert.equal((await send(Buffer.from(lines), "gzip"))[0], 400);
+    assert.equal((await send(gzipSync(lines).subarray(0, -10), "gzip"))[0], 400);
+    const gibibytes = Buffer.concat(Array(4_000).fill(gzipSync(new Uint8Array(1024 ** 2))));
+    assert.deepEqual(await send(gibibytes, "gzip"), [413, {
+      error: `the unpacked request is larger than ${STEP_LIMITS.httpSourceRequestBytes} bytes`,
+    }]);
+    assert.deepEqual(run.payloads, Array(3).fill(['{"a":1}', '{"a":2}']).flat());
+  }));
+
+Deno.test("the type and charset of a body are honoured", () =>
+  withSource({}, async (run, post) => {
+    const send = async (text: string, type: string, encoding: "latin1" | "utf16le" = "latin1") => {
+      const before = run.records.length;
+      const body = new Uint8Array(Buffer.from(text, encoding));
+      const [status] = await post(body, { "content-type": type });
+      return status === 200 ? run.payloads.slice(before) : status;
+    };
+    const [name, log] = ['{"n":"Müller"}', "[2026-01-01 10:00] INFO started"];
+    assert.deepEqual(await send(name, "application/json; charset=iso-8859-1"), [name]);
+    assert.deepEqual(await send("Zoë", 'text/plain; Charset="windows-1252"'), ["Zoë"]);
+    assert.deepEqual(await send(`\ufeff${name}`, "application/json", "utf16le"), [name]);
+    assert.equal(await send(name, "application/json"), 400);
+    assert.equal(await send("Zoë", "text/plain; charset=utf-8"), 400);
+    assert.equal(await send(name, "application/json; charset=klingon"), 415);
+    assert.deepEqual(await send(log, "text/plain"), [log]);
+    assert.equal(await send(log, "application/json"), 400);
+    assert.deepEqual(await send("[1,2]\n", "application/x-ndjson"), ["[1,2]"]);
+    assert.deepEqual(await send('1\n"a"\n', "application/x-ndjson"), ["1", '"a"']);
+    assert.deepEqual(await send("[1,2]", "application/x-www-form-urlencoded"), ["1", "2"]);
+    await send("{\xff\0", "application/octet-stream");
+    assert.deepEqual([...run.records.at(-1)?.payload ?? []], [0x7b, 0xff, 0]);
+  }));
+
+Deno.test("an error in JSON is reported with its place", () =>
+  withSource({}, async (_run, post) => {
+    for (
+      const [body, error] of [
+        ['{\n "a": [1, {}, []],\n "b": "\\n",\n "c": tru\n}', '"t" in line 4, column 7'],
+        ['\n{"a":1,}', '"}" in line 2, column 8'],
+        ['[{"a":"\\x"}]', '"\\\\" in line 1, column 8'],
+        ['{"a":1}\n{"a":', "end in line 2, column 6"],
+      ] as const
+    ) {
+      const expected = `the body is not JSON: unexpected ${error}`;
+      assert.deepEqual(await post(body), [400, { error: expected }]);
+    }
+  }));
+
+Deno.test("a URL may have a parameter such as page_token, but no credentials", () =>
+  withSource({}, async (_run, _post, url) => {
+    for (const [name, status] of [["page_token", 200], ["token", 400], ["access_token", 400]]) {
+      const response = await fetch(`${url}?${name}=7`, { method: "POST", body: "{}" });
+      await response.text();
+      assert.equal(response.status, status);
+    }
   }));
 
 Deno.test("a token is required if the source has one", () =>
@@ -109,13 +203,14 @@ Deno.test("a token is required if the source has one", () =>
     assert.deepEqual(await post("{}"), [401, { error: "missing or wrong token" }]);
     assert.equal((await post("{}", { authorization: "Bearer s3cre" }))[0], 401);
     assert.equal((await post("{}", { authorization: "Bearer s3cret" }))[0], 200);
-    assert.equal(run.records.length, 1);
+    assert.equal((await post("{}", { authorization: "bearer s3cret" }))[0], 200);
+    assert.equal((await post("{}", { authorization: "s3cret" }))[0], 401);
+    assert.equal(run.records.length, 2);
   }));
 
 Deno.test("invalid requests are refused with the reason", () =>
   withSource({}, async (run, post, url) => {
     assert.deepEqual(await post(" "), [400, { error: "the request has no body" }]);
-    assert.deepEqual(await post('{"a":1}\n{"a":'), [400, { error: "line 2 is not JSON" }]);
     const zeros = `[${"0,".repeat(100_000)}0]`;
     assert.deepEqual(await post(zeros), [413, {
       error: "the request has more than 100000 records",

@@ -1,6 +1,7 @@
 import { fromFileUrl, join } from "@std/path";
 import { freeAddress } from "../../../scripts/ports.ts";
 import { ROOT } from "../../../scripts/program.ts";
+import type { CertificatePaths } from "../certificates.ts";
 import { run, succeeds } from "../commands.ts";
 import { until } from "../until.ts";
 
@@ -38,17 +39,24 @@ async function exists(path: string): Promise<boolean> {
 export class TestKafka {
   #process: Deno.ChildProcess | undefined;
 
-  private constructor(readonly address: string, private readonly dir: string) {}
+  private constructor(
+    readonly address: string,
+    /** Requires SASL/PLAIN with the user `me` and the password `s3cret`. */
+    readonly saslAddress: string,
+    /** Requires a client certificate, if the broker has certificates. */
+    readonly tlsAddress: string,
+    private readonly dir: string,
+  ) {}
 
-  static async start(): Promise<TestKafka> {
+  static async start(certificates?: CertificatePaths): Promise<TestKafka> {
     const dir = await Deno.makeTempDir({ prefix: "conveyor-kafka-" });
-    const [address, controller] = [freeAddress(), freeAddress()];
-    await Deno.writeTextFile(join(dir, "server.properties"), settings(dir, address, controller));
+    const kafka = new TestKafka(freeAddress(), freeAddress(), freeAddress(), dir);
+    const tls = certificates ? await tlsSettings(dir, certificates) : "";
+    await Deno.writeTextFile(join(dir, "server.properties"), settings(dir, kafka, tls));
     const id = "4L6g3nShT-eMCtK--X86sw";
     await run(
       ...java("kafka.tools.StorageTool", "format", "-t", id, "-c", `${dir}/server.properties`),
     );
-    const kafka = new TestKafka(address, dir);
     await kafka.start();
     return kafka;
   }
@@ -83,12 +91,35 @@ function java(...args: string[]): [command: string, ...args: string[]] {
   return ["java", "-Xmx512m", "-cp", join(LIBRARIES, "*"), ...args];
 }
 
-function settings(dir: string, address: string, controller: string): string {
+async function tlsSettings(dir: string, { cert, key, ca }: CertificatePaths): Promise<string> {
+  const keystore = join(dir, "keystore.pem");
+  const parts = await Promise.all([key, cert].map((path) => Deno.readTextFile(path)));
+  await Deno.writeTextFile(keystore, parts.join("\n"));
+  return `ssl.keystore.type=PEM
+ssl.keystore.location=${keystore}
+ssl.truststore.type=PEM
+ssl.truststore.location=${ca}
+ssl.client.auth=required
+`;
+}
+
+function settings(dir: string, kafka: TestKafka, tls: string): string {
+  const controller = freeAddress();
+  const listeners = [
+    `PLAINTEXT://${kafka.address}`,
+    `SASL_PLAINTEXT://${kafka.saslAddress}`,
+    ...(tls === "" ? [] : [`SSL://${kafka.tlsAddress}`]),
+    `CONTROLLER://${controller}`,
+  ];
   return `process.roles=broker,controller
 node.id=1
 controller.quorum.voters=1@${controller}
-listeners=PLAINTEXT://${address},CONTROLLER://${controller}
+listeners=${listeners.join()}
+${tls}sasl.enabled.mechanisms=PLAIN
+listener.name.sasl_plaintext.plain.sasl.jaas.config=\\
+  org.apache.kafka.common.security.plain.PlainLoginModule required user_me="s3cret";
 controller.listener.names=CONTROLLER
+listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT
 log.dirs=${dir}/log
 offsets.topic.replication.factor=1
 transaction.state.log.replication.factor=1

@@ -1,0 +1,186 @@
+import type { Consumer, RecordsBatch } from "@platformatic/kafka";
+import { STEP_LIMITS } from "../../base/mod.ts";
+import { type Push, type ResumePoint, type StepContext, StepUnavailableError } from "../step.ts";
+import { callBrokers, findTopic } from "./client.ts";
+import { hasErrorId } from "./errors.ts";
+import type { Connection } from "./options.ts";
+import { decodePosition, encodePosition, type Position, topicIdOf } from "./position.ts";
+import { endOf, recordsOf } from "./read_batches.ts";
+
+/** Time that a broker waits for new messages. */
+const MAX_WAIT_MS = 1_000;
+/** Values of Kafka's protocol for the ends of a partition. */
+const [EARLIEST, LATEST] = [-2n, -1n];
+const READ_COMMITTED = 1;
+
+export type ReaderOptions = {
+  readonly connection: Connection;
+  readonly sinceMs: number | undefined;
+  readonly partition: number;
+  readonly consumer: Consumer;
+  readonly context: StepContext;
+  readonly signal: AbortSignal;
+};
+
+/** What a failed attempt to read a partition leaves for the next one. */
+type Findings = {
+  /** The topic that records were pushed from. They may not be committed yet. */
+  topicId?: string | undefined;
+  /** The offset lay behind the end. That stays wrong when the partition has grown past it. */
+  truncation?: Error;
+};
+
+/** By the signal that the attempts share. It ends when the offsets are deleted. */
+const FINDINGS = new WeakMap<AbortSignal, Findings>();
+
+/** Reads one partition, until it fails or is stopped. */
+export class PartitionReader {
+  #position: Position;
+  readonly #findings: Findings;
+
+  constructor(private readonly options: ReaderOptions) {
+    this.#position = { topic: options.connection.topic, lostCount: 0 };
+    this.#findings = FINDINGS.get(options.signal) ?? {};
+    FINDINGS.set(options.signal, this.#findings);
+  }
+
+  async run(from: ResumePoint | undefined, push: Push): Promise<void> {
+    if (from !== undefined && this.#findings.truncation) throw this.#findings.truncation;
+    const { connection: { topic }, partition, signal } = this.options;
+    const stored = from?.position.length ? decodePosition(from.position) : this.#position;
+    if (stored.topic !== topic) {
+      throw this.#needsReset(
+        "the committed offset belongs to what this source read before it was changed",
+      );
+    }
+    this.#position = { ...stored, topicId: stored.topicId ?? this.#findings.topicId };
+    // Message n has the number n + 1, so the next one is n + 1.
+    let offset = from === undefined ? await this.#first() : await this.#resume(from.sequence);
+    let sinceMs = from === undefined ? this.options.sinceMs : undefined;
+    while (!signal.aborted) {
+      const batches = await this.#fetch(offset);
+      if (batches === undefined) {
+        offset = await this.#resume(offset);
+        continue;
+      }
+      const position = encodePosition(this.#position);
+      let records = recordsOf(batches, offset, { topic, partition, position });
+      if (sinceMs !== undefined) {
+        const first = records.findIndex(({ eventTimeMs = 0 }) => eventTimeMs >= (sinceMs ?? 0));
+        records = first < 0 ? [] : records.slice(first);
+        if (first >= 0) sinceMs = undefined;
+      }
+      if (records.length > 0) this.#findings.topicId = this.#position.topicId;
+      for (let at = 0; at < records.length; at += STEP_LIMITS.pushRecords) {
+        await push(records.slice(at, at + STEP_LIMITS.pushRecords));
+      }
+      offset = endOf(batches) ?? offset;
+    }
+  }
+
+  async #first(): Promise<bigint> {
+    const { sinceMs } = this.options;
+    await this.#topic(true);
+    this.#reportLoss();
+    if (sinceMs === undefined) return await this.#offsetAt(EARLIEST);
+    const latest = await this.#offsetAt(LATEST);
+    // Negative times have a meaning of their own.
+    const first = await this.#offsetAt(BigInt(Math.max(0, sinceMs)));
+    return first < 0n ? latest : first;
+  }
+
+  /** The first offset from `next` on that still exists. */
+  async #resume(next: bigint): Promise<bigint> {
+    const { connection: { topic }, partition } = this.options;
+    await this.#topic(true);
+    const [earliest, latest] = [await this.#offsetAt(EARLIEST), await this.#offsetAt(LATEST)];
+    this.#findings.topicId = this.#position.topicId;
+    if (next > latest) {
+      throw this.#findings.truncation = this.#needsReset(
+        `${topic}/${partition} was read up to offset ${next}, but ends at ${latest}: the topic was ` +
+          "created again or truncated",
+      );
+    }
+    const lost = next < earliest ? earliest - next : 0n;
+    this.#position = { ...this.#position, lostCount: this.#position.lostCount + Number(lost) };
+    this.#reportLoss();
+    return next + lost;
+  }
+
+  /** "Up to": an offset can also belong to a transaction marker or a compacted message. */
+  #reportLoss(): void {
+    const { context, partition } = this.options;
+    const { topic, lostCount } = this.#position;
+    const reason = `up to ${lostCount} messages of ${topic}, partition ${partition}, were ` +
+      "deleted before they were read; raise the topic's retention";
+    context.status.setSkipped(partition, lostCount, reason);
+  }
+
+  async #offsetAt(timestamp: bigint): Promise<bigint> {
+    const { consumer, connection: { topic }, partition } = this.options;
+    const request = { topics: [topic], partitions: { [topic]: [partition] }, timestamp };
+    const offsets = await this.#call(() => consumer.listOffsets(request));
+    return offsets.get(topic)?.[partition] ?? -1n;
+  }
+
+  /** Returns undefined if the partition does not have the offset. */
+  async #fetch(fetchOffset: bigint): Promise<readonly RecordsBatch[] | undefined> {
+    const { consumer, partition } = this.options;
+    const { id, partitions } = await this.#topic(false);
+    const request = {
+      node: partitions[partition]?.leader ?? -1,
+      topics: [{
+        topicId: id,
+        partitions: [{
+          partition,
+          fetchOffset,
+          currentLeaderEpoch: -1,
+          lastFetchedEpoch: -1,
+          partitionMaxBytes: STEP_LIMITS.pushBytes,
+        }],
+      }],
+      maxWaitTime: MAX_WAIT_MS,
+      minBytes: 1,
+      maxBytes: STEP_LIMITS.pushBytes,
+      isolationLevel: READ_COMMITTED,
+    };
+    try {
+      const { responses } = await this.#call(() => consumer.fetch(request));
+      return responses.flatMap((topic) => topic.partitions)
+        .flatMap(({ partitionIndex, records }) =>
+          partitionIndex === partition ? records ?? [] : []
+        );
+    } catch (error) {
+      if (hasErrorId(error, "OFFSET_OUT_OF_RANGE")) return undefined;
+      throw error;
+    }
+  }
+
+  /** Throws if it is not the topic that the offset belongs to. */
+  async #topic(forceUpdate: boolean): ReturnType<typeof findTopic> {
+    const { consumer } = this.options;
+    const { topic, topicId: known } = this.#position;
+    const metadata = await this.#call(() => findTopic(consumer, topic, forceUpdate));
+    const topicId = topicIdOf(metadata.id, topic) ?? known;
+    if (known !== undefined && topicId !== known) {
+      throw this.#needsReset(
+        `the offset belongs to another topic named ${topic}: it was created again, or the brokers ` +
+          "are those of another cluster",
+      );
+    }
+    this.#position = { ...this.#position, topicId };
+    return metadata;
+  }
+
+  #call<T>(call: () => Promise<T>): Promise<T> {
+    const { connection, context, signal } = this.options;
+    return callBrokers(connection, context, signal, call);
+  }
+
+  #needsReset(problem: string): StepUnavailableError {
+    const { pipelineId, stageId } = this.options.context;
+    return new StepUnavailableError(
+      `${problem}; start from the beginning with "offsets delete ${pipelineId}/${stageId}"`,
+    );
+  }
+}

@@ -1,0 +1,38 @@
+/** Works around defects of @platformatic/kafka 2.15. Check them when you upgrade it. */
+import type { Socket } from "node:net";
+import type * as Kafka from "@platformatic/kafka";
+
+export function patchLibrary({ Connection, Writer }: typeof Kafka): void {
+  // The library shifts by 31 bits, which changes timestamps that are 25 days from the first of a batch.
+  Writer.prototype.appendVarInt64 = function (value: bigint, append?: boolean) {
+    return this.appendUnsignedVarInt64((value << 1n) ^ (value >> 63n), append);
+  };
+
+  const connect = Connection.prototype.connect;
+  Connection.prototype.connect = function (...args: Parameters<typeof connect>) {
+    try {
+      const result = connect.apply(this, args);
+      containErrors(this.socket);
+      return result;
+    } catch (error) {
+      // For example an invalid key. The caller can be the listener of another socket.
+      this.emit("error", error as Error);
+    }
+  };
+}
+
+/**
+ * The library works in the listeners of its sockets, and at times has none for `error`. What is thrown
+ * there would end the process; it closes the connection instead.
+ */
+function containErrors(socket: Socket): void {
+  const emit = socket.emit.bind(socket) as (...args: unknown[]) => boolean;
+  socket.emit = (...args: unknown[]): boolean => {
+    try {
+      return emit(...args);
+    } catch {
+      socket.destroy();
+      return true;
+    }
+  };
+}

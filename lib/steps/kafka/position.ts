@@ -1,0 +1,33 @@
+/** What the offset of a Kafka source is an offset of. */
+import { Buffer } from "node:buffer";
+import { z } from "zod";
+
+const POSITION = z.object({
+  version: z.literal(2),
+  topic: z.string(),
+  /** Changes when the topic is created again. Brokers before Kafka 2.8 have none. */
+  topicId: z.string().optional(),
+  /** Offsets of the partition that were deleted before they were read. */
+  lostCount: z.number(),
+});
+
+export type Position = Omit<z.output<typeof POSITION>, "version">;
+
+export function encodePosition(position: Position): Uint8Array {
+  return Buffer.from(JSON.stringify({ version: 2, ...position }));
+}
+
+/** Version 1 is the name of the topic. The position of another source is taken for such a name. */
+export function decodePosition(bytes: Uint8Array): Position {
+  const text = Buffer.from(bytes).toString();
+  try {
+    return POSITION.parse(JSON.parse(text));
+  } catch {
+    return { topic: text, lostCount: 0 };
+  }
+}
+
+/** For a broker without topic ids, the client reports the name or zeros. */
+export function topicIdOf(reported: string, topic: string): string | undefined {
+  return reported === topic || /^[0-]*$/.test(reported) ? undefined : reported;
+}
