@@ -7,7 +7,8 @@ import { PIPELINE_LIMITS } from "../base/mod.ts";
 import { describeError } from "./cel_errors.ts";
 import { CostMeter } from "./cel_meter.ts";
 import { addNumberOperators } from "./cel_numbers.ts";
-import { addMetering, METERED, nodesIn } from "./cel_rewrite.ts";
+import { addMetering, CHECKED, METERED, nodesIn } from "./cel_rewrite.ts";
+import { OperandCheck, PARSE_HINT } from "./cel_text_numbers.ts";
 import { EvaluationError, evaluationError } from "./evaluation_error.ts";
 import { CelRecord, type EvaluationContext, RECORD_FIELDS } from "./record.ts";
 import { type Compiled, compileRegex, failed, type PatternBudget, type Regex } from "./regex.ts";
@@ -17,6 +18,7 @@ const MAX_DURATION_LENGTH = 64;
 
 /** Reused by all evaluations, which are synchronous. */
 const METER = new CostMeter();
+const OPERANDS = new OperandCheck();
 const ENVIRONMENT = createEnvironment();
 const METERED_ENVIRONMENT = createMeteredEnvironment(METER);
 
@@ -74,12 +76,17 @@ function createEvaluator(
 ): Compiled<Evaluator<unknown>> {
   const metered = METERED_ENVIRONMENT.parse(addMetering(ast));
   if (!metered.check().valid) return failed("is too complex");
+  const warning = `${expression} joins or compares numbers as text; ${PARSE_HINT}, or write ` +
+    "string() around one of them if text is meant";
   const value = (context: EvaluationContext): unknown => {
     METER.start(context.remainingSteps, patterns);
+    OPERANDS.hasUsedText = false;
     try {
-      return metered(context.variables);
+      const result: unknown = metered(context.variables);
+      if (OPERANDS.hasUsedText) context.warning = warning;
+      return result;
     } catch (error) {
-      throw evaluationError(expression, error, () => context.variables.record.isJson);
+      throw evaluationError(expression, error, () => context.variables.record.whyNotJson);
     } finally {
       context.consumeSteps(METER.usedSteps);
     }
@@ -137,6 +144,22 @@ function createMeteredEnvironment(meter: CostMeter): Environment {
     .registerFunction(
       `${METERED.items}(A, int): A`,
       (value: unknown, nodeCount: bigint) => meter.chargeItems(value, Number(nodeCount)),
+    )
+    .registerFunction(
+      `${CHECKED.left}(A, int): A`,
+      (value: unknown, id: bigint) => OPERANDS.left(value, id),
+    )
+    .registerFunction(
+      `${CHECKED.compared}(A, int): A`,
+      (value: unknown, id: bigint) => OPERANDS.compared(value, id, false),
+    )
+    .registerFunction(
+      `${CHECKED.searched}(A, int): A`,
+      (value: unknown, id: bigint) => OPERANDS.compared(value, id, true),
+    )
+    .registerFunction(
+      `${CHECKED.combined}(A, int): A`,
+      (value: unknown, id: bigint) => OPERANDS.combined(value, id),
     )
     .registerFunction(`${METERED.duration}(string): string`, (duration: string) => {
       meter.charge(MAX_DURATION_LENGTH);

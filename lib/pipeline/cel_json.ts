@@ -16,7 +16,7 @@ export function compileJson(
     try {
       return jsonText(result);
     } catch (error) {
-      throw evaluationError(expression, error, () => true);
+      throw evaluationError(expression, error, () => undefined);
     }
   };
   return { ok: true, value };

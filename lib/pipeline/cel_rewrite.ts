@@ -20,6 +20,14 @@ export const METERED = {
   matches: "matches__",
 } as const;
 
+/** Functions that pass the operands of an operator to `OperandCheck`. All are (A, int): A. */
+export const CHECKED = {
+  left: "left__",
+  compared: "compared__",
+  searched: "searched__",
+  combined: "combined__",
+} as const;
+
 const COMPREHENSIONS: ReadonlySet<string> = new Set([
   "all",
   "exists",
@@ -129,11 +137,31 @@ function childrenOf(node: ASTNode): readonly ASTNode[] {
 }
 
 function binaryOperation(op: string, a: ASTNode, b: ASTNode): string {
-  if (op === "in") return `(${wrap(METERED.deep, a)} in ${wrap(METERED.search, b)})`;
   // The length of a literal bounds the cost of a comparison with it.
   const isCheap = PRECEDENCE[op] === 3 && (a.op === "value" || b.op === "value");
   const operand = isCheap ? addMetering : (node: ASTNode) => wrap(METERED.deep, node);
-  return `(${leftOperand(op, a, operand)} ${op} ${operand(b)})`;
+  const [left, right] = op === "in"
+    ? [wrap(METERED.deep, a), wrap(METERED.search, b)]
+    : [leftOperand(op, a, operand), operand(b)];
+  const check = checkOf(op, a, b);
+  if (check === undefined) return `(${left} ${op} ${right})`;
+  return `(${CHECKED.left}(${left}, ${b.start}) ${op} ${check}(${right}, ${b.start}))`;
+}
+
+/** The function that checks the right operand, if the operator can mistake a number for text. */
+function checkOf(op: string, a: ASTNode, b: ASTNode): string | undefined {
+  // The result of a comparison. Wrapping it would also make a long chain deep.
+  if (PRECEDENCE[a.op] === 3) return undefined;
+  if (op === "in") return CHECKED.searched;
+  if (op === "==" || op === "!=") return isWord(a) || isWord(b) ? undefined : CHECKED.compared;
+  const isField = ({ op }: ASTNode) => op === "." || op === "[]";
+  const takesText = op === "+" || PRECEDENCE[op] === 3;
+  return takesText && isField(a) && isField(b) ? CHECKED.combined : undefined;
+}
+
+/** A literal that is neither a number nor a bool, in quotes or not. */
+function isWord({ op, args }: ASTNode): boolean {
+  return op === "value" && !/\d|^(true|false)$/i.test(String(args));
 }
 
 /**

@@ -85,7 +85,8 @@ Deno.test("an expression that cannot be evaluated for a record throws an error w
     [`record.metadata["nope"] == ""`]: /the record has no "nope"/,
     "1 / (record.partition - 3) == 1": /division by zero$/,
     "record.json.items[7].n == 1": /index out of bounds, index 7 >= size 2$/,
-    "record.json.total + record.type == record.type": /no such overload: double \+ string$/,
+    "record.json.total + record.type == record.type":
+      /no such overload: double \+ string; if a number is meant, .*parse/,
     "record.json.total": /^record\.json\.total must return true or false$/,
     "record.json": /must return true or false$/,
   };

@@ -17,7 +17,9 @@ export function parseJson(payload: Uint8Array): unknown {
     const hasLongNumber = LONG_NUMBER.test(text);
     if (!hasLongNumber && !CONSTRUCTOR_KEY.test(text)) return JSON.parse(text);
     return JSON.parse(text, revive);
-  } catch {
+  } catch (error) {
+    // It is JSON, but too deep for `revive`.
+    if (error instanceof RangeError) throw error;
     return undefined;
   }
 }

@@ -1,5 +1,6 @@
 import { UnsignedInt } from "@marcbachmann/cel-js/evaluator";
 import { PIPELINE_LIMITS, type Timestamp } from "../base/mod.ts";
+import { explainPayload } from "./explain_payload.ts";
 import { parseJson } from "./json.ts";
 
 /** Characters or bytes that one step reads. */
@@ -83,8 +84,10 @@ export class CelRecord {
     return this.#parsed.value ?? null;
   }
 
-  get isJson(): boolean {
-    return this.#parsed.value !== undefined;
+  /** Undefined if it is JSON. */
+  get whyNotJson(): string | undefined {
+    if (this.#parsed.value !== undefined) return undefined;
+    return explainPayload(this.#record.payload) ?? "the payload is not JSON";
   }
 
   get #parsed(): { readonly value: unknown } {
@@ -101,6 +104,8 @@ export class CelRecord {
 /** Evaluation of conditions on one record. They share its parsed fields and its cost limit. */
 export class EvaluationContext {
   readonly record: ConditionRecord;
+  /** Why the result of an expression may not be what is meant. */
+  warning: string | undefined;
   #cel: { readonly record: CelRecord } | undefined;
   #remainingSteps: number = PIPELINE_LIMITS.recordSteps;
 

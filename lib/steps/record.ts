@@ -73,6 +73,11 @@ export class StepRecord implements ConditionRecord {
     return this.#context ??= new EvaluationContext(this);
   }
 
+  /** Of the expressions that were evaluated. */
+  get warning(): string | undefined {
+    return this.#context?.warning;
+  }
+
   /** Throws RecordError if the payload is not UTF-8. */
   get text(): string {
     try {

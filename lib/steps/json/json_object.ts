@@ -1,3 +1,4 @@
+import { STEP_LIMITS } from "../../base/mod.ts";
 import { type Entry, InvalidJsonError, itemsOf, membersOf } from "./scan.ts";
 
 /** Returns the new text of a value, or undefined to remove it. */
@@ -40,28 +41,32 @@ export class JsonObject {
     return member && valueOf(member);
   }
 
-  /** Edits every value at `path`, if there is any. */
-  edit(path: string, edit: Edit): void {
+  /** Edits every value at `path`, and returns whether there is any. */
+  edit(path: string, edit: Edit): boolean {
+    let isFound = false;
     const change: Change = (members, name) =>
       mapEntries(members, (member) => {
         if (member.key !== name) return member;
+        isFound = true;
         const value = edit(valueOf(member));
         return value === undefined ? undefined : withValue(member, value);
       });
     this.#replace(changeMembers(this.#members, path, change));
+    return isFound;
   }
 
-  /** Renames every member at `path`. Returns false if an object has a member with the new name. */
-  rename(path: string, newName: string): boolean {
-    let isUnique = true;
+  /** Renames every member at `path`. `taken`: an object has a member with the new name. */
+  rename(path: string, newName: string): "renamed" | "missing" | "taken" {
+    let outcome: "renamed" | "missing" | "taken" = "missing";
     const change: Change = (members, name) => {
-      if (members.some(({ key }) => key === newName)) isUnique = false;
+      if (members.some(({ key }) => key === newName)) outcome = "taken";
+      else if (outcome === "missing") outcome = "renamed";
       return mapEntries(members, (member) => {
         return member.key === name ? newMember(newName, valueOf(member)) : member;
       });
     };
     this.#replace(changeMembers(this.#members, path, change));
-    return isUnique;
+    return outcome;
   }
 
   /** Replaces or adds a value. Returns false if a part of the path is not an object. */
@@ -102,17 +107,15 @@ type Change = (members: Entry[], name: string) => Entry[];
 /** Applies `change` to every object that has the last member of `path`. */
 function changeMembers(members: Entry[], path: string, change: Change): Entry[] {
   const changed = members.some(({ key }) => key === path) ? change(members, path) : members;
-  const dot = path.indexOf(".");
-  const [name, rest] = [path.slice(0, dot), path.slice(dot + 1)];
-  if (dot < 0 || !changed.some(({ key }) => key === name)) return changed;
+  if (!path.includes(".")) return changed;
   return mapEntries(changed, (entry) => {
-    return entry.key === name
-      ? withValue(entry, changeNested(valueOf(entry), rest, change))
-      : entry;
+    const { key } = entry;
+    if (path[key.length] !== "." || !path.startsWith(key)) return entry;
+    return withValue(entry, changeNested(valueOf(entry), path.slice(key.length + 1), change, 0));
   });
 }
 
-function changeNested(value: string, path: string, change: Change): string {
+function changeNested(value: string, path: string, change: Change, listDepth: number): string {
   const members = membersOf(value);
   if (members !== undefined) {
     const changed = changeMembers(members, path, change);
@@ -120,8 +123,13 @@ function changeNested(value: string, path: string, change: Change): string {
   }
   const items = itemsOf(value);
   if (items === undefined) return value;
+  if (listDepth >= STEP_LIMITS.nestedLists) {
+    throw new InvalidJsonError(
+      `the payload is nested too deeply: the limit is ${STEP_LIMITS.nestedLists} lists in a list`,
+    );
+  }
   const changed = mapEntries(items, (item) => {
-    return withValue(item, changeNested(valueOf(item), path, change));
+    return withValue(item, changeNested(valueOf(item), path, change, listDepth + 1));
   });
   return changed === items ? value : `[${joinTexts(changed)}]`;
 }

@@ -50,7 +50,7 @@ Deno.test("members are renamed where they are, unless the new name is taken", ()
   const rename = (text: string, path: string) => edited(text, (object) => object.rename(path, "x"));
   assert.equal(rename(`{"a": 1,"b":2}`, "a"), `{"x":1,"b":2}`);
   assert.equal(rename(`{"l":[{"a":1},{"a":2}]}`, "l.a"), `{"l":[{"x":1},{"x":2}]}`);
-  assert.equal(JsonObject.parse(`{"a":1,"x":2}`)?.rename("a", "x"), false);
+  assert.equal(JsonObject.parse(`{"a":1,"x":2}`)?.rename("a", "x"), "taken");
 });
 
 Deno.test("what is not a JSON object is not parsed", () => {

@@ -58,7 +58,16 @@ function entriesOf(text: string, open: number, close: number): Entry[] | undefin
 
 function keyOf(text: string, start: number, end: number): string {
   const key = text.slice(start + 1, end - 1);
-  return key.includes("\\") ? String(JSON.parse(text.slice(start, end))) : key;
+  return key.includes("\\") ? stringOf(text.slice(start, end)) : key;
+}
+
+/** The value of a JSON string. The scan does not look inside strings, so it can be invalid. */
+export function stringOf(json: string): string {
+  try {
+    return String(JSON.parse(json));
+  } catch {
+    throw new InvalidJsonError("invalid JSON: a string has a control character or a wrong escape");
+  }
 }
 
 function skipSpace(text: string, from: number): number {

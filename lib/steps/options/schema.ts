@@ -32,7 +32,7 @@ export function jsonExpression(): z.ZodType<Evaluator<string>, string | number |
 
 /** A plain word is a variable in CEL; most people mean a string. */
 function quotingHint(expression: string): string {
-  if (!/^[\p{L}\w -]+$/u.test(expression)) return "";
+  if (!/^[\p{L}\w .:/@+-]+$/u.test(expression) || /\b(record|json)\./.test(expression)) return "";
   return `; for the text ${expression} write '"${expression}"'`;
 }
 

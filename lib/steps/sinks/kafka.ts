@@ -9,6 +9,7 @@ import { unavailable } from "../kafka/errors.ts";
 import { toMessageParts } from "../kafka/message_parts.ts";
 import { checkConnection, CONNECTION, SECRETS } from "../kafka/options.ts";
 import { refusalOf, writtenPartitions } from "../kafka/produce_errors.ts";
+import { checkExpression } from "../options/check_expression.ts";
 import { jsonExpression } from "../options/schema.ts";
 import { RecordError, type StepRecord } from "../record.ts";
 import { DONE, rejected, type Step, type StepContext, type StepResult } from "../step.ts";
@@ -46,7 +47,7 @@ blocks the stage until it is repaired.`,
   key: record.json.customer`,
   secrets: SECRETS,
   options: OPTIONS,
-  check: checkConnection,
+  check: (written) => [...checkConnection(written), ...checkExpression("key", written.key)],
   create: (options, context) => new KafkaSink(options, context),
 });
 

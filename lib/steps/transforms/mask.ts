@@ -1,7 +1,9 @@
 import { hash } from "node:crypto";
 import { z } from "zod";
 import { transform } from "../define_step.ts";
+import { stringOf } from "../json/scan.ts";
 import { fields, integer } from "../options/schema.ts";
+import { checkFields, fieldPath } from "./field_paths.ts";
 import { hmacSha256 } from "./hmac.ts";
 import { transformEach } from "./transform_each.ts";
 
@@ -17,7 +19,8 @@ values, such as phone numbers, can be found by trying all of them: set \`secret\
 (HMAC-SHA256).
 
 A path goes through lists: \`contacts.email\` masks the email of every contact. Null stays null, and
-members that a record does not have are ignored. Numbers, lists and maps are masked as their JSON text.`,
+members that a record does not have are ignored. Numbers, lists and maps are masked as their JSON text.
+\`test\` and \`describe\` warn of a field that was in no record.`,
   example: `mask:
   fields: [email, customer.phone]
   with: hash
@@ -34,11 +37,15 @@ members that a record does not have are ignored. Numbers, lists and maps are mas
       description: "Text that is hashed with each value, so that others cannot compute the hash",
     }),
   }),
-  create: ({ fields, with: kind, keep, secret }, context) => {
+  check: checkFields,
+  create: ({ fields, with: kind, keep, secret }, context, previous) => {
+    const paths = fields.map(fieldPath);
     const mask: Mask = kind === "stars" ? starsMask(keep) : hashMask(secret);
-    return transformEach(context, (record) => {
+    return transformEach(context, previous, (record, missing) => {
       const { object } = record;
-      for (const field of fields) object.edit(field, (value) => maskValue(value, mask));
+      for (const path of paths) {
+        missing.note(path, object.edit(path, (value) => maskValue(value, mask)), record);
+      }
       return [record.withPayload(object.toString())];
     });
   },
@@ -46,7 +53,7 @@ members that a record does not have are ignored. Numbers, lists and maps are mas
 
 function maskValue(json: string, mask: Mask): string {
   if (json === "null") return json;
-  return JSON.stringify(mask(json.startsWith('"') ? String(JSON.parse(json)) : json));
+  return JSON.stringify(mask(json.startsWith('"') ? stringOf(json) : json));
 }
 
 function starsMask(keep: number): Mask {

@@ -1,27 +1,38 @@
 import { z } from "zod";
+import { formatName } from "../../config/mod.ts";
 import { csvObject, parseCsvRow } from "../csv.ts";
 import { transform } from "../define_step.ts";
+import { stringOf } from "../json/scan.ts";
 import { nonEmptyMap } from "../options/schema.ts";
 import { RecordError, StepRecord } from "../record.ts";
-import { parseBoolean, parseJson, parseNumber } from "./parse_values.ts";
-import { parseTimestamp, timestampParser } from "./timestamps.ts";
+import type { Finding } from "../step.ts";
+import { checkKey, fieldPath, PAYLOAD } from "./field_paths.ts";
+import { numberParser, parseBoolean, parseJson, parseNumber } from "./parse_values.ts";
+import { isTimeZone } from "./time_parts.ts";
+import { patternError } from "./time_pattern.ts";
+import { isoParser, patternParser } from "./timestamps.ts";
 import { transformEach } from "./transform_each.ts";
 
 /** Returns JSON text. Throws RecordError for text that is not in the format. */
-type Parser = (text: string) => string;
+type Parser = ((text: string, nowMs: number) => string) & {
+  /** It also reads values that are not text. */
+  readonly isTime?: true;
+};
+
+const asTime = (parse: Parser): Parser => Object.assign(parse, { isTime: true as const });
 
 const PARSERS = {
   json: parseJson,
   csv: (text) => JSON.stringify(parseCsvRow(text, ",")),
   number: parseNumber,
   boolean: parseBoolean,
-  timestamp: parseTimestamp,
+  timestamp: asTime(isoParser()),
 } as const satisfies Record<string, Parser>;
 
 const FORMATS = Object.keys(PARSERS) as (keyof typeof PARSERS)[];
 
-const FORMAT_ERROR = `must be one of ${FORMATS.join(", ")}, { csv: [COLUMN, ...] } or ` +
-  '{ timestamp: "%d/%m/%Y" }';
+const FORMAT_ERROR = `must be one of ${FORMATS.join(", ")}, { csv: [COLUMN, ...] }, ` +
+  '{ decimal: "," }, { timestamp: "%d/%m/%Y" } or { zone: Europe/Berlin }';
 
 const delimited = z.strictObject({
   csv: z.array(z.string().min(1)).min(1),
@@ -30,17 +41,23 @@ const delimited = z.strictObject({
   csvObject(csv, parseCsvRow(text, delimiter))
 );
 
-const patterned = z.strictObject({ timestamp: z.string().min(1) })
-  .transform(({ timestamp }): Parser => timestampParser(timestamp));
+const decimal = z.strictObject({ decimal: z.enum([",", "."]) })
+  .transform(({ decimal }): Parser => numberParser(decimal));
+
+const zone = z.string().refine(isTimeZone, { error: "must be a time zone such as Europe/Berlin" });
+
+const zoned = z.strictObject({ zone }).transform(({ zone }) => asTime(isoParser(zone)));
+
+const patterned = z.strictObject({ timestamp: z.string().min(1), zone: zone.optional() })
+  .transform(({ timestamp, zone }) => asTime(patternParser(timestamp, zone)));
 
 const format = z.union([
   z.enum(FORMATS).transform((name): Parser => PARSERS[name]),
   delimited,
+  decimal,
+  zoned,
   patterned,
 ], { error: FORMAT_ERROR });
-
-/** The whole payload instead of a member. */
-const PAYLOAD = ".";
 
 export const PARSE = transform({
   name: "parse",
@@ -53,12 +70,28 @@ export const PARSE = transform({
 | \`csv\`                                 | \`7,"Doe, Jane"\`                                 | \`["7", "Doe, Jane"]\`          |
 | \`{ csv: [id, name], delimiter: ";" }\` | \`7;Jane\`                                        | \`{"id": "7", "name": "Jane"}\` |
 | \`number\`                              | \`0012.50\`                                       | \`12.50\`                       |
-| \`boolean\`                             | \`true\`, \`yes\`, \`1\`, \`false\`, \`no\`, \`0\`          | \`true\` or \`false\`             |
-| \`timestamp\`                           | ISO 8601, or seconds or milliseconds since 1970 | \`"2026-12-17T10:00:00Z"\`      |
-| \`{ timestamp: "%d/%m/%Y %H:%M" }\`     | \`17/12/2026 10:00\`                              | \`"2026-12-17T10:00:00.000Z"\`  |
+| \`{ decimal: "," }\` | \`1.234,56\`, \`1 234,56\` | \`1234.56\` |
+| \`{ decimal: "." }\` | \`1,234.56\` | \`1234.56\` |
+| \`boolean\` | \`true\`, \`t\`, \`yes\`, \`y\`, \`on\`, \`1\`, and their opposites | \`true\` or \`false\` |
+| \`timestamp\` | ISO 8601, or seconds or milliseconds since 1970 | \`"2026-12-17T10:00:00Z"\` |
+| \`{ zone: Europe/Berlin }\` | the same, such as \`2026-12-17 11:00\` | \`"2026-12-17T10:00:00.000Z"\` |
+| \`{ timestamp: "%d/%m/%Y %H:%M" }\` | \`17/12/2026 10:00\` | \`"2026-12-17T10:00:00.000Z"\` |
 
-Times without a zone are UTC. The directives of a timestamp are those of \`strftime\`: \`%Y\` \`%m\` \`%d\`
-\`%H\` \`%M\` \`%S\` \`%L\` (milliseconds) \`%b\` (Jan) \`%Z\` (+0100).
+Times without an offset are UTC, unless \`zone\` is set; it can stand beside \`timestamp\`. Of a local time
+that occurs twice the first is taken, and one that the clocks skip is a dead letter. So are digits that can be
+a date as well as a time since 1970, such as \`202603011000\`: name their format.
+
+The directives of a timestamp are those of \`strftime\`, with English names:
+
+| Part | Directives |
+| --- | --- |
+| year | \`%Y\` (four digits), \`%y\` (two); without one, the nearest such date |
+| month, day | \`%m\`, \`%b\` or \`%B\` (Jan, January), \`%d\` or \`%e\`, \`%j\` (day of the year) |
+| week, weekday | \`%G\` with \`%V\`, \`%U\`, \`%W\`; \`%a\` or \`%A\` (Mon, Monday), \`%u\`, \`%w\` |
+| time | \`%H\`, \`%I\` with \`%p\`, \`%M\`, \`%S\`; \`.%L\`, \`.%f\` or \`.%N\` for a fraction |
+| offset | \`%z\` or \`%Z\` (+0100, +01:00, +01, Z, UTC) |
+| since 1970 | \`%s\` (seconds), \`%Q\` (milliseconds) |
+| short forms | \`%F\` (\`%Y-%m-%d\`), \`%D\` (\`%m/%d/%y\`), \`%T\` (\`%H:%M:%S\`), \`%R\` (\`%H:%M\`) |
 
 Empty text becomes null. Values that are not text stay as they are, except for timestamps. A record
 whose text is not in the format becomes a dead letter.`,
@@ -66,32 +99,45 @@ whose text is not in the format becomes a dead letter.`,
   net: number
   ordered_at: { timestamp: "%d/%m/%Y" }`,
   options: nonEmptyMap(format, "must be a map from members to formats, such as { net: number }"),
-  create: (members, context) => {
+  check: (formats) => Object.entries(formats).flatMap(([key, one]) => checkFormat(key, one)),
+  create: (members, context, previous) => {
     const { [PAYLOAD]: parsePayload, ...rest } = members;
-    const parsers = Object.entries(rest);
-    return transformEach(context, (record) => {
-      const parsed = parsePayload === undefined ? record : withParsedPayload(record, parsePayload);
+    const parsers = Object.entries(rest).map(([key, parse]) => [fieldPath(key), parse] as const);
+    const hasTimes = Object.values(members).some(({ isTime }) => isTime);
+    return transformEach(context, previous, (record, missing) => {
+      const nowMs = hasTimes ? context.clock.wall() : 0;
+      const parsed = parsePayload === undefined
+        ? record
+        : new StepRecord(record.withPayload(parsePayload(record.text, nowMs)));
       if (parsers.length === 0) return [parsed.bytes];
       const { object } = parsed;
       for (const [path, parse] of parsers) {
-        object.edit(path, (value) => parseMember(path, value, parse));
+        const isFound = object.edit(path, (value) => {
+          // Before the value can fail.
+          missing.note(path, true, parsed);
+          return parseMember(path, value, parse, nowMs);
+        });
+        if (!isFound) missing.note(path, false, parsed);
       }
       return [parsed.withPayload(object.toString())];
     });
   },
 });
 
-function withParsedPayload(record: StepRecord, parse: Parser): StepRecord {
-  return new StepRecord(record.withPayload(parse(record.text)));
+function checkFormat(key: string, written: unknown): Finding[] {
+  const { timestamp } = written as { readonly timestamp?: unknown };
+  const message = typeof timestamp === "string" ? patternError(timestamp) : undefined;
+  if (message === undefined) return checkKey(key);
+  return [...checkKey(key), { severity: "error", path: `${formatName(key)}.timestamp`, message }];
 }
 
-function parseMember(path: string, value: string, parse: Parser): string {
+function parseMember(path: string, value: string, parse: Parser, nowMs: number): string {
   const isText = value.startsWith('"');
-  if (!isText && parse !== parseTimestamp) return value;
-  const text = isText ? String(JSON.parse(value)) : value;
+  if (!isText && !parse.isTime) return value;
+  const text = isText ? stringOf(value) : value;
   if (text.trim() === "" || text === "null") return "null";
   try {
-    return parse(text);
+    return parse(text, nowMs);
   } catch (error) {
     if (error instanceof RecordError) throw new RecordError(`${path}: ${error.message}`);
     throw error;

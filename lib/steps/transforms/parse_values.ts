@@ -1,14 +1,16 @@
 import { formatValue } from "../../config/mod.ts";
 import { RecordError } from "../record.ts";
 
-const BOOLEANS: Readonly<Record<string, string>> = {
-  true: "true",
-  yes: "true",
-  "1": "true",
-  false: "false",
-  no: "false",
-  "0": "false",
-};
+const BOOLEANS: ReadonlyMap<string, string> = new Map([
+  ...["true", "t", "yes", "y", "on", "1"].map((text) => [text, "true"] as const),
+  ...["false", "f", "no", "n", "off", "0"].map((text) => [text, "false"] as const),
+]);
+
+const NUMBER = /^([+-]?)(?=\.?\d)(\d*)(?:\.(\d*))?([eE][+-]?\d+)?$/;
+/** Groups of three digits, or of two before the last, as in India. */
+const GROUPED = /^[+-]?[1-9]\d{0,2}(?:([.,'’\s])\d{3}(?:\1\d{3})*|(?:,\d\d)+,\d{3})$/;
+
+export type DecimalMark = "." | ",";
 
 export function parseJson(text: string): string {
   try {
@@ -19,16 +21,42 @@ export function parseJson(text: string): string {
   }
 }
 
-/** All digits are kept; only zeros and a plus at the beginning are not allowed in JSON. */
+/** All digits are kept. */
 export function parseNumber(text: string): string {
-  const [, sign, digits] = /^\s*([+-]?)0*(\d+(?:\.\d+)?(?:[eE][+-]?\d+)?)\s*$/.exec(text) ?? [];
-  if (digits === undefined) throw notA("a number", text);
-  return sign === "-" ? `-${digits}` : digits;
+  const json = toNumber(text.trim());
+  if (json !== undefined) return json;
+  const marks = ([",", "."] as const).filter((mark) => withMark(text, mark) !== undefined);
+  const options = marks.map((mark) => `{ decimal: "${mark}" }`).join(" or ");
+  throw notA(`a number${options && `; name its decimal mark with ${options}`}`, text);
+}
+
+/** For numbers whose digits may be grouped. */
+export function numberParser(mark: DecimalMark): (text: string) => string {
+  return (text) => {
+    const json = withMark(text, mark);
+    if (json === undefined) throw notA(`a number with the decimal mark "${mark}"`, text);
+    return json;
+  };
+}
+
+function withMark(text: string, mark: DecimalMark): string | undefined {
+  const [whole = "", ...fractions] = text.trim().split(mark);
+  const isGrouped = GROUPED.test(whole);
+  if (!isGrouped && whole.includes(".")) return undefined;
+  return toNumber([isGrouped ? whole.replaceAll(/[^\d+-]/g, "") : whole, ...fractions].join("."));
+}
+
+/** JSON allows no plus and no zeros at the beginning, and needs digits on both sides of a point. */
+function toNumber(text: string): string | undefined {
+  const [, sign, whole, fraction, exponent = ""] = NUMBER.exec(text) ?? [];
+  if (whole === undefined) return undefined;
+  const digits = whole.replace(/^0+/, "") || "0";
+  return `${sign === "-" ? "-" : ""}${digits}${fraction ? `.${fraction}` : ""}${exponent}`;
 }
 
 export function parseBoolean(text: string): string {
-  const value = BOOLEANS[text.trim().toLowerCase()];
-  if (typeof value !== "string") throw notA("true or false", text);
+  const value = BOOLEANS.get(text.trim().toLowerCase());
+  if (value === undefined) throw notA("true or false", text);
   return value;
 }
 

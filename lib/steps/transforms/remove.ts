@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { transform } from "../define_step.ts";
 import { fields } from "../options/schema.ts";
+import { checkFields, fieldPath } from "./field_paths.ts";
 import { transformEach } from "./transform_each.ts";
 
 export const REMOVE = transform({
@@ -8,14 +9,17 @@ export const REMOVE = transform({
   summary: "Removes members of the JSON payload",
   details:
     "Members that a record does not have are ignored. A path goes through lists: `items.price` " +
-    "removes the price of every item.",
+    "removes the price of every item. `test` and `describe` warn of a field that was in no record.",
   example: "remove: [card, customer.phone]",
   shorthand: "fields",
   options: z.strictObject({ fields: fields().meta({ description: "Members to remove" }) }),
-  create: ({ fields }, context) =>
-    transformEach(context, (record) => {
+  check: checkFields,
+  create: ({ fields }, context, previous) => {
+    const paths = fields.map(fieldPath);
+    return transformEach(context, previous, (record, missing) => {
       const { object } = record;
-      for (const field of fields) object.edit(field, () => undefined);
+      for (const path of paths) missing.note(path, object.edit(path, () => undefined), record);
       return [record.withPayload(object.toString())];
-    }),
+    });
+  },
 });

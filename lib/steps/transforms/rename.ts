@@ -1,6 +1,9 @@
+import { formatName } from "../../config/mod.ts";
 import { transform } from "../define_step.ts";
 import { field, nonEmptyMap } from "../options/schema.ts";
 import { RecordError } from "../record.ts";
+import type { Finding } from "../step.ts";
+import { checkPath, fieldPath } from "./field_paths.ts";
 import { transformEach } from "./transform_each.ts";
 
 export const RENAME = transform({
@@ -14,13 +17,28 @@ such as \`items.sku: id\` renames the member where it is; to move a member, use 
   mail: email
   customer.id: number`,
   options: nonEmptyMap(field(), "must be a map from old to new names, such as { mail: email }"),
-  create: (names, context) =>
-    transformEach(context, (record) => {
+  check: (names) => Object.entries(names).flatMap(([key, name]) => checkRename(key, name)),
+  create: (names, context, previous) => {
+    const renames = Object.entries(names).map(([key, name]) => [fieldPath(key), name] as const);
+    return transformEach(context, previous, (record, missing) => {
       const { object } = record;
-      for (const [path, name] of Object.entries(names)) {
-        if (object.rename(path, name)) continue;
+      for (const [path, name] of renames) {
+        const outcome = object.rename(path, name);
+        missing.note(path, outcome !== "missing", record);
+        if (outcome !== "taken") continue;
         throw new RecordError(`cannot rename ${path}: there is already a member "${name}"`);
       }
       return [record.withPayload(object.toString())];
-    }),
+    });
+  },
 });
+
+function checkRename(key: string, name: unknown): Finding[] {
+  const path = formatName(key);
+  const errors = checkPath(path, key);
+  const parent = key.slice(0, key.lastIndexOf(".") + 1);
+  if (parent === "" || typeof name !== "string" || !name.startsWith(parent)) return errors;
+  const message = `the new name is no path: the field will be called ${name} inside ` +
+    `${parent.slice(0, -1)}; write ${name.slice(parent.length)}`;
+  return [...errors, { severity: "warning", path, message }];
+}

@@ -1,6 +1,7 @@
 import { transform } from "../define_step.ts";
 import { jsonExpression, nonEmptyMap } from "../options/schema.ts";
 import { RecordError } from "../record.ts";
+import { checkAssignments, setFields, toAssignments } from "./set_fields.ts";
 import { transformEach } from "./transform_each.ts";
 
 export const SET = transform({
@@ -11,7 +12,8 @@ export const SET = transform({
 it was before the step. Text needs quotes of its own: \`country: '"DE"'\`. A reference such as
 \`region: { env: REGION }\` sets the text of that variable.
 
-\`round(record.json.net * 1.19, 2)\` rounds to two digits.`,
+\`round(record.json.net * 1.19, 2)\` rounds to two digits. The key \`.\` replaces the whole payload:
+\`".": '{"id": record.json.id}'\`. Other keys are set in the new one.`,
   example: `set:
   gross: round(record.json.net * 1.19, 2)
   customer.name: record.json.first + " " + record.json.last`,
@@ -20,16 +22,14 @@ it was before the step. Text needs quotes of its own: \`country: '"DE"'\`. A ref
     jsonExpression(),
     "must be a map from members to expressions, such as { gross: record.json.net * 1.19 }",
   ),
-  create: (members, context) => {
-    const expressions = Object.entries(members);
-    return transformEach(context, (record) => {
-      const { object } = record;
-      const values = expressions.map(([, evaluate]) => evaluate(record.context));
-      for (const [i, [path]] of expressions.entries()) {
-        if (object.set(path, values[i] ?? "null")) continue;
-        throw new RecordError(`cannot set ${path}: a part of the path is not a JSON object`);
-      }
-      return [record.withPayload(object.toString())];
+  check: (written) => checkAssignments(written),
+  create: (members, context, previous) => {
+    const { payload, fields } = toAssignments(members);
+    return transformEach(context, previous, (record) => {
+      const target = payload?.(record.context) ?? record.object;
+      const text = setFields(target, fields, fields.map((it) => it.evaluate(record.context)));
+      if (text !== undefined) return [record.withPayload(text)];
+      throw new RecordError('the result for "." is not a JSON object, so it cannot get fields');
     });
   },
 });

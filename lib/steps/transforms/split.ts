@@ -1,14 +1,13 @@
 import { z } from "zod";
 import { DELIVERY_LIMITS } from "../../base/mod.ts";
 import { transform } from "../define_step.ts";
-import { JsonObject } from "../json/json_object.ts";
 import { itemsOf } from "../json/scan.ts";
 import { field, jsonExpression } from "../options/schema.ts";
 import { RecordError, type StepRecord } from "../record.ts";
+import { checkPath, fieldPath, PAYLOAD } from "./field_paths.ts";
+import type { MissingFields } from "./missing_fields.ts";
+import { checkAssignments, setFields, toAssignments } from "./set_fields.ts";
 import { transformEach } from "./transform_each.ts";
-
-/** The whole payload instead of a member. */
-const PAYLOAD = ".";
 
 export const SPLIT = transform({
   name: "split",
@@ -17,7 +16,7 @@ export const SPLIT = transform({
     `The items become the payloads. Members of the record itself are gone, unless \`set\` adds them
 to each item; its expressions see the record as it was. \`field: .\` splits a payload that is a list.
 
-An empty list drops the record.`,
+A path goes through lists: \`orders.items\` gives the items of all orders. An empty list drops the record.`,
   example: `split:
   field: items
   set: { order_id: record.json.id }`,
@@ -28,49 +27,56 @@ An empty list drops the record.`,
       error: "must be a map from members to expressions",
     }).default({}).meta({ description: "Members to add to each item, as CEL expressions" }),
   }),
-  create: ({ field, set }, context) => {
-    const expressions = Object.entries(set);
-    return transformEach(context, (record) => {
-      const items = listOf(record, field);
+  check: ({ field, set = {} }) => [
+    ...(field === PAYLOAD ? [] : checkPath("field", field)),
+    ...checkAssignments(set as object, "set."),
+  ],
+  create: ({ field, set }, context, previous) => {
+    const path = fieldPath(field);
+    const { payload, fields } = toAssignments(set);
+    return transformEach(context, previous, (record, missing) => {
+      const items = itemsAt(record, path, missing);
       if (items.length === 0) return [];
-      const added = expressions.map(([path, evaluate]) => {
-        return { path, value: evaluate(record.context) };
+      const replacement = payload?.(record.context);
+      const values = fields.map(({ evaluate }) => evaluate(record.context));
+      return items.map((item, i) => {
+        const text = setFields(replacement ?? item, fields, values);
+        if (text !== undefined) return record.withPayload(text, i + 1);
+        throw new RecordError("only items that are JSON objects can get members");
       });
-      return items.map((item, i) =>
-        record.withPayload(added.length === 0 ? item : withMembers(item, added), i + 1)
-      );
     });
   },
 });
 
-function listOf(record: StepRecord, field: string): string[] {
-  const text = field === PAYLOAD ? record.text : memberAt(record.object, field);
-  const items = itemsOf(text);
-  if (items === undefined) throw new RecordError(`${field} is not a list`);
+function itemsAt(record: StepRecord, path: string, missing: MissingFields): string[] {
+  const lists = path === PAYLOAD ? [record.text] : valuesAt(record, path);
+  missing.note(path, lists.length > 0, record);
+  if (lists.length === 0 && !leadsThroughEmptyList(record, path)) {
+    throw new RecordError(`the record has no "${path}"`);
+  }
+  const items = lists.flatMap((list) => {
+    const items = itemsOf(list);
+    if (items === undefined) throw new RecordError(`${path} is not a list`);
+    return items;
+  });
   const { outputsPerRecord } = DELIVERY_LIMITS;
   if (items.length <= outputsPerRecord) return items.map(({ text }) => text);
-  throw new RecordError(`${field} has ${items.length} items, the limit is ${outputsPerRecord}`);
+  throw new RecordError(`${path} has ${items.length} items, the limit is ${outputsPerRecord}`);
 }
 
-function memberAt(object: JsonObject, path: string): string {
-  let found: string | undefined;
-  object.edit(path, (value) => found = value);
-  if (found === undefined) throw new RecordError(`the record has no "${path}"`);
-  return found;
+function valuesAt({ object }: StepRecord, path: string): string[] {
+  const values: string[] = [];
+  object.edit(path, (value) => {
+    values.push(value);
+    return value;
+  });
+  return values;
 }
 
-function withMembers(
-  item: string,
-  members: readonly { readonly path: string; readonly value: string }[],
-): string {
-  const object = JsonObject.parse(item);
-  if (object === undefined) {
-    throw new RecordError("only items that are JSON objects can get members");
-  }
-  for (const { path, value } of members) {
-    if (!object.set(path, value)) {
-      throw new RecordError(`cannot set ${path}: a part of the path is not a JSON object`);
-    }
-  }
-  return object.toString();
+function leadsThroughEmptyList(record: StepRecord, path: string): boolean {
+  const dot = path.lastIndexOf(".");
+  if (dot < 0) return false;
+  const parents = valuesAt(record, path.slice(0, dot));
+  if (parents.length === 0) return leadsThroughEmptyList(record, path.slice(0, dot));
+  return parents.every((value) => /^\[\s*\]$/.test(value));
 }

@@ -1,52 +1,97 @@
-import { utcFormat, utcParse } from "d3-time-format";
+/** Parsers that return a time as a JSON string in RFC 3339. */
 import { notA } from "./parse_values.ts";
+import { OFFSET, type TimeParts } from "./time_directives.ts";
+import { toEpochMs } from "./time_parts.ts";
+import { compilePattern } from "./time_pattern.ts";
 
-const ISO = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)\s*(Z|[+-]\d\d:?\d\d)?)?$/i;
-/** 5 to 8 digits are rather a day of a spreadsheet, or 20261217, than a time before 1973. */
-const EPOCH = /^(?:\d{1,4}|\d{9,13})(?:\.\d+)?$/;
-const FROM_FRACTION_OR_ZONE = /%[LfZ].*/;
-const LAST_ZONE = /[+-]\d\d(?::?\d\d)?(?!.*(?:[+-]\d|Z))/;
-/** Below this a number is in seconds: as milliseconds it would be a time before 1973. */
-const FIRST_EPOCH_MS = 1e11;
+const ISO = new RegExp(
+  String.raw`^(\d{4})-(\d\d)-(\d\d)(?:[T ](?=[01]|2[0-3]|24[:0.]*(?![\d:.]))(\d\d):([0-5]\d)` +
+    String.raw`(?::([0-5]\d)(?:[.,](\d+))?)?\s*(${OFFSET})?)?$`,
+  "i",
+);
+/**
+ * Seconds from 1973 to 2286, or milliseconds from 1973. Fewer digits are rather a year, a day of a
+ * spreadsheet or 20261217.
+ */
+const EPOCH = /^(?:(0|\d{9,10})(?:\.(\d+))?|(\d{12,13})(?:\.\d+)?)$/;
+const MONTH_DAY_HOUR = String.raw`(0[1-9]|1[0-2])(0[1-9]|[12]\d|3[01])([01]\d|2[0-3])`;
+/** 202603011000 and 260301100000. */
+const DIGITS_TO_MINUTE = new RegExp(
+  String.raw`^((19|20)\d\d${MONTH_DAY_HOUR}|[23]\d${MONTH_DAY_HOUR}[0-5]\d)[0-5]\d$`,
+);
+/** 2026030110. As seconds it is a time from 2033 on. */
+const DIGITS_TO_HOUR = new RegExp(String.raw`^20\d\d${MONTH_DAY_HOUR}$`);
+const YEAR_MS = 365 * 86_400_000;
+/** Longer texts are not matched with a pattern. */
+const MAX_CHARACTERS = 200;
 
-/** ISO 8601 or a time since 1970, as a JSON string in RFC 3339. */
-export function parseTimestamp(text: string): string {
-  const trimmed = text.trim();
-  const [, date, time = "00:00", zone = "Z"] = ISO.exec(trimmed) ?? [];
-  if (date !== undefined) {
-    // Date turns 30 February into a day in March.
-    if (new Date(date).getUTCDate() !== Number(date.slice(-2))) throw notA("a timestamp", text);
-    // A date keeps fractions of a millisecond if it can stay as it is.
-    const isNormal = trimmed[10] === "T" && trimmed.endsWith("Z") && time.length >= 8;
-    if (isNormal && !Number.isNaN(Date.parse(trimmed))) return `"${trimmed}"`;
-    return toJson(new Date(`${date}T${time}${zone}`), text);
-  }
-  if (!EPOCH.test(trimmed)) throw notA("a timestamp", text);
-  const epoch = Number(trimmed);
-  return toJson(new Date(epoch < FIRST_EPOCH_MS ? epoch * 1_000 : epoch), text);
-}
+const FORMAT_HINT = '; name its format, as in { timestamp: "%d/%m/%Y %H:%M", zone: Europe/Berlin }';
+const DIGITS_HINT = '; name its format, such as { timestamp: "%Y%m%d%H%M" }, or "%s" for seconds ' +
+  'and "%Q" for milliseconds since 1970';
 
-/** `pattern` has the directives of strftime. */
-export function timestampParser(pattern: string): (text: string) => string {
-  const parse = utcParse(pattern);
-  const format = utcFormat(pattern.replace(FROM_FRACTION_OR_ZONE, ""));
-  const hasZone = pattern.includes("%Z");
-  return (text) => {
+export type TimeParser = (text: string, nowMs: number) => string;
+
+/** For ISO 8601 and times since 1970. `zone` is that of times without an offset. */
+export function isoParser(zone?: string): TimeParser {
+  return (text, nowMs) => {
     const trimmed = text.trim();
-    const date = parse(trimmed);
-    // The parser carries over: month 17 would be May of the next year.
-    const local = hasZone ? parse(trimmed.replace(LAST_ZONE, "Z")) : date;
-    const isValid = local !== null && digitsOf(trimmed).startsWith(digitsOf(format(local)));
-    return toJson(isValid ? date : null, text, ` like ${pattern}`);
+    const parts = readIso(trimmed) ?? readEpoch(trimmed, nowMs);
+    const json = parts && toJson(parts, zone, nowMs);
+    if (json === undefined) {
+      throw notA(
+        `a timestamp${parts ? "" : /^-?\d+$/.test(trimmed) ? DIGITS_HINT : FORMAT_HINT}`,
+        text,
+      );
+    }
+    const isNormal = trimmed[10] === "T" && trimmed[16] === ":" && trimmed.endsWith("Z") &&
+      !/[, ]/.test(trimmed);
+    return isNormal ? `"${trimmed}"` : json;
   };
 }
 
-/** Without zeros, which are optional as padding. */
-function digitsOf(text: string): string {
-  return text.replace(/[^1-9]/g, "");
+/** `pattern` has the directives of strftime. */
+export function patternParser(pattern: string, zone?: string): TimeParser {
+  const read = compilePattern(pattern);
+  return (text, nowMs) => {
+    const trimmed = text.trim();
+    const parts = trimmed.length > MAX_CHARACTERS ? undefined : read(trimmed);
+    const json = parts && toJson(parts, zone, nowMs);
+    if (json === undefined) throw notA(`a timestamp like ${pattern}`, text);
+    return json;
+  };
 }
 
-function toJson(date: Date | null, text: string, like = ""): string {
-  if (date === null || Number.isNaN(date.getTime())) throw notA(`a timestamp${like}`, text);
-  return `"${date.toISOString()}"`;
+function readIso(text: string): TimeParts | undefined {
+  const match = ISO.exec(text);
+  if (match === null) return undefined;
+  const [, year, month, day, hour = 0, minute = 0, second = 0, fraction = "", offset] = match;
+  return {
+    year: Number(year),
+    month: Number(month),
+    day: Number(day),
+    hour: Number(hour),
+    minute: Number(minute),
+    second: Number(second),
+    fraction,
+    ...(offset !== undefined && { offset }),
+  };
+}
+
+/** Undefined for digits that can also be a date. */
+function readEpoch(text: string, nowMs: number): TimeParts | undefined {
+  const [, seconds, fraction = "", ms] = EPOCH.exec(text) ?? [];
+  if (ms !== undefined) return DIGITS_TO_MINUTE.test(text) ? undefined : { epochMs: Number(ms) };
+  if (seconds === undefined) return undefined;
+  const epochMs = Number(seconds) * 1_000;
+  return epochMs > nowMs + YEAR_MS && DIGITS_TO_HOUR.test(text) ? undefined : { epochMs, fraction };
+}
+
+/** Keeps digits beyond milliseconds. */
+function toJson(parts: TimeParts, zone: string | undefined, nowMs: number): string | undefined {
+  const { fraction = "" } = parts;
+  const date = new Date(
+    toEpochMs(parts, zone, nowMs) + Number(fraction.slice(0, 3).padEnd(3, "0")),
+  );
+  if (Number.isNaN(date.getTime())) return undefined;
+  return `"${date.toISOString().slice(0, -1)}${fraction.slice(3, 9).replace(/0+$/, "")}Z"`;
 }

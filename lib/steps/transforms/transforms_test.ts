@@ -106,7 +106,7 @@ Deno.test("parse turns text into values, and rejects what is not in the format",
     ["number", " 0012.50 ", "12.50"],
     ["number", "-0", "-0"],
     ["number", "123456789012345678901", "123456789012345678901"],
-    ["number", "1,5", 'a: " 1,5 "'.replaceAll(" 1,5 ", "1,5") + " is not a number"],
+    ["number", "1,5", 'a: "1,5" is not a number; name its decimal mark with { decimal: "," }'],
     ["number", "", "null"],
     ["number", 7, "7"],
     ["boolean", "Yes", "true"],
@@ -129,8 +129,6 @@ Deno.test("parse turns text into values, and rejects what is not in the format",
     [{ timestamp: "%d/%m/%Y" }, "1/2/2026", '"2026-02-01T00:00:00.000Z"'],
     [{ timestamp: "%Y-%m-%d %H%Z" }, "2026-12-31 23-0200", '"2027-01-01T01:00:00.000Z"'],
     [{ timestamp: "%Y-%m-%d %H%Z" }, "2026-12-31 23Z", '"2026-12-31T23:00:00.000Z"'],
-    ["timestamp", "20261217", 'a: "20261217" is not a timestamp'],
-    ["timestamp", "46037", 'a: "46037" is not a timestamp'],
     ["timestamp", "2026-13-01", 'a: "2026-13-01" is not a timestamp'],
     [{ timestamp: "%d/%m/%Y %H:%M" }, "17/12/2026 10:00", '"2026-12-17T10:00:00.000Z"'],
     [{ timestamp: "%d/%m/%Y" }, "12-17-2026", 'a: "12-17-2026" is not a timestamp like %d/%m/%Y'],
@@ -189,4 +187,21 @@ Deno.test("expensive expressions let other work run", async () => {
   cancel();
   const elapsedMs = systemClock.monotonic() - start;
   assert.ok(turns >= elapsedMs / 200, `${turns} turns in ${elapsedMs} ms`);
+});
+
+Deno.test("split takes the items of all lists on its path", async () => {
+  const orders = [{ items: [1, 2] }, {}, { items: [3] }];
+  assert.deepEqual(await transform(SPLIT, "orders.items", { orders }, { orders: [] }), [
+    "1 2 3",
+    "done",
+  ]);
+});
+
+Deno.test("set replaces the payload for the key .", async () => {
+  const options = { n: "record.json.n", ".": "record.json.inner" };
+  assert.deepEqual(await transform(SET, options, { n: 1, inner: { a: 2 } }, { n: 1, inner: 2 }), [
+    '{"a":2,"n":1}',
+    'the result for "." is not a JSON object, so it cannot get fields',
+  ]);
+  assert.deepEqual(await transform(SET, { ".": '{"id": record.json[0]}' }, [7]), ['{"id":7}']);
 });

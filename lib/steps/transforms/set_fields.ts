@@ -1,0 +1,45 @@
+/** What `set` and the option `set` of `split` share. */
+import { formatName } from "../../config/mod.ts";
+import type { Evaluator } from "../../pipeline/mod.ts";
+import { JsonObject } from "../json/json_object.ts";
+import { checkExpression } from "../options/check_expression.ts";
+import { RecordError } from "../record.ts";
+import type { Finding } from "../step.ts";
+import { checkKey, fieldPath, PAYLOAD } from "./field_paths.ts";
+
+export type Assignments = {
+  /** The new payload, in which the fields are set. */
+  readonly payload: Evaluator<string> | undefined;
+  readonly fields: readonly { readonly path: string; readonly evaluate: Evaluator<string> }[];
+};
+
+export function toAssignments(map: Readonly<Record<string, Evaluator<string>>>): Assignments {
+  const { [PAYLOAD]: payload, ...rest } = map;
+  const fields = Object.entries(rest).map(([key, evaluate]) => {
+    return { path: fieldPath(key), evaluate };
+  });
+  return { payload, fields };
+}
+
+export function checkAssignments(map: object, parent = ""): Finding[] {
+  return Object.entries(map).flatMap(([key, expression]) => [
+    ...checkKey(key, parent),
+    ...checkExpression(parent + formatName(key), expression),
+  ]);
+}
+
+/** `values` are those of `fields`. Returns undefined if there are any, and `target` is no object. */
+export function setFields(
+  target: JsonObject | string,
+  fields: Assignments["fields"],
+  values: readonly string[],
+): string | undefined {
+  if (fields.length === 0) return target.toString();
+  const object = typeof target === "string" ? JsonObject.parse(target) : target;
+  if (object === undefined) return undefined;
+  for (const [i, { path }] of fields.entries()) {
+    if (object.set(path, values[i] ?? "null")) continue;
+    throw new RecordError(`cannot set ${path}: a part of the path is not a JSON object`);
+  }
+  return object.toString();
+}

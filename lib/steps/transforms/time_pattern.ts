@@ -1,0 +1,93 @@
+/** Patterns such as `%d/%m/%Y`. */
+import {
+  ALIASES,
+  type Directive,
+  DIRECTIVES,
+  FRACTION,
+  type TimeParts,
+} from "./time_directives.ts";
+
+/** With flags for padding, which make no difference here. */
+const DIRECTIVE = /%[-_0:]?(.?)/gs;
+const TOKEN = /%[-_0:]?(.?)|\s+|./gs;
+
+/** Letters of Java and Moment.js, the longer ones first. */
+const OTHER_NOTATION: ReadonlyMap<string, string> = new Map(
+  ("yyyy=Y YYYY=Y yy=y YY=y MMMM=B MMM=b MM=m M=m dd=d DD=d d=d D=d HH=H H=H hh=I h=I mm=M ss=S " +
+    "SSSSSS=f SSS=L EEEE=A EEE=a a=p XXX=z X=z Z=z").split(" ")
+    .map((pair) => [pair.slice(0, -2), `%${pair.slice(-1)}`]),
+);
+
+type Token = { readonly text: string; readonly directive: Directive | undefined };
+
+function tokensOf(pattern: string): Token[] {
+  const expanded = pattern.replaceAll(DIRECTIVE, (all, letter) => ALIASES.get(letter) ?? all);
+  return [...expanded.matchAll(TOKEN)].map(({ 0: text, 1: letter = "", index }) => {
+    const directive = DIRECTIVES.get(letter);
+    const isFraction = directive?.part === "fraction" && /[.,]/.test(expanded[index - 1] ?? "");
+    return { text, directive: isFraction ? FRACTION : directive };
+  });
+}
+
+/** Returns a function that reads a text, or returns undefined if it does not match. */
+export function compilePattern(pattern: string): (text: string) => TimeParts | undefined {
+  const tokens = tokensOf(pattern);
+  const sources = tokens.map(({ text, directive }, i) => {
+    if (directive === undefined) {
+      return text.trim() === "" ? "\\s+" : RegExp.escape(text === "%%" ? "%" : text);
+    }
+    const { source, width } = directive;
+    if (width === undefined) return `(${source})`;
+    // 202611 could be two days.
+    const touches = [tokens[i - 1], tokens[i + 1]].some((it) => it?.directive?.width !== undefined);
+    return touches ? ` ?((?=${source})\\d{${width}})` : ` ?(${source})`;
+  });
+  const regex = new RegExp(`^${sources.join("").replaceAll("\\s+ ?", "\\s+")}$`, "i");
+  const directives = tokens.flatMap(({ directive }) => directive ?? []);
+  return (text) => {
+    const match = regex.exec(text);
+    if (match === null) return undefined;
+    const parts: Record<string, number | string> = {};
+    for (const [i, { part, read }] of directives.entries()) {
+      if (Number.isNaN(parts[part] = read(match[i + 1] ?? ""))) return undefined;
+    }
+    return parts;
+  };
+}
+
+/** Why the pattern cannot give the times that are meant; undefined if it can. */
+export function patternError(pattern: string): string | undefined {
+  if (!pattern.includes("%")) {
+    const letters = new RegExp([...OTHER_NOTATION.keys()].join("|"), "g");
+    const translated = pattern.replaceAll(letters, (it) => OTHER_NOTATION.get(it) ?? it)
+      .replaceAll("'", "");
+    const example = translated.includes("%") && patternError(translated) === undefined
+      ? JSON.stringify(translated)
+      : 'a pattern such as "%d/%m/%Y", or none for ISO 8601';
+    return `${JSON.stringify(pattern)} has no directive of strftime; write ${example}`;
+  }
+  const tokens = tokensOf(pattern);
+  const unknown = tokens.find((it) => !it.directive && it.text[0] === "%" && it.text !== "%%");
+  if (unknown !== undefined) {
+    const known = [...DIRECTIVES.keys(), ...ALIASES.keys()].map((it) => `%${it}`).join(" ");
+    return `the directive ${unknown.text} is unknown; use ${known}`;
+  }
+  const count = (...parts: (keyof TimeParts)[]) =>
+    tokens.filter(({ directive }) => directive && parts.includes(directive.part)).length;
+  const uses = (letter: string) => tokens.some((it) => it.directive === DIRECTIVES.get(letter));
+  const hint = "%m is the month and %M the minute";
+  if (count("minute") > 0 && count("hour") === 0) return `has a minute but no hour; ${hint}`;
+  if (count("minute") > 1) return `has the minute twice; ${hint}`;
+  if (count("hour") > 0 && count("month") > 1 && count("minute") === 0) {
+    return `has the month twice; ${hint}`;
+  }
+  if (count("epochMs") > 0) {
+    return count("year", "hour") > 0
+      ? "%s and %Q are times since 1970; %S is the second"
+      : undefined;
+  }
+  if (count("day") > 0 && count("month") === 0) return `has a day but no month; ${hint}`;
+  if (count("year", "month") === 0) return "has no date; join date and time with set first";
+  if (uses("I") && !uses("p")) return "has a 12-hour clock without %p; %H is the hour from 0 to 23";
+  return undefined;
+}
