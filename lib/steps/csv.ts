@@ -10,8 +10,10 @@ export function parseCsvRow(row: string, delimiter: string): string[] {
   const values: string[] = [];
   let at = 0;
   while (at <= row.length) {
-    if (row[at] === '"') {
-      const { value, end } = readQuoted(row, at);
+    const start = skipSpaces(row, at, delimiter);
+    if (row[start] === '"') {
+      const { value, end: quoteEnd } = readQuoted(row, start);
+      const end = skipSpaces(row, quoteEnd, delimiter);
       if (end < row.length && row[end] !== delimiter) {
         throw new RecordError(`value ${values.length + 1} continues after its closing quote`);
       }
@@ -25,6 +27,12 @@ export function parseCsvRow(row: string, delimiter: string): string[] {
     }
   }
   return values;
+}
+
+function skipSpaces(row: string, from: number, delimiter: string): number {
+  let at = from;
+  while (row[at] === " " && delimiter !== " ") at++;
+  return at;
 }
 
 function readQuoted(row: string, start: number): { readonly value: string; readonly end: number } {

@@ -46,6 +46,7 @@ export function testContext(
     files: new AllowedFiles({ folders: [folder], dataDir: `${folder}/data` }),
     http: new TestRoutes(),
     env: (name) => env[name],
+    endsWithInput: true,
     status: new StageNotices(systemClock),
     ...rest,
   };

@@ -108,6 +108,8 @@ export type StepContext = {
   readonly http: HttpRoutes;
   readonly env: (name: string) => string | undefined;
   readonly status: StepStatus;
+  /** A source ends with the input that is there now, and does not wait for changes. */
+  readonly endsWithInput?: boolean;
 };
 
 /** Identifies a notice within its stage. A number stands for the partition of a source. */

@@ -1,6 +1,7 @@
 import type { FieldError } from "../base/mod.ts";
 import { closestMatch, didYouMean } from "../config/mod.ts";
 import type { PipelineSpec, Stage } from "../pipeline/mod.ts";
+import { wouldRead } from "./files/file_pattern.ts";
 import { checkOptions, validateOptions } from "./options/parse_options.ts";
 import { fromStageConfig } from "./options/stage_config.ts";
 import type { Finding } from "./step.ts";
@@ -13,13 +14,15 @@ export function validateSteps(spec: PipelineSpec): FieldError[] {
 }
 
 /** The errors of `validateSteps`, and warnings. */
-export function checkSteps({ id, stages, deadLetter }: PipelineSpec): Finding[] {
+export function checkSteps(spec: PipelineSpec): Finding[] {
+  const { id, stages, deadLetter } = spec;
   const sink = deadLetter?.builtIn;
   const ofSink = sink === undefined ? [] : checkStep({ stageType: "sink", ...sink });
   const ofStages = stages.flatMap((stage, i) => {
     if (stage.builtin === "") return [];
     const findings = checkStep(stage);
     if (stage.stageType === "source") findings.push(...validateSourceId(id, stage).map(asError));
+    if (stage.stageType === "source") findings.push(...checkLoop(spec, stage));
     return findings.map((finding) => below(`config.stages[${i}]`, finding));
   });
   return [...ofStages, ...ofSink.map((finding) => below("config.dead_letter", finding))];
@@ -85,6 +88,16 @@ function checkStep({ stageType, builtin, config }: StepUse): Finding[] {
   const errors = validateOptions(kind, options).map(asError);
   const findings = errors.length > 0 ? errors : checkOptions(kind, options);
   return findings.map((finding) => below("config", finding));
+}
+
+/** A pipeline that reads its own output would never end. */
+function checkLoop({ stages, deadLetter }: PipelineSpec, source: Stage): Finding[] {
+  const pattern = source.builtin === "file" ? source.config.get("path") : undefined;
+  const sinks = [...stages.filter(({ stageType }) => stageType === "sink"), deadLetter?.builtIn];
+  const path = sinks.map((sink) => sink?.builtin === "file" ? sink.config.get("path") : undefined)
+    .find((path) => path !== undefined && pattern !== undefined && wouldRead(pattern, path));
+  const message = `matches ${path}, which a sink of this pipeline writes; write to another folder`;
+  return path === undefined ? [] : [asError({ path: "config.path", message })];
 }
 
 /** Offsets and positions belong to a source id, so no two stages may share one. */

@@ -139,7 +139,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
   steps: impure({
     purpose: "Built-in sources, transforms and sinks",
     folders: ["base", "config", "credentials", "pipeline", "protobuf"],
-    packages: ["@platformatic/kafka", "@std/path", "pg", "zod"],
+    packages: ["@platformatic/kafka", "@std/path", "minimatch", "pg", "zod"],
     subfolders: {
       sources: {
         purpose: "One file per source",

@@ -20,8 +20,17 @@ export const STEP_LIMITS = {
   pushBytes: 1 * MIB,
   /** Files of one source. Each is a partition. */
   files: 10_000,
-  /** Files that a source follows at the same time; each stays open. */
-  followedFiles: 500,
+  /** Files of a source up to which followed ones stay open while they do not grow. */
+  openFiles: 500,
+  /** Time without a change after which a file counts as complete. */
+  fileRestMs: 5_000,
+  /** Files of a source that are checked for changes in a second. */
+  filePollsPerSecond: 100,
+  /** Rate at which a growing file is read again, to notice that it was overwritten. */
+  fileCheckBytesPerSecond: 1 * MIB,
+  /** How many times its size a gzip file may unpack to, beyond `gzipFreeBytes`. */
+  gzipRatio: 500,
+  gzipFreeBytes: 1_024 * MIB,
   /** Files that a source reads at the same time. */
   filesAtOnce: 8,
   /** Bytes of one HTTP request, in memory until its records are on disk. */

@@ -31,6 +31,7 @@ export type SourceStage = {
 
 /** For how long a partition exceeds this node's share before it moves: members come and go. */
 const SURPLUS_MS: Millis = 10_000;
+const MANY_PARTITIONS = 100;
 
 /** The built-in source of a pipeline: this node reads the partitions that it owns. */
 export class RunningSource {
@@ -40,6 +41,7 @@ export class RunningSource {
   readonly #abort = new AbortController();
   readonly #clock: Clock;
   #surplusSince: ReadonlyMap<number, Millis> = new Map();
+  #claimed: { readonly numbers: readonly number[]; readonly at: Millis } | undefined;
   #update: Promise<void> | undefined;
 
   private constructor(
@@ -108,6 +110,7 @@ export class RunningSource {
     const numbers = await this.#source.partitions(this.#abort.signal);
     status.setWait(LISTING, undefined);
     if (this.kind.runsEverywhere) return this.#start(new Map(numbers.map((it) => [it, undefined])));
+    if (this.#isUpToDate(numbers)) return;
     const { owned, surplus } = await records.claim(sourceId, numbers, this.found.isLocal);
     const leaving = this.#leaving(surplus);
     const partitions = new Map(owned.map((partition) => [partition.number, partition]));
@@ -120,10 +123,19 @@ export class RunningSource {
       this.#runs.delete(number);
     }
     this.#start(partitions);
+    this.#claimed = { numbers, at: this.#clock.monotonic() };
     for (const partition of leaving) {
       // Its last records may not be finished yet.
       await records.releasePartitions([{ sourceId, partition }], {}).catch(() => {});
     }
+  }
+
+  /** Thousands of files are not claimed every second: their pipeline does not move by itself. */
+  #isUpToDate(numbers: readonly number[]): boolean {
+    const claimed = this.#claimed;
+    return this.found.isLocal && claimed?.numbers === numbers && numbers.length > MANY_PARTITIONS &&
+      numbers.length === this.#runs.size && this.#clock.monotonic() - claimed.at < SURPLUS_MS &&
+      !this.#runs.values().some(({ isOutdated }) => isOutdated);
   }
 
   /** Partitions that have exceeded this node's share for long enough. */

@@ -30,7 +30,7 @@ export async function readSample(
     ...TRIAL_ACCESS,
     ...{ pipelineId, stageId: source.id },
     ...{ clock: systemClock, timers: systemTimers, rng: systemRng, logger: silentLogger() },
-    status,
+    ...{ status, endsWithInput: true },
   });
   const origin = {
     sourceId: source.selector.serviceName,

@@ -1,23 +1,96 @@
 import { z } from "zod";
 import type { ResumePoint } from "../step.ts";
-import type { FileIdentity } from "./open_file.ts";
+import type { FileState } from "./open_file.ts";
 
-/** The position of a source that reads a file. The offset is `sequence` minus `base`. */
-export type FilePosition = FileIdentity & { readonly base: bigint };
+/** A place in the text of a file, with a checksum of everything before it. */
+export type Mark = {
+  readonly offset: number;
+  /** Line breaks before `offset`. */
+  readonly lineBreaks: number;
+  readonly checksum: number;
+};
 
-const SCHEMA = z.tuple([z.int(), z.int().min(0), z.string(), z.string().regex(/^\d+$/)]);
+/** Where a source continues in a file, and how it recognizes the file. */
+export type FilePosition = {
+  /** Added to the offset, so that sequence numbers rise from file to file. */
+  readonly base: bigint;
+  readonly mark: Mark;
+  readonly file: FileState;
+  /** Whether the file was so old when it was read that a change must show in its state. */
+  readonly isSettled: boolean;
+  /** Bytes of the last record, if only the end of the file has ended it. */
+  readonly openBytes: number;
+  /** What the format has detected. */
+  readonly detected: string;
+  /** Checksum of the options with which dead letters were made; 0 if there were none. */
+  readonly failedOptions: number;
+};
 
+/** The position of 0.2.0, which knows a file by its first bytes. */
+export type HeadPosition = {
+  readonly base: bigint;
+  readonly offset: number;
+  readonly inode: number;
+  readonly headBytes: number;
+  /** The first 16 hexadecimal digits of their SHA-256. */
+  readonly head: string;
+};
+
+const BASE = z.string().regex(/^\d+$/).transform(BigInt);
+const VERSION_1 = z.tuple([z.number(), z.int().min(0), z.string(), BASE]);
+const VERSION_2 = z.object({
+  v: z.literal(2),
+  base: BASE,
+  mark: z.tuple([z.int(), z.int()]),
+  file: z.tuple([z.number(), z.int(), z.number(), z.number()]),
+  settled: z.boolean().default(false),
+  open: z.int().default(0),
+  detected: z.string().default(""),
+  failed: z.int().default(0),
+});
+
+/** Without the offset, which is the sequence number minus `base`. */
 export function encodeFilePosition(position: FilePosition): Uint8Array {
-  const { inode, headBytes, head, base } = position;
-  return new TextEncoder().encode(JSON.stringify([inode, headBytes, head, String(base)]));
+  const { base, mark, file, isSettled, openBytes, detected, failedOptions } = position;
+  return new TextEncoder().encode(JSON.stringify({
+    v: 2,
+    base: String(base),
+    mark: [mark.lineBreaks, mark.checksum],
+    file: [file.inode, file.size, file.modifiedMs, file.changedMs],
+    settled: isSettled || undefined,
+    open: openBytes || undefined,
+    detected: detected || undefined,
+    failed: failedOptions || undefined,
+  }));
 }
 
 /** Returns undefined for a position of another kind of source. */
-export function decodeFilePosition({ position }: ResumePoint): FilePosition | undefined {
+export function decodeFilePosition(
+  { sequence, position }: ResumePoint,
+): FilePosition | HeadPosition | undefined {
+  const json = parseJson(position);
+  const first = VERSION_1.safeParse(json).data;
+  if (first !== undefined) {
+    const [inode, headBytes, head, base] = first;
+    return { base, offset: Number(sequence - base), inode, headBytes, head };
+  }
+  const second = VERSION_2.safeParse(json).data;
+  if (second === undefined) return undefined;
+  const { base, mark: [lineBreaks, checksum], file: [inode, size, modifiedMs, changedMs] } = second;
+  return {
+    base,
+    mark: { offset: Number(sequence - base), lineBreaks, checksum },
+    file: { inode, size, modifiedMs, changedMs },
+    isSettled: second.settled,
+    openBytes: second.open,
+    detected: second.detected,
+    failedOptions: second.failed,
+  };
+}
+
+function parseJson(bytes: Uint8Array): unknown {
   try {
-    const text = new TextDecoder().decode(position);
-    const [inode, headBytes, head, base] = SCHEMA.parse(JSON.parse(text));
-    return { inode, headBytes, head, base: BigInt(base) };
+    return JSON.parse(new TextDecoder().decode(bytes));
   } catch {
     return undefined;
   }

@@ -1,13 +1,46 @@
 /** A file of lines that a sink appends to. */
 import { basename, dirname, extname, join } from "@std/path";
 import { type Millis, RECORD_LIMITS } from "../../base/mod.ts";
+import { Semaphore } from "../semaphore.ts";
 
 const NEWLINE = 0x0a;
 
-/** Opens the file, which is created with its folder. */
+/** The sinks of this process that write to a file. They take turns, and repair its end once. */
+export type FileWriters = {
+  readonly turn: Semaphore;
+  /** Number of sinks by pipeline. */
+  readonly pipelines: Map<string, number>;
+  isRepaired: boolean;
+};
+
+/** By real path. */
+const WRITERS = new Map<string, FileWriters>();
+
+/** Registers a sink, until `leave` is called. */
+export function joinWriters(
+  path: string,
+  pipelineId: string,
+): { readonly writers: FileWriters; readonly leave: () => void } {
+  const writers = WRITERS.get(path) ??
+    { turn: new Semaphore(1), pipelines: new Map<string, number>(), isRepaired: false };
+  const { pipelines } = writers;
+  WRITERS.set(path, writers);
+  pipelines.set(pipelineId, (pipelines.get(pipelineId) ?? 0) + 1);
+  const leave = () => {
+    pipelines.set(pipelineId, pipelines.get(pipelineId)! - 1);
+    if (pipelines.values().every((count) => count === 0)) WRITERS.delete(path);
+  };
+  return { writers, leave };
+}
+
+export function isWrittenBy(path: string, pipelineId: string): boolean {
+  return Boolean(WRITERS.get(path)?.pipelines.get(pipelineId));
+}
+
+/** Opens the file, which is created with its folder. Other programs may append to it too. */
 export async function openForAppending(path: string): Promise<Deno.FsFile> {
   await Deno.mkdir(dirname(path), { recursive: true });
-  return await Deno.open(path, { read: true, write: true, create: true });
+  return await Deno.open(path, { read: true, append: true, create: true });
 }
 
 /**
@@ -21,7 +54,7 @@ export async function repairEnd(file: Deno.FsFile): Promise<void> {
   if (length === 0 || end.at(-1) === NEWLINE) return;
   const lineStart = end.lastIndexOf(NEWLINE) + 1;
   if (isPartOfJson(end.subarray(lineStart))) await file.truncate(size - length + lineStart);
-  else await writeAt(file, size, Uint8Array.of(NEWLINE));
+  else await append(file, Uint8Array.of(NEWLINE));
 }
 
 async function readFrom(file: Deno.FsFile, start: number, length: number): Promise<Uint8Array> {
@@ -37,7 +70,7 @@ async function readFrom(file: Deno.FsFile, start: number, length: number): Promi
 
 function isPartOfJson(line: Uint8Array): boolean {
   const text = new TextDecoder().decode(line);
-  if (!/^\s*[[{]/.test(text)) return false;
+  if (!/^\[?\{("|$)/.test(text)) return false;
   try {
     JSON.parse(text);
     return false;
@@ -46,8 +79,7 @@ function isPartOfJson(line: Uint8Array): boolean {
   }
 }
 
-export async function writeAt(file: Deno.FsFile, start: number, bytes: Uint8Array): Promise<void> {
-  await file.seek(start, Deno.SeekMode.Start);
+export async function append(file: Deno.FsFile, bytes: Uint8Array): Promise<void> {
   for (let at = 0; at < bytes.length;) at += await file.write(bytes.subarray(at));
 }
 

@@ -1,73 +1,95 @@
 import { Buffer } from "node:buffer";
-import { hash } from "node:crypto";
-import { StepUnavailableError } from "../step.ts";
+import type { Millis } from "../../base/mod.ts";
+import { FileError } from "./file_text.ts";
 
-/** Bytes at the beginning of a file that tell it from others: inodes are reused. */
-const HEAD_BYTES = 512;
-
-/** Recognises a file that was renamed. */
-export type FileIdentity = {
+/** What tells whether a file has changed, without reading it. */
+export type FileState = {
   /** 0 where the system has none. */
   readonly inode: number;
-  /** Number of bytes that `head` is a hash of. */
-  readonly headBytes: number;
-  readonly head: string;
+  readonly size: number;
+  readonly modifiedMs: Millis;
+  /** Also changes when a program sets the time of modification back. */
+  readonly changedMs: Millis;
 };
 
-export class OpenFile implements Disposable {
-  private constructor(
-    readonly path: string,
-    readonly inode: number,
-    readonly handle: Deno.FsFile,
-  ) {}
+/** Undefined if there is no such file. */
+export async function readState(path: string): Promise<FileState | undefined> {
+  try {
+    return toState(await Deno.stat(path));
+  } catch (error) {
+    if (isMissing(error)) return undefined;
+    throw error;
+  }
+}
 
-  /** Returns undefined if the file does not exist. */
+export function isSameState(a: FileState | undefined, b: FileState | undefined): boolean {
+  return a?.inode === b?.inode && a?.size === b?.size && a?.modifiedMs === b?.modifiedMs &&
+    a?.changedMs === b?.changedMs;
+}
+
+export function isMissing(error: unknown): boolean {
+  return error instanceof Deno.errors.NotFound || error instanceof Deno.errors.NotADirectory;
+}
+
+function toState({ ino, size, mtime, ctime }: Deno.FileInfo): FileState {
+  const modifiedMs = mtime?.getTime() ?? 0;
+  return { inode: ino ?? 0, size, modifiedMs, changedMs: ctime?.getTime() ?? modifiedMs };
+}
+
+/** A regular file that is being read. Its handle can be released while it is at rest. */
+export class OpenFile {
+  #handle: Deno.FsFile | undefined;
+
+  private constructor(readonly path: string, readonly inode: number, handle: Deno.FsFile) {
+    this.#handle = handle;
+  }
+
+  /** Undefined if the file does not exist. Throws FileError if it is not a regular file. */
   static async open(path: string): Promise<OpenFile | undefined> {
     try {
-      const handle = await Deno.open(path);
-      const { ino, isDirectory } = await handle.stat();
+      // Opening a named pipe would wait for a writer.
+      const { isFile, isDirectory } = await Deno.stat(path);
       if (isDirectory) {
-        handle.close();
-        throw new StepUnavailableError(
-          `${path} is a folder; name its files, for example ${path}/*.jsonl`,
-        );
+        throw new FileError("is a folder; name its files with a pattern such as *.jsonl");
       }
-      return new OpenFile(path, ino ?? 0, handle);
+      if (!isFile) throw new FileError("is not a regular file");
+      const handle = await Deno.open(path);
+      return new OpenFile(path, (await handle.stat()).ino ?? 0, handle);
     } catch (error) {
-      if (error instanceof Deno.errors.NotFound) return undefined;
+      if (isMissing(error)) return undefined;
       throw error;
     }
   }
 
-  /** Fills `target` from position `at` on. Returns fewer bytes only at the end of the file. */
-  async read(at: number, target: Uint8Array): Promise<number> {
-    await this.handle.seek(at, Deno.SeekMode.Start);
+  /** False if the handle was released, and the file is no longer at its path. */
+  async reopen(): Promise<boolean> {
+    if (this.#handle !== undefined) return true;
+    const again = await OpenFile.open(this.path);
+    if (again?.inode === this.inode) this.#handle = again.#handle;
+    else again?.release();
+    return this.#handle !== undefined;
+  }
+
+  release(): void {
+    this.#handle?.close();
+    this.#handle = undefined;
+  }
+
+  async readState(): Promise<FileState> {
+    return toState(await this.#handle!.stat());
+  }
+
+  /** Returns fewer than `count` bytes only at the end of the file. */
+  async read(at: number, count: number): Promise<Buffer> {
+    const handle = this.#handle!;
+    await handle.seek(at, Deno.SeekMode.Start);
+    const bytes = Buffer.allocUnsafe(count);
     let length = 0;
-    while (length < target.length) {
-      const count = await this.handle.read(target.subarray(length));
-      if (count === null) break;
-      length += count;
+    while (length < count) {
+      const read = await handle.read(bytes.subarray(length));
+      if (read === null) break;
+      length += read;
     }
-    return length;
-  }
-
-  /** `maxBytes`: how much of the file will not change. */
-  async identify(maxBytes: number): Promise<FileIdentity> {
-    const headBytes = Math.min(HEAD_BYTES, maxBytes);
-    return { inode: this.inode, headBytes, head: await this.#hashHead(headBytes) };
-  }
-
-  async matches({ inode, headBytes, head }: FileIdentity): Promise<boolean> {
-    return this.inode === inode && await this.#hashHead(headBytes) === head;
-  }
-
-  async #hashHead(headBytes: number): Promise<string> {
-    const bytes = Buffer.alloc(headBytes);
-    const length = await this.read(0, bytes);
-    return hash("sha256", bytes.subarray(0, length), "hex").slice(0, 16);
-  }
-
-  [Symbol.dispose](): void {
-    this.handle.close();
+    return bytes.subarray(0, length);
   }
 }

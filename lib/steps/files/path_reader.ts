@@ -1,4 +1,5 @@
-import { sleep } from "../../base/wait.ts";
+import type { Millis } from "../../base/mod.ts";
+import type { Semaphore } from "../semaphore.ts";
 import {
   type Push,
   type ResumePoint,
@@ -6,167 +7,247 @@ import {
   type StepContext,
   StepUnavailableError,
 } from "../step.ts";
-import type { FileFormat } from "./file_formats.ts";
-import { decodeFilePosition, encodeFilePosition } from "./file_position.ts";
-import { type FileIdentity, OpenFile } from "./open_file.ts";
-import { type FileRecord, RecordReader } from "./record_reader.ts";
-import { type IsOther, nextFile, openRenamed } from "./rotation.ts";
+import { decodeFilePosition, type FilePosition, type HeadPosition } from "./file_position.ts";
+import { FileReading, type ReadingOptions } from "./file_reading.ts";
+import { FileError } from "./file_text.ts";
+import type { FileWatcher } from "./file_watcher.ts";
+import { isWrittenBy } from "./line_file.ts";
+import { type FileState, OpenFile, readState } from "./open_file.ts";
+import { findCandidates, findNext, findSiblings, type Sibling } from "./rotation.ts";
+import { BrokenGzipError, FileChangedError } from "./text_stream.ts";
 
-const [MIN_POLL_MS, MAX_POLL_MS] = [50, 1_000];
+/** How often a file is looked at that is no longer at the path, but may still be written. */
+const MOVED_POLL_MS: Millis = 250;
 
-export type PathOptions = {
+export type PathOptions = ReadingOptions & {
   readonly partition: number;
-  /** Absolute. */
-  readonly path: string;
-  readonly format: FileFormat;
-  /** Whether to wait for more, and for the next file after a rotation. */
+  /** Whether the last line is waited for, however long, and rotated files are looked for. */
   readonly follow: boolean;
-  readonly metadata: ReadonlyMap<string, string> | undefined;
-  readonly isOther: IsOther;
+  /** Whether a pattern has found the path. Then reading ends when the file is gone. */
+  readonly isMatch: boolean;
+  /** Whether another file is read on its own. */
+  readonly isOther: (path: string) => boolean;
+  /** Whether the file may stay open while it does not grow. */
+  readonly mayStayOpen: () => boolean;
+  readonly slots: Semaphore;
+  readonly watcher: FileWatcher;
 };
 
-/** The file that is read now. */
-type Current = {
-  readonly reader: RecordReader;
-  /** Added to the offset in the file, so that numbers rise from file to file. */
-  readonly base: bigint;
-  /** Known once records were read. */
-  identity?: FileIdentity;
-  position?: Uint8Array;
-  /** Modification time at the last check. */
-  checkedMs?: number;
-};
-
-/** Reads the files at one path, one after another. */
+/** Reads the files at one path, one after another, and each again when it is overwritten. */
 export class PathReader {
+  #reading: FileReading | undefined;
+  /** Where reading resumes once the file is found again. */
+  #position: FilePosition | HeadPosition | undefined;
+  /** A reading whose file has changed. Its unread text is lost unless it can be resumed. */
+  #interrupted: FileReading | undefined;
+  /** The file that was read before, after which rotated ones may follow. */
+  #previous: Pick<FileState, "inode" | "modifiedMs"> | undefined;
   /** Of the last record. */
   #sequence = 0n;
+  #hasOpened = false;
 
   constructor(
     private readonly options: PathOptions,
-    private readonly context: Pick<StepContext, "clock" | "timers" | "logger" | "status">,
+    private readonly context: StepContext,
     private readonly push: Push,
     private readonly signal: AbortSignal,
   ) {}
 
-  /** Returns at the end of the file unless it is followed. Throws when the signal is aborted. */
+  /** Throws when the signal is aborted. */
   async run(from: ResumePoint | undefined): Promise<void> {
+    const { name, slots, watcher, isMatch, follow, optionsChecksum } = this.options;
     this.#sequence = from?.sequence ?? 0n;
-    let current = await this.#resume(from) ?? await this.#openNext(this.options.path);
+    const position = from && decodeFilePosition(from);
+    // New options are meant to repair the lines that failed.
+    const failedOptions = position && "mark" in position && position.failedOptions;
+    this.#position = failedOptions && failedOptions !== optionsChecksum ? undefined : position;
     try {
       for (;;) {
-        await this.#readToEnd(current);
-        if (!this.options.follow) return await this.#push(current, current.reader.readRest());
-        current = await this.#waitForNext(current);
+        const { seen, waitMs } = await slots.run(() => this.#visit());
+        if (this.context.endsWithInput && !follow) return;
+        if (isMatch && seen === undefined && this.#reading === undefined) return;
+        await watcher.waitForChange(name, seen, waitMs, this.signal);
       }
     } finally {
-      current.reader.file[Symbol.dispose]();
+      this.#reading?.file.release();
+      this.#report(undefined);
+      this.context.status.setWarning(this.options.partition, undefined);
     }
   }
 
-  async #resume(from: ResumePoint | undefined): Promise<Current | undefined> {
-    const position = from && decodeFilePosition(from);
-    if (from === undefined || position === undefined) return undefined;
-    const { path, format } = this.options;
-    const file = await openRenamed(path, position);
-    const offset = Number(from.sequence - position.base);
-    if (file !== undefined && (await file.handle.stat()).size >= offset) {
-      const reader = new RecordReader(file, format, offset);
-      return { reader, base: position.base, identity: position, position: from.position };
+  /** Reads what is there. Returns the state of the path before, and when to look again at the latest. */
+  async #visit(): Promise<{ readonly seen: FileState | undefined; readonly waitMs: Millis }> {
+    this.signal.throwIfAborted();
+    const { name, isMatch } = this.options;
+    const seen = await readState(name);
+    try {
+      for (;;) {
+        const waitMs = await this.#readOn(seen).catch((error: unknown) => {
+          if (!(error instanceof FileChangedError)) throw error;
+          this.#interrupt();
+        });
+        if (waitMs === undefined) continue;
+        if (!this.#hasOpened && !isMatch) throw new FileError("does not exist");
+        return { seen, waitMs };
+      }
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error;
+      const untilRestMs = error instanceof BrokenGzipError ? this.#reading?.untilRestMs ?? 0 : 0;
+      this.#interrupt();
+      const message = `${name}${
+        /^(is|does|unpacks) /.test(error.message) ? "" : ":"
+      } ${error.message}`;
+      const isLast = this.context.endsWithInput && !this.options.follow;
+      if (isLast) throw new StepUnavailableError(message);
+      // A file that is still being copied is no problem.
+      this.#report(untilRestMs > 0 ? undefined : message);
+      return { seen, waitMs: untilRestMs || Infinity };
     }
-    file?.[Symbol.dispose]();
-    this.context.logger.warn("file: replaced while it was not read; starting with the new file", {
-      path,
-      readBytes: offset,
-    });
+  }
+
+  /** Returns how long to wait at most; undefined to go on at once. */
+  async #readOn(atPath: FileState | undefined): Promise<Millis | undefined> {
+    const reading = this.#reading ??= await this.#open();
+    if (reading === undefined) return Infinity;
+    if (!await reading.file.reopen()) throw new FileChangedError();
+    await reading.update();
+    const { follow, isMatch, name, mayStayOpen } = this.options;
+    const next = atPath?.inode === reading.file.inode ? atPath : await readState(name);
+    const isMoved = next?.inode !== reading.file.inode;
+    const isAtRest = reading.untilRestMs === 0 || (!follow && this.context.endsWithInput === true);
+    // Until the new file has content, the writer may still use the old one.
+    const isReplaced = isMoved && (Boolean(next?.size) || (isAtRest && (isMatch || !follow)));
+    const isFinal = reading.reader.stream.isPacked || (follow ? isReplaced : isAtRest);
+    const ending = isFinal ? "final" : isAtRest ? "resting" : "growing";
+    for (let records; (records = await reading.read(ending)).length > 0;) {
+      await this.#push(records);
+      // Other files get their turn while this one keeps growing.
+      if (!isFinal && !isMoved && reading.reader.mark.offset > 2 * reading.state.size) return 0;
+    }
+    if (isReplaced) {
+      await this.#pushRest(reading, ending);
+      reading.file.release();
+      [this.#reading, this.#previous] = [undefined, reading.state];
+      return undefined;
+    }
+    this.#reportRest(reading, isAtRest);
+    const isWaiting = reading.reader.waitsFor !== "";
+    if (!isMoved && !(mayStayOpen() && (follow || isWaiting))) reading.file.release();
+    const untilRestMs = isAtRest || (!isWaiting && reading.reader.detected !== undefined)
+      ? Infinity
+      : reading.untilRestMs;
+    return Math.min(isMoved ? MOVED_POLL_MS : Infinity, untilRestMs, reading.untilCheckMs);
+  }
+
+  #interrupt(): void {
+    const reading = this.#reading;
+    if (reading === undefined) return;
+    reading.file.release();
+    this.#reading = undefined;
+    if (reading.reader.detected === undefined) return;
+    [this.#position, this.#interrupted] = [reading.position, reading];
+  }
+
+  /** The file that was being read, else the next one. Undefined if there is none. */
+  async #open(): Promise<FileReading | undefined> {
+    const { name, follow, isOther, clock } = this.options;
+    const path = await this.context.files.resolve(name);
+    if (isWrittenBy(path, this.context.pipelineId)) {
+      throw new FileError("is written by a sink of the same pipeline; move one of them");
+    }
+    const resumed = this.#position && await this.#resume(path, this.#position);
+    [this.#position, this.#interrupted] = [undefined, undefined];
+    if (resumed !== undefined) return resumed;
+    let next: Sibling | undefined;
+    if (follow && this.#previous !== undefined) {
+      const siblings = await findSiblings(path, isOther);
+      const { inode, modifiedMs } = this.#previous;
+      const moved = siblings.find((it) => it.inode === inode && it.modifiedMs >= modifiedMs);
+      next = findNext(path, siblings, moved ?? { modifiedMs });
+    }
+    // A clock and not a counter: after a crash the last number is unknown. Files are read with less
+    // than a byte per nanosecond.
+    const now = BigInt(Math.floor(clock.wall())) * 1_000_000n;
+    const base = now > this.#sequence ? now : this.#sequence;
+    return await this.#tryFile(
+      next?.path ?? path,
+      (it) => FileReading.start(this.options, it, base),
+    );
+  }
+
+  async #resume(
+    path: string,
+    position: FilePosition | HeadPosition,
+  ): Promise<FileReading | undefined> {
+    const { name, follow, isOther, partition } = this.options;
+    const resume = (file: OpenFile) => FileReading.resume(this.options, file, position);
+    const before = "mark" in position ? position.file : { inode: position.inode, modifiedMs: 0 };
+    const isAtPath = (await readState(path))?.inode === before.inode;
+    const atPath = isAtPath ? await this.#tryFile(path, resume) : undefined;
+    if (atPath !== undefined) return atPath;
+    const old = this.#interrupted;
+    const hasUnread = "mark" in position && old?.reader.stream.isPlain !== false &&
+      position.file.size > position.mark.offset + (old?.reader.rest.length ?? 0) + TRAILING_BYTES;
+    const siblings = follow || hasUnread ? await findSiblings(path, isOther) : [];
+    for (const sibling of findCandidates(path, siblings, before)) {
+      const reading = await this.#tryFile(sibling.path, resume).catch((error: unknown) => {
+        // A file that cannot be read is not the one that was.
+        if (error instanceof FileError || error instanceof StepUnavailableError) return undefined;
+        throw error;
+      });
+      if (reading !== undefined) return reading;
+    }
+    if (old) await this.#pushRest(old, old.untilRestMs === 0 && !hasUnread ? "final" : "growing");
+    if (hasUnread || (follow && old === undefined)) {
+      const line = "mark" in position ? ` after line ${position.mark.lineBreaks}` : "";
+      const warning =
+        `${name} was replaced while it was not read, and the old file was not found; ` +
+        `anything that it had${line} is missing`;
+      this.context.status.setWarning(`replaced ${partition}`, warning);
+    }
+    if ("mark" in position) this.#previous = { inode: -1, modifiedMs: position.file.modifiedMs };
     return undefined;
   }
 
-  async #openNext(path: string): Promise<Current> {
-    const file = await this.#waitForFile(path);
-    // A clock and not a counter: after a crash the last number is unknown. Files are
-    // read with less than a byte per nanosecond.
-    const now = BigInt(Math.floor(this.context.clock.wall())) * 1_000_000n;
-    const base = now > this.#sequence ? now : this.#sequence;
-    return { reader: new RecordReader(file, this.options.format, 0), base };
-  }
-
-  async #waitForFile(path: string): Promise<OpenFile> {
-    const { follow, partition } = this.options;
-    for (;;) {
-      const file = await OpenFile.open(path);
-      const problem = file === undefined ? `${path} does not exist` : undefined;
-      this.context.status.setWait(partition, problem);
-      if (file !== undefined) return file;
-      if (!follow) throw new StepUnavailableError(problem);
-      await sleep(this.context.timers, MAX_POLL_MS, this.signal);
+  /** Closes the file unless a reading results. */
+  async #tryFile(
+    path: string,
+    read: (file: OpenFile) => Promise<FileReading | undefined>,
+  ): Promise<FileReading | undefined> {
+    const file = await OpenFile.open(await this.context.files.resolve(path));
+    let reading: FileReading | undefined;
+    try {
+      reading = file && await read(file);
+    } finally {
+      if (reading === undefined) file?.release();
     }
+    this.#hasOpened ||= reading !== undefined;
+    return reading;
   }
 
-  /** Throws when the signal is aborted: what is left in the buffer is no rest of the file then. */
-  async #readToEnd(current: Current): Promise<void> {
-    for (;;) {
-      const records = await current.reader.read();
-      if (records.length === 0) return;
-      await this.#push(current, records);
-      this.signal.throwIfAborted();
-    }
+  async #pushRest(reading: FileReading, ending: "final" | "resting" | "growing"): Promise<void> {
+    for (let records; (records = reading.readRest(ending)).length > 0;) await this.#push(records);
   }
 
-  async #push(current: Current, records: readonly FileRecord[]): Promise<void> {
-    const last = records.at(-1);
-    if (last === undefined) return;
-    const { base, reader } = current;
-    current.identity ??= await reader.file.identify(last.end);
-    const position = current.position ??= encodeFilePosition({ ...current.identity, base });
-    await this.push(records.map(({ payload, error, end }): SourceRecord => {
-      const metadata = this.options.metadata;
-      const sequence = base + BigInt(end);
-      return {
-        sequence,
-        position,
-        payload,
-        ...(metadata && { metadata }),
-        ...(error && { error }),
-      };
-    }));
-    this.#sequence = base + BigInt(last.end);
+  async #push(records: readonly SourceRecord[]): Promise<void> {
+    this.#report(undefined);
+    await this.push(records);
+    this.#sequence = records.at(-1)!.sequence;
+    this.signal.throwIfAborted();
   }
 
-  /** Waits for more in the file, or for another one. Returns what to read then. */
-  async #waitForNext(current: Current): Promise<Current> {
-    for (let pauseMs = MIN_POLL_MS;; pauseMs = Math.min(2 * pauseMs, MAX_POLL_MS)) {
-      await sleep(this.context.timers, pauseMs, this.signal);
-      const change = await this.#findChange(current);
-      if (change === "none") continue;
-      if (change === "grown") return current;
-      // The writer may have added something before it changed to the next file.
-      if (change.isReplaced) await this.#readToEnd(current);
-      await this.#push(current, current.reader.readRest());
-      const next = await this.#openNext(change.path);
-      current.reader.file[Symbol.dispose]();
-      return next;
-    }
+  /** Says why text at the end of a file is not delivered. */
+  #reportRest({ reader: { waitsFor, mark } }: FileReading, isAtRest: boolean): void {
+    const { name, partition } = this.options;
+    const message = `${name}:${mark.lineBreaks + 1}: waiting for ${waitsFor}`;
+    this.#report(undefined);
+    this.context.status.setWarning(partition, isAtRest && waitsFor !== "" ? message : undefined);
   }
 
-  async #findChange(
-    current: Current,
-  ): Promise<"none" | "grown" | { readonly path: string; readonly isReplaced: boolean }> {
-    const { path, isOther } = this.options;
-    const { reader, identity } = current;
-    const stat = await reader.file.handle.stat();
-    if (stat.size < reader.readTo) return { path: reader.file.path, isReplaced: false };
-    const modifiedMs = stat.mtime?.getTime() ?? 0;
-    if (modifiedMs !== current.checkedMs) {
-      current.checkedMs = modifiedMs;
-      const isSame = identity === undefined || await reader.file.matches(identity);
-      if (!isSame) return { path: reader.file.path, isReplaced: false };
-    }
-    if (stat.size > reader.readTo) return "grown";
-    const atPath = await Deno.stat(path).catch(() => undefined);
-    if (atPath === undefined || (atPath.ino ?? 0) === reader.file.inode) return "none";
-    const next = await nextFile(path, reader.file, isOther);
-    // Until the new file has content, the writer may still use the old one.
-    return next === path && atPath.size === 0 ? "none" : { path: next, isReplaced: true };
+  #report(problem: string | undefined): void {
+    this.context.status.setWait(this.options.partition, problem);
   }
 }
+
+/** Empty lines or a closing bracket behind the last record of a file. */
+const TRAILING_BYTES = 4;

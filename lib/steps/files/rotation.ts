@@ -1,64 +1,95 @@
-/** Finds the files that log rotation has renamed. */
+/** Finds the files that were at a path before log rotation renamed, copied or compressed them. */
 import { basename, dirname, extname, join } from "@std/path";
-import { type FileIdentity, OpenFile } from "./open_file.ts";
+import type { Millis } from "../../base/mod.ts";
+import { type FileState, isMissing, readState } from "./open_file.ts";
 
-/** Whether a file beside the followed one is read on its own. */
-export type IsOther = (path: string) => boolean;
+/** A file in the same folder. */
+export type Sibling = FileState & { readonly path: string };
 
-/** Opens the file that was at `path` when its identity was stored, under its present name. */
-export async function openRenamed(
+/** In larger folders, only files with a similar name are looked at. */
+const SMALL_FOLDER = 200;
+
+/** The oldest first. `isOther` tells the files that are read on their own. */
+export async function findSiblings(
   path: string,
-  identity: FileIdentity,
-): Promise<OpenFile | undefined> {
-  for (const candidate of [path, ...await siblingsOf(path)]) {
-    const file = await OpenFile.open(candidate);
-    if (file === undefined) continue;
-    if (await file.matches(identity)) return file;
-    file[Symbol.dispose]();
+  isOther: (path: string) => boolean,
+): Promise<Sibling[]> {
+  const names: string[] = [];
+  try {
+    for await (const { name, isFile } of Deno.readDir(dirname(path))) if (isFile) names.push(name);
+  } catch (error) {
+    if (!isMissing(error)) throw error;
   }
-  return undefined;
+  const stem = basename(path, extname(path));
+  const siblings: Sibling[] = [];
+  for (
+    const name of names.length > SMALL_FOLDER ? names.filter((it) => it.includes(stem)) : names
+  ) {
+    const sibling = join(dirname(path), name);
+    const state = sibling === path || isOther(sibling) ? undefined : await readState(sibling);
+    if (state !== undefined) siblings.push({ ...state, path: sibling });
+  }
+  return siblings.sort(compareAge);
+}
+
+/** Siblings that can be a file that was last seen at `path`: itself, or a copy made since. */
+export function findCandidates(
+  path: string,
+  siblings: readonly Sibling[],
+  { inode, modifiedMs }: Pick<FileState, "inode" | "modifiedMs">,
+): Sibling[] {
+  const isCopy = (sibling: Sibling) =>
+    sibling.inode !== inode && shapeOf(path, sibling.path) !== undefined &&
+    toSeconds(sibling.modifiedMs) >= toSeconds(modifiedMs);
+  return [...siblings.filter((it) => it.inode === inode), ...siblings.filter(isCopy)];
 }
 
 /**
- * The path of the file that was written after `previous`: files can be rotated several times while
- * records wait.
+ * The file that was at `path` after `previous`: files can be rotated several times while records wait.
+ * Its name has the same shape as that of `previous`. If that is gone, only a suffix behind the whole
+ * name counts, since `worker-2.log` is as likely the log of another program.
  */
-export async function nextFile(
+export function findNext(
   path: string,
-  previous: OpenFile,
-  isOther: IsOther,
-): Promise<string> {
-  const { mtime } = await previous.handle.stat();
-  const later: { readonly path: string; readonly time: number }[] = [];
-  for (const sibling of await siblingsOf(path)) {
-    if (!isRotated(basename(path), basename(sibling)) || isOther(sibling)) continue;
-    const stat = await Deno.stat(sibling).catch(() => undefined);
-    const time = stat?.mtime?.getTime() ?? 0;
-    if (stat?.ino !== previous.inode && time > (mtime?.getTime() ?? 0)) {
-      later.push({ path: sibling, time });
-    }
+  siblings: readonly Sibling[],
+  previous: Sibling | Pick<FileState, "modifiedMs">,
+): Sibling | undefined {
+  if (!("path" in previous)) {
+    return siblings.find((it) =>
+      shapeOf(path, it.path)?.startsWith(basename(path)) && it.modifiedMs > previous.modifiedMs
+    );
   }
-  return later.sort((a, b) => a.time - b.time)[0]?.path ?? path;
+  const shape = shapeOf(path, previous.path);
+  return siblings.find((it) =>
+    shape !== undefined && shapeOf(path, it.path) === shape && compareAge(it, previous) > 0
+  );
 }
 
-async function siblingsOf(path: string): Promise<string[]> {
-  const folder = dirname(path);
-  const siblings: string[] = [];
-  try {
-    for await (const { name, isFile } of Deno.readDir(folder)) {
-      if (isFile && join(folder, name) !== path) siblings.push(join(folder, name));
-    }
-  } catch (error) {
-    if (!(error instanceof Deno.errors.NotFound)) throw error;
-  }
-  return siblings;
+/** For example `orders.jsonl.#`, `orders.jsonl-#` or `orders-#.jsonl`; undefined for other names. */
+function shapeOf(path: string, candidate: string): string | undefined {
+  const extension = extname(path);
+  const stem = basename(path, extension);
+  const name = basename(candidate).replace(/\.gz$/, "");
+  if (!name.startsWith(stem)) return undefined;
+  const rest = name.slice(stem.length);
+  const [before, after] = rest.startsWith(extension) ? [extension, ""] : ["", extension];
+  if (!rest.endsWith(after)) return undefined;
+  const suffix = rest.slice(before.length, rest.length - after.length);
+  if (/^[.\-_]\d[\dTZ.\-_:]*$/.test(suffix)) return `${stem}${before}${suffix[0]}#${after}`;
+  return /^(\.(old|bak|prev))?$/.test(suffix) ? name : undefined;
 }
 
-/** For example `orders.jsonl.1`, `orders.jsonl-20261217` or `orders-20261217.jsonl`. */
-function isRotated(name: string, candidate: string): boolean {
-  const extension = extname(name);
-  const stem = name.slice(0, name.length - extension.length);
-  if (!candidate.startsWith(stem)) return false;
-  const rest = candidate.slice(stem.length).replace(extension, "");
-  return /^[.\-_]\d[\dTZ.\-_:]*$/.test(rest);
+function compareAge(a: Sibling, b: Sibling): number {
+  return a.modifiedMs - b.modifiedMs || indexOf(b) - indexOf(a) ||
+    Number(a.path > b.path) - Number(a.path < b.path);
+}
+
+/** `a.log.2` is older than `a.log.1`. */
+function indexOf({ path }: Sibling): number {
+  return Number(/\.(\d{1,3})(\.gz)?$/.exec(path)?.[1] ?? 0);
+}
+
+/** Some programs keep only the seconds of a time. */
+function toSeconds(ms: Millis): number {
+  return Math.floor(ms / 1_000);
 }

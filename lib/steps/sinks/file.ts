@@ -1,21 +1,39 @@
 import { z } from "zod";
 import { type Millis } from "../../base/mod.ts";
 import { sink } from "../define_step.ts";
-import { openForAppending, repairEnd, rotate, writeAt } from "../files/line_file.ts";
+import {
+  append,
+  type FileWriters,
+  joinWriters,
+  openForAppending,
+  repairEnd,
+  rotate,
+} from "../files/line_file.ts";
 import { integer } from "../options/schema.ts";
-import { Semaphore } from "../semaphore.ts";
-import { type Step, type StepContext, type StepResult, StepUnavailableError } from "../step.ts";
+import { withTimeLimit } from "../time_limit.ts";
+import {
+  type Finding,
+  type Step,
+  type StepContext,
+  type StepResult,
+  StepUnavailableError,
+} from "../step.ts";
 import { toLines } from "./lines.ts";
 
 const PERIODS = { hour: 3_600_000, day: 86_400_000 } as const satisfies Record<string, Millis>;
 
+const SIZE = /^([1-9]\d{0,14}(?:\.\d+)?) ?(?:([kmgt])(i?))?b?$/i;
+
 const OPTIONS = z.strictObject({
   path: z.string().min(1).meta({ description: "Path of the file, which is created" }),
-  maxBytes: integer(1, Number.MAX_SAFE_INTEGER).optional().meta({
-    description: "Size at which a new file is begun",
-  }),
+  maxBytes: z.union([
+    integer(1, Number.MAX_SAFE_INTEGER),
+    z.string().regex(SIZE).transform(toBytes),
+  ], {
+    error: "must be a number of bytes, or a size such as 10MB or 1GiB",
+  }).optional().meta({ description: "Size at which a new file is started, such as `10MB`" }),
   every: z.enum(["hour", "day"]).optional().meta({
-    description: "Period after which a new file is begun, in UTC",
+    description: "Period after which a new file is started, in UTC",
   }),
   keep: integer(0, 100_000).optional().meta({
     description: "Number of earlier files to keep; all by default",
@@ -32,46 +50,75 @@ export const FILE_SINK = sink({
 again.
 
 With \`maxBytes\` or \`every\`, the file is renamed, for example to \`orders-20261217T101500000Z.jsonl\`, and a
-new one is begun. The file may also be renamed or removed by others.`,
+new one is started. Other programs may rename or remove the file, and several sinks may share it.`,
   example: "file: { path: out/orders.jsonl, every: day, keep: 30 }",
   shorthand: "path",
   isLocal: true,
   options: OPTIONS,
+  check: checkName,
   create: (options, context) => new FileSink(options, context),
 });
 
+function checkName({ path }: Readonly<Record<string, unknown>>): Finding[] {
+  const [extension] = /\.(csv|tsv|xlsx?|parquet|gz|zip)$/i.exec(String(path)) ?? [];
+  const message = `ends with ${extension}, but the sink writes JSON lines; name the file .jsonl`;
+  return extension === undefined ? [] : [{ severity: "warning", path: "path", message }];
+}
+
+function toBytes(size: string): number {
+  const [, count, prefix = " ", binary] = SIZE.exec(size) ?? [];
+  return Math.ceil(
+    Number(count) * (binary ? 1_024 : 1_000) ** " kmgt".indexOf(prefix.toLowerCase()),
+  );
+}
+
 class FileSink implements Step {
-  readonly #turn = new Semaphore(1);
-  #isRepaired = false;
+  #joined: (ReturnType<typeof joinWriters> & { readonly path: string }) | undefined;
 
   constructor(private readonly options: Options, private readonly context: StepContext) {}
 
-  async call(...[records]: Parameters<Step["call"]>): Promise<readonly StepResult[]> {
-    const path = await this.context.files.resolve(this.options.path);
+  async call(...[records, signal]: Parameters<Step["call"]>): Promise<readonly StepResult[]> {
     const { lines, results } = toLines(records);
-    try {
-      if (lines.length > 0) await this.#turn.run(() => this.#append(path, lines));
-      return results;
-    } catch (error) {
-      throw new StepUnavailableError(`${this.options.path}: ${(error as Error).message}`);
-    }
+    const limit = { waitsFor: `the disk with ${this.options.path}`, signal };
+    await withTimeLimit(this.context, limit, async (signal) => {
+      const path = await this.context.files.resolve(this.options.path);
+      if (lines.length === 0) return;
+      const writers = this.#join(path);
+      await writers.turn.run(async () => {
+        // A write that has waited too long is repeated by a later call.
+        signal.throwIfAborted();
+        await this.#append(path, lines, writers).catch(({ message }: Error) => {
+          throw new StepUnavailableError(`${this.options.path}: ${message}`);
+        });
+      });
+    });
+    return results;
   }
 
+  /** Leaves once no write is in progress, so that the next sink waits for one that hangs. */
   close(): Promise<void> {
+    const joined = this.#joined;
+    this.#joined = undefined;
+    void joined?.writers.turn.run(() => Promise.resolve(joined.leave()));
     return Promise.resolve();
   }
 
+  #join(path: string): FileWriters {
+    if (this.#joined?.path !== path) void this.close();
+    return (this.#joined ??= { ...joinWriters(path, this.context.pipelineId), path }).writers;
+  }
+
   /** Opens the file every time, since others can rename it. */
-  async #append(path: string, lines: Uint8Array): Promise<void> {
+  async #append(path: string, lines: Uint8Array, writers: FileWriters): Promise<void> {
     if (await this.#isDue(path, lines.length)) {
       await rotate(path, this.context.clock.wall(), this.options.keep);
     }
     using file = await openForAppending(path);
-    if (!this.#isRepaired) await repairEnd(file);
-    this.#isRepaired = true;
+    if (!writers.isRepaired) await repairEnd(file);
+    writers.isRepaired = true;
     const { size } = await file.stat();
     try {
-      await writeAt(file, size, lines);
+      await append(file, lines);
       await file.syncData();
     } catch (error) {
       // On a full disk a part of the lines can be in the file.
@@ -83,6 +130,9 @@ class FileSink implements Step {
   async #isDue(path: string, newBytes: number): Promise<boolean> {
     const { maxBytes, every } = this.options;
     const stat = await Deno.stat(path).catch(() => undefined);
+    if (stat !== undefined && !stat.isFile) {
+      throw new Error(`is ${stat.isDirectory ? "a folder" : "not a regular file"}; name a file`);
+    }
     if (!stat?.size) return false;
     if (maxBytes !== undefined && stat.size + newBytes > maxBytes) return true;
     if (every === undefined) return false;

@@ -117,3 +117,26 @@ Deno.test("a full disk blocks the stage, and leaves no part of a line", async ()
   });
   if (!wasTried) reportSkip("a full disk blocks the stage", "requires root to mount a small disk");
 });
+
+Deno.test("sinks that share a file append all their lines", () =>
+  withFolder(async (folder) => {
+    const options = { path: `${folder}/all.jsonl`, maxBytes: "10MB" };
+    await Promise.all(["a", "b", "c"].map((pipelineId) =>
+      withSink(FILE_SINK, options, testContext({ folder, pipelineId }), async (sink) => {
+        for (let n = 0; n < 20; n++) await call(sink, [record({ pipelineId, n })]);
+      })
+    ));
+    assert.equal(new Set((await Deno.readTextFile(options.path)).trim().split("\n")).size, 60);
+  }));
+
+Deno.test("a folder is not rotated", () =>
+  withFolder(async (folder) => {
+    await Deno.mkdir(`${folder}/out`);
+    const options = { path: `${folder}/out/`, maxBytes: 1 };
+    await withSink(FILE_SINK, options, testContext({ folder }), async (sink) => {
+      await assert.rejects(call(sink, [record({})]), /out\/: is a folder; name a file$/);
+    });
+    assert.deepEqual((await Array.fromAsync(Deno.readDir(folder))).map(({ name }) => name), [
+      "out",
+    ]);
+  }));

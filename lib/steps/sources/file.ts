@@ -1,13 +1,20 @@
 import { hash } from "node:crypto";
-import { glob } from "node:fs/promises";
+import { crc32 } from "node:zlib";
 import { resolve } from "@std/path";
 import { z } from "zod";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { source } from "../define_step.ts";
-import { csvRows, type FileFormat, JSON_LINES, TEXT_LINES } from "../files/file_formats.ts";
+import { csvRows } from "../files/csv_format.ts";
+import { FilePattern, isPattern } from "../files/file_pattern.ts";
+import { type DetectFormat, RAW_LINES, TEXT_LINES } from "../files/file_text.ts";
+import { FileWatcher } from "../files/file_watcher.ts";
+import { jsonValues } from "../files/json_format.ts";
 import { PathReader } from "../files/path_reader.ts";
+import { integer } from "../options/schema.ts";
 import { Semaphore } from "../semaphore.ts";
-import { type SourceStep, type StepContext, StepUnavailableError } from "../step.ts";
+import { type Finding, type SourceStep, type StepContext, StepUnavailableError } from "../step.ts";
+
+const DELIMITER = `must be one character in quotes, such as ";", or "\\t" for a tab`;
 
 const OPTIONS = z.strictObject({
   path: z.string().min(1).meta({
@@ -15,18 +22,29 @@ const OPTIONS = z.strictObject({
       "Path of the file, or a pattern such as `logs/*.jsonl`, which `**` extends to subfolders",
   }),
   follow: z.boolean().default(false).meta({
-    description: "Whether to wait for more records when the end of the file is reached",
+    description: "Whether the file is a log, which grows line by line and can be rotated",
   }),
-  format: z.enum(["json", "csv", "text"]).optional().meta({
+  format: z.enum(["json", "jsonl", "ndjson", "csv", "tsv", "text", "raw"]).optional().meta({
     description:
-      "`json` for a JSON value per line, `csv`, or `text` for lines of text; `csv` by default " +
-      "if the path ends with .csv, else `json`",
+      "See below; by default `csv` or `tsv` if the name or the options say so, else `json`",
   }),
-  delimiter: z.string().length(1, { error: "must be one character" }).default(",").meta({
-    description: "Character between the values of a CSV row",
+  encoding: z.string().refine(isEncoding, {
+    error: "must be the name of an encoding, such as windows-1252, iso-8859-2 or shift_jis",
+  }).optional().meta({ description: "Such as `windows-1252`; UTF-8 and UTF-16 are detected" }),
+  skipRows: integer(0, 1_000).default(0).meta({
+    description: "Number of lines to ignore at the start of each file, such as a title",
   }),
+  delimiter: z.string({ error: DELIMITER }).regex(/^(.|\\t|tab)$/s, { error: DELIMITER })
+    .transform((text) => text.length === 1 ? text : "\t").optional().meta({
+      description:
+        "Character between the values of a CSV row; comma, semicolon, tab and bar are detected",
+    }),
   columns: z.array(z.string().min(1)).min(1).optional().meta({
-    description: "Names of the CSV columns, if the first row does not hold them",
+    description: "Names of the CSV columns, in place of those in the file",
+  }),
+  header: z.boolean().optional().meta({
+    description:
+      "Whether the first CSV row has names; by default it has, unless `columns` gives others",
   }),
 });
 
@@ -34,84 +52,157 @@ type Options = z.output<typeof OPTIONS>;
 
 export const FILE_SOURCE = source({
   name: "file",
-  summary: "Reads JSON lines, CSV or text from files",
-  details:
-    `A CSV row becomes a JSON object with its values as strings; [parse](parse.md) turns them into
-numbers and times. A line of text becomes \`{"line": "…"}\`. Empty lines are skipped. A row that does not
-fit its columns becomes a dead letter with the reason.
+  summary: "Reads JSON, CSV or text from files",
+  details: `### Formats
 
-A line counts once its newline is there. The last line of a file that is not followed, or that has been
-replaced, also counts without one.
+| Format            | Record                                                                                        |
+| ----------------- | --------------------------------------------------------------------------------------------- |
+| \`json\`            | each value, on one line or indented; each item if the file is one array                       |
+| \`jsonl\`, \`ndjson\` | each value, also an array                                                                     |
+| \`csv\`, \`tsv\`      | each row, as an object with strings; [parse](parse.md) turns them into numbers and times      |
+| \`text\`            | each line, as \`{"line": "…"}\`                                                                 |
+| \`raw\`             | each line as it is, unchecked                                                                 |
 
-A followed file may be truncated, replaced or renamed by log rotation at any time: the rest of the old
-file is read first, then those that were written after it. A file that vanishes is read again when it is
-back.
+Files can be compressed with gzip, and lines can end with LF, CRLF or CR. Empty lines are skipped. The
+metadata \`file\` and \`line\` say where a record starts.
 
-Every file that matches a pattern is read at the same time, as a partition of its own, so the order
-between files is not kept. A pattern must not match the names that rotated files get.`,
+In CSV, a first line \`sep=;\` sets the delimiter. A column without a name becomes \`column_3\`, and the second
+\`x\` becomes \`x_2\`. Spaces around quotes, delimiters at the end of all rows, rows of empty values and repeated
+headers are ignored.
+
+A line that cannot be read becomes a dead letter with its file and line, and the next one is read. If you then
+change the options of the source, such files are read again from the start. A file that cannot be read at all,
+or only by guessing, blocks the stage with the reason, while other files go on.
+
+### Files that change
+
+| Change                                     | Result                                                                      |
+| ------------------------------------------ | --------------------------------------------------------------------------- |
+| lines are added                            | they are read, also without \`follow\`                                        |
+| the last line has no line break            | it counts after 5 s without a change; with \`follow\`, only after a rotation  |
+| that line is continued later               | it is delivered again, in full                                              |
+| the file is overwritten or replaced        | it is read from the start, unless the part that was read is unchanged       |
+| a followed file is rotated                 | the rest of the old file is read, then any rotated since, then the new one  |
+| the path is a link that gets a new target  | as a rotation                                                               |
+
+A rotated file is found in the same folder, whether it was renamed, copied or compressed. If it is gone,
+\`describe\` warns that its last lines may be missing.
+
+Every file that matches a pattern is a partition of its own, so the order between files is not kept. A pattern
+must not match the names that rotated files get.`,
   example: "file: { path: orders.jsonl, follow: true }",
   shorthand: "path",
   isLocal: true,
   options: OPTIONS,
-  create: (options, context) => new FileSource(options, context),
+  check: checkCsvOptions,
+  create: (options, context, previous) => new FileSource(options, context, previous),
 });
 
+function checkCsvOptions(written: Readonly<Record<string, unknown>>): Finding[] {
+  const { format, delimiter } = written;
+  const findings: Finding[] = [];
+  if (typeof delimiter === "string" && /^["\r\n]$/.test(delimiter)) {
+    findings.push({ severity: "error", path: "delimiter", message: DELIMITER });
+  }
+  if (typeof format !== "string" || format === "csv" || format === "tsv") return findings;
+  for (const path of ["delimiter", "columns", "header"].filter((name) => name in written)) {
+    findings.push({ severity: "warning", path, message: `has no effect with format: ${format}` });
+  }
+  return findings;
+}
+
+/** What the runs of a source share, also after the source was opened again. */
+type Shared = {
+  readonly slots: Semaphore;
+  readonly watcher: FileWatcher;
+  /** Paths that are being read, by partition. They stay partitions when they no longer match. */
+  readonly running: Map<number, string>;
+};
+
 class FileSource implements SourceStep {
+  readonly #shared: Shared;
+  readonly #pattern: FilePattern | undefined;
+  #matched: readonly string[] = [];
+  #hasMatched = false;
   /** Paths by partition. */
   #paths: ReadonlyMap<number, string> = new Map();
-  readonly #slots = new Semaphore(STEP_LIMITS.filesAtOnce);
-  readonly #format: FileFormat;
+  /** Undefined if they have changed. */
+  #partitions: readonly number[] | undefined;
 
-  constructor(private readonly options: Options, private readonly context: StepContext) {
-    this.#format = formatOf(options);
+  constructor(
+    private readonly options: Options,
+    private readonly context: StepContext,
+    previous: SourceStep | undefined,
+  ) {
+    const { path } = options;
+    this.#shared = previous instanceof FileSource ? previous.#shared : {
+      slots: new Semaphore(STEP_LIMITS.filesAtOnce),
+      watcher: new FileWatcher(context.timers),
+      running: new Map(),
+    };
+    if (isPattern(path)) {
+      this.#pattern = new FilePattern(path, context.clock, (it) => context.files.resolve(it));
+    }
   }
 
   async partitions(): Promise<readonly number[]> {
-    const { path } = this.options;
-    this.#paths = isPattern(path) ? await this.#match(path) : new Map([[0, path]]);
-    return [...this.#paths.keys()];
+    if (this.#pattern === undefined) return this.#partitions ??= [0];
+    const matched = await this.#pattern.match();
+    this.#hasMatched ||= matched.length > 0 || this.#shared.running.size > 0;
+    if (!this.#hasMatched) throw new StepUnavailableError(`${this.options.path} matches no file`);
+    if (matched !== this.#matched || this.#partitions === undefined) {
+      [this.#matched, this.#paths] = [matched, this.#toPartitions(matched)];
+      this.#partitions = [...this.#paths.keys()];
+    }
+    return this.#partitions;
   }
 
   async run(...[partition, from, push, signal]: Parameters<SourceStep["run"]>): Promise<void> {
-    if (!this.#paths.has(partition)) await this.partitions();
-    const name = this.#paths.get(partition);
+    const isMatch = this.#pattern !== undefined;
+    if (isMatch && !this.#paths.has(partition)) await this.partitions();
+    const name = isMatch ? this.#paths.get(partition) : this.options.path;
     if (name === undefined) return;
-    const { path: pattern, follow } = this.options;
-    const options = {
-      partition,
-      path: await this.context.files.resolve(name),
-      format: this.#format,
-      follow,
-      metadata: isPattern(pattern) ? new Map([["file", name]]) : undefined,
-      isOther: (path: string) => [...this.#paths.values()].some((one) => resolve(one) === path),
-    };
-    const reader = new PathReader(options, this.context, push, signal);
-    // A followed file is open all the time, but needs no memory while it does not grow.
-    if (follow) await reader.run(from);
-    else await this.#slots.run(() => reader.run(from));
+    const { path: _, follow, ...format } = this.options;
+    const { running, slots, watcher } = this.#shared;
+    const reader = new PathReader(
+      {
+        ...{ partition, name, follow, isMatch, slots, watcher, clock: this.context.clock },
+        ...{ encoding: format.encoding, skipRows: format.skipRows },
+        detectFormat: formatOf(name, this.options),
+        optionsChecksum: crc32(JSON.stringify(format)),
+        isOther: (path) => this.#matched.some((one) => resolve(one) === path),
+        mayStayOpen: () => running.size <= STEP_LIMITS.openFiles,
+      },
+      this.context,
+      push,
+      signal,
+    );
+    running.set(partition, name);
+    try {
+      await reader.run(from);
+    } finally {
+      running.delete(partition);
+      this.#partitions = undefined;
+    }
   }
 
-  async #match(pattern: string): Promise<Map<number, string>> {
-    const limit = this.options.follow ? STEP_LIMITS.followedFiles : STEP_LIMITS.files;
-    const paths = new Map<number, string>();
-    for await (const path of glob(pattern)) {
-      if (!(await Deno.stat(path).catch(() => undefined))?.isFile) continue;
+  /** A file that cannot be read is reported, and does not hold up the others. */
+  #toPartitions(matched: readonly string[]): Map<number, string> {
+    const paths = new Map(this.#shared.running);
+    let problem: string | undefined;
+    for (const path of matched) {
       const partition = partitionOf(path);
-      const other = paths.get(partition);
-      if (other !== undefined) {
-        throw new StepUnavailableError(`${path} and ${other} get the same partition; rename one`);
-      }
-      paths.set(partition, path);
-      if (paths.size > limit) {
-        throw new StepUnavailableError(`${pattern} matches more than ${limit} files`);
+      const other = paths.get(partition) ?? path;
+      if (other !== path) problem = `${path} gets the same partition as ${other}; rename it`;
+      else if (paths.size < STEP_LIMITS.files) paths.set(partition, path);
+      else if (!paths.has(partition)) {
+        problem = `${this.options.path} matches ${matched.length} files; the limit is ` +
+          `${STEP_LIMITS.files}; move away those that were read`;
       }
     }
+    this.context.status.setWait("pattern", problem);
     return paths;
   }
-}
-
-function isPattern(path: string): boolean {
-  return /[*?[{]/.test(path);
 }
 
 /** Derived from the path alone, so that it stays the same when other files come and go. */
@@ -119,8 +210,39 @@ function partitionOf(path: string): number {
   return Number.parseInt(hash("sha256", path, "hex").slice(0, 8), 16);
 }
 
-function formatOf({ path, format, delimiter, columns }: Options): FileFormat {
-  const name = format ?? (path.toLowerCase().endsWith(".csv") ? "csv" : "json");
-  if (name === "csv") return csvRows(delimiter, columns);
-  return name === "text" ? TEXT_LINES : JSON_LINES;
+function formatOf(path: string, options: Options): DetectFormat {
+  const { delimiter, columns, header, follow } = options;
+  const [, extension] = /\.(\w+)$/.exec(path.toLowerCase().replace(/\.gz$/, "")) ?? [];
+  const isCsv = extension === "csv" || extension === "tsv" ||
+    [delimiter, columns, header].some((option) => option !== undefined);
+  const format = options.format ?? (isCsv ? "csv" : "json");
+  switch (format) {
+    case "json":
+      // A log of arrays looks like a list of records while it has one line.
+      return jsonValues(follow && extension !== "json" ? "several_lines" : "whole_file");
+    case "jsonl":
+    case "ndjson":
+      return jsonValues("never");
+    case "csv":
+      return csvRows(options);
+    case "tsv":
+      return csvRows({ ...options, delimiter: delimiter ?? "\t" });
+    case "text":
+      return TEXT_LINES;
+    case "raw":
+      return RAW_LINES;
+    default: {
+      const rest: never = format;
+      return rest;
+    }
+  }
+}
+
+function isEncoding(name: string): boolean {
+  try {
+    // ISO-2022-JP has states, so a line cannot be decoded by itself.
+    return new TextDecoder(name).encoding !== "iso-2022-jp";
+  } catch {
+    return false;
+  }
 }

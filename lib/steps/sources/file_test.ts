@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { dirname } from "@std/path";
 import { until } from "../../../tests/support/until.ts";
 import { readAll, SourceRun, testContext, withFolder } from "../fixtures_test.ts";
 import { openSource } from "../open_step.ts";
@@ -53,55 +54,6 @@ Deno.test("a run that is stopped in the middle of a file pushes nothing but whol
     const second = new SourceRun(source, { from: first.resumeAfter(-1) });
     await second.finished;
     assert.deepEqual(second.payloads, payloads(...numbers.slice(1_000)));
-  }));
-
-Deno.test("CSV rows become objects, with quotes and line breaks", () =>
-  withFolder(async (folder) => {
-    const path = `${folder}/a.CSV`;
-    const rows = [
-      'id,"full name",note',
-      '1,"Doe, Jane","said ""hi""\nand left"',
-      '2,5" pipe,',
-      "3,short",
-      "4,,x",
-    ];
-    await Deno.writeTextFile(path, rows.join("\r\n"));
-    const source = openSource(FILE_SOURCE, { path }, testContext({ folder }));
-    const run = new SourceRun(source);
-    await run.finished;
-    assert.deepEqual(run.payloads, [
-      '{"id":"1","full name":"Doe, Jane","note":"said \\"hi\\"\\nand left"}',
-      '{"id":"2","full name":"5\\" pipe","note":""}',
-      "3,short",
-      '{"id":"4","full name":"","note":"x"}',
-    ]);
-    const errors = run.records.map(({ error }) => error);
-    assert.deepEqual(errors, [
-      undefined,
-      undefined,
-      "the row has 2 values for 3 columns",
-      undefined,
-    ]);
-    const options = { path, columns: ["a", "b", "c"], delimiter: ";" };
-    assert.match((await readAll(FILE_SOURCE, options, testContext({ folder })))[0] ?? "", /^id,/);
-    // The names of the columns are read again after a restart.
-    const again = new SourceRun(source, { from: run.resumeAfter(0) });
-    await again.finished;
-    assert.deepEqual(again.payloads, run.payloads.slice(1));
-  }));
-
-Deno.test("lines of text become objects; what is not UTF-8 is passed on with an error", () =>
-  withFolder(async (folder) => {
-    await Deno.writeFile(`${folder}/a.log`, Uint8Array.of(0x61, 0x22, 0x0a, 0xff, 0x0a));
-    const source = openSource(
-      FILE_SOURCE,
-      { path: `${folder}/a.log`, format: "text" },
-      testContext({ folder }),
-    );
-    const run = new SourceRun(source);
-    await run.finished;
-    assert.deepEqual(run.payloads, ['{"line":"a\\""}', "\ufffd"]);
-    assert.match(run.records[1]?.error ?? "", /not UTF-8/);
   }));
 
 Deno.test(
@@ -219,31 +171,43 @@ Deno.test("every file that matches a pattern is a partition with a stable number
     assert.deepEqual(partitions.filter((one) => !more.includes(one)), []);
   }));
 
-Deno.test("files that cannot be read are reported", () =>
+Deno.test("paths that cannot be read are reported", () =>
   withFolder(async (folder) => {
-    await Deno.writeFile(`${folder}/utf16.csv`, Uint8Array.of(0xff, 0xfe, 0x61, 0));
-    await Deno.writeTextFile(`${folder}/excel.csv`, "a;b\n1;2\n");
-    await Deno.writeTextFile(`${folder}/twice.csv`, "a,a\n1,2\n");
-    await Deno.writeTextFile(`${folder}/long.jsonl`, "x".repeat(9 * 1024 * 1024));
     await Deno.mkdir(`${folder}/sub`);
     await Deno.symlink("/etc/hostname", `${folder}/link`);
     await Deno.symlink("data/new", `${folder}/dangling`);
-    await Deno.writeTextFile(`${folder}/mac.csv`, "a,b\r1,2\r");
     const cases: Readonly<Record<string, RegExp>> = {
-      "mac.csv": /lines end with CR; convert them/,
       dangling: /is a link to data\/new, which does not exist$/,
       "nope.jsonl": /nope\.jsonl does not exist$/,
-      "utf16.csv": /is UTF-16; convert it to UTF-8$/,
-      "excel.csv": /first row: only one column, named a;b; set delimiter: ";"$/,
-      "twice.csv": /two columns are named a; name the columns with the option columns$/,
-      "long.jsonl": /the record at byte 0 is larger than 8384512 bytes$/,
+      "nope/*.csv": /nope\/\*\.csv matches no file$/,
       "data/x": /is in the data directory, which steps may not use$/,
       "../x": /is outside of the folders that steps may use .*; add its folder to steps\.paths/,
       link: /is outside of the folders/,
-      sub: /is a folder; name its files, for example .*\/sub\/\*\.jsonl$/,
+      sub: /sub is a folder; name its files with a pattern/,
     };
     for (const [name, message] of Object.entries(cases)) {
       const reading = readAll(FILE_SOURCE, `${folder}/${name}`, testContext({ folder }));
       await assert.rejects(reading, { name: "StepUnavailableError", message }, name);
     }
+  }));
+
+Deno.test("patterns match folders, alternatives and names with their own characters", () =>
+  withFolder(async (folder) => {
+    const names = ["export [1].csv", "a/b/c.csv", "a/.hidden.csv", "a/d.csv", "x [2]/e.csv"];
+    for (const name of names) {
+      await Deno.mkdir(dirname(`${folder}/${name}`), { recursive: true });
+      await Deno.writeTextFile(`${folder}/${name}`, `name\n${name}\n`);
+    }
+    const match = async (pattern: string) => {
+      const source = openSource(FILE_SOURCE, `${folder}/${pattern}`, testContext({ folder }));
+      const partitions = await source.partitions(new AbortController().signal);
+      const runs = partitions.map((partition) => new SourceRun(source, { partition }));
+      for (const run of runs) await run.finished;
+      return runs.flatMap(({ payloads }) => payloads.map((it) => JSON.parse(it).name));
+    };
+    assert.deepEqual(await match("export [1].csv"), ["export [1].csv"]);
+    assert.deepEqual(await match("x [2]/*.csv"), ["x [2]/e.csv"]);
+    assert.deepEqual(await match("a/**/*.csv"), ["a/b/c.csv", "a/d.csv"]);
+    assert.deepEqual(await match("a/**"), ["a/b/c.csv", "a/d.csv"]);
+    assert.deepEqual(await match("*/{d,e,b/c}.csv"), ["a/b/c.csv", "a/d.csv", "x [2]/e.csv"]);
   }));

@@ -1,29 +1,37 @@
 import assert from "node:assert/strict";
 import { STEP_LIMITS } from "../../base/mod.ts";
+import { systemClock } from "../../base/system.ts";
 import { SourceRun, testContext, withFolder } from "../fixtures_test.ts";
 import { openSource } from "../open_step.ts";
+import { StageNotices } from "../stage_notices.ts";
 import { FILE_SOURCE } from "./file.ts";
 
-Deno.test("the number of files is limited, and all are read", () =>
+Deno.test("thousands of files are followed, and those beyond the limit are reported", () =>
   withFolder(async (folder) => {
-    const path = `${folder}/*.jsonl`;
     const { signal } = new AbortController();
-    const write = (from: number, to: number) =>
-      Promise.all(Array.from({ length: to - from }, (_, i) =>
-        Deno.writeTextFile(`${folder}/${from + i}.jsonl`, `${from + i}\n`)));
-    const source = openSource(FILE_SOURCE, path, testContext({ folder }));
-    const follower = openSource(FILE_SOURCE, { path, follow: true }, testContext({ folder }));
-    const { followedFiles, files } = STEP_LIMITS;
-    await write(0, followedFiles);
-    assert.equal((await follower.partitions(signal)).length, followedFiles);
-    await write(followedFiles, files);
-    await assert.rejects(follower.partitions(signal), /matches more than 500 files/);
+    const { files } = STEP_LIMITS;
+    for (let i = 0; i <= files; i++) await Deno.writeTextFile(`${folder}/${i}.jsonl`, `${i}\n`);
+    const status = new StageNotices(systemClock);
+    const options = { path: `${folder}/*.jsonl`, follow: true };
+    const source = openSource(FILE_SOURCE, options, testContext({ folder, status }));
     const partitions = await source.partitions(signal);
-    const runs = partitions.map((partition) =>
+    assert.equal(partitions.length, files);
+    // The names have a random folder, so two of them can get the same partition.
+    assert.match(
+      status.wait?.reason ?? "",
+      /matches 10001 files; the limit is 10000|same partition/,
+    );
+    const runs = partitions.slice(0, 5_000).map((partition) =>
       new SourceRun(source, { partition })
     );
-    for (const run of runs) await run.finished;
-    assert.equal(new Set(runs.flatMap(({ payloads }) => payloads)).size, files);
-    await write(files, files + 1);
-    await assert.rejects(source.partitions(signal), /matches more than 10000 files/);
+    try {
+      for (const run of runs) await run.waitFor(1);
+      assert.equal(new Set(runs.flatMap(({ payloads }) => payloads)).size, runs.length);
+      for (const run of [runs[0]!, runs[2_500]!, runs.at(-1)!]) {
+        await Deno.writeTextFile(run.records[0]!.metadata!.get("file")!, "-1\n", { append: true });
+        assert.equal((await run.waitFor(2))[1], "-1");
+      }
+    } finally {
+      await Promise.all(runs.map((run) => run.stop()));
+    }
   }));

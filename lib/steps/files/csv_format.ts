@@ -1,0 +1,119 @@
+/** The rows of a CSV file as JSON objects. */
+import { Buffer } from "node:buffer";
+import { RecordError } from "../record.ts";
+import {
+  type CsvHead,
+  type CsvOptions,
+  filledWidthOf,
+  nameColumns,
+  readCsvHead,
+  textOf,
+} from "./csv_header.ts";
+import { readRow } from "./csv_row.ts";
+import {
+  type Cut,
+  cutAt,
+  type DetectFormat,
+  FileError,
+  type FileText,
+  type Incomplete,
+  type RecordFormat,
+} from "./file_text.ts";
+
+export function csvRows(options: CsvOptions): DetectFormat {
+  return (text, detected) => {
+    const head = readCsvHead(text, options, detected);
+    return head && new CsvFormat(text, head, options);
+  };
+}
+
+class CsvFormat implements RecordFormat {
+  readonly start: number;
+  /** The delimiter. */
+  readonly detected: string;
+  /** The JSON before the value of each column. */
+  readonly #prefixes: readonly string[];
+  /** Columns behind these have no name, and are fields only where they have a value. */
+  readonly #namedCount: number;
+  /** The values of the header, which files that were joined repeat. */
+  readonly #header: readonly string[] | undefined;
+  /** Whether a space follows each delimiter. */
+  readonly #isPadded: boolean;
+  readonly #hasTrailingDelimiters: boolean;
+  /** Ends the message about a row that does not fit. */
+  readonly #hint: string;
+  /** The first row, if it is not clear whether it is data. */
+  readonly #doubtful: string | undefined;
+
+  constructor(text: FileText, { delimiter, rows }: CsvHead, { columns, header }: CsvOptions) {
+    const [first] = rows;
+    const values = first?.values ?? [];
+    const sameCount =
+      (columns ?? []).filter((name, i) => name.toLowerCase() === values[i]?.trim().toLowerCase())
+        .length;
+    const hasHeader = header ?? (columns === undefined || sameCount === columns.length);
+    if (columns === undefined && first?.error !== undefined) {
+      throw new FileError(`the header ${textOf(text, first)}: ${first.error}`);
+    }
+    if (columns === undefined && values.some((name) => name.includes("\0"))) {
+      throw new FileError("is not text; set encoding if it is UTF-16");
+    }
+    const names = columns ?? nameColumns(hasHeader ? values : values.map(() => ""));
+    const data = rows.slice(hasHeader ? 1 : 0);
+    this.start = (hasHeader ? first?.end : first?.start) ?? text.bytes.length;
+    this.detected = delimiter;
+    this.#prefixes = names.map((name, i) => `${i === 0 ? "{" : ","}${JSON.stringify(name)}:`);
+    this.#namedCount = columns?.length ?? (hasHeader ? filledWidthOf(first) : names.length);
+    this.#header = hasHeader && values.length > 1 ? values : undefined;
+    this.#isPadded = hasHeader && values.length > 1 && values.slice(1).every((it) => it[0] === " ");
+    this.#hasTrailingDelimiters = data.slice(0, 3).every((row) =>
+      (row.values?.length ?? 0) > names.length && filledWidthOf(row) <= names.length
+    );
+    const isHeaderDoubtful = hasHeader && first &&
+      !data.some((it) => it.values?.length === names.length);
+    this.#hint = isHeaderDoubtful
+      ? ` of the header ${textOf(text, first)}; set skipRows or delimiter if that is not the header`
+      : "";
+    this.#doubtful = header === undefined && !hasHeader && sameCount > 0
+      ? values.join()
+      : undefined;
+  }
+
+  cut(text: FileText, start: number): Cut | Incomplete {
+    const row = readRow(text, start, this.detected, this.#prefixes.length);
+    if ("waitsFor" in row) return row;
+    return cutAt(text, row.end, () => {
+      if (row.error !== undefined) throw new RecordError(row.error);
+      return this.#isData(row.values) ? Buffer.from(this.#toJson(row.values)) : undefined;
+    });
+  }
+
+  #isData(values: readonly string[]): boolean {
+    if (values.length > 1 && values.every((value) => value === "")) return false;
+    const header = this.#header;
+    return header?.length !== values.length ||
+      !values.every((value, i) => (i === 0 ? value.replace("\ufeff", "") : value) === header[i]);
+  }
+
+  #toJson(values: readonly string[]): string {
+    const prefixes = this.#prefixes;
+    if (this.#doubtful !== undefined && values.join() === this.#doubtful) {
+      throw new RecordError("the row looks like a header; set header to true or false");
+    }
+    // An empty value at the end can also come from a delimiter within another value.
+    const isTrailing = this.#hasTrailingDelimiters && filledWidthOf({ values }) <= prefixes.length;
+    if (values.length < this.#namedCount || (values.length > prefixes.length && !isTrailing)) {
+      const count = `${values.length} ${values.length === 1 ? "value" : "values"}`;
+      const columns = `${this.#namedCount} ${this.#namedCount === 1 ? "column" : "columns"}`;
+      throw new RecordError(
+        `the row has ${count} for ${this.#hint && "the "}${columns}${this.#hint}`,
+      );
+    }
+    let json = "";
+    for (let i = 0; i < prefixes.length && i < values.length; i++) {
+      const value = this.#isPadded && i > 0 ? values[i]!.replace(/^ /, "") : values[i]!;
+      if (i < this.#namedCount || value !== "") json += prefixes[i] + JSON.stringify(value);
+    }
+    return `${json}}`;
+  }
+}

@@ -1,0 +1,181 @@
+/** What the formats of files have in common. They are pure: they get a part of a file and cut it. */
+import { Buffer, isAscii, isUtf8 } from "node:buffer";
+import { RecordError } from "../record.ts";
+
+/** What can follow a part of a file. */
+export type Ending =
+  /** More of the file. */
+  | "more"
+  /** More of the file, but the record at its start has reached the limit. */
+  | "limit"
+  /** What is written next. */
+  | "growing"
+  /** The same, but nothing was written for a while. */
+  | "resting"
+  /** Nothing. */
+  | "final";
+
+/** The file cannot be read with the options of its source. */
+export class FileError extends Error {
+  override readonly name = "FileError";
+}
+
+/** A record, a dead letter with `error`, or with neither something that is skipped. */
+export type Cut = {
+  /** Behind its last character. */
+  readonly end: number;
+  readonly payload?: Uint8Array;
+  readonly error?: string;
+  /** It could have gone on if the file had not ended. */
+  readonly isOpenEnded?: boolean;
+};
+
+/** The end of a record is not in the text. */
+export type Incomplete = { readonly waitsFor: string };
+
+export const NO_LINE_END: Incomplete = { waitsFor: "the end of the line" };
+
+export interface RecordFormat {
+  /** Where the first record starts. */
+  readonly start: number;
+  /** What was detected and must not change while the file grows. */
+  readonly detected: string;
+  /** `start` is not in an empty line. */
+  cut(text: FileText, start: number): Cut | Incomplete;
+}
+
+/** Creates the format of a file from its beginning; undefined if that is too short yet. */
+export type DetectFormat = (head: FileText, detected?: string) => RecordFormat | undefined;
+
+const [NEWLINE, RETURN] = [0x0a, 0x0d];
+
+/** A part of a file, in an encoding that extends ASCII. Lines end with LF, CRLF or CR. */
+export class FileText {
+  /** One character per byte, for searching. */
+  readonly chars: string;
+  readonly #isAscii: boolean;
+  /** The first CR and the first LF from `#searchedFrom` on. */
+  #return = -1;
+  #newline = -1;
+  #searchedFrom = 0;
+
+  /** Without a `decoder` the bytes are UTF-8. */
+  constructor(
+    readonly bytes: Buffer,
+    readonly ending: Ending,
+    private readonly decoder?: TextDecoder,
+  ) {
+    this.chars = bytes.toString("latin1");
+    this.#isAscii = isAscii(bytes);
+  }
+
+  /** Where the line with `from` ends, without its line break; -1 if that is not known yet. */
+  lineEnd(from: number): number {
+    const { chars, ending } = this;
+    if (from < this.#searchedFrom) this.#return = this.#newline = -1;
+    this.#searchedFrom = from;
+    if (this.#return < from) this.#return = this.#find("\r", from);
+    if (this.#newline < from) this.#newline = this.#find("\n", from);
+    const end = Math.min(this.#return, this.#newline);
+    if (end === chars.length) return ending === "final" ? end : -1;
+    // The LF of a CRLF may be in the next part.
+    const isLastReturn = ending === "more" && end >= chars.length - 2 && chars.endsWith("\r");
+    return isLastReturn ? -1 : end;
+  }
+
+  /** Behind the line break at `at`; `at` if there is none. Text mode on Windows writes CRCRLF. */
+  nextLine(at: number): number {
+    const { bytes } = this;
+    if (bytes[at] === NEWLINE) return at + 1;
+    if (bytes[at] !== RETURN) return at;
+    if (bytes[at + 1] === NEWLINE) return at + 2;
+    return bytes[at + 1] === RETURN && bytes[at + 2] === NEWLINE ? at + 3 : at + 1;
+  }
+
+  /** Behind the empty lines from `from` on. */
+  skipEmptyLines(from: number): number {
+    const { bytes } = this;
+    let start = from;
+    for (let at = from; at < bytes.length; at++) {
+      const byte = bytes[at];
+      if (byte === NEWLINE || (byte === RETURN && this.nextLine(at) === at + 1)) {
+        if (this.lineEnd(at) < 0) return start;
+        start = at + 1;
+      } else if (byte !== 0x20 && byte !== 0x09 && byte !== RETURN && byte !== 0x1a) return start;
+    }
+    return this.ending === "final" ? bytes.length : start;
+  }
+
+  countLineBreaks(from: number, to: number): number {
+    let count = 0;
+    for (let at = from; at < to; count++) {
+      const end = this.lineEnd(at);
+      if (end < 0 || end >= to) break;
+      at = this.nextLine(end);
+    }
+    return count;
+  }
+
+  /** Whether `bytes` from `start` to `end` are valid UTF-8, and meant as that. */
+  isUtf8(start: number, end: number): boolean {
+    return this.#isAscii || (!this.decoder && isUtf8(this.bytes.subarray(start, end)));
+  }
+
+  /** Throws RecordError if the bytes are not valid in the encoding. */
+  decode(start: number, end: number): string {
+    if (this.#isAscii) return this.chars.slice(start, end);
+    if (this.isUtf8(start, end)) return this.bytes.toString("utf8", start, end);
+    try {
+      if (this.decoder) return this.decoder.decode(this.bytes.subarray(start, end));
+    } catch (error) {
+      if (!(error instanceof TypeError)) throw error;
+    }
+    throw new RecordError(
+      `is not valid ${this.decoder?.encoding ?? "UTF-8"}; set encoding to that of the file, such ` +
+        "as windows-1252",
+    );
+  }
+
+  #find(character: string, from: number): number {
+    const at = this.chars.indexOf(character, from);
+    return at < 0 ? this.chars.length : at;
+  }
+}
+
+/** The record that `toPayload` makes, or a dead letter if it throws RecordError. */
+export function cutAt(
+  text: FileText,
+  end: number,
+  toPayload: () => Uint8Array | undefined,
+): Cut {
+  const isOpenEnded = end === text.bytes.length;
+  try {
+    const payload = toPayload();
+    return payload === undefined ? { end } : { end, payload, isOpenEnded };
+  } catch (error) {
+    if (!(error instanceof RecordError)) throw error;
+    return { end, error: error.message, isOpenEnded };
+  }
+}
+
+/** A format with a record per line. */
+function lines(
+  toPayload: (text: FileText, start: number, end: number) => Uint8Array,
+): DetectFormat {
+  const cut = (text: FileText, start: number) => {
+    const end = text.lineEnd(start);
+    return end < 0 ? NO_LINE_END : cutAt(text, end, () => toPayload(text, start, end));
+  };
+  return () => ({ start: 0, detected: "", cut });
+}
+
+export const RAW_LINES: DetectFormat = lines(({ bytes }, start, end) => bytes.subarray(start, end));
+
+export const TEXT_LINES: DetectFormat = lines((text, start, end) =>
+  Buffer.from(`{"line":${JSON.stringify(text.decode(start, end))}}`)
+);
+
+/** For messages. */
+export function quote(text: string): string {
+  return JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}…` : text);
+}
