@@ -163,7 +163,9 @@ class NumberedRecord implements SourceRecord {
     const { end, payload, line, error } = record;
     this.sequence = ofBatch.base + BigInt(end);
     this.payload = payload;
-    this.metadata = new Map<string, string>().set("file", name).set("line", String(line));
+    const metadata = new Map<string, string>().set("file", name).set("line", String(line));
+    if (ofBatch.detected === "[") metadata.set("array_item", "true");
+    this.metadata = metadata;
     if (error !== undefined) this.error = `${name}:${line}: ${error}`;
     this.#ofBatch = ofBatch;
     this.#record = record;

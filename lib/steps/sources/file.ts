@@ -64,7 +64,7 @@ export const FILE_SOURCE = source({
 | \`raw\`             | each line as it is, unchecked                                                                 |
 
 Files can be compressed with gzip, and lines can end with LF, CRLF or CR. Empty lines are skipped. The
-metadata \`file\` and \`line\` say where a record starts.
+metadata \`file\` and \`line\` say where a record starts, and \`array_item\` marks the items of an array.
 
 In CSV, a first line \`sep=;\` sets the delimiter. A column without a name becomes \`column_3\`, and the second
 \`x\` becomes \`x_2\`. Spaces around quotes, delimiters at the end of all rows, rows of empty values and repeated

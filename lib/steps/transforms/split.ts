@@ -49,6 +49,10 @@ A path goes through lists: \`orders.items\` gives the items of all orders. An em
 });
 
 function itemsAt(record: StepRecord, path: string, missing: MissingFields): string[] {
+  // The source `file` has split the list of its file already.
+  if (path === PAYLOAD && record.metadata.has("array_item") && !record.text.startsWith("[")) {
+    return [record.text];
+  }
   const lists = path === PAYLOAD ? [record.text] : valuesAt(record, path);
   missing.note(path, lists.length > 0, record);
   if (lists.length === 0 && !leadsThroughEmptyList(record, path)) {
