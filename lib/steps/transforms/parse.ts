@@ -44,7 +44,7 @@ const delimited = z.strictObject({
 const decimal = z.strictObject({ decimal: z.enum([",", "."]) })
   .transform(({ decimal }): Parser => numberParser(decimal));
 
-const zone = z.string().refine(isTimeZone, { error: "must be a time zone such as Europe/Berlin" });
+const zone = z.string().refine(isTimeZone);
 
 const zoned = z.strictObject({ zone }).transform(({ zone }) => asTime(isoParser(zone)));
 
@@ -57,7 +57,15 @@ const format = z.union([
   decimal,
   zoned,
   patterned,
-], { error: FORMAT_ERROR });
+], { error: ({ input }) => formatError(input) });
+
+function formatError(input: unknown): string {
+  const { zone, decimal }: { zone?: unknown; decimal?: unknown } = Object(input);
+  if (typeof zone === "string" && !isTimeZone(zone)) {
+    return "must have a zone such as Europe/Berlin, UTC or +01:00";
+  }
+  return decimal === undefined ? FORMAT_ERROR : 'must be { decimal: "," } or { decimal: "." }';
+}
 
 export const PARSE = transform({
   name: "parse",

@@ -100,6 +100,6 @@ Deno.test("validation names what is wrong with a pattern or zone", () => {
   ) assert.match(messageOf(pattern) ?? "", message);
   assert.match(
     validateOptions(PARSE, { a: { zone: "Berlin" } })[0]?.message ?? "",
-    /Europe\/Berlin/,
+    /^must have a zone such as Europe\/Berlin/,
   );
 });
