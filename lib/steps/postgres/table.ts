@@ -18,6 +18,10 @@ export type PostgresColumn = Column & {
   readonly isAlwaysIdentity: boolean;
   /** An insert without it can fail, by a constraint or a trigger. */
   readonly isNeededToInsert: boolean;
+  /** Its table has triggers or foreign keys, or is not a plain one. */
+  readonly hasTriggers: boolean;
+  /** Its default may show the order of the inserts. */
+  readonly hasRisingDefault: boolean;
   readonly comment: string | null;
 };
 
@@ -53,6 +57,10 @@ const COLUMNS = `
     attnotnull or base.not_null as "isNotNull", attidentity = 'a' as "isAlwaysIdentity",
     attgenerated = '' and (relchecks > 0 or relhastriggers or relkind <> 'r' or base.is_domain
       or relrowsecurity or (attnotnull and not atthasdef and attidentity = '')) as "isNeededToInsert",
+    relhastriggers or relhasrules or relkind <> 'r' as "hasTriggers",
+    attidentity <> '' or base.is_domain or exists (
+      select from pg_attrdef where adrelid = attrelid and adnum = attnum and attgenerated = ''
+        and pg_get_expr(adbin, adrelid) ~ '(?<!now)[(]') as "hasRisingDefault",
     col_description(attrelid, attnum) as comment
   from pg_attribute join pg_class on pg_class.oid = attrelid, lateral (
     with recursive types (oid, depth, is_array, not_null, is_domain) as (

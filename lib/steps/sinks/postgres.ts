@@ -4,6 +4,7 @@ import { integer } from "../options/schema.ts";
 import { checkOptions } from "../postgres/checks.ts";
 import { Database, type Query } from "../postgres/database.ts";
 import { toWriteError, unavailable } from "../postgres/errors.ts";
+import { mergeRuns } from "../postgres/merge_runs.ts";
 import {
   checkNames,
   type PostgresColumn,
@@ -44,7 +45,8 @@ export const POSTGRES_SINK = sink({
   details:
     `Fields of the JSON payload become columns of the same name; nested ones are stored as JSON.
 With a \`key\`, a record that is repeated changes nothing, and fields that a record does not have keep
-their value. Without a \`key\` a repeated record adds another row. Records are written in their order.
+their value. Without a \`key\` a repeated record adds another row. A batch has the result of writing its
+records one by one.
 
 - A time with an offset is converted to UTC for a column without a time zone.
 - A column with a precision, such as \`numeric(10, 2)\` or \`real\`, rounds to it.
@@ -144,7 +146,7 @@ class PostgresSink implements Step {
     { shape }: PostgresTable,
     runs: readonly Run<PostgresColumn>[],
   ): Promise<void> {
-    const statements = runs.map((run) => ({
+    const statements = mergeRuns(runs, shape.columns, this.options.key).map((run) => ({
       text: upsertStatement(this.options, shape.columns, run.columns),
       json: encodeRows(run, this.options.create),
     }));

@@ -49,6 +49,17 @@ testWithPostgres("the postgres sink on a server", async (test) => {
     assert.deepEqual(await rows(), [`(${id},2,a)`]);
   });
 
+  await test.step("records with optional fields share statements where order cannot matter", async () => {
+    const payloads = [{ id: 1, a: 1 }, { id: 2, b: 2 }, { id: 3, a: 3 }, { id: 4, a: 4, b: 4 }];
+    await reset("id int primary key, a int, b int");
+    await writeAll([...payloads, { id: 4, a: 5 }]);
+    assert.deepEqual(await rows(), ["(1,1,)", "(2,,2)", "(3,3,)", "(4,5,4)"]);
+    assert.equal((await sql`select distinct cmin::text from t where id in (1, 3)`).length, 1);
+    await reset("id int primary key, a int, b int, n serial");
+    await writeAll(payloads);
+    assert.deepEqual(await rows(), ["(1,1,,1)", "(2,,2,2)", "(3,3,,3)", "(4,4,4,4)"]);
+  });
+
   await test.step("times keep their instant", async () => {
     await reset("id int primary key, at timestamp(0), list timestamp[], time time");
     const at = "2026-03-01T12:00:00+02:00";
