@@ -17,6 +17,7 @@ import queue
 import signal
 import threading
 import time
+import traceback
 import uuid
 from concurrent import futures
 
@@ -46,10 +47,15 @@ def run_transform(name, transform):
     """`transform` gets the JSON payload of a record. It returns the new one, a list of them, or None to
     drop the record. An exception makes the record fail."""
     response, result = message("transform.ProcessBatchResponse"), message("transform.TransformResult")
+    has_returned_none = threading.Event()
 
     def process(record):
         output = transform(json.loads(record.payload))
         if output is None:
+            if not has_returned_none.is_set():
+                log.warning("%s returned None, so the record is filtered out; to keep a record, "
+                            "return it (this is logged once)", getattr(transform, "__name__", name))
+            has_returned_none.set()
             return result(original_id=record.id, status="TRANSFORM_STATUS_FILTERED")
         payloads = output if isinstance(output, list) else [output]
         status = "TRANSFORM_STATUS_SPLIT" if isinstance(output, list) else "TRANSFORM_STATUS_SUCCESS"
@@ -68,9 +74,8 @@ def run_transform(name, transform):
             try:
                 results.append(process(record))
             except Exception as error:  # The user's function can raise anything.
-                log.warning("record %s failed: %r", record.id.sequence_number, error)
-                text = f"{type(error).__name__}: {error}"
-                failed = {"status": "TRANSFORM_STATUS_ERROR", "error_message": text}
+                log.warning("record %s failed", record.id.sequence_number, exc_info=True)
+                failed = {"status": "TRANSFORM_STATUS_ERROR", "error_message": describe(error)}
                 results.append(result(original_id=record.id, **failed))
         return response(batch_id=request.input_batch.batch_id, results=results)
 
@@ -92,9 +97,8 @@ def run_sink(name, write):
         try:
             write([json.loads(record.payload) for record in records])
         except Exception as error:  # The user's function can raise anything.
-            log.warning("%s records failed: %r", len(records), error)
-            text = f"{type(error).__name__}: {error}"
-            outcome, status = {"error": text, "retryable": True}, "WRITE_STATUS_FAILED"
+            log.warning("%s records failed", len(records), exc_info=True)
+            outcome, status = {"error": describe(error), "retryable": True}, "WRITE_STATUS_FAILED"
         results = [result(record_id=record.id, **outcome) for record in records]
         return response(batch_id=request.batch.batch_id, status=status, results=results)
 
@@ -107,6 +111,17 @@ def run_source(name, read):
     service = Service(name, "SOURCE")
     threading.Thread(target=Pusher(service, read).run, daemon=True).start()
     service.run({})
+
+
+def describe(error):
+    """The error with the innermost line of this project that led to it."""
+    folder = os.path.dirname(os.path.abspath(__file__))
+    places = [
+        f" ({os.path.basename(frame.filename)}:{frame.lineno})"
+        for frame in traceback.extract_tb(error.__traceback__)
+        if os.path.dirname(os.path.abspath(frame.filename)) == folder and frame.filename != __file__
+    ]
+    return f"{type(error).__name__}: {error}{''.join(places[-1:])}"
 
 
 def encode(payload):

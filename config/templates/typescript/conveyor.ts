@@ -64,9 +64,16 @@ export async function runTransform<Input = Message>(
   name: string,
   transform: (payload: Input) => unknown,
 ): Promise<void> {
+  let hasReturnedNothing = false;
   const process = async (record: Message) => {
     const output = await transform(JSON.parse(record.payload));
-    if (output === undefined) return { status: "TRANSFORM_STATUS_FILTERED" };
+    if (output === undefined) {
+      if (!hasReturnedNothing) {
+        log("the transform returned nothing, so the record is filtered out (this is logged once)");
+      }
+      hasReturnedNothing = true;
+      return { status: "TRANSFORM_STATUS_FILTERED" };
+    }
     const payloads: unknown[] = Array.isArray(output) ? output : [output];
     const output_records = payloads.map((payload, number) => {
       const idempotency_key = payloads.length > 1
@@ -81,8 +88,8 @@ export async function runTransform<Input = Message>(
     const results: Message[] = [];
     for (const record of records) {
       const result = await process(record).catch((error: unknown) => {
-        log(`record ${record.id.sequence_number} failed: ${error}`);
-        return { status: "TRANSFORM_STATUS_ERROR", error_message: String(error) };
+        log(`record ${record.id.sequence_number} failed: ${(error as Error)?.stack ?? error}`);
+        return { status: "TRANSFORM_STATUS_ERROR", error_message: describe(error) };
       });
       results.push({ original_id: record.id, ...result });
     }
@@ -94,6 +101,14 @@ export async function runTransform<Input = Message>(
       GetCapabilities: () => ({ transform_id: name }),
     },
   });
+}
+
+/** The error with the innermost line of this project that led to it. */
+function describe(error: unknown): string {
+  const [, ...frames] = String((error as Error)?.stack).split(new URL(".", import.meta.url).href);
+  const place = frames.map((frame) => /^[^:]+:\d+/.exec(frame)?.[0])
+    .find((it) => !it?.startsWith("conveyor.ts"));
+  return place === undefined ? String(error) : `${error} (${place})`;
 }
 
 /**
