@@ -100,16 +100,18 @@ export class PartitionRun {
       onBackpressure: () => {},
     };
     await source.run(number, from, async (batch) => {
-      await this.#push(batch, client);
+      const duplicateCount = await this.#push(batch, client);
       onProgress();
+      return { duplicateCount };
     }, this.#abort.signal);
   }
 
-  async #push(records: readonly SourceRecord[], client: PushClient): Promise<void> {
+  /** Returns the number of duplicates. */
+  async #push(records: readonly SourceRecord[], client: PushClient): Promise<number> {
     const { records: router, sourceId, clock, status } = this.options;
     const { partition, number } = this;
     const last = records.at(-1);
-    if (last === undefined) return;
+    if (last === undefined) return 0;
     // Records from the old position would move the new offset past those that are to be read again.
     if (this.isOutdated) this.stop();
     this.#abort.signal.throwIfAborted();
@@ -119,7 +121,9 @@ export class PartitionRun {
     }
     const origin = { sourceId, partition: number, wallMs: clock.wall() };
     const { results } = await router.pushes.push([toBatch(origin, records)], client);
+    let duplicateCount = 0;
     for (const { result, count } of results.flat()) {
+      if (result.status === "duplicate") duplicateCount += count;
       if (result.status !== "rejected") continue;
       // The pipeline was disabled or deleted: the records must be read again.
       if (!await this.#isTaken()) throw new ConveyorError("unavailable", result.reason);
@@ -129,6 +133,7 @@ export class PartitionRun {
     }
     // Records that were read again can be finished already.
     if (isNumbered) router.onProgress(partition);
+    return duplicateCount;
   }
 
   async #isTaken(): Promise<boolean> {

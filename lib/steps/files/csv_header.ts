@@ -101,11 +101,13 @@ function checkHeader(head: FileText, { rows }: CsvHead): void {
 
 /** The first of the rows at the end that are all wider than the first row. */
 function findTable(rows: readonly SampleRow[]): SampleRow | undefined {
-  const width = widthOf(rows.at(-1));
+  // The very last row can be a footer.
+  const width = Math.max(widthOf(rows.at(-1)), widthOf(rows.at(-2)));
   const table = rows.slice(rows.findIndex((row) => widthOf(row) === width));
   const headerWidth = rows[0]?.values?.length ?? Infinity;
   const fitsHeader = (row: SampleRow) => filledWidthOf(row) <= headerWidth;
-  const isTable = table.length >= 2 && !table.some(fitsHeader) &&
+  const isTable = table.length >= 2 &&
+    !table.slice(0, Math.max(2, table.length - 1)).some(fitsHeader) &&
     table.filter((row) => widthOf(row) === width).length > table.length / 2;
   return isTable ? table[0] : undefined;
 }
@@ -113,10 +115,13 @@ function findTable(rows: readonly SampleRow[]): SampleRow | undefined {
 /** Spreadsheets fill the row of a title with empty cells. */
 function findBelowPaddedTitle(rows: readonly SampleRow[]): SampleRow | undefined {
   const [first, ...rest] = rows;
-  const named = filledWidthOf(first);
-  if (first?.values === undefined || named === widthOf(first)) return undefined;
+  const names = first?.values?.map((name) => name.trim()) ?? [];
+  const unnamedCount = names.filter((name) => name === "").length;
+  const isTitle = unnamedCount >= 2
+    ? unnamedCount >= names.length / 2
+    : names[1] === "" && names.length === 2;
   const isFull = ({ values }: SampleRow) => values?.every((value) => value.trim() !== "");
-  return named === 1 || widthOf(first) - named >= 2 ? rest.find(isFull) : undefined;
+  return isTitle ? rest.find(isFull) : undefined;
 }
 
 function widthOf(row: Row | undefined): number {

@@ -38,8 +38,8 @@ const errorsOf = (step: StepKind, options: unknown) =>
 Deno.test("errors name the option, what is allowed, and a similar name", () => {
   const cases: readonly [StepKind, unknown, string[]][] = [
     [kind("source", "file"), { path: "a", folow: true, format: "xml", delimiter: ";;" }, [
-      'format: must be json or csv or text, got "xml"',
-      'delimiter: must be one character, got ";;"',
+      'format: must be json or jsonl or ndjson or csv or tsv or text or raw, got "xml"',
+      'delimiter: must be one character in quotes, such as ";", or "\\t" for a tab, got ";;"',
       "folow: unknown option; did you mean follow?",
     ]],
     [kind("source", "file"), {}, ["path: is missing"]],

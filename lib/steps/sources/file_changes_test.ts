@@ -18,11 +18,11 @@ class Folder {
 
   constructor(readonly path: string) {}
 
-  async start(name: string, options = {}, from?: ResumePoint, onPush?: () => Promise<void>) {
+  async start(name: string, options?: object, from?: ResumePoint) {
     const context = testContext({ folder: this.path, status: this.status, endsWithInput: false });
     const source = openSource(FILE_SOURCE, { path: this.at(name), ...options }, context);
     const [partition = 0] = await source.partitions(new AbortController().signal);
-    this.runs.push(new SourceRun(source, { partition, from, ...(onPush && { onPush }) }));
+    this.runs.push(new SourceRun(source, { partition, from }));
     return this.runs.at(-1)!;
   }
 

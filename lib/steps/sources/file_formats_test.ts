@@ -128,6 +128,8 @@ Deno.test("a file that can only be guessed at is refused with its name and the o
     ],
     ["Stock\nMarch\n\nid;name\n1;Ana\n", /skip 3 more lines with skipRows/],
     ["Stock report,,\n,,\nid,name,n\n1,Ana,2\n", /skip 2 more lines with skipRows/],
+    ["Item,,Stock,\nid,name,n,unit\n1,Ana,2,kg\n", /skip 1 more line with skipRows/],
+    ["Stock\nid,name\n1,Ana\nEnd\n", /skip 1 more line with skipRows/],
     [Buffer.from("id,Straße\n1,a\n", "latin1"), /^a.csv: the header .* set encoding/],
     ["PK\x03\x04…", /^a.csv is a zip archive or an Excel workbook/],
   ];

@@ -75,6 +75,11 @@ export class TestKafka {
     });
   }
 
+  /** A frozen broker keeps its connections open and answers nothing. */
+  setFrozen(isFrozen: boolean): void {
+    this.#process?.kill(isFrozen ? "SIGSTOP" : "SIGCONT");
+  }
+
   async stop(): Promise<void> {
     this.#process?.kill("SIGKILL");
     await this.#process?.status;
