@@ -25,7 +25,7 @@ export const STEP_LIMITS = {
   /** Time without a change after which a file counts as complete. */
   fileRestMs: 5_000,
   /** Files of a source that are checked for changes in a second. */
-  filePollsPerSecond: 100,
+  filePollsPerSecond: 50,
   /** Rate at which a growing file is read again, to notice that it was overwritten. */
   fileCheckBytesPerSecond: 1 * MIB,
   /** How many times its size a gzip file may unpack to, beyond `gzipFreeBytes`. */

@@ -156,6 +156,8 @@ export class PathReader {
       throw new FileError("is written by a sink of the same pipeline; move one of them");
     }
     const resumed = this.#position && await this.#resume(path, this.#position);
+    // A volume may be mounted late: the position counts until another file is at the path.
+    if (resumed === null) return undefined;
     [this.#position, this.#interrupted] = [undefined, undefined];
     if (resumed !== undefined) return resumed;
     let next: Sibling | undefined;
@@ -175,11 +177,12 @@ export class PathReader {
     );
   }
 
+  /** Undefined if the file is gone for good; null if it may come back. */
   async #resume(
     path: string,
     position: FilePosition | HeadPosition,
-  ): Promise<FileReading | undefined> {
-    const { name, follow, isOther, partition } = this.options;
+  ): Promise<FileReading | undefined | null> {
+    const { name, follow, isMatch, isOther, partition } = this.options;
     const resume = (file: OpenFile) => FileReading.resume(this.options, file, position);
     const before = "mark" in position ? position.file : { inode: position.inode, modifiedMs: 0 };
     const isAtPath = (await readState(path))?.inode === before.inode;
@@ -197,6 +200,9 @@ export class PathReader {
       });
       if (reading !== undefined) return reading;
     }
+    const other = await OpenFile.open(path);
+    other?.release();
+    if (other === undefined && !isMatch) return null;
     if (old) await this.#pushRest(old, old.untilRestMs === 0 && !hasUnread ? "final" : "growing");
     if (hasUnread || (follow && old === undefined)) {
       const line = "mark" in position ? ` after line ${position.mark.lineBreaks}` : "";

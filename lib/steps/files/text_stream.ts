@@ -32,8 +32,8 @@ const KIB = 1_024;
 const EMPTY = Buffer.alloc(0);
 /** Bytes that each read repeats, to notice that the file was overwritten. */
 const OVERLAP_BYTES = KIB;
-/** They unpack to at most 16 MiB. */
-const PACKED_BYTES = 16 * KIB;
+/** They unpack to at most 4 MiB. */
+const PACKED_BYTES = 4 * KIB;
 
 /** Files that are not text, by their first bytes. */
 const BINARY_FORMATS: readonly (readonly [RegExp, string])[] = [

@@ -202,6 +202,20 @@ test("a rotated file that is gone, and a line without an end, are warnings", asy
   assert.match(waiting, /b.csv:3: waiting for the closing quote of a value$/);
 });
 
+test("a file that is missing at the start is resumed when it is back", async (folder) => {
+  await Deno.mkdir(folder.at("volume"));
+  await folder.write("volume/a.log", "1\n");
+  const first = await folder.start("volume/a.log", FOLLOW);
+  await first.waitFor(1);
+  await first.stop();
+  await folder.write("volume/a.log", "2\n", true);
+  await Deno.rename(folder.at("volume"), folder.at("unmounted"));
+  const second = await folder.start("volume/a.log", FOLLOW, first.resumeAfter(-1));
+  assert.match((await until("a wait", () => folder.status.wait)).reason, /does not exist/);
+  await Deno.rename(folder.at("unmounted"), folder.at("volume"));
+  assert.deepEqual([await second.waitFor(1), folder.status.warnings], [["2"], []]);
+});
+
 test("new options read a file with dead letters again, and no other", async (folder) => {
   await folder.write("a.csv", Buffer.from("stock\nZoë\n", "latin1"));
   const first = await folder.start("a.csv");
