@@ -1,0 +1,261 @@
+/** What every built-in source and sink has to do, whatever system is behind it. */
+import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
+import { STEP_LIMITS, type Timers } from "../../../lib/base/mod.ts";
+import { systemClock, systemTimers } from "../../../lib/base/system.ts";
+import { record, SourceRun, testContext, withFolder } from "../../../lib/steps/fixtures_test.ts";
+import {
+  findStep,
+  openSource,
+  openStep,
+  type ResumePoint,
+  StageNotices,
+  type Step,
+  type StepContext,
+  type StepResult,
+  StepUnavailableError,
+} from "../../../lib/steps/mod.ts";
+import { until } from "../../support/until.ts";
+
+export const TEXT = "Zoë 😀 'a' \"b\" \\ \n\t; -- %s $1";
+export const AMOUNT = "12345678901234567890.123456789";
+
+export function payloadOf(id: number): string {
+  return `{"id":${id},"text":${JSON.stringify(TEXT)},"amount":${AMOUNT}}`;
+}
+
+/** Causes a fault, and returns what ends it. */
+export type Fault = () => Promise<() => Promise<unknown>>;
+
+/** A string in place of a part says why the system cannot have it. */
+type System = {
+  readonly options: unknown;
+  readonly outage: Fault | string;
+  readonly hang: Fault | string;
+  readonly close?: () => Promise<unknown>;
+};
+
+export type SinkSystem = System & {
+  /** What was written, in order, as `payloadOf` writes it. */
+  readonly read: () => Promise<string[]>;
+  /** A payload that the system refuses. */
+  readonly badPayload: string;
+};
+
+export type SourceSystem = System & {
+  /** Adds `payloadOf(id)`, or something that cannot be a record. */
+  readonly add: (ids: readonly (number | "bad")[]) => Promise<unknown>;
+  /** Why the source has no position. */
+  readonly noResume?: string;
+};
+
+export type Open<T> = (folder: string, context: StepContext) => Promise<T>;
+
+/** Registers a part of the contract; a real server needs only one start for all of them. */
+export type Register = (name: string, body: () => Promise<void>) => unknown;
+
+/** Time limits are 20 times shorter while `isHurried` is set. */
+class TestTimers implements Timers {
+  isHurried = false;
+
+  after(ms: number, callback: () => void) {
+    const isLimit = this.isHurried && ms >= STEP_LIMITS.slowCallMs;
+    return systemTimers.after(isLimit ? ms / 20 : ms, callback);
+  }
+}
+
+type Setting<T> = { system: T; context: StepContext; status: StageNotices; timers: TestTimers };
+
+function partsOf<T extends System>(name: string, open: Open<T>, register: Register) {
+  return (what: string, body: (setting: Setting<T>) => Promise<void>) =>
+    register(`${name}: ${what}`, () =>
+      withFolder(async (folder) => {
+        const [status, timers] = [new StageNotices(systemClock), new TestTimers()];
+        const context = testContext({ folder, status, timers, endsWithInput: false });
+        const system = await open(folder, context);
+        try {
+          await body({ system, context, status, timers });
+        } finally {
+          await system.close?.();
+        }
+      }));
+}
+
+const range = (from: number, to: number) =>
+  Array.from({ length: to - from + 1 }, (_, i) => from + i);
+const NEVER = new AbortController().signal;
+
+function write(sink: Step, ids: readonly number[], signal = NEVER) {
+  return sink.call(ids.map((sequence) => record(payloadOf(sequence), { sequence })), signal);
+}
+
+/** Repeats a call as delivery does: only the records without a result. */
+async function deliver(sink: Step, ids: readonly number[]): Promise<void> {
+  let open = ids;
+  await until("the records are written", async () => {
+    const results: readonly (StepResult | undefined)[] = await write(sink, open).catch((error) => {
+      assert(error instanceof StepUnavailableError, String(error));
+      return error.results;
+    });
+    for (const result of results) assert(result?.kind !== "failed" || result.isRetryable);
+    open = open.filter((_, i) => results[i]?.kind !== "done");
+    return open.length === 0 || undefined;
+  });
+}
+
+export async function testSink(name: string, open: Open<SinkSystem>, register: Register) {
+  const part = partsOf(`sink ${name}`, open, register);
+  const withSink = (what: string, body: (sink: Step, it: Setting<SinkSystem>) => Promise<void>) =>
+    part(what, async (it) => {
+      const sink = openStep(findStep("sink", name)!, it.system.options, it.context);
+      try {
+        await body(sink, it);
+      } finally {
+        await sink.close();
+      }
+    });
+  /** A call whose outcome is unknown can be repeated. */
+  const assertAtLeastOnce = async (system: SinkSystem, ids: readonly number[]) =>
+    assert.deepEqual([...new Set(await system.read())], ids.map(payloadOf));
+
+  await withSink("values are exact and in order, also after a restart", async (sink, it) => {
+    await deliver(sink, range(1, 30));
+    // The first one is not closed, as after a crash.
+    const next = openStep(findStep("sink", name)!, it.system.options, it.context);
+    await deliver(next, range(31, 40)).finally(() => next.close());
+    assert.deepEqual(await it.system.read(), range(1, 40).map(payloadOf));
+  });
+
+  await withSink("a bad record costs itself, and the others are written once", async (sink, it) => {
+    await deliver(sink, [1]);
+    const payloads = [payloadOf(2), payloadOf(3), it.system.badPayload, payloadOf(4)];
+    const results = await sink.call(
+      payloads.map((one, i) => record(one, { sequence: i + 2 })),
+      NEVER,
+    );
+    assert.deepEqual(
+      results.map((one) => one.kind === "failed" && !one.isRetryable ? "dead" : one.kind),
+      ["done", "done", "dead", "done"],
+    );
+    assert.deepEqual(await it.system.read(), range(1, 4).map(payloadOf));
+  });
+
+  await withSink("an outage blocks the stage and costs no record", async (sink, { system }) => {
+    if (typeof system.outage === "string") return;
+    await deliver(sink, [1]);
+    const end = await system.outage();
+    await assert.rejects(write(sink, [2, 3]), StepUnavailableError).finally(end);
+    await deliver(sink, [2, 3]);
+    await assertAtLeastOnce(system, [1, 2, 3]);
+  });
+
+  await withSink(
+    "a call that hangs is shown, ends at its limit, and can be stopped",
+    async (sink, it) => {
+      const { system, status, timers } = it;
+      if (typeof system.hang === "string") return;
+      await deliver(sink, [1]);
+      const end = await system.hang();
+      try {
+        timers.isHurried = true;
+        const limited = assert.rejects(write(sink, [2]), StepUnavailableError);
+        assert.match((await until("a wait", () => status.wait)).reason, /^waiting for /);
+        await limited;
+        timers.isHurried = false;
+        const stop = new AbortController();
+        const stopped = assert.rejects(write(sink, [2], stop.signal));
+        systemTimers.after(50, () => stop.abort());
+        await stopped;
+      } finally {
+        await end();
+      }
+      await deliver(sink, [2, 3]);
+      await assertAtLeastOnce(system, [1, 2, 3]);
+    },
+  );
+}
+
+export async function testSource(name: string, open: Open<SourceSystem>, register: Register) {
+  const part = partsOf(`source ${name}`, open, register);
+  const withRuns = (
+    what: string,
+    body: (start: (from?: ResumePoint) => SourceRun, it: Setting<SourceSystem>) => Promise<void>,
+  ) =>
+    part(what, async (it) => {
+      const runs: SourceRun[] = [];
+      const start = (from?: ResumePoint) => {
+        const source = openSource(findStep("source", name)!, it.system.options, it.context);
+        runs.push(new SourceRun(source, { from }));
+        return runs.at(-1)!;
+      };
+      try {
+        await body(start, it);
+      } finally {
+        for (const run of runs) await run.stop().catch(() => {});
+      }
+    });
+  const read = async (run: SourceRun, count: number) => {
+    await until(`${count} records`, () => {
+      if (run.error !== undefined) throw run.error;
+      return run.records.length >= count || undefined;
+    });
+    // The node makes a dead letter of a record above the limit.
+    return run.records.map(({ error, payload }) =>
+      error || payload.length > STEP_LIMITS.sourceRecordBytes
+        ? "dead"
+        : String(Buffer.from(payload))
+    );
+  };
+
+  await withRuns("values are exact and in order, and a bad one costs itself", async (start, it) => {
+    const run = start();
+    await it.system.add([...range(1, 20), "bad", 22]);
+    const expected = [...range(1, 20).map(payloadOf), "dead", payloadOf(22)];
+    const results = await read(run, it.system.noResume ? 21 : 22);
+    // A client that is refused keeps its record.
+    assert.deepEqual(results, expected.filter((one) => one !== "dead" || !it.system.noResume));
+    await run.stop();
+  });
+
+  await withRuns(
+    "a restart resumes behind any record, with its numbers",
+    async (start, { system }) => {
+      if (system.noResume) return;
+      await system.add(range(1, 5));
+      const first = start();
+      await read(first, 5);
+      await first.stop();
+      await system.add([6]);
+      const second = start(first.resumeAfter(1));
+      assert.deepEqual(await read(second, 4), range(3, 6).map(payloadOf));
+      const numbers = [...first.records.slice(0, 2), ...second.records].map((one) => one.sequence);
+      assert(numbers.every((number, i) => i === 0 || number > numbers[i - 1]!));
+    },
+  );
+
+  for (const kind of ["outage", "hang"] as const) {
+    await withRuns(`${kind}: it says why it waits, stops, and skips nothing`, async (start, it) => {
+      const { system, status, timers } = it;
+      const fault = system[kind];
+      if (typeof fault === "string") return;
+      await system.add([1]);
+      const first = start();
+      await read(first, 1);
+      await first.stop();
+      await system.add([2]);
+      const end = await fault();
+      try {
+        timers.isHurried = true;
+        const blocked = start(first.resumeAfter(0));
+        await until("a reason", () => status.wait ?? blocked.error);
+        await blocked.stop().catch((error) => assert(error instanceof StepUnavailableError));
+        assert.deepEqual(blocked.records, []);
+      } finally {
+        timers.isHurried = false;
+        await end();
+      }
+      await system.add([3]);
+      assert.deepEqual(await read(start(first.resumeAfter(0)), 2), [2, 3].map(payloadOf));
+    });
+  }
+}

@@ -1,0 +1,124 @@
+/** The contract for the steps that need no server. servers_long_test.ts has the others. */
+import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
+import { DatabaseSync } from "node:sqlite";
+import type { TestRoutes } from "../../../lib/steps/fixtures_test.ts";
+import { STEPS } from "../../../lib/steps/mod.ts";
+import { until } from "../../support/until.ts";
+import {
+  type Fault,
+  type Open,
+  payloadOf,
+  type SinkSystem,
+  type SourceSystem,
+  testSink,
+  testSource,
+} from "./contract.ts";
+
+const NO_CONNECTION = "has no connection";
+
+/** The file is replaced by a folder. */
+const displace = (path: string): Fault => async () => {
+  await Deno.mkdir(`${path}-away`);
+  await Deno.rename(path, `${path}-away/file`);
+  await Deno.mkdir(path);
+  return async () => {
+    await Deno.remove(path);
+    await Deno.rename(`${path}-away/file`, path);
+  };
+};
+
+const SINKS: Record<string, Open<SinkSystem>> = {
+  file(folder) {
+    const path = `${folder}/out.jsonl`;
+    const read = async () => (await Deno.readTextFile(path)).trimEnd().split("\n");
+    const faults = { outage: displace(path), hang: NO_CONNECTION };
+    return Promise.resolve({ options: path, read, badPayload: "two\nlines", ...faults });
+  },
+  sqlite(folder) {
+    const path = `${folder}/out.db`;
+    const database = new DatabaseSync(path);
+    database.exec("create table t (id integer check (id > 0), text text, amount text)");
+    const read = () =>
+      Promise.resolve(
+        database.prepare("select * from t order by rowid").all().map(({ id, text, amount }) =>
+          `{"id":${id},"text":${JSON.stringify(text)},"amount":${amount}}`
+        ),
+      );
+    const outage: Fault = () => {
+      database.exec("alter table t rename to away");
+      return Promise.resolve(() => Promise.resolve(database.exec("alter table away rename to t")));
+    };
+    return Promise.resolve({
+      ...{ options: { path, table: "t" }, read, badPayload: payloadOf(-1) },
+      ...{ outage, hang: NO_CONNECTION, close: () => Promise.resolve(database.close()) },
+    });
+  },
+  http() {
+    const bodies: string[] = [];
+    let fault: Promise<number> | undefined;
+    const server = Deno.serve(
+      { hostname: "127.0.0.1", port: 0, onListen() {} },
+      async (request) => {
+        const body = await request.text();
+        const status = await fault ?? (body.includes("bad") ? 422 : 200);
+        if (status === 200 && request.method === "POST") bodies.push(...body.trimEnd().split("\n"));
+        return new Response(null, { status });
+      },
+    );
+    const failing = (isHanging: boolean): Fault => () => {
+      const { promise, resolve } = Promise.withResolvers<number>();
+      fault = isHanging ? promise : Promise.resolve(503);
+      return Promise.resolve(() => {
+        fault = undefined;
+        return Promise.resolve(resolve(503));
+      });
+    };
+    return Promise.resolve({
+      options: { url: `http://127.0.0.1:${server.addr.port}/`, batch: "lines" },
+      ...{ read: () => Promise.resolve(bodies), badPayload: '"bad"' },
+      ...{ outage: failing(false), hang: failing(true), close: () => server.shutdown() },
+    });
+  },
+};
+
+const SOURCES: Record<string, Open<SourceSystem>> = {
+  async file(folder) {
+    const path = `${folder}/in.jsonl`;
+    await Deno.writeTextFile(path, "");
+    const add: SourceSystem["add"] = (ids) => {
+      const lines = ids.map((id) => `${id === "bad" ? '{"id":"' : payloadOf(id)}\n`);
+      return Deno.writeTextFile(path, lines.join(""), { append: true });
+    };
+    return { options: { path, follow: true }, add, outage: displace(path), hang: NO_CONNECTION };
+  },
+  http(_, context) {
+    const { handlers } = context.http as TestRoutes;
+    const add: SourceSystem["add"] = async (ids) => {
+      const handler = await until("the route", () => handlers.values().next().value);
+      for (const id of ids) {
+        const body = ReadableStream.from([Buffer.from(id === "bad" ? '{"id":"' : payloadOf(id))]);
+        const { status } = await handler({ headers: { "content-type": "application/json" }, body });
+        assert.equal(status, id === "bad" ? 400 : 200);
+      }
+    };
+    const reason = "its clients keep what was not acknowledged";
+    return Promise.resolve({ options: {}, add, noResume: reason, outage: reason, hang: reason });
+  },
+};
+
+/** They have no system behind them whose records a test can add or read. */
+const WITHOUT_SYSTEM = ["source generate", "sink stdout"];
+const WITH_SERVER = ["source kafka", "source postgres", "sink kafka", "sink postgres"];
+
+Deno.test("the contract covers every source and sink", () => {
+  const local = [
+    ...Object.keys(SOURCES).map((name) => `source ${name}`),
+    ...Object.keys(SINKS).map((name) => `sink ${name}`),
+  ];
+  const all = STEPS.filter(({ role }) => role !== "transform").map((it) => `${it.role} ${it.name}`);
+  assert.deepEqual([...local, ...WITH_SERVER, ...WITHOUT_SYSTEM].sort(), all.sort());
+});
+
+for (const [name, open] of Object.entries(SINKS)) await testSink(name, open, Deno.test);
+for (const [name, open] of Object.entries(SOURCES)) await testSource(name, open, Deno.test);

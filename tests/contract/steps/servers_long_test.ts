@@ -1,0 +1,133 @@
+/** The contract for the steps that need a server. */
+import { Buffer } from "node:buffer";
+import { Admin, Producer } from "@platformatic/kafka";
+import postgres from "postgres";
+import { SourceRun, testContext } from "../../../lib/steps/fixtures_test.ts";
+import { findStep, openSource } from "../../../lib/steps/mod.ts";
+import { freeAddress } from "../../../scripts/ports.ts";
+import { TestKafka, whyNoKafka } from "../../support/kafka/start.ts";
+import { NO_FAULT, TcpProxy } from "../../support/network/tcp_proxy.ts";
+import { reportSkip } from "../../support/nodes.ts";
+import { TestPostgres, testWithPostgres } from "../../support/postgres/start.ts";
+import { until } from "../../support/until.ts";
+import { AMOUNT, type Fault, payloadOf, testSink, testSource, TEXT } from "./contract.ts";
+
+const TOO_LARGE = "x".repeat(9 << 20);
+
+testWithPostgres("the contract of the postgres steps", async (t) => {
+  await using server = await TestPostgres.start("server");
+  const sql = postgres(server.url, { onnotice() {} });
+  let tableCount = 0;
+  const open = async () => {
+    const table = `t${++tableCount}`;
+    await sql.unsafe(
+      `create table ${table} (id serial primary key check (id > 0), text text, amount numeric)`,
+    );
+    const target = { host: "127.0.0.1", port: server.port };
+    const at = { host: "127.0.0.1", port: Number(freeAddress().split(":")[1]) };
+    let proxy = await TcpProxy.listen(at, target);
+    const outage: Fault = async () => {
+      await proxy.close();
+      return async () => proxy = await TcpProxy.listen(at, target);
+    };
+    const hang: Fault = () => {
+      proxy.setFaults(() => ({ ...NO_FAULT, stalled: true }));
+      return Promise.resolve(() => Promise.resolve(proxy.setFaults(() => NO_FAULT)));
+    };
+    const options = { url: `postgres://postgres@127.0.0.1:${at.port}/postgres`, table };
+    return { table, options, outage, hang, close: () => proxy.close() };
+  };
+  try {
+    await testSink("postgres", async () => {
+      const system = await open();
+      const read = async () => {
+        const rows = await sql.unsafe(
+          `select to_json(t)::text j from ${system.table} t order by ctid`,
+        );
+        return rows.map(({ j }) => j);
+      };
+      return {
+        ...system,
+        options: { ...system.options, key: ["id"] },
+        read,
+        badPayload: payloadOf(-1),
+      };
+    }, (name, body) => t.step(name, body));
+    await testSource("postgres", async () => {
+      const system = await open();
+      const add = async (ids: readonly (number | "bad")[]) => {
+        const insert = `insert into ${system.table} (text, amount) values ($1, ${AMOUNT})`;
+        for (const id of ids) await sql.unsafe(insert, [id === "bad" ? TOO_LARGE : TEXT]);
+      };
+      return { ...system, add };
+    }, (name, body) => t.step(name, body));
+  } finally {
+    await sql.end();
+  }
+});
+
+Deno.test("the contract of the kafka steps", async (t) => {
+  const reason = await whyNoKafka();
+  if (reason !== undefined) return reportSkip(t.name, reason);
+  await using kafka = await TestKafka.start();
+  const client = { clientId: "test", bootstrapBrokers: [kafka.address] };
+  let topicCount = 0;
+  const open = async (maxBytes: number) => {
+    const topic = `t${++topicCount}`;
+    const admin = new Admin(client);
+    const configs = [{ name: "max.message.bytes", value: String(maxBytes) }];
+    await admin.createTopics({ topics: [topic], partitions: 1, replicas: 1, configs });
+    await admin.close();
+    const outage: Fault = async () => {
+      await kafka.stop();
+      return async () => {
+        await kafka.start();
+        await until(
+          "the topic is served",
+          () => readTopic(topic, 1).then((run) => run.stop(), () => undefined),
+        );
+      };
+    };
+    const hang: Fault = () => {
+      kafka.setFrozen(true);
+      return Promise.resolve(() => Promise.resolve(kafka.setFrozen(false)));
+    };
+    return { topic, options: { brokers: [kafka.address], topic }, outage, hang };
+  };
+  const produce = async (topic: string, values: readonly string[]) => {
+    const producer = new Producer(client);
+    try {
+      for (const value of values) {
+        await producer.send({ messages: [{ topic, value: Buffer.from(value) }] });
+      }
+    } finally {
+      await producer.close();
+    }
+  };
+  const readTopic = async (topic: string, count: number) => {
+    const source = openSource(
+      findStep("source", "kafka")!,
+      { brokers: [kafka.address], topic },
+      testContext(),
+    );
+    const run = new SourceRun(source);
+    await run.waitFor(count);
+    return run;
+  };
+  await testSink("kafka", async () => {
+    const system = await open(20_000);
+    const read = async () => {
+      await produce(system.topic, ["end"]);
+      const run = await readTopic(system.topic, 1);
+      await until("the end of the topic", () => run.payloads.includes("end") || undefined);
+      return (await run.stop()).slice(0, -1);
+    };
+    return { ...system, read, badPayload: `"${"x".repeat(30_000)}"` };
+  }, (name, body) => t.step(name, body));
+  await testSource("kafka", async () => {
+    const system = await open(20 << 20);
+    const add = (ids: readonly (number | "bad")[]) =>
+      produce(system.topic, ids.map((id) => id === "bad" ? TOO_LARGE : payloadOf(id)));
+    return { ...system, add };
+  }, (name, body) => t.step(name, body));
+});
