@@ -27,11 +27,13 @@ export function payloadOf(id: number): string {
 /** Causes a fault, and returns what ends it. */
 export type Fault = () => Promise<() => Promise<unknown>>;
 
-/** A string in place of a part says why the system cannot have it. */
+/** The parts that a step cannot have, each with the reason. */
+export type Lacks = Partial<Record<"outage" | "hang" | "resume", string>>;
+
 type System = {
   readonly options: unknown;
-  readonly outage: Fault | string;
-  readonly hang: Fault | string;
+  readonly outage?: Fault;
+  readonly hang?: Fault;
   readonly close?: () => Promise<unknown>;
 };
 
@@ -45,8 +47,6 @@ export type SinkSystem = System & {
 export type SourceSystem = System & {
   /** Adds `payloadOf(id)`, or something that cannot be a record. */
   readonly add: (ids: readonly (number | "bad")[]) => Promise<unknown>;
-  /** Why the source has no position. */
-  readonly noResume?: string;
 };
 
 export type Open<T> = (folder: string, context: StepContext) => Promise<T>;
@@ -103,7 +103,12 @@ async function deliver(sink: Step, ids: readonly number[]): Promise<void> {
   });
 }
 
-export async function testSink(name: string, open: Open<SinkSystem>, register: Register) {
+export async function testSink(
+  name: string,
+  open: Open<SinkSystem>,
+  register: Register,
+  lacks: Lacks = {},
+): Promise<void> {
   const part = partsOf(`sink ${name}`, open, register);
   const withSink = (what: string, body: (sink: Step, it: Setting<SinkSystem>) => Promise<void>) =>
     part(what, async (it) => {
@@ -140,42 +145,49 @@ export async function testSink(name: string, open: Open<SinkSystem>, register: R
     assert.deepEqual(await it.system.read(), range(1, 4).map(payloadOf));
   });
 
-  await withSink("an outage blocks the stage and costs no record", async (sink, { system }) => {
-    if (typeof system.outage === "string") return;
-    await deliver(sink, [1]);
-    const end = await system.outage();
-    await assert.rejects(write(sink, [2, 3]), StepUnavailableError).finally(end);
-    await deliver(sink, [2, 3]);
-    await assertAtLeastOnce(system, [1, 2, 3]);
-  });
-
-  await withSink(
-    "a call that hangs is shown, ends at its limit, and can be stopped",
-    async (sink, it) => {
-      const { system, status, timers } = it;
-      if (typeof system.hang === "string") return;
+  if (!lacks.outage) {
+    await withSink("an outage blocks the stage and costs no record", async (sink, { system }) => {
       await deliver(sink, [1]);
-      const end = await system.hang();
-      try {
-        timers.isHurried = true;
-        const limited = assert.rejects(write(sink, [2]), StepUnavailableError);
-        assert.match((await until("a wait", () => status.wait)).reason, /^waiting for /);
-        await limited;
-        timers.isHurried = false;
-        const stop = new AbortController();
-        const stopped = assert.rejects(write(sink, [2], stop.signal));
-        systemTimers.after(50, () => stop.abort());
-        await stopped;
-      } finally {
-        await end();
-      }
+      const end = await system.outage!();
+      await assert.rejects(write(sink, [2, 3]), StepUnavailableError).finally(end);
       await deliver(sink, [2, 3]);
       await assertAtLeastOnce(system, [1, 2, 3]);
-    },
-  );
+    });
+  }
+
+  if (!lacks.hang) {
+    await withSink(
+      "a call that hangs is shown, ends at its limit, and can be stopped",
+      async (sink, it) => {
+        const { system, status, timers } = it;
+        await deliver(sink, [1]);
+        const end = await system.hang!();
+        try {
+          timers.isHurried = true;
+          const limited = assert.rejects(write(sink, [2]), StepUnavailableError);
+          assert.match((await until("a wait", () => status.wait)).reason, /^waiting for /);
+          await limited;
+          timers.isHurried = false;
+          const stop = new AbortController();
+          const stopped = assert.rejects(write(sink, [2], stop.signal));
+          systemTimers.after(50, () => stop.abort());
+          await stopped;
+        } finally {
+          await end();
+        }
+        await deliver(sink, [2, 3]);
+        await assertAtLeastOnce(system, [1, 2, 3]);
+      },
+    );
+  }
 }
 
-export async function testSource(name: string, open: Open<SourceSystem>, register: Register) {
+export async function testSource(
+  name: string,
+  open: Open<SourceSystem>,
+  register: Register,
+  lacks: Lacks = {},
+): Promise<void> {
   const part = partsOf(`source ${name}`, open, register);
   const withRuns = (
     what: string,
@@ -211,39 +223,41 @@ export async function testSource(name: string, open: Open<SourceSystem>, registe
     const run = start();
     await it.system.add([...range(1, 20), "bad", 22]);
     const expected = [...range(1, 20).map(payloadOf), "dead", payloadOf(22)];
-    const results = await read(run, it.system.noResume ? 21 : 22);
+    const results = await read(run, lacks.resume ? 21 : 22);
     // A client that is refused keeps its record.
-    assert.deepEqual(results, expected.filter((one) => one !== "dead" || !it.system.noResume));
+    assert.deepEqual(results, expected.filter((one) => one !== "dead" || !lacks.resume));
     await run.stop();
   });
 
-  await withRuns(
-    "a restart resumes behind any record, with its numbers",
-    async (start, { system }) => {
-      if (system.noResume) return;
-      await system.add(range(1, 5));
-      const first = start();
-      await read(first, 5);
-      await first.stop();
-      await system.add([6]);
-      const second = start(first.resumeAfter(1));
-      assert.deepEqual(await read(second, 4), range(3, 6).map(payloadOf));
-      const numbers = [...first.records.slice(0, 2), ...second.records].map((one) => one.sequence);
-      assert(numbers.every((number, i) => i === 0 || number > numbers[i - 1]!));
-    },
-  );
+  if (!lacks.resume) {
+    await withRuns(
+      "a restart resumes behind any record, with its numbers",
+      async (start, { system }) => {
+        await system.add(range(1, 5));
+        const first = start();
+        await read(first, 5);
+        await first.stop();
+        await system.add([6]);
+        const second = start(first.resumeAfter(1));
+        assert.deepEqual(await read(second, 4), range(3, 6).map(payloadOf));
+        const numbers = [...first.records.slice(0, 2), ...second.records].map((one) =>
+          one.sequence
+        );
+        assert(numbers.every((number, i) => i === 0 || number > numbers[i - 1]!));
+      },
+    );
+  }
 
   for (const kind of ["outage", "hang"] as const) {
+    if (lacks[kind]) continue;
     await withRuns(`${kind}: it says why it waits, stops, and skips nothing`, async (start, it) => {
       const { system, status, timers } = it;
-      const fault = system[kind];
-      if (typeof fault === "string") return;
       await system.add([1]);
       const first = start();
       await read(first, 1);
       await first.stop();
       await system.add([2]);
-      const end = await fault();
+      const end = await system[kind]!();
       try {
         timers.isHurried = true;
         const blocked = start(first.resumeAfter(0));

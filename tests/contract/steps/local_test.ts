@@ -7,6 +7,7 @@ import { STEPS } from "../../../lib/steps/mod.ts";
 import { until } from "../../support/until.ts";
 import {
   type Fault,
+  type Lacks,
   type Open,
   payloadOf,
   type SinkSystem,
@@ -15,7 +16,14 @@ import {
   testSource,
 } from "./contract.ts";
 
-const NO_CONNECTION = "has no connection";
+const NO_CONNECTION: Lacks = { hang: "it has no connection" };
+const PUSHED = "its clients keep what was not acknowledged";
+const LACKS: Record<string, Lacks> = {
+  "sink file": NO_CONNECTION,
+  "sink sqlite": NO_CONNECTION,
+  "source file": NO_CONNECTION,
+  "source http": { outage: PUSHED, hang: PUSHED, resume: PUSHED },
+};
 
 /** The file is replaced by a folder. */
 const displace = (path: string): Fault => async () => {
@@ -32,7 +40,7 @@ const SINKS: Record<string, Open<SinkSystem>> = {
   file(folder) {
     const path = `${folder}/out.jsonl`;
     const read = async () => (await Deno.readTextFile(path)).trimEnd().split("\n");
-    const faults = { outage: displace(path), hang: NO_CONNECTION };
+    const faults = { outage: displace(path) };
     return Promise.resolve({ options: path, read, badPayload: "two\nlines", ...faults });
   },
   sqlite(folder) {
@@ -51,7 +59,7 @@ const SINKS: Record<string, Open<SinkSystem>> = {
     };
     return Promise.resolve({
       ...{ options: { path, table: "t" }, read, badPayload: payloadOf(-1) },
-      ...{ outage, hang: NO_CONNECTION, close: () => Promise.resolve(database.close()) },
+      ...{ outage, close: () => Promise.resolve(database.close()) },
     });
   },
   http() {
@@ -90,7 +98,7 @@ const SOURCES: Record<string, Open<SourceSystem>> = {
       const lines = ids.map((id) => `${id === "bad" ? '{"id":"' : payloadOf(id)}\n`);
       return Deno.writeTextFile(path, lines.join(""), { append: true });
     };
-    return { options: { path, follow: true }, add, outage: displace(path), hang: NO_CONNECTION };
+    return { options: { path, follow: true }, add, outage: displace(path) };
   },
   http(_, context) {
     const { handlers } = context.http as TestRoutes;
@@ -102,8 +110,7 @@ const SOURCES: Record<string, Open<SourceSystem>> = {
         assert.equal(status, id === "bad" ? 400 : 200);
       }
     };
-    const reason = "its clients keep what was not acknowledged";
-    return Promise.resolve({ options: {}, add, noResume: reason, outage: reason, hang: reason });
+    return Promise.resolve({ options: {}, add });
   },
 };
 
@@ -120,5 +127,9 @@ Deno.test("the contract covers every source and sink", () => {
   assert.deepEqual([...local, ...WITH_SERVER, ...WITHOUT_SYSTEM].sort(), all.sort());
 });
 
-for (const [name, open] of Object.entries(SINKS)) await testSink(name, open, Deno.test);
-for (const [name, open] of Object.entries(SOURCES)) await testSource(name, open, Deno.test);
+for (const [name, open] of Object.entries(SINKS)) {
+  await testSink(name, open, Deno.test, LACKS[`sink ${name}`]);
+}
+for (const [name, open] of Object.entries(SOURCES)) {
+  await testSource(name, open, Deno.test, LACKS[`source ${name}`]);
+}
