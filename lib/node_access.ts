@@ -8,6 +8,7 @@ import type { Config } from "./config/mod.ts";
 import {
   type Certificates,
   HandshakeThrottle,
+  type NodeCredentials,
   openNodeCredentials,
   type Reloaded,
   type TlsServerOptions,
@@ -34,6 +35,7 @@ export type NodeAccess = {
   readonly sockets: Sockets;
   /** For connections to services. */
   readonly services: ServiceSecurity;
+  readonly certificateExpiries: NodeCredentials["expiries"];
   stop(): void;
 };
 
@@ -46,7 +48,7 @@ export function openNodeAccess(
   plane: () => ControlPlane | undefined,
   logger: Logger,
 ): NodeAccess {
-  const files = { tls, adminToken: security.adminTokenFile };
+  const files = { tls, adminToken: security.adminTokenFile, hasPeers: node.peers.length > 0 };
   const credentials = openNodeCredentials(files, { ...system, logger });
   const audit = openAuditLog(node.dataDir, logger);
   const authenticator = new Authenticator({
@@ -118,6 +120,7 @@ export function openNodeAccess(
       ? plainOrTls
       : secretSockets(plainOrTls, cluster.secret, systemTimers),
     services: serviceSecurity(credentials.tls.grpc),
+    certificateExpiries: credentials.expiries,
     stop() {
       credentials.stop();
       audit.close();

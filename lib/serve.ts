@@ -154,6 +154,7 @@ async function start(
   collectStartupGarbage();
   const access = openNodeAccess(config, () => components.node?.controlPlane, logger);
   components.access = access;
+  metrics.attach({ certificates: access.certificateExpiries });
   const posts = new PostRoutes();
   const warning = await startHttp(config, version, logger, components, metrics, stopping, posts);
   const backup = await findRestoredBackup(node.dataDir);

@@ -43,6 +43,15 @@ groups:
           description: >-
             Only {{ $value }} voters are healthy, including the leader. That is exactly a majority.
 
+      - alert: ConveyorCertificateExpires
+        expr: min by (instance) (conveyor_certificate_expiry_timestamp_seconds) - time() < 7 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: A certificate in the chain of {{ $labels.instance }} expires within a week, or has expired.
+          description: >-
+            `status` names it: the node's own certificate, an intermediate one or the CA. Renew it; the
+            node reloads the files within seconds.
+
       - alert: ConveyorLeaderChangesOften
         expr: max(increase(conveyor_raft_leader_changes_total[15m])) > 4
         labels: { severity: warning }

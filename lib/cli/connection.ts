@@ -1,5 +1,11 @@
-import { Buffer } from "node:buffer";
-import { createPrivateKey, X509Certificate } from "node:crypto";
+import type { Buffer } from "node:buffer";
+import { ConveyorError } from "../base/mod.ts";
+import {
+  formatCertificates,
+  type PemFile,
+  readCertificates,
+  readKeyPair,
+} from "../credentials/mod.ts";
 import { UsageError } from "./errors.ts";
 import { type FlagName, TLS_VARIABLES, TOKEN_VARIABLE } from "./flags.ts";
 
@@ -33,27 +39,28 @@ export function readConnection(
     if (path === undefined) return undefined;
     const content = readFile(path);
     if (content === undefined) throw new UsageError(`--${flag}: ${path} not found`);
-    return Buffer.from(content);
+    return { path: `--${flag} ${path}`, content };
   };
   const [ca, cert, key] = [pem("tls-ca"), pem("tls-cert"), pem("tls-key")];
   if ((cert === undefined) !== (key === undefined)) {
     throw new UsageError("--tls-cert and --tls-key: are only useful together");
   }
-  if (cert !== undefined && key !== undefined && !isKeyPair(cert, key)) {
-    throw new UsageError("--tls-cert and --tls-key: must be a certificate and its private key");
-  }
   const token = valueOf("token", TOKEN_VARIABLE)?.trim();
   if (token !== undefined && /[^!-~]/.test(token)) {
     throw new UsageError("--token: must be one word of printable ASCII characters");
   }
-  return { token, tls: ca === undefined && cert === undefined ? undefined : { ca, cert, key } };
+  return {
+    token,
+    tls: ca === undefined && cert === undefined ? undefined : parseFiles(ca, cert, key),
+  };
 }
 
-/** Otherwise the handshake fails with an error that names neither file. */
-function isKeyPair(cert: Buffer, key: Buffer): boolean {
+/** Otherwise the handshake fails with an error that names no file. */
+function parseFiles(ca?: PemFile, cert?: PemFile, key?: PemFile): ClientCertificates {
   try {
-    return new X509Certificate(cert).checkPrivateKey(createPrivateKey(key));
-  } catch {
-    return false;
+    const pair = cert && key && readKeyPair(cert, key);
+    return { ca: ca && formatCertificates(readCertificates(ca)), cert: pair?.cert, key: pair?.key };
+  } catch (error) {
+    throw error instanceof ConveyorError ? new UsageError(error.message) : error;
   }
 }

@@ -6,6 +6,8 @@ export type CertificateParts = {
   readonly signature: Buffer;
   /** Object ids of the extended key usages, in hexadecimal; undefined if it is valid for all. */
   readonly usages: readonly string[] | undefined;
+  /** False if it has a key usage without `keyCertSign`. */
+  readonly maySign: boolean;
 };
 
 type Element = { readonly tag: number; readonly bytes: Buffer; readonly content: Buffer };
@@ -13,6 +15,8 @@ type Element = { readonly tag: number; readonly bytes: Buffer; readonly content:
 const TAG = { bitString: 0x03, sequence: 0x30, version: 0xa0, extensions: 0xa3 } as const;
 const VERSION_3 = Buffer.from("a003020102", "hex");
 const EXTENDED_KEY_USAGE = Buffer.from("0603551d25", "hex");
+const KEY_USAGE = Buffer.from("0603551d0f", "hex");
+const KEY_CERT_SIGN = 0x04;
 
 /** Throws unless the certificate has version 3 and its unsigned bytes have their only valid form. */
 export function readParts(der: Buffer): CertificateParts {
@@ -24,23 +28,38 @@ export function readParts(der: Buffer): CertificateParts {
   if (!signed || !algorithm || !fields[2]?.bytes.equals(algorithm.bytes)) throw malformed();
   if (signature?.tag !== TAG.bitString || signature.content[0] !== 0) throw malformed();
   const [extensions] = childrenOf(fields.find(({ tag }) => tag === TAG.extensions));
-  const usage = childrenOf(extensions).map(childrenOf).find(([id]) =>
-    id?.bytes.equals(EXTENDED_KEY_USAGE)
-  );
+  const findExtension = (wanted: Buffer) =>
+    childrenOf(extensions).map(childrenOf).find(([id]) => id?.bytes.equals(wanted));
+  const usage = findExtension(EXTENDED_KEY_USAGE);
+  const [keyUsage] = childrenOf(findExtension(KEY_USAGE)?.at(-1));
   const [usages] = childrenOf(usage?.at(-1));
   return {
     signedBytes: signed.bytes,
     signature: signature.content.subarray(1),
     usages: usage && childrenOf(usages).map(({ content }) => content.toString("hex")),
+    maySign: keyUsage === undefined || ((keyUsage.content[1] ?? 0) & KEY_CERT_SIGN) !== 0,
   };
 }
 
 /** Compares the encoded names, of certificates of any version. */
 export function namesIssuer(certificate: Buffer, issuer: Buffer): boolean {
-  const fieldsOf = (der: Buffer) =>
-    childrenOf(childrenOf(readElements(der)[0])[0]).filter(({ tag }) => tag !== TAG.version);
-  const [issuerName, subjectName] = [fieldsOf(certificate)[2], fieldsOf(issuer)[4]];
-  return subjectName !== undefined && issuerName?.bytes.equals(subjectName.bytes) === true;
+  return fieldsOf(certificate)[2]?.bytes.equals(subjectOf(issuer)) === true;
+}
+
+export function subjectOf(certificate: Buffer): Buffer {
+  return fieldsOf(certificate)[4]?.bytes ?? Buffer.alloc(0);
+}
+
+/** Throws if there is none. */
+export function firstElementOf(der: Buffer): Buffer {
+  const [first] = readElements(der);
+  if (first === undefined) throw malformed();
+  return first.bytes;
+}
+
+function fieldsOf(certificate: Buffer): Element[] {
+  const [signed] = childrenOf(readElements(certificate)[0]);
+  return childrenOf(signed).filter(({ tag }) => tag !== TAG.version);
 }
 
 function childrenOf(element: Element | undefined): Element[] {

@@ -10,6 +10,7 @@
 export { type CertificateFiles, type Certificates, openCertificates } from "./certificates.ts";
 export { HandshakeThrottle } from "./handshake_throttle.ts";
 export { type NodeCredentials, openNodeCredentials } from "./node_credentials.ts";
+export { formatCertificates, type PemFile, readCertificates, readKeyPair } from "./pem.ts";
 export type { Reloaded, ReloadOptions } from "./reloaded.ts";
 export {
   acceptTls,

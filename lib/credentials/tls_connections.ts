@@ -5,9 +5,13 @@ import { TLS_LIMITS } from "../base/mod.ts";
 import type { Certificates } from "./certificates.ts";
 import { type HandshakeOptions, PendingHandshake } from "./pending_handshake.ts";
 import type { Reloaded } from "./reloaded.ts";
-import { findChainError, findFormatError, serverCheck } from "./verify_chain.ts";
+import { VerifiedClients } from "./verified_clients.ts";
+import { findChainError, findOverlookedError, serverCheck } from "./verify_chain.ts";
 
 const MIN_VERSION = "TLSv1.2";
+
+/** One for all ports, like the key of Deno's session tickets. */
+const verifiedClients = new VerifiedClients();
 
 export type TlsServerOptions = HandshakeOptions & {
   readonly certificates: Reloaded<Certificates>;
@@ -44,13 +48,38 @@ export function superviseTls(server: Server, options: TlsServerOptions): void {
   limitHandshakes(server, options);
 }
 
+/**
+ * Deno 2.8.3 appends all of `ca` to the chain that a server sends, and clients refuse a large one. For each
+ * connection it copies the context and converts `ca` to a string twice: first for that chain, then to
+ * verify the client.
+ */
+function sendOwnChainOnly(
+  server: Server,
+  { ca, issuers }: Certificates,
+  startTls: () => void,
+): void {
+  if (ca === undefined) return startTls();
+  const { context } = Reflect.get(server, "_sharedCreds");
+  let count = 0;
+  context.ca = { toString: () => `${count++ === 0 ? issuers : ca}` };
+  try {
+    startTls();
+  } finally {
+    // `getPeerCertificate(true)` would parse all of it for every client.
+    context.ca = undefined;
+  }
+}
+
 function limitHandshakes(server: Server, options: TlsServerOptions): void {
   const pending = new Map<Socket, PendingHandshake>();
   // The listeners so far start TLS.
   const listeners = server.listeners("connection");
   server.removeAllListeners("connection");
   server.on("connection", (socket: Socket) => {
-    const startTls = () => listeners.forEach((listener) => listener.call(server, socket));
+    const startTls = () =>
+      sendOwnChainOnly(server, options.certificates.current, () => {
+        for (const listener of listeners) listener.call(server, socket);
+      });
     pending.set(socket, new PendingHandshake(socket, startTls, options));
     socket.once("close", () => pending.delete(socket));
     // Clients finish their handshake quickly, so the oldest one is the least likely to be a client.
@@ -79,14 +108,18 @@ function limitHandshakes(server: Server, options: TlsServerOptions): void {
 
 /** Corrects `authorized`; `verify_chain.ts` has the reasons. */
 function verifyClient(socket: TLSSocket, { certificates }: TlsServerOptions): Error | undefined {
-  const { ca } = certificates.current;
+  const { ca, authorities } = certificates.current;
   const wasAuthorized = socket.authorized;
   socket.authorized = false;
   if (ca === undefined) return undefined;
   if (!wasAuthorized) return new Error("the client has no certificate of the CA");
-  const error = socket.isSessionReused()
-    ? findChainError(socket.getPeerCertificate(true), ca, "client")
-    : findFormatError(socket.getPeerCertificate());
+  const chain = socket.getPeerCertificate(true);
+  if (chain?.raw === undefined) return new Error("invalid client certificate: it is malformed");
+  const isResumed = socket.isSessionReused();
+  const error = isResumed
+    ? findChainError(chain, verifiedClients.authoritiesOf(chain.raw, authorities), "client")
+    : findOverlookedError(chain, authorities);
+  if (!isResumed && error === undefined) verifiedClients.add(chain.raw, authorities);
   socket.authorized = error === undefined;
   return error;
 }

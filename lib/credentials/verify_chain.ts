@@ -4,6 +4,7 @@
  * - A server resumes every session of the process, also of clients that it did not authorize.
  * - A server takes a CA certificate of version 1 as that of a client, without proof of its key.
  * - A client with a `ca` checks only the name of the issuer if a certificate has version 1 or is malformed.
+ * - Both sides accept a root that has expired, and a CA without the key usage `keyCertSign`.
  */
 import "./patch_peer_certificate.ts";
 import { Buffer } from "node:buffer";
@@ -23,6 +24,9 @@ const USAGES = { server: "2b06010505070301", client: "2b06010505070302" } as con
 const HASH_BITS = [256, 384, 512];
 const PEM = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
+/** A CA has signed the certificate, but may not. */
+class IssuerError extends Error {}
+
 /** The option `checkServerIdentity` of every TLS client that has a `ca`. */
 export function serverCheck(
   ca: Buffer | string,
@@ -33,18 +37,50 @@ export function serverCheck(
 /** Undefined if an authority in `ca` has signed the certificate. */
 export function findChainError(
   chain: PeerChain,
-  ca: Buffer | string,
+  ca: Buffer | string | readonly X509Certificate[],
   side: keyof typeof USAGES,
 ): Error | undefined {
   return findError(side, () => {
-    const authorities = (`${ca}`.match(PEM) ?? []).map((pem) => new X509Certificate(pem));
+    const authorities = Array.isArray(ca)
+      ? ca
+      : (`${ca}`.match(PEM) ?? []).map((pem) => new X509Certificate(pem));
     verifyChain(listCertificates(chain), authorities, side);
   });
 }
 
-/** For a client that Deno has authorized in a full handshake. */
-export function findFormatError({ raw }: PeerChain): Error | undefined {
-  return findError("client", () => readParts(Buffer.from(raw)));
+/**
+ * For a client that Deno has authorized in a full handshake. Deno knows more algorithms and longer
+ * chains, so a chain that cannot be followed here is no error.
+ */
+export function findOverlookedError(
+  chain: PeerChain,
+  authorities: readonly X509Certificate[],
+): Error | undefined {
+  const error = findChainError(chain, authorities, "client");
+  if (error === undefined || error.cause instanceof IssuerError) return error;
+  return findError("client", () => readParts(Buffer.from(chain.raw)));
+}
+
+/** Why others with the same CA would refuse the node's own certificates; undefined if they would not. */
+export function findOwnChainProblem(
+  own: readonly [X509Certificate, ...X509Certificate[]],
+  authorities: readonly X509Certificate[],
+): string | undefined {
+  try {
+    verifySignatures(own, authorities);
+    return undefined;
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
+/** Throws unless the certificate has version 3. */
+export function hasUsage({ raw }: X509Certificate, side: keyof typeof USAGES): boolean {
+  return readParts(raw).usages?.includes(USAGES[side]) !== false;
+}
+
+export function nameOf({ subject }: X509Certificate): string {
+  return JSON.stringify((subject ?? "").replaceAll("\n", ", "));
 }
 
 function findError(side: keyof typeof USAGES, check: () => void): Error | undefined {
@@ -52,7 +88,7 @@ function findError(side: keyof typeof USAGES, check: () => void): Error | undefi
     check();
     return undefined;
   } catch (error) {
-    return new Error(`invalid ${side} certificate: ${(error as Error).message}`);
+    return new Error(`invalid ${side} certificate: ${(error as Error).message}`, { cause: error });
   }
 }
 
@@ -62,22 +98,41 @@ function verifyChain(
   side: keyof typeof USAGES,
 ): void {
   if (leaf === undefined) throw new Error("it is missing");
-  if (readParts(leaf.raw).usages?.includes(USAGES[side]) === false) {
-    throw new Error(`it is not for a ${side}`);
+  if (!hasUsage(leaf, side)) {
+    throw new Error(`it is not for a ${side}: its extended key usage lacks ${side}Auth`);
   }
   if (!isCurrent(leaf)) throw new Error(`it is valid from ${leaf.validFrom} to ${leaf.validTo}`);
+  verifySignatures([leaf, ...intermediates], authorities);
+}
+
+function verifySignatures(
+  [leaf, ...intermediates]: readonly [X509Certificate, ...X509Certificate[]],
+  authorities: readonly X509Certificate[],
+): void {
   if (authorities.some(({ raw }) => raw.equals(leaf.raw))) return;
   // From the top, so that no key is used before it is trusted: parsing a hostile one can take minutes.
   const trusted = new Set(authorities);
+  let refusal: IssuerError | undefined;
   for (const issuer of trusted) {
-    if (hasSigned(issuer, leaf)) return;
-    for (const next of intermediates) {
-      if (!trusted.has(next) && hasSigned(issuer, next) && next.ca && isCurrent(next)) {
-        trusted.add(next);
-      }
-    }
+    const signed = [leaf, ...intermediates].filter((next) =>
+      (next === leaf || !trusted.has(next)) && hasSigned(issuer, next)
+    );
+    const problem = signed.length === 0 ? undefined : findIssuerProblem(issuer);
+    if (problem !== undefined) refusal = new IssuerError(`its CA ${nameOf(issuer)} ${problem}`);
+    else if (signed.includes(leaf)) return;
+    else for (const next of signed) if (next.ca && isCurrent(next)) trusted.add(next);
   }
-  throw new Error("the CA has not signed it");
+  throw refusal ?? new Error("the CA has not signed it");
+}
+
+function findIssuerProblem(issuer: X509Certificate): string | undefined {
+  if (!isCurrent(issuer)) return `is valid from ${issuer.validFrom} to ${issuer.validTo}`;
+  try {
+    return readParts(issuer.raw).maySign ? undefined : "lacks the key usage keyCertSign";
+  } catch {
+    // A root can have version 1, which has no key usage.
+    return undefined;
+  }
 }
 
 function listCertificates(chain: PeerChain): X509Certificate[] {
@@ -100,7 +155,7 @@ function isCurrent({ validFrom, validTo }: X509Certificate): boolean {
   return Date.parse(validFrom) <= now && now <= Date.parse(validTo);
 }
 
-function hasSigned(issuer: X509Certificate, certificate: X509Certificate): boolean {
+export function hasSigned(issuer: X509Certificate, certificate: X509Certificate): boolean {
   try {
     if (!namesIssuer(certificate.raw, issuer.raw)) return false;
     const { publicKey: key } = issuer;

@@ -1,6 +1,7 @@
 import { Histogram, Registry } from "prom-client";
 import type { Clock, Timers } from "../base/mod.ts";
 import type { NodeStats } from "../node/mod.ts";
+import { addCertificateMetrics, type CertificateExpiries } from "./certificate_metrics.ts";
 import { GrpcMetrics, type GrpcServerCounts } from "./grpc_metrics.ts";
 import { MetricFamilies } from "./metric_families.ts";
 import { PeerMetrics } from "./peer_metrics.ts";
@@ -18,6 +19,7 @@ export type MetricsOptions = {
 /** Sources are attached while the node starts. */
 type Sources = {
   node?: { stats(): NodeStats };
+  certificates?: CertificateExpiries;
   records?: RecordSource;
   grpc?: { readonly counts: GrpcServerCounts };
 };
@@ -51,6 +53,7 @@ export class Metrics {
     addRecordMetrics(families, () => this.#sources.records, clock);
     this.grpc = new GrpcMetrics(families, () => this.#sources.grpc?.counts);
     this.peers = new PeerMetrics(families);
+    addCertificateMetrics(families, () => this.#sources.certificates?.() ?? []);
     addProcessMetrics(families, build, clock);
     this.#lag = new EventLoopLag(families, clock, timers);
   }

@@ -25,6 +25,12 @@ export const TLS_LIMITS = {
   expiryWarningMs: 7 * 24 * 3_600_000,
   /** Certificates of the other side that are used to verify it. */
   chainCertificates: 6,
+  /** Client certificates that can resume a session; above it the least recently used one cannot. */
+  verifiedClients: 100_000,
+  /** The subjects of all certificates in a CA file, which are part of one handshake message. */
+  authorityNamesBytes: 30 * KIB,
+  /** Smallest RSA key that TLS can sign with. */
+  rsaKeyMinBits: 2_048,
   /** Size of one file. */
   fileBytes: 1_048_576,
 } as const;

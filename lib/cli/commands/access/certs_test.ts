@@ -69,6 +69,6 @@ Deno.test("a key that belongs to another certificate is an error of the command 
     const { code, err } = await run(args, { readFile });
     assert.deepEqual([code, err], [
       2,
-      "--tls-cert and --tls-key: must be a certificate and its private key\n",
+      `--tls-key ${dir}/node-1.key: does not belong to the certificate in --tls-cert ${dir}/admin.crt\n`,
     ]);
   }));

@@ -1,5 +1,12 @@
 import { ConveyorError, nodeId } from "../../../base/mod.ts";
-import { type ConfigError, formatConfigErrors, resolveConfig } from "../../../config/mod.ts";
+import {
+  type Config,
+  type ConfigError,
+  formatConfigErrors,
+  resolveConfig,
+} from "../../../config/mod.ts";
+import { openNodeCredentials } from "../../../credentials/mod.ts";
+import { silentLogger } from "../../../telemetry/mod.ts";
 import { checkDataDir, type Diagnosis, type Findings } from "../../../doctor/mod.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";
@@ -7,16 +14,20 @@ import type { Io } from "../../io.ts";
 import { printResult } from "../../output.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
-  const { errors, dataDir, id } = readConfiguration(invocation, io);
+  const { errors, warnings = [], dataDir, id } = readConfiguration(invocation, io);
   const diagnosis = dataDir === undefined
     ? undefined
     : await diagnose(dataDir, invocation.scratch, id);
   const problems = errors.map(({ message, ...error }) => ({ ...error, problem: message }));
   const data = {
-    configuration: { sound: errors.length === 0, problems },
+    configuration: {
+      sound: errors.length === 0,
+      problems,
+      ...(warnings.length > 0 && { warnings }),
+    },
     data_dir: diagnosis === undefined ? null : { path: dataDir, ...diagnosis },
   };
-  printResult(io, invocation, data, () => formatReport(errors, dataDir, diagnosis));
+  printResult(io, invocation, data, () => formatReport(errors, warnings, dataDir, diagnosis));
   const isHealthy = errors.length === 0 && diagnosis?.kind !== "damaged" &&
     !(diagnosis?.kind === "sound" && diagnosis.findings.records.damaged > 0);
   return isHealthy ? EXIT.ok : EXIT.failure;
@@ -24,6 +35,7 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
 
 type Configuration = {
   readonly errors: readonly ConfigError[];
+  readonly warnings?: readonly string[];
   /** Undefined if the configuration is invalid and there is no --data-dir. */
   readonly dataDir: string | undefined;
   readonly id: number | undefined;
@@ -38,14 +50,42 @@ function readConfiguration({ config, dataDir }: Invocation, io: Io): Configurati
   const resolution = resolve(args, io);
   if (resolution.kind === "run") {
     const { node } = resolution.config;
-    return { errors: [], dataDir: node.dataDir, id: node.id };
+    return { ...checkCredentials(resolution.config, io), dataDir: node.dataDir, id: node.id };
   }
   const errors = resolution.errors.filter((error) => !isMissingId(error));
   if (errors.length === resolution.errors.length) return { errors, dataDir, id: undefined };
   const withAnyId = resolve([...args, "--node-id", "1"], io);
   return withAnyId.kind === "run"
-    ? { errors: [], dataDir: withAnyId.config.node.dataDir, id: undefined }
+    ? {
+      ...checkCredentials(withAnyId.config, io),
+      dataDir: withAnyId.config.node.dataDir,
+      id: undefined,
+    }
     : { errors, dataDir, id: undefined };
+}
+
+/** Opens the certificates and the admin token like a node. */
+function checkCredentials(
+  { node, tls, security }: Config,
+  { clock, timers }: Io,
+): Pick<Configuration, "errors" | "warnings"> {
+  const files = { tls, adminToken: security.adminTokenFile, hasPeers: node.peers.length > 0 };
+  try {
+    const credentials = openNodeCredentials(files, { clock, timers, logger: silentLogger() });
+    credentials.stop();
+    // A node that stays alone can work in spite of them.
+    const problems = files.hasPeers ? credentials.problems() : [];
+    return {
+      errors: problems.map((message) => ({ path: "tls", message })),
+      warnings: credentials.warnings().filter((warning) => !problems.includes(warning)),
+    };
+  } catch (error) {
+    if (!(error instanceof ConveyorError)) throw error;
+    const isToken = error.message.startsWith(`${files.adminToken}: `);
+    return {
+      errors: [{ path: isToken ? "security.admin_token_file" : "tls", message: error.message }],
+    };
+  }
 }
 
 function isMissingId({ path, value }: ConfigError): boolean {
@@ -73,10 +113,16 @@ async function diagnose(
 
 function formatReport(
   errors: readonly ConfigError[],
+  warnings: readonly string[],
   path: string | undefined,
   diagnosis: Diagnosis | undefined,
 ): string {
-  const configuration = errors.length === 0 ? "configuration: ok" : formatConfigErrors(errors);
+  const count = warnings.length === 1 ? "1 warning" : `${warnings.length} warnings`;
+  const verdict = `configuration: ${warnings.length === 0 ? "ok" : count}`;
+  const configuration = [
+    errors.length === 0 ? verdict : formatConfigErrors(errors),
+    ...warnings.map((warning) => `  warning: ${warning}`),
+  ].join("\n");
   if (diagnosis === undefined) return configuration;
   return `${configuration}\ndata directory ${path}: ${formatDiagnosis(diagnosis)}`;
 }
