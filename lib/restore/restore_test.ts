@@ -68,6 +68,20 @@ Deno.test("only an empty directory can be restored into, and a failure leaves it
     assert.deepEqual(namesIn(join(dir, "new")), []);
   }));
 
+Deno.test("lost+found is ignored and kept", () =>
+  withDir(async (dir) => {
+    const [file, target] = [join(dir, "x.backup"), join(dir, "volume")];
+    await saveBackup(file);
+    await Deno.mkdir(join(target, "lost+found"), { recursive: true });
+    await Deno.mkdir(join(dir, "empty"));
+    await assert.rejects(restoreDataDir(join(dir, "empty"), target, "1.2.3", CLOCK), {
+      code: "data_loss",
+    });
+    assert.deepEqual(namesIn(target), ["lost+found"]);
+    await restoreBackup(file, target);
+    assert.deepEqual(namesIn(target).toSorted(), ["lost+found", "restore.backup"]);
+  }));
+
 Deno.test("no node starts on a directory whose restore was interrupted", () =>
   withDir(async (dir) => {
     await Deno.writeTextFile(join(dir, "restore.backup.part"), "");

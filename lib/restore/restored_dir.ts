@@ -42,7 +42,7 @@ export async function createRestoredDir(
   prepare: () => Promise<PreparedBackup>,
 ): Promise<BackupInfo> {
   await Deno.mkdir(target, { recursive: true, mode: 0o700 });
-  if (!await isEmpty(target)) {
+  if ((await listEntries(target)).length > 0) {
     const message = `${target} is not empty; restore into a new directory`;
     throw new ConveyorError("failed_precondition", message);
   }
@@ -53,16 +53,17 @@ export async function createRestoredDir(
     await saveFile(path, chunks);
     return info;
   } catch (error) {
-    for await (const { name } of Deno.readDir(target)) {
+    for (const name of await listEntries(target)) {
       await Deno.remove(join(target, name), { recursive: true });
     }
     throw error;
   }
 }
 
-async function isEmpty(dir: string): Promise<boolean> {
-  for await (const _ of Deno.readDir(dir)) return false;
-  return true;
+/** Without `lost+found`, which belongs to the file system if `dir` is the root of a volume. */
+async function listEntries(dir: string): Promise<string[]> {
+  const names = await Array.fromAsync(Deno.readDir(dir), ({ name }) => name);
+  return names.filter((name) => name !== "lost+found");
 }
 
 /**
@@ -72,7 +73,7 @@ async function isEmpty(dir: string): Promise<boolean> {
 export async function findRestoredBackup(dir: string): Promise<ClusterBackup | undefined> {
   const path = join(dir, RESTORED_BACKUP);
   if (await exists(path + PARTIAL_SUFFIX)) {
-    throw new FatalError(`${dir} was not restored completely: delete it and run restore again`);
+    throw new FatalError(`${dir} was not restored completely: empty it and run restore again`);
   }
   if (!await exists(path)) return undefined;
   return {
