@@ -8,7 +8,7 @@ import {
 import type { MethodDefinition } from "@grpc/proto-loader";
 import { CLI_LIMITS } from "../base/mod.ts";
 import type { Address } from "../config/mod.ts";
-import { connectionFailure, PLAIN, tlsChannel } from "../credentials/channel.ts";
+import { connectionFailure, PLAIN, proxyOptions, tlsChannel } from "../credentials/channel.ts";
 import type { Connection } from "./connection.ts";
 import { CommandError } from "./errors.ts";
 import { TOKEN_VARIABLE } from "./flags.ts";
@@ -121,6 +121,7 @@ export class ClusterClient {
   #describe(details: string): string {
     const reason = connectionFailure(details);
     if (reason === undefined) return details;
+    if (reason.startsWith("the proxy ")) return reason;
     const { tls } = this.connection;
     if (tls === undefined) {
       // The server has accepted the connection, but does not speak HTTP/2 without TLS.
@@ -142,11 +143,12 @@ export class ClusterClient {
     return metadata;
   }
 
-  async #connect({ host, hostPort }: Address): Promise<Client> {
+  async #connect({ host, port, hostPort }: Address): Promise<Client> {
     const { tls } = this.connection;
     const { credentials, options } = tls === undefined ? PLAIN : tlsChannel(host, tls);
     const client = new Client(hostPort, credentials, {
       ...options,
+      ...proxyOptions(host, port),
       "grpc.use_local_subchannel_pool": 1,
       "grpc.max_receive_message_length": -1,
       "grpc.enable_retries": 0,

@@ -175,7 +175,7 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
   expires: {
     name: "expires",
     value: "TIME",
-    help: "Lifetime, such as 12h or 30d (default: forever)",
+    help: "Lifetime, such as 30s, 12h or 30d (default: forever)",
   },
   certificate: {
     name: "certificate",

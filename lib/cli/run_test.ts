@@ -156,7 +156,7 @@ Deno.test("flags that only one command has are validated", async () => {
       ["token create ci --role boss", `--role: ${roles}, got "boss"`],
       [
         "token create ci --role viewer --expires soon",
-        '--expires: must be a time such as 90m, 12h or 30d, got "soon"',
+        '--expires: must be a time such as 30s, 90m, 12h or 30d, got "soon"',
       ],
       ["token revoke", "NAME: is missing"],
       ["status --tls-cert a.crt", "--tls-cert: a.crt not found"],

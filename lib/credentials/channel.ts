@@ -4,10 +4,12 @@
  */
 import { Buffer } from "node:buffer";
 import { isIP } from "node:net";
+import { env } from "node:process";
 import { type PeerCertificate, rootCertificates } from "node:tls";
 import { type ChannelCredentials, type ChannelOptions, credentials } from "@grpc/grpc-js";
 import type { Endpoint } from "../base/mod.ts";
 import type { Certificates } from "./certificates.ts";
+import { bypassesProxy, describeProxyFailure } from "./proxy.ts";
 import type { Reloaded } from "./reloaded.ts";
 import { serverCheck } from "./verify_chain.ts";
 
@@ -63,10 +65,14 @@ export function serviceSecurity(certificates: Reloaded<Certificates> | undefined
   };
 }
 
+export function proxyOptions(host: string, port: number): ChannelOptions {
+  return bypassesProxy(host, port, env) ? { "grpc.enable_http_proxy": 0 } : {};
+}
+
 /** The reason in grpc-js's description of a failed connection, such as `connect ECONNREFUSED …`. */
 export function connectionFailure(details: string): string | undefined {
   const [, reason] =
     /Last error: (?:\w*Error(?: \[\w+\])?: )?(.*?)\.? Resolution note/.exec(details) ??
       [];
-  return reason;
+  return reason === "undefined" ? describeProxyFailure(env) : reason;
 }

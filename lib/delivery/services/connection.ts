@@ -8,7 +8,7 @@ import {
 } from "@grpc/grpc-js";
 import type { DeliveryLimits, Endpoint } from "../../base/mod.ts";
 import { systemClock } from "../../base/system.ts";
-import { type ServiceSecurity, serviceSecurity } from "../../credentials/channel.ts";
+import { proxyOptions, type ServiceSecurity, serviceSecurity } from "../../credentials/channel.ts";
 import { ServiceCallError } from "./service_call_error.ts";
 
 /** Carries unary calls to one service. */
@@ -81,6 +81,7 @@ function createClient(
   const { credentials, options } = security(endpoint);
   return new Client(addressOf(endpoint), credentials, {
     ...options,
+    ...proxyOptions(endpoint.host, endpoint.port),
     "grpc.max_receive_message_length": limits.responseBytes,
     "grpc.max_send_message_length": -1,
     "grpc-node.flow_control_window": limits.responseWindowBytes,

@@ -8,7 +8,7 @@ import { formatEnum, formatTime, toPlainData } from "../../format.ts";
 import type { Io } from "../../io.ts";
 import { formatTable, printResult } from "../../output.ts";
 
-const UNIT_SECONDS: Readonly<Record<string, number>> = { m: 60, h: 3_600, d: 86_400 };
+const UNIT_SECONDS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3_600, d: 86_400 };
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
   const [action, name] = invocation.args;
@@ -86,9 +86,9 @@ function parseRole(value: string | undefined): Role {
 /** `30d` as a Duration; null without a value. */
 function parseExpiry(value: string | undefined): { readonly seconds: number } | null {
   if (value === undefined) return null;
-  const [, count, unit = ""] = /^(\d{1,9})([mhd])$/.exec(value) ?? [];
+  const [, count, unit = ""] = /^(\d{1,9})([smhd])$/.exec(value) ?? [];
   if (count !== undefined) return { seconds: Number(count) * (UNIT_SECONDS[unit] ?? 0) };
   throw new UsageError(
-    `--expires: must be a time such as 90m, 12h or 30d, got ${JSON.stringify(value)}`,
+    `--expires: must be a time such as 30s, 90m, 12h or 30d, got ${JSON.stringify(value)}`,
   );
 }
