@@ -33,18 +33,30 @@ export class PageFiles {
 
   /** Undefined if the page has no such path. */
   find(path: string): PageFile | undefined {
-    const name = PAGE_PATH.test(path) ? DOCUMENT : path.slice(1);
-    if (!Object.hasOwn(CONTENT_TYPES, name)) return undefined;
-    return this.#read(name as FileName);
+    if (PAGE_PATH.test(path)) return this.#readDocument(path.split("/").length - 2);
+    const name = path.slice(1);
+    return Object.hasOwn(CONTENT_TYPES, name) ? this.#read(name as FileName) : undefined;
+  }
+
+  /** Its links are relative, so that the page also works below a path of a reverse proxy. */
+  #readDocument(depth: number): PageFile {
+    const document = this.#read(DOCUMENT);
+    if (depth === 0) return document;
+    const html = new TextDecoder().decode(document.bytes);
+    return toFile(
+      DOCUMENT,
+      new TextEncoder().encode(html.replaceAll('="./', `="${"../".repeat(depth)}`)),
+    );
   }
 
   #read(name: FileName): PageFile {
-    const known = this.#files.get(name);
-    if (known !== undefined) return known;
-    const bytes = readFileSync(`${FOLDER}/${name}`);
-    const hash = createHash("sha256").update(bytes).digest("base64url").slice(0, 16);
-    const file = { type: CONTENT_TYPES[name], bytes, gzip: gzipSync(bytes), etag: `"${hash}"` };
+    const file = this.#files.get(name) ?? toFile(name, readFileSync(`${FOLDER}/${name}`));
     this.#files.set(name, file);
     return file;
   }
+}
+
+function toFile(name: FileName, bytes: Uint8Array): PageFile {
+  const hash = createHash("sha256").update(bytes).digest("base64url").slice(0, 16);
+  return { type: CONTENT_TYPES[name], bytes, gzip: gzipSync(bytes), etag: `"${hash}"` };
 }

@@ -6,9 +6,13 @@ Deno.test("every address of the page has its document, and nothing else is found
   const files = new PageFiles();
   const document = files.find("/");
   assert.match(document?.type ?? "", /^text\/html/);
-  for (const path of ["/pipelines", "/pipelines/orders", "/dead-letters", "/apply"]) {
+  for (const path of ["/pipelines", "/dead-letters", "/apply"]) {
     assert.equal(files.find(path), document, path);
   }
+  assert.match(
+    new TextDecoder().decode(files.find("/pipelines/orders")?.bytes),
+    /src="\.\.\/app\.js"/,
+  );
   for (const path of ["/api/pipelines", "/metrics", "/pipelinesx", "/../mod.ts", "/constructor"]) {
     assert.equal(files.find(path), undefined, path);
   }

@@ -16,7 +16,7 @@ import { PipelinePage } from "./pages/pipeline/page.tsx";
 import { PipelinesPage } from "./pages/pipelines/page.tsx";
 import { ServicesPage } from "./pages/services/page.tsx";
 import { SignInPage } from "./pages/sign_in.tsx";
-import { path } from "./state/address.ts";
+import { addressOf, path } from "./state/address.ts";
 import { isSignedOut, session } from "./state/session.ts";
 
 type View = {
@@ -66,10 +66,10 @@ function Frame(): JSX.Element {
     <>
       <a class="skip btn" href="#main">Skip to content</a>
       <header class="top">
-        <a class="brand" href="/">Conveyor</a>
+        <a class="brand" href={addressOf([])}>Conveyor</a>
         <nav aria-label="Main">
           {Object.entries(VIEWS).map(([id, { title }]) => (
-            <a key={id} href={`/${id}`} aria-current={id === name ? "page" : undefined}>
+            <a key={id} href={addressOf([id])} aria-current={id === name ? "page" : undefined}>
               {title}
               {id === "dead-letters" && <DeadLetterCount />}
             </a>
@@ -125,7 +125,7 @@ function ClusterBadge(): JSX.Element {
     <span role="status" class="push">
       {interruption.value?.type === "lost"
         ? <Badge state="held">Reconnecting</Badge>
-        : data !== undefined && <Badge {...clusterState(data)} href="/cluster" />}
+        : data !== undefined && <Badge {...clusterState(data)} href={addressOf(["cluster"])} />}
     </span>
   );
 }
@@ -143,7 +143,7 @@ function NotFound(): JSX.Element {
     <>
       <h1>There is no such page</h1>
       <p>
-        <a href="/pipelines">Pipelines</a>
+        <a href={addressOf(["pipelines"])}>Pipelines</a>
       </p>
     </>
   );

@@ -1,5 +1,6 @@
 import type { ApiError, Input, Output, RouteName } from "../../../http/api/contract.ts";
 import { toRequest } from "../../../http/api/request.ts";
+import { ROOT } from "../state/address.ts";
 import { isSignedOut } from "../state/session.ts";
 import { RequestError } from "./errors.ts";
 
@@ -18,7 +19,7 @@ export async function send<Name extends RouteName>(
   signal?: AbortSignal,
 ): Promise<Response> {
   const { method, url, body } = toRequest(route, input);
-  const response = await fetch(url, {
+  const response = await fetch(ROOT + url.slice(1), {
     method,
     ...(signal !== undefined && { signal }),
     ...(body !== undefined && { body, headers: { "content-type": "application/json" } }),

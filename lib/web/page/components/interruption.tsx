@@ -7,6 +7,7 @@ import { now } from "../state/clock.ts";
 import { hasDrafts } from "../state/drafts.ts";
 import { findResponding, type NodePage, pagesOfOtherNodes } from "../state/other_node.ts";
 import { Notice } from "./basics.tsx";
+import { ROOT } from "../state/address.ts";
 
 /** A node that restarts is often back sooner. */
 const LOST_AFTER_MS = 4_000;
@@ -28,7 +29,10 @@ export function InterruptionNotice(): JSX.Element | null {
 function LostNode(): JSX.Element | null {
   const { data: cluster } = useLive("GET /api/cluster", {});
   const [pages] = useState(() => {
-    return cluster === undefined ? [] : pagesOfOtherNodes(cluster, new URL(location.href));
+    // Below a path of a proxy, the page stays at its address.
+    return cluster === undefined || ROOT !== "/"
+      ? []
+      : pagesOfOtherNodes(cluster, new URL(location.href));
   });
   const next = useResponding(pages);
   // It would be lost with the page.

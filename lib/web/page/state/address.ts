@@ -1,10 +1,15 @@
 /** What the page shows is in its address: the path names the object, the query what is selected. */
 import { computed, signal } from "@preact/signals";
 
+/** `/`, or the path below which a reverse proxy serves the page and its script. */
+export const ROOT = new URL(".", import.meta.url).pathname;
+
 const url = signal(new URL(location.href));
 
 /** Parts of the path, decoded. */
-export const path = computed(() => url.value.pathname.split("/").filter(Boolean).map(decode));
+export const path = computed(() =>
+  url.value.pathname.slice(ROOT.length).split("/").filter(Boolean).map(decode)
+);
 
 export const query = computed(() => url.value.searchParams);
 
@@ -23,7 +28,7 @@ export function addressOf(
 ): string {
   const set = Object.entries(parameters).filter(([, value]) => value !== undefined && value !== "");
   const search = new URLSearchParams(set as [string, string][]).toString();
-  return `/${parts.map(encodeURIComponent).join("/")}${search && `?${search}`}`;
+  return `${ROOT}${parts.map(encodeURIComponent).join("/")}${search && `?${search}`}`;
 }
 
 export function go(address: string, { replace = false } = {}): void {

@@ -1,7 +1,7 @@
 /** Keys of the page. Those without a modifier can be switched off. */
 import { signal } from "@preact/signals";
 import { question } from "./actions.ts";
-import { go, path, query, setQuery } from "./address.ts";
+import { addressOf, go, path, query, setQuery } from "./address.ts";
 
 const STORED_AS = "single-keys";
 
@@ -15,11 +15,11 @@ export function setSingleKeys(isOn: boolean): void {
 }
 
 const PAGES: Readonly<Record<string, string>> = {
-  p: "/pipelines",
-  d: "/dead-letters",
-  s: "/services",
-  c: "/cluster",
-  a: "/apply",
+  p: "pipelines",
+  d: "dead-letters",
+  s: "services",
+  c: "cluster",
+  a: "apply",
 };
 
 /** Parameters that open a part of a page. */
@@ -37,7 +37,7 @@ addEventListener("keydown", (event) => {
   const isSecond = hasPressedG;
   hasPressedG = key === "g";
   const page = isSecond ? PAGES[key] : undefined;
-  if (page !== undefined) go(page);
+  if (page !== undefined) go(addressOf([page]));
   else if (key === "/") document.querySelector<HTMLElement>("input[type=search]")?.focus();
   else if (key === "j") moveFocus(1);
   else if (key === "k") moveFocus(-1);
@@ -50,7 +50,7 @@ addEventListener("keydown", (event) => {
 function closeView(): void {
   const open = DETAILS.filter((name) => query.value.has(name));
   if (open.length > 0) setQuery(Object.fromEntries(open.map((name) => [name, undefined])));
-  else if (path.value.length > 1) go(`/${path.value[0]}`);
+  else if (path.value.length > 1) go(addressOf(path.value.slice(0, 1)));
 }
 
 /** Moves the focus to another row. */

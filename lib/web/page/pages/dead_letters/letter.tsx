@@ -10,7 +10,7 @@ import { Payload } from "../../components/payload.tsx";
 import { formatBytes, plural } from "../../format.ts";
 import { compactJson, formatJson, isJson } from "../../json_text.ts";
 import { ask, perform } from "../../state/actions.ts";
-import { setQuery } from "../../state/address.ts";
+import { ROOT, setQuery } from "../../state/address.ts";
 import { draftOf, setDraft } from "../../state/drafts.ts";
 import { canChange } from "../../state/session.ts";
 import { discardAction, draftNameOf, replayAction } from "./actions.ts";
@@ -81,7 +81,7 @@ function Content({ letter, children }: Props & { readonly children: JSX.Element 
               <Payload bytes={payload} />
               {payload.is_truncated && (
                 <a
-                  href={wholeRecordUrl(letter)}
+                  href={ROOT + wholeRecordUrl(letter).slice(1)}
                   download={`${letter.id.replaceAll("/", "-")}.json`}
                 >
                   Download the whole record

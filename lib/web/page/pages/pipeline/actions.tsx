@@ -23,7 +23,7 @@ export function PipelineActions({ pipeline }: { readonly pipeline: Pipeline }): 
           <AskButton
             label="Delete…"
             class="risk desk"
-            action={remove(id, backlog, () => go("/pipelines"))}
+            action={remove(id, backlog, () => go(addressOf(["pipelines"])))}
           />
         )
         : <AskButton label="Disable…" class="desk" action={disable(id)} />}

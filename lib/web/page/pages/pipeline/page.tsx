@@ -4,7 +4,7 @@ import type { Pipeline } from "../../../../http/api/contract.ts";
 import { useLive } from "../../api/live.ts";
 import { Notice, Time } from "../../components/basics.tsx";
 import { Bones } from "../../components/list.tsx";
-import { path, query } from "../../state/address.ts";
+import { addressOf, path, query } from "../../state/address.ts";
 import { now } from "../../state/clock.ts";
 import { PipelineActions } from "./actions.tsx";
 import { ChartsPanel } from "./charts.tsx";
@@ -21,7 +21,7 @@ export function PipelinePage(): JSX.Element {
     <>
       <div class="row">
         <h1>
-          <a href="/pipelines">Pipelines /</a> {id}
+          <a href={addressOf(["pipelines"])}>Pipelines /</a> {id}
         </h1>
         {pipeline !== undefined && (
           <>

@@ -5,6 +5,7 @@ import { Command } from "../../components/basics.tsx";
 import { CodeLines } from "../../components/code.tsx";
 import { type Action, perform } from "../../state/actions.ts";
 import { canChange } from "../../state/session.ts";
+import { addressOf } from "../../state/address.ts";
 
 /** Needs nothing but the node. */
 export const FIRST_MANIFEST = `apiVersion: conveyor.etl/v1
@@ -61,7 +62,7 @@ export function FirstPipeline(): JSX.Element {
               <button type="button" class="btn main" onClick={() => void perform(APPLY)}>
                 Apply this pipeline
               </button>
-              <a class="btn" href="/apply">Edit it first</a>
+              <a class="btn" href={addressOf(["apply"])}>Edit it first</a>
             </div>
           )}
         </section>

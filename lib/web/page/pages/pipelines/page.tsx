@@ -81,7 +81,7 @@ export function PipelinesPage(): JSX.Element {
     <>
       <div class="row">
         <h1>Pipelines</h1>
-        {canChange.value && <a class="btn main push" href="/apply">New pipeline</a>}
+        {canChange.value && <a class="btn main push" href={addressOf(["apply"])}>New pipeline</a>}
       </div>
       {pipelines === undefined && error !== undefined && (
         <Notice state="blocked" title="Pipelines can't be listed">{error}</Notice>
