@@ -268,6 +268,7 @@ async function start(
     },
     version,
     plane,
+    hasLeader: () => components.node?.hasLeader === true,
     intake: components.records.pushes,
     progress: clusterRecords,
     deadRecords: clusterRecords,

@@ -422,7 +422,8 @@ Records that wait for delivery are not part of a backup.`,
     name: "health",
     summary: "Check whether nodes are serving",
     description:
-      "Exits with 0 if all nodes are serving. Suitable as a health check of containers without a shell.",
+      "Exits with 0 if all nodes are serving, even without a majority; /readyz checks that. " +
+      "Suitable as a liveness check of containers without a shell.",
     arguments: [],
     flags: ["server"],
     examples: [

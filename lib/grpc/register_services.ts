@@ -95,7 +95,7 @@ export function registerServices(
     protos.backup,
   ];
   // Some Kubernetes probes ask for the status of the health service itself.
-  const health = new HealthService([...services, healthDefinition].map(serviceName));
+  const health = new HealthService(serviceName(healthDefinition), services.map(serviceName));
   health.addTo(adapter);
   addReflection(adapter, [...services, healthDefinition]);
   return health;

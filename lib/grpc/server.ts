@@ -66,6 +66,8 @@ export type GrpcServerOptions = {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly observer?: CallObserver;
+  /** For grpc.health.v1. Without it, the cluster always has a leader. */
+  readonly hasLeader?: () => boolean;
   /** Without it, the server never considers itself overloaded. */
   readonly overloadReason?: OverloadReason;
   /** Undefined if tracing is off. */
@@ -156,7 +158,7 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
     settings.maxConnections,
     access?.tls,
   );
-  const stopRevalidation = revalidateStreams(streams, context);
+  const stopChecks = startChecks(streams, health, options.hasLeader, context);
   const { port } = listener;
 
   return {
@@ -169,7 +171,7 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
     },
     setServing: (serving) => health.setServing(serving),
     async stop(graceMs) {
-      stopRevalidation();
+      stopChecks();
       health.setServing(false);
       const closed = listener.close();
       sessions.close();
@@ -187,7 +189,7 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
       server.forceShutdown();
     },
     forceStop() {
-      stopRevalidation();
+      stopChecks();
       void listener.close();
       server.forceShutdown();
       listener.destroyAll();
@@ -207,12 +209,28 @@ function handlerContext(options: GrpcServerOptions): HandlerContext {
   return { ...node, admission, guard, audit, unread };
 }
 
-/** Ends streams whose client has lost its access. Returns a function that stops the checks. */
-function revalidateStreams(streams: OpenStreams, { guard, timers }: HandlerContext): Cancel {
+/** Ends streams whose client has lost its access, and updates the health. Returns a function that stops both. */
+function startChecks(
+  streams: OpenStreams,
+  health: { setHasLeader(hasLeader: boolean): void },
+  hasLeader: (() => boolean) | undefined,
+  { guard, timers }: HandlerContext,
+): Cancel {
+  const revalidate = () => streams.endInvalid((identity) => guard.isValid(identity));
+  const cancels = [repeat(timers, GRPC_LIMITS.revalidationIntervalMs, revalidate)];
+  if (hasLeader !== undefined) {
+    const update = () => health.setHasLeader(hasLeader());
+    update();
+    cancels.push(repeat(timers, GRPC_LIMITS.healthIntervalMs, update));
+  }
+  return () => cancels.forEach((cancel) => cancel());
+}
+
+function repeat(timers: Timers, intervalMs: Millis, action: () => void): Cancel {
   let cancel: Cancel = () => {};
   const schedule = () => {
-    cancel = timers.after(GRPC_LIMITS.revalidationIntervalMs, () => {
-      streams.endInvalid((identity) => guard.isValid(identity));
+    cancel = timers.after(intervalMs, () => {
+      action();
       schedule();
     });
   };

@@ -461,6 +461,10 @@ export class Node {
     return core.membershipAt(core.commitIndex)?.members ?? [];
   }
 
+  get hasLeader(): boolean {
+    return this.#leadership.status.leader !== undefined;
+  }
+
   stats(): NodeStats {
     return this.#stats.collect();
   }

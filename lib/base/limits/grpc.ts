@@ -43,6 +43,8 @@ export const GRPC_LIMITS = {
   backpressurePollMs: 200,
   /** How often the clients of open streams are checked for revoked and expired tokens. */
   revalidationIntervalMs: 5_000,
+  /** How often grpc.health.v1 is updated with whether there is a leader. */
+  healthIntervalMs: 250,
   /** Bytes of all calls of unknown clients; above it the connection with the most is closed. */
   anonymousBytes: 64 * MIB,
   /** Bytes that count for each of these calls, besides its requests. */

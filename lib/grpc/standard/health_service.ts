@@ -3,13 +3,17 @@ import "../rpc/server/patch_embedded_files.ts";
 import { HealthImplementation, service } from "grpc-health-check";
 import type { LibraryServiceAdapter } from "./library_service_adapter.ts";
 
-/** Reports one common status for the server ("") and each of its services. */
+/**
+ * The server ("") and the health service report liveness, since a restart cannot restore a majority.
+ * The other services also need a leader.
+ */
 export class HealthService {
   readonly #implementation = new HealthImplementation();
   #isServing = true;
+  #hasLeader = true;
 
-  constructor(private readonly services: readonly string[]) {
-    this.setServing(true);
+  constructor(private readonly ownName: string, private readonly services: readonly string[]) {
+    this.#publish(["", ownName, ...services], true);
   }
 
   get isServing(): boolean {
@@ -18,7 +22,18 @@ export class HealthService {
 
   setServing(serving: boolean): void {
     this.#isServing = serving;
-    for (const name of ["", ...this.services]) {
+    this.#publish(["", this.ownName], serving);
+    this.#publish(this.services, serving && this.#hasLeader);
+  }
+
+  setHasLeader(hasLeader: boolean): void {
+    if (hasLeader === this.#hasLeader) return;
+    this.#hasLeader = hasLeader;
+    this.#publish(this.services, this.#isServing && hasLeader);
+  }
+
+  #publish(names: readonly string[], serving: boolean): void {
+    for (const name of names) {
       this.#implementation.setStatus(name, serving ? "SERVING" : "NOT_SERVING");
     }
   }
