@@ -1,4 +1,5 @@
 /** Starts the components of a node and stops them on a signal. */
+import { dirname } from "@std/path";
 import { ConveyorError, FatalError, type Incarnation, STOP_GRACE_MS } from "./base/mod.ts";
 import { randomHex, systemClock, systemRng, systemTimers } from "./base/system.ts";
 import { commandLine, EXIT, type VersionInfo } from "./cli/mod.ts";
@@ -119,11 +120,26 @@ async function startHttp(
   return undefined;
 }
 
-function credentialFiles({ tls, security }: Config): string[] {
-  const files = Object.values(tls).flatMap((port) => [port?.cert, port?.key, port?.ca]);
-  return [...files, security.adminTokenFile, security.settingsFile].filter((file) =>
-    file !== undefined
-  );
+function allowedFiles({ node, steps, tls, security }: Config, logger: Logger): AllowedFiles {
+  // The default of a systemd unit.
+  const isInRoot = dirname(Deno.cwd()) === Deno.cwd();
+  if (isInRoot && steps.paths.length === 0) {
+    logger.warn("steps may use no files, since the working directory is /; set steps.paths");
+  }
+  const ports = Object.values(tls);
+  const trustFiles = ports.flatMap((port) => [port?.key, port?.ca]);
+  const others = [
+    ...ports.map((port) => port?.cert),
+    security.adminTokenFile,
+    security.settingsFile,
+  ];
+  return new AllowedFiles({
+    folders: isInRoot ? steps.paths : [".", ...steps.paths],
+    dataDir: node.dataDir,
+    pipelinesDir: node.pipelinesDir,
+    credentials: [...trustFiles, ...others].filter((file) => file !== undefined),
+    trustFiles: trustFiles.filter((file) => file !== undefined),
+  });
 }
 
 async function createTracing(
@@ -212,11 +228,7 @@ async function start(
     onFatal,
   });
   const stepAccess = {
-    files: new AllowedFiles({
-      folders: [".", ...config.steps.paths],
-      dataDir: node.dataDir,
-      credentials: credentialFiles(config),
-    }),
+    files: allowedFiles(config, logger),
     http: posts,
     env: (name: string) => Deno.env.get(name),
   };

@@ -7,7 +7,7 @@ import {
 } from "../manifest/mod.ts";
 import type { ControlPlane } from "../node/api.ts";
 import { findUnchanged, type StoreCommand } from "../state/mod.ts";
-import { MANIFEST_STEPS, validateNode } from "../steps/mod.ts";
+import { MANIFEST_STEPS, validateNode, validatePushPaths } from "../steps/mod.ts";
 import type { Logger } from "../telemetry/mod.ts";
 import { findFiles, readFile } from "./read_files.ts";
 
@@ -76,7 +76,10 @@ export class PipelineFiles {
     const served = [...this.options.plane.localState.pipelines.values()].map(({ spec }) => spec);
     const { pipelines, errors } = loadManifests(files, MANIFEST_STEPS, served);
     for (const error of errors) logger.error(`invalid manifest: ${formatManifestError(error)}`);
-    for (const pipeline of pipelines) await this.#apply(pipeline);
+    // Another manifest may give up the push path that one of these takes.
+    const last = pipelines.filter((pipeline) => this.#findPathConflict(pipeline) !== undefined);
+    for (const pipeline of pipelines) if (!last.includes(pipeline)) await this.#apply(pipeline);
+    for (const pipeline of last) await this.#apply(pipeline);
     this.#warnOfMissing(pipelines, new Set(found.map(({ path }) => path)));
     this.#applied = stamps;
   }
@@ -98,8 +101,9 @@ export class PipelineFiles {
     if (command === undefined) return;
     const { members } = await plane.status();
     const [error] = validateNode(spec, members.map(({ nodeId }) => nodeId));
-    if (error !== undefined) {
-      logger.error("pipeline refused", { ...fields, error: `spec.node: ${error.message}` });
+    const refusal = error ? `spec.node: ${error.message}` : this.#findPathConflict({ spec });
+    if (refusal !== undefined) {
+      logger.error("pipeline refused", { ...fields, error: refusal });
       return;
     }
     try {
@@ -114,6 +118,10 @@ export class PipelineFiles {
       if (!isRefused) throw error;
       logger.error("pipeline refused", { ...fields, error: error.message });
     }
+  }
+
+  #findPathConflict({ spec }: Pick<CompiledPipeline, "spec">): string | undefined {
+    return validatePushPaths(spec, this.options.plane.localState.pipelines.values())[0]?.message;
   }
 
   #warnOfMissing(pipelines: readonly CompiledPipeline[], paths: ReadonlySet<string>): void {

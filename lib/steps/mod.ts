@@ -15,6 +15,7 @@ export { openSource, openStep } from "./open_step.ts";
 export { DEFINITIONS, type JsonSchema, optionsSchema, stepSchema } from "./options/json_schema.ts";
 export { OptionsError, validateOptions, withShorthand } from "./options/parse_options.ts";
 export { fromStageConfig, toStageConfig } from "./options/stage_config.ts";
+export { hasPushPath, validatePushPaths } from "./push_paths.ts";
 export { StepRecord } from "./record.ts";
 export { StageNotices, type Wait } from "./stage_notices.ts";
 export * from "./step.ts";

@@ -94,8 +94,9 @@ class Opener<T> {
   async #open(): Promise<T> {
     const logger = this.#redactor.wrap(this.context.logger);
     const status = this.#redactor.wrapStatus(this.context.status);
-    const options = await resolveOptions(this.kind, this.options, async (reference) => {
-      const text = await resolveReference(reference, this.context);
+    const options = await resolveOptions(this.kind, this.options, async (reference, path) => {
+      const use = /^tls\.(ca|cert|key)$/.test(path) ? "tls" : "reference";
+      const text = await resolveReference(reference, this.context, use);
       this.#redactor.add(text);
       return text;
     });

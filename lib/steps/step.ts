@@ -128,9 +128,22 @@ export interface StepStatus {
 /** A result of `check`. An error refuses a new pipeline, and is a warning for a stored one. */
 export type Finding = FieldError & { readonly severity: "error" | "warning" };
 
+export type FileUse =
+  | "read"
+  /** Also renaming and deleting. */
+  | "write"
+  /** The only use of a folder. */
+  | "list"
+  /** Read as the value of an option. */
+  | "reference"
+  /** Read as a certificate or key of a TLS client, which never sends the key. */
+  | "tls"
+  /** Opened by SQLite. */
+  | "database";
+
 export interface FileAccess {
-  /** The absolute path. Throws StepUnavailableError if steps may not use it. */
-  resolve(path: string): Promise<string>;
+  /** The absolute path. Throws StepUnavailableError if steps may not use it so; `read` by default. */
+  resolve(path: string, use?: FileUse): Promise<string>;
 }
 
 /** Paths on the node's HTTP port. */

@@ -29,12 +29,17 @@ export class SecureNode {
     readonly httpAddress: string,
   ) {}
 
-  static async start(dir: string, flags: readonly string[] = []): Promise<SecureNode> {
+  static async start(
+    dir: string,
+    flags: readonly string[] = [],
+    env: Readonly<Record<string, string>> = {},
+  ): Promise<SecureNode> {
     const authority = await TestAuthority.create(join(dir, "certs"));
     const adminTokenFile = join(dir, "admin.token");
     await Deno.writeTextFile(adminTokenFile, `${ADMIN_TOKEN}\n`);
     const process = NodeProcess.start({
       dataDir: join(dir, "data"),
+      env,
       flags: [
         ...tlsFlags(await authority.node("node-1")),
         `--admin-token-file=${adminTokenFile}`,

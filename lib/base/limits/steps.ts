@@ -2,6 +2,10 @@ import { KIB, MIB } from "./units.ts";
 
 /** Limits of the built-in steps. */
 export const STEP_LIMITS = {
+  /** Bytes at the beginning of a file that are searched for a private key. */
+  keySearchBytes: 64 * 1024,
+  /** The same, if a PEM block starts within `keySearchBytes`. */
+  pemSearchBytes: 1024 * 1024,
   /** Bytes of a source's position, which is part of the replicated state. */
   positionBytes: 1 * KIB,
   /** UTF-8 bytes of a resolved secret, environment variable or file. */

@@ -8,7 +8,7 @@ import {
   type SetPipelineEnabled,
   type StoreCommand,
 } from "../../state/mod.ts";
-import { validateNode } from "../../steps/mod.ts";
+import { hasPushPath, validateNode, validatePushPaths } from "../../steps/mod.ts";
 import type { GetPipelineResponse } from "../../../proto/gen/conveyor_etl/router/GetPipelineResponse.ts";
 import type { RouterAdminDefinition } from "../../../proto/gen/conveyor_etl/router/RouterAdmin.ts";
 import type { UpdatePipelineResponse } from "../../../proto/gen/conveyor_etl/router/UpdatePipelineResponse.ts";
@@ -48,7 +48,7 @@ function addCreateAndUpdate(
 ): void {
   methods.unary(CreatePipeline, async (request, call, requestBytes) => {
     const command = requests.parseCreatePipeline(request, requestBytes);
-    await checkNode(context, command.spec);
+    await checkInCluster(context, command.spec, call);
     if (request.validate_only) await validateOnly(context, command, call);
     else await storePipeline(context, command, call);
     return { success: true, pipeline_id: command.spec.id };
@@ -58,7 +58,7 @@ function addCreateAndUpdate(
     UpdatePipeline,
     async (request, call, requestBytes): Promise<UpdatePipelineResponse> => {
       const command = requests.parseUpdatePipeline(request, requestBytes);
-      await checkNode(context, command.spec);
+      await checkInCluster(context, command.spec, call);
       const version = request.validate_only
         ? await validateOnly(context, command, call)
         : await storePipeline(context, command, call);
@@ -166,10 +166,22 @@ async function storePipeline(
   return result.pipelineVersion;
 }
 
-/** Throws `invalid_argument` if the pipeline belongs to a node, but does not name one of the cluster. */
-async function checkNode({ plane }: HandlerContext, spec: PipelineSpec): Promise<void> {
+/**
+ * Throws `invalid_argument` if the pipeline belongs to a node, but does not name one of the cluster, or
+ * if it has the push path of another pipeline.
+ */
+async function checkInCluster(
+  { plane }: HandlerContext,
+  spec: PipelineSpec,
+  { signal }: Call,
+): Promise<void> {
   const { members } = await plane.status();
   const errors = validateNode(spec, members.map(({ nodeId }) => nodeId));
+  if (hasPushPath(spec)) {
+    const validate = ({ pipelines }: ReplicatedState) =>
+      validatePushPaths(spec, pipelines.values());
+    errors.push(...await plane.read(validate, { consistency: "linearizable", signal }));
+  }
   if (errors.length > 0) throw invalidArgument(errors);
 }
 

@@ -1,68 +1,109 @@
-import { dirname, join, relative, resolve } from "@std/path";
-import { type FileAccess, StepUnavailableError } from "../step.ts";
+import { dirname, join } from "@std/path";
+import { type FileAccess, type FileUse, StepUnavailableError } from "../step.ts";
+import { type FileState, isSameState, readState } from "./open_file.ts";
+import { hasPrivateKey } from "./private_key.ts";
+import { destinationOf, isBelow, realPath } from "./real_path.ts";
 
 export type AllowedFolders = {
   /** Steps may use the files below these folders. */
   readonly folders: readonly string[];
   /** Steps may not use the files below this folder, even if it is below another. */
   readonly dataDir: string;
-  /**
-   * Files with credentials of the node. Steps may use neither them nor other keys beside its key, such as that
-   * of the CA.
-   */
+  /** The folder of `--pipelines`. Steps may use its files, except for the manifests. */
+  readonly pipelinesDir?: string;
+  /** Files with settings or credentials of the node. */
   readonly credentials?: readonly string[];
+  /** The node's key and CA. A private key beside them can be that of the CA. */
+  readonly trustFiles?: readonly string[];
 };
+
+const MANIFEST = /\.ya?ml$/i;
 
 /** Follows symbolic links, so that a link cannot lead out of the allowed folders. */
 export class AllowedFiles implements FileAccess {
+  /** The symbolic links among the manifests, while their folder is in this state. */
+  #links: { readonly state: FileState | undefined; readonly paths: string[] } | undefined;
+
   constructor(private readonly allowed: AllowedFolders) {}
 
-  async resolve(path: string): Promise<string> {
-    const real = await realPath(resolve(path));
-    const dataDir = await realPath(resolve(this.allowed.dataDir));
-    if (isBelow(real, dataDir)) {
-      throw new StepUnavailableError(`${path} is in the data directory, which steps may not use`);
+  async resolve(path: string, use: FileUse = "read"): Promise<string> {
+    const real = await realPath(path);
+    const refusal = await this.#checkPlace(real) ??
+      (use === "list" ? undefined : await this.#checkFile(real, use));
+    if (refusal !== undefined) throw new StepUnavailableError(`${path} ${refusal}`);
+    return real;
+  }
+
+  async #checkPlace(real: string): Promise<string | undefined> {
+    const { dataDir, folders } = this.allowed;
+    if (isBelow(real, "/proc")) return "is in /proc, which steps may not use";
+    if (isBelow(real, await destinationOf(dataDir))) {
+      return "is in the data directory, which steps may not use";
     }
+    for (const folder of folders) if (isBelow(real, await destinationOf(folder))) return undefined;
+    return `is outside of the folders that steps may use (${folders.join(", ") || "none"}); ` +
+      "add its folder to steps.paths in the node's settings";
+  }
+
+  async #checkFile(real: string, use: FileUse): Promise<string | undefined> {
+    const info = await Deno.stat(real).catch(() => undefined);
+    if (info?.isDirectory) {
+      const remedy = use === "read" ? "its files with a pattern such as *.jsonl" : "a file";
+      return `is a folder; name ${remedy}`;
+    }
+    if (info?.isFile === false) return "is not a regular file";
+    if (await this.#isCredential(real, info)) {
+      return "has credentials of the node, which steps may not use";
+    }
+    if (await this.#isManifest(real)) {
+      return "is a manifest of --pipelines, which steps may not use; use another folder";
+    }
+    // Closing a database would release the locks that SQLite holds on it. SQLite refuses a key itself.
+    if (info === undefined || use === "database") return undefined;
+    if (use === "tls" && !await this.#isBesideTrustFile(real)) return undefined;
+    // The step reports a file that cannot be opened.
+    if (!await hasPrivateKey(real).catch(() => false)) return undefined;
+    return use === "tls"
+      ? "is a private key beside the key or CA of the node, which steps may not use; move it to another folder"
+      : "has a private key, which steps may use only as the key of a TLS client";
+  }
+
+  async #isCredential(real: string, info: Deno.FileInfo | undefined): Promise<boolean> {
     for (const file of this.allowed.credentials ?? []) {
-      const credential = await realPath(resolve(file));
+      const credential = await destinationOf(file);
       const isKeyBeside = [real, credential].every((one) => one.endsWith(".key")) &&
         dirname(real) === dirname(credential);
-      if (real !== credential && !isKeyBeside) continue;
-      throw new StepUnavailableError(
-        `${path} has credentials of the node, which steps may not use`,
-      );
+      if (real === credential || isKeyBeside) return true;
+      if ((info?.nlink ?? 1) === 1) continue;
+      const linked = await Deno.stat(credential).catch(() => undefined);
+      if (linked?.ino === info?.ino && linked?.dev === info?.dev) return true;
     }
-    for (const folder of this.allowed.folders) {
-      if (isBelow(real, await realPath(resolve(folder)))) return real;
-    }
-    throw new StepUnavailableError(
-      `${path} is outside of the folders that steps may use (${
-        this.allowed.folders.join(", ")
-      }); ` +
-        "add its folder to steps.paths in the node's settings",
-    );
+    return false;
   }
-}
 
-/** The last parts of the path may not exist yet. */
-async function realPath(path: string): Promise<string> {
-  try {
-    return await Deno.realPath(path);
-  } catch (error) {
-    const parent = dirname(path);
-    if (!(error instanceof Deno.errors.NotFound) || parent === path) {
-      throw new StepUnavailableError(`cannot access ${path}: ${(error as Error).message}`);
+  async #isBesideTrustFile(real: string): Promise<boolean> {
+    for (const file of this.allowed.trustFiles ?? []) {
+      const folders = [dirname(await destinationOf(file)), await destinationOf(dirname(file))];
+      if (folders.includes(dirname(real))) return true;
     }
-    // Writing to a link creates its target, wherever that is.
-    const target = await Deno.readLink(path).catch(() => undefined);
-    if (target !== undefined) {
-      throw new StepUnavailableError(`${path} is a link to ${target}, which does not exist`);
-    }
-    return join(await realPath(parent), relative(parent, path));
+    return false;
   }
-}
 
-function isBelow(path: string, folder: string): boolean {
-  const rest = relative(folder, path);
-  return rest === "" || (rest !== ".." && !/^\.\.[\\/]/.test(rest) && resolve(rest) !== rest);
+  async #isManifest(real: string): Promise<boolean> {
+    if (!this.allowed.pipelinesDir) return false;
+    const folder = await destinationOf(this.allowed.pipelinesDir);
+    if (real === folder || (dirname(real) === folder && MANIFEST.test(real))) return true;
+    const links = await this.#listLinks(folder).catch(() => []);
+    return (await Promise.all(links.map(destinationOf))).includes(real);
+  }
+
+  async #listLinks(folder: string): Promise<readonly string[]> {
+    const state = await readState(folder);
+    if (this.#links && isSameState(this.#links.state, state)) return this.#links.paths;
+    const paths = (await Array.fromAsync(Deno.readDir(folder)))
+      .filter(({ name, isSymlink }) => isSymlink && MANIFEST.test(name))
+      .map(({ name }) => join(folder, name));
+    this.#links = { state, paths };
+    return paths;
+  }
 }

@@ -72,15 +72,22 @@ export class FilePattern {
       const path = join(folder, name);
       if (typeof part === "symbol") {
         // Links can form a cycle.
-        if (isDirectory && name[0] !== ".") await this.#walk(path, [first, ...rest], found);
+        if (isDirectory && name[0] !== "." && await this.#mayList(path)) {
+          await this.#walk(path, [first, ...rest], found);
+        }
         continue;
       }
       // A name such as `export [1].csv` also matches itself.
       if (name !== text && !(typeof part === "string" ? part === name : part.test(name))) continue;
       if (rest.length > 0) {
-        if (!isFile) await this.#walk(path, rest, found);
+        if (!isFile && await this.#mayList(path)) await this.#walk(path, rest, found);
       } else if (isFile || (isSymlink && await isLinkToFile(path))) found.add(path);
     }
+  }
+
+  /** A wildcard skips the folders that must not be listed, such as the data directory. */
+  #mayList(folder: string): Promise<boolean> {
+    return this.checkFolder(folder).then(() => true, () => false);
   }
 
   async #list(folder: string): Promise<Deno.DirEntry[]> {

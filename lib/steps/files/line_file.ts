@@ -2,6 +2,7 @@
 import { basename, dirname, extname, join } from "@std/path";
 import { type Millis, RECORD_LIMITS } from "../../base/mod.ts";
 import { Semaphore } from "../semaphore.ts";
+import type { FileAccess } from "../step.ts";
 
 const NEWLINE = 0x0a;
 
@@ -84,17 +85,25 @@ export async function append(file: Deno.FsFile, bytes: Uint8Array): Promise<void
 }
 
 /** Renames the file with the time in its name, such as `orders-20261217T101500000Z.jsonl`. */
-export async function rotate(path: string, nowMs: Millis, keep: number | undefined): Promise<void> {
+export async function rotate(
+  path: string,
+  nowMs: Millis,
+  keep: number | undefined,
+  files: FileAccess,
+): Promise<void> {
   const { stem, extension } = splitName(path);
   const rotated = await rotatedFiles(path);
   // Names rise even if the clock does not: the oldest are removed first.
   const timeMs = Math.max(nowMs, (rotated.at(-1)?.timeMs ?? 0) + 1);
   const time = new Date(timeMs).toISOString().replaceAll(/[-:.]/g, "");
   const newPath = join(dirname(path), `${stem}-${time}${extension}`);
-  await Deno.rename(path, newPath);
+  await Deno.rename(path, await files.resolve(newPath, "write"));
   const paths = [...rotated.map((file) => file.path), newPath];
   const excess = Math.max(0, paths.length - (keep ?? Infinity));
-  for (const old of paths.slice(0, excess)) await Deno.remove(old);
+  for (const old of paths.slice(0, excess)) {
+    // What steps may not use is not the sink's, whatever its name is.
+    if (await files.resolve(old, "write").catch(() => false)) await Deno.remove(old);
+  }
 }
 
 type RotatedFile = { readonly path: string; readonly timeMs: Millis };

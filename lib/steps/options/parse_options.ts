@@ -54,7 +54,7 @@ export function checkOptions(kind: StepKind, value: unknown): readonly Finding[]
 export async function resolveOptions(
   kind: StepKind,
   value: unknown,
-  resolve: (reference: Reference) => Promise<string>,
+  resolve: (reference: Reference, path: string) => Promise<string>,
 ): Promise<unknown> {
   const given = withShorthand(kind, value);
   const parsed = parse(kind, given);
@@ -62,7 +62,7 @@ export async function resolveOptions(
   let resolved = parsed.value;
   const references = referencesIn(parsed);
   for (const { path, reference } of references) {
-    const text = await resolve(reference);
+    const text = await resolve(reference, path.join("."));
     resolved = withValueAt(resolved, path, kind.fromReference?.(text) ?? text);
   }
   const again = parse(kind, resolved);

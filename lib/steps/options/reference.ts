@@ -1,4 +1,4 @@
-import type { StepContext } from "../step.ts";
+import type { FileUse, StepContext } from "../step.ts";
 import { StepUnavailableError } from "../step.ts";
 import { ConveyorError, STEP_LIMITS } from "../../base/mod.ts";
 
@@ -34,10 +34,11 @@ export function referenceError(reference: Reference): string | undefined {
 export async function resolveReference(
   reference: Reference,
   { env, files }: Pick<StepContext, "env" | "files">,
+  use: FileUse = "reference",
 ): Promise<string> {
   const error = referenceError(reference);
   if (error !== undefined) throw new ConveyorError("invalid_argument", error);
-  if ("file" in reference) return await readSecretFile(reference.file, files);
+  if ("file" in reference) return await readSecretFile(reference.file, files, use);
   const value = env(reference.env);
   if (value !== undefined) return value;
   throw new StepUnavailableError(
@@ -45,8 +46,12 @@ export async function resolveReference(
   );
 }
 
-async function readSecretFile(file: string, files: StepContext["files"]): Promise<string> {
-  const path = await files.resolve(file);
+async function readSecretFile(
+  file: string,
+  files: StepContext["files"],
+  use: FileUse,
+): Promise<string> {
+  const path = await files.resolve(file, use);
   const { secretBytes } = STEP_LIMITS;
   try {
     const { size } = await Deno.stat(path);

@@ -49,7 +49,7 @@ async function readFile(
 ): Promise<string | undefined> {
   if (path === undefined) return undefined;
   try {
-    return await Deno.readTextFile(await files.resolve(path));
+    return await Deno.readTextFile(await files.resolve(path, "tls"));
   } catch (error) {
     throw new StepUnavailableError(`cannot read ${option}: ${(error as Error).message}`);
   }

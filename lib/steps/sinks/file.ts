@@ -81,7 +81,7 @@ class FileSink implements Step {
     const { lines, results } = toLines(records);
     const limit = { waitsFor: `the disk with ${this.options.path}`, signal };
     await withTimeLimit(this.context, limit, async (signal) => {
-      const path = await this.context.files.resolve(this.options.path);
+      const path = await this.context.files.resolve(this.options.path, "write");
       if (lines.length === 0) return;
       const writers = this.#join(path);
       await writers.turn.run(async () => {
@@ -111,7 +111,7 @@ class FileSink implements Step {
   /** Opens the file every time, since others can rename it. */
   async #append(path: string, lines: Uint8Array, writers: FileWriters): Promise<void> {
     if (await this.#isDue(path, lines.length)) {
-      await rotate(path, this.context.clock.wall(), this.options.keep);
+      await rotate(path, this.context.clock.wall(), this.options.keep, this.context.files);
     }
     using file = await openForAppending(path);
     if (!writers.isRepaired) await repairEnd(file);
@@ -130,10 +130,7 @@ class FileSink implements Step {
   async #isDue(path: string, newBytes: number): Promise<boolean> {
     const { maxBytes, every } = this.options;
     const stat = await Deno.stat(path).catch(() => undefined);
-    if (stat !== undefined && !stat.isFile) {
-      throw new Error(`is ${stat.isDirectory ? "a folder" : "not a regular file"}; name a file`);
-    }
-    if (!stat?.size) return false;
+    if (!stat?.isFile || stat.size === 0) return false;
     if (maxBytes !== undefined && stat.size + newBytes > maxBytes) return true;
     if (every === undefined) return false;
     const periodOf = (timeMs: Millis) => Math.floor(timeMs / PERIODS[every]);

@@ -134,7 +134,7 @@ Deno.test("a folder is not rotated", () =>
     await Deno.mkdir(`${folder}/out`);
     const options = { path: `${folder}/out/`, maxBytes: 1 };
     await withSink(FILE_SINK, options, testContext({ folder }), async (sink) => {
-      await assert.rejects(call(sink, [record({})]), /out\/: is a folder; name a file$/);
+      await assert.rejects(call(sink, [record({})]), /out\/ is a folder; name a file$/);
     });
     assert.deepEqual((await Array.fromAsync(Deno.readDir(folder))).map(({ name }) => name), [
       "out",

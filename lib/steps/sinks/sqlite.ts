@@ -109,7 +109,7 @@ class SqliteSink implements Step {
       this.#closeFile();
       this.#shape = undefined;
     }
-    const path = await this.context.files.resolve(this.options.path);
+    const path = await this.context.files.resolve(this.options.path, "database");
     return this.#file = await DatabaseFile.open(path, this.options.path).catch((error: unknown) => {
       throw unavailable(error);
     });

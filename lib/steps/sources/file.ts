@@ -141,7 +141,8 @@ class FileSource implements SourceStep {
       running: new Map(),
     };
     if (isPattern(path)) {
-      this.#pattern = new FilePattern(path, context.clock, (it) => context.files.resolve(it));
+      const checkFolder = (folder: string) => context.files.resolve(folder, "list");
+      this.#pattern = new FilePattern(path, context.clock, checkFolder);
     }
   }
 

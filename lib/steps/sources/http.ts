@@ -54,7 +54,7 @@ room now: send the request again. Requests may have ${
     partitions: () => Promise.resolve([0]),
     async run(_partition, _from, push, signal) {
       const receiver = new Receiver(options, push);
-      const path = PREFIX + (options.path ?? pipelineId).replace(/^\/+/, "");
+      const path = pushPath(options.path ?? pipelineId);
       const sourceId = options.token === undefined ? pipelineId : undefined;
       const remove = http.add(path, (request) => receiver.receive(request, signal), sourceId);
       try {
@@ -68,6 +68,11 @@ room now: send the request again. Requests may have ${
     },
   }),
 });
+
+/** The path in the URL for the option `path`. */
+export function pushPath(path: string): string {
+  return PREFIX + path.replace(/^\/+/, "");
+}
 
 /** `duplicates` are those of the accepted records that were on disk already. */
 type Ack = { readonly accepted: number; readonly duplicates?: number };
