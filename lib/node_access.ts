@@ -36,7 +36,8 @@ export type NodeAccess = {
   /** For connections to services. */
   readonly services: ServiceSecurity;
   readonly certificateExpiries: NodeCredentials["expiries"];
-  stop(): void;
+  readonly audit: Pick<AuditLog, "droppedCount" | "flush">;
+  stop(): Promise<void>;
 };
 
 /**
@@ -121,9 +122,10 @@ export function openNodeAccess(
       : secretSockets(plainOrTls, cluster.secret, systemTimers),
     services: serviceSecurity(credentials.tls.grpc),
     certificateExpiries: credentials.expiries,
-    stop() {
+    audit,
+    async stop() {
       credentials.stop();
-      audit.close();
+      await audit.close();
     },
   };
 }

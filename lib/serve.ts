@@ -1,6 +1,12 @@
 /** Starts the components of a node and stops them on a signal. */
 import { dirname } from "@std/path";
-import { ConveyorError, FatalError, type Incarnation, STOP_GRACE_MS } from "./base/mod.ts";
+import {
+  concatBytes,
+  ConveyorError,
+  FatalError,
+  type Incarnation,
+  STOP_GRACE_MS,
+} from "./base/mod.ts";
 import { randomHex, systemClock, systemRng, systemTimers } from "./base/system.ts";
 import { commandLine, EXIT, type VersionInfo } from "./cli/mod.ts";
 import type { Config } from "./config/mod.ts";
@@ -36,11 +42,12 @@ import { AllowedFiles } from "./steps/mod.ts";
 import { type DataDir, openDataDir } from "./storage/mod.ts";
 import {
   createLogger,
-  lineWriter,
+  LineBuffer,
   type Logger,
   openTracing,
   rateLimited,
   type Tracing,
+  writeStandardOutput,
 } from "./telemetry/mod.ts";
 import { openRaftPort, type RaftPort } from "./transport/mod.ts";
 import { PageFiles } from "./web/mod.ts";
@@ -53,6 +60,7 @@ const DUPLICATE_SIGNAL_MS = 150;
 
 /** Running components, in the order in which they start. */
 type Components = {
+  readonly log: LineBuffer;
   access?: NodeAccess;
   dir?: DataDir;
   port?: RaftPort;
@@ -171,6 +179,7 @@ async function start(
   const access = openNodeAccess(config, () => components.node?.controlPlane, logger);
   components.access = access;
   metrics.attach({ certificates: access.certificateExpiries });
+  metrics.attach({ logs: { node: components.log, audit: access.audit } });
   const posts = new PostRoutes();
   const warning = await startHttp(config, version, logger, components, metrics, stopping, posts);
   const backup = await findRestoredBackup(node.dataDir);
@@ -339,16 +348,22 @@ async function stop(components: Components, logger: Logger): Promise<void> {
   await components.http?.stop();
   components.metrics?.stop();
   components.dir?.close();
-  components.access?.stop();
+  await components.access?.stop();
   logger.info("stopped");
 }
 
 /** Resolves with the exit code once the node has stopped. */
 export async function serve(config: Config, build: VersionInfo): Promise<number> {
-  const logger = createLogger({
+  const log = new LineBuffer({
+    timers: systemTimers,
+    write: (lines) => writeStandardOutput(concatBytes(lines)),
+    onDropped: (lines) =>
+      logger.error("log lines were dropped while standard output was not read", { lines }),
+  });
+  const logger: Logger = createLogger({
     ...config.log,
     clock: systemClock,
-    write: lineWriter(Deno.stdout),
+    write: (line) => log.add(line),
   });
   const stopping = new AbortController();
   const ended = Promise.withResolvers<number>();
@@ -364,6 +379,12 @@ export async function serve(config: Config, build: VersionInfo): Promise<number>
   for (const signal of ["SIGINT", "SIGTERM"] as const) {
     Deno.addSignalListener(signal, onSignal(signal));
   }
+  // Tools send SIGHUP to ask for a reload, and its default is to end the process.
+  if (Deno.build.os !== "windows") {
+    Deno.addSignalListener("SIGHUP", () => {
+      logger.info("SIGHUP is ignored; certificates and manifests are reloaded when they change");
+    });
+  }
   const onFatal = (error: FatalError) => {
     logger.error(error.message);
     ended.resolve(EXIT.failure);
@@ -372,7 +393,7 @@ export async function serve(config: Config, build: VersionInfo): Promise<number>
     logger.error(message);
     ended.resolve(EXIT.ok);
   };
-  const components: Components = {};
+  const components: Components = { log };
   let code: number = EXIT.ok;
   try {
     await start(config, build, logger, components, stopping.signal, onFatal, onRemoved);
@@ -381,8 +402,14 @@ export async function serve(config: Config, build: VersionInfo): Promise<number>
   } catch (error) {
     code = exitCodeOf(error, logger, stopping.signal);
   }
-  // A failed node exits at once: a graceful stop could acknowledge further requests.
+  // A failed node closes its ports at once: a graceful stop could acknowledge further requests.
   if (code === EXIT.ok) await stop(components, logger);
+  else {void Promise.allSettled([
+      components.grpc?.stop(0),
+      components.http?.stop(),
+      components.port?.close(),
+    ]);}
+  await Promise.all([log.flush(), components.access?.audit.flush()]);
   return code;
 }
 

@@ -1,6 +1,6 @@
 import { join } from "@std/path";
-import { AUDIT_LIMITS, type Clock, type Timers } from "../base/mod.ts";
-import type { Logger } from "../telemetry/mod.ts";
+import { AUDIT_LIMITS, type Clock, concatBytes, type Timers } from "../base/mod.ts";
+import { LineBuffer, type Logger } from "../telemetry/mod.ts";
 import { type AuditEvent, type AuditRecorder, isRefusal } from "./event.ts";
 import { RefusalWindow } from "./refusal_window.ts";
 
@@ -12,7 +12,7 @@ export type AuditLogOptions = {
   readonly logger: Logger;
 };
 
-const encoder = new TextEncoder();
+const OPEN_OPTIONS: Deno.OpenOptions = { append: true, create: true, mode: 0o600 };
 
 /** The audit log of a node: `audit.log`, and `audit.1.log` to `audit.7.log` with older events. */
 export class AuditLog implements AuditRecorder {
@@ -20,6 +20,7 @@ export class AuditLog implements AuditRecorder {
   readonly #refusals: RefusalWindow;
   /** Oldest first. */
   readonly #latest: AuditEvent[];
+  readonly #lines: LineBuffer;
   #file: Deno.FsFile;
   #fileBytes: number;
   #hasFailed = false;
@@ -32,9 +33,15 @@ export class AuditLog implements AuditRecorder {
       options.timers,
       (refusal, count) => this.#write({ time: options.clock.wall(), ...refusal, count }),
     );
+    this.#lines = new LineBuffer({
+      timers: options.timers,
+      write: (lines) => this.#append(lines),
+      onDropped: (events) =>
+        options.logger.error("audit events were dropped while the disk did not answer", { events }),
+    });
     this.#latest = [1, 0].flatMap((age) => readEvents(this.#path(age)))
       .slice(-AUDIT_LIMITS.listed);
-    this.#file = this.#open();
+    this.#file = Deno.openSync(this.#path(0), OPEN_OPTIONS);
     this.#fileBytes = this.#file.statSync().size;
   }
 
@@ -48,22 +55,45 @@ export class AuditLog implements AuditRecorder {
     return this.#latest.slice(-Math.max(1, limit)).reverse();
   }
 
-  close(): void {
+  /** Events that are not in the file, since too many were waiting for it. */
+  get droppedCount(): number {
+    return this.#lines.droppedCount;
+  }
+
+  /** Waits a limited time for the events to be in the file. */
+  flush(): Promise<void> {
+    return this.#lines.flush();
+  }
+
+  async close(): Promise<void> {
     this.#refusals.flush();
+    await this.flush();
     this.#file.close();
   }
 
-  /** Synchronous, so that an event is in the file before the client gets the response. */
+  /** Does not wait for the file: a disk that hangs must not stop the event loop. */
   #write(event: AuditEvent): void {
     this.#latest.push(event);
     if (this.#latest.length > 2 * AUDIT_LIMITS.listed) {
       this.#latest.splice(0, this.#latest.length - AUDIT_LIMITS.listed);
     }
-    const line = encoder.encode(`${formatEvent(event)}\n`);
+    this.#lines.add(`${formatEvent(event)}\n`);
+  }
+
+  async #append(lines: readonly Uint8Array[]): Promise<void> {
     try {
-      if (this.#fileBytes + line.length > AUDIT_LIMITS.fileBytes) this.#rotate();
-      for (let at = 0; at < line.length;) at += this.#file.writeSync(line.subarray(at));
-      this.#fileBytes += line.length;
+      let batch: Uint8Array[] = [];
+      let bytes = this.#fileBytes;
+      for (const line of lines) {
+        if (bytes + line.length > AUDIT_LIMITS.fileBytes) {
+          await this.#appendToFile(concatBytes(batch));
+          await this.#rotate();
+          [batch, bytes] = [[], 0];
+        }
+        batch.push(line);
+        bytes += line.length;
+      }
+      await this.#appendToFile(concatBytes(batch));
       this.#hasFailed = false;
     } catch (error) {
       if (!this.#hasFailed) {
@@ -73,22 +103,23 @@ export class AuditLog implements AuditRecorder {
     }
   }
 
-  #rotate(): void {
+  async #appendToFile(bytes: Uint8Array): Promise<void> {
+    for (let at = 0; at < bytes.length;) at += await this.#file.write(bytes.subarray(at));
+    this.#fileBytes += bytes.length;
+  }
+
+  async #rotate(): Promise<void> {
     for (let age = AUDIT_LIMITS.files - 2; age >= 0; age--) {
       try {
-        Deno.renameSync(this.#path(age), this.#path(age + 1));
+        await Deno.rename(this.#path(age), this.#path(age + 1));
       } catch (error) {
         if (!(error instanceof Deno.errors.NotFound)) throw error;
       }
     }
     const previous = this.#file;
-    this.#file = this.#open();
+    this.#file = await Deno.open(this.#path(0), OPEN_OPTIONS);
     previous.close();
     this.#fileBytes = 0;
-  }
-
-  #open(): Deno.FsFile {
-    return Deno.openSync(this.#path(0), { append: true, create: true, mode: 0o600 });
   }
 
   #path(age: number): string {

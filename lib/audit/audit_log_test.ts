@@ -23,8 +23,8 @@ type Lab = {
   lines(): unknown[];
 };
 
-function withLog(body: (lab: Lab) => void): void {
-  const dir = Deno.makeTempDirSync({ prefix: "conveyor-audit-" });
+async function withLog(body: (lab: Lab) => Promise<void>): Promise<void> {
+  const dir = await Deno.makeTempDir({ prefix: "conveyor-audit-" });
   const time = new VirtualTime();
   const open = () => new AuditLog({ dir, clock: time, timers: time, logger: silentLogger() });
   const lines = () =>
@@ -32,33 +32,34 @@ function withLog(body: (lab: Lab) => void): void {
       JSON.parse(line)
     );
   try {
-    body({ dir, time, open, lines });
+    await body({ dir, time, open, lines });
   } finally {
-    Deno.removeSync(dir, { recursive: true });
+    await Deno.remove(dir, { recursive: true });
   }
 }
 
-Deno.test("an event is in the file at once, and listed after a restart", () =>
-  withLog(({ dir, time, open, lines }) => {
+Deno.test("an event is written to the file, and listed after a restart", () =>
+  withLog(async ({ dir, time, open, lines }) => {
     const log = open();
     log.record(APPLIED);
     log.record({ ...APPLIED, revision: 8 });
+    await log.flush();
     const at = new Date(time.wall()).toISOString();
     assert.deepEqual(lines()[0], { time: at, ...APPLIED, count: 1 });
-    log.close();
+    await log.close();
     // A crash can cut off the last line.
-    Deno.writeTextFileSync(join(dir, "audit.log"), '{"time":', { append: true });
+    await Deno.writeTextFile(join(dir, "audit.log"), '{"time":', { append: true });
     const reopened = open();
     assert.deepEqual(reopened.latest(10).map(({ revision }) => revision), [8, 7]);
     assert.deepEqual(reopened.latest(1).map(({ revision }) => revision), [8]);
-    reopened.close();
+    await reopened.close();
     if (Deno.build.os !== "windows") {
-      assert.equal((Deno.statSync(join(dir, "audit.log")).mode ?? 0) & 0o777, 0o600);
+      assert.equal(((await Deno.stat(join(dir, "audit.log"))).mode ?? 0) & 0o777, 0o600);
     }
   }));
 
 Deno.test("repeated refusals are counted", () =>
-  withLog(({ time, open }) => {
+  withLog(async ({ time, open }) => {
     const log = open();
     for (let i = 0; i < 5; i++) log.record(REFUSED);
     log.record({ ...REFUSED, address: "10.0.0.8" });
@@ -67,11 +68,11 @@ Deno.test("repeated refusals are counted", () =>
     assert.deepEqual(log.latest(10).map(({ count }) => count), [4, 1, 1]);
     log.record(REFUSED);
     assert.equal(log.latest(10).length, 4);
-    log.close();
+    await log.close();
   }));
 
 Deno.test("many different refusals do not displace other events", () =>
-  withLog(({ time, open }) => {
+  withLog(async ({ time, open }) => {
     const log = open();
     log.record(APPLIED);
     for (let i = 0; i < 10_000; i++) log.record({ ...REFUSED, address: `10.0.0.${i}` });
@@ -80,34 +81,39 @@ Deno.test("many different refusals do not displace other events", () =>
     assert.equal(events.length, 1 + AUDIT_LIMITS.refusalsPerWindow + 1);
     assert.equal(events.at(-1)?.client, "ci");
     assert.equal(events[0]?.count, 10_000 - AUDIT_LIMITS.refusalsPerWindow);
-    log.close();
+    await log.close();
   }));
 
 Deno.test("a full file is kept, and only some of them are", () =>
-  withLog(({ dir, open }) => {
+  withLog(async ({ dir, open }) => {
     const log = open();
     // As large as the names of a request can make it.
     const large = { ...APPLIED, names: Array.from({ length: 4_000 }, () => "x".repeat(250)) };
     const eventsPerFile = Math.floor(AUDIT_LIMITS.fileBytes / 1_012_300);
-    for (let i = 0; i < eventsPerFile * AUDIT_LIMITS.files + 10; i++) log.record(large);
-    log.close();
-    const files = [...Deno.readDirSync(dir)].map(({ name }) => name).sort();
+    for (let i = 0; i < eventsPerFile * AUDIT_LIMITS.files + 10; i++) {
+      log.record(large);
+      await log.flush();
+    }
+    await log.close();
+    const files = (await Array.fromAsync(Deno.readDir(dir))).map(({ name }) => name).sort();
     assert.equal(files.length, AUDIT_LIMITS.files, files.join(" "));
     for (const name of files) {
-      assert.ok(Deno.statSync(join(dir, name)).size <= AUDIT_LIMITS.fileBytes);
+      assert.ok((await Deno.stat(join(dir, name))).size <= AUDIT_LIMITS.fileBytes);
     }
   }));
 
-Deno.test("a full disk is logged once and fails no call", () => {
+Deno.test("a full disk is logged once and fails no call", async () => {
   const errors: string[] = [];
   const logger = loggerFor(({ message }) => errors.push(message), () => true, {});
   const time = new VirtualTime();
-  const dir = Deno.makeTempDirSync();
+  const dir = await Deno.makeTempDir();
   const log = new AuditLog({ dir, clock: time, timers: time, logger });
-  log.close();
-  log.record(APPLIED);
-  log.record(APPLIED);
+  await log.close();
+  for (let i = 0; i < 2; i++) {
+    log.record(APPLIED);
+    await log.flush();
+  }
   assert.deepEqual(errors, ["cannot write the audit log"]);
   assert.equal(log.latest(10).length, 2);
-  Deno.removeSync(dir, { recursive: true });
+  await Deno.remove(dir, { recursive: true });
 });

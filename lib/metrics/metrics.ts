@@ -21,6 +21,7 @@ type Sources = {
   node?: { stats(): NodeStats };
   certificates?: CertificateExpiries;
   records?: RecordSource;
+  logs?: Readonly<Record<"node" | "audit", { readonly droppedCount: number }>>;
   grpc?: { readonly counts: GrpcServerCounts };
 };
 
@@ -55,6 +56,14 @@ export class Metrics {
     this.peers = new PeerMetrics(families);
     addCertificateMetrics(families, () => this.#sources.certificates?.() ?? []);
     addProcessMetrics(families, build, clock);
+    families.counter({
+      name: "conveyor_log_lines_dropped_total",
+      help:
+        "Lines of the log or the audit log that were dropped, since too many waited to be written.",
+      labels: ["log"],
+      read: () =>
+        Object.entries(this.#sources.logs ?? {}).map(([log, it]) => [{ log }, it.droppedCount]),
+    });
     this.#lag = new EventLoopLag(families, clock, timers);
   }
 

@@ -70,7 +70,7 @@ export class PipelineFiles {
       try {
         files.push(await readFile(path));
       } catch (error) {
-        logger.error("cannot read a manifest", { error: `${error}` });
+        logger.error("cannot read a manifest", { file: path, error: `${error}` });
       }
     }
     const served = [...this.options.plane.localState.pipelines.values()].map(({ spec }) => spec);

@@ -24,12 +24,15 @@ Deno.test("manifests are applied at start and when they change, a broken one alo
   const logger: Logger = { ...silentLogger(), warn: log, error: log };
   await Deno.writeTextFile(`${dir}/a.yaml`, manifest("a"));
   await Deno.writeTextFile(`${dir}/b.yml`, manifest("b", "fliter: true"));
+  await Deno.symlink("gone/old.yaml", `${dir}/old.yaml`);
+  await Deno.symlink("loop.yaml", `${dir}/loop.yaml`);
   const files = PipelineFiles.start({ dir, plane, timers: systemTimers, logger });
   const { pipelines } = plane.state;
   try {
     await eventually("the valid one is created", () => pipelines.get("a") !== undefined);
     await eventually("the error is reported", () => messages.some((it) => /fliter/.test(it)));
     assert.equal(pipelines.get("b"), undefined);
+    assert.equal(messages.filter((it) => it === "cannot read a manifest").length, 2);
 
     await Deno.writeTextFile(`${dir}/b.yml`, manifest("b"));
     await eventually("the corrected one is created", () => pipelines.get("b") !== undefined);

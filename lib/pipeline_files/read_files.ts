@@ -15,8 +15,12 @@ export async function findFiles(dir: string): Promise<readonly FoundFile[]> {
     if (name.startsWith(".") || !/\.ya?ml$/.test(name)) continue;
     const path = join(dir, name);
     // Kubernetes mounts the files of a ConfigMap as symbolic links, whose targets it replaces.
-    const { isFile, size, mtime, ino } = await Deno.stat(path);
-    if (isFile) files.push({ path, stamp: `${ino} ${size} ${mtime?.getTime()}` });
+    const info = await Deno.stat(path).catch(() => undefined);
+    // Reading a broken link reports it.
+    if (info === undefined) files.push({ path, stamp: "unreadable" });
+    else if (info.isFile) {
+      files.push({ path, stamp: `${info.ino} ${info.size} ${info.mtime?.getTime()}` });
+    }
     if (files.length > MANIFEST_LIMITS.files) {
       const message = `${dir} has more than ${MANIFEST_LIMITS.files} manifests, which is the limit`;
       throw new ConveyorError("resource_exhausted", message);

@@ -18,7 +18,7 @@ async function registerUntilError(node: TestNode, prefix: string): Promise<strin
   }
 }
 
-Deno.test("SIGTERM ends all streams with a status and loses no acknowledged write", () =>
+Deno.test("SIGHUP is ignored; SIGTERM ends all streams with a status and loses no acknowledged write", () =>
   withNode(async (node, dataDir) => {
     const watch = node.watch(WatchServices, { bookmarks: true });
     const heartbeats = node.bidi(Heartbeat);
@@ -26,6 +26,8 @@ Deno.test("SIGTERM ends all streams with a status and loses no acknowledged writ
     await Promise.all([watch.first(1), heartbeats.first(1)]);
     const writers = ["a", "b", "c"].map((prefix) => registerUntilError(node, prefix));
     await watch.first(20);
+    node.process.signal("SIGHUP");
+    await node.process.event(/^SIGHUP is ignored/);
 
     const { code, log } = await node.process.stop("SIGTERM");
     assert.equal(code, 0, node.process.describe());

@@ -6,6 +6,7 @@ export * from "./cli.ts";
 export * from "./cluster.ts";
 export * from "./grpc.ts";
 export * from "./http.ts";
+export * from "./log.ts";
 export * from "./pipelines.ts";
 export * from "./records.ts";
 export * from "./requests.ts";

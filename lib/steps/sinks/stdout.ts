@@ -1,7 +1,8 @@
 import { z } from "zod";
+import { writeStandardOutput } from "../../telemetry/mod.ts";
 import { sink } from "../define_step.ts";
-import { Semaphore } from "../semaphore.ts";
 import { StepUnavailableError } from "../step.ts";
+import { withTimeLimit } from "../time_limit.ts";
 import { toLines } from "./lines.ts";
 
 export const STDOUT = sink({
@@ -10,23 +11,20 @@ export const STDOUT = sink({
   details: "Every payload is a line. The log of the node goes to the same place.",
   example: "stdout: {}",
   options: z.strictObject({}),
-  create: () => {
-    const turn = new Semaphore(1);
-    return {
-      async call(records) {
-        const { lines, results } = toLines(records);
-        await turn.run(() => print(lines));
-        return results;
-      },
-      close: () => Promise.resolve(),
-    };
-  },
+  create: (_options, context) => ({
+    async call(records, signal) {
+      const { lines, results } = toLines(records);
+      const limit = { waitsFor: "the reader of standard output", signal };
+      await withTimeLimit(
+        context,
+        limit,
+        (signal) =>
+          writeStandardOutput(lines, signal).catch(({ message }: Error) => {
+            throw new StepUnavailableError(`standard output is closed: ${message}`);
+          }),
+      );
+      return results;
+    },
+    close: () => Promise.resolve(),
+  }),
 });
-
-async function print(bytes: Uint8Array): Promise<void> {
-  try {
-    for (let at = 0; at < bytes.length;) at += await Deno.stdout.write(bytes.subarray(at));
-  } catch (error) {
-    throw new StepUnavailableError(`standard output is closed: ${(error as Error).message}`);
-  }
-}
