@@ -1,4 +1,4 @@
-import { dirname, join } from "@std/path";
+import { dirname, join, resolve } from "@std/path";
 import { type FileAccess, type FileUse, StepUnavailableError } from "../step.ts";
 import { type FileState, isSameState, readState } from "./open_file.ts";
 import { hasPrivateKey } from "./private_key.ts";
@@ -27,7 +27,8 @@ export class AllowedFiles implements FileAccess {
   constructor(private readonly allowed: AllowedFolders) {}
 
   async resolve(path: string, use: FileUse = "read"): Promise<string> {
-    const real = await realPath(path);
+    // Deno refuses to resolve these, and advises a flag.
+    const real = isBelow(resolve(path), "/proc") ? resolve(path) : await realPath(path);
     const refusal = await this.#checkPlace(real) ??
       (use === "list" ? undefined : await this.#checkFile(real, use));
     if (refusal !== undefined) throw new StepUnavailableError(`${path} ${refusal}`);
