@@ -9,7 +9,8 @@ import {
   X509CertificateGenerator,
 } from "@peculiar/x509";
 import { TLS_LIMITS } from "../base/mod.ts";
-import { findChainError, type PeerChain } from "./verify_chain.ts";
+import { VerifiedClients } from "./verified_clients.ts";
+import { findChainError, findOverlookedError, type PeerChain } from "./verify_chain.ts";
 
 const DAY_MS = 86_400_000;
 const ecdsa = (namedCurve: string, hash: string) => ({ name: "ECDSA", namedCurve, hash });
@@ -83,6 +84,25 @@ Deno.test("intermediate certificates must be current authorities, and not too ma
   for (let i = 0; i < TLS_LIMITS.chainCertificates; i++) last = await issue(`middle-${i}`, last);
   assert.equal(check(last, ca), "valid");
   assert.match(check(await issue("leaf", last), ca), /not signed/);
+});
+
+Deno.test("a root that has expired is not trusted, also after a full handshake", async () => {
+  const ca = await issue("ca", undefined, { days: -1 });
+  const leaf = await issue("leaf", ca);
+  assert.match(check(leaf, ca), /its CA "CN=ca" is valid from/);
+  assert.match(`${findOverlookedError(leaf, [new X509Certificate(ca.pem)])}`, /its CA/);
+});
+
+Deno.test("a resumed session counts under the CAs that were and still are trusted", async () => {
+  const [old, added] = [await issue("old"), await issue("added")];
+  const file = (...all: Issued[]) => all.map(({ pem }) => new X509Certificate(pem));
+  const { raw } = await issue("leaf", old);
+  const clients = new VerifiedClients();
+  const namesUnder = (...all: Issued[]) =>
+    clients.authoritiesOf(raw, file(...all)).map(({ subject }) => subject);
+  assert.deepEqual(namesUnder(old), []);
+  clients.add(raw, file(old));
+  assert.deepEqual([namesUnder(added, old), namesUnder(added)], [["CN=old"], []]);
 });
 
 Deno.test("a certificate must be current and made for its side", async () => {

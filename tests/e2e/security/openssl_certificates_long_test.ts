@@ -249,3 +249,25 @@ test("a missing key usage and the earliest expiry of the chain are reported", as
   const ca = lab.write("two.pem", read(unrelated.cert) + read(root.cert));
   assert.doesNotMatch(load({ ...client, ca }).expiring, /unrelated/);
 });
+
+test("unusual chains work, with an intermediate certificate as the CA too", async (lab, root) => {
+  const upper = await lab.issue("upper", root, CA, { algorithm: ["rsa:2048"] });
+  const lower = await lab.issue("lower", upper, CA, { algorithm: ["ed25519"] });
+  const extra = await lab.issue("extra", undefined, CA, { days: 1 });
+  const files = await lab.issue("node", lower, NODE, { algorithm: ["rsa:2048"] });
+  const [leaf] = load(files).own;
+  const others = [upper, extra, lower].map(({ cert }) => read(cert));
+  const cert = lab.write("unordered.pem", [`${leaf}`, ...others].join("\n"));
+  for (const ca of [root.cert, lab.write("upper-only.pem", read(upper.cert))]) {
+    await lab.withNode({ ...files, cert, ca }, async ({ http, grpc }) => {
+      assert.equal(await getTwice(http, { ...files, cert }), "200 false, 200 true");
+      const { code, stdout, stderr } = await lab.command(["status", "--server", grpc], {
+        ...files,
+        cert,
+        ca,
+      });
+      assert.equal(code, 0, stderr);
+      assert.doesNotMatch(stdout, /Warning/);
+    });
+  }
+});
