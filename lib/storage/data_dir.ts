@@ -12,6 +12,7 @@ import { DiskSpace } from "./records/disk_space.ts";
 import { KvRecordStore } from "./records/kv_record_store.ts";
 import { RecordMarkFile } from "./records/record_mark_file.ts";
 import type { RecordStore } from "./records/record_store.ts";
+import { shrinkDatabase } from "./records/shrink_database.ts";
 import { KvSnapshotStore } from "./snapshots/kv_snapshot_store.ts";
 import type { SnapshotStore } from "./snapshots/snapshot_store.ts";
 
@@ -74,6 +75,7 @@ export async function openDataDir(
       snapshotKv,
       (bytes) => snapshotSpace.hasSpace("outputs", bytes),
     );
+    await shrinkDatabase(join(path, FILE_NAMES.records));
     const diskSpace = closeLater(new DiskSpace(path, join(path, FILE_NAMES.records)));
     const records = closeLater(
       await KvRecordStore.open({

@@ -6,6 +6,10 @@ export const RECORD_LIMITS = {
   recordBytes: 8 * MIB,
   /** Bytes per record with the fields that the router adds, and per transform output. */
   payloadBytes: 16 * MIB,
+  /** Free space in the records database from which a start shrinks it. */
+  shrinkMinFreeBytes: 16 * MIB,
+  /** A database with more data is not shrunk, since copying it would delay the start. */
+  shrinkMaxUsedBytes: 256 * MIB,
   /** Records per pushed batch. */
   batchRecords: 100_000,
   /** Bytes of an idempotency key. */

@@ -7,7 +7,7 @@ import type { DiskUse } from "./record_store.ts";
 const WRITE_AMPLIFICATION = 2;
 
 /**
- * Checks the free disk space for records. The database file never shrinks, but SQLite reuses its
+ * Checks the free disk space for records. The database file shrinks only at a start, but SQLite reuses its
  * free pages, so they count as free space.
  */
 export class DiskSpace {
