@@ -95,7 +95,7 @@ export class MemberManager {
       return await this.#propose(change);
     }
     if (change.type !== "remove") return await this.#propose(change);
-    if (this.#plan(change) === undefined) return 0;
+    if (this.#plan(change) === undefined) return this.#confirmUnchanged();
     const { offsets, removedNodes } = applier.state;
     // A leader that is being removed starts no other removal: no voter might remain.
     if (change.id === nodeId || (removedNodes.has(nodeId) && !removedNodes.has(change.id))) {
@@ -170,7 +170,7 @@ export class MemberManager {
 
   async #propose(change: MembershipChange): Promise<LogIndex> {
     const membership = this.#plan(change);
-    if (membership === undefined) return 0;
+    if (membership === undefined) return this.#confirmUnchanged();
     const entry = { kind: "membership", data: encodeMembership(membership) } as const;
     const { promise, resolve, reject } = Promise.withResolvers<LogIndex>();
     const { driver } = this.#options;
@@ -183,6 +183,12 @@ export class MemberManager {
       reject(notNow());
     }
     return await promise;
+  }
+
+  /** A repeated change has succeeded only once its first attempt is committed: that can be undone. */
+  #confirmUnchanged(): LogIndex {
+    if (this.#membership().index > this.#options.driver.core.commitIndex) throw notNow();
+    return 0;
   }
 
   #scheduleCheck(): void {

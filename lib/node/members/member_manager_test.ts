@@ -299,3 +299,13 @@ Deno.test("watches and reads go on when one node is left", async () => {
   await cluster.time.advance(1_000);
   assert.equal(shown.at(-1), appliedIndex);
 });
+
+Deno.test("a repeated change does not succeed while its first attempt is not committed", async () => {
+  const cluster = await threeNodes();
+  const { leader } = cluster;
+  for (const id of [1, 2, 3]) if (id !== leader) cluster.kill(id);
+  const change = { type: "add", id: nodeId(4), address: "n4:1" } as const;
+  const attempts = [1, 2].map(() => cluster.node(leader).controlPlane.changeMembers(change));
+  const results = await cluster.result(Promise.allSettled(attempts));
+  assert.deepEqual(results.map(({ status }) => status), ["rejected", "rejected"]);
+});
