@@ -43,7 +43,21 @@ A node runs these steps itself: a pipeline needs no service for them. Expression
 [CEL](https://cel.dev), as in conditions: \`record.json\` is the payload, \`record.metadata\` its metadata.
 Numbers mix freely, and integers keep all their digits.`;
 
-const REFERENCES = `## Passwords and other secrets
+const REFERENCES = `## Errors and warnings
+
+| Situation                                                    | Result                                                        |
+| ------------------------------------------------------------ | ------------------------------------------------------------- |
+| a source cannot read a line, a message or a row              | a dead letter that names the place; the next one is read      |
+| a source finds that records are gone                         | a count or a warning                                          |
+| a sink refuses a record alone, and takes the next one        | a dead letter; the others are written once                    |
+| a sink refuses every record, or cannot be reached            | the stage is blocked until that is repaired                   |
+| another system takes more than 5 s to answer                 | the stage says what it waits for, until the call's time limit |
+| a step names a field that was in no record                   | a warning                                                     |
+| a stored pipeline has options that \`validate\` now refuses | it runs, with a warning                                       |
+
+\`describe pipeline\` and the web page show warnings; \`test\` prints those for its sample.
+
+## Passwords and other secrets
 
 Every option can be a reference in place of a value. The node that runs the step reads it, so that the value
 is neither stored nor shown:
