@@ -108,6 +108,8 @@ export type StepContext = {
   readonly http: HttpRoutes;
   readonly env: (name: string) => string | undefined;
   readonly status: StepStatus;
+  /** That of the cluster; the newest by default. Positions must be readable by all its nodes. */
+  readonly featureVersion?: () => number;
   /** A source ends with the input that is there now, and does not wait for changes. */
   readonly endsWithInput?: boolean;
 };

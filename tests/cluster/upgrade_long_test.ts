@@ -27,7 +27,7 @@ async function assertRefused(node: ClusterNode, program: Program): Promise<void>
   await node.stop();
   node.spawn({ program, peers: null });
   assert.equal((await node.waitForExit()).code, 1);
-  assert.match(node.process.describe(), /cluster has feature version 2, .* use a newer version/);
+  assert.match(node.process.describe(), /cluster has feature version 3, .* use a newer version/);
 }
 
 Deno.test("a rolling upgrade loses no write, and has a way back until all nodes are upgraded", () =>
@@ -47,11 +47,11 @@ Deno.test("a rolling upgrade loses no write, and has a way back until all nodes 
       const [first = leader, ...others] = [...cluster.others(leader), leader];
       for (const program of [next, old, next]) await restart(first, program);
       for (const node of others) {
-        assert.deepEqual(await featureVersionsOf(cluster), [1, 1, 1], "an old node is left");
+        assert.deepEqual(await featureVersionsOf(cluster), [2, 2, 2], "an old node is left");
         await restart(node, next);
       }
       await until("all nodes have the new feature version", async () => {
-        return (await featureVersionsOf(cluster)).every((version) => version === 2) || undefined;
+        return (await featureVersionsOf(cluster)).every((version) => version === 3) || undefined;
       });
       await load.waitForWrites(100);
       await assertRefused(first, old);

@@ -62,7 +62,8 @@ test("a node shows its health and metrics by HTTP and gRPC", async (node) => {
     'conveyor_services{type="transform",health="healthy"}': 2,
     'conveyor_grpc_requests_total{method="conveyor_etl.registry.ServiceRegistry/Register",code="OK"}':
       2,
-    conveyor_raft_proposals_total: 2,
+    // Two registrations, and the feature version of a new cluster.
+    conveyor_raft_proposals_total: 3,
     conveyor_leases: 2,
   };
   for (const [name, value] of Object.entries(expected)) {

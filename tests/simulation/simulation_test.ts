@@ -23,7 +23,7 @@ Deno.test("clusters of one, three and five nodes violate no invariant", async ()
 Deno.test("a run with too little coverage fails", async () => {
   const { violation } = await simulate(drawSettings(1, 2_000, { nodes: 3, thinkTime: 1e9 }));
   assert.equal(violation?.invariant, "coverage is sufficient");
-  assert.match(violation.problem, /writes acknowledged/);
+  assert.match(violation.problem, /0 linearizable reads, at least 2 required/);
 });
 
 Deno.test("the report of a failure has the command that repeats the run", async () => {

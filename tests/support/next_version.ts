@@ -3,6 +3,7 @@
 
 import { join } from "@std/path";
 import manifest from "../../deno.json" with { type: "json" };
+import { FEATURE_VERSION } from "../../lib/state/mod.ts";
 import { type Program, ROOT, sourceProgram } from "../../scripts/program.ts";
 import { run } from "./commands.ts";
 
@@ -16,13 +17,13 @@ type Change = readonly [file: string, from: string, to: string];
 const FUTURE_COMMAND: readonly Change[] = [
   [
     "lib/state/features/feature_version.ts",
-    "export const FEATURE_VERSION = 1;",
-    "export const FEATURE_VERSION = 2;",
+    `export const FEATURE_VERSION = ${FEATURE_VERSION};`,
+    `export const FEATURE_VERSION = ${FEATURE_VERSION + 1};`,
   ],
   [
     "lib/state/features/feature_version.ts",
     "number>>> = {};",
-    "number>>> = { future_register: 2 };",
+    `number>>> = { future_register: ${FEATURE_VERSION + 1} };`,
   ],
   [
     "lib/state/command.ts",
@@ -48,7 +49,8 @@ const FUTURE_SNAPSHOT: readonly Change[] = [
   [
     "lib/state/snapshot/encoder.ts",
     "    yield [FEATURES, packInteger(frozen.featureVersion)];\n",
-    '    yield [FEATURES, packInteger(frozen.featureVersion)];\n    yield [200, "future"];\n',
+    `    yield [FEATURES, packInteger(frozen.featureVersion)];
+    if (frozen.featureVersion > ${FEATURE_VERSION}) yield [200, "future"];\n`,
   ],
   [
     "lib/state/snapshot/decoder.ts",

@@ -67,6 +67,7 @@ export class RunningSource {
       rng,
       logger,
       status,
+      featureVersion: () => options.plane.localState.featureVersion,
     };
     const source = this.#source = openSource(kind, fromStageConfig(stage.config), context);
     this.#options = { ...options, logger, source, sourceId, status };

@@ -9,8 +9,12 @@
 import { ConveyorError } from "../../base/mod.ts";
 import type { Command, CommandType } from "../command.ts";
 
-/** The feature version that this program supports. */
-export const FEATURE_VERSION = 1;
+/**
+ * The feature version that this program supports.
+ *
+ * 2: the positions of the `kafka` source have the id of their topic.
+ */
+export const FEATURE_VERSION = 2;
 
 /** The feature version of a new cluster until its leader raises it. */
 export const FIRST_FEATURE_VERSION = 1;

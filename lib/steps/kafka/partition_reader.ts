@@ -63,7 +63,7 @@ export class PartitionReader {
         offset = await this.#resume(offset);
         continue;
       }
-      const position = encodePosition(this.#position);
+      const position = encodePosition(this.#position, this.options.context.featureVersion?.());
       let records = recordsOf(batches, offset, { topic, partition, position });
       if (sinceMs !== undefined) {
         const first = records.findIndex(({ eventTimeMs = 0 }) => eventTimeMs >= (sinceMs ?? 0));

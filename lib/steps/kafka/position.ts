@@ -13,7 +13,9 @@ const POSITION = z.object({
 
 export type Position = Omit<z.output<typeof POSITION>, "version">;
 
-export function encodePosition(position: Position): Uint8Array {
+/** Version 1 while the cluster can have nodes that know no other. */
+export function encodePosition(position: Position, featureVersion = 2): Uint8Array {
+  if (featureVersion < 2) return Buffer.from(position.topic);
   return Buffer.from(JSON.stringify({ version: 2, ...position }));
 }
 
@@ -21,7 +23,8 @@ export function encodePosition(position: Position): Uint8Array {
 export function decodePosition(bytes: Uint8Array): Position {
   const text = Buffer.from(bytes).toString();
   try {
-    return POSITION.parse(JSON.parse(text));
+    const { version: _, ...position } = POSITION.parse(JSON.parse(text));
+    return position;
   } catch {
     return { topic: text, lostCount: 0 };
   }
