@@ -39,7 +39,8 @@ type YamlFile = {
 
 export function readYaml(file: string, content: string): YamlFile {
   try {
-    return readDocuments(file, content);
+    // The package does not take CR alone for a line break, as YAML does.
+    return readDocuments(file, content.replaceAll(/\r(?!\r?\n)/g, "\n"));
   } catch (error) {
     // The parser is recursive: deep nesting overflows the stack.
     if (!(error instanceof RangeError)) throw error;

@@ -25,3 +25,7 @@ Deno.test("anchors, standard tags and block strings stay valid", () => {
   const { errors, documents } = readYaml("a.yaml", "a: &x !!str 1\nb: *x\nc: |\n  text\n");
   assert.deepEqual([errors, documents[0]?.value], [[], { a: "1", b: "1", c: "text\n" }]);
 });
+
+Deno.test("lines can end with CR", () => {
+  assert.deepEqual(readYaml("a.yaml", "a:\r  b: 1\r").documents[0]?.value, { a: { b: 1 } });
+});
