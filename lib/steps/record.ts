@@ -108,11 +108,16 @@ export class StepRecord implements ConditionRecord {
     return writer.finish();
   }
 
-  /** In protobuf, a second `id` is merged with the first. */
+  /** Writes the whole `id` again: protobufjs replaces the first one, where others merge the two. */
   #writePart(writer: ProtobufWriter, part: number): void {
     const prefix = this.idempotencyKey.length > 0 ? [...this.idempotencyKey, SLASH] : [];
     const key = Uint8Array.from([...prefix, ...new TextEncoder().encode(String(part))]);
-    writer.message(1, () => writer.bytes(4, key));
+    writer.message(1, () => {
+      writer.string(1, this.sourceId);
+      writer.number(2, this.partition);
+      writer.numberOrZero(3, this.sequenceNumber);
+      writer.bytes(4, key);
+    });
   }
 }
 

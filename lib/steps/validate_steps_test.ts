@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Stage } from "../pipeline/mod.ts";
 import { pipelineOf } from "../../tests/support/pipelines.ts";
-import { validateNode, validateSteps } from "./validate_steps.ts";
+import { stageWarnings, validateNode, validateSteps } from "./validate_steps.ts";
 
 /** Errors of a pipeline `orders` whose stages `source`, `step` and `sink` are changed so. */
 function errorsOf(changes: Readonly<Record<string, Partial<Stage>>>): string[] {
@@ -63,4 +63,25 @@ Deno.test("in a cluster, a pipeline with files has to name one of the nodes", ()
   assert.deepEqual(errors(0, [1, 2], "postgres"), []);
   assert.deepEqual(errors(2, [1, 2]), []);
   assert.match(errors(3, [1, 2]).join(), /^node 3 is not a member .*, which has the nodes 1, 2$/);
+});
+
+Deno.test("a source that would read its pipeline's output is refused, and warned of once stored", () => {
+  const file = (path: string) => ({ builtin: "file", config: new Map([["path", path]]) });
+  const spec = pipelineOf("orders", [["source", "sink"]]);
+  const [source, sink] = spec.stages as [Stage, Stage];
+  const selector = { ...source.selector, serviceName: "orders/source" };
+  const check = (read: string, written: string) => {
+    const stages = [{ ...source, ...file(read), selector }, { ...sink, ...file(written) }];
+    const stored = { ...spec, stages };
+    return [validateSteps(stored).length, ...stages.flatMap((it) => stageWarnings(stored, it))];
+  };
+  assert.deepEqual(check("d/*.jsonl", "./d/clean.jsonl"), [
+    1,
+    "path: matches ./d/clean.jsonl, which a sink of this pipeline writes; write to another folder",
+  ]);
+  assert.deepEqual(check("d/*.jsonl", "d/out/clean.jsonl"), [0]);
+  assert.deepEqual(check("d/*.jsonl", "out.csv"), [
+    0,
+    "path: ends with .csv, but the sink writes JSON lines; name the file .jsonl",
+  ]);
 });

@@ -14,6 +14,7 @@ import { encodeItemHead } from "../store/item_head.ts";
 import type { Audiences } from "../store/audiences.ts";
 import { decodeDeadLetterInfo } from "../store/dead_letter_info.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
+import { withWholeId } from "../wire/record.ts";
 import { encodeRecordId } from "../wire/record_id.ts";
 import { writeTimestamp } from "../wire/timestamp.ts";
 import { reasonOf } from "./reason.ts";
@@ -334,7 +335,7 @@ function encodeDeadRecord(
   const { error, attempts, failedAt, sourceId, partition, sequence } = decodeDeadLetterInfo(info);
   const writer = new ProtobufWriter((payload?.length ?? 0) + 1_024);
   if (payload !== undefined && payload.length > 0) {
-    writer.bytes(1, payload);
+    writer.bytes(1, withWholeId(payload));
   } else {
     const id = encodeRecordId(sourceId, partition, BigInt(sequence));
     writer.message(1, () => writer.bytes(1, id));

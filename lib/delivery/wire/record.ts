@@ -106,6 +106,15 @@ export function encodedIdOf(record: Uint8Array): Uint8Array {
   return id.bytes ?? NO_BYTES;
 }
 
+/** For decoders that take only the last `id` of a record, as the parts of a split in 0.2.0 have two. */
+export function withWholeId(record: Uint8Array): Uint8Array {
+  if (fieldsOf(record).filter(({ tag }) => tag === ID).toArray().length < 2) return record;
+  const writer = new ProtobufWriter(record.length + 512);
+  writer.append(record);
+  writer.bytes(1, encodedIdOf(record));
+  return writer.finish();
+}
+
 /** The key of a valid record; empty for none. */
 export function keyOf(record: Uint8Array): Uint8Array {
   const reader = new ProtobufReader(record);
