@@ -114,7 +114,7 @@ export type StepContext = {
   readonly endsWithInput?: boolean;
 };
 
-/** Identifies a notice within its stage. A number stands for the partition of a source. */
+/** Identifies a notice within its stage. A number is the partition of a source. */
 export type NoticeKey = string | number | symbol;
 
 /** What `describe`, the web page and the metrics show of a step. `undefined` withdraws a notice. */

@@ -22,7 +22,7 @@ const FILES: Readonly<Record<string, string | Uint8Array>> = {
   "orders.jsonl": `${JSON.stringify({ key: PEM })}\n`,
   "state/node/audit/audit.log": "",
   "flows/a.yaml": "",
-  "shared/linked.txt": "",
+  "common/linked.txt": "",
   "certs/n-key.pem": PEM,
   "certs/ca-key.pem": PEM,
   "certs/other.crt": CERTIFICATE,
@@ -32,7 +32,7 @@ const FILES: Readonly<Record<string, string | Uint8Array>> = {
 };
 
 const LINKS = {
-  "flows/linked.yaml": "../shared/linked.txt",
+  "flows/linked.yaml": "../common/linked.txt",
   "flows/old.yaml": "../gone/old.txt",
   "alias": "flows",
   "environment": "/proc/self/environ",
@@ -59,7 +59,7 @@ const CASES: readonly (readonly [path: string, use: FileUse, refusal?: RegExp])[
   ["flows/a.yaml", "read", /is a manifest/],
   ["flows/extra.yml", "write", /is a manifest/],
   ["alias/extra.yaml", "write", /is a manifest/],
-  ["shared/linked.txt", "write", /is a manifest/],
+  ["common/linked.txt", "write", /is a manifest/],
   ["gone/old.txt", "write", /is a manifest/],
   ["certs/n-key.pem", "tls", /has credentials of the node/],
   ["hard-link", "tls", /has credentials of the node/],

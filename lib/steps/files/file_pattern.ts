@@ -102,7 +102,7 @@ export class FilePattern {
   }
 }
 
-/** The symbol stands for `**`. */
+/** The symbol is `**`. */
 type Segments = readonly {
   readonly part: string | symbol | { test(name: string): boolean };
   readonly text: string;

@@ -24,7 +24,7 @@ export function checkPath(option: string, written: unknown): Finding[] {
     .replaceAll(/\[(\d*|\*)\]/g, "")
     .split(".").filter((part) => !/^(\*|\d*)$/.test(part)).join(".");
   const remedy = path === "" ? "names with dots, such as customer.email" : path;
-  const lists = /\[\d+\]/.test(written) ? ", which stands for all items of the list" : "";
+  const lists = /\[\d+\]/.test(written) ? ", which means all items of the list" : "";
   const message = `${written} is not a path; write ${remedy}${lists}, or \\${written} if a field ` +
     "has that name";
   return [{ severity: "error", path: option, message }];
