@@ -120,6 +120,7 @@ class Opener<T> {
       return new StepUnavailableError(
         message,
         error.results.map((it) => it && this.redactResult(it)),
+        error.address,
       );
     }
     if (error instanceof OptionsError) return new StepUnavailableError(message);

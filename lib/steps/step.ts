@@ -32,8 +32,15 @@ export function rejected(error: string): StepResult {
 export class StepUnavailableError extends Error {
   override readonly name = "StepUnavailableError";
 
-  /** `results`: by the index in the call. Records that have one are not sent again. */
-  constructor(message?: string, readonly results: readonly (StepResult | undefined)[] = []) {
+  /**
+   * `results`: by the index in the call. Records that have one are not sent again. `address`: set if no
+   * step can connect to it; the stages that wait for it share their probes.
+   */
+  constructor(
+    message?: string,
+    readonly results: readonly (StepResult | undefined)[] = [],
+    readonly address: string | undefined = undefined,
+  ) {
     super(message);
   }
 }

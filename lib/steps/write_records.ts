@@ -59,7 +59,8 @@ export async function writeRecords<Item extends Indexed>(
     for (let at = 0; at < items.length; at += size) await search.write(items.slice(at, at + size));
   } catch (error) {
     if (!(error instanceof StepUnavailableError || error instanceof WriteError)) throw error;
-    throw new StepUnavailableError(error.message, results);
+    const address = error instanceof StepUnavailableError ? error.address : undefined;
+    throw new StepUnavailableError(error.message, results, address);
   }
   return search.finish();
 }

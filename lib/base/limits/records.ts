@@ -99,6 +99,8 @@ export const DELIVERY_LIMITS = {
   coolDownMs: 50,
   /** Leaves time to connect, so that delivery goes on within 2 seconds of the service's return. */
   coolDownMaxMs: 1_800,
+  /** Stages that wait for the same address share their probes, but each makes one after this time. */
+  sharedProbeMaxMs: 60_000,
   /** Different records in a row that break a service, after which the service is to blame. */
   brokenRecordsInARow: 3,
   /** After this time, it takes `brokenRecordsOfLongOutage` of them. */

@@ -94,6 +94,7 @@ export class Dispatcher {
       writer: records.writer,
       channels: this.#channels,
       inFlight: this.#inFlight,
+      nextProbes: new Map(),
       stepAccess,
       budget: new EvaluationBudget(timers),
       taps: this.taps,

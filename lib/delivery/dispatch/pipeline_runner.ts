@@ -199,7 +199,7 @@ export class PipelineRunner {
    */
   resume(): void {
     for (const partition of this.#lanes.keys()) this.add(partition);
-    for (const { runner } of this.stages.values()) runner.calls.start();
+    for (const { runner } of this.stages.values()) runner.calls.resume();
   }
 
   /** Ends all batches in progress: the pipeline was deleted. */

@@ -89,6 +89,8 @@ export class StageCalls {
   #pausedBecause: string | undefined;
   #lastResponseAt: Millis = -Infinity;
   #cancelTimer = () => {};
+  /** Why the timer runs, if it waits for a service. */
+  #waitsFor: Unavailable["kind"] | undefined;
   #closedBy: ConveyorError | undefined;
   /** Results of records whose call has to be repeated for others. */
   readonly #finished = new WeakMap<StageRecord, ServiceResult>();
@@ -169,9 +171,19 @@ export class StageCalls {
     this.start();
   }
 
+  /** As `start`, but costs next to nothing while the services are unavailable as before. */
+  resume(): void {
+    if (this.#waiting.size === 0) return;
+    const { services, clock, mayCall } = this.#options;
+    const isAsBefore = this.#waitsFor !== undefined && mayCall() &&
+      services.unavailability(clock.monotonic())?.kind === this.#waitsFor;
+    if (!isAsBefore) this.start();
+  }
+
   /** Starts calls; to be called when services have changed. */
   start(): void {
     this.#cancelTimer();
+    this.#waitsFor = undefined;
     const { signal, services, clock, timers, limits } = this.#options;
     while (this.#waiting.size > 0 && this.#openCalls < this.maxCalls) {
       if (signal.aborted || this.#pausedBecause !== undefined) return;
@@ -198,7 +210,10 @@ export class StageCalls {
       this.#block(`no healthy service ${JSON.stringify(this.serviceName)} is registered`);
     }
     const until = unavailable.kind === "busy" ? unavailable.until : undefined;
-    const delay = until === undefined ? limits.pollIntervalMs : Math.max(1, until - now);
+    // A registration starts the calls itself.
+    const pollMs = unavailable.kind === "busy" ? limits.pollIntervalMs : limits.coolDownMaxMs;
+    const delay = until === undefined ? pollMs : Math.max(1, until - now);
+    this.#waitsFor = unavailable.kind;
     this.#cancelTimer = timers.after(delay, () => this.start());
   }
 

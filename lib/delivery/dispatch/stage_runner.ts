@@ -8,6 +8,7 @@ import type { Logger } from "../../telemetry/mod.ts";
 import type { ChannelPool } from "../services/channel_pool.ts";
 import type { InFlightRecords } from "../services/in_flight_records.ts";
 import { ServicePool } from "../services/service_pool.ts";
+import type { NextProbes } from "../services/shared_backoff.ts";
 import type { StageRecord } from "../services/stage_service.ts";
 import type { StepAccess } from "../services/step_service.ts";
 import { AverageLatency } from "./average_latency.ts";
@@ -21,6 +22,7 @@ export type DeliveryContext = {
   readonly channels: ChannelPool;
   readonly inFlight: InFlightRecords;
   readonly stepAccess: StepAccess;
+  readonly nextProbes: NextProbes;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly rng: Rng;

@@ -13,15 +13,15 @@ import {
   StepUnavailableError,
 } from "../../steps/mod.ts";
 import type { Logger } from "../../telemetry/mod.ts";
-import { CallBackoff, type CallBackoffOptions } from "./call_backoff.ts";
 import { ServiceCallError } from "./service_call_error.ts";
+import { SharedBackoff, type SharedBackoffOptions } from "./shared_backoff.ts";
 import { outputsResult, type ServiceResult, type ServiceResults } from "./service_results.ts";
 import type { StageRecord, StageService } from "./stage_service.ts";
 
 /** What built-in steps may use on this node. */
 export type StepAccess = Pick<StepContext, "files" | "http" | "env">;
 
-export type StepServiceOptions = CallBackoffOptions & {
+export type StepServiceOptions = SharedBackoffOptions & {
   readonly pipelineId: string;
   readonly access: StepAccess;
   readonly clock: Clock;
@@ -34,7 +34,7 @@ export class StepService implements StageService {
   readonly serviceId = "";
   readonly notices: StageNotices;
   readonly #step: Step | undefined;
-  readonly #backoff: CallBackoff;
+  readonly #backoff: SharedBackoff;
   /** Results of records whose call has to be repeated for later ones. */
   readonly #finished = new WeakMap<StageRecord, StepResult>();
   #openCalls = 0;
@@ -42,7 +42,7 @@ export class StepService implements StageService {
 
   constructor(private readonly stage: Stage, options: StepServiceOptions) {
     const { access, pipelineId, clock, timers, rng, logger } = options;
-    this.#backoff = new CallBackoff(options);
+    this.#backoff = new SharedBackoff(options);
     const kind = findStep(stage.stageType === "sink" ? "sink" : "transform", stage.builtin);
     const status = this.notices = new StageNotices(clock, (warning) => {
       logger.warn(warning, { pipeline: pipelineId, stage: stage.id });
@@ -103,6 +103,7 @@ export class StepService implements StageService {
   /** Calls in progress end first. */
   close(): void {
     this.#isClosed = true;
+    this.#backoff.reset();
     this.#closeIfIdle();
   }
 
@@ -139,12 +140,14 @@ export class StepService implements StageService {
       throw ServiceCallError.ofStep(Code.UNAVAILABLE, message);
     }
     this.#openCalls++;
+    this.#backoff.onCall();
     try {
       const result = await task(step);
       this.#backoff.reset();
       return result;
     } catch (error) {
-      if (!signal.aborted) this.#backoff.onFailure();
+      const address = error instanceof StepUnavailableError ? error.address : undefined;
+      if (!signal.aborted) this.#backoff.onFailure(address);
       const message = error instanceof Error ? error.message : String(error);
       if (error instanceof StepUnavailableError) {
         throw ServiceCallError.ofStep(Code.UNAVAILABLE, message);

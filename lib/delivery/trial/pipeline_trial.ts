@@ -134,6 +134,7 @@ export class PipelineTrial {
     const { endpoint } = stage;
     if (stage.builtin !== "") {
       return new StepService(stage, {
+        nextProbes: new Map(),
         ...CONTEXT,
         pipelineId: this.spec.id,
         access: TRIAL_ACCESS,

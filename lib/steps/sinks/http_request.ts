@@ -28,7 +28,7 @@ export async function request(
   context: StepContext,
   signal: AbortSignal,
 ): Promise<Answer> {
-  const { host } = new URL(url);
+  const { host, origin } = new URL(url);
   let response: Response;
   try {
     response = await withTimeLimit(
@@ -41,8 +41,9 @@ export async function request(
     const message = error instanceof Error ? error.message : String(error);
     // Deno names all layers, from the request to the system call; the last one is the cause.
     const cause = message.split(": ").at(-1)?.replace(/ \(os error \d+\)$/, "");
-    const Failure = NO_CONNECTION.test(message) ? StepUnavailableError : NoResponseError;
-    throw new Failure(`${host} does not answer: ${cause}`);
+    const reason = `${host} does not answer: ${cause}`;
+    if (NO_CONNECTION.test(message)) throw new StepUnavailableError(reason, [], origin);
+    throw new NoResponseError(reason);
   }
   const { status, headers, ok } = response;
   const reading = readStart(response, context, ok ? SUCCESS_BODY_MS : ERROR_BODY_MS);
