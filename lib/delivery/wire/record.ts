@@ -1,6 +1,6 @@
 /** `common.Record`, read without decoding it: records are forwarded as the bytes that arrived. */
 import type { Buffer } from "node:buffer";
-import { type Millis, NO_BYTES, type Timestamp } from "../../base/mod.ts";
+import { ConveyorError, type Millis, NO_BYTES, type Timestamp } from "../../base/mod.ts";
 import type { ConditionRecord } from "../../pipeline/mod.ts";
 import {
   MergedMessage,
@@ -108,7 +108,13 @@ export function encodedIdOf(record: Uint8Array): Uint8Array {
 
 /** For decoders that take only the last `id` of a record, as the parts of a split in 0.2.0 have two. */
 export function withWholeId(record: Uint8Array): Uint8Array {
-  if (fieldsOf(record).filter(({ tag }) => tag === ID).toArray().length < 2) return record;
+  try {
+    if (fieldsOf(record).filter(({ tag }) => tag === ID).toArray().length < 2) return record;
+  } catch (error) {
+    // One malformed record must not keep the others from being listed.
+    if (error instanceof ConveyorError) return record;
+    throw error;
+  }
   const writer = new ProtobufWriter(record.length + 512);
   writer.append(record);
   writer.bytes(1, encodedIdOf(record));
