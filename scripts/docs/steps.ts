@@ -45,14 +45,14 @@ Numbers mix freely, and integers keep all their digits.`;
 
 const REFERENCES = `## Errors and warnings
 
-| Situation                                                    | Result                                                        |
-| ------------------------------------------------------------ | ------------------------------------------------------------- |
-| a source cannot read a line, a message or a row              | a dead letter that names the place; the next one is read      |
-| a source finds that records are gone                         | a count or a warning                                          |
-| a sink refuses a record alone, and takes the next one        | a dead letter; the others are written once                    |
-| a sink refuses every record, or cannot be reached            | the stage is blocked until that is repaired                   |
-| another system takes more than 5 s to answer                 | the stage says what it waits for, until the call's time limit |
-| a step names a field that was in no record                   | a warning                                                     |
+| Situation                                                 | Result                                                        |
+| --------------------------------------------------------- | ------------------------------------------------------------- |
+| a source cannot read a line, a message or a row           | a dead letter that names the place; the next one is read      |
+| a source finds that records are gone                      | a count or a warning                                          |
+| a sink refuses a record alone, and takes the next one     | a dead letter; the others are written once                    |
+| a sink refuses every record, or cannot be reached         | the stage is blocked until that is repaired                   |
+| another system takes more than 5 s to answer              | the stage says what it waits for, until the call's time limit |
+| a step names a field that was in no record                | a warning                                                     |
 | a stored pipeline has options that \`validate\` now refuses | it runs, with a warning                                       |
 
 \`describe pipeline\` and the web page show warnings; \`test\` prints those for its sample.
@@ -73,8 +73,8 @@ value takes effect when the step connects again, which it does after every failu
 ## Files
 
 Steps read and write files below the working directory of the node, or below the folders in the setting
-\`steps.paths\`, but never the data directory, the settings file or the credentials of the node. In a cluster, a
-[pipeline](../pipelines.md#fields-of-a-pipeline) with \`file\` or \`sqlite\` says on which \`node\` it runs.`;
+\`steps.paths\`, but [never those of the node itself](../security.md#what-a-pipeline-can-reach), or private keys.
+In a cluster, a [pipeline](../pipelines.md#fields-of-a-pipeline) with \`file\` or \`sqlite\` says on which \`node\` it runs.`;
 
 function page(name: string, kinds: readonly StepKind[]): string {
   const sections = kinds.map((kind) => {

@@ -56,6 +56,7 @@ export class PathReader {
   /** Throws when the signal is aborted. */
   async run(from: ResumePoint | undefined): Promise<void> {
     const { name, slots, watcher, isMatch, follow, optionsChecksum } = this.options;
+    await this.context.files.resolve(name);
     this.#sequence = from?.sequence ?? 0n;
     const position = from && decodeFilePosition(from);
     // New options are meant to repair the lines that failed.

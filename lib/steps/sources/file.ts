@@ -55,13 +55,13 @@ export const FILE_SOURCE = source({
   summary: "Reads JSON, CSV or text from files",
   details: `### Formats
 
-| Format            | Record                                                                                        |
-| ----------------- | --------------------------------------------------------------------------------------------- |
-| \`json\`            | each value, on one line or indented; each item if the file is one array                       |
-| \`jsonl\`, \`ndjson\` | each value, also an array                                                                     |
-| \`csv\`, \`tsv\`      | each row, as an object with strings; [parse](parse.md) turns them into numbers and times      |
-| \`text\`            | each line, as \`{"line": "…"}\`                                                                 |
-| \`raw\`             | each line as it is, unchecked                                                                 |
+| Format            | Record                                                                                   |
+| ----------------- | ---------------------------------------------------------------------------------------- |
+| \`json\`            | each value, on one line or indented; each item if the file is one array                  |
+| \`jsonl\`, \`ndjson\` | each value, also an array                                                                |
+| \`csv\`, \`tsv\`      | each row, as an object with strings; [parse](parse.md) turns them into numbers and times |
+| \`text\`            | each line, as \`{"line": "…"}\`                                                            |
+| \`raw\`             | each line as it is, unchecked                                                            |
 
 Files can be compressed with gzip, and lines can end with LF, CRLF or CR. Empty lines are skipped. The
 metadata \`file\` and \`line\` say where a record starts, and \`array_item\` marks the items of an array.
@@ -76,14 +76,14 @@ or only by guessing, blocks the stage with the reason, while other files go on.
 
 ### Files that change
 
-| Change                                     | Result                                                                      |
-| ------------------------------------------ | --------------------------------------------------------------------------- |
-| lines are added                            | they are read, also without \`follow\`                                        |
-| the last line has no line break            | it counts after 5 s without a change; with \`follow\`, only after a rotation  |
-| that line is continued later               | it is delivered again, in full                                              |
-| the file is overwritten or replaced        | it is read from the start, unless the part that was read is unchanged       |
-| a followed file is rotated                 | the rest of the old file is read, then any rotated since, then the new one  |
-| the path is a link that gets a new target  | as a rotation                                                               |
+| Change                                    | Result                                                                     |
+| ----------------------------------------- | -------------------------------------------------------------------------- |
+| lines are added                           | they are read, also without \`follow\`                                       |
+| the last line has no line break           | it counts after 5 s without a change; with \`follow\`, only after a rotation |
+| that line is continued later              | it is delivered again, in full                                             |
+| the file is overwritten or replaced       | it is read from the start, unless the part that was read is unchanged      |
+| a followed file is rotated                | the rest of the old file is read, then any rotated since, then the new one |
+| the path is a link that gets a new target | as a rotation                                                              |
 
 A rotated file is found in the same folder, whether it was renamed, copied or compressed. If it is gone,
 \`describe\` warns that its last lines may be missing.

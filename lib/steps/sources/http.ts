@@ -29,13 +29,13 @@ curl -d '{"id": 7}' http://127.0.0.1:9090${PREFIX}orders
 A JSON object is a record, a JSON list a record per item, and JSON lines a record per line. A body that
 starts with neither \`{\` nor \`[\` is one record as it is.
 
-| Header                               | Effect                                                                    |
-| ------------------------------------ | ------------------------------------------------------------------------- |
-| \`Content-Type: application/x-ndjson\` | every line is a record, also one that is a list                           |
-| \`Content-Type: text/plain\`           | text such as \`[10:00] started\` is one record                              |
-| \`charset\` in \`Content-Type\`          | the body is converted to UTF-8; without it, JSON must be UTF-8            |
-| \`Content-Encoding\`                   | \`gzip\`, \`deflate\` and \`br\` are unpacked; others get status 415            |
-| \`Idempotency-Key\`                    | a repeated request changes nothing, and \`duplicates\` counts its records   |
+| Header                               | Effect                                                                  |
+| ------------------------------------ | ----------------------------------------------------------------------- |
+| \`Content-Type: application/x-ndjson\` | every line is a record, also one that is a list                         |
+| \`Content-Type: text/plain\`           | text such as \`[10:00] started\` is one record                            |
+| \`charset\` in \`Content-Type\`          | the body is converted to UTF-8; without it, JSON must be UTF-8          |
+| \`Content-Encoding\`                   | \`gzip\`, \`deflate\` and \`br\` are unpacked; others get status 415          |
+| \`Idempotency-Key\`                    | a repeated request changes nothing, and \`duplicates\` counts its records |
 
 A request with one record is a repeat if its key came with one record before. A request with several is a
 repeat if the key came with the same records.

@@ -31,11 +31,11 @@ of aborted transactions are left out. The progress is kept by the pipeline, not 
 
 Reading starts at the first message of each partition whose time is \`since\` or later.
 
-| Situation                                        | Effect                                                                          |
-| ------------------------------------------------ | ------------------------------------------------------------------------------- |
-| A message is larger than a record may be         | It becomes a dead letter that names partition and offset                        |
-| Retention deletes messages before they are read  | Reading goes on at the oldest one; \`describe\` and the metrics count the others |
-| The topic is created again                       | The source waits until its offsets are deleted                                  |
+| Situation                                       | Effect                                                                         |
+| ----------------------------------------------- | ------------------------------------------------------------------------------ |
+| A message is larger than a record may be        | It becomes a dead letter that names partition and offset                       |
+| Retention deletes messages before they are read | Reading goes on at the oldest one; \`describe\` and the metrics count the others |
+| The topic is created again                      | The source waits until its offsets are deleted                                 |
 
 A tombstone has an empty payload; \`filter: size(record.payload) > 0\` leaves it out. \`record.key\` is bytes,
 which \`set\` writes as base64; \`string(record.key)\` is the text.

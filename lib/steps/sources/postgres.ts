@@ -49,14 +49,14 @@ A row is read only when every transaction that was open or prepared when it appe
 them may still add a row before it. \`describe\` names a transaction that holds the source back; \`pg_dump\` and
 vacuum do not. A time in whole seconds is read when its second has passed.
 
-| Situation | Result |
-| --- | --- |
-| a cursor column is null | the row is not read, and is counted as skipped |
-| a time in the future | with \`follow\`, the row is read at that time; a warning |
-| a key without a sequence, a sequence with \`cache\`, a date as the cursor, a standby server | a warning: rows can be missed |
-| \`truncate … restart identity\` | the table is read from its beginning; only a warning if it has reached the position again |
-| another \`table\`, other cursor columns | blocked until they are changed back or the offsets are deleted |
-| an edited query, a table of the same name that was created again or is in another database | reading continues at the position; a warning |
+| Situation                                                                                  | Result                                                                                    |
+| ------------------------------------------------------------------------------------------ | ----------------------------------------------------------------------------------------- |
+| a cursor column is null                                                                    | the row is not read, and is counted as skipped                                            |
+| a time in the future                                                                       | with \`follow\`, the row is read at that time; a warning                                    |
+| a key without a sequence, a sequence with \`cache\`, a date as the cursor, a standby server  | a warning: rows can be missed                                                             |
+| \`truncate … restart identity\`                                                              | the table is read from its beginning; only a warning if it has reached the position again |
+| another \`table\`, other cursor columns                                                      | blocked until they are changed back or the offsets are deleted                            |
+| an edited query, a table of the same name that was created again or is in another database | reading continues at the position; a warning                                              |
 
 ${URL_DETAILS}`,
   example: `postgres:

@@ -72,18 +72,18 @@ export const PARSE = transform({
   summary: "Turns text in members of the JSON payload into values",
   details: `Each key is a member or a path, \`.\` the whole payload.
 
-| Format                                | Text                                            | Becomes                       |
-| ------------------------------------- | ----------------------------------------------- | ----------------------------- |
-| \`json\`                                | \`{"a": 1}\`                                      | the value                     |
-| \`csv\`                                 | \`7,"Doe, Jane"\`                                 | \`["7", "Doe, Jane"]\`          |
-| \`{ csv: [id, name], delimiter: ";" }\` | \`7;Jane\`                                        | \`{"id": "7", "name": "Jane"}\` |
-| \`number\`                              | \`0012.50\`                                       | \`12.50\`                       |
-| \`{ decimal: "," }\` | \`1.234,56\`, \`1 234,56\` | \`1234.56\` |
-| \`{ decimal: "." }\` | \`1,234.56\` | \`1234.56\` |
-| \`boolean\` | \`true\`, \`t\`, \`yes\`, \`y\`, \`on\`, \`1\`, and their opposites | \`true\` or \`false\` |
-| \`timestamp\` | ISO 8601, or seconds or milliseconds since 1970 | \`"2026-12-17T10:00:00Z"\` |
-| \`{ zone: Europe/Berlin }\` | the same, such as \`2026-12-17 11:00\` | \`"2026-12-17T10:00:00.000Z"\` |
-| \`{ timestamp: "%d/%m/%Y %H:%M" }\` | \`17/12/2026 10:00\` | \`"2026-12-17T10:00:00.000Z"\` |
+| Format                                | Text                                                    | Becomes                       |
+| ------------------------------------- | ------------------------------------------------------- | ----------------------------- |
+| \`json\`                                | \`{"a": 1}\`                                              | the value                     |
+| \`csv\`                                 | \`7,"Doe, Jane"\`                                         | \`["7", "Doe, Jane"]\`          |
+| \`{ csv: [id, name], delimiter: ";" }\` | \`7;Jane\`                                                | \`{"id": "7", "name": "Jane"}\` |
+| \`number\`                              | \`0012.50\`                                               | \`12.50\`                       |
+| \`{ decimal: "," }\`                    | \`1.234,56\`, \`1 234,56\`                                  | \`1234.56\`                     |
+| \`{ decimal: "." }\`                    | \`1,234.56\`                                              | \`1234.56\`                     |
+| \`boolean\`                             | \`true\`, \`t\`, \`yes\`, \`y\`, \`on\`, \`1\`, and their opposites | \`true\` or \`false\`             |
+| \`timestamp\`                           | ISO 8601, or seconds or milliseconds since 1970         | \`"2026-12-17T10:00:00Z"\`      |
+| \`{ zone: Europe/Berlin }\`             | the same, such as \`2026-12-17 11:00\`                    | \`"2026-12-17T10:00:00.000Z"\`  |
+| \`{ timestamp: "%d/%m/%Y %H:%M" }\`     | \`17/12/2026 10:00\`                                      | \`"2026-12-17T10:00:00.000Z"\`  |
 
 Times without an offset are UTC, unless \`zone\` is set; it can stand beside \`timestamp\`. Of a local time
 that occurs twice the first is taken, and one that the clocks skip is a dead letter. So are digits that can be
@@ -91,15 +91,15 @@ a date as well as a time since 1970, such as \`202603011000\`: name their format
 
 The directives of a timestamp are those of \`strftime\`, with English names:
 
-| Part | Directives |
-| --- | --- |
-| year | \`%Y\` (four digits), \`%y\` (two); without one, the nearest such date |
-| month, day | \`%m\`, \`%b\` or \`%B\` (Jan, January), \`%d\` or \`%e\`, \`%j\` (day of the year) |
-| week, weekday | \`%G\` with \`%V\`, \`%U\`, \`%W\`; \`%a\` or \`%A\` (Mon, Monday), \`%u\`, \`%w\` |
-| time | \`%H\`, \`%I\` with \`%p\`, \`%M\`, \`%S\`; \`.%L\`, \`.%f\` or \`.%N\` for a fraction |
-| offset | \`%z\` or \`%Z\` (+0100, +01:00, +01, Z, UTC) |
-| since 1970 | \`%s\` (seconds), \`%Q\` (milliseconds) |
-| short forms | \`%F\` (\`%Y-%m-%d\`), \`%D\` (\`%m/%d/%y\`), \`%T\` (\`%H:%M:%S\`), \`%R\` (\`%H:%M\`) |
+| Part          | Directives                                                              |
+| ------------- | ----------------------------------------------------------------------- |
+| year          | \`%Y\` (four digits), \`%y\` (two); without one, the nearest such date      |
+| month, day    | \`%m\`, \`%b\` or \`%B\` (Jan, January), \`%d\` or \`%e\`, \`%j\` (day of the year) |
+| week, weekday | \`%G\` with \`%V\`, \`%U\`, \`%W\`; \`%a\` or \`%A\` (Mon, Monday), \`%u\`, \`%w\`      |
+| time          | \`%H\`, \`%I\` with \`%p\`, \`%M\`, \`%S\`; \`.%L\`, \`.%f\` or \`.%N\` for a fraction  |
+| offset        | \`%z\` or \`%Z\` (+0100, +01:00, +01, Z, UTC)                               |
+| since 1970    | \`%s\` (seconds), \`%Q\` (milliseconds)                                     |
+| short forms   | \`%F\` (\`%Y-%m-%d\`), \`%D\` (\`%m/%d/%y\`), \`%T\` (\`%H:%M:%S\`), \`%R\` (\`%H:%M\`) |
 
 Empty text becomes null. Values that are not text stay as they are, except for timestamps. A record
 whose text is not in the format becomes a dead letter.`,
