@@ -23,8 +23,10 @@ export type PathOptions = ReadingOptions & {
   readonly partition: number;
   /** Whether the last line is waited for, however long, and rotated files are looked for. */
   readonly follow: boolean;
-  /** Whether a pattern has found the path. Then reading ends when the file is gone. */
+  /** Whether a pattern has found the path. Then a file that is gone is no problem. */
   readonly isMatch: boolean;
+  /** Called with false while there is nothing to read until another file is at the path. */
+  readonly onPresence: (isPresent: boolean) => void;
   /** Whether another file is read on its own. */
   readonly isOther: (path: string) => boolean;
   /** Whether the file may stay open while it does not grow. */
@@ -55,7 +57,7 @@ export class PathReader {
 
   /** Throws when the signal is aborted. */
   async run(from: ResumePoint | undefined): Promise<void> {
-    const { name, slots, watcher, isMatch, follow, optionsChecksum } = this.options;
+    const { name, slots, watcher, onPresence, follow, optionsChecksum } = this.options;
     await this.context.files.resolve(name);
     this.#sequence = from?.sequence ?? 0n;
     const position = from && decodeFilePosition(from);
@@ -66,7 +68,7 @@ export class PathReader {
       for (;;) {
         const { seen, waitMs } = await slots.run(() => this.#visit());
         if (this.context.endsWithInput && !follow) return;
-        if (isMatch && seen === undefined && this.#reading === undefined) return;
+        onPresence(seen !== undefined || this.#reading !== undefined);
         await watcher.waitForChange(name, seen, waitMs, this.signal);
       }
     } finally {

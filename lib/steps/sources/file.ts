@@ -165,9 +165,23 @@ class FileSource implements SourceStep {
     if (name === undefined) return;
     const { path: _, follow, ...format } = this.options;
     const { running, slots, watcher } = this.#shared;
+    // The run goes on without its file, since that can be back before the next listing.
+    const onPresence = (isPresent: boolean) => {
+      if (isPresent) running.set(partition, name);
+      else if (running.delete(partition)) this.#partitions = undefined;
+    };
     const reader = new PathReader(
       {
-        ...{ partition, name, follow, isMatch, slots, watcher, clock: this.context.clock },
+        ...{
+          partition,
+          name,
+          follow,
+          isMatch,
+          onPresence,
+          slots,
+          watcher,
+          clock: this.context.clock,
+        },
         ...{ encoding: format.encoding, skipRows: format.skipRows },
         detectFormat: formatOf(name, this.options),
         optionsChecksum: crc32(JSON.stringify(format)),
@@ -178,12 +192,11 @@ class FileSource implements SourceStep {
       push,
       signal,
     );
-    running.set(partition, name);
+    onPresence(true);
     try {
       await reader.run(from);
     } finally {
-      running.delete(partition);
-      this.#partitions = undefined;
+      onPresence(false);
     }
   }
 

@@ -110,6 +110,21 @@ test("a file that is removed and delivered again is read again", async (folder) 
   assert.deepEqual([stock(run), folder.status.warnings], [["1", "2"], []]);
 });
 
+test("a file that is gone leaves the partitions, and is read when it is back", async (folder) => {
+  await folder.write("a.csv", "stock\n1\n");
+  const context = testContext({ folder: folder.path, endsWithInput: false });
+  const source = openSource(FILE_SOURCE, folder.at("*.csv"), context);
+  const list = () => source.partitions(new AbortController().signal);
+  const run = new SourceRun(source, { partition: (await list())[0]! });
+  folder.runs.push(run);
+  await run.waitFor(1);
+  await Deno.remove(folder.at("a.csv"));
+  await until("no partition", async () => (await list()).length === 0 || undefined);
+  await folder.write("a.csv", "stock\n2\n");
+  await run.waitFor(2);
+  assert.deepEqual(stock(run), ["1", "2"]);
+});
+
 for (const isStopped of [false, true]) {
   const when = isStopped ? "during a stop" : "while it is followed";
 
