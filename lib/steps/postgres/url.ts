@@ -134,7 +134,7 @@ function decode(text: string, what: string): string {
 function translate([name, value]: Parameter): Parameter {
   if (name === "database") return ["dbname", value];
   if (name === "requiressl") return ["sslmode", value === "1" ? "require" : "prefer"];
-  if (name === "ssl" && value === "true") return ["sslmode", "require"];
+  // For libpq `ssl=true` is `require`, but stored pipelines rely on its check of the certificate.
   if (name === "ssl" || name === "sslmode") {
     return ["sslmode", value === "false" ? "disable" : value === "true" ? "verify-full" : value];
   }

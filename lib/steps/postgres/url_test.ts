@@ -62,3 +62,7 @@ Deno.test("a table name that PostgreSQL would cut off is refused", () => {
   assert.deepEqual(checkOptions({ table: `${"a".repeat(63)}.${"b".repeat(63)}` }), []);
   assert.match(checkOptions({ table: "ä".repeat(32) })[0]?.message ?? "", /has a name of 64 bytes/);
 });
+
+Deno.test("ssl=true verifies the certificate", () => {
+  assert.equal(parse("db?ssl=true").sslMode, "verify-full");
+});
