@@ -39,7 +39,9 @@ const FUTURE_COMMAND: readonly Change[] = [
   [
     "lib/node/control_plane.ts",
     "    checkFeature(command,",
-    `    const isFuture = command.type === "register" && this.localState.featureVersion >= 2;
+    `    const isFuture = command.type === "register" && this.localState.featureVersion >= ${
+      FEATURE_VERSION + 1
+    };
     if (isFuture) command = { ...command, type: "future_register" };
     checkFeature(command,`,
   ],
