@@ -1,5 +1,6 @@
 import { assertInvariant } from "../base/mod.ts";
 import { type Outcome, STATUS } from "../buffer/mod.ts";
+import { countOutputs, RecordList } from "../record/mod.ts";
 import type { Delivery } from "./delivery.ts";
 import {
   type BatchResult,
@@ -22,7 +23,7 @@ export type Visit<R extends Item> = {
   readonly plan: StagePlan;
   readonly upstream: readonly Visit<R>[];
   /** What has arrived so far. */
-  records: readonly R[];
+  records: RecordList<R>;
   state:
     | { readonly kind: "waiting" | "routing" | "passed" }
     | { readonly kind: "delivering"; readonly delivery: Delivery<R> };
@@ -58,7 +59,8 @@ export class Batch<R extends Item> {
     for (const stage of stages) {
       const { plan } = stage;
       const upstream = plan.upstreamIds.flatMap((id) => this.visits.get(id) ?? []);
-      this.visits.set(plan.id, { stage, plan, upstream, records: [], state: { kind: "waiting" } });
+      const records = RecordList.of<R>([]);
+      this.visits.set(plan.id, { stage, plan, upstream, records, state: { kind: "waiting" } });
     }
   }
 
@@ -98,19 +100,20 @@ export class Batch<R extends Item> {
 
   /** Every record of the visit has a result. */
   onDelivered(visit: Visit<R>, results: readonly StageResult<R>[]): void {
-    const { tail, isSink } = visit.plan;
+    const { records, plan: { tail, isSink } } = visit;
     const dead: DeadLetter<R>[] = [];
-    visit.records.forEach((record, i) => {
+    records.indexes.forEach((index, i) => {
       const result = results[i];
       assertInvariant(result !== undefined, "a delivery has a result for each record");
       if (result.kind === "dead") {
+        const record = records.at(i);
         const { id } = tail.find(({ id }) => id === record.entry) ?? visit.plan;
         dead.push({ record, stageId: id, error: result.error, attempts: result.attempts });
-      } else if (result.kind === "outputs" && (result.isSplit || result.records.length > 1)) {
-        this.written.split.add(record.index);
+      } else if (result.kind === "outputs" && (result.isSplit || countOutputs(result) > 1)) {
+        this.written.split.add(index);
       } // Dead in any branch counts more than delivered, and delivered more than filtered.
-      else if (isSink && this.#outcomes[record.index] !== STATUS.dead) {
-        this.#outcomes[record.index] = STATUS.delivered;
+      else if (isSink && this.#outcomes[index] !== STATUS.dead) {
+        this.#outcomes[index] = STATUS.delivered;
       }
     });
     this.#addDeadLetters(dead);
@@ -125,7 +128,7 @@ export class Batch<R extends Item> {
 
   pass(visit: Visit<R>): void {
     visit.stage.count(visit.records, -1);
-    [visit.records, visit.state] = [[], { kind: "passed" }];
+    [visit.records, visit.state] = [RecordList.of<R>([]), { kind: "passed" }];
   }
 
   /** Takes the records out of all stages, and returns the next attempt. */
@@ -134,7 +137,7 @@ export class Batch<R extends Item> {
     for (const visit of this.visits.values()) this.pass(visit);
     this.#outcomes = this.#outcomes.map((it) => it === STATUS.dead ? STATUS.filtered : it);
     for (const { plan, delivery: { records, doneCount } } of this.#answered) {
-      written.add(plan, records, doneCount);
+      written.add(plan, records.indexes, doneCount);
     }
     for (const index of written.indexes()) this.#outcomes[index] = STATUS.delivered;
     for (const index of this.#incomplete) written.delete(index);
@@ -143,13 +146,11 @@ export class Batch<R extends Item> {
     return next;
   }
 
-  addTo(visit: Visit<R>, records: readonly R[]): void {
+  addTo(visit: Visit<R>, records: RecordList<R>): void {
     assertInvariant(visit.state.kind === "waiting", "records arrive before their stage starts");
     visit.stage.count(records, 1);
     // Where branches meet, their records are interleaved again.
-    visit.records = visit.records.length === 0
-      ? records
-      : visit.records.concat(records).sort((a, b) => a.index - b.index);
+    visit.records = RecordList.interleave([visit.records, records]);
   }
 
   #distribute({ next, dead }: Routed<R>): void {

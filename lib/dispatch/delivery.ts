@@ -1,6 +1,6 @@
 import { assertInvariant, type DeliveryLimits, type Millis, type Rng } from "../base/mod.ts";
 import { backoffDelay } from "../buffer/mod.ts";
-import type { Result } from "../record/mod.ts";
+import type { RecordList, Result } from "../record/mod.ts";
 import type { CallFailure, Instant, Item, RetryPolicy, StageResult } from "./protocol.ts";
 import type { StageHealth } from "./stage_health.ts";
 
@@ -54,13 +54,13 @@ export class Delivery<R extends Item> {
 
   constructor(
     private readonly stage: DeliveryStage,
-    readonly records: readonly R[],
+    readonly records: RecordList<R>,
     readonly isReplay: boolean,
   ) {
     this.results = new Array(records.length);
     // No record waits behind it, so its first failure can count.
     if (records.length === 1) this.#suspects.add(0);
-    this.#round = records.map((_, i) => i);
+    this.#round = records.indexes.map((_, i) => i);
     this.#startPass(this.#round);
   }
 
@@ -100,13 +100,9 @@ export class Delivery<R extends Item> {
   }
 
   /** Records of the next call. */
-  get nextRecords(): readonly R[] {
+  get nextRecords(): RecordList<R> {
     const state = this.#state;
-    if (state.kind !== "sending") return [];
-    const { records } = this;
-    return state.indexes.length === records.length
-      ? records
-      : state.indexes.map((i) => records[i] as R);
+    return this.records.pick(state.kind === "sending" ? state.indexes : []);
   }
 
   /** `verdicts`: from `from` on, those of `nextRecords`. Returns whether there was one for each. */
@@ -218,7 +214,7 @@ export class Delivery<R extends Item> {
     const end = Math.min(pass.length, from + Math.min(this.#limit, callRecords));
     let to = from;
     for (let bytes = 0; to < end; to++) {
-      bytes += this.records[pass[to] as number]?.size ?? 0;
+      bytes += this.records.sizes[pass[to] as number] as number;
       if (to > from && bytes > batchBytes) break;
     }
     assertInvariant(to > from, "a call has records");

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { DELIVERY_LIMITS } from "../base/mod.ts";
 import { Delivery, type DeliveryStage } from "./delivery.ts";
-import type { Result } from "../record/mod.ts";
+import { RecordList, type Result } from "../record/mod.ts";
 import type { Item } from "./protocol.ts";
 import { StageHealth } from "./stage_health.ts";
 
@@ -27,7 +27,7 @@ function beforeRetry(isOrdered: boolean, last = DONE): Delivery<Item> {
   };
   const delivery = new Delivery(
     stage,
-    Array.from({ length: 4 }, (_, index) => ({ index, size: 1 })),
+    RecordList.of(Array.from({ length: 4 }, (_, index) => ({ index, size: 1 }))),
     false,
   );
   for (const verdict of [FAILED, DONE, DONE, last]) delivery.onVerdicts([verdict], 0, NOW);

@@ -43,31 +43,38 @@ function progressOf<R extends Item>({ result, size, visits }: Batch<R>) {
     ? new Array(size.count).fill(outcomes)
     : [...outcomes];
   const deadLetters = [...result.deadLetters];
-  const open: R[] = [];
-  const retried: R[] = [];
+  // Indexes of source records.
+  const open: number[] = [];
+  const retried: number[] = [];
   for (const [stageId, { plan: { isSink }, state, records }] of visits) {
     if (stageId === DEAD_LETTER_STAGE) {
-      if (state.kind !== "passed") { for (const { record } of deadLetters) retried.push(record); }
+      if (state.kind === "passed") continue;
+      for (const { record } of deadLetters) retried.push(record.index);
     } else if (isSink && state.kind === "delivering") {
       const { results, openIndexes, retriedIndexes } = state.delivery;
-      for (const i of openIndexes) open.push(records[i] as R);
-      for (const i of retriedIndexes) retried.push(records[i] as R);
-      const unfinished = new Set(openIndexes.map((i) => records[i]?.index));
+      for (const i of openIndexes) open.push(records.indexes[i] as number);
+      for (const i of retriedIndexes) retried.push(records.indexes[i] as number);
+      const unfinished = new Set(openIndexes.map((i) => records.indexes[i]));
       results.forEach((it, i) => {
-        const record = records[i] as R;
+        const index = records.indexes[i] as number;
         // All outputs of a source record come again if one has to.
-        if (unfinished.has(record.index)) retried.push(record);
+        if (unfinished.has(index)) retried.push(index);
         if (it.kind === "dead") {
-          deadLetters.push({ record, stageId, error: it.error, attempts: it.attempts });
+          deadLetters.push({
+            record: records.at(i),
+            stageId,
+            error: it.error,
+            attempts: it.attempts,
+          });
         }
-        statuses[record.index] = STATUS.delivered;
+        statuses[index] = STATUS.delivered;
       });
     } else if (!isSink || state.kind === "waiting") {
-      for (const record of records) open.push(record);
+      for (const index of records.indexes) open.push(index);
     }
   }
   for (const { record } of deadLetters) statuses[record.index] = STATUS.dead;
-  for (const { index } of open.concat(retried)) statuses[index] = STATUS.waiting;
-  const firstRetry = retried.reduce((first, { index }) => Math.min(first, index), Infinity);
+  for (const index of open.concat(retried)) statuses[index] = STATUS.waiting;
+  const firstRetry = retried.reduce((first, index) => Math.min(first, index), Infinity);
   return { statuses, deadLetters, firstRetry };
 }

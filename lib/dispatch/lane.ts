@@ -1,4 +1,5 @@
 import { assertInvariant } from "../base/mod.ts";
+import { RecordList } from "../record/mod.ts";
 import type { Batch, Visit } from "./batch.ts";
 import { Delivery } from "./delivery.ts";
 import {
@@ -126,7 +127,7 @@ export class Lane<R extends Item> {
   ): void {
     const { stage } = visit;
     if (stage.plan.id === DEAD_LETTER_STAGE) {
-      batch.addTo(visit, batch.deadLetters.map(describeFailure));
+      batch.addTo(visit, RecordList.of(batch.deadLetters.map(describeFailure)));
     }
     batch.skipWritten(visit);
     if (visit.records.length === 0) return batch.pass(visit);

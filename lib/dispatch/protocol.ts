@@ -1,12 +1,10 @@
 /** Inputs and effects of the core. `R` is the type of records. */
 import type { Millis } from "../base/mod.ts";
 import type { Backoff, Outcome, Status } from "../buffer/mod.ts";
-import type { Result } from "../record/mod.ts";
+import type { Listed, RecordList, Result } from "../record/mod.ts";
 
-/** What the core knows of a record. `index` is that of its source record in the batch. */
-export type Item = {
-  readonly index: number;
-  readonly size: number;
+/** What the core knows of a record. */
+export type Item = Listed & {
   /** The stage of the tail at which a replayed record enters a pass. */
   readonly entry?: string | undefined;
 };
@@ -72,9 +70,9 @@ export type DeadLetter<R> = {
 };
 
 /** Where records go next. */
-export type Routed<R> = {
+export type Routed<R extends Item> = {
   /** By stage, in order. */
-  readonly next: ReadonlyMap<string, readonly R[]>;
+  readonly next: ReadonlyMap<string, RecordList<R>>;
   readonly dead: readonly DeadLetter<R>[];
 };
 
@@ -136,7 +134,7 @@ export type BatchSize = { readonly count: number; readonly bytes: number };
 /** `empty`: the lane has no records now. `later`: no lane can start a batch. */
 export type Refusal = "empty" | "later" | "too_few";
 
-export type Effect<R> =
+export type Effect<R extends Item> =
   /** Answered at once, by `taken` or `not_taken`. */
   | { readonly type: "take"; readonly lane: LaneKey; readonly request: TakeRequest }
   /** Answered by `loaded` or `ended`. */
@@ -147,7 +145,7 @@ export type Effect<R> =
     readonly call: number;
     readonly stageId: string;
     readonly kind: CallKind;
-    readonly records: readonly R[];
+    readonly records: RecordList<R>;
     readonly batches: readonly number[];
   }
   /** Answered by `routed`. */
@@ -155,7 +153,7 @@ export type Effect<R> =
     readonly type: "route";
     readonly batch: number;
     readonly stageId: string;
-    readonly records: readonly R[];
+    readonly records: RecordList<R>;
     readonly results: readonly StageResult<R>[];
   }
   /** Answered by `ended`, or by `no_space`. */
@@ -168,7 +166,7 @@ export type Effect<R> =
   | { readonly type: "pause"; readonly stageId: string; readonly reason: string }
   | { readonly type: "warn"; readonly stageId: string; readonly error: string };
 
-export type Input<R> =
+export type Input<R extends Item> =
   | { readonly type: "plan"; readonly plan: Plan }
   /** The lane may have new records. */
   | { readonly type: "records"; readonly lane: LaneKey }

@@ -1,4 +1,5 @@
 import { type DeliveryLimits, type Millis, Queue, type Rng } from "../base/mod.ts";
+import { RecordList } from "../record/mod.ts";
 import type { Delivery, DeliveryStage } from "./delivery.ts";
 import type {
   CallKind,
@@ -26,7 +27,7 @@ export type Job<R extends Item> = {
 export type Call<R extends Item> = {
   readonly kind: CallKind;
   readonly jobs: readonly Job<R>[];
-  readonly records: readonly R[];
+  readonly records: RecordList<R>;
   readonly startedAt: Millis;
 };
 
@@ -97,9 +98,9 @@ export class Stage<R extends Item> implements DeliveryStage {
   }
 
   /** Counts records that have arrived, or have left. */
-  count(records: readonly R[], sign: 1 | -1): void {
+  count(records: RecordList<R>, sign: 1 | -1): void {
     this.recordCount += sign * records.length;
-    for (const { size } of records) this.bytes += sign * size;
+    this.bytes += sign * records.bytes;
   }
 
   add(job: Job<R>): void {
@@ -123,9 +124,7 @@ export class Stage<R extends Item> implements DeliveryStage {
     if (first === undefined) return undefined;
     this.#isStarting = true;
     const kind = first.delivery.state.kind === "probing" ? "probe" : "records";
-    const records = jobs.length === 1
-      ? first.delivery.nextRecords
-      : jobs.flatMap(({ delivery }) => delivery.nextRecords);
+    const records = RecordList.concat(jobs.map(({ delivery }) => delivery.nextRecords));
     return { kind, jobs, records, startedAt: now };
   }
 
@@ -253,7 +252,7 @@ export class Stage<R extends Item> implements DeliveryStage {
     let [count, bytes] = [0, 0];
     const fits = ({ delivery: { nextRecords } }: Job<R>) => {
       count += nextRecords.length;
-      for (const { size } of nextRecords) bytes += size;
+      bytes += nextRecords.bytes;
       return count <= this.callRecords && bytes <= this.limits.batchBytes;
     };
     for (let job; (job = this.#dropCancelled()) !== undefined;) {

@@ -1,3 +1,4 @@
+import type { RecordList } from "../record/mod.ts";
 import type { Item, StagePlan } from "./protocol.ts";
 
 type Entry = {
@@ -16,11 +17,11 @@ export class Written {
   /** Source records with several outputs. Which of them reach a sink can change with an edit. */
   readonly split = new Set<number>();
 
-  /** The sink has written the first `count` of `records`, which are all that the batch has for it. */
-  add({ key, input }: StagePlan, records: readonly Item[], count: number): void {
+  /** The sink has written the first `count` of the records with `indexes`, which are all that it gets. */
+  add({ key, input }: StagePlan, indexes: readonly number[], count: number): void {
     const entry = this.#entryOf(key, input);
-    const unfinished = records[count]?.index;
-    for (const [index, parts] of countParts(records.slice(0, count))) {
+    const unfinished = indexes[count];
+    for (const [index, parts] of countParts(indexes.slice(0, count))) {
       if (index !== unfinished) entry.counts.set(index, parts);
     }
   }
@@ -38,17 +39,15 @@ export class Written {
   }
 
   /** The records that the sink has to get. With an order, those behind a missing one come again. */
-  missing<R extends Item>(plan: StagePlan, records: readonly R[]): readonly R[] {
+  missing<R extends Item>(plan: StagePlan, records: RecordList<R>): RecordList<R> {
     if (!this.#bySink.has(plan.key)) return records;
     const { counts } = this.#entryOf(plan.key, plan.input);
-    const parts = countParts(records);
-    const isMissing = ({ index }: R) => counts.get(index) !== parts.get(index);
-    const first = records.findIndex(isMissing);
-    if (first < 0) return [];
-    if (!plan.isOrdered) return records.filter(isMissing);
-    const { index: from } = records[first] as R;
+    const parts = countParts(records.indexes);
+    const isMissing = (index: number) => counts.get(index) !== parts.get(index);
+    const from = records.indexes.find(isMissing);
+    if (from === undefined || !plan.isOrdered) return records.filter(isMissing);
     for (const index of counts.keys()) if (index >= from) counts.delete(index);
-    return records.slice(first);
+    return records.filter((index) => index >= from);
   }
 
   #entryOf(key: string, input: string): Entry {
@@ -61,8 +60,8 @@ export class Written {
   }
 }
 
-function countParts(records: readonly Item[]): Map<number, number> {
+function countParts(indexes: readonly number[]): Map<number, number> {
   const counts = new Map<number, number>();
-  for (const { index } of records) counts.set(index, (counts.get(index) ?? 0) + 1);
+  for (const index of indexes) counts.set(index, (counts.get(index) ?? 0) + 1);
   return counts;
 }

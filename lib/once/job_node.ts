@@ -18,6 +18,7 @@ import {
   type JobContext,
   Mirrors,
   openStep,
+  RecordList,
   StageNotices,
   StandardInput,
 } from "../steps/mod.ts";
@@ -130,7 +131,7 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
           const status = new StageNotices(systemClock);
           const context = { ...stepAccess, ...system, pipelineId, stageId, logger, status };
           const sink = openStep(findStep("sink", builtin)!, fromStageConfig(config), context);
-          await sink.call([], new AbortController().signal).finally(sink.close);
+          await sink.call(RecordList.of([]), new AbortController().signal).finally(sink.close);
         },
       };
     },

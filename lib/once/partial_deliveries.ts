@@ -68,7 +68,10 @@ export class PartialDeliveries {
     return {
       ...sink,
       call: async (records, signal) => {
-        const all = records.map((record) => ({ ...originOf(record), name: nameOf(record) }));
+        const all = Array.from(
+          records,
+          (record) => ({ ...originOf(record), name: nameOf(record) }),
+        );
         const results: (StepResult | undefined)[] = all.map(({ name }) => this.#skip(name));
         const open = [...results.keys()].filter((i) => results[i] === undefined);
         const note = (some: readonly (StepResult | undefined)[]) =>
@@ -77,7 +80,7 @@ export class PartialDeliveries {
             if (some[i]?.kind === "done" && !holdOf(some[i])) this.#deliveries.push(all[index]!);
           });
         try {
-          if (open.length > 0) note(await sink.call(open.map((i) => records[i]!), signal));
+          if (open.length > 0) note(await sink.call(records.pick(open), signal));
           return results as StepResult[];
         } catch (error) {
           if (!(error instanceof StepUnavailableError)) throw error;

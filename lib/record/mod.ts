@@ -2,8 +2,8 @@
  * record: a record in all its forms, a batch of them, and the result of a step.
  *
  * In:  what a built-in source has read (`SourceBatch`), or an encoded `common.Record`.
- * Out: `StepRecord`, which transforms and sinks read as text, fields or parsed JSON; envelopes for
- *      services, dead letters, taps and the store.
+ * Out: `RecordList`, which waits for a stage; `StepRecord`, a view of one record as text, fields or
+ *      parsed JSON; envelopes for services, dead letters, taps and the store.
  * Never: converts a record into a form that nothing asks for, or changes a field that was not edited.
  */
 export * from "./delivery_id.ts";
@@ -13,8 +13,10 @@ export { JsonObject } from "./json/json_object.ts";
 export { type Fit, Layout, LayoutMatcher, MAX_MATCHED_CHARS, valuePattern } from "./json/layout.ts";
 export { type Row, TextRow } from "./json/row.ts";
 export * from "./json/scan.ts";
+export { countOutputs, Outputs, outputsOf } from "./outputs.ts";
 export { ENVELOPE_BYTES, RecordError, StepRecord } from "./record.ts";
 export * from "./record_id.ts";
+export { type Lines, type Listed, RecordList, type RecordOrigin } from "./record_list.ts";
 export { DONE, type InnerStep, rejected, type Result, type StepResult } from "./result.ts";
 export * from "./shape.ts";
 export {

@@ -12,7 +12,7 @@ import {
   ReadBatch,
 } from "./envelope.ts";
 import { JsonObject } from "./json/json_object.ts";
-import type { LayoutMatcher } from "./json/layout.ts";
+import type { Layout, LayoutMatcher } from "./json/layout.ts";
 import type { Shape } from "./shape.ts";
 import { ERROR } from "./source_error.ts";
 import { writeTimestamp } from "./timestamp.ts";
@@ -38,13 +38,11 @@ type Rare = {
   entry?: string;
   /** As in its `DeliveryId`. */
   part?: string;
-  /** Of a new payload. */
-  shape?: Shape | undefined;
 };
 
 /**
  * A record in a pipeline; immutable. It is a view of its origin, and keeps its payload in each form that
- * was needed (text, fields, parsed) from step to step. It is encoded only for a service or the store.
+ * was needed (text, fields, parsed) during a pass. It is encoded only for a service or the store.
  */
 export class StepRecord implements ConditionRecord {
   /** Differs from this record at most in its payload. */
@@ -55,6 +53,8 @@ export class StepRecord implements ConditionRecord {
   #text: string | undefined;
   #object: JsonObject | undefined;
   #json: unknown = NOT_PARSED;
+  /** Of a new payload. */
+  #shape: Shape | undefined;
   #rare: Rare | undefined;
   #payloadSize = -1;
   /** About that of the encoded record. With a new payload it counts characters as bytes. */
@@ -180,13 +180,13 @@ export class StepRecord implements ConditionRecord {
   /** Undefined unless the source knows its types, and the transforms have kept them. */
   get shape(): Shape | undefined {
     const origin = this.#origin;
-    if (this.#isChanged || !(origin instanceof ReadBatch)) return this.#rare?.shape;
+    if (this.#isChanged || !(origin instanceof ReadBatch)) return this.#shape;
     return origin.records.parts.shapeAt?.(this.#at);
   }
 
   /** For the result of `withPayload`, before it is passed on. */
   adoptShape(shape: Shape | undefined): void {
-    (this.#rare ??= {}).shape = shape;
+    this.#shape = shape;
   }
 
   /** For a replayed record: the stage at which it enters a pass of several. */
@@ -208,25 +208,58 @@ export class StepRecord implements ConditionRecord {
     throw new RecordError(explainPayload(this.payload) ?? "the payload is not a JSON object");
   }
 
+  /** As `object`, for a caller that has kept its `layout`. */
+  objectWith(layout: Layout | undefined): JsonObject {
+    if (layout === undefined) return this.object;
+    return this.#object?.copy() ?? this.#sourceObject ??
+      JsonObject.ofFit({ layout, isCompact: false }, this.text);
+  }
+
+  get #sourceObject(): JsonObject | undefined {
+    const origin = this.#origin;
+    const isAsRead = origin instanceof ReadBatch && !this.#isChanged;
+    return isAsRead ? origin.records.objectAt(this.#at) : undefined;
+  }
+
   /** Finds the fields of the payload if that is cheap. It changes nothing but the cost of reading them. */
   findFields(matcher: LayoutMatcher): void {
-    const origin = this.#origin;
-    if (this.#object !== undefined) return;
-    if (origin instanceof ReadBatch && !this.#isChanged) {
-      if ((this.#object = origin.records.objectAt(this.#at)) !== undefined) return;
-    }
+    if ((this.#object ??= this.#sourceObject) !== undefined) return;
     const text = this.#text ??= this.#decode();
     if (text === undefined) return;
     const fit = matcher.find(text);
     if (fit !== undefined) this.#object = JsonObject.ofFit(fit, text);
   }
 
-  /** Frees the forms of the payload that only transforms use. */
-  compact({ keepsFields }: { readonly keepsFields: boolean }): void {
-    this.#json = NOT_PARSED;
-    if (keepsFields && this.#object?.isRow) return;
-    if (this.#isChanged) this.#text ??= this.#decode();
-    this.#object = undefined;
+  /** Of `text`, if its fields are known. */
+  get layout(): Layout | undefined {
+    return this.#object?.layout;
+  }
+
+  /** Whether it is `record` with another payload, so that `restore` can make it again. */
+  isVersionOf(record: StepRecord): boolean {
+    return this.#isChanged && this.#origin === record.#origin && this.#at === record.#at;
+  }
+
+  /** A version of this record, from its `text`, `size`, `layout` and `shape`. */
+  restore(text: string, size: number, layout?: Layout, shape?: Shape): StepRecord {
+    const record = this.#withOrigin(this.#origin, this.#rare?.firstPayload, "");
+    record.#isChanged = true;
+    record.#text = text;
+    record.#payloadSize = text.length;
+    record.size = size;
+    record.#shape = shape;
+    if (layout !== undefined) record.#object = JsonObject.ofFit({ layout, isCompact: false }, text);
+    return record;
+  }
+
+  #withOrigin(
+    origin: Uint8Array | ReadBatch,
+    firstPayload: Uint8Array | undefined,
+    part: string,
+  ): StepRecord {
+    const record = new StepRecord(origin, this.index, this.#at);
+    if (firstPayload !== undefined) record.#rare = { firstPayload };
+    return this.#passOn(record, part);
   }
 
   enteringAt(stageId: string): StepRecord {
@@ -261,13 +294,12 @@ export class StepRecord implements ConditionRecord {
     // As if it had been encoded: half of a surrogate pair has no UTF-8.
     const text = typeof payload === "string" ? payload.toWellFormed() : undefined;
     const origin = part === undefined ? this.#origin : this.#encode(text ?? `${payload}`, part);
-    const record = new StepRecord(origin, this.index, this.#at);
-    const firstPayload = part === undefined ? this.#rare?.firstPayload : this.firstPayload;
+    const record = part === undefined
+      ? this.#withOrigin(origin, this.#rare?.firstPayload, "")
+      : this.#withOrigin(origin, this.firstPayload, `/${part}`);
     record.#payloadSize = payload.length;
     record.#text = text;
     if (typeof payload !== "string") record.#object = payload;
-    if (firstPayload !== undefined) record.#rare = { firstPayload };
-    this.#passOn(record, part === undefined ? "" : `/${part}`);
     if (part === undefined) {
       record.#isChanged = true;
       record.size = this.size + payload.length - this.payloadSize;

@@ -42,6 +42,8 @@ export type Payloads = {
   readonly isAscii: boolean;
   /** Start and end of each. */
   readonly ranges: Uint32Array;
+  /** No range has a line break. */
+  readonly areLines?: boolean;
   /** Set if the ranges are rows, such as those of CSV, which the payloads are made of. */
   readonly toRow?: ((text: string) => Row) | undefined;
   /** Set if all ranges are JSON that fits it. */
@@ -66,6 +68,7 @@ export type SourceBatchParts = {
 
 /** A string per record costs a call of the runtime, and one per batch is so large that V8 keeps it for long. */
 const WINDOW_BYTES = 16 * 1_024;
+const NEWLINE = 0x0a;
 
 /** A source that has many small records makes one itself; others push a list. */
 export class SourceBatch implements Iterable<SourceRecord> {
@@ -144,6 +147,22 @@ export class SourceBatch implements Iterable<SourceRecord> {
       (toRow
         ? Buffer.from(this.textAt(index))
         : bytes.subarray(ranges[2 * index], ranges[2 * index + 1]));
+  }
+
+  /** Undefined unless the source has read them as lines that end with LF. */
+  linesOf(from: number, to: number): Uint8Array[] | undefined {
+    const { bytes, ranges, toRow, others, areLines } = this.parts.payloads;
+    if (!areLines || toRow !== undefined) return undefined;
+    const parts: Uint8Array[] = [];
+    let start = ranges[2 * from];
+    for (let i = from; i < to; i++) {
+      const end = ranges[2 * i + 1] as number;
+      if (bytes[end] !== NEWLINE || others?.has(i)) return undefined;
+      if (i + 1 < to && ranges[2 * i + 2] === end + 1) continue;
+      parts.push(bytes.subarray(start, end + 1));
+      start = ranges[2 * i + 2];
+    }
+    return parts;
   }
 
   /** With the error as metadata. */

@@ -7,7 +7,7 @@ import { until } from "../../tests/support/until.ts";
 import { AllowedFiles } from "./files/allowed_files.ts";
 import { holdOf } from "./hold.ts";
 import { openSource, openStep } from "./open_step.ts";
-import { StepRecord } from "../record/mod.ts";
+import { RecordList, StepRecord } from "../record/mod.ts";
 import { StageNotices } from "./stage_notices.ts";
 import type {
   HttpHandler,
@@ -100,12 +100,12 @@ export async function callAndFlush(
   records: readonly StepRecord[],
   signal: AbortSignal = NEVER,
 ): Promise<readonly StepResult[]> {
-  const results = await sink.call(records, signal);
+  const results = await sink.call(RecordList.of(records), signal);
   for (const hold of new Set(results.flatMap((it) => holdOf(it) ?? []))) {
     hold.flush();
     await until("the hold ends", async () => {
       signal.throwIfAborted();
-      if (hold.state === "failing") await sink.call([], signal);
+      if (hold.state === "failing") await sink.call(RecordList.of([]), signal);
       return hold.state === "written" || undefined;
     });
   }
@@ -231,7 +231,7 @@ export async function deliver(
 ): Promise<number> {
   const [step, ...rest] = steps;
   if (step === undefined || records.length === 0) return records.length;
-  const results = await step.call(records, NEVER);
+  const results = await step.call(RecordList.of(records), NEVER);
   if (rest.length === 0) {
     const failed = results.find(({ kind }) => kind !== "done");
     if (failed !== undefined) throw new Error(JSON.stringify(failed));

@@ -35,7 +35,7 @@ export { fromStageConfig, toStageConfig } from "./options/stage_config.ts";
 export { JsonObject } from "../record/mod.ts";
 export { hasPushPath, validatePushPaths } from "./push_paths.ts";
 export { type PassCounts, type PassOptions, runPass } from "./transforms/pass.ts";
-export { StepRecord } from "../record/mod.ts";
+export { RecordList, StepRecord } from "../record/mod.ts";
 export { StageNotices, type Wait } from "./stage_notices.ts";
 export * from "./step.ts";
 export { findStep, STEPS } from "./steps.ts";

@@ -24,7 +24,7 @@ function lockedSink(closed: string[]) {
         logger.warn(`trying ${password}`, { password, url: `x://me:${password}@host` });
         if (password !== "right") throw new StepUnavailableError(`wrong password ${password}`);
         return Promise.resolve(
-          records.map(({ text }) => text === "1" ? DONE : rejected(`no ${password}`)),
+          Array.from(records, ({ text }) => text === "1" ? DONE : rejected(`no ${password}`)),
         );
       },
       close: () => {

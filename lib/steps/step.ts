@@ -5,7 +5,14 @@ import type { Stage } from "../pipeline/mod.ts";
 import type { Logger } from "../telemetry/mod.ts";
 import type { MirrorAccess, Original, Replica } from "./mirror/ports.ts";
 import type { StandardInput } from "./files/standard_input.ts";
-import type { Shape, SourceRecord, SourceRecords, StepRecord, StepResult } from "../record/mod.ts";
+import type {
+  RecordList,
+  Shape,
+  SourceRecord,
+  SourceRecords,
+  StepRecord,
+  StepResult,
+} from "../record/mod.ts";
 
 export { DONE, rejected, type SourceRecord, type StepResult } from "../record/mod.ts";
 
@@ -35,7 +42,7 @@ export class PermanentError extends StepUnavailableError {}
 /** A transform or sink of one stage on one node. */
 export interface Step {
   /** Returns the results in the order of the records. Calls may overlap. */
-  call(records: readonly StepRecord[], signal: AbortSignal): Promise<readonly StepResult[]>;
+  call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]>;
   /** Of a transform, which can then run in one pass with its neighbours. */
   readonly join?: JoinPass;
   /** Resolves if the system behind the step serves. */
@@ -159,7 +166,7 @@ export type JobContext = {
   /** Undefined if the keys of this `dedupe` stage end with the job. */
   readonly keptKeys?: (pipelineId: string, stageId: string) => KeptKeys | undefined;
   /** Records are sent to a stage or to a dead-letter sink. */
-  readonly onCall?: (serviceName: string, records: readonly StepRecord[]) => void;
+  readonly onCall?: (serviceName: string, records: RecordList) => void;
   /** Returns the step that a stage with this built-in sink calls. */
   readonly wrapSink?: (pipelineId: string, stageId: string, sink: Step) => Step;
   readonly addOutput?: (pipelineId: string, stageId: string, output: JobOutput) => void;
@@ -324,8 +331,6 @@ export type TransformKind<Options = unknown> = Kind<"transform", Step, Options> 
 export type SinkKind<Options = unknown> = Kind<"sink", Step, Options> & {
   /** Gets `bulkFactor` times as many records per call by default. */
   readonly isBulk?: boolean;
-  /** Whether it reads the fields of a payload, and not only its text. It gets the options as `check` does. */
-  readonly readsFields?: (written: Readonly<Record<string, unknown>>) => boolean;
 };
 
 /** An entry of the step table. */

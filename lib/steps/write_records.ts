@@ -18,7 +18,7 @@ export type ErrorCause =
   | "load";
 
 /** The system has answered a write with an error. */
-export class WriteError<Item = unknown> extends Error {
+export class WriteError extends Error {
   override readonly name = "WriteError";
 
   /** `written`: the items that were stored nevertheless. */
@@ -45,11 +45,11 @@ export class TargetError extends PermanentError {
   }
 }
 
-/** What a sink makes of the record at `index` of its call. */
-export type Indexed = { readonly index: number };
+/** A record, by its position in the call. */
+type Item = number;
 
 /** Of a sink whose records name their targets. */
-export type Targets<Item> = {
+export type Targets = {
   readonly of: (item: Item) => string;
   /** A write has the items of one target. */
   readonly areSeparate?: boolean;
@@ -57,7 +57,7 @@ export type Targets<Item> = {
   readonly maxFailing?: number;
 };
 
-export interface Writer<Item> {
+export interface Writer {
   /**
    * Writes all items, in order, or none. Throws WriteError if the system refuses them, and
    * StepUnavailableError if it does not answer or serves no request.
@@ -67,7 +67,7 @@ export interface Writer<Item> {
   writeNothing?(): Promise<void>;
   /** Items of one write; all by default. */
   readonly maxItems?: number;
-  readonly targets?: Targets<Item> | undefined;
+  readonly targets?: Targets | undefined;
   /** Writes at the same time, in any order; 1 by default. */
   readonly concurrency?: number;
   /** That of the step's context. */
@@ -75,15 +75,16 @@ export interface Writer<Item> {
 }
 
 /**
- * Writes `items`, halving refused writes until the records at fault are alone. No item is written
- * twice. `results` has an entry for each record of the call: undefined for those among `items`.
+ * Writes the records of a call that have no entry in `results`, halving refused writes until the records at
+ * fault are alone. No record is written twice.
  */
-export async function writeRecords<Item extends Indexed>(
-  items: readonly Item[],
+export async function writeRecords(
   results: (StepResult | undefined)[],
-  writer: Writer<Item>,
+  writer: Writer,
 ): Promise<readonly StepResult[]> {
   const search = new FaultSearch(results, writer);
+  const items: Item[] = [];
+  for (let i = 0; i < results.length; i++) if (results[i] === undefined) items.push(i);
   const writes = splitIntoWrites(items, writer);
   try {
     // A record that has waited comes first, and only a write that starts after its failure says something.
@@ -99,9 +100,9 @@ export async function writeRecords<Item extends Indexed>(
   }
 }
 
-function splitIntoWrites<Item>(
+function splitIntoWrites(
   items: readonly Item[],
-  { maxItems = items.length, targets }: Writer<Item>,
+  { maxItems = items.length, targets }: Writer,
 ): (readonly Item[])[] {
   const groups = targets?.areSeparate ? [...Map.groupBy(items, targets.of).values()] : [items];
   return groups.flatMap((group) =>
@@ -112,7 +113,7 @@ function splitIntoWrites<Item>(
   );
 }
 
-class FaultSearch<Item extends Indexed> {
+class FaultSearch {
   /** Errors of the records that have failed alone since the last success, by index. */
   readonly #suspects = new Map<number, string>();
   /** By target: the record that it has refused, and those behind it. */
@@ -124,7 +125,7 @@ class FaultSearch<Item extends Indexed> {
 
   constructor(
     private readonly results: (StepResult | undefined)[],
-    private readonly writer: Writer<Item>,
+    private readonly writer: Writer,
   ) {}
 
   async write(all: readonly Item[], isRepeat = false): Promise<void> {
@@ -149,7 +150,7 @@ class FaultSearch<Item extends Indexed> {
     for (const [index, error] of this.#suspects) this.results[index] = inconclusive(error);
     for (const [target, { error, items }] of this.#waiting) {
       if (error.refuses !== "missing" || !this.#hasWritten) continue;
-      for (const { index } of items) this.results[index] = rejected(error.message);
+      for (const index of items) this.results[index] = rejected(error.message);
       this.#waiting.delete(target);
     }
     this.#throwIfWaiting(1);
@@ -159,7 +160,7 @@ class FaultSearch<Item extends Indexed> {
   markWaiting(): void {
     for (const { error: { message: error }, items } of this.#waiting.values()) {
       const result: StepResult = { kind: "failed", error, isRetryable: true, isOfTarget: true };
-      for (const { index } of items) this.results[index] = result;
+      for (const index of items) this.results[index] = result;
     }
   }
 
@@ -177,14 +178,14 @@ class FaultSearch<Item extends Indexed> {
       const { items = [] } = this.#waiting.get(target) ?? {};
       if (this.#waiting.delete(target)) this.#failing.add(target);
       return items;
-    }).sort((a, b) => a.index - b.index);
+    }).sort((a, b) => a - b);
     for (const some of splitIntoWrites(items, this.writer)) await this.write(some);
   }
 
   #onWritten(items: readonly Item[]): void {
     if (items.length === 0) return;
     this.#hasWritten = true;
-    for (const { index } of items) this.results[index] ??= DONE;
+    for (const index of items) this.results[index] ??= DONE;
     for (const [index, error] of this.#suspects) this.results[index] = rejected(error);
     this.#suspects.clear();
     const isBack = (item: Item) => this.#failing.has(this.writer.targets?.of(item) ?? "");
@@ -211,7 +212,7 @@ class FaultSearch<Item extends Indexed> {
 
   #onTargetFailed(target: string, items: readonly Item[], error: TargetError): void {
     if (this.#failing.has(target)) {
-      for (const { index } of items) this.results[index] ??= rejected(error.message);
+      for (const index of items) this.results[index] ??= rejected(error.message);
       return;
     }
     if (!this.#waiting.has(target)) this.#waiting.set(target, { error, items: [] });
@@ -229,16 +230,16 @@ class FaultSearch<Item extends Indexed> {
     const { cause, message } = error;
     switch (cause) {
       case "record":
-        this.results[item.index] = rejected(message);
+        this.results[item] = rejected(message);
         return;
       case "transient":
-        this.results[item.index] = inconclusive(message);
+        this.results[item] = inconclusive(message);
         return;
       case "load":
         throw error;
       case "unknown":
         if (isRepeat || this.#suspects.size > 0) {
-          this.#suspects.set(item.index, message);
+          this.#suspects.set(item, message);
           return;
         }
         try {

@@ -14,21 +14,29 @@ type Item = { readonly index: number; readonly name: string };
 async function write(
   names: string,
   refuse: (items: readonly Item[], stored: string) => Error | undefined,
-  options: Partial<Writer<Item>> = {},
+  { targets, ...options }: Partial<Omit<Writer, "targets">> & {
+    readonly targets?: { readonly of: (item: Item) => string; readonly maxFailing?: number };
+  } = {},
 ) {
   const items = [...names].map((name, index) => ({ index, name }));
   let stored = "";
-  const attempt = (some: readonly Item[]) => {
+  const attempt = (positions: readonly number[]) => {
+    const some = positions.map((i) => items[i]!);
     const error = refuse(some, stored);
     const written = some.filter((it) =>
-      !error || error instanceof WriteError && error.written.has(it)
+      !error || error instanceof WriteError && error.written.has(it.index)
     );
     stored += written.map(({ name }) => name).join("");
     return error ? Promise.reject(error) : Promise.resolve();
   };
-  const writer = { write: attempt, writeNothing: () => attempt([]), ...options };
+  const writer = {
+    write: attempt,
+    writeNothing: () => attempt([]),
+    ...options,
+    targets: targets && { ...targets, of: (i: number) => targets.of(items[i]!) },
+  };
   try {
-    const results = await writeRecords(items, items.map(() => undefined), writer);
+    const results = await writeRecords(items.map(() => undefined), writer);
     return { results: results.map(describe).join(" "), stored };
   } catch (error) {
     assert(error instanceof StepUnavailableError);
@@ -87,7 +95,7 @@ Deno.test("a record that is too slow alone blocks the stage and is not dead", as
 
 Deno.test("what a refused write has stored is not written again", async () => {
   const refuse = (items: readonly Item[]) => {
-    const others = new Set(items.filter(({ index }) => index % 2 === 0));
+    const others = new Set(items.map(({ index }) => index).filter((index) => index % 2 === 0));
     return refuseX("record")(items) && new WriteError("no x", "record", others);
   };
   assert.deepEqual(await write("axbcd", refuse), {

@@ -1,3 +1,4 @@
+import { RecordList } from "../../lib/record/mod.ts";
 import { record, testContext, withFolder } from "../../lib/steps/fixtures_test.ts";
 import { findStep, openStep, type Step } from "../../lib/steps/mod.ts";
 import { type Bench, format, percentile } from "./bench.ts";
@@ -82,7 +83,7 @@ async function measure(step: Step, payload: object, rounds: number): Promise<num
       return record({ ...payload, id }, { sequence: id });
     });
     const start = performance.now();
-    const results = await step.call(records, signal);
+    const results = await step.call(RecordList.of(records), signal);
     times.push((performance.now() - start) * 1_000 / BATCH);
     if (results[0]?.kind === "failed") throw new Error(results[0].error);
   }

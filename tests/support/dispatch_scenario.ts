@@ -12,7 +12,7 @@ import {
   type StagePlan,
 } from "../../lib/dispatch/mod.ts";
 import { STATUS } from "../../lib/buffer/mod.ts";
-import type { Result } from "../../lib/record/mod.ts";
+import { RecordList, type Result } from "../../lib/record/mod.ts";
 
 /** Records are letters. */
 type Letter = Item & { readonly name: string };
@@ -62,7 +62,7 @@ export class Scenario {
   /** The open calls, each as `STAGE RECORDS`. */
   get calls(): string[] {
     return this.#calls.map(({ stageId, records }) =>
-      `${stageId} ${records.map(({ name }) => name).join("")}`
+      `${stageId} ${Array.from(records, ({ name }) => name).join("")}`
     );
   }
 
@@ -104,7 +104,7 @@ export class Scenario {
     const at = this.calls.indexOf(call);
     assert.ok(at >= 0, `${call} is not one of the open calls: ${this.calls.join(", ")}`);
     const { call: id, records } = this.#calls.splice(at, 1)[0]!;
-    this.#step({ type: "call_ended", call: id, outcome: outcomeOf(records) });
+    this.#step({ type: "call_ended", call: id, outcome: outcomeOf([...records]) });
   }
 
   #step(first: Input<Letter>): void {
@@ -133,7 +133,7 @@ export class Scenario {
         return [{ type: "call_started", call: effect.call }];
       case "route": {
         const { batch, stageId, records, results } = effect;
-        const passed = records.filter((_, i) => results[i]?.kind !== "dead");
+        const passed = [...records].filter((_, i) => results[i]?.kind !== "dead");
         return [{ type: "routed", batch, stageId, routed: this.#route(stageId, passed) }];
       }
       case "settle":
@@ -152,7 +152,7 @@ export class Scenario {
       id !== DEAD_LETTER_STAGE &&
       (from === undefined ? upstreamIds.length === 0 : upstreamIds.includes(from))
     );
-    return { next: new Map(targets.map(({ id }) => [id, records])), dead: [] };
+    return { next: new Map(targets.map(({ id }) => [id, RecordList.of(records)])), dead: [] };
   }
 
   #settle(batch: number, { outcomes, deadLetters }: BatchResult<Letter>): void {

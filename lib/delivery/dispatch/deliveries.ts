@@ -9,8 +9,9 @@ import {
   type DeliveryId,
   findDeliveryId,
   type Owner,
-  type StepRecord,
+  StepRecord,
 } from "../../record/mod.ts";
+import type { LoadedRecords } from "../store/loaded_records.ts";
 
 /** Of one pipeline on one node. */
 export class Deliveries {
@@ -26,15 +27,15 @@ export class Deliveries {
     this.#repeats.set(lane, (this.#repeats.get(lane) ?? 0) + 1);
   }
 
-  /** `records`: those of the slice; undefined for a damaged one. */
+  /** `records`: those of the slice. */
   of(
     spec: PipelineSpec,
     lane: Partition,
     slice: Slice,
-    records: readonly (StepRecord | undefined)[],
+    records: LoadedRecords,
   ): Delivery {
     if (slice.log !== lane.numbered) {
-      const ids = records.map((record) => record && idWithoutNumber(lane, record));
+      const ids = records.encode().map((it) => it && idWithoutNumber(lane, new StepRecord(it)));
       return { idAt: (index) => ids[index] as DeliveryId, owner: undefined };
     }
     const { sourceId, number: partition } = lane;

@@ -2,7 +2,7 @@ import { status as Code } from "@grpc/grpc-js";
 import { DELIVERY_LIMITS, type DeliveryLimits, type Millis, seededRng } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { Deferral, StageResult } from "../../dispatch/mod.ts";
-import { encodeRecordId, type Result } from "../../record/mod.ts";
+import { encodeRecordId, RecordList, type Result } from "../../record/mod.ts";
 import type { Stage } from "../../pipeline/mod.ts";
 import { ProtobufWriter } from "../../protobuf/mod.ts";
 import { StepRecord } from "../../steps/mod.ts";
@@ -64,7 +64,8 @@ export class FakeService implements StageService {
     return this.openCalls < limit ? undefined : { kind: "busy", until: Infinity };
   }
 
-  async call(records: readonly StepRecord[], signal: AbortSignal): Promise<StageResults> {
+  async call(list: RecordList, signal: AbortSignal): Promise<StageResults> {
+    const records = [...list];
     const numbers = records.map(({ sequenceNumber }) => Number(sequenceNumber));
     const results = await this.#respond(signal, () => {
       this.calls.push(numbers);
@@ -184,7 +185,7 @@ export class TestDriver {
     lane: Lane = { waiting: [] },
   ): Promise<readonly StageResult<StepRecord>[]> {
     const { promise, resolve } = Promise.withResolvers<StageResult<StepRecord>[]>();
-    const records = numbers.map(numberedRecord);
+    const records = RecordList.of(numbers.map(numberedRecord));
     let results: StageResult<StepRecord>[] = [];
     lane.waiting.push({
       ...{ lane, size: { count: numbers.length, bytes: 0 }, isReplay: false },

@@ -14,6 +14,7 @@ import {
   type Refusal,
   type TakeRequest,
 } from "../../dispatch/mod.ts";
+import type { RecordList } from "../../record/mod.ts";
 import { type Hold, holdOf, StepRecord } from "../../steps/mod.ts";
 import type { BatchRouter, Entry } from "../routing/batch_router.ts";
 import { addFailureMetadata } from "../store/dead_letter_info.ts";
@@ -43,7 +44,7 @@ export interface PipelinePorts {
   call(
     stageId: string,
     kind: CallKind,
-    records: readonly StepRecord[],
+    records: RecordList,
   ): Promise<CallOutcome<StepRecord>> | Deferral;
   /** Why sources wait for the pipeline; undefined if they do not. */
   whyFull(): string | undefined;

@@ -9,6 +9,7 @@ import {
   type Refusal,
   type TakeRequest,
 } from "../../dispatch/mod.ts";
+import type { RecordList } from "../../record/mod.ts";
 import { isInternalSource } from "../../state/mod.ts";
 import type { StageNotices, StepRecord } from "../../steps/mod.ts";
 import { BatchRouter, type SentCounts } from "../routing/batch_router.ts";
@@ -178,7 +179,7 @@ export class PipelineRunner implements PipelinePorts {
   call(
     stageId: string,
     kind: CallKind,
-    batch: readonly StepRecord[],
+    batch: RecordList,
   ): Promise<CallOutcome<StepRecord>> | Deferral {
     const { records, plane, clock, events, signal } = this.options;
     const pool = this.#pools.get(stageId);
@@ -215,7 +216,7 @@ export class PipelineRunner implements PipelinePorts {
     stageId: string,
     pool: ServicePool,
     kind: CallKind,
-    batch: readonly StepRecord[],
+    batch: RecordList,
     signal: AbortSignal,
   ): Promise<CallOutcome<StepRecord>> | Deferral {
     const pass = kind === "records" ? this.#passes.get(stageId) : undefined;

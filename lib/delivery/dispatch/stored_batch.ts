@@ -1,8 +1,8 @@
-import { type Clock, type DeliveryLimits, NO_BYTES } from "../../base/mod.ts";
+import { type Clock, type DeliveryLimits } from "../../base/mod.ts";
 import type { Partition, Slice } from "../../buffer/mod.ts";
 import type { BatchResult, DeadLetter } from "../../dispatch/mod.ts";
 import type { ControlPlane } from "../../node/api.ts";
-import { withDeliveryId } from "../../record/mod.ts";
+import { RecordList, withDeliveryId } from "../../record/mod.ts";
 import { PLACES_VERSION } from "../../state/mod.ts";
 import { type Hold, StepRecord } from "../../steps/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
@@ -58,26 +58,24 @@ export class StoredBatch implements TakenBatch {
     const loaded = await writer.load(slice.parts);
     if (routes.hasExactlyOnce) {
       if (this.#wasLoaded) this.deliveries.onRepeat(lane);
-      const delivery = this.deliveries.of(routes.spec, lane, slice, loaded);
-      for (const record of loaded) if (record !== undefined) record.delivery = delivery;
+      loaded.delivery = this.deliveries.of(routes.spec, lane, slice, loaded);
     }
     this.#wasLoaded = true;
     const sources = entryStagesFor(routes, lane.sourceId, plane.localState);
     const entries: Entry[] = [];
-    const damaged: StepRecord[] = [];
-    let index = 0;
-    for (const { run: { audience: { stageId, place } }, from, to } of slice.parts) {
-      const records: StepRecord[] = [];
-      for (let i = from; i < to; i++, index++) {
-        const record = loaded[index];
-        if (record === undefined) damaged.push(new StepRecord(NO_BYTES, index));
-        else records.push(record);
-      }
+    for (const { run: { audience: { stageId, place } }, ...part } of loaded.parts) {
       const stageIds = stageId === undefined ? sources : [stageId];
       for (const [at, id] of stageIds.entries()) {
-        entries.push({ stageId: id, records: routes.branch(records, stageIds, at), place });
+        const records = routes.branch(part.records, stageIds, at);
+        entries.push({
+          stageId: id,
+          records,
+          place,
+          mayHaveSourceErrors: part.mayHaveSourceErrors,
+        });
       }
     }
+    const damaged = RecordList.of(loaded.damaged);
     if (damaged.length > 0) entries.push({ stageId: "", records: damaged, error: DAMAGED });
     return entries;
   }

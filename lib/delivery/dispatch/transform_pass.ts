@@ -1,14 +1,7 @@
 import { status as Code } from "@grpc/grpc-js";
 import type { CallOutcome, Deferral } from "../../dispatch/mod.ts";
-import type { Stage } from "../../pipeline/mod.ts";
-import { LayoutMatcher, type StepRecord } from "../../record/mod.ts";
-import {
-  findStep,
-  fromStageConfig,
-  type PassOptions,
-  runPass,
-  writtenOptions,
-} from "../../steps/mod.ts";
+import { LayoutMatcher, type RecordList, type StepRecord } from "../../record/mod.ts";
+import { type PassOptions, runPass } from "../../steps/mod.ts";
 import type { SentCounts } from "../routing/batch_router.ts";
 import type { PipelineRoutes } from "../routing/pipeline_routes.ts";
 import { ServiceCallError } from "../services/service_call_error.ts";
@@ -16,7 +9,7 @@ import { failureOf } from "../services/stage_call.ts";
 import type { StepService } from "../services/step_service.ts";
 
 type Member = { readonly id: string; readonly step: StepService };
-type CallOptions = Omit<PassOptions, "matcher" | "keeps">;
+type CallOptions = Omit<PassOptions, "matcher">;
 
 /** The passes of built-in transforms, by their first stage. */
 export function passesOf(
@@ -32,21 +25,9 @@ export function passesOf(
       const step = stepOf(id);
       return step === undefined ? [] : { id, step };
     });
-    const keeps = keptBehind(routes, stages.at(-1)?.id ?? "");
-    passes.set(stage.id, new TransformPass(members, keeps, sentCounts));
+    passes.set(stage.id, new TransformPass(members, sentCounts));
   }
   return passes;
-}
-
-function keptBehind(routes: PipelineRoutes, stageId: string): PassOptions["keeps"] {
-  const next = routes.unconditionalNext(stageId)?.flatMap((id) => routes.passOf(id).slice(0, 1));
-  if (next === undefined || next.some(({ stageType }) => stageType !== "sink")) return "all";
-  return next.some(readsFields) ? "fields" : "text";
-}
-
-function readsFields({ builtin, config }: Stage): boolean {
-  const kind = findStep("sink", builtin);
-  return kind?.readsFields?.(writtenOptions(kind, fromStageConfig(config))) ?? false;
 }
 
 /** Consecutive built-in transforms as one stage of the core. */
@@ -55,13 +36,12 @@ export class TransformPass {
 
   constructor(
     private readonly members: readonly Member[],
-    private readonly keeps: PassOptions["keeps"],
     private readonly sentCounts: SentCounts,
   ) {}
 
   /** A step that has failed gets one call at a time, after its backoff. */
   call(
-    records: readonly StepRecord[],
+    records: RecordList,
     options: CallOptions,
   ): Promise<CallOutcome<StepRecord>> | Deferral {
     const now = options.clock.monotonic();
@@ -74,12 +54,12 @@ export class TransformPass {
 
   /** Never fails. */
   async run(
-    records: readonly StepRecord[],
+    records: RecordList,
     options: CallOptions,
   ): Promise<CallOutcome<StepRecord>> {
-    const { members, keeps, sentCounts } = this;
+    const { members, sentCounts } = this;
     const joins = members.map(({ id, step: { join } }) => ({ id, join }));
-    const outcome = await runPass(joins, records, { ...options, keeps, matcher: this.#matcher });
+    const outcome = await runPass(joins, records, { ...options, matcher: this.#matcher });
     if ("error" in outcome) {
       const { failedAt, error: thrown } = outcome;
       const { id: stageId = "" } = members[failedAt] ?? {};

@@ -60,7 +60,7 @@ export class HandOverSender {
     const { owner, parts: [part] = [], watermark } = requests.at(-1) as Request;
     try {
       const parts = requests.flatMap(({ parts = [] }) => parts);
-      const records = (await writer.load(parts)).map((record) => record?.bytes);
+      const records = (await writer.load(parts)).encode();
       const batch = encodeBatch(records, watermark);
       const [pipelineIds, numbers] = [part?.pipelineIds, internalNumbersOf(parts)];
       const response = await pushTo(owner, { batch, resumed: [], pipelineIds, numbers });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { ConveyorError, DELIVERY_LIMITS, nodeId } from "../../base/mod.ts";
 import { RecordRun } from "../../buffer/mod.ts";
-import { StepRecord } from "../../record/mod.ts";
+import { LoadedRecords } from "../store/loaded_records.ts";
 import { encodeRecord } from "../fixtures_test.ts";
 import type { ResultRange } from "../intake/push.ts";
 import { decodeBatch } from "../wire/record_batch.ts";
@@ -27,12 +27,10 @@ async function send(
   const pushes: string[] = [];
   const sender = new HandOverSender({
     writer: {
-      load: (parts) =>
-        Promise.resolve(
-          parts.flatMap(({ from, to }) =>
-            Array.from({ length: to - from }, () => new StepRecord(encodeRecord({})))
-          ),
-        ),
+      load: (parts) => {
+        const stored = parts.flatMap(({ from, to }) => Array(to - from).fill(encodeRecord({})));
+        return Promise.resolve(new LoadedRecords(parts, stored));
+      },
     },
     pushTo(owner, { batch, pipelineIds }) {
       const { records: { length }, watermark } = decodeBatch(batch);

@@ -7,7 +7,7 @@ import {
   placeOf,
   type Stage,
 } from "../../pipeline/mod.ts";
-import type { StepRecord } from "../../steps/mod.ts";
+import { countOutputs, outputsOf, RecordList, type StepRecord } from "../../record/mod.ts";
 import type { TappedCall } from "../taps/tap.ts";
 import type { TappedResult } from "../taps/tap_event.ts";
 import type { EvaluationBudget } from "./evaluation_budget.ts";
@@ -16,7 +16,9 @@ import type { PipelineRoutes } from "./pipeline_routes.ts";
 /** Records that enter behind a source stage, or are replayed into another. With `error` they cannot. */
 export type Entry = {
   readonly stageId: string;
-  readonly records: readonly StepRecord[];
+  readonly records: RecordList;
+  /** False if the source has read all of them. */
+  readonly mayHaveSourceErrors?: boolean;
   readonly error?: string;
   /** Of replayed records. */
   readonly place?: Place | undefined;
@@ -36,7 +38,7 @@ type Result = StageResult<StepRecord>;
 /** By the index of their source records. */
 type Replays = Map<number, Placement & { readonly place: Place }>;
 type Routing = {
-  readonly next: Map<string, StepRecord[]>;
+  readonly next: Map<string, RecordList[]>;
   readonly dead: Letter[];
   readonly replays?: Replays | undefined;
 };
@@ -58,12 +60,13 @@ export class BatchRouter {
     const entered: Routing = { next: new Map(), dead: [] };
     const unreadable: Letter[] = [];
     const { identities } = this.routes;
-    for (const { stageId, records, place, error: given } of entries) {
+    for (const entry of entries) {
+      const { stageId, records, place, error: given } = entry;
       const placement = findPlacement(identities, stageId, place);
       if (place !== undefined) {
         const replays: Replays = this.#replays.get(batch) ?? new Map();
         this.#replays.set(batch, replays);
-        for (const { index } of records) replays.set(index, { ...placement, place });
+        for (const index of records.indexes) replays.set(index, { ...placement, place });
       }
       if (!("path" in placement)) {
         const error = given ?? REFUSALS[placement.kind];
@@ -72,15 +75,11 @@ export class BatchRouter {
       }
       const [first = stageId] = placement.path;
       const [head] = this.routes.passOf(first);
-      if (head === undefined) await this.#leaveSource(batch, first, records, entered);
+      if (head === undefined) await this.#leaveSource(batch, first, entry, entered);
       else if (head.id === first) append(entered.next, first, records);
       else append(entered.next, head.id, records.map((it) => it.enteringAt(first)));
     }
-    // Several source stages can select the source.
-    if (entries.length > 1) {
-      for (const records of entered.next.values()) records.sort((a, b) => a.index - b.index);
-    }
-    return { entered, unreadable };
+    return { entered: toRouted(entered), unreadable };
   }
 
   /** To be stored with a dead letter of the batch. */
@@ -94,31 +93,34 @@ export class BatchRouter {
   async route(
     batch: object,
     stageId: string,
-    records: readonly StepRecord[],
+    records: RecordList,
     results: readonly Result[],
   ): Promise<Routed<StepRecord>> {
     const routing: Routing = { next: new Map(), dead: [], replays: this.#replays.get(batch) };
     const pass = this.routes.passOf(stageId);
     if (pass.length === 1) this.#tap(batch, stageId, records, results);
     else this.#leavePass(batch, pass, records, results, routing);
-    const outputsOf = (result: Result | undefined) =>
-      result?.kind === "outputs" ? result.records : NONE;
-    await this.#sendOn(pass.at(-1)?.id ?? stageId, records, (i) => outputsOf(results[i]), routing);
-    return routing;
+    const countAt = (i: number): number => {
+      const result = results[i];
+      return result?.kind === "outputs" ? countOutputs(result) : 0;
+    };
+    await this.#sendOn(pass.at(-1)?.id ?? stageId, records, outputsOf(results), countAt, routing);
+    return toRouted(routing);
   }
 
   /** Finds the dead letters of the tail, and shows each stage to the taps. */
   #leavePass(
     batch: object,
     pass: readonly Stage[],
-    records: readonly StepRecord[],
+    records: RecordList,
     results: readonly Result[],
     { dead }: Routing,
   ): void {
     const steps: { stageId: string; record: StepRecord; result: Result }[] = [];
     results.forEach((result, i) => {
-      const record = records[i] as StepRecord;
-      if (result.kind === "dead") steps.push({ stageId: pass[0]?.id ?? "", record, result });
+      if (result.kind === "dead") {
+        steps.push({ stageId: pass[0]?.id ?? "", record: records.at(i), result });
+      }
       if (result.kind !== "outputs" || result.inner === undefined) return;
       for (const { stageId, record, result: inner } of result.inner) {
         if (inner.kind !== "failed") steps.push({ stageId, record, result: inner });
@@ -135,7 +137,7 @@ export class BatchRouter {
         this.#tap(
           batch,
           id,
-          own.map((it) => it.record),
+          RecordList.of(own.map((it) => it.record)),
           own.map((it) => it.result),
         );
       }
@@ -145,73 +147,88 @@ export class BatchRouter {
   async #leaveSource(
     batch: object,
     stageId: string,
-    all: readonly StepRecord[],
+    { records: all, mayHaveSourceErrors = true }: Entry,
     routing: Routing,
   ): Promise<void> {
-    const errorOf = this.routes.parseErrors(stageId);
-    const records = errorOf === undefined ? all : all.filter((record) => {
-      const error = errorOf(record);
+    const errorOf = mayHaveSourceErrors ? this.routes.parseErrors(stageId) : undefined;
+    const isReadable = (position: number): boolean => {
+      const record = all.at(position);
+      const error = errorOf?.(record);
       if (error !== undefined) routing.dead.push({ record, stageId, error, attempts: 1 });
       return error === undefined;
-    });
+    };
+    const records = errorOf ? all.pick([...all.indexes.keys()].filter(isReadable)) : all;
     this.#tap(batch, stageId, records);
-    const targets = this.routes.unconditionalNext(stageId);
-    if (targets !== undefined) this.#add(stageId, targets, records, routing);
-    else await this.#sendOn(stageId, records, (i) => records.slice(i, i + 1), routing);
+    await this.#sendOn(stageId, records, records, () => 1, routing);
   }
 
-  /** If a condition fails, the input becomes a dead letter and none of its outputs goes on. */
+  /**
+   * `countAt`: how many of the outputs each input has. If a condition fails, the input becomes a dead letter
+   * and none of its outputs is sent.
+   */
   async #sendOn(
     stageId: string,
-    inputs: readonly StepRecord[],
-    outputsOf: (index: number) => readonly StepRecord[],
+    inputs: RecordList,
+    outputs: RecordList,
+    countAt: (position: number) => number,
     routing: Routing,
   ): Promise<void> {
     const { routes, options: { budget } } = this;
     const unconditional = routes.unconditionalNext(stageId);
     if (unconditional !== undefined) {
-      const outputs: StepRecord[] = [];
-      for (let i = 0; i < inputs.length; i++) {
-        const own = outputsOf(i);
-        for (let at = 0; at < own.length; at++) outputs.push(own[at] as StepRecord);
-      }
-      return this.#add(stageId, unconditional, outputs, routing);
+      return unconditional.forEach((target, at) =>
+        this.#add(stageId, target, routes.branch(outputs, unconditional, at), routing)
+      );
     }
-    inputs: for (const [i, record] of inputs.entries()) {
-      const outputs = outputsOf(i);
-      const targets: (readonly string[])[] = [];
-      for (const output of outputs) {
-        const context = budget.contextOf(output);
+    const chosen = new Map<string, { positions: number[]; parts: string[] }>();
+    let end = 0;
+    inputs: for (let i = 0; i < inputs.length; i++) {
+      const first = end;
+      end += countAt(i);
+      const found: (readonly string[])[] = [];
+      for (let position = first; position < end; position++) {
+        const context = budget.contextOf(outputs.at(position));
         try {
-          targets.push(routes.next(stageId, context));
+          found.push(routes.next(stageId, context));
         } catch (error) {
-          routing.dead.push({ record, stageId, error: messageOf(error), attempts: 1 });
+          routing.dead.push({
+            record: inputs.at(i),
+            stageId,
+            error: messageOf(error),
+            attempts: 1,
+          });
           continue inputs;
         } finally {
           if (budget.consume(context)) await budget.yield();
         }
       }
-      outputs.forEach((output, i) => this.#add(stageId, targets[i] ?? [], [output], routing));
+      found.forEach((targets, n) =>
+        targets.forEach((target, at) => {
+          const own = chosen.get(target) ?? { positions: [], parts: [] };
+          chosen.set(target, own);
+          own.positions.push(first + n);
+          own.parts.push(routes.branchPart(targets, at));
+        })
+      );
+    }
+    for (const [target, { positions, parts }] of chosen) {
+      const records = outputs.pick(positions);
+      const sent = parts.every((part) => part === "")
+        ? records
+        : records.map((it, i) => parts[i] ? it.withBytes(it.bytes, parts[i]) : it);
+      this.#add(stageId, target, sent, routing);
     }
   }
 
-  #add(
-    stageId: string,
-    targets: readonly string[],
-    records: readonly StepRecord[],
-    { next, replays }: Routing,
-  ): void {
+  #add(stageId: string, target: string, records: RecordList, { next, replays }: Routing): void {
     if (records.length === 0) return;
     const counts = this.sentCounts.get(stageId) ?? new Map<string, number>();
     this.sentCounts.set(stageId, counts);
-    for (const [at, target] of targets.entries()) {
-      const all = this.routes.branch(records, targets, at);
-      const sent = replays === undefined
-        ? all
-        : all.filter(({ index }) => isOnPath(replays.get(index), stageId, target));
-      append(next, target, sent);
-      counts.set(target, (counts.get(target) ?? 0) + sent.length);
-    }
+    const sent = replays === undefined
+      ? records
+      : records.filter((index) => isOnPath(replays.get(index), stageId, target));
+    append(next, target, sent);
+    counts.set(target, (counts.get(target) ?? 0) + sent.length);
   }
 
   /**
@@ -221,7 +238,7 @@ export class BatchRouter {
   #tap(
     batch: object,
     stageId: string,
-    records: readonly StepRecord[],
+    records: RecordList,
     results?: readonly Result[],
   ): void {
     const { routes, options: { taps } } = this;
@@ -231,7 +248,7 @@ export class BatchRouter {
     );
     const resultOf = (index: number, shownOutputs: number = TAP_LIMITS.outputs): TappedResult => {
       const result = results?.[index];
-      if (result === undefined) return this.#findNext(stageId, records.slice(index, index + 1));
+      if (result === undefined) return this.#findNext(stageId, [records.at(index)]);
       if (result.kind === "dead") return result;
       if (result.kind === "done") return { kind: isSink ? "written" : "filtered" };
       const outputs = result.records.map(({ bytes }) => bytes);
@@ -255,7 +272,6 @@ export class BatchRouter {
   }
 }
 
-const NONE: readonly StepRecord[] = [];
 const REFUSALS = {
   removed: "the stage was removed from the pipeline",
   mixed:
@@ -269,8 +285,12 @@ function isOnPath(placement: Placement | undefined, from: string, to: string): b
   return at < 0 || (path[at + 1] ?? to) === to;
 }
 
-function append(lists: Map<string, StepRecord[]>, key: string, records: readonly StepRecord[]) {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [...records]);
-  else for (const record of records) list.push(record);
+function append(lists: Map<string, RecordList[]>, key: string, records: RecordList): void {
+  if (!lists.get(key)?.push(records)) lists.set(key, [records]);
+}
+
+/** Several source stages can select the source. */
+function toRouted({ next, dead }: Routing): Routed<StepRecord> {
+  const lists = Array.from(next, ([id, own]) => [id, RecordList.interleave(own)] as const);
+  return { next: new Map(lists), dead };
 }

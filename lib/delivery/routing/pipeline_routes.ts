@@ -9,6 +9,7 @@ import {
   type Stage,
   type StageIdentity,
 } from "../../pipeline/mod.ts";
+import type { RecordList } from "../../record/mod.ts";
 import { identitiesOf, sourceErrorOf, StepRecord } from "../../steps/mod.ts";
 
 /** A pass recurses through its stages. */
@@ -63,17 +64,19 @@ export class PipelineRoutes {
     }
   }
 
-  /** The records for one of their `targets`. Copies that can reach the same sink get different ids. */
-  branch(
-    records: readonly StepRecord[],
-    targets: readonly string[],
-    at: number,
-  ): readonly StepRecord[] {
+  /** The records for one of their `targets`. */
+  branch(records: RecordList, targets: readonly string[], at: number): RecordList {
+    const part = this.branchPart(targets, at);
+    return part === "" ? records : records.map((it) => it.withBytes(it.bytes, part));
+  }
+
+  /** What gives copies that can reach the same sink different ids; "" if none is needed. */
+  branchPart(targets: readonly string[], at: number): string {
     const own = this.#exactSinks.get(targets[at] ?? "");
-    if (own === undefined || at === 0) return records;
+    if (own === undefined || at === 0) return "";
     const { length } = targets.slice(0, at)
       .filter((target) => this.#exactSinks.get(target)?.isDisjointFrom(own) === false);
-    return length === 0 ? records : records.map((it) => it.withBytes(it.bytes, `>${length}`));
+    return length === 0 ? "" : `>${length}`;
   }
 
   /** The stages of the call that runs this one, in their order. */

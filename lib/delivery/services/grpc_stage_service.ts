@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { status as Code } from "@grpc/grpc-js";
 import type { Stage } from "../../pipeline/mod.ts";
-import { StepRecord } from "../../steps/mod.ts";
+import type { RecordList } from "../../record/mod.ts";
 import { PATHS } from "../wire/service_messages.ts";
 import type { Channel } from "./channel.ts";
 import { ServiceCallError } from "./service_call_error.ts";
@@ -23,7 +23,7 @@ export class GrpcStageService implements StageService {
     private readonly options: CallOptions,
   ) {}
 
-  async call(records: readonly StepRecord[], signal: AbortSignal): Promise<StageResults> {
+  async call(records: RecordList, signal: AbortSignal): Promise<StageResults> {
     const { timeoutMs, nextBatchId } = this.options;
     const call = this.getChannel().openSession(signal);
     const context = { call, batchId: nextBatchId(), timeoutMs };
@@ -34,7 +34,7 @@ export class GrpcStageService implements StageService {
       results: results.map((result, i) => {
         if (result.kind !== "outputs") return result;
         const outputs = result.records.map((bytes, at, { length }) =>
-          (records[i] as StepRecord).withBytes(bytes, length > 1 ? `/${at + 1}` : "")
+          records.at(i).withBytes(bytes, length > 1 ? `/${at + 1}` : "")
         );
         return { kind: "outputs", records: outputs };
       }),

@@ -1,7 +1,7 @@
 import { status as Code } from "@grpc/grpc-js";
 import { ConveyorError, type Millis } from "../../base/mod.ts";
 import type { Stage } from "../../pipeline/mod.ts";
-import type { StepRecord } from "../../steps/mod.ts";
+import type { RecordList } from "../../record/mod.ts";
 import { encodedIdOf } from "../wire/record.ts";
 import { readMappedRecords } from "../wire/mapped_records.ts";
 import {
@@ -32,10 +32,10 @@ export type CallContext = {
 /** Fails with ServiceCallError. */
 export async function callTransform(
   { id, config }: Stage,
-  records: readonly StepRecord[],
+  records: RecordList,
   { call, batchId }: CallContext,
 ): Promise<ServiceResults> {
-  const batch = { batchId, records: records.map(({ bytes }) => bytes) };
+  const batch = { batchId, records: records.encode() };
   const request = encodeProcessBatch(id, batch, config);
   const response = await call(PATHS.processBatch, request);
   const mapped = readMappedRecords(response, batch.records);
@@ -48,10 +48,10 @@ export async function callTransform(
 /** Fails with ServiceCallError. */
 export async function callSink(
   sinkId: string,
-  records: readonly StepRecord[],
+  records: RecordList,
   { call, batchId, timeoutMs }: CallContext,
 ): Promise<ServiceResults> {
-  const batch = { batchId, records: records.map(({ bytes }) => bytes) };
+  const batch = { batchId, records: records.encode() };
   const request = encodeWriteBatch(sinkId, batch, timeoutMs);
   const bytes = await call(PATHS.writeBatch, request);
   const response = decode(() => decodeWriteBatch(bytes));

@@ -1,6 +1,7 @@
 import { status as Code } from "@grpc/grpc-js";
 import { type Clock, NO_BYTES } from "../../base/mod.ts";
 import type { CallFailure, CallKind, CallOutcome, Deferral } from "../../dispatch/mod.ts";
+import type { RecordList } from "../../record/mod.ts";
 import type { JobContext, StepRecord, StepResult } from "../../steps/mod.ts";
 import type { InFlightRecords } from "./in_flight_records.ts";
 import { ServiceCallError } from "./service_call_error.ts";
@@ -20,12 +21,12 @@ type Outcome = CallOutcome<StepRecord>;
 export function callStage(
   services: StageServices,
   kind: CallKind,
-  records: readonly StepRecord[],
+  records: RecordList,
   options: StageCallOptions,
 ): Promise<Outcome> | Deferral {
   const now = options.clock.monotonic();
   options.access?.job?.onCall?.(services.name, records);
-  const call = (service: StageService, some: readonly StepRecord[]) =>
+  const call = (service: StageService, some: RecordList) =>
     callService(service, services.name, kind, some, options);
   if (!services.isKeyed || records.length === 0) {
     const choice = services.choose(now, NO_BYTES);
@@ -33,8 +34,8 @@ export function callStage(
   }
   // With consistent hashing, records of one call can belong to several services.
   const groups = new Map<StageService, number[]>();
-  for (const [index, { key }] of records.entries()) {
-    const choice = services.choose(now, key);
+  for (let index = 0; index < records.length; index++) {
+    const choice = services.choose(now, records.at(index).key);
     if ("until" in choice) return choice;
     const group = groups.get(choice);
     if (group === undefined) groups.set(choice, [index]);
@@ -42,7 +43,7 @@ export function callStage(
   }
   const verdicts = new Array<StepResult | undefined>(records.length);
   return Promise.all(Array.from(groups, async ([service, indexes]) => {
-    const outcome = await call(service, indexes.map((i) => records[i] as StepRecord));
+    const outcome = await call(service, records.pick(indexes));
     indexes.forEach((index, i) => verdicts[index] = outcome.verdicts[i]);
     return outcome;
   })).then((outcomes) => {
@@ -57,7 +58,7 @@ async function callService(
   service: StageService,
   name: string,
   kind: CallKind,
-  records: readonly StepRecord[],
+  records: RecordList,
   { inFlight, signal }: StageCallOptions,
 ): Promise<Outcome> {
   inFlight.add(service.serviceId, records.length);

@@ -1,6 +1,7 @@
 import type { Millis } from "../../base/mod.ts";
 import type { Deferral } from "../../dispatch/mod.ts";
-import type { StepRecord, StepResult } from "../../steps/mod.ts";
+import type { RecordList } from "../../record/mod.ts";
+import type { StepResult } from "../../steps/mod.ts";
 
 export type StageResults = {
   /** In the order of the call. */
@@ -14,7 +15,7 @@ export interface StageService {
   /** "" if it isn't registered. */
   readonly serviceId: string;
   /** Fails with ServiceCallError if there are no results. */
-  call(records: readonly StepRecord[], signal: AbortSignal): Promise<StageResults>;
+  call(records: RecordList, signal: AbortSignal): Promise<StageResults>;
   /** Resolves if the service responds to anything. Fails with ServiceCallError. */
   probe(signal: AbortSignal): Promise<void>;
 }

@@ -2,6 +2,7 @@ import { status as Code } from "@grpc/grpc-js";
 import { type Clock, messageOf, type Timers } from "../../base/mod.ts";
 import type { ControlPlane } from "../../node/api.ts";
 import { isExactlyOnce, type Stage } from "../../pipeline/mod.ts";
+import type { RecordList } from "../../record/mod.ts";
 import {
   findStep,
   fromStageConfig,
@@ -11,7 +12,6 @@ import {
   StageNotices,
   type Step,
   type StepContext,
-  type StepRecord,
   StepUnavailableError,
 } from "../../steps/mod.ts";
 import type { Logger } from "../../telemetry/mod.ts";
@@ -106,7 +106,7 @@ export class StepService implements StageService {
       [...config].every(([name, value]) => stage.config.get(name) === value);
   }
 
-  async call(records: readonly StepRecord[], signal: AbortSignal): Promise<StageResults> {
+  async call(records: RecordList, signal: AbortSignal): Promise<StageResults> {
     const results = await this.#use(signal, (step) => step.call(records, signal));
     if (results.length !== records.length) {
       const message = `returned ${results.length} results for ${records.length} records`;

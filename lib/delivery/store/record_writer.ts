@@ -12,7 +12,6 @@ import {
   STATUS,
   type Status,
 } from "../../buffer/mod.ts";
-import { StepRecord } from "../../record/mod.ts";
 import { type FinishedReplays, publicSourceOf } from "../../state/mod.ts";
 import {
   type DeadLetterKey,
@@ -27,6 +26,7 @@ import type { DeadLetterIndex } from "./dead_letter_index.ts";
 import { encodeDeadLetterInfo } from "./dead_letter_info.ts";
 import { fromBinaryString, type IdempotencyKeyLog } from "./idempotency_key_log.ts";
 import { LedgerWrites } from "./ledger_writes.ts";
+import { LoadedRecords } from "./loaded_records.ts";
 import { encodeJson, encodeWatermarks, NOTE_KEYS } from "./notes.ts";
 import { keysOf, locate, removalsOf } from "./run_parts.ts";
 import type { StoreRepair } from "./store_repair.ts";
@@ -130,19 +130,13 @@ export class RecordWriter {
     }
   }
 
-  /** The records in their order, from memory or from the store; undefined for damaged ones. */
-  async load(parts: readonly RunPart[]): Promise<readonly (StepRecord | undefined)[]> {
+  /** The records in their order, from memory or from the store. */
+  async load(parts: readonly RunPart[]): Promise<LoadedRecords> {
     const stored = parts.filter(({ run }) => run.unstored === undefined);
-    const payloads = stored.length === 0 ? [] : await this.read(positionsOf(stored));
-    const records: (StepRecord | undefined)[] = [];
-    let at = 0;
-    for (const { run: { unstored }, from, to } of parts) {
-      for (let i = from; i < to; i++) {
-        const origin = unstored?.batch ?? payloads[at++];
-        records.push(origin && new StepRecord(origin, records.length, (unstored?.from ?? 0) + i));
-      }
-    }
-    return records;
+    return new LoadedRecords(
+      parts,
+      stored.length === 0 ? [] : await this.read(positionsOf(stored)),
+    );
   }
 
   /** Stores the outcome of a batch. */
@@ -196,11 +190,16 @@ export class RecordWriter {
   ): Promise<void> {
     if (!await (this.#options.whenStarted?.() ?? true)) return;
     const records = await this.load(slice.parts);
-    const deadLetters = records.map((loaded, index) => {
+    const deadLetters = records.encode().map((bytes, index) => {
       // A replayed record has passed the stages before its own.
       const { stageId: own = stageId, place } = locate(slice.parts, index).run.audience;
-      const record = { bytes: loaded?.bytes ?? NO_BYTES, index };
-      return { record, stageId: own, error, attempts: 0, place };
+      return {
+        record: { bytes: bytes ?? NO_BYTES, index },
+        stageId: own,
+        error,
+        attempts: 0,
+        place,
+      };
     });
     await this.settle(partition, slice, { outcomes: STATUS.dead, deadLetters });
   }

@@ -3,6 +3,7 @@ import type { Buffer } from "node:buffer";
 import { ConveyorError, nodeId, TAP_LIMITS } from "../../base/mod.ts";
 import { PROTOS } from "../../../tests/support/nodes.ts";
 import { VirtualTime } from "../../../tests/support/virtual_time.ts";
+import { RecordList, StepRecord } from "../../record/mod.ts";
 import { encodeRecord, sequences } from "../fixtures_test.ts";
 import { StageTaps } from "./stage_taps.ts";
 import type { TappedResult } from "./tap_event.ts";
@@ -23,10 +24,11 @@ function setUp() {
     result: TappedResult = { kind: "written" },
     { batch = {}, payload = undefined as string | undefined, isSource = false } = {},
   ) => {
-    const records = sequences(1, count).map((record, index) => ({
-      bytes: encodeRecord(payload === undefined ? record : { ...record, payload }),
-      index,
-    }));
+    const records = RecordList.of(
+      sequences(1, count).map((record, index) =>
+        new StepRecord(encodeRecord(payload === undefined ? record : { ...record, payload }), index)
+      ),
+    );
     taps.add(batch, { pipelineId: "p", stageId, isSource, records, resultOf: () => result });
   };
   return { time, taps, read, pass };

@@ -1,5 +1,5 @@
 import { type Clock, type Millis, type NodeId, TAP_LIMITS, type Timers } from "../../base/mod.ts";
-import { StepRecord } from "../../steps/mod.ts";
+import type { RecordList } from "../../record/mod.ts";
 import { RecordSearch } from "../search/record_search.ts";
 import type { SearchTime } from "./search_time.ts";
 import { encodeSearchProgress, encodeTapEvent, type TappedResult } from "./tap_event.ts";
@@ -13,15 +13,12 @@ export type TapFilter = {
   readonly where?: string | undefined;
 };
 
-/** A record in a stage. `index` is that of the source record in its batch. */
-export type TappedRecord = { readonly bytes: Uint8Array; readonly index: number };
-
 /** Records that a stage has finished together. */
 export type TappedCall = {
   readonly pipelineId: string;
   readonly stageId: string;
   readonly isSource: boolean;
-  readonly records: readonly TappedRecord[];
+  readonly records: RecordList;
   /** Conditions are evaluated for the first `shownOutputs`. */
   readonly resultOf: (index: number, shownOutputs?: number) => TappedResult;
 };
@@ -64,15 +61,15 @@ export class Tap {
     // In one stage, each part of a split record has to match by itself.
     const isOwnMatch = this.#search !== undefined && filter.stageId !== "";
     const known = isOwnMatch ? undefined : this.#chosen.get(batch);
-    const candidates = known === undefined ? this.#match(records) : records;
-    const chosen = known ?? this.#choose(candidates);
+    const candidates = known === undefined ? this.#match(records) : [];
+    const chosen = known ?? this.#choose(candidates.map((i) => records.indexes[i] as number));
     this.#chosen.set(batch, chosen);
     if (chosen.size === 0) return;
     const matches = isOwnMatch ? new Set(candidates) : undefined;
     // Many records can come from a single one that was split.
     let events = 0;
-    for (const [i, record] of records.entries()) {
-      if (!chosen.has(record.index) || matches?.has(record) === false) continue;
+    for (const [i, index] of records.indexes.entries()) {
+      if (!chosen.has(index) || matches?.has(i) === false) continue;
       const isFull = this.#waitingBytes >= TAP_LIMITS.waitingBytes;
       if (isFull || ++events > filter.recordsPerSecond) {
         this.#skipped++;
@@ -81,7 +78,7 @@ export class Tap {
       const result = resultOf(i);
       // The next stages show it.
       if (isSource && filter.stageId === "" && result.kind === "sent") continue;
-      this.#push(stageId, record.bytes, result);
+      this.#push(stageId, records.at(i).bytes, result);
     }
   }
 
@@ -106,14 +103,11 @@ export class Tap {
     return events;
   }
 
-  #match(records: readonly TappedRecord[]): readonly TappedRecord[] {
-    const search = this.#search;
-    if (search === undefined) return records;
-    const [found, unsearched] = this.searchTime.filter(
-      records,
-      (record) =>
-        search.matches(record instanceof StepRecord ? record : new StepRecord(record.bytes)),
-    );
+  /** Positions in `records`. */
+  #match(records: RecordList): readonly number[] {
+    const [search, all] = [this.#search, [...records.indexes.keys()]];
+    if (search === undefined) return all;
+    const [found, unsearched] = this.searchTime.filter(all, (i) => search.matches(records.at(i)));
     search.skip(unsearched);
     return found;
   }
@@ -130,18 +124,18 @@ export class Tap {
   }
 
   /** Chooses records that are spread over the batch, as many as the rate allows. */
-  #choose(records: readonly TappedRecord[]): ReadonlySet<number> {
+  #choose(indexes: readonly number[]): ReadonlySet<number> {
     const { recordsPerSecond } = this.filter;
     const now = this.context.clock.monotonic();
     const refill = (now - this.#refilledAt) / 1_000 * recordsPerSecond;
     this.#tokens = Math.min(recordsPerSecond, this.#tokens + refill);
     this.#refilledAt = now;
-    const count = Math.min(records.length, Math.floor(this.#tokens));
+    const count = Math.min(indexes.length, Math.floor(this.#tokens));
     this.#tokens -= count;
-    this.#skipped += records.length - count;
+    this.#skipped += indexes.length - count;
     const chosen = new Set<number>();
     for (let i = 0; i < count; i++) {
-      chosen.add(records[Math.floor(i * records.length / count)]?.index ?? 0);
+      chosen.add(indexes[Math.floor(i * indexes.length / count)] ?? 0);
     }
     return chosen;
   }

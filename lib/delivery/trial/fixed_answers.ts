@@ -5,7 +5,14 @@ import {
   EvaluationError,
   type Evaluator,
 } from "../../pipeline/mod.ts";
-import { DONE, RecordError, rejected, type StepRecord, type StepResult } from "../../record/mod.ts";
+import {
+  DONE,
+  RecordError,
+  type RecordList,
+  rejected,
+  type StepRecord,
+  type StepResult,
+} from "../../record/mod.ts";
 import type { StageResults, StageService } from "../services/stage_service.ts";
 import { TrialError } from "./trial_error.ts";
 
@@ -36,8 +43,11 @@ export class FixedAnswers implements StageService {
     });
   }
 
-  call(records: readonly StepRecord[]): Promise<StageResults> {
-    return Promise.resolve({ results: records.map((it) => this.#answer(it)), unmatchedCount: 0 });
+  call(records: RecordList): Promise<StageResults> {
+    return Promise.resolve({
+      results: Array.from(records, (it) => this.#answer(it)),
+      unmatchedCount: 0,
+    });
   }
 
   probe(): Promise<void> {

@@ -2,6 +2,7 @@ import { DELIVERY_LIMITS } from "../../base/mod.ts";
 import { systemClock, systemRng, systemTimers } from "../../base/system.ts";
 import type { CallOutcome } from "../../dispatch/mod.ts";
 import type { PipelineSpec, Stage } from "../../pipeline/mod.ts";
+import { RecordList } from "../../record/mod.ts";
 import {
   AllowedFiles,
   recordChecker,
@@ -130,10 +131,10 @@ export class PipelineTrial {
       steps[record.index]?.push({ stageId, input: record.bytes, result: { kind: "dead", error } });
       return false;
     });
-    await this.#deliver(stageId, records, encoded.length, (call) => {
+    await this.#deliver(stageId, RecordList.of(records), encoded.length, (call) => {
       // An unconditional source only repeats what the pipeline says.
       if (call.isSource && this.#routes.unconditionalNext(stageId) !== undefined) return;
-      call.records.forEach((record, i) => {
+      [...call.records].forEach((record, i) => {
         const result = call.resultOf(i, Infinity);
         const findTarget = result.kind === "written" ? this.#targets.get(call.stageId) : undefined;
         const target = findTarget?.(new StepRecord(record.bytes), this.#context.clock.wall());
@@ -157,7 +158,7 @@ export class PipelineTrial {
 
   async #deliver(
     stageId: string,
-    records: readonly StepRecord[],
+    records: RecordList,
     count: number,
     onCall: (call: TappedCall) => void,
   ): Promise<void> {
@@ -187,7 +188,7 @@ export class PipelineTrial {
     await promise.finally(() => driver.close());
   }
 
-  async #call(stageId: string, records: readonly StepRecord[]): Promise<CallOutcome<StepRecord>> {
+  async #call(stageId: string, records: RecordList): Promise<CallOutcome<StepRecord>> {
     const service = this.#services.get(stageId);
     const { signal = new AbortController().signal } = this.options;
     const outcome = await this.#passes.get(stageId)?.run(records, {
@@ -205,7 +206,7 @@ export class PipelineTrial {
       const check = this.#sinks.get(stageId);
       const pass = (record: StepRecord): StepResult =>
         check?.(record, this.#context.clock.wall()) ?? { kind: "outputs", records: [record] };
-      return { verdicts: records.map(pass) };
+      return { verdicts: Array.from(records, pass) };
     }
     try {
       return { verdicts: (await service.call(records, signal)).results };

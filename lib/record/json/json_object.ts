@@ -1,5 +1,5 @@
 import { STEP_LIMITS } from "../../base/mod.ts";
-import type { Fit } from "./layout.ts";
+import type { Fit, Layout } from "./layout.ts";
 import { ExtendedRow, type Row, TextRow, valueChars, valueIn } from "./row.ts";
 import { type Entry, InvalidJsonError, itemsOf, membersOf, quoteString } from "./scan.ts";
 
@@ -28,6 +28,8 @@ export class JsonObject {
   #row: Row | undefined;
   /** Whether `#text` is an object without space between its fields, to which one can be appended. */
   #isCompact = false;
+  /** A value of `#row` has space around it, so `#text` cannot be cut by its layout. */
+  #isPadded = false;
   /** What `#text` was parsed as, before any field was added. */
   #parsed: object | undefined;
   #added: readonly string[] = NO_NAMES;
@@ -43,8 +45,8 @@ export class JsonObject {
     return object;
   }
 
-  /** For a `text` that the pattern of `fit` has matched. */
-  static ofFit({ layout, isCompact }: Fit, text: string): JsonObject {
+  /** For a valid `text` with this layout. */
+  static ofFit({ layout, isCompact }: Omit<Fit, "pattern">, text: string): JsonObject {
     const object = new JsonObject(text, undefined);
     object.#row = new TextRow(layout, text);
     object.#isCompact = isCompact;
@@ -75,6 +77,7 @@ export class JsonObject {
     const object = new JsonObject(this.#text, this.#scanned);
     object.#row = this.#row;
     object.#isCompact = this.#isCompact;
+    object.#isPadded = this.#isPadded;
     object.#parsed = this.#parsed;
     object.#added = this.#added;
     return object;
@@ -84,8 +87,9 @@ export class JsonObject {
     return this.#scanned ??= this.#row ? entriesOf(this.#row) : membersOf(this.toString()) ?? [];
   }
 
-  get isRow(): boolean {
-    return this.#row !== undefined;
+  /** Of its text; undefined unless that is known without a scan. */
+  get layout(): Layout | undefined {
+    return this.#isPadded ? undefined : this.#row?.layout;
   }
 
   /** Of its text. */
@@ -225,6 +229,7 @@ export class JsonObject {
     const changed = values.slice();
     if (value === undefined) changed.splice(index, 1);
     else changed[index] = value;
+    this.#isPadded ||= value !== undefined && isPadded(value);
     this.#setRow({ layout: value === undefined ? layout.without(index) : layout, values: changed });
   }
 
@@ -237,6 +242,7 @@ export class JsonObject {
   #addToRow(row: Row, name: string, value: string): void {
     const count = row.layout.names.length;
     const layout = row.layout.with(name);
+    this.#isPadded ||= isPadded(value);
     const text = this.#isCompact && count > 0 ? this.#text : undefined;
     this.#setRow(new ExtendedRow(layout, row, value));
     this.#text = text && text.slice(0, -1) + `${layout.separators[count]}${value}}`;
@@ -247,6 +253,10 @@ export class JsonObject {
     this.#scanned = members;
     this.#row = this.#text = undefined;
   }
+}
+
+function isPadded(value: string): boolean {
+  return value.charCodeAt(0) <= 0x20 || value.charCodeAt(value.length - 1) <= 0x20;
 }
 
 function entriesOf({ layout: { names, prefixes }, values }: Row): Entry[] {

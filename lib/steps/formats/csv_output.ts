@@ -8,6 +8,7 @@ import {
   LayoutMatcher,
   membersOf,
   RecordError,
+  type RecordList,
   type StepRecord,
   stringOf,
 } from "../../record/mod.ts";
@@ -50,7 +51,7 @@ export class CsvOutput {
   }
 
   /** `header` is that of the file. */
-  *toRows(records: readonly StepRecord[], header: readonly string[] = []): Work<CsvRows> {
+  *toRows(records: RecordList, header: readonly string[] = []): Work<CsvRows> {
     const isFixed = this.options.columns !== undefined;
     const columns = [...this.options.columns ?? header];
     const indexes = new Map(columns.map((name, i) => [name, i]));
@@ -71,7 +72,7 @@ export class CsvOutput {
       yield;
       const row = "kind" in fields
         ? fields
-        : attempt(() => this.#toRow(records[i] as StepRecord, fields, columns, indexes));
+        : attempt(() => this.#toRow(records.at(i), fields, columns, indexes));
       if (typeof row === "string") rows += row;
       results.push(typeof row === "string" ? DONE : row);
     }

@@ -114,6 +114,7 @@ export class FileRecords implements Records {
       payloads: {
         bytes,
         isAscii: text.isAscii,
+        areLines: true,
         fit: this.fit,
         ranges: new Uint32Array(this.#ranges),
         toRow,

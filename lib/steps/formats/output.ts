@@ -1,7 +1,7 @@
 /** Writes whole files and bodies, in two passes: a header or schema needs all records. */
 import { Buffer } from "node:buffer";
 import { NO_BYTES } from "../../base/mod.ts";
-import { RecordError, type Shape, StepRecord } from "../../record/mod.ts";
+import { RecordError, RecordList, type Shape, StepRecord } from "../../record/mod.ts";
 import type { Work } from "../in_slices.ts";
 import type { MissingFields } from "../missing_fields.ts";
 import { type Compression, COMPRESSIONS } from "./compression.ts";
@@ -82,7 +82,9 @@ class CsvEncoder implements Encoder {
   }
 
   accept(record: StepRecord): void {
-    const { columns, results: [result] } = finish(this.csv.toRows([record], this.#columns));
+    const { columns, results: [result] } = finish(
+      this.csv.toRows(RecordList.of([record]), this.#columns),
+    );
     if (result?.kind === "failed") throw new RecordError(result.error);
     this.#columns = columns;
   }
@@ -96,7 +98,7 @@ class CsvEncoder implements Encoder {
     if (columns.length > 0) yield Buffer.from(csv.headerOf(columns));
     for await (const part of lines) {
       const records = splitLines(part).map((line) => BLANK.withPayload(line));
-      yield Buffer.from(finish(csv.toRows(records, columns)).rows);
+      yield Buffer.from(finish(csv.toRows(RecordList.of(records), columns)).rows);
     }
   }
 }

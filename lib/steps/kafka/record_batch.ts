@@ -17,19 +17,73 @@ export type BatchMessage = Pick<MessageParts, "key" | "headers"> & {
 const HEADER_BYTES = 61;
 /** The checksum covers the bytes from here on. */
 const ATTRIBUTES_AT = 21;
+/** At most, of what stands before the key of a message. */
+const PREFIX_BYTES = 24;
 
-/** `messages` is not empty. */
+/** The messages of a call by their positions, each encoded from its key on. */
+export class EncodedMessages {
+  readonly #output: ByteWriter;
+  readonly #starts: number[] = [];
+  readonly #ends: number[] = [];
+  readonly #times: number[] = [];
+
+  constructor(expectedBytes: number) {
+    this.#output = new ByteWriter(expectedBytes);
+  }
+
+  set(position: number, { key, value, headers, timeMs }: BatchMessage): void {
+    const output = this.#output;
+    this.#starts[position] = output.length;
+    writeBytes(output, key);
+    if (typeof value !== "string") writeBytes(output, value);
+    else {
+      const byteCount = Buffer.byteLength(value);
+      output.zigzag(byteCount);
+      output.text(value, byteCount);
+    }
+    output.zigzag(headers.length);
+    for (const [name, text] of headers) {
+      writeBytes(output, name ?? new Uint8Array());
+      writeBytes(output, text);
+    }
+    this.#ends[position] = output.length;
+    this.#times[position] = timeMs;
+  }
+
+  timeAt(position: number): number {
+    return this.#times[position] as number;
+  }
+
+  /** The records of a batch, after room for its header. */
+  write(positions: readonly number[]): ByteWriter {
+    const { buffer, byteOffset } = this.#output.view();
+    const sizeAt = (position: number): number => this.#ends[position]! - this.#starts[position]!;
+    const output = new ByteWriter(
+      positions.reduce((sum, it) => sum + sizeAt(it) + PREFIX_BYTES, HEADER_BYTES),
+    );
+    output.skip(HEADER_BYTES);
+    const firstMs = this.timeAt(positions[0] ?? 0);
+    positions.forEach((position, index) => {
+      const [size, delayMs] = [sizeAt(position), this.timeAt(position) - firstMs];
+      output.zigzag(1 + zigzagSize(delayMs) + zigzagSize(index) + size);
+      output.byte(0);
+      output.zigzag(delayMs);
+      output.zigzag(index);
+      output.append(new Uint8Array(buffer, byteOffset + this.#starts[position]!, size));
+    });
+    return output;
+  }
+}
+
+/** `positions` is not empty. */
 export async function encodeBatch(
   { compressionsAlgorithms, crc32c }: typeof Kafka,
-  messages: readonly BatchMessage[],
+  messages: EncodedMessages,
+  positions: readonly number[],
   compression: Compression,
 ): Promise<Buffer> {
-  const firstMs = messages[0]?.timeMs ?? 0;
-  const output = new ByteWriter(
-    messages.reduce((sum, { value }) => sum + (value?.length ?? 0) + 32, HEADER_BYTES),
-  );
-  output.skip(HEADER_BYTES);
-  messages.forEach((message, i) => writeMessage(output, message, i, message.timeMs - firstMs));
+  const firstMs = messages.timeAt(positions[0] ?? 0);
+  const output = messages.write(positions);
   const algorithm: Kafka.CompressionAlgorithmSpecification = compressionsAlgorithms[compression];
   const batch = compression === "none" ? output.view() : Buffer.concat([
     output.view().subarray(0, HEADER_BYTES),
@@ -40,56 +94,22 @@ export async function encodeBatch(
   batch.writeInt32BE(batch.length - 12, 8);
   batch.writeInt8(2, 16);
   batch.writeInt16BE(algorithm.bitmask, ATTRIBUTES_AT);
-  batch.writeInt32BE(messages.length - 1, 23);
+  batch.writeInt32BE(positions.length - 1, 23);
   batch.writeBigInt64BE(BigInt(firstMs), 27);
   batch.writeBigInt64BE(
-    BigInt(messages.reduce((max, it) => Math.max(max, it.timeMs), firstMs)),
+    BigInt(positions.reduce((max, it) => Math.max(max, messages.timeAt(it)), firstMs)),
     35,
   );
   // No producer id.
   batch.writeBigInt64BE(-1n, 43);
-  batch.writeInt32BE(messages.length, 57);
+  batch.writeInt32BE(positions.length, 57);
   batch.writeUInt32BE(crc32c(batch.subarray(ATTRIBUTES_AT)), 17);
   return batch;
-}
-
-function writeMessage(
-  output: ByteWriter,
-  { key, value, headers }: BatchMessage,
-  index: number,
-  delayMs: number,
-): void {
-  const valueBytes = typeof value === "string" ? Buffer.byteLength(value) : value?.length;
-  let length = 1 + zigzagSize(delayMs) + zigzagSize(index) + sizeOf(key?.length) +
-    sizeOf(valueBytes) + zigzagSize(headers.length);
-  for (const header of headers) {
-    length += sizeOf(header[0]?.length ?? 0) + sizeOf(header[1]?.length);
-  }
-  output.zigzag(length);
-  output.byte(0);
-  output.zigzag(delayMs);
-  output.zigzag(index);
-  writeBytes(output, key);
-  if (typeof value !== "string") writeBytes(output, value);
-  else {
-    output.zigzag(valueBytes ?? 0);
-    output.text(value, valueBytes ?? 0);
-  }
-  output.zigzag(headers.length);
-  for (const [name, text] of headers) {
-    writeBytes(output, name ?? new Uint8Array());
-    writeBytes(output, text);
-  }
 }
 
 function writeBytes(output: ByteWriter, bytes: Uint8Array | null): void {
   output.zigzag(bytes?.length ?? -1);
   if (bytes !== null) output.append(bytes);
-}
-
-/** Of bytes with their length; of null without one. */
-function sizeOf(length: number | undefined): number {
-  return length === undefined ? 1 : zigzagSize(length) + length;
 }
 
 function zigzagSize(value: number): number {

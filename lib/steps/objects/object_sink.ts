@@ -1,7 +1,7 @@
 /** A sink that collects records over many calls, and writes them as whole objects or files. */
 import { Semaphore } from "../../base/concurrency.ts";
 import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
-import type { StepRecord } from "../../record/mod.ts";
+import type { RecordList, StepRecord } from "../../record/mod.ts";
 import { inSlices } from "../in_slices.ts";
 import { findTargets, type Targeted, type Template, type ValueRule } from "../options/template.ts";
 import {
@@ -45,8 +45,6 @@ export type ObjectSinkOptions = {
   readonly stage?: Stage | undefined;
 };
 
-type Results = (StepResult | undefined)[];
-
 /** It outlives the instances of its step: `update` gives it the newest options. */
 class ObjectSink implements JobOutput {
   readonly #turn = new Semaphore(1);
@@ -69,7 +67,7 @@ class ObjectSink implements JobOutput {
     return this;
   }
 
-  call(records: readonly StepRecord[], signal: AbortSignal): ReturnType<Step["call"]> {
+  call(records: RecordList, signal: AbortSignal): ReturnType<Step["call"]> {
     return this.#turn.run(async () => {
       const { options: { target, rule, encoders, store }, context } = this;
       await encoders.load();
@@ -77,7 +75,7 @@ class ObjectSink implements JobOutput {
       try {
         this.#throwIfFailing();
         if (records.length === 0) await store.check(target.sample("x"), signal);
-        await this.#addAll(found.items, found.results, signal);
+        await this.#addAll(records, found, signal);
         return found.results as StepResult[];
       } catch (error) {
         const Kind = error instanceof PermanentError ? PermanentError : StepUnavailableError;
@@ -119,14 +117,22 @@ class ObjectSink implements JobOutput {
     await this.#ofJob?.close();
   }
 
-  async #addAll(items: readonly Targeted[], results: Results, signal: AbortSignal): Promise<void> {
+  async #addAll(
+    records: RecordList,
+    { targetAt, results }: Targeted,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { encoders, store, maxBytes } = this.options;
     const refused = new Map<string, StepResult>();
     if (this.#ofJob) await this.#save(this.#ofJob);
-    for (let i = 0; i < items.length;) {
+    for (let index = 0; index < records.length;) {
+      if (results[index] !== undefined) {
+        index++;
+        continue;
+      }
       const round = this.#ofJob ? undefined : this.#openRound ?? await this.#startRound(signal);
       const objects = round?.objects ?? this.#ofJob as OpenObjects;
-      const { index, record, target } = items[i] as Targeted;
+      const [record, target] = [records.at(index), targetAt(index)];
       const key = round ? encoders.keyOf(target, record) : target;
       const object = objects.byKey.get(key);
       // A round can end during any pause.
@@ -150,7 +156,6 @@ class ObjectSink implements JobOutput {
         }
         continue;
       }
-      i++;
     }
     const round = this.#openRound;
     // Without room on the disk, the objects are smaller.

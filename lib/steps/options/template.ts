@@ -19,7 +19,7 @@ import {
   type Evaluator,
 } from "../../pipeline/mod.ts";
 import type { Work } from "../in_slices.ts";
-import type { StepRecord } from "../../record/mod.ts";
+import type { RecordList } from "../../record/mod.ts";
 import { type Finding, rejected, type StepResult } from "../step.ts";
 import { checkExpression } from "./check_expression.ts";
 
@@ -162,35 +162,30 @@ export function checkTemplate(option: string, written: unknown): Finding[] {
   return [{ severity: "error", path: option, message }];
 }
 
-/** A record with its index in the call. */
+/** By position in the call: the target of each record, or a result for one without. */
 export type Targeted = {
-  readonly index: number;
-  readonly record: StepRecord;
-  readonly target: string;
+  readonly targetAt: (position: number) => string;
+  readonly results: (StepResult | undefined)[];
 };
 
-/** `results` has an entry for the records without a target. */
 export function* findTargets(
-  records: readonly StepRecord[],
+  records: RecordList,
   template: Template,
   rule: ValueRule,
   clock: Clock,
-): Work<{ readonly items: Targeted[]; readonly results: (StepResult | undefined)[] }> {
-  const items: Targeted[] = [];
-  const results: (StepResult | undefined)[] = records.map(() => undefined);
+): Work<Targeted> {
+  const results = new Array<StepResult | undefined>(records.length).fill(undefined);
   const [{ fixed }, nowMs] = [template, clock.wall()];
-  if (fixed !== undefined) {
-    return { items: records.map((record, index) => ({ index, record, target: fixed })), results };
-  }
-  for (const [index, record] of records.entries()) {
+  if (fixed !== undefined) return { targetAt: () => fixed, results };
+  const targets = new Array<string>(records.length).fill("");
+  for (let i = 0; i < records.length; i++) {
     yield;
     try {
-      const target = template.render(new EvaluationContext(record, nowMs), rule);
-      items.push({ index, record, target });
+      targets[i] = template.render(new EvaluationContext(records.at(i), nowMs), rule);
     } catch (error) {
       if (!(error instanceof EvaluationError)) throw error;
-      results[index] = rejected(error.message);
+      results[i] = rejected(error.message);
     }
   }
-  return { items, results };
+  return { targetAt: (position) => targets[position] as string, results };
 }

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { RecordList } from "../../record/mod.ts";
 import { record } from "../fixtures_test.ts";
 import { OpenTargets } from "./open_targets.ts";
 import { checkTemplate, findTargets, parseTemplate, type ValueRule } from "./template.ts";
@@ -8,12 +9,11 @@ const CLOCK = { wall: () => 0, monotonic: () => 0 };
 
 function targetsOf(source: string, ...payloads: string[]) {
   const records = payloads.map((payload) => record(payload));
-  const work = findTargets(records, parseTemplate(source), RULE, CLOCK);
+  const work = findTargets(RecordList.of(records), parseTemplate(source), RULE, CLOCK);
   let next = work.next();
   while (!next.done) next = work.next();
-  const { items, results } = next.value;
-  const groups = Map.groupBy(items, ({ target }) => target);
-  const indexes = [...groups].map(([name, group]) => [name, group.map(({ index }) => index)]);
+  const { targetAt, results } = next.value;
+  const indexes = [...Map.groupBy([...results.keys()].filter((i) => !results[i]), targetAt)];
   return { indexes, errors: results.flatMap((it) => it?.kind === "failed" ? [it.error] : []) };
 }
 

@@ -4,6 +4,7 @@ import { gzipSync, zstdCompressSync } from "node:zlib";
 import { MockS3, s3Error } from "../../../tests/support/s3/mock.ts";
 import { until } from "../../../tests/support/until.ts";
 import { systemTimers } from "../../base/system.ts";
+import { RecordList } from "../../record/mod.ts";
 import { call, readAll, record, SourceRun, testContext, withSink } from "../fixtures_test.ts";
 import { holdOf } from "../hold.ts";
 import { openSource } from "../open_step.ts";
@@ -107,7 +108,7 @@ Deno.test("s3: wrong settings name their cause at the first call", async () => {
       S3_SINK,
       s3.options,
       testContext(),
-      (sink) => assert.rejects(sink.call([record({})], signal), isRight),
+      (sink) => assert.rejects(sink.call(RecordList.of([record({})]), signal), isRight),
     );
   }
 });
@@ -120,7 +121,7 @@ Deno.test("s3 sink: records are held until their time, and no object replaces an
   const context = testContext({ timers: { after } });
   for (const run of [0, 1]) {
     await withSink(S3_SINK, { ...s3.options, every: "1h" }, context, async (sink) => {
-      const [result] = await sink.call([record({ run })], signal);
+      const [result] = await sink.call(RecordList.of([record({ run })]), signal);
       const hold = holdOf(result)!;
       assert.deepEqual([hold.state, s3.keys.length], ["pending", run]);
       endHour();
@@ -138,7 +139,7 @@ Deno.test("s3 sink: an upload whose response is lost is stored once", async () =
     return s3Error(500, "InternalError");
   };
   await withSink(S3_SINK, s3.options, testContext(), async (sink) => {
-    const hold = holdOf((await sink.call([record(1)], signal))[0])!;
+    const hold = holdOf((await sink.call(RecordList.of([record(1)]), signal))[0])!;
     hold.flush();
     await hold.ended;
     assert.deepEqual([hold.state, s3.lines()], ["written", ["1"]]);

@@ -32,7 +32,7 @@ import {
   template,
   TEMPLATE_DETAILS,
 } from "../options/template.ts";
-import type { StepRecord } from "../../record/mod.ts";
+import type { RecordList } from "../../record/mod.ts";
 import { withTimeLimit } from "../time_limit.ts";
 import {
   type Finding,
@@ -140,7 +140,6 @@ ${TEMPLATE_DETAILS}`,
       : [],
   ],
   isBulk: true,
-  readsFields: ({ format }) => format === "csv",
   create: createSink,
 });
 
@@ -242,24 +241,22 @@ class FileSink implements Step {
     if (path.fixed !== undefined && records.length === 0) {
       await resolveTarget(path, path.fixed, context);
     }
-    const { items, results } = await inSlices(
+    const { targetAt, results } = await inSlices(
       context,
       findTargets(records, path, FILE_NAME, context.clock),
     );
     try {
-      return await writeRecords(items, results, {
+      return await writeRecords(results, {
         write: async (group) => {
-          const name = group[0]?.target ?? "";
+          const name = targetAt(group[0] ?? 0);
           const written = await withTimeLimit(
             context,
             { waitsFor: `the disk with ${name}`, signal },
-            (signal) => this.#write(name, group.map(({ record }) => record), signal),
+            (signal) => this.#write(name, records.pick(group), signal),
           );
-          group.forEach(({ index }, i) => results[index] = written[i]);
+          group.forEach((position, i) => results[position] = written[i]);
         },
-        targets: path.fixed === undefined
-          ? { of: ({ target }) => target, areSeparate: true }
-          : undefined,
+        targets: path.fixed === undefined ? { of: targetAt, areSeparate: true } : undefined,
         concurrency: STEP_LIMITS.filesWrittenAtOnce,
         isStopping: context.isStopping,
       });
@@ -283,7 +280,7 @@ class FileSink implements Step {
 
   async #write(
     name: string,
-    records: readonly StepRecord[],
+    records: RecordList,
     signal: AbortSignal,
   ): Promise<readonly StepResult[]> {
     const path = await resolveTarget(this.options.path, name, this.context);
@@ -298,7 +295,7 @@ class FileSink implements Step {
 
   async #append(
     path: string,
-    records: readonly StepRecord[],
+    records: RecordList,
     writers: FileWriters,
     mayRotate: boolean,
     columns?: readonly string[],
@@ -345,7 +342,7 @@ class FileSink implements Step {
 
   /** `first`: the columns with which a new file starts. */
   async #toLines(
-    records: readonly StepRecord[],
+    records: RecordList,
     file: Deno.FsFile,
     first: readonly string[] | undefined,
   ): Promise<Lines> {

@@ -14,7 +14,7 @@ import { type Encoder, outerCompression } from "../formats/output.ts";
 import { Encoders } from "../objects/encoders.ts";
 import { checkOutput, outputOptions } from "../options/output_options.ts";
 import { inSlices } from "../in_slices.ts";
-import { isJson, type StepRecord } from "../../record/mod.ts";
+import { isJson, type RecordList, type StepRecord } from "../../record/mod.ts";
 import { OpenTargets } from "../options/open_targets.ts";
 import { checkTemplate, findTargets, TEMPLATE_DETAILS } from "../options/template.ts";
 import {
@@ -98,13 +98,14 @@ A status that makes the stage wait counts as a refusal by its URL; 408, 425 and 
 
 /** A record and what of the body it becomes. */
 type Part = {
-  readonly index: number;
   readonly record: StepRecord;
   readonly url: string;
   readonly body: Uint8Array;
   readonly encoder: Encoder | undefined;
 };
 
+/** Records that are remembered as unanswered. Those that became dead letters are never removed. */
+const SUSPECTS = 100_000;
 const NOTHING = Buffer.alloc(0);
 const NEWLINE = Buffer.from("\n");
 
@@ -119,8 +120,8 @@ const FRAMES = {
 type History = {
   /** Set if the bodies are files. */
   readonly encoders: Encoders | undefined;
-  /** Requests without a response, by encoded record. */
-  readonly unanswered: WeakMap<Uint8Array, number>;
+  /** Requests without a response, by the digest of each record. */
+  readonly unanswered: Map<string, number>;
   /** Bounds the requests of overlapping calls together. */
   readonly turns: Semaphore;
   /** Since when each URL has had errors that usually pass, on the monotonic clock. */
@@ -146,43 +147,45 @@ class HttpSink implements Step {
       encoders: isFile(options.batch)
         ? new Encoders(outputOf(options.batch), options, toLine)
         : undefined,
-      unanswered: new WeakMap(),
+      unanswered: new Map(),
       turns: new Semaphore(limit ?? Infinity),
       failing: new OpenTargets(() => context.clock.monotonic()),
     };
   }
 
-  async call(records: readonly StepRecord[], signal: AbortSignal): Promise<readonly StepResult[]> {
+  async call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
     const [{ batch, url }, { context }] = [this.options, this];
-    const { items, results } = await inSlices(
+    const { targetAt, results } = await inSlices(
       context,
       findTargets(records, url, URL_SEGMENT, context.clock),
     );
     const { encoders } = this.#history;
     await encoders?.load();
     // The types of the first record count for the whole call, since a body has one schema.
-    const encoder = encoders?.get("", records[0]);
-    const parts = items.flatMap(({ index, record, target: url }): Part[] => {
+    const encoder = encoders?.get("", records.length > 0 ? records.at(0) : undefined);
+    const parts = Array.from(records, (record, index): Part | undefined => {
+      if (results[index] !== undefined) return undefined;
       const line = encoder && encoders?.toLine(encoder, record);
       const body = typeof line === "string"
         ? Buffer.from(line)
         : line ?? toBody(record.payload, batch);
-      if (body instanceof Uint8Array) return [{ index, record, url, body, encoder }];
+      if (body instanceof Uint8Array) return { record, url: targetAt(index), body, encoder };
       results[index] = body;
-      return [];
+      return undefined;
     });
     const isRouted = url.fixed === undefined;
     // While a URL fails, a call can have more records than a batch.
     const batchRecords = isRouted
       ? context.stage?.batch?.maxRecords || DELIVERY_LIMITS.batchRecords
       : parts.length;
-    return await writeRecords(parts, results, {
-      write: (some) => this.#history.turns.run(() => this.#send(some, signal)),
+    return await writeRecords(results, {
+      write: (some) =>
+        this.#history.turns.run(() => this.#send(some.map((i) => parts[i] as Part), signal)),
       concurrency: this.#concurrency,
       maxItems: batch === "none" ? 1 : batchRecords,
       targets: isRouted
         ? {
-          of: ({ url }) => url,
+          of: targetAt,
           areSeparate: batch !== "none",
           maxFailing: STEP_LIMITS.failingUrls,
         }
@@ -208,16 +211,20 @@ class HttpSink implements Step {
   /** Records are blamed for a request without a response only if the service has just answered a probe. */
   async #send(parts: readonly Part[], signal: AbortSignal): Promise<void> {
     const { unanswered } = this.#history;
-    const countOf = ({ record }: Part) => unanswered.get(record.bytes) ?? 0;
-    const isSuspect = parts.some((part) => countOf(part) >= STEP_LIMITS.httpUnansweredRequests);
+    const known = unanswered.size === 0 ? [] : parts.map(digestOf);
+    const isSuspect = known.some((it) =>
+      (unanswered.get(it) ?? 0) >= STEP_LIMITS.httpUnansweredRequests
+    );
     const url = parts[0]?.url ?? "";
     if (isSuspect) await this.#probe(url, signal);
     try {
       await this.#sendOnce(url, parts, signal);
+      for (const digest of known) unanswered.delete(digest);
     } catch (error) {
       if (!(error instanceof NoResponseError) || signal.aborted) throw error;
       if (isSuspect) throw new WriteError(error.message, "transient");
-      for (const part of parts) unanswered.set(part.record.bytes, countOf(part) + 1);
+      if (unanswered.size > SUSPECTS) unanswered.clear();
+      for (const it of parts.map(digestOf)) unanswered.set(it, (unanswered.get(it) ?? 0) + 1);
       throw error;
     }
   }
@@ -282,6 +289,10 @@ class HttpSink implements Step {
     if (isOutage(status)) throw new StepUnavailableError(reason);
     return answer;
   }
+}
+
+function digestOf({ record }: Part): string {
+  return hash("sha256", record.bytes, "base64");
 }
 
 function isFile(batch: unknown): batch is "csv" | "parquet" {

@@ -5,7 +5,7 @@ import { checkOptions, validateOptions } from "../options/parse_options.ts";
 import { call, record, testContext, withSink } from "../fixtures_test.ts";
 import { openStep } from "../open_step.ts";
 import { fromStageConfig, toStageConfig } from "../options/stage_config.ts";
-import { StepRecord } from "../../record/mod.ts";
+import { RecordList, StepRecord } from "../../record/mod.ts";
 import type { Step } from "../step.ts";
 import { SPLIT } from "../transforms/split.ts";
 import { HTTP_SINK } from "./http.ts";
@@ -54,7 +54,10 @@ Deno.test("records that cannot be distinguished have no key, the items of a list
   withService({}, async (sink, received) => {
     await call(sink, [record(1, { sequence: 0 }), record(2, { sequence: 0, idempotencyKey: "k" })]);
     const split = openStep(SPLIT, "items", testContext());
-    const [result] = await split.call([record({ items: [7, 7] })], new AbortController().signal);
+    const [result] = await split.call(
+      RecordList.of([record({ items: [7, 7] })]),
+      new AbortController().signal,
+    );
     assert.ok(result?.kind === "outputs");
     await call(sink, result.records.map(({ bytes }) => new StepRecord(bytes)));
     assert.deepEqual(received.map(({ headers }) => headers.get("idempotency-key")), [

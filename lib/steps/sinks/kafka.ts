@@ -11,7 +11,7 @@ import { topicError } from "../kafka/errors.ts";
 import { toMessageParts } from "../kafka/message_parts.ts";
 import { checkConnection, CONNECTION, SECRETS, TOPIC } from "../kafka/options.ts";
 import { refusalOf, writtenPartitions } from "../kafka/produce_errors.ts";
-import { type BatchMessage, encodeBatch } from "../kafka/record_batch.ts";
+import { type BatchMessage, encodeBatch, EncodedMessages } from "../kafka/record_batch.ts";
 import { checkExpression } from "../options/check_expression.ts";
 import { jsonExpression } from "../options/schema.ts";
 import {
@@ -24,12 +24,13 @@ import {
 } from "../options/template.ts";
 import { MessageEncoder, type Unencoded } from "../registry/message_encoder.ts";
 import { REGISTRY_META, WRITING } from "../registry/options.ts";
-import { RecordError, type StepRecord } from "../../record/mod.ts";
+import { RecordError, type RecordList, type StepRecord } from "../../record/mod.ts";
 import { DONE, rejected, type Step, type StepContext, type StepResult } from "../step.ts";
 import { TargetError, WriteError, writeRecords } from "../write_records.ts";
 
 /** For each request: the client ignores the `acks` of its own options. */
 const ALL_REPLICAS = -1;
+const NO_KEY = -1;
 
 export const PART_OF_NAME: ValueRule = {
   refuse: (value) =>
@@ -63,12 +64,9 @@ const OPTIONS = z.strictObject({
 });
 
 type Options = z.output<typeof OPTIONS>;
-type Message = BatchMessage & Unencoded & {
-  readonly index: number;
-  readonly topic: string;
-  partition: number;
-};
-type Results = (StepResult | undefined)[];
+type Message = BatchMessage & Unencoded & { readonly position: number; readonly topic: string };
+/** `keyHashes`: by position, as the rest. */
+type Call = Targeted & { readonly messages: EncodedMessages; readonly keyHashes: number[] };
 
 export const KAFKA_SINK = sink({
   name: "kafka",
@@ -115,7 +113,7 @@ class KafkaSink implements Step {
     this.#encoder = options.registry && new MessageEncoder(options.registry, context);
   }
 
-  call(records: readonly StepRecord[], signal: AbortSignal): Promise<readonly StepResult[]> {
+  call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
     const call = this.#write(records, signal).finally(() => this.#calls.delete(call));
     this.#calls.add(call);
     return call;
@@ -133,49 +131,56 @@ class KafkaSink implements Step {
     if (producer !== undefined) await closeClient(producer);
   }
 
-  async #write(
-    records: readonly StepRecord[],
-    signal: AbortSignal,
-  ): Promise<readonly StepResult[]> {
+  async #write(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
     const [{ topic }, { context }] = [this.options, this];
-    const { items, results } = await inSlices(
-      context,
-      findTargets(records, topic, PART_OF_NAME, context.clock),
-    );
-    const messages = await inSlices(context, this.#toMessages(items, results));
-    const refusals = await this.#encode(messages, results, signal);
-    return await writeRecords(messages.filter(({ index }) => !results[index]), results, {
+    const kafka = await loadKafka();
+    const found = await inSlices(context, findTargets(records, topic, PART_OF_NAME, context.clock));
+    const { targetAt, results } = found;
+    const call: Call = { ...found, messages: new EncodedMessages(records.bytes), keyHashes: [] };
+    const add = (message: Message): void => {
+      const { position, key, topic } = message;
+      call.messages.set(position, message);
+      call.keyHashes[position] = key ? kafka.compatibilityPartitioner({ topic }, key) : NO_KEY;
+    };
+    // A schema may have to be fetched, so only then do messages wait as objects.
+    const unencoded: Message[] = [];
+    const take = this.#encoder ? (message: Message): void => void unencoded.push(message) : add;
+    await inSlices(context, this.#toMessages(records, found, take));
+    const refusals = await this.#encode(unencoded, results, signal);
+    unencoded.splice(0).forEach(add);
+    return await writeRecords(results, {
       write: (some) => {
-        const refusal = refusals.get(some[0]?.topic ?? "");
-        return refusal ? Promise.reject(refusal) : this.#send(some, results, signal);
+        const refusal = refusals.get(targetAt(some[0] ?? 0));
+        return refusal ? Promise.reject(refusal) : this.#send(call, some, signal);
       },
-      targets: topic.fixed === undefined
-        ? { of: ({ topic }) => topic, areSeparate: true }
-        : undefined,
+      targets: topic.fixed === undefined ? { of: targetAt, areSeparate: true } : undefined,
       isStopping: context.isStopping,
     });
   }
 
-  *#toMessages(items: readonly Targeted[], results: Results): Work<Message[]> {
-    const messages: Message[] = [];
+  *#toMessages(
+    records: RecordList,
+    { targetAt, results }: Targeted,
+    take: (message: Message) => void,
+  ): Work<void> {
     const nowMs = this.context.clock.wall();
-    for (const item of items) {
+    for (let position = 0; position < records.length; position++) {
       if (this.options.key !== undefined) yield;
+      if (results[position] !== undefined) continue;
       try {
-        if (this.options.topic.fixed === undefined) checkTopic(item.target);
-        messages.push(this.#toMessage(item, nowMs));
+        if (this.options.topic.fixed === undefined) checkTopic(targetAt(position));
+        take(this.#toMessage(records.at(position), position, targetAt(position), nowMs));
       } catch (error) {
         if (!(error instanceof EvaluationError || error instanceof RecordError)) throw error;
-        results[item.index] = rejected(error.message);
+        results[position] = rejected(error.message);
       }
     }
-    return messages;
   }
 
   /** Applies `registry`. Returns the errors of the topics that have no schema. */
   async #encode(
     messages: readonly Message[],
-    results: Results,
+    results: Targeted["results"],
     signal: AbortSignal,
   ): Promise<ReadonlyMap<string, TargetError>> {
     const refusals = new Map<string, TargetError>();
@@ -185,7 +190,7 @@ class KafkaSink implements Step {
         // A topic that does not exist must not leave a subject.
         await this.#countPartitions(topic, signal, false);
         const errors = await this.#encoder.encode(topic, own, signal);
-        for (const [{ index }, error] of errors) results[index] = rejected(error);
+        for (const [{ position }, error] of errors) results[position] = rejected(error);
       } catch (error) {
         if (!(error instanceof TargetError)) throw error;
         refusals.set(topic, error);
@@ -194,32 +199,33 @@ class KafkaSink implements Step {
     return refusals;
   }
 
-  /** The messages have one topic. */
-  async #send(messages: readonly Message[], results: Results, signal: AbortSignal): Promise<void> {
+  /** The messages at `positions` have one topic. */
+  async #send(
+    { messages, keyHashes, targetAt, results }: Call,
+    positions: readonly number[],
+    signal: AbortSignal,
+  ): Promise<void> {
     const kafka = await loadKafka();
-    const topic = messages[0]?.topic ?? "";
+    const topic = targetAt(positions[0] ?? 0);
     const partitionCount = await this.#countPartitions(topic, signal, false);
-    for (const message of messages) {
-      const { key } = message;
-      const number = key ? kafka.compatibilityPartitioner({ topic }, key) : this.#keylessCount++;
-      message.partition = number % partitionCount;
-    }
+    const byPartition = Map.groupBy(positions, (position) => {
+      const keyHash = keyHashes[position] as number;
+      return (keyHash === NO_KEY ? this.#keylessCount++ : keyHash) % partitionCount;
+    });
     const { options, context } = this;
     const producer = await this.#connect();
-    const batches = await Promise.all(
-      Array.from(Map.groupBy(messages, ({ partition }) => partition), async ([partition, own]) => {
-        return { topic, partition, value: await encodeBatch(kafka, own, options.compression) };
-      }),
-    );
+    const batches = await Promise.all(Array.from(byPartition, async ([partition, own]) => {
+      const value = await encodeBatch(kafka, messages, own, options.compression);
+      return { topic, partition, value };
+    }));
     const request = { messages: batches, acks: ALL_REPLICAS };
     try {
       await callBrokers(options, context, signal, () => producer.send(request));
     } catch (error) {
-      const partitions = writtenPartitions(error);
-      const written = messages.filter(({ partition }) => partitions.has(partition));
+      const written = [...writtenPartitions(error)].flatMap((it) => byPartition.get(it) ?? []);
       const refusal = refusalOf(error);
       if (refusal) throw new WriteError(refusal.message, refusal.cause, new Set(written));
-      for (const { index } of written) results[index] = DONE;
+      for (const position of written) results[position] = DONE;
       throw topicError(error, { ...options, topic });
     }
   }
@@ -239,7 +245,7 @@ class KafkaSink implements Step {
     }
   }
 
-  #toMessage({ record, index, target: topic }: Targeted, nowMs: number): Message {
+  #toMessage(record: StepRecord, position: number, topic: string, nowMs: number): Message {
     const { key: ownKey, value: payload, headers } = toMessageParts(record);
     const keyJson = this.options.key?.(new EvaluationContext(record, nowMs));
     const key = keyJson === undefined ? ownKey : toKey(keyJson);
@@ -249,7 +255,7 @@ class KafkaSink implements Step {
     }
     const value = isTombstone ? null : payload;
     const timeMs = Math.floor(record.eventTimeMs ?? nowMs);
-    return { topic, index, partition: 0, record, keyJson, key, value, headers, timeMs };
+    return { topic, position, record, keyJson, key, value, headers, timeMs };
   }
 
   #connect(): Promise<Producer> {

@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import type { StepRecord } from "../../record/mod.ts";
+import type { Lines, RecordList } from "../../record/mod.ts";
 import { DONE, rejected, type StepResult } from "../step.ts";
 
 const NEWLINE = 0x0a;
@@ -8,25 +8,36 @@ const NEWLINE_BYTES = Uint8Array.of(NEWLINE);
 export const NO_LINE = rejected("the payload has several lines and is not JSON");
 
 /** The payloads as lines. What cannot be a line gets its result at once. */
-export function toLines(records: readonly StepRecord[]): {
+export function toLines(records: RecordList): {
   readonly lines: Buffer;
   readonly results: StepResult[];
 } {
-  const texts = records.map(({ knownText }) => knownText);
-  const joined = records.length > 0 && !texts.includes(undefined) ? [...texts, ""].join("\n") : "";
-  if (joined !== "" && countLines(joined) === records.length) {
-    return { lines: Buffer.from(joined), results: texts.map(() => DONE) };
+  const known = records.lines();
+  if (known !== undefined) {
+    return {
+      lines: encode(known),
+      results: records.indexes.map(() => DONE),
+    };
   }
-  const payloads = records.map(({ payload }) => toLine(payload));
-  const parts = payloads.flatMap((line) => line === undefined ? [] : [line, NEWLINE_BYTES]);
-  const results = payloads.map((line) => line === undefined ? NO_LINE : DONE);
-  return { lines: Buffer.concat(parts), results };
+  const parts: Uint8Array[] = [];
+  const results = Array.from(records, (record) => {
+    const line = toLine(record.payload);
+    if (line !== undefined) parts.push(line, NEWLINE_BYTES);
+    return line === undefined ? NO_LINE : DONE;
+  });
+  return { lines: encode(parts), results };
 }
 
-function countLines(text: string): number {
-  let count = 0;
-  for (let at = text.indexOf("\n"); at >= 0; at = text.indexOf("\n", at + 1)) count++;
-  return count;
+function encode(parts: Lines): Buffer {
+  const sizeOf = (part: Lines[number]): number =>
+    typeof part === "string" ? Buffer.byteLength(part) : part.length;
+  const bytes = Buffer.allocUnsafe(parts.reduce((sum, part) => sum + sizeOf(part), 0));
+  let at = 0;
+  for (const part of parts) {
+    if (typeof part !== "string") bytes.set(part, at);
+    at += typeof part === "string" ? bytes.write(part, at) : part.length;
+  }
+  return bytes;
 }
 
 /** The payload without newlines. JSON has them only between values, where they can be removed. */

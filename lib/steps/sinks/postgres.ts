@@ -52,7 +52,6 @@ ${CHANGE_DETAILS}
   key: [id]
   create: true`,
   options: OPTIONS,
-  readsFields: () => true,
   check: ({ url, table }) => [
     ...checkOptions({ url, table: typeof table === "string" && parseTemplate(table).sample("x") }),
     ...checkTemplate("table", table),

@@ -36,7 +36,6 @@ ${CHANGE_DETAILS}`,
   create: true`,
   isLocal: true,
   options: OPTIONS,
-  readsFields: () => true,
   check: ({ table }) => checkTemplate("table", table),
   create: (options, context, previous) =>
     new SqlSink(SQLITE, new SqliteConnection(options, context), options, context, previous),

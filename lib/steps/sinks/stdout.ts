@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { z } from "zod";
 import { Semaphore } from "../../base/concurrency.ts";
 import { formatValue } from "../../config/mod.ts";
-import type { StepRecord } from "../../record/mod.ts";
+import type { RecordList } from "../../record/mod.ts";
 import { writeStandardOutput } from "../../telemetry/mod.ts";
 import { sink } from "../define_step.ts";
 import { COMPRESSIONS } from "../formats/compression.ts";
@@ -47,7 +47,6 @@ a dead letter. Parquet and compression are for [\`once\`](../once.md); Parquet i
   example: "stdout: {}",
   options: OPTIONS,
   check: (written) => checkOutput(written, written.format ?? "jsonl"),
-  readsFields: ({ format }) => format === "csv",
   create(options, context, previous) {
     const output = outputOf(options.format);
     if (context.job === undefined && (output.isBinary || outerCompression(options))) {
@@ -85,7 +84,7 @@ class Printer implements Step {
     this.#csv = options.format === "csv" ? new CsvOutput(options) : undefined;
   }
 
-  call(records: readonly StepRecord[], signal: AbortSignal): Promise<readonly StepResult[]> {
+  call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
     return this.#turn.run(async () => {
       const { lines, results } = this.#csv
         ? await this.#toRows(this.#csv, records)
@@ -107,7 +106,7 @@ class Printer implements Step {
     return Promise.resolve();
   }
 
-  async #toRows(csv: CsvOutput, records: readonly StepRecord[]): Promise<Text> {
+  async #toRows(csv: CsvOutput, records: RecordList): Promise<Text> {
     const header = this.#header;
     const { columns, rows, results } = await inSlices(this.context, csv.toRows(records, header));
     csv.missing.report(this.context.status);
@@ -119,7 +118,7 @@ class Printer implements Step {
       return { lines: Buffer.from(rows), results };
     }
     const known = new Set(header);
-    const checked = records.map((record, i) => {
+    const checked = Array.from(records, (record, i) => {
       const name = results[i]?.kind === "done"
         ? record.object.names.find((it) => !known.has(it))
         : undefined;
@@ -127,7 +126,7 @@ class Printer implements Step {
         `the field ${formatValue(name)} is not in the header that was printed; set columns`,
       );
     });
-    const fitting = records.filter((_, i) => checked[i]?.kind === "done");
+    const fitting = records.pick([...checked.keys()].filter((i) => checked[i]?.kind === "done"));
     return { lines: (await this.#toRows(csv, fitting)).lines, results: checked };
   }
 }

@@ -22,15 +22,9 @@ export function withKey(row: Row, shape: TableShape<Column>): Row {
   if (row.op === "delete" && values.includes("null")) values = valuesOfKey(row.record.key, shape);
   const missing = key[values.indexOf("null")];
   if (missing !== undefined) throw new WriteError(missingKey(missing), "record");
-  if (row.op === "upsert") return { ...row, key: values.length === 1 ? values[0] : values.join() };
+  if (row.op === "upsert") return row.withKey(values.join());
   const json = `{${key.map((name, i) => `${quoteString(name)}:${values[i]}`).join()}}`;
-  return {
-    ...row,
-    object: JsonObject.parse(json) as JsonObject,
-    names: key,
-    literals: undefined,
-    key: values.join(),
-  };
+  return row.withKey(values.join(), JsonObject.parse(json));
 }
 
 function valuesOf(object: JsonObject, shape: TableShape<Column>): string[] {

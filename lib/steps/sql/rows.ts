@@ -2,42 +2,24 @@ import { type Clock, STEP_LIMITS } from "../../base/mod.ts";
 import { EvaluationContext, EvaluationError } from "../../pipeline/mod.ts";
 import type { Work } from "../in_slices.ts";
 import {
-  cachedByShape,
-  type Field,
   InvalidJsonError,
   JsonObject,
-  LayoutMatcher,
+  type LayoutMatcher,
   RecordError,
-  type Shape,
+  type RecordList,
   type StepRecord,
 } from "../../record/mod.ts";
 import { isTombstone } from "../kafka/message_parts.ts";
+import type { OpenTargets } from "../options/open_targets.ts";
 import type { Template, ValueRule } from "../options/template.ts";
 import { rejected, type StepResult } from "../step.ts";
 import { type Targets, WriteError } from "../write_records.ts";
+import { Payloads, Row, type RowKind } from "./row.ts";
+
+export type { Row };
 
 const SHOWN_CHARS = 60;
 const NO_FIELDS = JsonObject.parse("{}") as JsonObject;
-
-/** A record that is to be a row, or to remove rows. */
-export type Row = {
-  /** Position of the record in the call. */
-  readonly index: number;
-  readonly table: string;
-  readonly op: "upsert" | "delete" | "truncate";
-  /** The whole payload. */
-  readonly object: JsonObject;
-  /** Of its fields. Consecutive rows share the list if it is the same. */
-  readonly names: readonly string[];
-  /** Text of the values of the key; rows with the same key replace each other. Undefined without one. */
-  readonly key: string | undefined;
-  readonly record: StepRecord;
-  readonly shape: Shape | undefined;
-  /** It comes from the log of another database, and the sink has `deletes`. */
-  readonly isChange: boolean;
-  /** The fields that have a `literal`; undefined if there are none. */
-  readonly literals: ReadonlyMap<string, Field> | undefined;
-};
 
 export type SinkOptions = {
   readonly table: Template;
@@ -55,62 +37,63 @@ export type NameRules = {
   readonly checkNames: (names: readonly string[]) => string | undefined;
 };
 
-/** Makes rows of records. Those that cannot be one get their result at once. */
+/** By position in the call: the row of each record, or a result for one that cannot be a row. */
+export type Rows = {
+  readonly rows: readonly (Row | undefined)[];
+  readonly results: (StepResult | undefined)[];
+};
+
 export function* toRows(
-  records: readonly StepRecord[],
+  records: RecordList,
   { table: template, key, deletes }: SinkOptions,
   rules: NameRules,
   clock: Clock,
-): Work<{ readonly rows: Row[]; readonly results: (StepResult | undefined)[] }> {
-  const results: (StepResult | undefined)[] = records.map(() => undefined);
+  matchers: OpenTargets<LayoutMatcher>,
+): Work<Rows> {
+  const results = new Array<StepResult | undefined>(records.length).fill(undefined);
+  const rows = new Array<Row | undefined>(records.length).fill(undefined);
   const rule = valueRuleOf(template, rules);
   const tableOf = tableFinder(template, rule, clock.wall());
   const isMirrored = rule === rules.mirrored;
-  const tables = new Map<
-    string,
-    { readonly matcher: LayoutMatcher; checked?: readonly string[] }
-  >();
+  const payloads = new Payloads(records);
+  const tables = new Map<string, { readonly matcher: LayoutMatcher; last?: RowKind }>();
   const toRow = (record: StepRecord, index: number): Row => {
     const table = tableOf(record);
     const op = deletes ? operationOf(record) : "upsert";
     const hasFields = op === "upsert" || (op === "delete" && record.payloadSize > 0);
     let known = tables.get(table);
-    if (known === undefined) tables.set(table, known = { matcher: new LayoutMatcher() });
+    if (known === undefined) tables.set(table, known = { matcher: matchers.get(table) });
     if (hasFields) record.findFields(known.matcher);
     const object = hasFields ? record.object : NO_FIELDS;
+    const { last } = known;
     let { names } = object;
-    if (known.checked !== undefined && isSame(known.checked, names)) names = known.checked;
+    if (last !== undefined && isSame(last.names, names)) names = last.names;
     else {
       const error =
         (template.fixed === undefined ? rules.checkTable(table, isMirrored) : undefined) ??
           rules.checkNames(names);
       if (error !== undefined) throw new RecordError(error);
-      known.checked = names;
     }
     const { shape } = record;
-    const values = op === "upsert" && !(deletes && shape?.table?.isOutdated)
-      ? keyOf(object, key)
-      : undefined;
+    const { layout } = object;
     const isChange = deletes && (shape?.table !== undefined || record.metadata.has("lsn"));
-    const literals = shape && literalsOf(shape);
-    return {
+    const isLike = last?.names === names && last.op === op && last.shape === shape &&
+      last.layout === layout && last.isChange === isChange;
+    const kind = known.last = isLike
+      ? last
+      : { payloads, table, op, names, shape, layout, isChange };
+    const hasKey = op === "upsert" && !(deletes && shape?.table?.isOutdated);
+    return new Row(
+      kind,
       index,
-      table,
-      op,
-      object,
-      names,
-      key: values,
-      record,
-      shape,
-      isChange,
-      literals,
-    };
+      hasKey ? keyOf(object, key) : undefined,
+      hasFields ? undefined : object,
+    );
   };
-  const rows: Row[] = [];
-  for (const [index, record] of records.entries()) {
+  for (let index = 0; index < records.length; index++) {
     if (template.fixed === undefined) yield;
     try {
-      rows.push(toRow(record, index));
+      rows[index] = toRow(records.at(index), index);
     } catch (error) {
       const kinds = [RecordError, InvalidJsonError, EvaluationError];
       if (!kinds.some((kind) => error instanceof kind)) throw error;
@@ -120,25 +103,21 @@ export function* toRows(
   return { rows, results };
 }
 
-const literalsOf = cachedByShape(({ fields }) => {
-  const found = fields.filter(({ literal }) => literal !== undefined);
-  return found.length === 0 ? undefined : new Map(found.map((field) => [field.name, field]));
-});
-
 export function valueRuleOf({ expressions }: Template, rules: NameRules): ValueRule {
   const isMirrored = expressions.every((it) => /^\s*record\.metadata\.(table|schema)\s*$/.test(it));
   return (isMirrored && rules.mirrored) || rules.value;
 }
 
 /** Changes are not split by table: one that is skipped and replayed later would undo newer ones. */
-export function targetsOf({ table, deletes }: SinkOptions): Targets<Row> | undefined {
-  return table.fixed === undefined && !deletes ? { of: (row) => row.table } : undefined;
+export function targetsOf({ table, deletes }: SinkOptions, { rows }: Rows): Targets | undefined {
+  return table.fixed === undefined && !deletes ? { of: (i) => rows[i]?.table ?? "" } : undefined;
 }
 
 /** Rows of one transaction. Each of its tables takes time and locks. */
-export function maxRowsOf(rows: readonly Row[]): number {
-  const { openTargets } = STEP_LIMITS;
-  return new Set(rows.map(({ table }) => table)).size > openTargets ? openTargets : rows.length;
+export function maxRowsOf({ rows }: Rows): number {
+  const tables = new Set<string>();
+  for (const row of rows) if (row !== undefined) tables.add(row.table);
+  return tables.size > STEP_LIMITS.openTargets ? STEP_LIMITS.openTargets : rows.length;
 }
 
 /** A name that depends on one entry of the metadata alone is rendered once for each value. */

@@ -2,9 +2,17 @@
 import { Buffer } from "node:buffer";
 import { NO_BYTES } from "../../base/mod.ts";
 import { EvaluationContext, EvaluationError } from "../../pipeline/mod.ts";
-import { ReadBatch, RecordError, StepRecord, toSourceBatch } from "../../record/mod.ts";
+import {
+  LayoutMatcher,
+  ReadBatch,
+  RecordError,
+  type RecordList,
+  StepRecord,
+  toSourceBatch,
+} from "../../record/mod.ts";
 import { inSlices } from "../in_slices.ts";
 import type { ReadRequest, Replica } from "../mirror/ports.ts";
+import { OpenTargets } from "../options/open_targets.ts";
 import {
   DONE,
   PermanentError,
@@ -18,7 +26,7 @@ import type { Connection, Dialect, Session } from "./dialect.ts";
 import { type Admitted, Progress } from "./exactly_once/progress.ts";
 import { createProgressTable } from "./exactly_once/progress_table.ts";
 import type { SqlOptions } from "./options.ts";
-import { maxRowsOf, type Row, targetsOf, toRows, valueRuleOf } from "./rows.ts";
+import { maxRowsOf, type Row, type Rows, targetsOf, toRows, valueRuleOf } from "./rows.ts";
 import type { Column } from "./table_shape.ts";
 import { type Known, splitByDefinition, Tables } from "./tables.ts";
 
@@ -30,6 +38,8 @@ export class SqlSink<C extends Column> implements Step {
   readonly #progress: Progress<C> | undefined;
   #hasProgressTable: Promise<void> | undefined;
   #maxRows = Infinity;
+  /** By table. */
+  readonly #matchers = new OpenTargets(() => new LayoutMatcher());
 
   constructor(
     private readonly dialect: Dialect<C>,
@@ -47,22 +57,22 @@ export class SqlSink<C extends Column> implements Step {
       : new Progress(dialect, options.table.source, context);
   }
 
-  call(records: readonly StepRecord[], signal: AbortSignal): Promise<readonly StepResult[]> {
+  call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
     const { dialect, connection, options, context } = this;
     return connection.inTurn(async () => {
       if (options.exactlyOnce) {
         await (this.#hasProgressTable ??= createProgressTable(dialect, connection, signal));
       }
-      const found = await inSlices(context, toRows(records, options, dialect.names, context.clock));
-      const { results } = found;
-      const rows = options.deletes ? await this.#current(found.rows, results, signal) : found.rows;
+      const work = toRows(records, options, dialect.names, context.clock, this.#matchers);
+      const found = await inSlices(context, work);
+      if (options.deletes) await this.#skipReread(found, signal);
       let last: readonly Row[] = [];
       this.#maxRows *= GROWTH;
-      return await writeRecords(rows, results, {
-        maxItems: Math.max(1, Math.min(maxRowsOf(rows), Math.floor(this.#maxRows))),
-        targets: targetsOf(options),
+      return await writeRecords(found.results, {
+        maxItems: Math.max(1, Math.min(maxRowsOf(found), Math.floor(this.#maxRows))),
+        targets: targetsOf(options, found),
         isStopping: context.isStopping,
-        write: (part) => this.#write(last = part, signal),
+        write: (part) => this.#write(last = part.map((i) => found.rows[i] as Row), signal),
         writeNothing: () => this.#rehearse(last, signal),
       });
     });
@@ -85,30 +95,24 @@ export class SqlSink<C extends Column> implements Step {
   }
 
   /** Leaves out the changes whose rows the source delivers again. */
-  async #current(
-    rows: readonly Row[],
-    results: (StepResult | undefined)[],
-    signal: AbortSignal,
-  ): Promise<readonly Row[]> {
+  async #skipReread({ rows, results }: Rows, signal: AbortSignal): Promise<void> {
     const { mirrors } = this.context;
     const replayed: Row[] = [];
-    const current = rows.filter((row) => {
-      const { shape, record, op } = row;
+    for (const row of rows) {
+      if (row === undefined) continue;
+      const { shape, op } = row;
       // The rows of a table without a key are not ordered.
       const isReplayed = shape === undefined && row.isChange &&
-        (op === "truncate" || record.key.length > 0) && mirrors?.isReplayed(record);
+        (op === "truncate" || row.record.key.length > 0) && mirrors?.isReplayed(row.record);
       if (isReplayed) replayed.push(row);
-      else if (!shape?.table?.isOutdated) return true;
-      results[row.index] = DONE;
-      return false;
-    });
+      if (isReplayed || shape?.table?.isOutdated) results[row.index] = DONE;
+    }
     await this.#request(replayed, (row) => row.op === "truncate", signal).catch(
       (error: unknown) => {
         if (!(error instanceof PermanentError)) throw error;
         for (const { index } of replayed) results[index] = rejected(error.message);
       },
     );
-    return current;
   }
 
   async #request(

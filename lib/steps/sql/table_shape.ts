@@ -127,13 +127,14 @@ export class TableShape<C extends Column> {
     const missing = new Map<string, ValueType>();
     const added = new Set<string>();
     let complete: readonly string[] | undefined;
-    for (const { object, names, op } of rows) {
+    for (const row of rows) {
+      const { names, op } = row;
       if (names === complete || op !== "upsert") continue;
       complete = names;
       for (const name of names) {
         const normalized = this.dialect.normalize(name);
         if (this.#positions.has(normalized) || added.has(normalized)) continue;
-        const type = typeOfValue(object.get(name) ?? "null");
+        const type = typeOfValue(row.object.get(name) ?? "null");
         // There is nothing to store for null.
         if (type === undefined) {
           complete = undefined;

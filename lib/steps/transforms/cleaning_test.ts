@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { systemClock } from "../../base/system.ts";
+import { RecordList } from "../../record/mod.ts";
 import { call, record, testContext, transform, withFolder } from "../fixtures_test.ts";
 import { openStep, StageNotices, StepUnavailableError, validateOptions } from "../mod.ts";
 import { checkOptions } from "../options/parse_options.ts";
@@ -173,7 +174,10 @@ Deno.test("uuid() does not depend on what earlier steps have set", async () => {
   const uuidsAt = async (nowMs: number) => {
     const context = testContext({ clock: { wall: () => nowMs, monotonic: () => 0 } });
     const split = openStep(SPLIT, { field: "items", set: { at: "now()" } }, context);
-    const [result] = await split.call([record({ items: [{}, {}] })], new AbortController().signal);
+    const [result] = await split.call(
+      RecordList.of([record({ items: [{}, {}] })]),
+      new AbortController().signal,
+    );
     assert.ok(result?.kind === "outputs");
     assert.equal(result.records[0]?.text, `{"at":"${new Date(nowMs).toISOString()}"}`);
     return await call(openStep(SET, { ".": "uuid()" }, context), result.records);

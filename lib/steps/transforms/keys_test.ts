@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { seededRng } from "../../base/mod.ts";
 import { systemClock } from "../../base/system.ts";
+import { RecordList } from "../../record/mod.ts";
 import { call, record, testContext, withFolder } from "../fixtures_test.ts";
 import { openStep, PermanentError, StageNotices, toStageConfig, validateOptions } from "../mod.ts";
 import { checkOptions } from "../options/parse_options.ts";
@@ -90,7 +91,7 @@ Deno.test("dedupe stops growing near the memory limit, and says so", async () =>
   const context = testContext({ status, freeMemoryBytes: () => freeBytes });
   const step = openStep(DEDUPE, { key: "record.sequence_number", within: "1h" }, context);
   const records = Array.from({ length: 65_537 }, (_, i) => record("", { sequence: i + 1 }));
-  await step.call(records.slice(0, -1), new AbortController().signal);
+  await step.call(RecordList.of(records.slice(0, -1)), new AbortController().signal);
   assert.deepEqual(status.warnings, []);
   await call(step, records.slice(-1));
   assert.match(status.warnings.join(), /memory is near its limit, so only 65536 keys are kept/);

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { seededRng } from "../../base/mod.ts";
+import { RecordList } from "../../record/mod.ts";
 import { call, record, testContext } from "../fixtures_test.ts";
 import { CsvOutput } from "../formats/csv_output.ts";
 import { inSlices } from "../in_slices.ts";
@@ -69,7 +70,9 @@ for (const [name, options] of STEPS) {
 Deno.test("a learned layout changes no row of CSV", async () => {
   for (const columns of [undefined, ["a.inner.y", "id", "a.x", "none"]]) {
     const run = async (payloads: string[]) => {
-      const work = new CsvOutput({ columns }).toRows(payloads.map((it) => record(it)));
+      const work = new CsvOutput({ columns }).toRows(
+        RecordList.of(payloads.map((it) => record(it))),
+      );
       return (await inSlices(testContext(), work)).rows;
     };
     for (const payloads of SEEDS.map(payloadsOf)) {

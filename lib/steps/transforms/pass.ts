@@ -4,6 +4,8 @@ import {
   DONE,
   type InnerStep,
   type LayoutMatcher,
+  Outputs,
+  type RecordList,
   type StepRecord,
   type StepResult,
 } from "../../record/mod.ts";
@@ -18,8 +20,6 @@ export type PassOptions = {
   readonly matcher: LayoutMatcher;
   /** Whether the result has all steps of each record, and not only those that fail. */
   readonly isTraced: boolean;
-  /** What the stages after the pass read of its outputs. */
-  readonly keeps: "all" | "fields" | "text";
 };
 
 /** Of one member. */
@@ -41,7 +41,7 @@ const [RECORD_STEPS, CLOCK_STEPS] = [20, 2_000];
 /** The result of a record is that of the first member if that fails on it, else that of the last. */
 export function runPass(
   members: readonly PassMember[],
-  records: readonly StepRecord[],
+  records: RecordList,
   options: PassOptions,
 ): Promise<PassOutcome> {
   const ready: EachRecord[] = [];
@@ -80,11 +80,11 @@ class Pass {
     this.#counts = members.map(() => ({ processed: 0, outputs: 0, lastFailures: 0 }));
   }
 
-  async run(records: readonly StepRecord[]): Promise<PassOutcome> {
+  async run(records: RecordList): Promise<PassOutcome> {
     const { clock, timers, signal } = this.options;
-    const results: StepResult[] = [];
+    const [results, outputs] = [[] as StepResult[], new Outputs(records)];
     try {
-      while (!this.#runSlice(records, results, clock.monotonic() + STEP_LIMITS.sliceMs)) {
+      while (!this.#runSlice(records, results, outputs, clock.monotonic() + STEP_LIMITS.sliceMs)) {
         // Expressions can be expensive; the node must answer heartbeats in between.
         await new Promise<void>((resolve) => timers.after(0, resolve));
         signal.throwIfAborted();
@@ -96,11 +96,13 @@ class Pass {
   }
 
   /** Returns whether all records have a result. */
-  #runSlice(records: readonly StepRecord[], results: StepResult[], until: number): boolean {
+  #runSlice(records: RecordList, results: StepResult[], outputs: Outputs, until: number): boolean {
     const work = this.#work;
     while (results.length < records.length) {
-      const record = records[results.length] as StepRecord;
-      results.push(this.#resultOf(record));
+      const record = records.at(results.length);
+      const result = this.#resultOf(record);
+      const isPlain = this.#inner === undefined && !this.#isSplit;
+      results.push(isPlain ? outputs.add(results.length, record, result) : result);
       // Reading the clock costs as much as a simple transform.
       if ((work.steps += RECORD_STEPS + record.size / 16) < CLOCK_STEPS) continue;
       work.steps = 0;
@@ -110,17 +112,12 @@ class Pass {
   }
 
   #resultOf(record: StepRecord): StepResult {
-    const { matcher, keeps } = this.options;
+    const { matcher } = this.options;
     const { entry } = record;
     this.#inner = undefined;
     this.#isSplit = false;
     record.findFields(matcher);
     const result = this.#apply(entry === undefined ? 0 : this.#indexOf(entry), record);
-    if (keeps !== "all") {
-      const kept = keeps === "fields" ? WITH_FIELDS : WITHOUT_FIELDS;
-      if (result.kind === "outputs") { for (const output of result.records) output.compact(kept); }
-      if (result.kind !== "outputs" || result.records[0] !== record) record.compact(WITHOUT_FIELDS);
-    }
     if (this.#inner === undefined && !this.#isSplit) return result;
     const records = result.kind === "outputs" ? result.records : [];
     return { kind: "outputs", records, inner: this.#inner ?? [], isSplit: this.#isSplit };
@@ -161,5 +158,3 @@ class Pass {
     return { kind: "outputs", records: outputs };
   }
 }
-
-const [WITH_FIELDS, WITHOUT_FIELDS] = [{ keepsFields: true }, { keepsFields: false }];

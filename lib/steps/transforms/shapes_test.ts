@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { NO_BYTES } from "../../base/mod.ts";
-import { ReadBatch, type Shape, StepRecord, toSourceBatch } from "../../record/mod.ts";
+import { ReadBatch, RecordList, type Shape, StepRecord, toSourceBatch } from "../../record/mod.ts";
 import { testContext } from "../fixtures_test.ts";
 import { openStep } from "../open_step.ts";
 import { findStep } from "../steps.ts";
@@ -21,7 +21,7 @@ async function shapeAfter(...steps: [name: string, options: unknown][]) {
   let record = new StepRecord(new ReadBatch(batch, { sourceId: "s", partition: 0, wallMs: 0 }));
   for (const [name, options] of steps) {
     const step = openStep(findStep("transform", name)!, options, testContext());
-    const [result] = await step.call([record], new AbortController().signal);
+    const [result] = await step.call(RecordList.of([record]), new AbortController().signal);
     assert(result?.kind === "outputs");
     record = result.records[0]!;
   }

@@ -5,6 +5,7 @@ import {
   InvalidJsonError,
   LayoutMatcher,
   RecordError,
+  type RecordList,
   rejected,
   type Reshape,
   type StepRecord,
@@ -55,12 +56,8 @@ export function transformEach(
   const options = { clock, timers, matcher: new LayoutMatcher(), isTraced: false } as const;
   const step = {
     join,
-    async call(records: readonly StepRecord[], signal: AbortSignal) {
-      const outcome = await runPass([{ id: "", join }], records, {
-        ...options,
-        signal,
-        keeps: "all",
-      });
+    async call(records: RecordList, signal: AbortSignal) {
+      const outcome = await runPass([{ id: "", join }], records, { ...options, signal });
       if ("error" in outcome) throw outcome.error;
       return outcome.results;
     },

@@ -4,7 +4,7 @@ import { STEP_LIMITS } from "../../base/mod.ts";
 import { systemClock, systemTimers } from "../../base/system.ts";
 import { call, record, testContext, transform } from "../fixtures_test.ts";
 import { openStep } from "../open_step.ts";
-import { StepRecord } from "../../record/mod.ts";
+import { RecordList, StepRecord } from "../../record/mod.ts";
 import { FILTER } from "./filter.ts";
 import { MASK } from "./mask.ts";
 import { PARSE } from "./parse.ts";
@@ -164,7 +164,7 @@ Deno.test("split makes a record of every item, with members of the whole", async
 Deno.test("a new payload leaves the other fields as they are", async () => {
   const given = record({ a: 1 }, { sequence: 7, recordType: "t", key: "k", metadata: { m: "v" } });
   const step = openStep(SET, { a: 2 }, testContext());
-  const [result] = await step.call([given], new AbortController().signal);
+  const [result] = await step.call(RecordList.of([given]), new AbortController().signal);
   assert.ok(result?.kind === "outputs");
   const output = new StepRecord(result.records[0]!.bytes);
   assert.deepEqual(
@@ -211,7 +211,7 @@ Deno.test("set replaces the payload for the key .", async () => {
 Deno.test("a payload is parsed once for all steps, and encoded only on demand", async () => {
   const input = record({ a: 1 });
   const filter = openStep(FILTER, "record.json.a == 1", testContext());
-  const [result] = await filter.call([input], new AbortController().signal);
+  const [result] = await filter.call(RecordList.of([input]), new AbortController().signal);
   assert.ok(result?.kind === "outputs");
   assert.equal(result.records[0]?.json, input.json);
   const changed = input.withPayload('{"ä":2}');

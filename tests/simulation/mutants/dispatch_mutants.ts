@@ -7,6 +7,7 @@ import { Delivery } from "../../../lib/dispatch/delivery.ts";
 import { Lane } from "../../../lib/dispatch/lane.ts";
 import { DEAD_LETTER_STAGE, PipelineCore } from "../../../lib/dispatch/mod.ts";
 import { Stage } from "../../../lib/dispatch/stage.ts";
+import { RecordList } from "../../../lib/record/mod.ts";
 import { CHECKS } from "../record_path/oracle/audit.ts";
 import { patch, patchValue } from "./mutant.ts";
 import { ALONE, type RecordPathMutant } from "./record_path_mutants.ts";
@@ -47,7 +48,7 @@ export const DISPATCH_MUTANTS: readonly RecordPathMutant[] = [
         function (visit, records) {
           const before = visit.records;
           original.call(this, visit, records);
-          visit.records = [...before, ...records];
+          visit.records = RecordList.concat([before, records]);
         }),
   },
   {
