@@ -201,7 +201,7 @@ export class RecordLog {
     for (const { run, from, to } of slice.parts) {
       const slot = run.slotOf(slice.pipelineId);
       if (typeof outcomes === "number") run.setStatus(from, to, slot, outcomes);
-      else for (let i = from; i < to; i++) run.setStatus(i, i + 1, slot, outcomes[at++] ?? 0);
+      else run.setStatuses(from, slot, outcomes.slice(at, at += to - from));
     }
     return slice.parts.flatMap(stateChangesOf);
   }

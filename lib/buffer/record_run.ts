@@ -188,7 +188,10 @@ export class RecordRun {
 
   countStatuses(slot: number, from: number, to: number): StatusCounts {
     const counts: StatusCounts = [0, 0, 0, 0];
-    for (let i = from; i < to; i++) counts[this.statusOf(i, slot)]++;
+    const words = this.#words[Math.floor(slot / PIPELINES_PER_WORD)] ?? 0;
+    const shift = slot % PIPELINES_PER_WORD * BITS;
+    if (typeof words === "number") counts[(words >>> shift & 3) as Status] = Math.max(0, to - from);
+    else for (let i = from; i < to; i++) counts[((words[i] ?? 0) >>> shift & 3) as Status]++;
     return counts;
   }
 
@@ -210,6 +213,18 @@ export class RecordRun {
       this.#words[at] = words = new Uint32Array(this.count).fill(words);
     }
     for (let i = from; i < to; i++) words[i] = set(words[i] ?? 0);
+  }
+
+  /** Sets those of the records from `from` on. */
+  setStatuses(from: number, slot: number, statuses: readonly Status[]): void {
+    const at = Math.floor(slot / PIPELINES_PER_WORD);
+    const shift = slot % PIPELINES_PER_WORD * BITS;
+    const known = this.#words[at] ?? 0;
+    const words = typeof known === "number" ? new Uint32Array(this.count).fill(known) : known;
+    this.#words[at] = words;
+    for (let i = 0; i < statuses.length; i++) {
+      words[from + i] = words[from + i]! & ~(3 << shift) | statuses[i]! << shift;
+    }
   }
 
   /**

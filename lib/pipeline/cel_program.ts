@@ -118,14 +118,20 @@ function compileField(owner: ASTNode, name: string, isOptional: boolean, scope: 
     return (context) => context.celRecord.json;
   }
   const target = compileNode(owner, scope);
-  if (owner.op !== "." || owner.args[1] !== "json" || !isRecord(owner.args[0], scope)) {
+  const outer = owner.op === "." && isJson(owner.args[0], scope) ? owner.args[1] : undefined;
+  if (outer === undefined && !isJson(owner, scope)) {
     return (context) => select(target(context), name, isOptional);
   }
+  const [first, inner] = outer === undefined ? [name] : [outer, name];
   return (context) => {
-    const value = context.celRecord.findJsonField(name);
+    const value = context.celRecord.findJsonField(first, inner);
     if (value === undefined) return select(target(context), name, isOptional);
     return isOptional ? Optional.of(value) : value;
   };
+}
+
+function isJson(node: ASTNode, scope: Scope): boolean {
+  return node.op === "." && node.args[1] === "json" && isRecord(node.args[0], scope);
 }
 
 function isRecord({ op, args }: ASTNode, scope: Scope): boolean {

@@ -10,8 +10,8 @@ import { Duration, Time } from "./time/values.ts";
 export function jsonText(value: unknown, isKey = false): string {
   switch (typeof value) {
     case "string":
+      return quoteString(value);
     case "boolean":
-      return JSON.stringify(value);
     case "bigint":
       return String(value);
     case "number":
@@ -20,6 +20,13 @@ export function jsonText(value: unknown, isKey = false): string {
     default:
       return value === null ? "null" : objectText(value, isKey);
   }
+}
+
+const NEEDS_ESCAPE = /[^ !#-[\]-\ud7ff\ue000-\uffff]/;
+
+/** As `JSON.stringify`, which takes five times as long for a short string. */
+export function quoteString(text: string): string {
+  return NEEDS_ESCAPE.test(text) ? JSON.stringify(text) : `"${text}"`;
 }
 
 function objectText(value: unknown, isKey: boolean): string {

@@ -26,4 +26,4 @@ export { isTimeZone, toEpochMs, toPlainDate } from "./time/parts.ts";
 export { compilePattern, patternError } from "./time/pattern.ts";
 export { validatePipeline } from "./validate.ts";
 export { parseJson } from "./json.ts";
-export { jsonText } from "./json_text.ts";
+export { jsonText, quoteString } from "./json_text.ts";

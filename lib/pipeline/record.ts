@@ -22,8 +22,8 @@ export type ConditionRecord = {
   readonly payloadSize: number;
   /** By `parseJson`. */
   readonly json: unknown;
-  /** A field of `json` at less cost. Undefined says nothing. */
-  findField?(name: string): unknown;
+  /** A field of `json`, or the field `inner` of that, at less cost. Undefined says nothing. */
+  findField?(name: string, inner?: string): unknown;
   readonly metadata: ReadonlyMap<string, string>;
   readonly eventTime: Timestamp | undefined;
 };
@@ -103,9 +103,9 @@ export class CelRecord {
   }
 
   /** See `ConditionRecord.findField`. */
-  findJsonField(name: string): unknown {
+  findJsonField(name: string, inner?: string): unknown {
     this.#chargeJson();
-    return this.#record.findField?.(name);
+    return this.#record.findField?.(name, inner);
   }
 
   /** Undefined if it is JSON. */

@@ -28,7 +28,7 @@ export type PipelineFilesOptions = {
 
 const POLL_INTERVAL_MS: Millis = 1_000;
 /** While a file is changing. */
-const SHORT_POLL_INTERVAL_MS: Millis = 200;
+const SHORT_POLL_INTERVAL_MS: Millis = 50;
 
 /** Applies the manifests in a directory whenever they change. */
 export class PipelineFiles {

@@ -13,6 +13,7 @@ import {
 } from "./envelope.ts";
 import { JsonObject } from "./json/json_object.ts";
 import type { Layout, LayoutMatcher } from "./json/layout.ts";
+import { findPlain } from "./json/scan.ts";
 import type { Shape } from "./shape.ts";
 import { ERROR } from "./source_error.ts";
 import { writeTimestamp } from "./timestamp.ts";
@@ -115,9 +116,13 @@ export class StepRecord implements ConditionRecord {
     return this.#json;
   }
 
-  /** A field of `json`, if that costs less than all of them. */
-  findField(name: string): unknown {
-    const text = this.#json === NOT_PARSED ? this.#object?.findInRow(name) : undefined;
+  /** A field of `json`, or the field `inner` of that, if that costs less than all of them. */
+  findField(name: string, inner?: string): unknown {
+    let text = this.#json === NOT_PARSED ? this.#object?.findInRow(name) : undefined;
+    if (text !== undefined && inner !== undefined) {
+      const place = findPlain(text, inner);
+      text = place && text.slice(place.valueAt, place.end);
+    }
     if (text === undefined) return undefined;
     if (text.charCodeAt(0) === 0x22 && !text.includes("\\")) return text.slice(1, -1);
     // Only a longer integer can lose digits.

@@ -42,7 +42,7 @@ export type Payloads = {
   readonly isAscii: boolean;
   /** Start and end of each. */
   readonly ranges: Uint32Array;
-  /** No range has a line break. */
+  /** Each range is valid UTF-8 without a line break. */
   readonly areLines?: boolean;
   /** Set if the ranges are rows, such as those of CSV, which the payloads are made of. */
   readonly toRow?: ((text: string) => Row) | undefined;
@@ -68,14 +68,21 @@ export type SourceBatchParts = {
 
 /** A string per record costs a call of the runtime, and one per batch is so large that V8 keeps it for long. */
 const WINDOW_BYTES = 16 * 1_024;
-const NEWLINE = 0x0a;
+const [NEWLINE, RETURN] = [0x0a, 0x0d];
+const DECODER = new TextDecoder("utf-8", { ignoreBOM: true });
+/** Five times as fast as decoding UTF-8. The declarations of Node lack it. */
+const { latin1Slice } = Buffer.prototype as unknown as {
+  latin1Slice(this: Uint8Array, from: number, to: number): string;
+};
 
 /** A source that has many small records makes one itself; others push a list. */
 export class SourceBatch implements Iterable<SourceRecord> {
   readonly length: number;
-  /** The part of the ASCII bytes that was last read as text. */
+  /** The part of the bytes that was last read as text. */
   #window = "";
+  /** For ASCII, where it starts in the bytes. Otherwise where the line at `#nextByte` starts in it. */
   #windowAt = 0;
+  #nextByte = -1;
 
   constructor(readonly parts: SourceBatchParts) {
     this.length = parts.numbers.length;
@@ -178,12 +185,35 @@ export class SourceBatch implements Iterable<SourceRecord> {
     const { bytes, isAscii, ranges } = this.parts.payloads;
     const from = ranges[2 * index] as number;
     const to = ranges[2 * index + 1] as number;
-    if (!isAscii) return decodeString(bytes, from, to);
+    if (!isAscii) return this.#lineAt(index) ?? decodeString(bytes, from, to);
     if (from < this.#windowAt || to > this.#windowAt + this.#window.length) {
       const end = Math.min(bytes.length, Math.max(to, from + WINDOW_BYTES));
-      this.#window = decodeString(bytes, this.#windowAt = from, end);
+      this.#window = latin1Slice.call(bytes, this.#windowAt = from, end);
     }
     return this.#window.slice(from - this.#windowAt, to - this.#windowAt);
+  }
+
+  /** Where characters and bytes differ, a window serves the lines that are read in order. */
+  #lineAt(index: number): string | undefined {
+    const { bytes, ranges, areLines } = this.parts.payloads;
+    const from = ranges[2 * index] as number;
+    const to = ranges[2 * index + 1] as number;
+    const isNext = from === this.#nextByte;
+    const ending = bytes[to] === NEWLINE
+      ? 1
+      : bytes[to] === RETURN && bytes[to + 1] === NEWLINE
+      ? 2
+      : 0;
+    this.#nextByte = to + ending;
+    if (!areLines || ending === 0 || !isNext) return void (this.#window = "");
+    if (this.#windowAt >= this.#window.length) {
+      const end = bytes.lastIndexOf(NEWLINE, Math.max(to + ending - 1, from + WINDOW_BYTES)) + 1;
+      // Other lines can be invalid; the source has checked its own.
+      [this.#window, this.#windowAt] = [DECODER.decode(bytes.subarray(from, end)), 0];
+    }
+    const start = this.#windowAt;
+    this.#windowAt = this.#window.indexOf("\n", start) + 1;
+    return this.#window.slice(start, this.#windowAt - ending);
   }
 }
 

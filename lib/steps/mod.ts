@@ -51,5 +51,6 @@ export {
 export { sourceErrorOf } from "../record/mod.ts";
 export { isStandardInput, StandardInput } from "./files/standard_input.ts";
 export { KEY_BYTES } from "./job.ts";
+export { Slices } from "./in_slices.ts";
 export { type Hold, holdOf } from "./hold.ts";
 export { Mirrors, type TableVerdict } from "./mirrors.ts";

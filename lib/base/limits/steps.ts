@@ -15,8 +15,8 @@ export const STEP_LIMITS = {
   secretRestMs: 200,
   /** Referenced values of a stage, current and replaced, that are removed from its messages. */
   redactedValues: 100,
-  /** Time that a transform works before other work runs. */
-  sliceMs: 10,
+  /** Time that a step works before other work runs. A pause costs it 2 ms. */
+  sliceMs: 30,
   /** Bytes of a record that a source reads. It leaves room for the fields that the node adds. */
   sourceRecordBytes: 8 * MIB - 4 * KIB,
   /** Bytes that the dead letter of a larger record keeps. */
@@ -90,8 +90,6 @@ export const STEP_LIMITS = {
   s3ListedObjects: 10_000,
   /** Files, tables or topics for which a sink keeps state. Others are opened again when they are needed. */
   openTargets: 256,
-  /** Time that a sink works before other work runs. A pause costs it a millisecond or more. */
-  sinkSliceMs: 25,
   /** Targets in a row that refuse their records, after which a sink tries no others. */
   failingTargets: 1_000,
   /** The same for URLs, since every attempt is a request. */
@@ -102,6 +100,8 @@ export const STEP_LIMITS = {
   csvColumns: 16_384,
   /** Bytes of a CSV file that is rewritten for a new column. A larger one is rotated. */
   csvRewriteBytes: 64 * MIB,
+  /** Time for which a sink does not check again that it may write a file. */
+  fileCheckMs: 1_000,
   /** Files that a sink writes at the same time. */
   filesWrittenAtOnce: 8,
   /** UTF-8 bytes of a name in a path with expressions. File systems take 255, and rotation adds 20. */

@@ -11,7 +11,7 @@ import {
 } from "../../dispatch/mod.ts";
 import type { RecordList } from "../../record/mod.ts";
 import { isInternalSource } from "../../state/mod.ts";
-import type { StageNotices, StepRecord } from "../../steps/mod.ts";
+import { Slices, type StageNotices, type StepRecord } from "../../steps/mod.ts";
 import { BatchRouter, type SentCounts } from "../routing/batch_router.ts";
 import type { EvaluationBudget } from "../routing/evaluation_budget.ts";
 import type { PipelineRoutes } from "../routing/pipeline_routes.ts";
@@ -74,6 +74,7 @@ export class PipelineRunner implements PipelinePorts {
   /** Partitions whose records were left for the node of the pipeline. */
   readonly #skipped = new Set<Partition>();
   readonly #deliveries: Deliveries;
+  readonly #slices: Slices;
 
   constructor(
     public routes: PipelineRoutes,
@@ -81,6 +82,7 @@ export class PipelineRunner implements PipelinePorts {
     private readonly options: PipelineRunnerOptions,
   ) {
     const { pipelineId } = backlog;
+    this.#slices = new Slices(options);
     this.#deliveries = new Deliveries(options.plane, options.clock.wall());
     this.driver = new PipelineDriver(this.#makeVersion(), this, { ...options, pipelineId });
   }
@@ -221,8 +223,12 @@ export class PipelineRunner implements PipelinePorts {
   ): Promise<CallOutcome<StepRecord>> | Deferral {
     const pass = kind === "records" ? this.#passes.get(stageId) : undefined;
     if (pass === undefined) return callStage(pool, kind, batch, { ...this.options, signal });
-    const { clock, timers, taps } = this.options;
-    return pass.call(batch, { clock, timers, signal, isTraced: taps.isOpen });
+    const { clock, taps } = this.options;
+    return pass.call(batch, clock.monotonic(), {
+      slices: this.#slices,
+      signal,
+      isTraced: taps.isOpen,
+    });
   }
 
   whyFull(): string | undefined {

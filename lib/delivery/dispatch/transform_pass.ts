@@ -1,4 +1,5 @@
 import { status as Code } from "@grpc/grpc-js";
+import type { Millis } from "../../base/mod.ts";
 import type { CallOutcome, Deferral } from "../../dispatch/mod.ts";
 import { LayoutMatcher, type RecordList, type StepRecord } from "../../record/mod.ts";
 import { type PassOptions, runPass } from "../../steps/mod.ts";
@@ -42,9 +43,9 @@ export class TransformPass {
   /** A step that has failed gets one call at a time, after its backoff. */
   call(
     records: RecordList,
+    now: Millis,
     options: CallOptions,
   ): Promise<CallOutcome<StepRecord>> | Deferral {
-    const now = options.clock.monotonic();
     for (const { step: { backoffUntil, hasFailed, openCalls } } of this.members) {
       if (backoffUntil > now) return { kind: "busy", until: backoffUntil };
       if (hasFailed && openCalls > 0) return { kind: "busy", until: Infinity };

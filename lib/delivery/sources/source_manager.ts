@@ -1,11 +1,12 @@
-import type { Millis } from "../../base/mod.ts";
+import type { Cancel, Millis } from "../../base/mod.ts";
 import type { Stage } from "../../pipeline/mod.ts";
 import { findStep, localSteps } from "../../steps/mod.ts";
+import { watchChanges } from "../routing/watch_changes.ts";
 import { RunningSource, type RunningSourceOptions, type SourceStage } from "./running_source.ts";
 
 export type SourceManagerOptions = RunningSourceOptions;
 
-/** How soon a new pipeline starts to read. */
+/** How soon a source starts after the one that it replaces. */
 const PIPELINE_INTERVAL_MS: Millis = 200;
 /** How soon a partition without owner is taken over. */
 const PARTITION_INTERVAL_MS: Millis = 1_000;
@@ -14,10 +15,17 @@ const PARTITION_INTERVAL_MS: Millis = 1_000;
 export class SourceManager {
   readonly #sources = new Map<string, RunningSource>();
   readonly #stopping = new Set<Promise<void>>();
+  #isStopped = false;
   #updatedAt: Millis = -Infinity;
   #cancelTimer = () => {};
+  readonly #unwatch: Cancel;
 
-  private constructor(private readonly options: SourceManagerOptions) {}
+  private constructor(private readonly options: SourceManagerOptions) {
+    // The router has watched for longer, so it has the new pipelines.
+    this.#unwatch = watchChanges(options.plane, ({ hasNewPipelines }) => {
+      if (hasNewPipelines && !this.#isStopped) this.#update();
+    });
+  }
 
   static start(options: SourceManagerOptions): SourceManager {
     const manager = new SourceManager(options);
@@ -27,6 +35,8 @@ export class SourceManager {
 
   /** Resolves when no source reads any more. */
   async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#unwatch();
     this.#cancelTimer();
     for (const key of this.#sources.keys()) this.#stopSource(key);
     await Promise.all(this.#stopping);

@@ -6,6 +6,7 @@ import { RecordList } from "../../record/mod.ts";
 import {
   AllowedFiles,
   recordChecker,
+  Slices,
   sourceErrorOf,
   StepRecord,
   type StepResult,
@@ -192,7 +193,7 @@ export class PipelineTrial {
     const service = this.#services.get(stageId);
     const { signal = new AbortController().signal } = this.options;
     const outcome = await this.#passes.get(stageId)?.run(records, {
-      ...this.#context,
+      slices: new Slices(CONTEXT),
       signal,
       isTraced: true,
     });

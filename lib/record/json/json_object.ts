@@ -1,7 +1,14 @@
 import { STEP_LIMITS } from "../../base/mod.ts";
 import type { Fit, Layout } from "./layout.ts";
 import { ExtendedRow, type Row, TextRow, valueChars, valueIn } from "./row.ts";
-import { type Entry, InvalidJsonError, itemsOf, membersOf, quoteString } from "./scan.ts";
+import {
+  type Entry,
+  findPlain,
+  InvalidJsonError,
+  itemsOf,
+  membersOf,
+  quoteString,
+} from "./scan.ts";
 
 /** Returns the new text of a value, or undefined to remove it. */
 export type Edit = (value: string) => string | undefined;
@@ -136,10 +143,33 @@ export class JsonObject {
       const index = row.layout.indexOf(path);
       if (index === undefined) return false;
       const value = edit(row.values[index] as string);
-      if (value !== row.values[index]) this.#setInRow(row, index, value);
+      if (value === row.values[index]) return true;
+      this.#isPadded ||= value !== undefined && isPadded(value);
+      this.#setInRow(row, index, value);
       return true;
     }
-    return this.#editMembers(path, edit);
+    return (row !== undefined && this.#editInValue(row, path, edit)) ||
+      this.#editMembers(path, edit);
+  }
+
+  /** For the common path: a member of an object in a row. Returns false if it has done nothing. */
+  #editInValue(row: Row, path: string, edit: Edit): boolean {
+    const { index, name } = row.layout.findNested(path) ?? {};
+    if (index === undefined || name === undefined) return false;
+    const object = row.values[index] as string;
+    const place = findPlain(object, name);
+    if (place === undefined) return false;
+    const { start, valueAt, end } = place;
+    const old = object.slice(valueAt, end);
+    const value = edit(old);
+    if (value === old) return true;
+    const changed = value !== undefined
+      ? object.slice(0, valueAt) + value + object.slice(end)
+      : start > 1
+      ? object.slice(0, start - 1) + object.slice(end)
+      : `{${object.slice(Math.min(end + 1, object.length - 1))}`;
+    this.#setInRow(row, index, changed);
+    return true;
   }
 
   #editMembers(path: string, edit: Edit): boolean {
@@ -202,6 +232,7 @@ export class JsonObject {
     const row = this.#row;
     if (row !== undefined && !path.includes(".")) {
       const index = row.layout.indexOf(path);
+      this.#isPadded ||= isPadded(value);
       if (index === undefined) this.#addToRow(row, path, value);
       else this.#setInRow(row, index, value);
       return true;
@@ -229,7 +260,6 @@ export class JsonObject {
     const changed = values.slice();
     if (value === undefined) changed.splice(index, 1);
     else changed[index] = value;
-    this.#isPadded ||= value !== undefined && isPadded(value);
     this.#setRow({ layout: value === undefined ? layout.without(index) : layout, values: changed });
   }
 
@@ -242,7 +272,6 @@ export class JsonObject {
   #addToRow(row: Row, name: string, value: string): void {
     const count = row.layout.names.length;
     const layout = row.layout.with(name);
-    this.#isPadded ||= isPadded(value);
     const text = this.#isCompact && count > 0 ? this.#text : undefined;
     this.#setRow(new ExtendedRow(layout, row, value));
     this.#text = text && text.slice(0, -1) + `${layout.separators[count]}${value}}`;

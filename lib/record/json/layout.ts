@@ -22,6 +22,8 @@ const [MAX_NAMES, MAX_NESTED_NAMES, MAX_DEPTH] = [100, 8, 3];
 /** Of the layouts that are kept for added fields. */
 const MAX_EXTENSIONS = 64;
 
+type Nested = { readonly index: number; readonly name: string };
+
 /** The names of an object, which are distinct, in their order. */
 export class Layout {
   /** What stands between the previous value, or the opening brace, and each value. */
@@ -34,6 +36,7 @@ export class Layout {
   readonly #renamings: Layout[] = [];
   readonly #indexes: ReadonlyMap<string, number>;
   readonly #extensions = new Map<string, Layout>();
+  readonly #nested = new Map<string, Nested | undefined>();
 
   /** `prefixes`: each name as it is written, with its colon. */
   constructor(
@@ -48,6 +51,16 @@ export class Layout {
 
   indexOf(name: string): number | undefined {
     return this.#indexes.get(name);
+  }
+
+  /** For a path of two names, the index of the first. Undefined if it can mean something else. */
+  findNested(path: string): Nested | undefined {
+    if (this.#nested.has(path)) return this.#nested.get(path);
+    const [first = "", name, third] = path.split(".");
+    const index = this.hasDottedName || third !== undefined ? undefined : this.indexOf(first);
+    const nested = index === undefined || name === undefined ? undefined : { index, name };
+    if (this.#nested.size < MAX_EXTENSIONS) this.#nested.set(path, nested);
+    return nested;
   }
 
   without(index: number): Layout {

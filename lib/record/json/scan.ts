@@ -1,4 +1,5 @@
 /** Finds the boundaries of JSON values in text without parsing them. */
+export { quoteString } from "../../pipeline/mod.ts";
 
 /** The text ends within a value, or has no value where one must be. */
 export class InvalidJsonError extends Error {
@@ -9,7 +10,6 @@ const [QUOTE, BACKSLASH, COMMA, COLON] = [0x22, 0x5c, 0x2c, 0x3a];
 const [OPEN_BRACE, CLOSE_BRACE, OPEN_BRACKET, CLOSE_BRACKET] = [0x7b, 0x7d, 0x5b, 0x5d];
 const SCALAR = /^(?:true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)$/;
 const PLAIN_STRING = /^"[ !#-[\]-\uffff]*"$/;
-const NEEDS_ESCAPE = /[^ !#-[\]-\ud7ff\ue000-\uffff]/;
 
 /** A member of an object, or an item of a list, whose key is "". */
 export type Entry = {
@@ -28,6 +28,34 @@ export function membersOf(text: string): Entry[] | undefined {
 /** Items of the list that `text` consists of; undefined if it is not a list. */
 export function itemsOf(text: string): Entry[] | undefined {
   return entriesOf(text, OPEN_BRACKET, CLOSE_BRACKET);
+}
+
+/** Where a member starts, where its value starts, and where both end. */
+export type Place = { readonly start: number; readonly valueAt: number; readonly end: number };
+
+/**
+ * Finds a member of a valid object without making entries. Undefined unless the object has it once, and has
+ * neither an escape in a name nor space between its members.
+ */
+export function findPlain(object: string, name: string): Place | undefined {
+  if (object.charCodeAt(0) !== OPEN_BRACE) return undefined;
+  let place: Place | undefined;
+  for (let start = 1; object.charCodeAt(start) === QUOTE;) {
+    let at = start + 1;
+    for (let unit; (unit = object.charCodeAt(at)) !== QUOTE; at++) {
+      if (unit === BACKSLASH || at >= object.length) return undefined;
+    }
+    if (object.charCodeAt(at + 1) !== COLON) return undefined;
+    const valueAt = skipSpace(object, at + 2);
+    const end = endOfValue(object, valueAt);
+    if (at - start - 1 === name.length && object.startsWith(name, start + 1)) {
+      if (place !== undefined) return undefined;
+      place = { start, valueAt, end };
+    }
+    if (object.charCodeAt(end) !== COMMA) return end === object.length - 1 ? place : undefined;
+    start = end + 1;
+  }
+  return undefined;
 }
 
 function entriesOf(text: string, open: number, close: number): Entry[] | undefined {
@@ -71,11 +99,6 @@ export function stringOf(json: string): string {
   } catch {
     throw new InvalidJsonError("invalid JSON: a string has a control character or a wrong escape");
   }
-}
-
-/** As `JSON.stringify`, which takes five times as long for a short string. */
-export function quoteString(text: string): string {
-  return NEEDS_ESCAPE.test(text) ? JSON.stringify(text) : `"${text}"`;
 }
 
 function skipSpace(text: string, from: number): number {

@@ -1,5 +1,6 @@
 import type { RecordsBatch } from "@platformatic/kafka";
 import { STEP_LIMITS } from "../../base/mod.ts";
+import { type SourceBatch, toSourceBatch } from "../../record/mod.ts";
 import { PermanentError, type Push, type ResumePoint } from "../step.ts";
 import { inSlices } from "../in_slices.ts";
 import { restartRemedy } from "../job.ts";
@@ -27,6 +28,12 @@ export type ReaderOptions = ReporterOptions & {
 
 type Fetched = { readonly batches: readonly RecordsBatch[]; readonly end: bigint | undefined };
 
+/** `next`: the offset after the batches. `end`: that of the partition. */
+type Read = Pick<Fetched, "end"> & {
+  readonly batches: readonly SourceBatch[];
+  readonly next: bigint | undefined;
+};
+
 /** What a failed attempt to read a partition leaves for the next one. */
 type Findings = {
   /** The topic that records were pushed from. They may not be committed yet. */
@@ -44,6 +51,8 @@ const FINDINGS = new WeakMap<AbortSignal, Findings>();
 export class PartitionReader {
   #position: Position;
   readonly #findings: Findings;
+  /** Messages are skipped until one has at least this time. */
+  #sinceMs: number | undefined;
 
   constructor(private readonly options: ReaderOptions) {
     this.#position = { topic: options.connection.topic, lostCount: 0 };
@@ -85,33 +94,40 @@ export class PartitionReader {
     push: Push,
     reporter: LagReporter,
   ): Promise<void> {
-    const { connection: { topic }, partition, since, recordType, contents, context, signal } =
-      this.options;
-    let sinceMs = range.isFirst && since !== "latest" ? since : undefined;
+    const { since, signal } = this.options;
+    this.#sinceMs = range.isFirst && since !== "latest" ? since : undefined;
     for (let offset = range.start; !signal.aborted && offset < (range.end ?? Infinity);) {
-      const fetched = await this.#fetch(offset);
-      if (fetched === undefined) {
+      const read = await this.#readAt(offset);
+      if (read === undefined) {
         offset = await this.#resume(offset);
         reporter.onFetched(offset, undefined, undefined);
         continue;
       }
-      const position = encodePosition(this.#position, context.featureVersion?.());
-      const batches = batchesFrom(fetched.batches, offset);
-      await contents?.prepare(batches.flatMap(({ records }) => records), signal);
-      const origin = { topic, partition, position, recordType, contents };
-      let records = await inSlices(context, recordsOf(batches, origin));
-      if (sinceMs !== undefined) {
-        const first = records.findIndex(({ eventTimeMs = 0 }) => eventTimeMs >= (sinceMs ?? 0));
-        records = first < 0 ? [] : records.slice(first);
-        if (first >= 0) sinceMs = undefined;
-      }
-      if (records.length > 0) this.#findings.topicId = this.#position.topicId;
-      offset = endOf(fetched.batches) ?? offset;
-      reporter.onFetched(offset, records.at(-1)?.sequence, fetched.end);
-      for (let at = 0; at < records.length; at += STEP_LIMITS.pushRecords) {
-        await push(records.slice(at, at + STEP_LIMITS.pushRecords));
-      }
+      const { batches, next = offset, end } = read;
+      if (batches.length > 0) this.#findings.topicId = this.#position.topicId;
+      reporter.onFetched(offset = next, batches.at(-1)?.at(-1)?.sequence, end);
+      for (const batch of batches) await push(batch);
     }
+  }
+
+  /** The objects that the library makes of each message end here, and do not wait for room. */
+  async #readAt(offset: bigint): Promise<Read | undefined> {
+    const { connection: { topic }, partition, recordType, contents, context, signal } = this.options;
+    const fetched = await this.#fetch(offset);
+    if (fetched === undefined) return undefined;
+    const position = encodePosition(this.#position, context.featureVersion?.());
+    const messages = batchesFrom(fetched.batches, offset);
+    await contents?.prepare(messages.flatMap(({ records }) => records), signal);
+    const origin = { topic, partition, position, recordType, contents };
+    const records = await inSlices(context, recordsOf(messages, origin));
+    const sinceMs = this.#sinceMs ?? -Infinity;
+    const first = records.findIndex(({ eventTimeMs = 0 }) => eventTimeMs >= sinceMs);
+    if (first >= 0) this.#sinceMs = undefined;
+    const batches: SourceBatch[] = [];
+    for (let at = first; at >= 0 && at < records.length; at += STEP_LIMITS.pushRecords) {
+      batches.push(toSourceBatch(records.slice(at, at + STEP_LIMITS.pushRecords)));
+    }
+    return { batches, next: endOf(fetched.batches), end: fetched.end };
   }
 
   async #first(): Promise<bigint> {

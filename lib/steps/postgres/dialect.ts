@@ -15,7 +15,7 @@ import { rounds, typesOf } from "./column_types.ts";
 import { isMisfit, sqlState, tableError, toWriteError, unavailable } from "./errors.ts";
 import { PostgresRows } from "./row_reader.ts";
 import { planStatements } from "./statements.ts";
-import { NAME_RULES, type PostgresColumn, type PostgresTable, readTable } from "./table.ts";
+import { isUnchanged, NAME_RULES, type PostgresColumn, type PostgresTable, readTable } from "./table.ts";
 
 export const POSTGRES: Dialect<PostgresColumn> = {
   name: "postgres",
@@ -49,6 +49,7 @@ type Options = SqlOptions & {
 const AS_REPLICA = "set local session_replication_role = replica";
 
 export class PostgresConnection implements Connection<PostgresColumn> {
+  readonly sendsAhead = true;
   readonly #database: Database;
   /** Whether the role may keep triggers from firing. */
   readonly #role: { isAllowed?: boolean } = {};
@@ -106,7 +107,7 @@ class PostgresSession implements Session<PostgresColumn> {
     isMirror: boolean,
   ): Promise<PostgresTable> {
     const mayMute = isMirror && !this.options.triggers;
-    const isMuted = mayMute && await (this.#asReplica ??= this.#actAsReplica());
+    const isMuted = mayMute && await this.#mute();
     const table = await readTable(this.query, name, known as PostgresTable | undefined, isMuted);
     if (mayMute && !isMuted && table.hasTriggers) {
       this.context.status.setWarning(
@@ -169,6 +170,23 @@ class PostgresSession implements Session<PostgresColumn> {
     return this.#run(tables, rows, false);
   }
 
+  async writeIfUnchanged(tables: Shapes, rows: readonly Row[], areChanges: boolean): Promise<boolean> {
+    const isMuted = areChanges && !this.options.triggers && await this.#mute();
+    const checks = Array.from(
+      tables,
+      ([name, { table }]) => isUnchanged(this.query, name, table as PostgresTable, isMuted),
+    );
+    const written = this.#run(tables, rows, false);
+    // Its error counts only if the tables are unchanged, and no statement may follow the rollback.
+    await Promise.allSettled([written, ...checks]);
+    const areSame = await Promise.all(checks).catch((error: unknown) => {
+      throw tableError(error);
+    });
+    if (areSame.includes(false)) return false;
+    await written;
+    return true;
+  }
+
   async rehearse(tables: Shapes, rows: readonly Row[]): Promise<void> {
     await this.#run(tables, rows, true);
     // Takes back the new columns.
@@ -177,21 +195,14 @@ class PostgresSession implements Session<PostgresColumn> {
 
   /** Each statement is sent when it is encoded, so the server runs it while the next one is. */
   async #run(tables: Shapes, rows: readonly Row[], isEmpty: boolean): Promise<void> {
-    const answers: Promise<readonly unknown[]>[] = [];
-    for (
-      const { text, parameters, isLarge } of planStatements(rows, {
-        ...this.options,
-        tables,
-        isEmpty,
-      })
-    ) {
-      if (answers.length > 0 && isLarge) {
-        await new Promise<void>((resolve) => this.context.timers.after(0, resolve));
-      }
-      answers.push(this.query(text, parameters()));
-    }
+    const answers = planStatements(rows, { ...this.options, tables, isEmpty })
+      .map(({ text, parameters }) => this.query(text, parameters()));
     const repeated = (await Promise.all(answers)).flat();
     if (repeated.length > 0) throw new WriteError("records have the same key", "unknown");
+  }
+
+  #mute(): Promise<boolean> {
+    return this.#asReplica ??= this.#actAsReplica();
   }
 
   async #actAsReplica(): Promise<boolean> {

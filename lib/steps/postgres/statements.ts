@@ -11,8 +11,6 @@ import { encodeRows, withLiterals } from "./values.ts";
 export type Statement = {
   readonly text: string;
   readonly parameters: () => readonly string[];
-  /** Its parameters take a while. */
-  readonly isLarge: boolean;
 };
 
 /** Of one statement: the server runs it while the next one is encoded. */
@@ -61,7 +59,7 @@ function planPart(
     Array.from({ length: isEmpty ? 1 : Math.ceil(rows.length / STATEMENT_ROWS) }, (_, i) => {
       const part = isEmpty ? [] : rows.slice(i * STATEMENT_ROWS, (i + 1) * STATEMENT_ROWS);
       const parameters = () => [encodeRows({ columns, rows: part }, create)];
-      return { text, parameters, isLarge: 2 * part.length > STATEMENT_ROWS };
+      return { text, parameters };
     });
   const columnsOf = (row: Row) => withLiterals(shape.columnsOf(row), row);
   if (op === "truncate") {
@@ -70,7 +68,7 @@ function planPart(
     const command = canTruncate && !isEmpty && !isRefilled ? "truncate" : "delete from";
     const name = `${isOnly ? "only " : ""}${quoteTable(table)}`;
     const text = `${command} ${name}${isEmpty ? " where false" : ""}`;
-    return [{ text, parameters: () => [], isLarge: false }];
+    return [{ text, parameters: () => [] }];
   }
   if (op === "delete") {
     const parts = key.length > 0 ? [rows] : rows.map((row) => [row] as const);

@@ -115,7 +115,7 @@ export async function readTable(
   if (facts.isSystem) {
     throw new PermanentError(`${table} is a system table; write the schema into the option table`);
   }
-  const version = JSON.stringify([facts, isMuted]);
+  const version = versionOf(facts, isMuted);
   if (version === known?.version) return known;
   const columns = await query<PostgresColumn>(COLUMNS, [name, String(isMuted)]);
   const createdFields = columns.flatMap(({ comment }) =>
@@ -123,6 +123,20 @@ export async function readTable(
   );
   const primaryKey = columns.filter(({ isPrimaryKey }) => isPrimaryKey).map(({ name }) => name);
   return { ...facts, version, columns, createdFields, primaryKey };
+}
+
+export async function isUnchanged(
+  query: Query,
+  table: string,
+  known: PostgresTable,
+  isMuted: boolean,
+): Promise<boolean> {
+  const [facts] = await query<Facts>(FACTS, [quoteTable(table)]) as [Facts];
+  return versionOf(facts, isMuted) === known.version;
+}
+
+function versionOf(facts: Facts, isMuted: boolean): string {
+  return JSON.stringify([facts, isMuted]);
 }
 
 export const NAME_RULES: NameRules = {

@@ -220,6 +220,8 @@ class FileSink implements Step {
   readonly #csv: CsvOutput | undefined;
   /** By real path. No file stays open between writes, since others can rename it. */
   readonly #files: OpenTargets<ReturnType<typeof joinWriters>>;
+  /** The last file that has passed the check, with its real path. */
+  #checked: { readonly name: string; readonly path: string; readonly at: Millis } | undefined;
 
   constructor(
     private readonly options: Options,
@@ -278,12 +280,22 @@ class FileSink implements Step {
     return Promise.resolve();
   }
 
+  /** The check takes a dozen system calls, so it counts for a while if `name` still leads to the same file. */
+  async #resolve(name: string): Promise<string> {
+    const [checked, now] = [this.#checked, this.context.clock.monotonic()];
+    const isRecent = checked?.name === name && now - checked.at < STEP_LIMITS.fileCheckMs;
+    if (isRecent && await Deno.realPath(name).catch(() => "") === checked.path) return checked.path;
+    const path = await resolveTarget(this.options.path, name, this.context);
+    this.#checked = { name, path, at: now };
+    return path;
+  }
+
   async #write(
     name: string,
     records: RecordList,
     signal: AbortSignal,
   ): Promise<readonly StepResult[]> {
-    const path = await resolveTarget(this.options.path, name, this.context);
+    const path = await this.#resolve(name);
     signal.throwIfAborted();
     const { writers } = this.#files.get(path);
     return await writers.turn.run(() => {

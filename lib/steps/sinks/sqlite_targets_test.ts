@@ -52,6 +52,6 @@ Deno.test("many tables are written with pauses and a warning, beside another sin
         async (sink) => assert.deepEqual(new Set(await call(sink, records)), new Set(["done"])),
       )
     ));
-    assert.ok(pauseCount >= 4 * count / STEP_LIMITS.sinkSliceMs, `${pauseCount} pauses`);
+    assert.ok(pauseCount >= 4 * count / STEP_LIMITS.sliceMs, `${pauseCount} pauses`);
     assert.match(status.warnings.join(), /more than 256 tables/);
   }));

@@ -56,6 +56,8 @@ export type Dialect<C extends Column> = ColumnRules & {
 };
 
 export interface Connection<C extends Column> {
+  /** Whether its sessions have `writeIfUnchanged`. */
+  readonly sendsAhead?: boolean;
   /** Commits unless `body` throws. It can call `body` again after a rollback. */
   transaction<T>(signal: AbortSignal, body: (session: Session<C>) => Promise<T>): Promise<T>;
   /** Runs a call of the sink; one at a time if the database has one writer. */
@@ -89,6 +91,15 @@ export interface Session<C extends Column> {
   execute(statement: string, values: readonly string[]): Promise<readonly TextRow[]>;
   /** Has the result of writing the rows one by one. `tables`: by name. */
   write(tables: ReadonlyMap<string, TableShape<C>>, rows: readonly Row[]): Promise<void>;
+  /**
+   * As `write`, without waiting for the check that the tables are still as known. If it returns false, they are
+   * not, and the transaction must be rolled back. `areChanges`: as `isMirror`, for all rows.
+   */
+  writeIfUnchanged?(
+    tables: ReadonlyMap<string, TableShape<C>>,
+    rows: readonly Row[],
+    areChanges: boolean,
+  ): Promise<boolean>;
   /** Runs the statements for `rows` without them, and takes the transaction back. */
   rehearse?(tables: ReadonlyMap<string, TableShape<C>>, rows: readonly Row[]): Promise<void>;
 }

@@ -32,6 +32,8 @@ import { type Known, splitByDefinition, Tables } from "./tables.ts";
 
 /** By which the size of writes recovers with each call, after the server was overloaded. */
 const GROWTH = 1.05;
+/** Rolls a transaction back. */
+const CHANGED = new Error("a table has changed");
 
 export class SqlSink<C extends Column> implements Step {
   readonly #tables: Tables<C>;
@@ -135,6 +137,7 @@ export class SqlSink<C extends Column> implements Step {
     const { known } = this.#tables;
     const prepared = new Map<string, Known<C>>();
     try {
+      if (await this.#writeAsExpected(rows, signal)) return;
       const admitted = await this.connection.transaction(signal, async (session) => {
         prepared.clear();
         const admitted: Admitted[] = [];
@@ -167,7 +170,8 @@ export class SqlSink<C extends Column> implements Step {
         isOfChange && row.op === "delete" && row.record.key.length > 0 &&
         this.dialect.isMisfit(thrown)
       ) return;
-      throw isOfChange ? this.#refused(row, error, thrown, prepared.get(row.table)) : error;
+      if (!isOfChange) throw error;
+      throw this.#refused(row, error, thrown, prepared.get(row.table) ?? known.get(row.table).value);
     }
     for (const [name, value] of prepared) {
       const entry = known.get(name);
@@ -178,6 +182,25 @@ export class SqlSink<C extends Column> implements Step {
       if (row !== undefined) this.#warnOfTimes(row, value);
     }
     known.warnOfOverflow(this.context.status, "table", "tables", this.dialect.costOfTable);
+  }
+
+  /** Spares the database the wait between the check of the tables and the rows. False if nothing is written. */
+  async #writeAsExpected(rows: readonly Row[], signal: AbortSignal): Promise<boolean> {
+    const { connection } = this;
+    const areChanges = rows[0]?.isChange ?? false;
+    const isPlain = connection.sendsAhead && this.#progress === undefined &&
+      rows.every(({ isChange }) => isChange === areChanges) && splitByDefinition(rows).length === 1;
+    const tables = isPlain ? this.#tables.expect(rows) : undefined;
+    if (tables === undefined) return false;
+    try {
+      await connection.transaction(signal, async (session) => {
+        if (!await session.writeIfUnchanged?.(tables, rows, areChanges)) throw CHANGED;
+      });
+      return true;
+    } catch (error) {
+      if (error !== CHANGED) throw error;
+      return false;
+    }
   }
 
   /** 0.3.0 guessed a time from the values. Readers may rely on that type, so it stays. */

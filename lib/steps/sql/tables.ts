@@ -34,6 +34,19 @@ export class Tables<C extends Column> {
     private readonly pipelineId: string,
   ) {}
 
+  /** The tables of the rows as they were at the last commit; undefined if the rows would change one. */
+  expect(rows: readonly Row[]): ReadonlyMap<string, TableShape<C>> | undefined {
+    const shapes = new Map<string, TableShape<C>>();
+    for (const [name, own] of byTable(rows)) {
+      const { shape: table, definition: known } = this.known.get(name).value ?? {};
+      const definition = own[0]?.shape && definitionOf(own[0].shape);
+      if (table === undefined || table.columns.length === 0) return undefined;
+      if ((definition ?? known) !== known || table.missingColumns(own).size > 0) return undefined;
+      shapes.set(name, table);
+    }
+    return shapes;
+  }
+
   /** The rows of a table have one definition. Adds the tables to `prepared`, which is of this transaction. */
   async prepare(
     session: Session<C>,
@@ -42,7 +55,7 @@ export class Tables<C extends Column> {
   ): Promise<ReadonlyMap<string, TableShape<C>>> {
     if (session.databaseId !== this.#databaseId) this.known.clear();
     this.#databaseId = session.databaseId;
-    const groups = Map.groupBy(rows, ({ table }) => table);
+    const groups = byTable(rows);
     // In one order, so that calls which add columns do not deadlock.
     const names = this.options.create ? [...groups.keys()].sort() : [...groups.keys()];
     const preparations = names.map((name) => {
@@ -60,6 +73,12 @@ export class Tables<C extends Column> {
     }
     return shapes;
   }
+}
+
+function byTable(rows: readonly Row[]): ReadonlyMap<string, readonly Row[]> {
+  const [{ table = "" } = {}] = rows;
+  const isOne = rows.length > 0 && rows.every((row) => row.table === table);
+  return isOne ? new Map([[table, rows]]) : Map.groupBy(rows, (row) => row.table);
 }
 
 type Target<C extends Column> = {

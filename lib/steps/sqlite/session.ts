@@ -1,8 +1,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import { Semaphore } from "../../base/concurrency.ts";
-import { STEP_LIMITS } from "../../base/mod.ts";
 import type { FieldType } from "../../record/mod.ts";
-import { inSlices, type Work } from "../in_slices.ts";
+import { inSlices, Slices, type Work } from "../in_slices.ts";
 import { type Note, NOTES_TABLE, type Session, type TextRow } from "../sql/dialect.ts";
 import type { SqlOptions } from "../sql/options.ts";
 import type { StepContext } from "../step.ts";
@@ -19,14 +18,11 @@ export function sessionOf(
 ): Session<SqliteColumn> {
   const run = <T>(work: Work<T>) => inSlices(context, work);
   const order = new Semaphore(1);
-  let sliceStartMs = context.clock.monotonic();
+  const slices = new Slices(context);
   // A batch can have hundreds of tables.
   const now = <T>(task: () => T) =>
     order.run(async () => {
-      if (context.clock.monotonic() - sliceStartMs >= STEP_LIMITS.sinkSliceMs) {
-        await new Promise<void>((resolve) => context.timers.after(0, resolve));
-        sliceStartMs = context.clock.monotonic();
-      }
+      if (slices.isOver()) await slices.pause();
       return task();
     });
   const hasNotes = () => readTable(database, { ...options, table: NOTES_TABLE }).columns.length > 0;

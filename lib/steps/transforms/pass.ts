@@ -1,5 +1,4 @@
 /** Runs consecutive built-in transforms on one record after the other, so that no form in between is kept. */
-import { type Clock, STEP_LIMITS, type Timers } from "../../base/mod.ts";
 import {
   DONE,
   type InnerStep,
@@ -9,13 +8,13 @@ import {
   type StepRecord,
   type StepResult,
 } from "../../record/mod.ts";
+import type { Slices } from "../in_slices.ts";
 import type { EachRecord, JoinPass, Work } from "../step.ts";
 
 export type PassMember = { readonly id: string; readonly join: JoinPass };
 
 export type PassOptions = {
-  readonly clock: Clock;
-  readonly timers: Timers;
+  readonly slices: Slices;
   readonly signal: AbortSignal;
   readonly matcher: LayoutMatcher;
   /** Whether the result has all steps of each record, and not only those that fail. */
@@ -36,7 +35,7 @@ export type PassOutcome =
   | { readonly failedAt: number; readonly error: unknown };
 
 /** In steps of expressions: the least that a record costs, and the work between two looks at the clock. */
-const [RECORD_STEPS, CLOCK_STEPS] = [20, 2_000];
+const [RECORD_STEPS, CLOCK_STEPS] = [20, 4_000];
 
 /** The result of a record is that of the first member if that fails on it, else that of the last. */
 export function runPass(
@@ -81,12 +80,12 @@ class Pass {
   }
 
   async run(records: RecordList): Promise<PassOutcome> {
-    const { clock, timers, signal } = this.options;
+    const { slices, signal } = this.options;
     const [results, outputs] = [[] as StepResult[], new Outputs(records)];
     try {
-      while (!this.#runSlice(records, results, outputs, clock.monotonic() + STEP_LIMITS.sliceMs)) {
+      while (!this.#runSlice(records, results, outputs)) {
         // Expressions can be expensive; the node must answer heartbeats in between.
-        await new Promise<void>((resolve) => timers.after(0, resolve));
+        await slices.pause();
         signal.throwIfAborted();
       }
       return { results, counts: this.#counts };
@@ -96,7 +95,7 @@ class Pass {
   }
 
   /** Returns whether all records have a result. */
-  #runSlice(records: RecordList, results: StepResult[], outputs: Outputs, until: number): boolean {
+  #runSlice(records: RecordList, results: StepResult[], outputs: Outputs): boolean {
     const work = this.#work;
     while (results.length < records.length) {
       const record = records.at(results.length);
@@ -106,7 +105,7 @@ class Pass {
       // Reading the clock costs as much as a simple transform.
       if ((work.steps += RECORD_STEPS + record.size / 16) < CLOCK_STEPS) continue;
       work.steps = 0;
-      if (this.options.clock.monotonic() >= until) break;
+      if (this.options.slices.isOver()) break;
     }
     return results.length === records.length;
   }

@@ -12,6 +12,7 @@ import {
   type StepResult,
 } from "../../record/mod.ts";
 import type { EachRecord, JoinPass, Step, StepContext } from "../step.ts";
+import { Slices } from "../in_slices.ts";
 import { MissingFields } from "../missing_fields.ts";
 import { runPass } from "./pass.ts";
 
@@ -53,7 +54,11 @@ export function transformEach(
       missing.report(status);
       return outcome;
     });
-  const options = { clock, timers, matcher: new LayoutMatcher(), isTraced: false } as const;
+  const options = {
+    slices: new Slices({ clock, timers }),
+    matcher: new LayoutMatcher(),
+    isTraced: false,
+  } as const;
   const step = {
     join,
     async call(records: RecordList, signal: AbortSignal) {
