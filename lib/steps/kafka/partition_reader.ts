@@ -112,7 +112,8 @@ export class PartitionReader {
 
   /** The objects that the library makes of each message end here, and do not wait for room. */
   async #readAt(offset: bigint): Promise<Read | undefined> {
-    const { connection: { topic }, partition, recordType, contents, context, signal } = this.options;
+    const { connection: { topic }, partition, recordType, contents, context, signal } =
+      this.options;
     const fetched = await this.#fetch(offset);
     if (fetched === undefined) return undefined;
     const position = encodePosition(this.#position, context.featureVersion?.());

@@ -15,7 +15,13 @@ import { rounds, typesOf } from "./column_types.ts";
 import { isMisfit, sqlState, tableError, toWriteError, unavailable } from "./errors.ts";
 import { PostgresRows } from "./row_reader.ts";
 import { planStatements } from "./statements.ts";
-import { isUnchanged, NAME_RULES, type PostgresColumn, type PostgresTable, readTable } from "./table.ts";
+import {
+  isUnchanged,
+  NAME_RULES,
+  type PostgresColumn,
+  type PostgresTable,
+  readTable,
+} from "./table.ts";
 
 export const POSTGRES: Dialect<PostgresColumn> = {
   name: "postgres",
@@ -170,7 +176,11 @@ class PostgresSession implements Session<PostgresColumn> {
     return this.#run(tables, rows, false);
   }
 
-  async writeIfUnchanged(tables: Shapes, rows: readonly Row[], areChanges: boolean): Promise<boolean> {
+  async writeIfUnchanged(
+    tables: Shapes,
+    rows: readonly Row[],
+    areChanges: boolean,
+  ): Promise<boolean> {
     const isMuted = areChanges && !this.options.triggers && await this.#mute();
     const checks = Array.from(
       tables,

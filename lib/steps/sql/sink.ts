@@ -171,7 +171,12 @@ export class SqlSink<C extends Column> implements Step {
         this.dialect.isMisfit(thrown)
       ) return;
       if (!isOfChange) throw error;
-      throw this.#refused(row, error, thrown, prepared.get(row.table) ?? known.get(row.table).value);
+      throw this.#refused(
+        row,
+        error,
+        thrown,
+        prepared.get(row.table) ?? known.get(row.table).value,
+      );
     }
     for (const [name, value] of prepared) {
       const entry = known.get(name);
