@@ -1,6 +1,6 @@
 import { assertInvariant, type DeliveryLimits, type Millis, type Rng } from "../base/mod.ts";
 import { backoffDelay } from "../buffer/mod.ts";
-import type { RecordList, Result } from "../record/mod.ts";
+import { FaultSearch, type RecordList, type Result } from "../record/mod.ts";
 import type { CallFailure, Instant, Item, RetryPolicy, StageResult } from "./protocol.ts";
 import type { StageHealth } from "./stage_health.ts";
 
@@ -37,14 +37,10 @@ export class Delivery<R extends Item> {
   #round: readonly number[];
   /** The first of them that has, or may have, succeeded only at a retry. */
   #lateSuccess = Infinity;
-  /** The records that are being sent once; those before `#at` have been. */
-  #pass: number[] = [];
-  #at = 0;
+  /** The records that are being sent once. */
+  #search!: FaultSearch;
   /** Records of the pass that need another attempt. */
   #failed: number[] = [];
-  /** Records per call. It stays low up to `#brokenEnd`, the end of the last call that broke. */
-  #limit = 0;
-  #brokenEnd = 0;
   readonly #attempts = new Map<number, number>();
   /** Records that have broken the service alone, while it seemed to work otherwise. */
   readonly #suspects = new Set<number>();
@@ -70,7 +66,7 @@ export class Delivery<R extends Item> {
 
   /** How many of the first records have succeeded, and do not have to come again. */
   get doneCount(): number {
-    const open = [...this.#pass.slice(this.#at), ...this.#failed, ...this.#overtakers()];
+    const open = [...this.#search.open, ...this.#failed, ...this.#overtakers()];
     const end = open.reduce((least, i) => Math.min(least, i), this.records.length);
     let count = 0;
     while (count < end && this.results[count]?.kind === "done") count++;
@@ -79,7 +75,7 @@ export class Delivery<R extends Item> {
 
   /** Records that have not been sent, or have got no answer. */
   get openIndexes(): readonly number[] {
-    return this.#pass.slice(this.#at);
+    return this.#search.open;
   }
 
   /** Records that have failed and are sent again, and those that have to follow them. */
@@ -93,9 +89,9 @@ export class Delivery<R extends Item> {
   /** Makes the next call as large as the stage allows. Returns whether it has all that is left to send. */
   widen(): boolean {
     if (this.#state.kind !== "sending" || this.isAlone) return false;
-    this.#limit = this.#pass.length;
+    this.#search.widen();
     this.#send();
-    return this.#state.indexes.length === this.#pass.length - this.#at &&
+    return this.#state.indexes.length === this.#search.openCount &&
       this.retriedIndexes.length === 0;
   }
 
@@ -115,12 +111,9 @@ export class Delivery<R extends Item> {
       if (verdict === undefined) open.push(index);
       else this.#judge(index, verdict, now);
     }
-    this.#at += state.indexes.length - open.length;
+    this.#search.onAnswered(state.indexes.length, open);
     if (open.length === 0) this.#goOn(now);
-    else {
-      open.forEach((index, i) => this.#pass[this.#at + i] = index);
-      this.#state = { kind: "sending", indexes: open };
-    }
+    else this.#state = { kind: "sending", indexes: open };
     return open.length === 0;
   }
 
@@ -170,7 +163,7 @@ export class Delivery<R extends Item> {
    * late success. No service has refused them.
    */
   giveUp(error: string): void {
-    for (const i of [...this.#pass.slice(this.#at), ...this.#failed, ...this.#overtakers()]) {
+    for (const i of [...this.#search.open, ...this.#failed, ...this.#overtakers()]) {
       this.results[i] = { kind: "dead", error, attempts: this.#attempts.get(i) ?? 0 };
     }
     this.#state = { kind: "done" };
@@ -191,42 +184,37 @@ export class Delivery<R extends Item> {
       return this.#halve(1);
     }
     this.#judge(suspect, { kind: "failed", error, isRetryable: true, isInconclusive: true }, now);
-    this.#at++;
+    this.#search.onAnswered(1);
     this.#goOn(now);
   }
 
   #halve(count: number): void {
-    this.#limit = Math.ceil(count / 2);
-    this.#brokenEnd = this.#at + count;
+    this.#search.onFailed(count);
     this.isAlone = true;
     this.#send();
   }
 
   #startPass(indexes: readonly number[]): void {
-    [this.#pass, this.#at, this.#failed] = [[...indexes], 0, []];
-    [this.#limit, this.#brokenEnd] = [indexes.length, 0];
+    [this.#search, this.#failed] = [new FaultSearch(indexes), []];
     this.#send();
   }
 
   #send(): void {
     const { callRecords, limits: { batchBytes } } = this.stage;
-    const [pass, from] = [this.#pass, this.#at];
-    const end = Math.min(pass.length, from + Math.min(this.#limit, callRecords));
-    let to = from;
-    for (let bytes = 0; to < end; to++) {
-      bytes += this.records.sizes[pass[to] as number] as number;
-      if (to > from && bytes > batchBytes) break;
+    const indexes = this.#search.next(callRecords);
+    let bytes = 0;
+    for (let i = 0; i < indexes.length; i++) {
+      bytes += this.records.sizes[indexes[i] as number] as number;
+      if (i > 0 && bytes > batchBytes) indexes.length = i;
     }
-    assertInvariant(to > from, "a call has records");
-    this.#state = { kind: "sending", indexes: pass.slice(from, to) };
+    assertInvariant(indexes.length > 0, "a call has records");
+    this.#state = { kind: "sending", indexes };
   }
 
   /** After a call whose records all have a verdict. */
   #goOn(now: Instant): void {
-    if (this.#at >= this.#brokenEnd) this.#limit *= 2;
-    this.isAlone = this.#limit < this.#pass.length;
-    if (this.#at < this.#pass.length) return this.#send();
-    this.isAlone = false;
+    this.isAlone = this.#search.isNarrow;
+    if (this.#search.openCount > 0) return this.#send();
     if (this.#failed.length > 0) return this.#backOff(now);
     this.#round = this.#overtakers();
     this.#lateSuccess = Infinity;

@@ -8,6 +8,7 @@
  */
 export * from "./delivery_id.ts";
 export { type Origin, ReadBatch } from "./envelope.ts";
+export { FaultSearch } from "./fault_search.ts";
 export * from "./json/find_error.ts";
 export { JsonObject } from "./json/json_object.ts";
 export { type Fit, Layout, LayoutMatcher, MAX_MATCHED_CHARS, valuePattern } from "./json/layout.ts";

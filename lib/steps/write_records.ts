@@ -4,6 +4,7 @@
  */
 import { forEachAtOnce } from "../base/concurrency.ts";
 import { STEP_LIMITS } from "../base/mod.ts";
+import { FaultSearch } from "../record/mod.ts";
 import { DONE, PermanentError, rejected, type StepResult, StepUnavailableError } from "./step.ts";
 
 /** What the answer of a system says about the cause of an error. */
@@ -82,18 +83,18 @@ export async function writeRecords(
   results: (StepResult | undefined)[],
   writer: Writer,
 ): Promise<readonly StepResult[]> {
-  const search = new FaultSearch(results, writer);
+  const call = new SinkCall(results, writer);
   const items: Item[] = [];
   for (let i = 0; i < results.length; i++) if (results[i] === undefined) items.push(i);
   const writes = splitIntoWrites(items, writer);
   try {
     // A record that has waited comes first, and only a write that starts after its failure says something.
-    if (writer.targets !== undefined) await search.write(writes.shift() ?? []);
-    await forEachAtOnce(writes, writer.concurrency ?? 1, (some) => search.write(some));
-    return search.finish();
+    if (writer.targets !== undefined) await call.write(writes.shift() ?? []);
+    await forEachAtOnce(writes, writer.concurrency ?? 1, (some) => call.write(some));
+    return call.finish();
   } catch (error) {
     if (!(error instanceof StepUnavailableError || error instanceof WriteError)) throw error;
-    search.markWaiting();
+    call.markWaiting();
     const address = error instanceof StepUnavailableError ? error.address : undefined;
     const Kind = error instanceof PermanentError ? PermanentError : StepUnavailableError;
     throw new Kind(error.message, results, address);
@@ -113,7 +114,7 @@ function splitIntoWrites(
   );
 }
 
-class FaultSearch {
+class SinkCall {
   /** Errors of the records that have failed alone since the last success, by index. */
   readonly #suspects = new Map<number, string>();
   /** By target: the record that it has refused, and those behind it. */
@@ -128,9 +129,19 @@ class FaultSearch {
     private readonly writer: Writer,
   ) {}
 
-  async write(all: readonly Item[], isRepeat = false): Promise<void> {
+  async write(all: readonly Item[]): Promise<void> {
+    const search = new FaultSearch(all);
+    for (let items; (items = search.next()).length > 0;) {
+      const refused = await this.#attempt(items, false);
+      search.onAnswered(items.length, refused);
+      if (refused.length > 0) search.onFailed(refused.length);
+    }
+  }
+
+  /** Returns the items among which the cause of a refusal is still to be found. */
+  async #attempt(all: readonly Item[], isRepeat: boolean): Promise<readonly Item[]> {
     const items = this.#waiting.size === 0 ? all : all.filter((item) => !this.#joinsWaiting(item));
-    if (items.length === 0) return;
+    if (items.length === 0) return [];
     if (this.#hasStarted && this.writer.isStopping?.()) {
       throw new StepUnavailableError("the node is stopping");
     }
@@ -143,6 +154,7 @@ class FaultSearch {
     }
     this.#onWritten(items);
     if (waiting.length > 0) await this.#retry(waiting);
+    return [];
   }
 
   /** No success has followed the remaining suspects: delivery retries them, or finds an outage. */
@@ -193,21 +205,24 @@ class FaultSearch {
     if (this.#failing.size > 0 && items.some(isBack)) this.#failing.clear();
   }
 
-  async #onError(items: readonly Item[], error: unknown, isRepeat: boolean): Promise<void> {
+  async #onError(
+    items: readonly Item[],
+    error: unknown,
+    isRepeat: boolean,
+  ): Promise<readonly Item[]> {
     const { targets } = this.writer;
-    let rest = items;
     if (error instanceof TargetError && targets !== undefined) {
       const [target = "", ...others] = new Set(items.map(targets.of));
-      const isFound = others.length === 0 && (error.refuses !== "some" || items.length === 1);
-      if (isFound) return this.#onTargetFailed(target, items, error);
-    } else if (error instanceof WriteError) {
-      this.#onWritten(items.filter((item) => error.written.has(item)));
-      rest = items.filter((item) => !error.written.has(item));
-      if (items.length === 1) return await this.#onFailedAlone(rest, error, isRepeat);
-    } else throw error;
-    const half = Math.ceil(rest.length / 2);
-    await this.write(rest.slice(0, half));
-    await this.write(rest.slice(half));
+      if (others.length > 0 || (error.refuses === "some" && items.length > 1)) return items;
+      this.#onTargetFailed(target, items, error);
+      return [];
+    }
+    if (!(error instanceof WriteError)) throw error;
+    this.#onWritten(items.filter((item) => error.written.has(item)));
+    const rest = items.filter((item) => !error.written.has(item));
+    if (items.length > 1) return rest;
+    await this.#onFailedAlone(rest, error, isRepeat);
+    return [];
   }
 
   #onTargetFailed(target: string, items: readonly Item[], error: TargetError): void {
@@ -246,10 +261,10 @@ class FaultSearch {
           await this.writer.writeNothing?.();
         } catch (thrown) {
           if (!(thrown instanceof TargetError)) throw thrown;
-          return await this.#onError(items, thrown, true);
+          return void await this.#onError(items, thrown, true);
         }
         // A deadlock, or the last moment of an outage, must not cost a record.
-        return await this.write(items, true);
+        return void await this.#attempt(items, true);
       default: {
         const rest: never = cause;
         return rest;

@@ -1,11 +1,9 @@
-import { status as Code } from "@grpc/grpc-js";
 import type { Millis } from "../../base/mod.ts";
 import type { CallOutcome, Deferral } from "../../dispatch/mod.ts";
 import { LayoutMatcher, type RecordList, type StepRecord } from "../../record/mod.ts";
 import { type PassOptions, runPass } from "../../steps/mod.ts";
 import type { SentCounts } from "../routing/batch_router.ts";
 import type { PipelineRoutes } from "../routing/pipeline_routes.ts";
-import { ServiceCallError } from "../services/service_call_error.ts";
 import { failureOf } from "../services/stage_call.ts";
 import type { StepService } from "../services/step_service.ts";
 
@@ -62,11 +60,8 @@ export class TransformPass {
     const joins = members.map(({ id, step: { join } }) => ({ id, join }));
     const outcome = await runPass(joins, records, { ...options, matcher: this.#matcher });
     if ("error" in outcome) {
-      const { failedAt, error: thrown } = outcome;
+      const { failedAt, error } = outcome;
       const { id: stageId = "" } = members[failedAt] ?? {};
-      const error = thrown instanceof ServiceCallError
-        ? thrown
-        : new ServiceCallError(Code.INTERNAL, String(thrown));
       const failure = failureOf(error, stageId, options.signal);
       return { verdicts: [], failure: failedAt === 0 ? failure : { ...failure, stageId } };
     }

@@ -1,5 +1,4 @@
 import { status as Code } from "@grpc/grpc-js";
-import type { StepResult } from "../../steps/mod.ts";
 
 /** The service responded, but it can't serve any record. */
 const MISCONFIGURED: ReadonlySet<Code> = new Set([
@@ -29,38 +28,22 @@ const BROKEN_CONNECTION =
  */
 const DEAD_CONNECTION = /^Failed to start HTTP\/2 stream/;
 
-/** A call to a service, or to a built-in step, that ended without results. */
+/** A call to a service that ended without results. */
 export class ServiceCallError extends Error {
   override readonly name = "ServiceCallError";
 
-  /** `verdicts`: what a built-in step has finished nevertheless, by the index in the call. */
-  constructor(
-    readonly code: Code,
-    message: string,
-    private readonly isStep = false,
-    readonly verdicts: readonly (StepResult | undefined)[] = [],
-  ) {
+  constructor(readonly code: Code, message: string) {
     super(message);
   }
 
-  static ofStep(
-    code: Code,
-    message: string,
-    verdicts?: readonly (StepResult | undefined)[],
-  ): ServiceCallError {
-    return new ServiceCallError(code, message, true, verdicts);
-  }
-
-  /** For example `UNAVAILABLE: connection refused`. Errors of built-in steps have no code. */
+  /** For example `UNAVAILABLE: connection refused`. */
   get description(): string {
-    return this.isStep ? this.message : `${Code[this.code]}: ${this.message}`;
+    return `${Code[this.code]}: ${this.message}`;
   }
 
   /** For example `service "mask": UNAVAILABLE: connection refused`. */
   describe(serviceName: string): string {
-    return this.isStep
-      ? this.message
-      : `service ${JSON.stringify(serviceName)}: ${this.description}`;
+    return `service ${JSON.stringify(serviceName)}: ${this.description}`;
   }
 
   /** Whether the same records can succeed later. Otherwise the service has refused one of them. */
@@ -78,7 +61,7 @@ export class ServiceCallError extends Error {
    * on one of the records.
    */
   get isUnavailable(): boolean {
-    if (this.code === Code.UNAVAILABLE) return this.isStep || !BROKEN_CONNECTION.test(this.message);
+    if (this.code === Code.UNAVAILABLE) return !BROKEN_CONNECTION.test(this.message);
     return this.isDeadConnection || MISCONFIGURED.has(this.code);
   }
 }

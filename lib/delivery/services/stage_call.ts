@@ -1,8 +1,13 @@
 import { status as Code } from "@grpc/grpc-js";
-import { type Clock, NO_BYTES } from "../../base/mod.ts";
+import { type Clock, messageOf, NO_BYTES } from "../../base/mod.ts";
 import type { CallFailure, CallKind, CallOutcome, Deferral } from "../../dispatch/mod.ts";
 import type { RecordList } from "../../record/mod.ts";
-import type { JobContext, StepRecord, StepResult } from "../../steps/mod.ts";
+import {
+  type JobContext,
+  type StepRecord,
+  type StepResult,
+  StepUnavailableError,
+} from "../../steps/mod.ts";
 import type { InFlightRecords } from "./in_flight_records.ts";
 import { ServiceCallError } from "./service_call_error.ts";
 import type { StageService, StageServices } from "./stage_service.ts";
@@ -68,29 +73,33 @@ async function callService(
     if (unmatchedCount === 0) return { verdicts };
     const warning = `the response has results for ${unmatchedCount} records that were not sent`;
     return { verdicts, warning };
-  } catch (thrown) {
-    const error = thrown instanceof ServiceCallError
-      ? thrown
-      : new ServiceCallError(Code.INTERNAL, String(thrown));
-    const verdicts = error.verdicts.map((it) => isOfTarget(it) ? undefined : it);
+  } catch (error) {
+    const results = error instanceof StepUnavailableError ? error.results : [];
+    const verdicts = results.map((it) => isOfTarget(it) ? undefined : it);
     return { verdicts, failure: failureOf(error, name, signal) };
   } finally {
     inFlight.add(service.serviceId, -records.length);
   }
 }
 
-export function failureOf(
-  error: ServiceCallError,
-  name: string,
-  { aborted }: AbortSignal,
-): CallFailure {
+export function failureOf(error: unknown, name: string, { aborted }: AbortSignal): CallFailure {
+  if (!(error instanceof ServiceCallError)) {
+    const isUnavailable = error instanceof StepUnavailableError;
+    return {
+      kind: isUnavailable || aborted ? "unreachable" : "broken",
+      error: messageOf(error),
+      reason: messageOf(error),
+      isTooLarge: false,
+      isTimeout: false,
+      isOfTargets: isUnavailable && error.results.some(isOfTarget),
+    };
+  }
   return {
     kind: error.isUnavailable || aborted ? "unreachable" : error.isRetryable ? "broken" : "refused",
     error: error.description,
     reason: error.describe(name),
     isTooLarge: error.code === Code.RESOURCE_EXHAUSTED,
     isTimeout: error.code === Code.DEADLINE_EXCEEDED,
-    isOfTargets: error.verdicts.some(isOfTarget),
   };
 }
 

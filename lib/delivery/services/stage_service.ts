@@ -14,9 +14,9 @@ export type StageResults = {
 export interface StageService {
   /** "" if it isn't registered. */
   readonly serviceId: string;
-  /** Fails with ServiceCallError if there are no results. */
+  /** Fails if there are no results: a service with ServiceCallError, a step with its own error. */
   call(records: RecordList, signal: AbortSignal): Promise<StageResults>;
-  /** Resolves if the service responds to anything. Fails with ServiceCallError. */
+  /** Resolves if the service responds to anything. Fails as `call`. */
   probe(signal: AbortSignal): Promise<void>;
 }
 

@@ -1,5 +1,4 @@
-import { status as Code } from "@grpc/grpc-js";
-import { type Clock, messageOf, type Timers } from "../../base/mod.ts";
+import { type Clock, type Timers } from "../../base/mod.ts";
 import type { ControlPlane } from "../../node/api.ts";
 import { isExactlyOnce, type Stage } from "../../pipeline/mod.ts";
 import type { RecordList } from "../../record/mod.ts";
@@ -15,7 +14,6 @@ import {
   StepUnavailableError,
 } from "../../steps/mod.ts";
 import type { Logger } from "../../telemetry/mod.ts";
-import { ServiceCallError } from "./service_call_error.ts";
 import { SharedBackoff, type SharedBackoffOptions } from "./shared_backoff.ts";
 import { SinkWitness } from "./sink_witness.ts";
 import type { StageResults, StageService } from "./stage_service.ts";
@@ -109,8 +107,7 @@ export class StepService implements StageService {
   async call(records: RecordList, signal: AbortSignal): Promise<StageResults> {
     const results = await this.#use(signal, (step) => step.call(records, signal));
     if (results.length !== records.length) {
-      const message = `returned ${results.length} results for ${records.length} records`;
-      throw ServiceCallError.ofStep(Code.INTERNAL, message);
+      throw new Error(`returned ${results.length} results for ${records.length} records`);
     }
     return { results, unmatchedCount: 0 };
   }
@@ -138,7 +135,7 @@ export class StepService implements StageService {
     if (step === undefined) {
       // A newer version has created the pipeline.
       const message = `this version has no built-in step ${JSON.stringify(this.stage.builtin)}`;
-      throw ServiceCallError.ofStep(Code.UNAVAILABLE, message);
+      throw new StepUnavailableError(message);
     }
     this.#openCalls++;
     this.#backoff.onCall();
@@ -150,18 +147,11 @@ export class StepService implements StageService {
       const unavailable = error instanceof StepUnavailableError ? error : undefined;
       if (unavailable?.results.some((result) => result?.kind === "done")) this.#backoff.reset();
       if (!signal.aborted) this.#backoff.onFailure(unavailable?.address);
-      const message = messageOf(error);
       if (error instanceof PermanentError) {
-        this.options.access.job?.onPermanentError?.(
-          this.options.pipelineId,
-          this.stage.id,
-          message,
-        );
+        const { access, pipelineId } = this.options;
+        access.job?.onPermanentError?.(pipelineId, this.stage.id, error.message);
       }
-      if (unavailable) {
-        throw ServiceCallError.ofStep(Code.UNAVAILABLE, message, unavailable.results);
-      }
-      throw ServiceCallError.ofStep(signal.aborted ? Code.CANCELLED : Code.INTERNAL, message);
+      throw error;
     } finally {
       this.#openCalls--;
       this.#closeIfIdle();
