@@ -1,4 +1,5 @@
 /** Clock, timers and randomness of the system. The rest of `lib/` receives them as arguments. */
+import { setImmediate } from "node:timers";
 import type { Clock, Timers } from "./time.ts";
 import type { Rng } from "./rng.ts";
 
@@ -7,10 +8,21 @@ export const systemClock: Clock = {
   wall: () => Date.now(),
 };
 
+/**
+ * While it has work, Deno polls its sockets only in every 61st turn of the event loop (Tokio's event interval).
+ * Neither one immediate nor a timer reliably gets there. These turns take less time than the shortest timer.
+ */
+const IO_TURNS = 64;
+
 export const systemTimers: Timers = {
   after(delay, callback) {
     const handle = setTimeout(callback, delay);
     return () => clearTimeout(handle);
+  },
+  afterIo(callback) {
+    let turns = 0;
+    const turn = (): void => ++turns > IO_TURNS ? callback() : void setImmediate(turn);
+    turn();
   },
 };
 

@@ -17,4 +17,6 @@ export type Cancel = () => void;
 export interface Timers {
   /** Calls `callback` once, after at least `delay` milliseconds. */
   after(delay: Millis, callback: () => void): Cancel;
+  /** Calls `callback` once the sockets have been read. Timers without it have no sockets to wait for. */
+  afterIo?(callback: () => void): void;
 }

@@ -71,3 +71,10 @@ export function waitFor<T>(
 function cancelled(): ConveyorError {
   return new ConveyorError("cancelled", "call cancelled by the client");
 }
+
+/** A pause in long work, after which requests and heartbeats that have arrived are handled. */
+export function yieldToIo(timers: Timers): Promise<void> {
+  return new Promise((resolve) =>
+    timers.afterIo ? timers.afterIo(resolve) : timers.after(0, resolve)
+  );
+}

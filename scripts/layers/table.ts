@@ -48,6 +48,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
   base: pure({
     purpose: "Ids, clock and timer types, error codes, limits",
     folders: [],
+    packages: ["node:timers"],
     subfolders: {
       limits: {
         purpose: "Every limit and default, by name; those of settings are in `config/schema.ts`",

@@ -15,8 +15,8 @@ export const STEP_LIMITS = {
   secretRestMs: 200,
   /** Referenced values of a stage, current and replaced, that are removed from its messages. */
   redactedValues: 100,
-  /** Time that a step works before other work runs. A pause costs it 2 ms. */
-  sliceMs: 30,
+  /** Time that a step works before other work runs. A pause costs it half a millisecond. */
+  sliceMs: 20,
   /** Bytes of a record that a source reads. It leaves room for the fields that the node adds. */
   sourceRecordBytes: 8 * MIB - 4 * KIB,
   /** Bytes that the dead letter of a larger record keeps. */

@@ -1,4 +1,5 @@
 import { type Clock, PIPELINE_LIMITS, type Timers } from "../../base/mod.ts";
+import { yieldToIo } from "../../base/wait.ts";
 import { type ConditionRecord, EvaluationContext } from "../../pipeline/mod.ts";
 
 /** Keeps conditions on many records from blocking the event loop. */
@@ -21,6 +22,6 @@ export class EvaluationBudget {
   /** Lets other work run, and starts a new slice. */
   async yield(): Promise<void> {
     this.#usedSteps = 0;
-    await new Promise<void>((resolve) => this.timers.after(0, resolve));
+    await yieldToIo(this.timers);
   }
 }

@@ -39,7 +39,7 @@ Deno.test("many tables are written with pauses and a warning, beside another sin
     const clock = { wall: () => now, monotonic: () => now++ };
     const timers: Timers = {
       ...systemTimers,
-      after: (ms, task) => (pauseCount += Number(ms === 0), systemTimers.after(ms, task)),
+      afterIo: (task) => (pauseCount++, systemTimers.afterIo!(task)),
     };
     const status = new StageNotices(systemClock);
     const count = STEP_LIMITS.openTargets + 1;

@@ -176,18 +176,11 @@ Deno.test("a new payload leaves the other fields as they are", async () => {
 Deno.test("expensive expressions let other work run", async () => {
   const slow = "record.json.all(x, record.json.all(y, x + y >= 0))";
   let [now, turns] = [0, 0];
-  let isPausing = false;
   // A slice has passed at each look at the clock, which only an expensive record causes.
-  const monotonic = () => {
-    if (!isPausing) now += STEP_LIMITS.sliceMs;
-    isPausing = false;
-    return now;
-  };
-  const clock = { ...systemClock, monotonic };
+  const clock = { ...systemClock, monotonic: () => now += STEP_LIMITS.sliceMs };
   const timers: typeof systemTimers = {
     after(delay, callback) {
       turns++;
-      isPausing = true;
       return systemTimers.after(delay, callback);
     },
   };

@@ -1,9 +1,10 @@
 /** Reads a Parquet file page by page, so that memory does not depend on the size of its row groups. */
 import type { Buffer } from "node:buffer";
-import { setImmediate } from "node:timers/promises";
 import { crc32 } from "node:zlib";
 import { type FileMetaData, parquetMetadata, parquetSchema, type RowGroup } from "hyparquet";
 import { STEP_LIMITS } from "../../../base/mod.ts";
+import { systemTimers } from "../../../base/system.ts";
+import { yieldToIo } from "../../../base/wait.ts";
 import type { Shape } from "../../../record/mod.ts";
 import type { Block, BlockFile } from "../block_reader.ts";
 import { FileError } from "../file_text.ts";
@@ -105,7 +106,7 @@ async function* readGroup(
     [row, loaded] = [row + count, loaded - count];
     if (rows.length > 0) yield { rows, errors };
     // Pages in memory need no I/O, which would let other work run.
-    await setImmediate();
+    await yieldToIo(systemTimers);
   }
 }
 

@@ -1,10 +1,11 @@
 /** Writes records as a Parquet file, one row group at a time. */
 import { Buffer } from "node:buffer";
-import { setImmediate } from "node:timers/promises";
 import { gzipSync, zstdCompressSync } from "node:zlib";
 import type { SchemaElement } from "hyparquet";
 import { ByteWriter, ParquetWriter } from "hyparquet-writer";
 import { STEP_LIMITS } from "../../../base/mod.ts";
+import { systemTimers } from "../../../base/system.ts";
+import { yieldToIo } from "../../../base/wait.ts";
 import {
   itemsOf,
   LayoutMatcher,
@@ -46,7 +47,7 @@ export class ParquetEncoder implements Encoder {
         yield await file.writeGroup();
         bytes = 0;
       }
-      await setImmediate();
+      await yieldToIo(systemTimers);
     }
     if (bytes > 0) yield await file.writeGroup();
     yield file.finish();
@@ -111,7 +112,7 @@ class OutputFile {
       const plain = column.isText && isVaried(data) ? toUtf8(data as (string | null)[]) : undefined;
       const values = plain === undefined ? { data } : { data: plain, encoding: "PLAIN" as const };
       writer.write({ columnData: [{ name, ...values, offsetIndex: false }], rowGroupSize });
-      await setImmediate();
+      await yieldToIo(systemTimers);
     }
     const groups = writer.row_groups.splice(first);
     writer.row_groups.push({
