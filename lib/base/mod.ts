@@ -18,4 +18,5 @@ export { Queue } from "./queue.ts";
 export * from "./rng.ts";
 export * from "./time.ts";
 export * from "./stage_figures.ts";
+export { TransientMap } from "./transient_map.ts";
 export * from "./values.ts";

@@ -1,4 +1,10 @@
-import { assertInvariant, type DeliveryLimits, type Millis, type Rng } from "../base/mod.ts";
+import {
+  assertInvariant,
+  type DeliveryLimits,
+  type Millis,
+  type Rng,
+  TransientMap,
+} from "../base/mod.ts";
 import { Admission } from "./admission.ts";
 import { Batch } from "./batch.ts";
 import { finishedRecords } from "./finished_records.ts";
@@ -49,8 +55,11 @@ export class PipelineCore<R extends Item> {
   /** Also of sources and tails. */
   readonly #healths = new Map<string, StageHealth>();
   readonly #lanes = new Map<LaneKey, Lane<R>>();
-  readonly #batches = new Map<number, Placed<R>>();
-  readonly #calls = new Map<number, { readonly stage: Stage<R>; readonly call: Call<R> }>();
+  readonly #batches = new TransientMap<number, Placed<R>>();
+  readonly #calls = new TransientMap<
+    number,
+    { readonly stage: Stage<R>; readonly call: Call<R> }
+  >();
   /** Batches whose dead letters the node cannot store. */
   readonly #lackingSpace = new Set<Placed<R>>();
   readonly #admission: Admission<R>;

@@ -15,7 +15,8 @@ export function jsonText(value: unknown, isKey = false): string {
     case "bigint":
       return String(value);
     case "number":
-      if (Number.isFinite(value)) return `${value}`;
+      // `String` would put the text into a cache in the old generation.
+      if (Number.isFinite(value)) return JSON.stringify(value);
       throw new RangeError(`the result is ${value}, which JSON cannot represent`);
     default:
       return value === null ? "null" : objectText(value, isKey);

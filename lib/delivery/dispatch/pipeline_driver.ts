@@ -1,4 +1,11 @@
-import { type Clock, type DeliveryLimits, Queue, type Rng, type Timers } from "../../base/mod.ts";
+import {
+  type Clock,
+  type DeliveryLimits,
+  Queue,
+  type Rng,
+  type Timers,
+  TransientMap,
+} from "../../base/mod.ts";
 import {
   type BatchResult,
   type BatchSize,
@@ -72,7 +79,7 @@ type OpenBatch = { readonly taken: TakenBatch; router: BatchRouter };
 export class PipelineDriver {
   readonly core: PipelineCore<StepRecord>;
   readonly #inputs = new Queue<Input<StepRecord>>();
-  readonly #batches = new Map<number, OpenBatch>();
+  readonly #batches = new TransientMap<number, OpenBatch>();
   readonly #settling = new Set<Promise<void>>();
   #router: BatchRouter;
   #batchCount = 0;
