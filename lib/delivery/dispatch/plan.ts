@@ -26,8 +26,12 @@ export function planOf(
     ({ to }) => to,
   );
   const heads = [...calledStages(routes)].filter(([id]) => headOf(id) === id);
+  const largestCall = Math.max(
+    limits.batchRecords,
+    ...stages.map((it) => stagePlanOf(it, limits, 0).batchRecords),
+  );
   const plans = heads.map(([id, stage]): StagePlan => ({
-    ...stagePlanOf(stage, limits),
+    ...stagePlanOf(stage, limits, largestCall),
     tail: routes.passOf(id).slice(1).map(({ id }) => ({ id, pausedBecause: pauseOf(id) })),
     id,
     key: identities.get(id)?.key ?? id,
@@ -63,19 +67,23 @@ export function planOf(
   };
 }
 
+/** A pass pauses by itself, so it gets a batch whole: `passRecords`. */
 function stagePlanOf(
   stage: Stage,
   limits: DeliveryLimits,
+  passRecords: number,
 ): Omit<StagePlan, "id" | "key" | "input" | "upstreamIds" | "pausedBecause" | "tail"> {
   const { id, selector, stageType, builtin, batch, parallelism, maxRecordsPerSecond } = stage;
   const isBulk = stageType === "sink" && findStep("sink", builtin)?.isBulk === true;
+  const isPass = stageType === "transform" && builtin !== "";
   return {
     serviceName: selector.serviceName || id,
     isSink: stageType === "sink",
     isOrdered: isOrdered(stage),
     maxCalls: Math.min(parallelism || limits.concurrentCalls, limits.concurrentCallsMax),
     batchRecords: Math.min(
-      batch.maxRecords || limits.batchRecords * (isBulk ? limits.bulkFactor : 1),
+      batch.maxRecords ||
+        (isPass ? passRecords : limits.batchRecords * (isBulk ? limits.bulkFactor : 1)),
       maxRecordsPerSecond || Infinity,
     ),
     maxRecordsPerSecond,
