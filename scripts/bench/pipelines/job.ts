@@ -79,16 +79,24 @@ export async function runNode(dir: string, spec: object, count: number): Promise
   });
   try {
     const { http } = await node.event("serving");
-    let livezMs = 0;
+    let [livezMs, countAt] = [0, 0];
+    let first: { readonly at: number; readonly finished: number } | undefined;
     for (;; await sleep(50)) {
       const askedAt = performance.now();
       await (await fetch(`http://${http}/livez`)).text();
-      const answerMs = performance.now() - askedAt;
+      if (first !== undefined) livezMs = Math.max(livezMs, performance.now() - askedAt);
+      if (askedAt < countAt) continue;
       const metrics = await (await fetch(`http://${http}/metrics`)).text();
       const of = (state: string) =>
         Number(new RegExp(`^conveyor_ledger_records.*"${state}"} (.+)`, "m").exec(metrics)?.[1]);
-      livezMs = of("delivered") > 0 ? Math.max(livezMs, answerMs) : 0;
-      if (of("delivered") + of("filtered") === count) break;
+      const [at, finished] = [performance.now(), of("delivered") + of("filtered")];
+      if (finished === count) break;
+      // Metrics every 50 ms would take a twentieth of the node's time, so they are read that often only near the end.
+      const restMs = first && finished > first.finished
+        ? (at - first.at) * (count - finished) / (finished - first.finished)
+        : 0;
+      countAt = at + Math.min(500, restMs / 4);
+      if (finished > 0) first ??= { at, finished };
       const hasFailed = node.log.some(({ level }) => level === "error") || of("dead") > 0;
       if (hasFailed) throw new Error(`the job has failed:\n${node.describe()}`);
     }
