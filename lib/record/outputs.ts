@@ -72,7 +72,7 @@ export class Outputs implements RecordOrigin<StepRecord> {
   }
 
   linesOf(from: number, to: number): Lines | undefined {
-    const parts: (string | Uint8Array)[] = [];
+    const parts: string[] = [];
     let end = from;
     for (let at = from; at < to; at = end) {
       const number = this.#pageNumbers[at] as number;

@@ -13,7 +13,7 @@ export interface RecordOrigin<R> {
 }
 
 /** Parts of a text in which each payload is a line, with its newline. */
-export type Lines = readonly (string | Uint8Array)[];
+export type Lines = readonly string[];
 
 /** Consecutive records of an origin. `start`: the position of the first in the list. */
 type Span<R> = {
@@ -61,12 +61,15 @@ export class RecordList<R extends Listed = StepRecord> implements Iterable<R> {
   static concat<R extends Listed>(all: readonly RecordList<R>[]): RecordList<R> {
     const lists = all.filter(({ length }) => length > 0);
     if (lists.length === 1) return lists[0] as RecordList<R>;
-    const [spans, indexes, sizes]: [Span<R>[], number[], number[]] = [[], [], []];
+    const length = lists.reduce((sum, list) => sum + list.length, 0);
+    const [indexes, sizes] = [new Array<number>(length), new Array<number>(length)];
+    const spans: Span<R>[] = [];
+    let at = 0;
     for (const list of lists) {
       for (const { origin, from, count } of list.spans) addSpan(spans, origin, from, count);
-      for (let i = 0; i < list.length; i++) {
-        indexes.push(list.indexes[i] as number);
-        sizes.push(list.sizes[i] as number);
+      for (let i = 0; i < list.length; i++, at++) {
+        indexes[at] = list.indexes[i] as number;
+        sizes[at] = list.sizes[i] as number;
       }
     }
     return new RecordList(spans, indexes, sizes);
@@ -120,7 +123,7 @@ export class RecordList<R extends Listed = StepRecord> implements Iterable<R> {
 
   /** Undefined unless the payloads are at hand as lines. */
   lines(): Lines | undefined {
-    const parts: (string | Uint8Array)[] = [];
+    const parts: string[] = [];
     for (const { origin, from, count } of this.spans) {
       const own = origin.linesOf?.(from, from + count);
       if (own === undefined) return undefined;

@@ -38,10 +38,15 @@ export type SourceDetails = {
 
 /** Payloads as ranges of one buffer. */
 export type Payloads = {
-  readonly bytes: Uint8Array;
-  readonly isAscii: boolean;
-  /** Start and end of each. */
+  /**
+   * Text if all of it is valid UTF-8. Steps need that form, and V8 frees a string that has waited sooner than a
+   * buffer, of which it lets 64 MB gather.
+   */
+  readonly content: Uint8Array | string;
+  /** Start and end of each, in bytes. */
   readonly ranges: Uint32Array;
+  /** The same in UTF-16 units, for text that is not ASCII. */
+  readonly textRanges?: Uint32Array | undefined;
   /** Each range is valid UTF-8 without a line break. */
   readonly areLines?: boolean;
   /** Set if the ranges are rows, such as those of CSV, which the payloads are made of. */
@@ -66,23 +71,13 @@ export type SourceBatchParts = {
   readonly shapeAt?: ((index: number) => Shape | undefined) | undefined;
 };
 
-/** A string per record costs a call of the runtime, and one per batch is so large that V8 keeps it for long. */
-const WINDOW_BYTES = 16 * 1_024;
-const [NEWLINE, RETURN] = [0x0a, 0x0d];
-const DECODER = new TextDecoder("utf-8", { ignoreBOM: true });
-/** Five times as fast as decoding UTF-8. The declarations of Node lack it. */
-const { latin1Slice } = Buffer.prototype as unknown as {
-  latin1Slice(this: Uint8Array, from: number, to: number): string;
-};
+const NEWLINE = 0x0a;
+const ENCODER = new TextEncoder();
 
 /** A source that has many small records makes one itself; others push a list. */
 export class SourceBatch implements Iterable<SourceRecord> {
   readonly length: number;
-  /** The part of the bytes that was last read as text. */
-  #window = "";
-  /** For ASCII, where it starts in the bytes. Otherwise where the line at `#nextByte` starts in it. */
-  #windowAt = 0;
-  #nextByte = -1;
+  #bytes: Uint8Array | undefined;
 
   constructor(readonly parts: SourceBatchParts) {
     this.length = parts.numbers.length;
@@ -90,9 +85,9 @@ export class SourceBatch implements Iterable<SourceRecord> {
 
   /** The memory that it keeps. */
   get bytes(): number {
-    const { payloads: { bytes, others }, detailBytes } = this.parts;
+    const { payloads: { content, others }, detailBytes } = this.parts;
     const otherBytes = others?.values().reduce((sum, { length }) => sum + length, 0) ?? 0;
-    return bytes.length + otherBytes + detailBytes;
+    return content.length + otherBytes + detailBytes;
   }
 
   /** As of an array. */
@@ -100,11 +95,14 @@ export class SourceBatch implements Iterable<SourceRecord> {
     const index = given < 0 ? this.length + given : given;
     if (!(index >= 0 && index < this.length)) return undefined;
     const { detailsAt, positionAt, shapeAt } = this.parts;
+    const payloadAt = this.payloadAt.bind(this);
     return {
       ...detailsAt(index),
       ...shapeAt && { shape: shapeAt(index) },
       sequence: this.sequenceAt(index),
-      payload: this.payloadAt(index),
+      get payload() {
+        return payloadAt(index);
+      },
       get position() {
         return positionAt(index);
       },
@@ -128,8 +126,8 @@ export class SourceBatch implements Iterable<SourceRecord> {
 
   /** Whether `textAt` costs less than `payloadAt`, and does not fail. */
   hasTextAt(index: number): boolean {
-    const { isAscii, toRow, others } = this.parts.payloads;
-    return (isAscii || toRow !== undefined) && !others?.has(index);
+    const { content, toRow, others } = this.parts.payloads;
+    return (typeof content === "string" || toRow !== undefined) && !others?.has(index);
   }
 
   /** Undefined unless the source has read the record as fields. */
@@ -149,25 +147,26 @@ export class SourceBatch implements Iterable<SourceRecord> {
   }
 
   payloadAt(index: number): Uint8Array {
-    const { bytes, ranges, toRow, others } = this.parts.payloads;
-    return others?.get(index) ??
-      (toRow
-        ? Buffer.from(this.textAt(index))
-        : bytes.subarray(ranges[2 * index], ranges[2 * index + 1]));
+    const { content, ranges, toRow, others } = this.parts.payloads;
+    const other = others?.get(index);
+    if (other !== undefined) return other;
+    if (toRow !== undefined) return Buffer.from(this.textAt(index));
+    this.#bytes ??= typeof content === "string" ? ENCODER.encode(content) : content;
+    return this.#bytes.subarray(ranges[2 * index], ranges[2 * index + 1]);
   }
 
-  /** Undefined unless the source has read them as lines that end with LF. */
-  linesOf(from: number, to: number): Uint8Array[] | undefined {
-    const { bytes, ranges, toRow, others, areLines } = this.parts.payloads;
-    if (!areLines || toRow !== undefined) return undefined;
-    const parts: Uint8Array[] = [];
-    let start = ranges[2 * from];
+  /** Undefined unless the source has read them as lines of text that end with LF. */
+  linesOf(from: number, to: number): string[] | undefined {
+    const { content, toRow, others, areLines, ranges, textRanges = ranges } = this.parts.payloads;
+    if (!areLines || toRow !== undefined || typeof content !== "string") return undefined;
+    const parts: string[] = [];
+    let start = textRanges[2 * from];
     for (let i = from; i < to; i++) {
-      const end = ranges[2 * i + 1] as number;
-      if (bytes[end] !== NEWLINE || others?.has(i)) return undefined;
-      if (i + 1 < to && ranges[2 * i + 2] === end + 1) continue;
-      parts.push(bytes.subarray(start, end + 1));
-      start = ranges[2 * i + 2];
+      const end = textRanges[2 * i + 1] as number;
+      if (content.charCodeAt(end) !== NEWLINE || others?.has(i)) return undefined;
+      if (i + 1 < to && textRanges[2 * i + 2] === end + 1) continue;
+      parts.push(content.slice(start, end + 1));
+      start = textRanges[2 * i + 2];
     }
     return parts;
   }
@@ -182,38 +181,10 @@ export class SourceBatch implements Iterable<SourceRecord> {
   }
 
   #rangeAt(index: number): string {
-    const { bytes, isAscii, ranges } = this.parts.payloads;
-    const from = ranges[2 * index] as number;
-    const to = ranges[2 * index + 1] as number;
-    if (!isAscii) return this.#lineAt(index) ?? decodeString(bytes, from, to);
-    if (from < this.#windowAt || to > this.#windowAt + this.#window.length) {
-      const end = Math.min(bytes.length, Math.max(to, from + WINDOW_BYTES));
-      this.#window = latin1Slice.call(bytes, this.#windowAt = from, end);
-    }
-    return this.#window.slice(from - this.#windowAt, to - this.#windowAt);
-  }
-
-  /** Where characters and bytes differ, a window serves the lines that are read in order. */
-  #lineAt(index: number): string | undefined {
-    const { bytes, ranges, areLines } = this.parts.payloads;
-    const from = ranges[2 * index] as number;
-    const to = ranges[2 * index + 1] as number;
-    const isNext = from === this.#nextByte;
-    const ending = bytes[to] === NEWLINE
-      ? 1
-      : bytes[to] === RETURN && bytes[to + 1] === NEWLINE
-      ? 2
-      : 0;
-    this.#nextByte = to + ending;
-    if (!areLines || ending === 0 || !isNext) return void (this.#window = "");
-    if (this.#windowAt >= this.#window.length) {
-      const end = bytes.lastIndexOf(NEWLINE, Math.max(to + ending - 1, from + WINDOW_BYTES)) + 1;
-      // Other lines can be invalid; the source has checked its own.
-      [this.#window, this.#windowAt] = [DECODER.decode(bytes.subarray(from, end)), 0];
-    }
-    const start = this.#windowAt;
-    this.#windowAt = this.#window.indexOf("\n", start) + 1;
-    return this.#window.slice(start, this.#windowAt - ending);
+    const { content, ranges, textRanges = ranges } = this.parts.payloads;
+    return typeof content === "string"
+      ? content.slice(textRanges[2 * index], textRanges[2 * index + 1])
+      : decodeString(content, ranges[2 * index], ranges[2 * index + 1]);
   }
 }
 
@@ -229,6 +200,7 @@ export function toSourceBatch(given: SourceRecords): SourceBatch {
   const [numbers, times] = [new Float64Array(length), new Float64Array(length)];
   const base = records[0]?.sequence ?? 0n;
   const bytes = pack(records, ({ payload }) => payload, ranges);
+  const content = isAscii(bytes) ? Buffer.from(bytes.buffer).toString("latin1") : bytes;
   const keys = pack(records, ({ key = NO_BYTES }) => key, keyRanges);
   const metadata = records.map((it) => it.metadata);
   const types = records.map((it) => it.recordType);
@@ -242,7 +214,7 @@ export function toSourceBatch(given: SourceRecords): SourceBatch {
   });
   const position = given.at(-1)?.position ?? NO_BYTES;
   return new SourceBatch({
-    ...{ base, numbers, detailBytes, payloads: { bytes, isAscii: isAscii(bytes), ranges } },
+    ...{ base, numbers, detailBytes, payloads: { content, ranges } },
     failed: new Set(rare.keys().filter((i) => rare.get(i)?.error !== undefined)),
     detailsAt: detailsIn({ keys, keyRanges, times, metadata, types, rare }),
     positionAt: constant(position),

@@ -52,10 +52,10 @@ export class LoadedRecords {
   }
 
   #ofBatch(batch: ReadBatch, from: number, count: number, first: number): RecordList {
-    const [indexes, sizes]: [number[], number[]] = [[], []];
+    const [indexes, sizes] = [new Array<number>(count), new Array<number>(count)];
     for (let i = 0; i < count; i++) {
-      indexes.push(first + i);
-      sizes.push(batch.records.sizeAt(from + i) + ENVELOPE_BYTES);
+      indexes[i] = first + i;
+      sizes[i] = batch.records.sizeAt(from + i) + ENVELOPE_BYTES;
     }
     return RecordList.from(new BatchOrigin(this, batch, from, first), indexes, sizes);
   }

@@ -54,7 +54,13 @@ export class ExtendedRow implements Row {
   constructor(readonly layout: Layout, readonly row: Row, readonly added: string) {}
 
   get values(): readonly string[] {
-    return this.#values ??= this.row.values.concat(this.added);
+    if (this.#values !== undefined) return this.#values;
+    // `concat` takes ten times as long.
+    const before = this.row.values;
+    const values = new Array<string>(before.length + 1);
+    for (let i = 0; i < before.length; i++) values[i] = before[i] as string;
+    values[before.length] = this.added;
+    return this.#values = values;
   }
 
   valueAt(index: number): string {

@@ -102,21 +102,26 @@ class BlockRecords implements Records {
 
   toSourceRecords(origin: FileOrigin): SourceRecords {
     const { block: { rows, errors, shape }, from, checksum } = this;
-    const text = rows.join("\n");
-    const { buffer, byteOffset, length } = Buffer.from(text);
-    const bytes = new Uint8Array(buffer, byteOffset, length);
-    const isAscii = length === text.length;
+    const text = `${rows.join("\n")}\n`;
+    const length = Buffer.byteLength(text);
+    const content = length === text.length ? text : new TextEncoder().encode(text);
     const [ranges, numbers] = [new Uint32Array(2 * rows.length), new Float64Array(rows.length)];
     let at = 0;
     for (let i = 0; i < rows.length; i++) {
-      const end = isAscii ? at + (rows[i] as string).length : bytes.indexOf(0x0a, at);
+      const end = typeof content === "string"
+        ? at + (rows[i] as string).length
+        : content.indexOf(0x0a, at);
       ranges[2 * i] = at;
-      ranges[2 * i + 1] = end < 0 ? length : end;
+      ranges[2 * i + 1] = end;
       numbers[i] = i + 1;
       at = end + 1;
     }
     const batch = new SourceBatch({
-      ...{ payloads: { bytes, isAscii, ranges }, base: origin.base + BigInt(from), numbers },
+      ...{
+        payloads: { content, ranges, areLines: !errors?.size },
+        base: origin.base + BigInt(from),
+        numbers,
+      },
       ...{ failed: new Set(errors?.keys()), detailBytes: 0 },
       ...describeRows(origin, { from, checksum, errors, shape }),
     });

@@ -35,6 +35,8 @@ export class FileRecords implements Records {
   hasErrors = false;
   /** Of all plain lines. */
   fit: Fit | undefined;
+  /** Behind all that was cut, if the reader knows it. */
+  end: Mark | undefined;
   /** Start and end of each plain line. */
   readonly #ranges: number[] = [];
   readonly #ends: number[] = [];
@@ -96,9 +98,15 @@ export class FileRecords implements Records {
 
   #toBatch(origin: FileOrigin): SourceBatch {
     const { name, metadata: common = [["file", name]], base, detected, positionAt } = origin;
-    const { text, from, toRow } = this;
-    const [others, lines, ends] = [this.#others, this.#lines, this.#ends];
-    const bytes = text.view(0, text.bytes.length);
+    const { text, from, end, toRow } = this;
+    const [others, lines, ends] = [
+      this.#others,
+      new Float64Array(this.#lines),
+      new Float64Array(this.#ends),
+    ];
+    const size = ends.at(-1) ?? 0;
+    const isText = others.size < ends.length && text.isUtf8(0, size);
+    const content = isText ? text.decode(0, size) : text.view(0, size);
     const payloads = others.size === 0
       ? undefined
       : new Map(others.entries().map(([index, { payload }]) => [index, payload]));
@@ -112,8 +120,10 @@ export class FileRecords implements Records {
     };
     return new SourceBatch({
       payloads: {
-        bytes,
-        isAscii: text.isAscii,
+        content,
+        textRanges: typeof content === "string" && !text.isAscii
+          ? this.#rangesIn(content)
+          : undefined,
         areLines: true,
         fit: this.fit,
         ranges: new Uint32Array(this.#ranges),
@@ -121,16 +131,38 @@ export class FileRecords implements Records {
         others: payloads,
       },
       base: base + BigInt(from.offset),
-      numbers: new Float64Array(ends),
+      numbers: ends,
       failed: new Set(others.keys().filter((index) => others.get(index)?.error !== undefined)),
       detailBytes: 0,
       detailsAt,
       positionAt: (index) => {
         const { lineBreaks = lines[index] ?? 0, openBytes = 0 } = others.get(index) ?? {};
+        if (end?.offset === from.offset + (ends[index] ?? 0)) {
+          return positionAt({ ...end, lineBreaks }, openBytes);
+        }
+        const bytes = typeof content === "string" ? Buffer.from(content) : content;
         const read = bytes.subarray(0, ends[index]);
         return positionAt(advance(from, read, lineBreaks - from.lineBreaks), openBytes);
       },
     });
+  }
+
+  /** Those of the plain lines in the decoded text. */
+  #rangesIn(content: string): Uint32Array {
+    const { text } = this;
+    const found = new Uint32Array(this.#ranges.length);
+    let [byteAt, at] = [0, 0];
+    for (let i = 0; i < this.length; i++) {
+      const start = this.#ranges[2 * i] as number;
+      const lineEnd = this.#ranges[2 * i + 1] as number;
+      if (lineEnd === 0) continue;
+      if (start > byteAt) at += text.decode(byteAt, start).length;
+      found[2 * i] = at;
+      found[2 * i + 1] = at = content.indexOf(text.chars.charAt(lineEnd), at);
+      byteAt = this.#ends[i] as number;
+      at += byteAt - lineEnd;
+    }
+    return found;
   }
 }
 

@@ -64,6 +64,8 @@ export interface RecordFormat {
 export type DetectFormat = (head: FileText, detected?: string) => RecordFormat | undefined;
 
 const [NEWLINE, RETURN] = [0x0a, 0x0d];
+/** Three times as fast as a Buffer for text with accents. */
+const UTF8 = new TextDecoder("utf-8", { ignoreBOM: true });
 
 /** A part of a file, in an encoding that extends ASCII. Lines end with LF, CRLF or CR. */
 export class FileText {
@@ -148,7 +150,7 @@ export class FileText {
     if (this.isAscii || this.decoder) return this.isAscii;
     // One call for all complete lines costs less than one for each.
     if (this.#utf8End === undefined) {
-      const last = Math.max(0, this.chars.lastIndexOf("\n"));
+      const last = this.chars.lastIndexOf("\n") + 1;
       this.#utf8End = isUtf8(this.view(0, last)) ? last : -1;
     }
     const isWhole = !isContinuation(this.bytes[start]) && !isContinuation(this.bytes[end]);
@@ -158,7 +160,7 @@ export class FileText {
   /** Throws RecordError if the bytes are not valid in the encoding. */
   decode(start: number, end: number): string {
     if (this.isAscii) return this.chars.slice(start, end);
-    if (this.isUtf8(start, end)) return this.bytes.toString("utf8", start, end);
+    if (this.isUtf8(start, end)) return UTF8.decode(this.view(start, end));
     try {
       if (this.decoder) return this.decoder.decode(this.bytes.subarray(start, end));
     } catch (error) {

@@ -184,6 +184,7 @@ export class TextReader implements RecordReader {
       if (ending === "limit") break;
     }
     this.#advance(at, lineBreaks - from.lineBreaks);
+    records.end = this.#mark;
     return records;
   }
 

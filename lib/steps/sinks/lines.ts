@@ -2,6 +2,7 @@ import { Buffer } from "node:buffer";
 import type { Lines, RecordList } from "../../record/mod.ts";
 import { DONE, rejected, type StepResult } from "../step.ts";
 
+const MAX_PARTS = 100;
 const NEWLINE = 0x0a;
 const NEWLINE_BYTES = Uint8Array.of(NEWLINE);
 
@@ -25,18 +26,15 @@ export function toLines(records: RecordList): {
     if (line !== undefined) parts.push(line, NEWLINE_BYTES);
     return line === undefined ? NO_LINE : DONE;
   });
-  return { lines: encode(parts), results };
+  return { lines: Buffer.concat(parts), results };
 }
 
 function encode(parts: Lines): Buffer {
-  const sizeOf = (part: Lines[number]): number =>
-    typeof part === "string" ? Buffer.byteLength(part) : part.length;
-  const bytes = Buffer.allocUnsafe(parts.reduce((sum, part) => sum + sizeOf(part), 0));
+  // Each part costs two calls of the runtime.
+  if (parts.length > MAX_PARTS) return Buffer.from(parts.join(""));
+  const bytes = Buffer.allocUnsafe(parts.reduce((sum, part) => sum + Buffer.byteLength(part), 0));
   let at = 0;
-  for (const part of parts) {
-    if (typeof part !== "string") bytes.set(part, at);
-    at += typeof part === "string" ? bytes.write(part, at) : part.length;
-  }
+  for (const part of parts) at += bytes.write(part, at);
   return bytes;
 }
 
