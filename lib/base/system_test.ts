@@ -4,7 +4,7 @@ import { yieldToIo } from "./wait.ts";
 
 Deno.test("a pause in work that never ends reads the sockets", async () => {
   using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  using client = await Deno.connect(listener.addr);
+  using client = await Deno.connect({ hostname: "127.0.0.1", port: listener.addr.port });
   using server = await listener.accept();
   const work = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
   let pauses = 0;

@@ -114,7 +114,11 @@ export class RecordRouter {
         this.#onCapacityReleased();
       },
     });
-    this.positions = new SourcePositions(writer, recovered.acceptedPositions);
+    this.positions = new SourcePositions(
+      writer,
+      recovered.acceptedPositions,
+      recovered.numberedRows,
+    );
     const onRemoved = () => this.#onCapacityReleased();
     this.#committer = new OffsetCommitter({
       ...{ ...options, buffer, writer, onRemoved },

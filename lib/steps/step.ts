@@ -314,6 +314,8 @@ export type SourceKind<Options = unknown> = Kind<"source", SourceStep, Options> 
   readonly keepsIds?: (written: Readonly<Record<string, unknown>>) => boolean;
   /** A record that is read again gets a new number, so it would not be known as a duplicate. */
   readonly hasNewNumbers?: boolean;
+  /** Its new numbers are consecutive. The node then gives a row that comes again its earlier one. */
+  readonly countsRows?: boolean;
   /** Reads the changes of tables, and so has `withOriginal`. */
   readonly hasChanges?: boolean;
   /** Runs on all nodes, not only on the owner of a partition. */

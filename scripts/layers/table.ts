@@ -384,7 +384,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       },
       sources: {
         purpose: "Built-in sources, run by the owner of each partition",
-        folders: ["wire", "intake", "routing", "services"],
+        folders: ["wire", "intake", "progress", "routing", "services"],
       },
       trial: {
         purpose: "Transforms of a pipeline on sample records, without a node",

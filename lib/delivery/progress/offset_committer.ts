@@ -121,7 +121,7 @@ export class OffsetCommitter {
 
   /** Otherwise the next counts would leave out the records that these offsets have passed. */
   async #applyEarlierCommits(): Promise<void> {
-    const { plane, nodeId, buffer, writer, onRemoved } = this.#options;
+    const { plane, nodeId, buffer, writer, positions, onRemoved } = this.#options;
     await plane.read(() => {}, { consistency: "linearizable" });
     const writes = [...buffer.sources()].flatMap((source) => [...source.partitions()])
       .filter(({ numbered }) => !numbered.isEmpty)
@@ -130,14 +130,20 @@ export class OffsetCommitter {
         const { offset, countedUpTo } = committedOffsetsOf(plane.localState, id, nodeId);
         return writer.applyCommittedOffset(partition, countedUpTo < offset ? countedUpTo : offset);
       });
-    const resolved = writer.resolveUnconfirmed(({ sourceId, number: partition }) => {
-      const state = plane.localState;
-      const isRead = [...state.pipelines.values()].some(({ spec }) =>
+    const state = plane.localState;
+    const isRead = (sourceId: string): boolean =>
+      [...state.pipelines.values()].some(({ spec }) =>
         spec.stages.some(({ selector }) => selector.serviceName === sourceId)
       );
+    const resolved = writer.resolveUnconfirmed(({ sourceId, number: partition }) => {
       const { offset, countedUpTo } = committedOffsetsOf(state, { sourceId, partition }, nodeId);
-      return !isRead ? undefined : countedUpTo < offset ? countedUpTo : offset;
+      return !isRead(sourceId) ? undefined : countedUpTo < offset ? countedUpTo : offset;
     });
+    for (const partition of positions.rowNumbers.partitions) {
+      const { sourceId, number } = partition;
+      const committed = state.offsets.get(sourceId)?.get(number)?.position?.sequence ?? 0n;
+      positions.rowNumbers.remove(partition, isRead(sourceId) ? committed : undefined);
+    }
     await Promise.all([...writes, resolved]);
     onRemoved();
   }
@@ -171,7 +177,9 @@ export class OffsetCommitter {
     await Promise.all(offsets.map(async (entry, i) => {
       // Else another node owns the partition now.
       if (applied[i]) await writer.applyCommittedOffset(partitionOf(entry), entry.offset);
-      if (entry.position !== undefined) positions.remove(partitionOf(entry), entry.position);
+      if (entry.position === undefined) return;
+      positions.remove(partitionOf(entry), entry.position);
+      if (applied[i]) positions.rowNumbers.remove(partitionOf(entry), entry.position.sequence);
     }));
     onRemoved();
     if (applied.includes(false)) return true;

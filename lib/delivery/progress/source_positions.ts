@@ -1,8 +1,14 @@
 import type { Revision } from "../../base/mod.ts";
 import type { Partition } from "../../buffer/mod.ts";
 import type { SourcePosition } from "../../state/mod.ts";
-import { type AcceptedPosition, encodePosition, NOTE_KEYS } from "../store/notes.ts";
+import {
+  type AcceptedPosition,
+  encodePosition,
+  NOTE_KEYS,
+  type NumberedRows,
+} from "../store/notes.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
+import { RowNumbers } from "./row_numbers.ts";
 
 type Pending = {
   readonly epoch: Revision;
@@ -13,13 +19,16 @@ type Pending = {
 
 /** Positions of built-in sources that are not committed yet, in the order of their records. */
 export class SourcePositions {
+  readonly rowNumbers: RowNumbers;
   readonly #positions = new WeakMap<Partition, Pending>();
   readonly #accepted: Map<Partition, AcceptedPosition>;
 
   constructor(
-    private readonly writer: Pick<RecordWriter, "write">,
+    private readonly writer: Pick<RecordWriter, "write" | "writeOnce">,
     accepted: ReadonlyMap<Partition, AcceptedPosition>,
+    rows: readonly (readonly [Partition, NumberedRows])[] = [],
   ) {
+    this.rowNumbers = new RowNumbers(writer, rows);
     this.#accepted = new Map(accepted);
   }
 

@@ -19,6 +19,7 @@ import type { Progress, SourceStep, StepStatus } from "../../steps/mod.ts";
 import type { Logger } from "../../telemetry/mod.ts";
 import type { PushClient } from "../intake/push.ts";
 import type { RecordRouter } from "../record_router.ts";
+import { RowNumbering } from "./row_numbering.ts";
 import { toBatch } from "./source_batch.ts";
 import { pushUnlessStalled } from "./stalled_push.ts";
 
@@ -37,6 +38,8 @@ export type PartitionRunOptions = {
   readonly canReadAgain: boolean;
   /** A record that is read again gets a new number. */
   readonly hasNewNumbers: boolean;
+  /** See `RowNumbering`. */
+  readonly restoresNumbers: boolean;
   /** Whether this failure of the source ends the run. */
   readonly failsForGood: (error: unknown) => boolean;
 };
@@ -133,9 +136,13 @@ export class PartitionRun {
       onBackpressure: () => {},
     };
     let sequence = from?.sequence ?? 0n;
-    const push = async (batch: SourceRecords, sender?: AbortSignal) => {
+    const numbering = this.#createNumbering();
+    const push = async (given: SourceRecords, sender?: AbortSignal) => {
+      const batch = numbering === undefined || this.#isStored
+        ? toSourceBatch(given)
+        : await numbering.toBatch(sequence, [...given]);
       sequence = batch.at(-1)?.sequence ?? sequence;
-      const duplicateCount = await this.#push(toSourceBatch(batch), client, sender);
+      const duplicateCount = await this.#push(batch, client, sender);
       onProgress();
       return { duplicateCount };
     };
@@ -153,14 +160,28 @@ export class PartitionRun {
     await source.run(number, from, push, this.#abort.signal, progress);
   }
 
+  get #isStored(): boolean {
+    const { canReadAgain, plane } = this.options;
+    return !canReadAgain || plane.localState.featureVersion < UNSTORED_VERSION;
+  }
+
+  #createNumbering(): RowNumbering | undefined {
+    const { partition, options: { restoresNumbers, records, plane, sourceId, timers } } = this;
+    if (!restoresNumbers || partition === undefined) return undefined;
+    const expectsHandOver = (): boolean =>
+      partition.hasEarlierOwners ||
+      plane.localState.offsets.ownership(sourceId, partition.number).earlier.length > 0;
+    const [numbers, { signal }] = [records.positions.rowNumbers, this.#abort];
+    return new RowNumbering({ numbers, partition, expectsHandOver, timers, signal });
+  }
+
   /** Returns the number of duplicates. */
   async #push(
     records: SourceBatch,
     client: PushClient,
     sender: AbortSignal | undefined,
   ): Promise<number> {
-    const { records: router, plane, sourceId, clock, status, keepsAccepted, canReadAgain } =
-      this.options;
+    const { records: router, plane, sourceId, clock, status, keepsAccepted } = this.options;
     const { partition, number } = this;
     const last = records.at(-1);
     if (last === undefined) return 0;
@@ -171,8 +192,7 @@ export class PartitionRun {
     const position = { sequence: last.sequence, bytes: last.position };
     if (isNumbered) router.positions.add(partition, position);
     const origin = { sourceId, partition: number, wallMs: clock.wall() };
-    const isStored = !canReadAgain || plane.localState.featureVersion < UNSTORED_VERSION;
-    const batch = toBatch(new ReadBatch(records, origin), isStored);
+    const batch = toBatch(new ReadBatch(records, origin), this.#isStored);
     // A source without a position has a client that waits.
     const { results } =
       await (partition === undefined

@@ -23,6 +23,7 @@ export type RunningSourceOptions =
     | "keepsAccepted"
     | "canReadAgain"
     | "hasNewNumbers"
+    | "restoresNumbers"
     | "failsForGood"
   >
   & {
@@ -113,6 +114,7 @@ export class RunningSource {
         (stepAccess.job !== undefined && kind.canReadAgain === undefined),
       canReadAgain,
       hasNewNumbers,
+      restoresNumbers: kind.countsRows === true && stepAccess.job === undefined,
       failsForGood,
     };
   }

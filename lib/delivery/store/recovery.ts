@@ -24,9 +24,11 @@ import {
   type AcceptedPosition,
   decodeJson,
   decodeLedger,
+  decodeNumberedRows,
   decodePosition,
   decodeWatermarks,
   NOTE_KEYS,
+  type NumberedRows,
   parseNoteKey,
 } from "./notes.ts";
 import type { RecoveredUnconfirmed, UnconfirmedNote } from "./unconfirmed.ts";
@@ -65,6 +67,7 @@ export type RecoveredRecords = {
   readonly completeLetters: ReadonlyMap<number, number>;
   readonly acceptedPositions: ReadonlyMap<Partition, AcceptedPosition>;
   readonly unconfirmedNotes: ReadonlyMap<Partition, RecoveredUnconfirmed>;
+  readonly numberedRows: readonly (readonly [Partition, NumberedRows])[];
 };
 
 export type StoredCopy = CopyHead & { readonly position: number; readonly bytes: number };
@@ -86,6 +89,7 @@ export async function recoverRecords(
   const completeLetters = new Map<number, number>();
   const acceptedPositions = new Map<Partition, AcceptedPosition>();
   const unconfirmedNotes = new Map<Partition, RecoveredUnconfirmed>();
+  const numberedRows: [Partition, NumberedRows][] = [];
   let count = 0;
   let hasJoined = false;
   let lastDeadLetter: number | undefined;
@@ -133,6 +137,11 @@ export async function recoverRecords(
         case "unconfirmed": {
           const partition = buffer.source(note.sourceId).partition(note.partition);
           unconfirmedNotes.set(partition, { ...decodeJson<UnconfirmedNote>(value), letters: [] });
+          break;
+        }
+        case "rows": {
+          const partition = buffer.source(note.sourceId).partition(note.partition);
+          numberedRows.push([partition, decodeNumberedRows(value)]);
           break;
         }
         case undefined:
@@ -209,6 +218,7 @@ export async function recoverRecords(
     // Version 0.3.0 does not write the note.
     lastDeadLetter: lastDeadLetter ?? highestLetter,
     lastReset,
+    numberedRows,
     storedCopies: copies,
   };
 }

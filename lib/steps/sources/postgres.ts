@@ -50,6 +50,7 @@ ${URL_DETAILS}`,
   check: checkOptions,
   canReadAgain: () => true,
   hasNewNumbers: true,
+  countsRows: true,
   create: (options, context) => ({
     partitions: () => Promise.resolve([0]),
     async run(_partition, from, push, signal) {

@@ -1,4 +1,4 @@
-// Rows get new numbers when they are read again, so their dead letters and counts depend on where reading continues.
+// Rows are not stored, so their ids, dead letters and counts depend on where reading continues.
 
 import assert from "node:assert/strict";
 import type { TestMirrors } from "../../support/postgres/mirror.ts";
@@ -17,13 +17,22 @@ export async function testReadAgain(mirrors: TestMirrors): Promise<void> {
     Object.entries(SOURCES).map(async ([kind, options]) => {
       const m = await mirrors.create(`again_${kind}`);
       await m.from("create table t (id int primary key)");
-      await m.to(`create table t (id int primary key, share int);
+      await m.to(`create table t (id int primary key, share int, number text);
+        create table seen (id int, number text);
+        create function see() returns trigger language plpgsql as
+          'begin insert into seen values (new.id, new.number); return new; end';
+        create trigger see before insert on t for each row execute function see();
         create function outage() returns trigger language plpgsql as 'begin raise cannot_connect_now; end';
         create trigger outage before insert on t for each row when (new.id = ${BLOCKED_ID}) execute function outage()`);
       const postgres = { url: mirrors.urlOf(`${m.name}_to`), table: "t", key: ["id"] };
       await m.apply({}, {}, {
         source: { [kind]: { url: mirrors.urlOf(`${m.name}_from`), ...options } },
-        steps: [{ set: { share: "1 / (int(record.json.id) % 100 - 2)" } }],
+        steps: [{
+          set: {
+            share: "1 / (int(record.json.id) % 100 - 2)",
+            number: "string(record.sequence_number)",
+          },
+        }],
         sink: { postgres, batch: { maxRecords: 500 } },
       });
       const slot = `select from pg_replication_slots
@@ -69,6 +78,7 @@ export async function testReadAgain(mirrors: TestMirrors): Promise<void> {
       dead: DEAD_COUNT,
     });
   }
+  let repeatCount = 0;
   for (const m of pipelines) {
     // The ledger counts a dead letter before it is stored.
     const storedCount = await until(`${m.name}: the dead letters are stored`, async () => {
@@ -76,8 +86,16 @@ export async function testReadAgain(mirrors: TestMirrors): Promise<void> {
       return dead_letters >= DEAD_COUNT ? dead_letters : undefined;
     });
     assert.equal(storedCount, DEAD_COUNT);
+    assert.deepEqual([
+      ...await m.to("select id from seen group by id having count(distinct number) > 1"),
+    ], []);
+    assert.deepEqual([
+      ...await m.to("select number from seen group by number having count(distinct id) > 1"),
+    ], []);
+    repeatCount += (await m.to("select from seen group by id having count(*) > 1")).length;
     await m[Symbol.asyncDispose]();
   }
+  assert.ok(repeatCount > 0, "the crash has repeated rows");
 }
 
 type Ledger = { readonly accepted: number; readonly delivered: number; readonly dead: number };
