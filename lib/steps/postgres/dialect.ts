@@ -16,6 +16,7 @@ import { isMisfit, sqlState, tableError, toWriteError, unavailable } from "./err
 import { PostgresRows } from "./row_reader.ts";
 import { planStatements } from "./statements.ts";
 import {
+  checkTypes,
   isUnchanged,
   NAME_RULES,
   type PostgresColumn,
@@ -207,8 +208,8 @@ class PostgresSession implements Session<PostgresColumn> {
   async #run(tables: Shapes, rows: readonly Row[], isEmpty: boolean): Promise<void> {
     const answers = planStatements(rows, { ...this.options, tables, isEmpty })
       .map(({ text, parameters }) => this.query(text, parameters()));
-    const repeated = (await Promise.all(answers)).flat();
-    if (repeated.length > 0) throw new WriteError("records have the same key", "unknown");
+    const [repeated] = await Promise.all([Promise.all(answers), checkTypes(this.query, tables)]);
+    if (repeated.flat().length > 0) throw new WriteError("records have the same key", "unknown");
   }
 
   #mute(): Promise<boolean> {

@@ -4,7 +4,7 @@ import { formatValue } from "../../config/mod.ts";
 import { DOT_IN_NAME, quoteTable } from "../sql/column_types.ts";
 import type { NameRules } from "../sql/rows.ts";
 import type { Column, Table } from "../sql/table_shape.ts";
-import { PermanentError } from "../step.ts";
+import { PermanentError, StepUnavailableError } from "../step.ts";
 import { isTooLong } from "./checks.ts";
 import type { Query } from "./database.ts";
 
@@ -133,6 +133,35 @@ export async function isUnchanged(
 ): Promise<boolean> {
   const [facts] = await query<Facts>(FACTS, [quoteTable(table)]) as [Facts];
   return versionOf(facts, isMuted) === known.version;
+}
+
+/** `offset` keeps the planner from scanning all columns of the database. */
+const RETYPED = `
+  select t.key as name from jsonb_each($1::jsonb) t where exists (
+    select from pg_attribute where attrelid = to_regclass(t.key) and attnum > 0
+      and format_type(atttypid, atttypmod) <> t.value ->> attname::text offset 0)`;
+
+/**
+ * For after a write. Reading a table takes no lock, so the write can have waited for a migration, and then have
+ * rounded its values to the old types.
+ */
+export async function checkTypes(
+  query: Query,
+  tables: ReadonlyMap<string, { readonly columns: readonly PostgresColumn[] }>,
+): Promise<void> {
+  const known = Array.from(
+    tables,
+    (
+      [table, { columns }],
+    ) => [quoteTable(table), Object.fromEntries(columns.map(({ name, type }) => [name, type]))],
+  );
+  const [found] = await query<{ name: string }>(RETYPED, [
+    JSON.stringify(Object.fromEntries(known)),
+  ]);
+  if (found === undefined) return;
+  throw new StepUnavailableError(
+    `table ${found.name} was altered during a write, which is repeated`,
+  );
 }
 
 function versionOf(facts: Facts, isMuted: boolean): string {

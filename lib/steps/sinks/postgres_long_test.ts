@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import postgres from "postgres";
 import { TestPostgres, testWithPostgres } from "../../../tests/support/postgres/start.ts";
+import { until } from "../../../tests/support/until.ts";
 import { call, readAll, record, testContext, withSink } from "../fixtures_test.ts";
 import { openStep } from "../open_step.ts";
 import { POSTGRES_SOURCE } from "../sources/postgres.ts";
@@ -48,6 +49,27 @@ testWithPostgres("the postgres sink on a server", async (test) => {
     const id = "c0000000-0000-0000-0000-00000000000a";
     await writeAll([{ id, name: "a" }, { id, n: 1 }, { id: id.toUpperCase(), n: 2 }]);
     assert.deepEqual(await rows(), [`(${id},2,a)`]);
+  });
+
+  await test.step("a write that waits for a migration does not round to the old type", async () => {
+    for (const isFirst of [true, false]) {
+      await reset("id int primary key, n numeric(9, 1)");
+      const sink = openStep(POSTGRES_SINK, defaults, context);
+      const send = () => call(sink, [record({ id: 1, n: 1.234 })]);
+      if (!isFirst) await call(sink, [record({ id: 1, n: 1 })]);
+      let written;
+      await sql.begin(async (migration) => {
+        await migration`alter table t alter n type numeric(9, 3)`;
+        // As delivery does after an outage.
+        written = send().catch(send);
+        await until(
+          "the write waits",
+          async () => (await sql`select 1 from pg_locks where not granted`)[0],
+        );
+      });
+      assert.deepEqual([await written, await rows()], [["done"], ["(1,1.234)"]]);
+      await sink.close();
+    }
   });
 
   await test.step("records with optional fields share statements where order cannot matter", async () => {
