@@ -26,12 +26,12 @@ export function planOf(
     ({ to }) => to,
   );
   const heads = [...calledStages(routes)].filter(([id]) => headOf(id) === id);
-  const largestCall = Math.max(
-    limits.batchRecords,
-    ...stages.map((it) => stagePlanOf(it, limits, 0).batchRecords),
+  const hasBulkBatches = stages.some((it) =>
+    isBulkSink(it) && it.batch.maxRecords === 0 && it.maxRecordsPerSecond === 0
   );
   const plans = heads.map(([id, stage]): StagePlan => ({
-    ...stagePlanOf(stage, limits, largestCall),
+    // A pass pauses by itself, so it gets the larger batches of a bulk sink whole.
+    ...stagePlanOf(stage, limits, isBulkSink(stage) || (hasBulkBatches && isPass(stage))),
     tail: routes.passOf(id).slice(1).map(({ id }) => ({ id, pausedBecause: pauseOf(id) })),
     id,
     key: identities.get(id)?.key ?? id,
@@ -67,27 +67,31 @@ export function planOf(
   };
 }
 
-/** A pass pauses by itself, so it gets a batch whole: `passRecords`. */
 function stagePlanOf(
   stage: Stage,
   limits: DeliveryLimits,
-  passRecords: number,
+  isBulk: boolean,
 ): Omit<StagePlan, "id" | "key" | "input" | "upstreamIds" | "pausedBecause" | "tail"> {
-  const { id, selector, stageType, builtin, batch, parallelism, maxRecordsPerSecond } = stage;
-  const isBulk = stageType === "sink" && findStep("sink", builtin)?.isBulk === true;
-  const isPass = stageType === "transform" && builtin !== "";
+  const { id, selector, stageType, batch, parallelism, maxRecordsPerSecond } = stage;
   return {
     serviceName: selector.serviceName || id,
     isSink: stageType === "sink",
     isOrdered: isOrdered(stage),
     maxCalls: Math.min(parallelism || limits.concurrentCalls, limits.concurrentCallsMax),
     batchRecords: Math.min(
-      batch.maxRecords ||
-        (isPass ? passRecords : limits.batchRecords * (isBulk ? limits.bulkFactor : 1)),
+      batch.maxRecords || limits.batchRecords * (isBulk ? limits.bulkFactor : 1),
       maxRecordsPerSecond || Infinity,
     ),
     maxRecordsPerSecond,
   };
+}
+
+function isBulkSink({ stageType, builtin }: Stage): boolean {
+  return stageType === "sink" && findStep("sink", builtin)?.isBulk === true;
+}
+
+function isPass({ stageType, builtin }: Stage): boolean {
+  return stageType === "transform" && builtin !== "";
 }
 
 function isOrdered({ ordering }: Stage): boolean {
