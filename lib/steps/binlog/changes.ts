@@ -64,6 +64,8 @@ export class Changes {
   /** Events of the transaction so far, and those of them that were read before. */
   #count = 0;
   #skippedCount = 0;
+  /** The event that the position has last passed. */
+  #passedCount = 0;
 
   constructor(private readonly ports: ChangePorts) {
     ports.transactions.abandon();
@@ -129,7 +131,7 @@ export class Changes {
     }Z`;
     this.#commit = { lsn, eventTimeMs, details: { lsn: formatLsn(lsn), commitTime } };
     this.#skippedCount = last?.lsn === lsn && last.checksum === checksum ? last.count ?? 0 : 0;
-    this.#count = 0;
+    this.#count = this.#passedCount = 0;
     this.#touched.clear();
   }
 
@@ -168,6 +170,7 @@ export class Changes {
   #pass(): void {
     const { outbox, transactions: { current } } = this.ports;
     if (current === undefined) return;
+    this.#passedCount = this.#count;
     outbox.position = {
       ...outbox.position,
       last: { lsn: current.lsn, checksum: current.checksum, count: this.#count },
@@ -286,6 +289,7 @@ export class Changes {
     this.ports.outbox.add({
       payload: format.payloadOf(row, places),
       key: format.keyOf(row),
+      isWithinEvent: this.#passedCount < this.#count,
       metadata: new ChangeMetadata(op, table, details),
       shape: places === undefined || format.key.length === 0 ? format.shapeOf(row) : format.shape,
       eventTimeMs: this.#commit.eventTimeMs,

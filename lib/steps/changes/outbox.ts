@@ -14,6 +14,8 @@ export type Change = {
   readonly metadata: ReadonlyMap<string, string>;
   readonly shape: Shape | undefined;
   readonly eventTimeMs?: number;
+  /** The position does not pass it before a later change of the same event. */
+  readonly isWithinEvent?: boolean;
 };
 
 const COMMIT_POLL_MS = 20;
@@ -48,6 +50,7 @@ class ChangeRecord implements SourceRecord {
   readonly key: Uint8Array;
   readonly metadata: ReadonlyMap<string, string>;
   readonly shape: Shape | undefined;
+  readonly isWithinEvent: boolean;
   declare readonly eventTimeMs?: number;
 
   constructor(
@@ -61,6 +64,7 @@ class ChangeRecord implements SourceRecord {
     this.key = texts.encode(change.key);
     this.metadata = change.metadata;
     this.shape = change.shape;
+    this.isWithinEvent = change.isWithinEvent ?? false;
     if (change.eventTimeMs !== undefined) this.eventTimeMs = change.eventTimeMs;
   }
 
@@ -181,6 +185,13 @@ export class Outbox<P extends LogPosition = LogPosition> {
     if (last === undefined) return;
     this.#records = [];
     this.#stored = last.after = this.position;
-    while (records.length > 0) await this.run.push(records.splice(0, STEP_LIMITS.pushRecords));
+    while (records.length > 0) await this.run.push(records.splice(0, countForPush(records)));
   }
+}
+
+/** After a push that ends within an event, a restart would read and count its first changes again. */
+function countForPush(records: readonly ChangeRecord[]): number {
+  const { pushRecords } = STEP_LIMITS;
+  if (records.length <= pushRecords) return records.length;
+  return records.slice(0, pushRecords).findLastIndex((it) => !it.isWithinEvent) + 1 || pushRecords;
 }

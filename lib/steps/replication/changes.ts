@@ -132,7 +132,14 @@ export class Changes {
     const formats = await Promise.all(truncated.map((table) => tables.formatOf(table)));
     for (const [i, table] of truncated.entries()) {
       const metadata = new ChangeMetadata("truncate", table, details);
-      this.#outbox.add({ payload: "{}", key: "", metadata, eventTimeMs, shape: formats[i]?.shape });
+      this.#outbox.add({
+        payload: "{}",
+        key: "",
+        metadata,
+        eventTimeMs,
+        shape: formats[i]?.shape,
+        isWithinEvent: true,
+      });
     }
     this.#pass();
   }
@@ -197,8 +204,10 @@ export class Changes {
     positions?: readonly number[],
     old?: string,
   ): void {
-    const { details, eventTimeMs } = this.#transaction;
+    const { details, eventTimeMs, lsn } = this.#transaction;
+    const { within } = this.#outbox.position;
     this.#outbox.add({
+      isWithinEvent: within?.lsn !== lsn || within.count < this.#count,
       payload: format.payloadOf(row, positions),
       key: format.keyOf(row),
       metadata: new ChangeMetadata(op, table, old === undefined ? details : { ...details, old }),
