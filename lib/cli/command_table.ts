@@ -191,7 +191,9 @@ NAME selects pipelines, sidecars, groups and sources by id, services by id or na
     name: "disable",
     summary: "Disable a pipeline",
     description: "A disabled pipeline accepts no records. Records that it has accepted are still " +
-      "processed. With --drain the command waits for them, except on nodes that are down.",
+      "processed. With --drain the command waits for them, except on nodes that are down. " +
+      "After a restart, those of files, Kafka and databases can be back in their source; they are " +
+      "not pending then, and come when the pipeline is enabled.",
     arguments: [PIPELINE, ID],
     flags: ["drain", "output", "server"],
     examples: [
