@@ -21,6 +21,7 @@ export { type Lines, type Listed, RecordList, type RecordOrigin } from "./record
 export { DONE, type InnerStep, rejected, type Result, type StepResult } from "./result.ts";
 export * from "./shape.ts";
 export {
+  packPositions,
   SourceBatch,
   type SourceDetails,
   type SourceRecord,

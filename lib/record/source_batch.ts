@@ -222,6 +222,13 @@ export function toSourceBatch(given: SourceRecords): SourceBatch {
   });
 }
 
+/** A `positionAt` for a batch that has to know all positions. */
+export function packPositions(records: readonly SourceRecord[]): SourceBatchParts["positionAt"] {
+  const ranges = new Uint32Array(2 * records.length);
+  const bytes = pack(records, ({ position }) => position, ranges);
+  return (index) => bytes.slice(ranges[2 * index], ranges[2 * index + 1]);
+}
+
 /** Outside `toSourceBatch`, where a closure would keep the records. */
 function detailsIn({ keys, keyRanges, times, metadata, types, rare }: {
   readonly keys: Uint8Array;

@@ -314,8 +314,11 @@ export type SourceKind<Options = unknown> = Kind<"source", SourceStep, Options> 
   readonly keepsIds?: (written: Readonly<Record<string, unknown>>) => boolean;
   /** A record that is read again gets a new number, so it would not be known as a duplicate. */
   readonly hasNewNumbers?: boolean;
-  /** Its new numbers are consecutive. The node then gives a row that comes again its earlier one. */
-  readonly countsRows?: boolean;
+  /**
+   * Its new numbers are consecutive. The node then gives a row that comes again its earlier one. A row
+   * `of_table` has a position of its own, and can be gone when it is read again.
+   */
+  readonly countsRows?: "of_table" | "of_log";
   /** Reads the changes of tables, and so has `withOriginal`. */
   readonly hasChanges?: boolean;
   /** Runs on all nodes, not only on the owner of a partition. */

@@ -9,6 +9,8 @@ import type { SourceRecord } from "../../record/mod.ts";
 import { encodeNumberedRows, NOTE_KEYS, type NumberedRows } from "../store/notes.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
 
+export type { NumberedRows };
+
 export class RowNumbers {
   /** By `after`. Rows that have followed a number replace those that followed it before. */
   readonly #rows = new Map<Partition, Map<bigint, NumberedRows>>();
@@ -20,19 +22,23 @@ export class RowNumbers {
     for (const [partition, rows] of recovered) this.#keep(partition, rows);
   }
 
-  /** The earlier numbers of the first rows that follow `after`, up to the first row that differs. */
-  find(partition: Partition, after: bigint, digests: Uint32Array): bigint[] {
-    const all = this.#rows.get(partition);
-    const numbers: bigint[] = [];
+  /** The rows that have followed the row `after`, in their order. */
+  following(partition: Partition, after: bigint): NumberedRows[] {
+    const all = this.#rows.get(partition) ?? new Map<bigint, NumberedRows>();
+    const found: NumberedRows[] = [];
     let last = after;
-    let rows = all?.values().find((it) => it.first <= after && after < lastOf(it));
-    for (const digest of digests) {
-      const next = all?.get(last);
-      [rows, last] = next === undefined ? [rows, last + 1n] : [next, next.first];
-      if (rows === undefined || rows.digests[Number(last - rows.first)] !== digest) break;
-      numbers.push(last);
+    let rows = all.get(last) ?? all.values().find((it) => it.first <= last && last < lastOf(it));
+    for (; rows !== undefined && rows.first > rows.after; rows = all.get(last)) {
+      const [before, end] = [last, lastOf(rows)];
+      const first = last = rows.first > last ? rows.first : last + 1n;
+      while (last < end && !all.has(last)) last++;
+      const digests = rows.digests.subarray(
+        Number(first - rows.first),
+        Number(last - rows.first) + 1,
+      );
+      found.push({ after: before, first, digests });
     }
-    return numbers;
+    return found;
   }
 
   /** Call before the rows can be delivered. With a full disk they are delivered all the same. */

@@ -1,5 +1,6 @@
 import type { Revision } from "../../base/mod.ts";
 import type { Partition } from "../../buffer/mod.ts";
+import type { SourceBatch } from "../../record/mod.ts";
 import type { SourcePosition } from "../../state/mod.ts";
 import {
   type AcceptedPosition,
@@ -9,6 +10,9 @@ import {
 } from "../store/notes.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
 import { RowNumbers } from "./row_numbers.ts";
+
+/** The numbers and positions of all records of a batch. */
+export type InnerPositions = Pick<SourceBatch["parts"], "base" | "numbers" | "positionAt">;
 
 type Pending = {
   readonly epoch: Revision;
@@ -21,6 +25,8 @@ type Pending = {
 export class SourcePositions {
   readonly rowNumbers: RowNumbers;
   readonly #positions = new WeakMap<Partition, Pending>();
+  /** By the position at the end of their batch. */
+  readonly #inner = new WeakMap<SourcePosition, InnerPositions>();
   readonly #accepted: Map<Partition, AcceptedPosition>;
 
   constructor(
@@ -33,7 +39,8 @@ export class SourcePositions {
   }
 
   /** Call before the record can be finished. It replaces a position with the same sequence number. */
-  add(partition: Partition, position: SourcePosition): void {
+  add(partition: Partition, position: SourcePosition, inner?: InnerPositions): void {
+    if (inner !== undefined) this.#inner.set(position, inner);
     const { list } = this.#pendingOf(partition);
     if (list.at(-1)?.sequence === position.sequence) list.pop();
     list.push(position);
@@ -51,7 +58,7 @@ export class SourcePositions {
   }
 
   /**
-   * Lets no offset end within the batches up to `sequence`. A restart would read such a batch from its start, and
+   * Up to `sequence`, lets no offset end without a position. A restart would read its batch from the start, and
    * with new numbers its first records would count twice. All of them must be accepted, since records
    * take up room until they are committed.
    */
@@ -68,7 +75,14 @@ export class SourcePositions {
 
   /** The last position that a commit of `offset` can include. */
   at(partition: Partition, offset: bigint): SourcePosition | undefined {
-    return this.#pendingOf(partition).list.findLast(({ sequence }) => sequence <= offset);
+    const { list } = this.#pendingOf(partition);
+    const at = list.findLastIndex(({ sequence }) => sequence <= offset);
+    const next = list[at + 1];
+    const inner = next && offset > partition.committedOffset ? this.#inner.get(next) : undefined;
+    const index = inner?.numbers.indexOf(Number(offset - inner.base)) ?? -1;
+    return inner === undefined || index < 0
+      ? list[at]
+      : { sequence: offset, bytes: inner.positionAt(index) };
   }
 
   /** Removes a committed position, and those before it. One that has replaced it stays. */

@@ -9,6 +9,7 @@ import { sleep } from "../../base/wait.ts";
 import type { Partition } from "../../buffer/mod.ts";
 import type { ControlPlane } from "../../node/api.ts";
 import {
+  packPositions,
   ReadBatch,
   type SourceBatch,
   type SourceRecords,
@@ -18,6 +19,7 @@ import { COPIES_VERSION, UNSTORED_VERSION } from "../../state/mod.ts";
 import type { Progress, SourceStep, StepStatus } from "../../steps/mod.ts";
 import type { Logger } from "../../telemetry/mod.ts";
 import type { PushClient } from "../intake/push.ts";
+import type { InnerPositions } from "../progress/source_positions.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { RowNumbering } from "./row_numbering.ts";
 import { toBatch } from "./source_batch.ts";
@@ -39,7 +41,7 @@ export type PartitionRunOptions = {
   /** A record that is read again gets a new number. */
   readonly hasNewNumbers: boolean;
   /** See `RowNumbering`. */
-  readonly restoresNumbers: boolean;
+  readonly countsRows: "of_table" | "of_log" | undefined;
   /** Whether this failure of the source ends the run. */
   readonly failsForGood: (error: unknown) => boolean;
 };
@@ -117,7 +119,7 @@ export class PartitionRun {
   }
 
   async #read(onProgress: () => void): Promise<void> {
-    const { source, sourceId, plane, records } = this.options;
+    const { source, sourceId, plane, records, countsRows, timers } = this.options;
     const { partition, number } = this;
     const committed = await plane.read(
       ({ offsets }) => offsets.get(sourceId)?.get(number),
@@ -136,13 +138,29 @@ export class PartitionRun {
       onBackpressure: () => {},
     };
     let sequence = from?.sequence ?? 0n;
-    const numbering = this.#createNumbering();
+    const numbering = this.#createNumbering(sequence);
+    const hadMissing = Boolean(numbering?.missingCount);
+    let cancelReport = (): void => {};
+    // An emptied table gives no row that could differ.
+    const watchMissing = (): void => {
+      if (!numbering?.isRepeating || numbering.missingCount === 0) return;
+      cancelReport = timers.after(RECOVERY_MS, () => this.#reportMissing(numbering.missingCount));
+    };
     const push = async (given: SourceRecords, sender?: AbortSignal) => {
-      const batch = numbering === undefined || this.#isStored
-        ? toSourceBatch(given)
-        : await numbering.toBatch(sequence, [...given]);
+      cancelReport();
+      let batch: SourceBatch;
+      let inner: InnerPositions | undefined;
+      if (numbering === undefined || this.#isStored) batch = toSourceBatch(given);
+      else {
+        const rows = [...given];
+        batch = await numbering.toBatch(sequence, rows);
+        const { base, numbers } = batch.parts;
+        if (countsRows === "of_table") inner = { base, numbers, positionAt: packPositions(rows) };
+        if (hadMissing) this.#reportMissing(numbering.isRepeating ? 0 : numbering.missingCount);
+      }
       sequence = batch.at(-1)?.sequence ?? sequence;
-      const duplicateCount = await this.#push(batch, client, sender);
+      const duplicateCount = await this.#push(batch, client, sender, inner);
+      watchMissing();
       onProgress();
       return { duplicateCount };
     };
@@ -157,7 +175,13 @@ export class PartitionRun {
         records.onProgress(partition);
       },
     };
-    await source.run(number, from, push, this.#abort.signal, progress);
+    watchMissing();
+    try {
+      await source.run(number, from, push, this.#abort.signal, progress);
+    } finally {
+      cancelReport();
+    }
+    if (numbering?.missingCount) this.#reportMissing(numbering.missingCount);
   }
 
   get #isStored(): boolean {
@@ -165,14 +189,22 @@ export class PartitionRun {
     return !canReadAgain || plane.localState.featureVersion < UNSTORED_VERSION;
   }
 
-  #createNumbering(): RowNumbering | undefined {
-    const { partition, options: { restoresNumbers, records, plane, sourceId, timers } } = this;
-    if (!restoresNumbers || partition === undefined) return undefined;
+  #createNumbering(after: bigint): RowNumbering | undefined {
+    const { partition, options: { countsRows, records, plane, sourceId, timers } } = this;
+    if (countsRows === undefined || partition === undefined) return undefined;
     const expectsHandOver = (): boolean =>
       partition.hasEarlierOwners ||
       plane.localState.offsets.ownership(sourceId, partition.number).earlier.length > 0;
     const [numbers, { signal }] = [records.positions.rowNumbers, this.#abort];
-    return new RowNumbering({ numbers, partition, expectsHandOver, timers, signal });
+    return new RowNumbering({ numbers, partition, expectsHandOver, timers, signal }, after);
+  }
+
+  #reportMissing(count: number): void {
+    if (this.options.countsRows !== "of_table" || this.#abort.signal.aborted) return;
+    const warning =
+      `up to ${count} rows that were waiting before a restart have not been read again as they were; ` +
+      "those that were deleted meanwhile are lost, so delete rows only when nothing waits";
+    this.options.status.setWarning("missing rows", count > 0 ? warning : undefined);
   }
 
   /** Returns the number of duplicates. */
@@ -180,6 +212,7 @@ export class PartitionRun {
     records: SourceBatch,
     client: PushClient,
     sender: AbortSignal | undefined,
+    inner: InnerPositions | undefined,
   ): Promise<number> {
     const { records: router, plane, sourceId, clock, status, keepsAccepted } = this.options;
     const { partition, number } = this;
@@ -190,7 +223,7 @@ export class PartitionRun {
     this.#abort.signal.throwIfAborted();
     const isNumbered = partition !== undefined && last.sequence > 0n;
     const position = { sequence: last.sequence, bytes: last.position };
-    if (isNumbered) router.positions.add(partition, position);
+    if (isNumbered) router.positions.add(partition, position, inner);
     const origin = { sourceId, partition: number, wallMs: clock.wall() };
     const batch = toBatch(new ReadBatch(records, origin), this.#isStored);
     // A source without a position has a client that waits.

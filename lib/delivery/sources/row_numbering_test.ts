@@ -34,7 +34,7 @@ function testDisk() {
       ...{ numbers, partition, signal: new AbortController().signal },
       timers: { after: (_, task) => systemTimers.after(0, task) },
       expectsHandOver: () => busyLooks-- > 0,
-    });
+    }, BigInt(from));
     const given: number[] = [];
     for (const names of rows.split(" ")) {
       const records = [...names].map((name) => ({

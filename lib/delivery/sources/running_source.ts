@@ -23,7 +23,7 @@ export type RunningSourceOptions =
     | "keepsAccepted"
     | "canReadAgain"
     | "hasNewNumbers"
-    | "restoresNumbers"
+    | "countsRows"
     | "failsForGood"
   >
   & {
@@ -114,7 +114,7 @@ export class RunningSource {
         (stepAccess.job !== undefined && kind.canReadAgain === undefined),
       canReadAgain,
       hasNewNumbers,
-      restoresNumbers: kind.countsRows === true && stepAccess.job === undefined,
+      countsRows: stepAccess.job === undefined ? kind.countsRows : undefined,
       failsForGood,
     };
   }

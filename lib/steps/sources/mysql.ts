@@ -28,7 +28,7 @@ ${URL_DETAILS}`,
   check: checkOptions,
   canReadAgain: () => true,
   hasNewNumbers: true,
-  countsRows: true,
+  countsRows: "of_table",
   create: (options, context) => ({
     partitions: () => Promise.resolve([0]),
     async run(_partition, from, push, signal) {

@@ -52,7 +52,7 @@ A changed key is a \`delete\` and an \`insert\`, and so is every update of a tab
   check: checkOptions,
   canReadAgain: () => true,
   hasNewNumbers: true,
-  countsRows: true,
+  countsRows: "of_log",
   hasChanges: true,
   create(options, context) {
     const names = namesOf(`${context.pipelineId}/${context.stageId}`, context.job !== undefined);

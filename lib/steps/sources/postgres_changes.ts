@@ -80,7 +80,7 @@ dropped. The column lists and row filters of a publication apply to the existing
   },
   canReadAgain: () => true,
   hasNewNumbers: true,
-  countsRows: true,
+  countsRows: "of_log",
   hasChanges: true,
   create: (options, context) => new ChangesSource(options, context),
 });

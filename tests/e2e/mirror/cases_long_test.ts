@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { testMirrors } from "../../support/postgres/mirror.ts";
 import { runTool } from "../../support/postgres/programs.ts";
 import { runCases, T } from "./cases.ts";
-import { testReadAgain } from "./read_again_steps.ts";
+import { testDeletedRows, testReadAgain } from "./read_again_steps.ts";
 import { CASES_OF_18, READING_CASES } from "./reading_cases.ts";
 import { SCHEMA_CASES } from "./schema_cases.ts";
 
@@ -10,6 +10,11 @@ testMirrors("a mirror becomes equal, or says why not", "installed", async (t, mi
   await runCases(t, mirrors, { ...READING_CASES, ...SCHEMA_CASES });
 
   await t.step("rows that are read again count once", () => testReadAgain(mirrors));
+
+  await t.step(
+    "deleted rows keep their dead letters, and lost ones are reported",
+    () => testDeletedRows(mirrors),
+  );
 
   await t.step("a server that went back blocks, also when its log has grown", async () => {
     const { server } = mirrors;

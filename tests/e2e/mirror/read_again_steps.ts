@@ -18,10 +18,7 @@ export async function testReadAgain(mirrors: TestMirrors): Promise<void> {
       const m = await mirrors.create(`again_${kind}`);
       await m.from("create table t (id int primary key)");
       await m.to(`create table t (id int primary key, share int, number text);
-        create table seen (id int, number text);
-        create function see() returns trigger language plpgsql as
-          'begin insert into seen values (new.id, new.number); return new; end';
-        create trigger see before insert on t for each row execute function see();
+        create table seen (id int, share int, number text);
         create function outage() returns trigger language plpgsql as 'begin raise cannot_connect_now; end';
         create trigger outage before insert on t for each row when (new.id = ${BLOCKED_ID}) execute function outage()`);
       const postgres = { url: mirrors.urlOf(`${m.name}_to`), table: "t", key: ["id"] };
@@ -33,7 +30,12 @@ export async function testReadAgain(mirrors: TestMirrors): Promise<void> {
             number: "string(record.sequence_number)",
           },
         }],
-        sink: { postgres, batch: { maxRecords: 500 } },
+        sink: undefined,
+        // The second one gets ahead, so the crash repeats rows for it.
+        sinks: [postgres, { url: postgres.url, table: "seen" }].map((postgres) => ({
+          postgres,
+          batch: { maxRecords: 500 },
+        })),
       });
       const slot = `select from pg_replication_slots
         where database = current_database() and confirmed_flush_lsn is not null`;
@@ -66,6 +68,12 @@ export async function testReadAgain(mirrors: TestMirrors): Promise<void> {
     );
   }
 
+  for (const m of pipelines) {
+    await until(
+      "the blocked row is seen",
+      async () => (await m.to(`select id from seen where id = ${BLOCKED_ID}`))[0],
+    );
+  }
   await mirrors.node.crash();
   for (const m of pipelines) await m.to("drop trigger outage on t");
   await mirrors.startNode();
@@ -78,7 +86,6 @@ export async function testReadAgain(mirrors: TestMirrors): Promise<void> {
       dead: DEAD_COUNT,
     });
   }
-  let repeatCount = 0;
   for (const m of pipelines) {
     // The ledger counts a dead letter before it is stored.
     const storedCount = await until(`${m.name}: the dead letters are stored`, async () => {
@@ -92,10 +99,42 @@ export async function testReadAgain(mirrors: TestMirrors): Promise<void> {
     assert.deepEqual([
       ...await m.to("select number from seen group by number having count(distinct id) > 1"),
     ], []);
-    repeatCount += (await m.to("select from seen group by id having count(*) > 1")).length;
+    assert.ok((await m.to(`select id from seen where id = ${BLOCKED_ID}`)).length > 1);
     await m[Symbol.asyncDispose]();
   }
-  assert.ok(repeatCount > 0, "the crash has repeated rows");
+}
+
+/** It restarts the node, so it runs alone. */
+export async function testDeletedRows(mirrors: TestMirrors): Promise<void> {
+  const pipelines = await Promise.all([400, 1_000, COUNT].map(async (deletedUpTo) => {
+    const m = await mirrors.create(`deleted_${deletedUpTo}`);
+    await m.from(
+      `create table t (id int primary key); insert into t select generate_series(1, ${COUNT})`,
+    );
+    await m.to(`create table t (id int primary key check (id <> 300));
+      create function outage() returns trigger language plpgsql as 'begin raise cannot_connect_now; end';
+      create trigger outage before insert on t for each row when (new.id = ${BLOCKED_ID}) execute function outage()`);
+    const postgres = { url: mirrors.urlOf(`${m.name}_to`), table: "t", key: ["id"] };
+    await m.apply({}, {}, {
+      source: { postgres: { url: mirrors.urlOf(`${m.name}_from`), ...SOURCES.postgres } },
+      sink: { postgres, batch: { maxRecords: 500 } },
+    });
+    const read = () => mirrors.api(`pipelines/${m.name}`);
+    await until("the dead letter", async () => (await read()).dead_letters || undefined);
+    await m.from(`delete from t where id <= ${deletedUpTo}`);
+    return { m, read, losesRows: deletedUpTo > BLOCKED_ID };
+  }));
+  await mirrors.node.stop();
+  for (const { m } of pipelines) await m.to("drop trigger outage on t");
+  await mirrors.startNode();
+  for (const { m, read, losesRows } of pipelines) {
+    const warns = async () => /rows that were waiting before a restart/.test(await m.status());
+    const isDone = async () =>
+      losesRows ? await warns() : (await read()).ledger.delivered === COUNT - 1;
+    await until(`${m.name} ends`, async () => await isDone() || undefined);
+    assert.deepEqual([(await read()).dead_letters, await warns()], [1, losesRows]);
+    await m[Symbol.asyncDispose]();
+  }
 }
 
 type Ledger = { readonly accepted: number; readonly delivered: number; readonly dead: number };
