@@ -110,6 +110,8 @@ export const DELIVERY_LIMITS = {
   blockedGraceMs: 300,
   /** How long a stopping node lets several sinks of a pipeline finish the same batches. */
   drainSinksMs: 3_000,
+  /** The part of its grace period in which it starts calls. */
+  callingShareOfGrace: 0.7,
   /** How long it then waits for cancelled calls, and again for the disk. */
   stopStepMs: 500,
   /** How long an unreachable address is not called; it doubles up to the maximum. */

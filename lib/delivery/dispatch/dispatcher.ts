@@ -165,10 +165,24 @@ export class Dispatcher implements RunnerEvents {
     // A record is finished only when all sinks have it.
     for (const runner of runners) if (runner.hasOneSink) runner.halt();
     const cancelHalt = timers.after(limits.drainSinksMs, halt);
+    // A later call could be cancelled after its write, and would then be repeated.
+    const cancelLast = timers.after(graceMs * limits.callingShareOfGrace, () => {
+      for (const runner of runners) runner.refuseCalls();
+      this.onIdle();
+    });
     this.onIdle();
     await stopped;
     this.held.close();
-    for (const cancel of [cancelLong, cancelShort, cancelHalt, this.#unwatch, this.#cancelWake]) {
+    for (
+      const cancel of [
+        cancelLong,
+        cancelShort,
+        cancelHalt,
+        cancelLast,
+        this.#unwatch,
+        this.#cancelWake,
+      ]
+    ) {
       cancel?.();
     }
     if (graceMs > 0) {

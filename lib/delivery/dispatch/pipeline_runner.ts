@@ -68,7 +68,7 @@ export class PipelineRunner implements PipelinePorts {
   /** The stored pipeline that the plan was made of. */
   #planned: unknown;
   #isDeleted = false;
-  /** `asked`: built-in sinks end their calls early. `done`: one has, so no more calls start. */
+  /** `asked`: built-in sinks end their calls early. `done`: one has, or time is short; no more calls start. */
   #halt: "no" | "asked" | "done" = "no";
   readonly #calls = new Set<Promise<unknown>>();
   /** Partitions whose records were left for the node of the pipeline. */
@@ -129,6 +129,10 @@ export class PipelineRunner implements PipelinePorts {
   /** Built-in sinks end their calls after the open write. */
   halt(): void {
     if (this.#halt === "no") this.#halt = "asked";
+  }
+
+  refuseCalls(): void {
+    this.#halt = "done";
   }
 
   /** Resolves when the core has the outcomes of the open calls. */
