@@ -58,7 +58,7 @@ const KEY =
   order by indisprimary desc limit 1`;
 
 const FACTS = `
-  select concat(c.xmin, ':', key.indexrelid, ':', (select string_agg(xmin::text, ',' order by attnum)
+  select concat(c.xmin, ':', key.indexrelid, ':', (select string_agg(xmin::text || format_type(atttypid, atttypmod), ',' order by attnum)
       from pg_attribute where attrelid = c.oid and attnum > 0), ':',
       (select string_agg(xmin::text, ',') from pg_trigger where relhastriggers and tgrelid = c.oid)) as version,
     (relkind in ('r', 'p') and not relhastriggers and has_table_privilege(c.oid, 'truncate')) is true as "canTruncate",

@@ -187,6 +187,18 @@ testWithPostgres("the postgres sink on a server", async (test) => {
     assert.deepEqual(await rows(), ["(1,1.5)", "(2,1.25)"]);
   });
 
+  await test.step("a renamed type does not block the sink", async () => {
+    await sql`create type old_name as enum ('a')`;
+    await reset("id int primary key, kind old_name");
+    await withSink(POSTGRES_SINK, defaults, context, async (sink) => {
+      await call(sink, [record({ id: 1 })]);
+      await sql`alter type old_name rename to new_name`;
+      await call(sink, [record({ id: 2 })]);
+      await call(sink, [record({ id: 3, kind: "a" })]);
+    });
+    assert.deepEqual(await rows(), ["(1,)", "(2,)", "(3,a)"]);
+  });
+
   await test.step("a copy of a table has equal values", async () => {
     await reset(
       `id int primary key, h hstore, hs hstore[], j jsonb not null, s json, b bytea, i interval,
