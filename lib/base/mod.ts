@@ -13,7 +13,7 @@ export { toLeaseTtl } from "./lease_ttl.ts";
 export * from "./limits/mod.ts";
 export { HEALTH_PROBE_SETTINGS, HTTP2_PREFACE } from "./http2.ts";
 export { OldestKeys } from "./oldest_keys.ts";
-export { PROTO_DIR } from "./proto_dir.ts";
+export { PACKAGE_DIR, PROTO_DIR } from "./package_dir.ts";
 export { Queue } from "./queue.ts";
 export * from "./rng.ts";
 export * from "./time.ts";

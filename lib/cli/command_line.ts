@@ -1,9 +1,9 @@
 /** Command lines for hints. They name the program as the user has started it. */
 import { delimiter } from "node:path";
-import { basename, dirname, fromFileUrl, resolve } from "@std/path";
+import { basename, dirname, resolve } from "@std/path";
+import { PACKAGE_DIR } from "../base/mod.ts";
 
 const DENO = `npx -y deno@${Deno.version.deno}`;
-const ROOT = new URL("../../", import.meta.url);
 
 /** Launchers set it to their path, or to `npx PACKAGE`. */
 const VARIABLE = "ROUTER_STARTED_AS";
@@ -15,7 +15,7 @@ export function commandLine(command: string): string {
 
 /** The same from any folder, where `deno task` and relative paths do not work. */
 export function commandLineAnywhere(command: string): string {
-  const file = (name: string) => quote(fromFileUrl(new URL(name, ROOT)));
+  const file = (name: string) => quote(resolve(PACKAGE_DIR, name));
   const program = startedAs(resolve) ??
     `${DENO} run -A --config ${file("deno.json")} ${file("main.ts")}`;
   return `${program} ${command}`;

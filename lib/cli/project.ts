@@ -1,5 +1,6 @@
 /** Projects for steps of one's own, from the templates in config/templates/. */
 import { join } from "@std/path";
+import { PACKAGE_DIR } from "../base/mod.ts";
 import { Buffer } from "node:buffer";
 import { descriptorSetOf } from "../grpc/standard/descriptor_set.ts";
 import { commandLine } from "./command_line.ts";
@@ -32,7 +33,7 @@ const TOOLS: Readonly<Record<Language, Tools>> = {
   },
 };
 
-const TEMPLATES = `${import.meta.dirname}/../../config/templates`;
+const TEMPLATES = `${PACKAGE_DIR}/config/templates`;
 
 const PROTO_FILES = [
   ...["registry.proto", "checkpoint.proto", "source.proto", "transform.proto", "sink.proto"],

@@ -1,9 +1,10 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
+import { PACKAGE_DIR } from "../base/mod.ts";
 
 /** Where the files are, in the source tree and in a compiled binary. */
-const FOLDER = `${import.meta.dirname}/../../lib/web/files`;
+const FOLDER = `${PACKAGE_DIR}/lib/web/files`;
 
 const DOCUMENT = "index.html";
 /** Not checked in: without a build, the page has a plain text field. */

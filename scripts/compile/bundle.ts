@@ -12,7 +12,7 @@ import { RUN_FLAGS } from "../package/deno_flags.ts";
 import { bundleEditor } from "../web.ts";
 import { runTool } from "./run_tool.ts";
 
-/** As deep below the root as the modules of lib/ that read `../../proto`. */
+/** As deep below the root as lib/base/package_dir.ts. */
 export const BUNDLE = "dist/bundle";
 
 /** Files of the repository that the program reads at run time. package.json lists them too. */

@@ -485,7 +485,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
   }),
   web: impure({
     purpose: "The web page",
-    folders: ["http"],
+    folders: ["base", "http"],
     packages: [
       "preact",
       "preact/hooks",

@@ -1,0 +1,4 @@
+/** Root of the source tree, the npm package or a compiled binary. The bundle is as deep as this file. */
+export const PACKAGE_DIR = `${import.meta.dirname}/../..`;
+
+export const PROTO_DIR = `${PACKAGE_DIR}/proto`;
