@@ -11,9 +11,9 @@ import {
   selectProgram,
   type VersionInfo,
   versionText,
-} from "./lib/cli/mod.ts";
-import { formatConfigErrors, resolveConfig } from "./lib/config/mod.ts";
-import { lineWriter } from "./lib/telemetry/mod.ts";
+} from "./lib/app/cli/mod.ts";
+import { formatConfigErrors, resolveConfig } from "./lib/base/config/mod.ts";
+import { lineWriter } from "./lib/base/telemetry/mod.ts";
 
 function readFile(path: string): string | undefined {
   try {
@@ -46,7 +46,7 @@ async function runNode(args: readonly string[]): Promise<number> {
       console.error(`See "${commandLine("run --help")}" for all flags and settings.`);
       return EXIT.usage;
     case "run": {
-      const { serve } = await import("./lib/serve.ts");
+      const { serve } = await import("./lib/app/serve.ts");
       return await serve(resolution.config, versionInfo());
     }
     default: {

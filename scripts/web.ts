@@ -1,13 +1,13 @@
-/** Bundles the sources of the web page into `lib/web/files`. `deno task fix` runs it. */
+/** Bundles the sources of the web page into `lib/api/web/files`. `deno task fix` runs it. */
 import { fromFileUrl, join } from "@std/path";
 
 const ROOT = fromFileUrl(new URL("..", import.meta.url));
-const SOURCES = "lib/web/page";
+const SOURCES = "lib/api/web/page";
 
 /** File name of each bundle, and where it starts. */
 export const BUNDLES = { "app.js": "main.tsx", "app.css": "styles.css" } as const;
 
-export const FILES = join(ROOT, "lib/web/files");
+export const FILES = join(ROOT, "lib/api/web/files");
 
 /** Writes the bundles to `folder`. Throws if the sources are invalid. */
 export async function bundlePage(folder: string): Promise<void> {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { ConveyorError } from "./mod.ts";
 import { settled, VirtualTime } from "../../tests/support/virtual_time.ts";
-import { fails, Outcome } from "../node/fixtures_test.ts";
+import { fails, Outcome } from "../cluster/node/fixtures_test.ts";
 import { sleep, type Waiter, waitFor } from "./wait.ts";
 
 const onTimeout = () => new ConveyorError("unavailable", "timed out");

@@ -2,7 +2,7 @@
  * Rows of CSV (RFC 4180). Every record is parsed by itself, for which `csv-parse` takes 50 µs and this
  * less than 1.
  */
-import { RecordError } from "../record/mod.ts";
+import { RecordError } from "../model/record/mod.ts";
 
 /** `delimiter` is one character. Throws RecordError for invalid quotes. */
 export function parseCsvRow(row: string, delimiter: string): string[] {

@@ -1,13 +1,13 @@
 import { Buffer } from "node:buffer";
-import { ProtobufWriter } from "../protobuf/mod.ts";
-import { silentLogger } from "../telemetry/mod.ts";
+import { ProtobufWriter } from "../base/protobuf/mod.ts";
+import { silentLogger } from "../base/telemetry/mod.ts";
 import { seededRng } from "../base/mod.ts";
 import { systemClock, systemTimers } from "../base/system.ts";
 import { until } from "../../tests/support/until.ts";
 import { AllowedFiles } from "./files/allowed_files.ts";
 import { holdOf } from "./hold.ts";
-import { openSource, openStep } from "./open_step.ts";
-import { RecordList, StepRecord } from "../record/mod.ts";
+import { openSource, openStep } from "../engine/catalog/open_step.ts";
+import { RecordList, StepRecord } from "../model/record/mod.ts";
 import { StageNotices } from "./stage_notices.ts";
 import type {
   HttpHandler,

@@ -1,5 +1,5 @@
 /** How a sink keeps records beyond a call, until the object that has them is complete. */
-import type { StepResult } from "../record/mod.ts";
+import type { StepResult } from "../model/record/mod.ts";
 
 export interface Hold {
   readonly stageId: string;

@@ -1,5 +1,5 @@
-import { closestMatch, didYouMean } from "../config/mod.ts";
-import type { StepRecord } from "../record/mod.ts";
+import { closestMatch, didYouMean } from "../base/config/mod.ts";
+import type { StepRecord } from "../model/record/mod.ts";
 import type { StepStatus } from "./step.ts";
 
 /** Records that are searched for a similar field, and how much of each. */

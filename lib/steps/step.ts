@@ -1,9 +1,9 @@
 /** The interface of built-in steps. Delivery calls them in the same way as gRPC services. */
 import type { z } from "zod";
 import type { Clock, FieldError, Millis, Rng, Timers } from "../base/mod.ts";
-import type { Stage } from "../pipeline/mod.ts";
-import type { Logger } from "../telemetry/mod.ts";
-import type { MirrorAccess, Original, Replica } from "./mirror/ports.ts";
+import type { Stage } from "../model/pipeline/mod.ts";
+import type { Logger } from "../base/telemetry/mod.ts";
+import type { MirrorAccess, Original, Replica } from "./database/mirror/ports.ts";
 import type { StandardInput } from "./files/standard_input.ts";
 import type {
   RecordList,
@@ -12,9 +12,9 @@ import type {
   SourceRecords,
   StepRecord,
   StepResult,
-} from "../record/mod.ts";
+} from "../model/record/mod.ts";
 
-export { DONE, rejected, type SourceRecord, type StepResult } from "../record/mod.ts";
+export { DONE, rejected, type SourceRecord, type StepResult } from "../model/record/mod.ts";
 
 /**
  * The system behind a step cannot be reached, or refuses to serve. No record is at fault: the stage

@@ -4,7 +4,7 @@
  */
 import { forEachAtOnce } from "../base/concurrency.ts";
 import { STEP_LIMITS } from "../base/mod.ts";
-import { FaultSearch } from "../record/mod.ts";
+import { FaultSearch } from "../model/record/mod.ts";
 import { DONE, PermanentError, rejected, type StepResult, StepUnavailableError } from "./step.ts";
 
 /** What the answer of a system says about the cause of an error. */

@@ -1,6 +1,6 @@
 /** A transform and a sink that do not decode records, and so leave the CPU to the node. */
-import { PATHS } from "../../lib/delivery/wire/service_messages.ts";
-import { ProtobufReader, ProtobufWriter, tagOf, WIRE_TYPE } from "../../lib/protobuf/mod.ts";
+import { PATHS } from "../../lib/engine/wire/service_messages.ts";
+import { ProtobufReader, ProtobufWriter, tagOf, WIRE_TYPE } from "../../lib/base/protobuf/mod.ts";
 import { UserService } from "../../tests/support/user_services.ts";
 
 const SUCCESS = 1;

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { RouteName } from "../../lib/http/api/contract.ts";
+import type { RouteName } from "../../lib/api/http/api/contract.ts";
 import { HttpApiClient } from "../../tests/support/http_api.ts";
 import { TestNode, withTempDir } from "../../tests/support/nodes.ts";
 import { type Bench, format, percentile } from "./bench.ts";

@@ -5,8 +5,8 @@
 import { createRequire } from "node:module";
 import { basename, dirname, join } from "@std/path";
 import manifest from "../../deno.json" with { type: "json" };
-import type { VersionInfo } from "../../lib/cli/mod.ts";
-import { formatManifestSchema, SCHEMA_FILE } from "../../lib/operations/manifest_schema.ts";
+import type { VersionInfo } from "../../lib/app/cli/mod.ts";
+import { formatManifestSchema, SCHEMA_FILE } from "../../lib/api/operations/manifest_schema.ts";
 import { filesBelow } from "../files.ts";
 import { RUN_FLAGS } from "../package/deno_flags.ts";
 import { bundleEditor } from "../web.ts";
@@ -16,7 +16,12 @@ import { runTool } from "./run_tool.ts";
 export const BUNDLE = "dist/bundle";
 
 /** Files of the repository that the program reads at run time. package.json lists them too. */
-export const ASSETS = ["proto", "config/router.yaml", "config/templates", "lib/web/files"] as const;
+export const ASSETS = [
+  "proto",
+  "config/router.yaml",
+  "config/templates",
+  "lib/api/web/files",
+] as const;
 
 /** Files beside the bundle that the program reads at run time. */
 export const BESIDE = {

@@ -1,10 +1,10 @@
 // Writes the reference of commands into docs/commands.md. `deno task fix` runs it.
 
 import { fromFileUrl } from "@std/path";
-import { type CliCommand, PROGRAM } from "../../lib/cli/command.ts";
-import { COMMANDS } from "../../lib/cli/command_table.ts";
-import { CONNECTION_FLAGS, type FlagName } from "../../lib/cli/flags.ts";
-import { flagRow, usageOf } from "../../lib/cli/help.ts";
+import { type CliCommand, PROGRAM } from "../../lib/app/cli/command.ts";
+import { COMMANDS } from "../../lib/app/cli/command_table.ts";
+import { CONNECTION_FLAGS, type FlagName } from "../../lib/app/cli/flags.ts";
+import { flagRow, usageOf } from "../../lib/app/cli/help.ts";
 import { markdownTable, replaceSection } from "./markdown.ts";
 
 export const COMMANDS_PAGE = "docs/commands.md";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { COMMAND_FLAGS } from "../../lib/cli/flags.ts";
+import { COMMAND_FLAGS } from "../../lib/app/cli/flags.ts";
 import { COMMANDS_PAGE, updateCommandsPage } from "./commands.ts";
 
 Deno.test(`${COMMANDS_PAGE} has every command and flag`, () => {

@@ -1,8 +1,8 @@
 // Writes the table of routes into docs/http-api.md. `deno task fix` runs it.
 
 import { fromFileUrl } from "@std/path";
-import type { RouteName } from "../../lib/http/api/contract.ts";
-import { type Route, ROUTES } from "../../lib/http/api/routes.ts";
+import type { RouteName } from "../../lib/api/http/api/contract.ts";
+import { type Route, ROUTES } from "../../lib/api/http/api/routes.ts";
 import { markdownTable, replaceSection } from "./markdown.ts";
 
 export const HTTP_API_PAGE = "docs/http-api.md";

@@ -7,7 +7,7 @@ import {
   METHOD_PERMISSIONS,
   type Permission,
   ROLES,
-} from "../../lib/auth/mod.ts";
+} from "../../lib/base/auth/mod.ts";
 import { markdownTable, replaceSection } from "./markdown.ts";
 
 export const SECURITY_PAGE = "docs/security.md";

@@ -1,5 +1,5 @@
 // Writes the settings and flags into docs/configuration.md, and config/router.yaml. `deno task fix`
-// runs it. The descriptions are in lib/config/schema.ts.
+// runs it. The descriptions are in lib/base/config/schema.ts.
 
 import { fromFileUrl } from "@std/path";
 import {
@@ -10,7 +10,7 @@ import {
   type Setting,
   SETTINGS,
   variableOf,
-} from "../../lib/config/mod.ts";
+} from "../../lib/base/config/mod.ts";
 import { markdownTable, replaceSection } from "./markdown.ts";
 
 export const PAGE = "docs/configuration.md";

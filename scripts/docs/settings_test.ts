@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fromFileUrl } from "@std/path";
-import { DEFAULT_CONFIG_FILE, resolveConfig } from "../../lib/config/mod.ts";
+import { DEFAULT_CONFIG_FILE, resolveConfig } from "../../lib/base/config/mod.ts";
 import { markdownTable, replaceSection } from "./markdown.ts";
 import { configFile, PAGE, updatePage } from "./settings.ts";
 

@@ -6,7 +6,7 @@ import {
   type OptionField,
   STAGE_OPTIONS,
   type StageOption,
-} from "../../lib/pipeline/mod.ts";
+} from "../../lib/model/pipeline/mod.ts";
 import { markdownTable, replaceSection } from "./markdown.ts";
 
 export const PIPELINES_PAGE = "docs/pipelines.md";

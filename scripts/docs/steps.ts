@@ -2,7 +2,12 @@
 // `deno task fix` runs it. The descriptions are in lib/steps/.
 
 import { fromFileUrl, join } from "@std/path";
-import { annotatedSchema, type JsonSchema, type StepKind, STEPS } from "../../lib/steps/mod.ts";
+import {
+  annotatedSchema,
+  type JsonSchema,
+  type StepKind,
+  STEPS,
+} from "../../lib/engine/catalog/mod.ts";
 import { markdownTable } from "./markdown.ts";
 
 export const FOLDER = "docs/steps";

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { parse } from "@std/yaml";
 import { fromFileUrl } from "@std/path";
 import { Ajv } from "ajv";
-import { manifestSchema } from "../../lib/operations/manifest_schema.ts";
-import { STEPS, validateOptions } from "../../lib/steps/mod.ts";
+import { manifestSchema } from "../../lib/api/operations/manifest_schema.ts";
+import { STEPS, validateOptions } from "../../lib/engine/catalog/mod.ts";
 import { FOLDER, stepFiles } from "./steps.ts";
 
 Deno.test(`${FOLDER} has the current pages`, () => {

@@ -1,7 +1,7 @@
 /** Starts the processes of the example in order of their dependencies and appends to the log. */
 import { join } from "@std/path";
-import { loadManifests } from "../../lib/manifest/mod.ts";
-import { MANIFEST_STEPS } from "../../lib/steps/mod.ts";
+import { loadManifests } from "../../lib/model/manifest/mod.ts";
+import { MANIFEST_STEPS } from "../../lib/engine/catalog/mod.ts";
 import { freeAddress } from "../ports.ts";
 import { UsageError } from "../usage_error.ts";
 import { Child, type Command } from "./child.ts";

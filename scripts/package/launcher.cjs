@@ -28,7 +28,7 @@ function findDeno() {
   return execSync(command, { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] }).trim();
 }
 
-/** @returns {string} how the user has started the program; see lib/cli/command_line.ts */
+/** @returns {string} how the user has started the program; see lib/app/cli/command_line.ts */
 function startedAs() {
   const project = dirname(dirname(ROOT));
   if (basename(dirname(project)) !== "_npx") return IS_WINDOWS ? name : process.argv[1];

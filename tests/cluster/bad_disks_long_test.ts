@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { statfs } from "node:fs/promises";
 import { join } from "@std/path";
-import { PRESENCE_VERSION } from "../../lib/state/mod.ts";
-import { isRecordFile } from "../../lib/storage/mod.ts";
+import { PRESENCE_VERSION } from "../../lib/cluster/state/mod.ts";
+import { isRecordFile } from "../../lib/cluster/storage/mod.ts";
 import {
   type ClusterNode,
   type ClusterOptions,

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { statfs } from "node:fs/promises";
 import { join } from "@std/path";
 import { Admin } from "@platformatic/kafka";
-import { COPIES_VERSION } from "../../lib/state/mod.ts";
+import { COPIES_VERSION } from "../../lib/cluster/state/mod.ts";
 import { ROOT } from "../../scripts/program.ts";
 import { type ClusterNode, PROTOS, type TestCluster, withCluster } from "../support/cluster.ts";
 import { GrpcClient } from "../support/grpc_client.ts";

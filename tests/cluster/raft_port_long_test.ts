@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { type ClusterId, type Incarnation, nodeId, TRANSPORT_LIMITS } from "../../lib/base/mod.ts";
-import { type HelloFrame, PROTOCOL_VERSION } from "../../lib/transport/frames/frame.ts";
+import { type HelloFrame, PROTOCOL_VERSION } from "../../lib/cluster/transport/frames/frame.ts";
 import { type ClusterNode, type TestCluster, withCluster } from "../support/cluster.ts";
 import { allowedConnections } from "../support/commands.ts";
 import { encode, frameOf, RawPeer } from "../support/network/raw_peer.ts";

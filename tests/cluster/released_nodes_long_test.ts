@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import manifest from "../../deno.json" with { type: "json" };
-import { COPIES_VERSION, PRESENCE_VERSION } from "../../lib/state/mod.ts";
+import { COPIES_VERSION, PRESENCE_VERSION } from "../../lib/cluster/state/mod.ts";
 import { PROGRAM, type Program, ROOT, sourceProgram } from "../../scripts/program.ts";
 import { type ClusterNode, withNodes } from "../support/cluster.ts";
 import { run, succeeds } from "../support/commands.ts";

@@ -2,12 +2,12 @@
 
 import assert from "node:assert/strict";
 import { type Rng, seededRng, toLeaseTtl } from "../../lib/base/mod.ts";
-import type { StageType } from "../../lib/pipeline/mod.ts";
+import type { StageType } from "../../lib/model/pipeline/mod.ts";
 import {
   planAssignments,
   type PlannedPipeline,
   type PlannedSidecar,
-} from "../../lib/state/sidecars/assignment_planner.ts";
+} from "../../lib/cluster/state/sidecars/assignment_planner.ts";
 import type { PipelineConfig } from "../../proto/gen/conveyor_etl/router/PipelineConfig.ts";
 import { PROTOS, type TestCluster, withCluster } from "../support/cluster.ts";
 import { TestSidecar } from "../support/sidecar.ts";

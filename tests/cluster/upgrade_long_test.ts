@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { join } from "@std/path";
-import { FEATURE_VERSION } from "../../lib/state/mod.ts";
+import { FEATURE_VERSION } from "../../lib/cluster/state/mod.ts";
 import { type Program, ROOT, sourceProgram } from "../../scripts/program.ts";
 import { type ClusterNode, type Status, type TestCluster, withNodes } from "../support/cluster.ts";
 import { createNextVersion, NEXT_VERSION } from "../support/next_version.ts";

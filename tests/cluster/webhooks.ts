@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { join } from "@std/path";
-import type { Pipeline } from "../../lib/http/api/contract.ts";
+import type { Pipeline } from "../../lib/api/http/api/contract.ts";
 import type { ClusterNode, TestCluster } from "../support/cluster.ts";
 import { runProgram } from "../support/nodes.ts";
 import { retry, until } from "../support/until.ts";

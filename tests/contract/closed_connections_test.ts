@@ -1,13 +1,13 @@
 // What a connection to the gRPC port leaves behind. Deno frees neither sockets nor HTTP/2 sessions by itself.
 
-import "../../lib/transport/tcp/patch_socket_close.ts";
+import "../../lib/cluster/transport/tcp/patch_socket_close.ts";
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import * as http2 from "node:http2";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { GRPC_LIMITS, HTTP2_PREFACE } from "../../lib/base/mod.ts";
-import { checkHealth } from "../../lib/cli/health_probe.ts";
-import { SessionStarter } from "../../lib/grpc/rpc/server/session_starter.ts";
+import { checkHealth } from "../../lib/app/cli/health_probe.ts";
+import { SessionStarter } from "../../lib/api/grpc/rpc/server/session_starter.ts";
 import { eventually } from "../support/eventually.ts";
 import { untilFreed } from "../support/garbage.ts";
 import { VirtualTime } from "../support/virtual_time.ts";

@@ -6,7 +6,7 @@ import { PodDisruptionBudget } from "kubernetes-models/policy/v1";
 import { Service } from "kubernetes-models/v1";
 import { StatefulSet } from "kubernetes-models/apps/v1";
 import { parseAllDocuments, parseDocument } from "yaml";
-import { type Config, resolveConfig } from "../../lib/config/mod.ts";
+import { type Config, resolveConfig } from "../../lib/base/config/mod.ts";
 import { reportSkip, ROOT, runCommand, withTempDir } from "../support/nodes.ts";
 import { succeeds } from "../support/commands.ts";
 

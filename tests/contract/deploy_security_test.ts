@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { parseAllDocuments, parseDocument } from "yaml";
-import { resolveConfig } from "../../lib/config/mod.ts";
+import { resolveConfig } from "../../lib/base/config/mod.ts";
 import { ROOT } from "../support/nodes.ts";
 
 // deno-lint-ignore no-explicit-any -- manifests, whose shape other tests check

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { manifestSchema } from "../../lib/operations/manifest_schema.ts";
-import { suggest } from "../../lib/web/page/editor/complete.ts";
+import { manifestSchema } from "../../lib/api/operations/manifest_schema.ts";
+import { suggest } from "../../lib/api/web/page/editor/complete.ts";
 
 const SCHEMA = manifestSchema();
 

@@ -1,8 +1,8 @@
 /** The contract of log stores, for Deno KV and for memory. */
 import assert from "node:assert/strict";
 import { FatalError, nodeId, STORAGE_LIMITS } from "../../lib/base/mod.ts";
-import { ORIGIN } from "../../lib/raft/mod.ts";
-import type { LogStore } from "../../lib/storage/mod.ts";
+import { ORIGIN } from "../../lib/cluster/raft/mod.ts";
+import type { LogStore } from "../../lib/cluster/storage/mod.ts";
 import { append, entries, entry, recover } from "../support/storage/entries.ts";
 import { type Disk, testOnEveryDisk } from "../support/storage/stores.ts";
 

@@ -5,8 +5,8 @@ import assert from "node:assert/strict";
 import { nodeId, type TransportLimits } from "../../lib/base/mod.ts";
 import type { ClusterId, Incarnation, Timers } from "../../lib/base/mod.ts";
 import { systemTimers } from "../../lib/base/system.ts";
-import type { Member, Message } from "../../lib/raft/mod.ts";
-import type { Frame, MemberIdentity } from "../../lib/transport/frames/frame.ts";
+import type { Member, Message } from "../../lib/cluster/raft/mod.ts";
+import type { Frame, MemberIdentity } from "../../lib/cluster/transport/frames/frame.ts";
 import { eventually } from "../support/eventually.ts";
 import { RawListener, type RawPeer } from "../support/network/raw_peer.ts";
 import {

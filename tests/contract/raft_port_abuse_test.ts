@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { nodeId, TRANSPORT_LIMITS, type TransportLimits } from "../../lib/base/mod.ts";
 import type { Incarnation } from "../../lib/base/mod.ts";
-import type { RejectReason } from "../../lib/transport/mod.ts";
+import type { RejectReason } from "../../lib/cluster/transport/mod.ts";
 import { encode, frameOf, helloTo, RawPeer } from "../support/network/raw_peer.ts";
 import {
   Inbox,

@@ -4,14 +4,14 @@ import assert from "node:assert/strict";
 import { connect as connectTls } from "node:tls";
 import { concatBytes, type Incarnation, nodeId } from "../../lib/base/mod.ts";
 import { systemClock, systemTimers } from "../../lib/base/system.ts";
-import { HandshakeThrottle } from "../../lib/credentials/mod.ts";
+import { HandshakeThrottle } from "../../lib/base/credentials/mod.ts";
 import {
   type Introduction,
   plainSockets,
   secretSockets,
   type Sockets,
   tlsSockets,
-} from "../../lib/transport/mod.ts";
+} from "../../lib/cluster/transport/mod.ts";
 import { openTestCertificates, TestAuthority } from "../support/certificates.ts";
 import { withTempDir } from "../support/nodes.ts";
 import { encode, helloTo } from "../support/network/raw_peer.ts";

@@ -2,7 +2,12 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { RECORD_LIMITS } from "../../lib/base/mod.ts";
-import type { NewDeadLetter, NewItem, PackedItems, RecordStore } from "../../lib/storage/mod.ts";
+import type {
+  NewDeadLetter,
+  NewItem,
+  PackedItems,
+  RecordStore,
+} from "../../lib/cluster/storage/mod.ts";
 import {
   bytes,
   type RecordDisk,

@@ -4,8 +4,12 @@ import { crc32 } from "node:zlib";
 import { ConveyorError, STORAGE_LIMITS } from "../../lib/base/mod.ts";
 import type { ClusterId, Incarnation } from "../../lib/base/mod.ts";
 import { nodeId } from "../../lib/base/mod.ts";
-import type { SnapshotMeta } from "../../lib/raft/mod.ts";
-import type { SnapshotStore, SnapshotWriter, StoredSnapshot } from "../../lib/storage/mod.ts";
+import type { SnapshotMeta } from "../../lib/cluster/raft/mod.ts";
+import type {
+  SnapshotStore,
+  SnapshotWriter,
+  StoredSnapshot,
+} from "../../lib/cluster/storage/mod.ts";
 import { noise } from "../support/storage/entries.ts";
 import { type Disk, testOnEveryDisk } from "../support/storage/stores.ts";
 

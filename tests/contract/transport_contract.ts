@@ -9,8 +9,8 @@ import {
   nodeId,
   type TransportLimits,
 } from "../../lib/base/mod.ts";
-import { AWAITED, type Message } from "../../lib/raft/mod.ts";
-import type { Introduction } from "../../lib/transport/mod.ts";
+import { AWAITED, type Message } from "../../lib/cluster/raft/mod.ts";
+import type { Introduction } from "../../lib/cluster/transport/mod.ts";
 import { anyIntroduction, anyMessage } from "../support/network/any_frame.ts";
 import {
   CLUSTER,

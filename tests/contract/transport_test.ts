@@ -1,8 +1,13 @@
 // Runs the contract of transports for TCP and for memory.
 
 import { systemClock, systemTimers } from "../../lib/base/system.ts";
-import { HandshakeThrottle } from "../../lib/credentials/mod.ts";
-import { plainSockets, secretSockets, type Sockets, tlsSockets } from "../../lib/transport/mod.ts";
+import { HandshakeThrottle } from "../../lib/base/credentials/mod.ts";
+import {
+  plainSockets,
+  secretSockets,
+  type Sockets,
+  tlsSockets,
+} from "../../lib/cluster/transport/mod.ts";
 import { openTestCertificates, TestAuthority } from "../support/certificates.ts";
 import { memoryTransports, tcpTransports } from "../support/network/transports.ts";
 import { testTransport } from "./transport_contract.ts";

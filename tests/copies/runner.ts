@@ -32,7 +32,7 @@ import {
   type Span,
   type Task,
   type View,
-} from "../../lib/copies/mod.ts";
+} from "../../lib/engine/copies/core/mod.ts";
 
 const FACTS: Readonly<Record<string, Partial<View>>> = {
   earlier: { standing: "earlier" },

@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { Ajv } from "ajv";
 import { parse, parseAllDocuments } from "yaml";
-import { loadPipelines } from "../../lib/operations/load_pipelines.ts";
-import { manifestSchema } from "../../lib/operations/manifest_schema.ts";
+import { loadPipelines } from "../../lib/api/operations/load_pipelines.ts";
+import { manifestSchema } from "../../lib/api/operations/manifest_schema.ts";
 import { PAGES, read } from "./commands.ts";
 
 const ajv = new Ajv({ strict: false, validateFormats: false });

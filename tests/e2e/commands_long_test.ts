@@ -1,7 +1,7 @@
 // Subcommands of the program against a running node.
 
 import assert from "node:assert/strict";
-import { MANIFESTS, run, withFiles } from "../../lib/cli/fixtures_test.ts";
+import { MANIFESTS, run, withFiles } from "../../lib/app/cli/fixtures_test.ts";
 import {
   type CommandResult,
   PROTOS,

@@ -2,7 +2,10 @@ import assert from "node:assert/strict";
 import { runDeno } from "../support/nodes.ts";
 
 const SCRIPT = `
-import { fullHistory } from "${new URL("../../lib/history/fixtures_test.ts", import.meta.url)}";
+import { fullHistory } from "${new URL(
+  "../../lib/engine/history/fixtures_test.ts",
+  import.meta.url,
+)}";
 const used = async () => {
   for (let i = 0; i < 3; i++) gc(), await new Promise((resolve) => setTimeout(resolve));
   const { heapUsed, external } = Deno.memoryUsage();

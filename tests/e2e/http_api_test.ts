@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { join } from "@std/path";
-import type { RouteName } from "../../lib/http/api/contract.ts";
-import { ROUTES } from "../../lib/http/api/routes.ts";
+import type { RouteName } from "../../lib/api/http/api/contract.ts";
+import { ROUTES } from "../../lib/api/http/api/routes.ts";
 import { HttpApiClient } from "../support/http_api.ts";
 import { PROTOS, type TestNode, withNode, withTempDir } from "../support/nodes.ts";
 import { registerRequest } from "../support/requests.ts";

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { join } from "@std/path";
 import { SourceRun, testContext } from "../../lib/steps/fixtures_test.ts";
-import { findStep, openSource, type ResumePoint } from "../../lib/steps/mod.ts";
+import { findStep, openSource, type ResumePoint } from "../../lib/engine/catalog/mod.ts";
 import { once, writeManifest } from "../support/jobs.ts";
 import { withTempDir } from "../support/nodes.ts";
 import { python, startMinio, testWithLakeTools } from "../support/s3/tools.ts";

@@ -1,7 +1,7 @@
 // A node assigns the stages of a pipeline to sidecars.
 
 import assert from "node:assert/strict";
-import type { StageTarget } from "../../lib/state/mod.ts";
+import type { StageTarget } from "../../lib/cluster/state/mod.ts";
 import { withNode } from "../support/nodes.ts";
 import { TestSidecar } from "../support/sidecar.ts";
 import { until } from "../support/until.ts";

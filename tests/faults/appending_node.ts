@@ -2,7 +2,7 @@
 // after it on stdout, as one JSON object per line.
 
 import { integerBetween, seededRng } from "../../lib/base/mod.ts";
-import type { LogPosition } from "../../lib/raft/mod.ts";
+import type { LogPosition } from "../../lib/cluster/raft/mod.ts";
 import { entries, recover } from "../support/storage/entries.ts";
 import { openDir } from "../support/storage/data_dirs.ts";
 

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { FatalError, integerBetween, seededRng } from "../../lib/base/mod.ts";
-import { encodeChecksummed } from "../../lib/storage/files/checksummed_json.ts";
+import { encodeChecksummed } from "../../lib/cluster/storage/files/checksummed_json.ts";
 import {
   appendUpTo,
   commandEntry,

@@ -1,13 +1,19 @@
 import { Buffer } from "node:buffer";
 import { ConveyorError, FatalError } from "../../lib/base/mod.ts";
-import { decodeForwarded, encodeForwarded } from "../../lib/node/forwarding/request_codec.ts";
-import { decodeProposal } from "../../lib/state/command_codec.ts";
-import { SnapshotDecoder } from "../../lib/state/snapshot/decoder.ts";
-import { decodeCopyRow, decodeMessage } from "../../lib/steps/replication/pgoutput.ts";
+import {
+  decodeForwarded,
+  encodeForwarded,
+} from "../../lib/cluster/node/forwarding/request_codec.ts";
+import { decodeProposal } from "../../lib/cluster/state/command_codec.ts";
+import { SnapshotDecoder } from "../../lib/cluster/state/snapshot/decoder.ts";
+import {
+  decodeCopyRow,
+  decodeMessage,
+} from "../../lib/connectors/postgres/replication/pgoutput.ts";
 import { StepUnavailableError } from "../../lib/steps/step.ts";
-import { loadFrameCodec } from "../../lib/transport/frames/frame_codec.ts";
-import { FrameReader, HEADER_BYTES } from "../../lib/transport/frames/frame_reader.ts";
-import { FormatError } from "../../lib/transport/frames/wire_values.ts";
+import { loadFrameCodec } from "../../lib/cluster/transport/frames/frame_codec.ts";
+import { FrameReader, HEADER_BYTES } from "../../lib/cluster/transport/frames/frame_reader.ts";
+import { FormatError } from "../../lib/cluster/transport/frames/wire_values.ts";
 import formats from "../releases/0.3.0/formats-3.json" with { type: "json" };
 import { fuzz } from "./fuzz.ts";
 

@@ -1,12 +1,12 @@
 // A source also gets the position of another kind of source, after an edit.
 
-import { POSITION_FORMAT } from "../../lib/steps/binlog/position.ts";
-import * as file from "../../lib/steps/files/file_position.ts";
-import { PollPositions } from "../../lib/steps/http/poll_position.ts";
-import * as kafka from "../../lib/steps/kafka/position.ts";
-import * as cursor from "../../lib/steps/polling/cursor.ts";
-import * as changes from "../../lib/steps/replication/position.ts";
-import * as s3 from "../../lib/steps/s3/position.ts";
+import { POSITION_FORMAT } from "../../lib/connectors/mysql/binlog/position.ts";
+import * as file from "../../lib/connectors/file/file_position.ts";
+import { PollPositions } from "../../lib/connectors/http/poll/poll_position.ts";
+import * as kafka from "../../lib/connectors/kafka/position.ts";
+import * as cursor from "../../lib/steps/database/polling/cursor.ts";
+import * as changes from "../../lib/connectors/postgres/replication/position.ts";
+import * as s3 from "../../lib/connectors/s3/position.ts";
 import { PermanentError } from "../../lib/steps/step.ts";
 import { fuzz } from "./fuzz.ts";
 

@@ -1,7 +1,12 @@
 import assert from "node:assert/strict";
 import { Buffer, isUtf8 } from "node:buffer";
-import { compilePattern, patternError, readIso } from "../../lib/pipeline/mod.ts";
-import { describeJsonError, InvalidJsonError, isJson, JsonObject } from "../../lib/record/mod.ts";
+import { compilePattern, patternError, readIso } from "../../lib/model/pipeline/mod.ts";
+import {
+  describeJsonError,
+  InvalidJsonError,
+  isJson,
+  JsonObject,
+} from "../../lib/model/record/mod.ts";
 import { transform } from "../../lib/steps/fixtures_test.ts";
 import { FileError } from "../../lib/steps/formats/file_text.ts";
 import { openReader } from "../../lib/steps/formats/record_reader.ts";

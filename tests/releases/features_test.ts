@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
-import { FEATURE_VERSION } from "../../lib/state/mod.ts";
+import { FEATURE_VERSION } from "../../lib/cluster/state/mod.ts";
 import { declaredFeatures } from "./features.ts";
 import { DIR, RELEASES } from "./release.ts";
 

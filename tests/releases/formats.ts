@@ -6,33 +6,33 @@ import { Buffer } from "node:buffer";
 import { existsSync } from "node:fs";
 import { join } from "@std/path";
 import fc from "fast-check";
-import { encodeBackup } from "../../lib/backup/mod.ts";
-import { encodeDeadLetterInfo } from "../../lib/delivery/store/dead_letter_info.ts";
-import { Audiences } from "../../lib/delivery/store/audiences.ts";
-import { IdempotencyKeyLog } from "../../lib/delivery/store/idempotency_key_log.ts";
-import { encodeCopyHead, encodeItemHead } from "../../lib/delivery/store/item_head.ts";
+import { encodeBackup } from "../../lib/cluster/backup/mod.ts";
+import { encodeDeadLetterInfo } from "../../lib/engine/store/dead_letter_info.ts";
+import { Audiences } from "../../lib/engine/store/audiences.ts";
+import { IdempotencyKeyLog } from "../../lib/engine/store/idempotency_key_log.ts";
+import { encodeCopyHead, encodeItemHead } from "../../lib/engine/store/item_head.ts";
 import {
   encodeLedger,
   encodePosition,
   encodeWatermarks,
   NOTE_KEYS,
-} from "../../lib/delivery/store/notes.ts";
-import { encodeContent } from "../../lib/delivery/copies/messages.ts";
-import { encodeRecordId } from "../../lib/delivery/mod.ts";
+} from "../../lib/engine/store/notes.ts";
+import { encodeContent } from "../../lib/engine/copies/messages.ts";
+import { encodeRecordId } from "../../lib/engine/mod.ts";
 import {
   command,
   commandHistory,
   sidecarHistory,
   sourceHistory,
-} from "../../lib/state/arbitraries_test.ts";
+} from "../../lib/cluster/state/arbitraries_test.ts";
 import {
   type Command,
   encodeCommand,
   encodeSnapshot,
   FEATURE_VERSION,
   ReplicatedState,
-} from "../../lib/state/mod.ts";
-import type { DataDir } from "../../lib/storage/mod.ts";
+} from "../../lib/cluster/state/mod.ts";
+import type { DataDir } from "../../lib/cluster/storage/mod.ts";
 import { withTempDir } from "../support/nodes.ts";
 import {
   commandEntry,

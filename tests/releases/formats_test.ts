@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { basename, join } from "@std/path";
-import { decodeCommand, encodeCommand, SnapshotDecoder } from "../../lib/state/mod.ts";
+import { decodeCommand, encodeCommand, SnapshotDecoder } from "../../lib/cluster/state/mod.ts";
 import { base64, type Samples, SAMPLES_FILE, snapshotOf, writeStores } from "./formats.ts";
 import { DIR, RELEASES } from "./release.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
-import { DIRECTORY_FORMAT, IdentityFile } from "../../lib/storage/mod.ts";
+import { DIRECTORY_FORMAT, IdentityFile } from "../../lib/cluster/storage/mod.ts";
 import { TestNode, withTempDir } from "../support/nodes.ts";
 import { registerRequest } from "../support/requests.ts";
 import { until } from "../support/until.ts";

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { join } from "@std/path";
-import { checkDataDir } from "../../lib/doctor/mod.ts";
-import { hasOldRecords } from "../../lib/migration/old_records.ts";
+import { checkDataDir } from "../../lib/app/doctor/mod.ts";
+import { hasOldRecords } from "../../lib/app/migration/old_records.ts";
 import { NodeProcess } from "../../scripts/node_process.ts";
 import { run } from "../support/commands.ts";
 import { reportSkip, TestNode, withTempDir } from "../support/nodes.ts";
@@ -30,7 +30,7 @@ for (const [owner, name] of [[Deno.AtomicOperation.prototype, "commit"], [Deno.K
   const original = owner[name];
   owner[name] = function (...args) { step(); return original.apply(this, args); };
 }
-const { openMigratedDataDir } = await import("./lib/migration/mod.ts");
+const { openMigratedDataDir } = await import("./lib/app/migration/mod.ts");
 (await openMigratedDataDir(Deno.args[0], 1)).close();
 `;
 

@@ -1,15 +1,15 @@
 // Positions of sources as releases store them. Never change these bytes.
 
 import assert from "node:assert/strict";
-import * as binlog from "../../lib/steps/binlog/position.ts";
-import { decodeFilePosition, decodePending } from "../../lib/steps/files/file_position.ts";
-import { POLL_OPTIONS } from "../../lib/steps/http/poll_options.ts";
-import { digestOf, findSeen, PollPositions } from "../../lib/steps/http/poll_position.ts";
-import { PollStates } from "../../lib/steps/http/poll_state.ts";
-import * as kafka from "../../lib/steps/kafka/position.ts";
-import * as postgres from "../../lib/steps/polling/cursor.ts";
-import * as changes from "../../lib/steps/replication/position.ts";
-import * as s3 from "../../lib/steps/s3/position.ts";
+import * as binlog from "../../lib/connectors/mysql/binlog/position.ts";
+import { decodeFilePosition, decodePending } from "../../lib/connectors/file/file_position.ts";
+import { POLL_OPTIONS } from "../../lib/connectors/http/poll/poll_options.ts";
+import { digestOf, findSeen, PollPositions } from "../../lib/connectors/http/poll/poll_position.ts";
+import { PollStates } from "../../lib/connectors/http/poll/poll_state.ts";
+import * as kafka from "../../lib/connectors/kafka/position.ts";
+import * as postgres from "../../lib/steps/database/polling/cursor.ts";
+import * as changes from "../../lib/connectors/postgres/replication/position.ts";
+import * as s3 from "../../lib/connectors/s3/position.ts";
 
 const bytesOf = (text: string) => Uint8Array.from(text, (char) => char.charCodeAt(0));
 

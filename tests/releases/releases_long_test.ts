@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join } from "@std/path";
-import { decodeBackup } from "../../lib/backup/mod.ts";
-import { checkDataDir } from "../../lib/doctor/mod.ts";
-import { readBackupFile } from "../../lib/restore/mod.ts";
+import { decodeBackup } from "../../lib/cluster/backup/mod.ts";
+import { checkDataDir } from "../../lib/app/doctor/mod.ts";
+import { readBackupFile } from "../../lib/app/restore/mod.ts";
 import { TestNode, withTempDir } from "../support/nodes.ts";
 import { DIR, programIn, RELEASES, unpack } from "./release.ts";
 import { readNode } from "./released_node.ts";

@@ -7,7 +7,7 @@ import type {
   Membership,
   Message,
   RaftConfig,
-} from "../../lib/raft/mod.ts";
+} from "../../lib/cluster/raft/mod.ts";
 import * as show from "./format.ts";
 import { Invariants } from "./invariants.ts";
 import { type Link, Network } from "./network.ts";

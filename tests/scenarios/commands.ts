@@ -1,8 +1,8 @@
 /** The commands of scenario files. */
 import { type NodeId, nodeId } from "../../lib/base/mod.ts";
-import { encodeMembership } from "../../lib/raft/membership_codec.ts";
-import type { Entry, EntryKind } from "../../lib/raft/mod.ts";
-import type { RaftConfig } from "../../lib/raft/mod.ts";
+import { encodeMembership } from "../../lib/cluster/raft/membership_codec.ts";
+import type { Entry, EntryKind } from "../../lib/cluster/raft/mod.ts";
+import type { RaftConfig } from "../../lib/cluster/raft/mod.ts";
 import { Cluster, DEFAULTS, describe, type Kind, member } from "./cluster.ts";
 import * as show from "./format.ts";
 import type { Link } from "./network.ts";

@@ -1,4 +1,4 @@
-import { decodeMembership } from "../../lib/raft/membership_codec.ts";
+import { decodeMembership } from "../../lib/cluster/raft/membership_codec.ts";
 import {
   type Entry,
   type HardState,
@@ -7,7 +7,7 @@ import {
   ORIGIN,
   type RecoveredState,
   type SnapshotMeta,
-} from "../../lib/raft/mod.ts";
+} from "../../lib/cluster/raft/mod.ts";
 import * as show from "./format.ts";
 
 export type Snapshot = SnapshotMeta & { readonly state: readonly string[] };

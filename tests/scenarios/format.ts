@@ -1,5 +1,5 @@
 /** Formats Raft types for scenario output. A position is written as `index/term`. */
-import { decodeMembership } from "../../lib/raft/membership_codec.ts";
+import { decodeMembership } from "../../lib/cluster/raft/membership_codec.ts";
 import type {
   Effect,
   Entry,
@@ -8,7 +8,7 @@ import type {
   Membership,
   Message,
   RaftStatus,
-} from "../../lib/raft/mod.ts";
+} from "../../lib/cluster/raft/mod.ts";
 
 export function position({ index, term }: LogPosition): string {
   return `${index}/${term}`;

@@ -1,6 +1,6 @@
 /** Raft's safety properties, checked after every step (Raft paper, figure 3). */
 import type { LogIndex, NodeId, Term } from "../../lib/base/mod.ts";
-import type { Entry, Message } from "../../lib/raft/mod.ts";
+import type { Entry, Message } from "../../lib/cluster/raft/mod.ts";
 import * as show from "./format.ts";
 import type { Node } from "./node.ts";
 

@@ -1,5 +1,5 @@
 import type { NodeId } from "../../lib/base/mod.ts";
-import type { Envelope } from "../../lib/raft/mod.ts";
+import type { Envelope } from "../../lib/cluster/raft/mod.ts";
 
 /** One direction of the connection between two nodes. */
 export type Link = { readonly from: NodeId; readonly to: NodeId };

@@ -6,7 +6,7 @@ import {
   type Message,
   type RaftConfig,
   RaftCore,
-} from "../../lib/raft/mod.ts";
+} from "../../lib/cluster/raft/mod.ts";
 import { Disk, type Snapshot } from "./disk.ts";
 import * as show from "./format.ts";
 

@@ -1,4 +1,4 @@
-import type { Command, CommandType, PartitionEpoch } from "../../lib/state/mod.ts";
+import type { Command, CommandType, PartitionEpoch } from "../../lib/cluster/state/mod.ts";
 
 /** A description that is unique among the commands of the simulated clients, if `isUnique`. */
 export function identify(command: Command): string {

@@ -1,5 +1,5 @@
 import type { Clock, Millis, Timers } from "../../lib/base/mod.ts";
-import type { LogBatch, LogStore } from "../../lib/storage/mod.ts";
+import type { LogBatch, LogStore } from "../../lib/cluster/storage/mod.ts";
 import type { Random } from "./random.ts";
 import type { WriteScheduler } from "../support/storage/memory/write_scheduler.ts";
 

@@ -1,5 +1,5 @@
 /** Short descriptions for the trace. */
-import type { Effect, Entry, LogPosition, Message } from "../../lib/raft/mod.ts";
+import type { Effect, Entry, LogPosition, Message } from "../../lib/cluster/raft/mod.ts";
 
 export function position({ index, term }: LogPosition): string {
   return `${index}/${term}`;

@@ -1,6 +1,6 @@
 import type { Clock, LogIndex, Millis, NodeId, Revision, Timers } from "../../lib/base/mod.ts";
-import type { Effect, Entry, LogPosition, Message } from "../../lib/raft/mod.ts";
-import type { Command } from "../../lib/state/mod.ts";
+import type { Effect, Entry, LogPosition, Message } from "../../lib/cluster/raft/mod.ts";
+import type { Command } from "../../lib/cluster/state/mod.ts";
 import type { Coverage } from "./coverage.ts";
 import type { CommittedEntry, Ledger } from "./ledger.ts";
 import type { Machine, NodeProcess } from "./machine.ts";

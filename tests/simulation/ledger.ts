@@ -7,7 +7,7 @@ import {
   type Member,
   type Membership,
   ORIGIN,
-} from "../../lib/raft/mod.ts";
+} from "../../lib/cluster/raft/mod.ts";
 import {
   type Command,
   decodeCommand,
@@ -15,7 +15,7 @@ import {
   ReplicatedState,
   type Service,
   type ServiceEvent,
-} from "../../lib/state/mod.ts";
+} from "../../lib/cluster/state/mod.ts";
 import type { NodeProcess } from "./machine.ts";
 
 /** The log of a process as its core knows it, including entries that are not on disk yet. */

@@ -1,7 +1,7 @@
 /** Starts, crashes and stops the real node on simulated machines. */
 import { ConveyorError, FatalError } from "../../lib/base/mod.ts";
-import { startNode } from "../../lib/node/mod.ts";
-import type { Logger } from "../../lib/telemetry/mod.ts";
+import { startNode } from "../../lib/cluster/node/mod.ts";
+import type { Logger } from "../../lib/base/telemetry/mod.ts";
 import { DiskSession } from "./disk.ts";
 import { type Machine, NodeProcess } from "./machine.ts";
 import { startRecords } from "./records/start_records.ts";

@@ -7,10 +7,10 @@ import {
   type NodeId,
   type Timers,
 } from "../../lib/base/mod.ts";
-import type { ClusterRecords, RecordRouter } from "../../lib/delivery/mod.ts";
-import type { ControlPlane, Node } from "../../lib/node/mod.ts";
-import type { RaftStatus } from "../../lib/raft/mod.ts";
-import type { IdentityStore } from "../../lib/storage/mod.ts";
+import type { ClusterRecords, RecordRouter } from "../../lib/engine/mod.ts";
+import type { ControlPlane, Node } from "../../lib/cluster/node/mod.ts";
+import type { RaftStatus } from "../../lib/cluster/raft/mod.ts";
+import type { IdentityStore } from "../../lib/cluster/storage/mod.ts";
 import {
   MemoryIdentityStore,
   MemoryLogDisk,

@@ -1,5 +1,5 @@
 import type { Clock, Millis, NodeId, Timers } from "../../lib/base/mod.ts";
-import { loadFrameCodec } from "../../lib/transport/mod.ts";
+import { loadFrameCodec } from "../../lib/cluster/transport/mod.ts";
 import {
   type LinkFaults,
   MemoryNetwork,

@@ -1,7 +1,7 @@
 import type { Millis, NodeId } from "../../lib/base/mod.ts";
 import { sleep } from "../../lib/base/wait.ts";
-import type { ControlPlane } from "../../lib/node/mod.ts";
-import { isAwaited } from "../../lib/raft/mod.ts";
+import type { ControlPlane } from "../../lib/cluster/node/mod.ts";
+import { isAwaited } from "../../lib/cluster/raft/mod.ts";
 import { crashProcess, startProcess, switchOff } from "./lifecycle.ts";
 import type { Machine, NodeProcess } from "./machine.ts";
 import type { Random } from "./random.ts";

@@ -1,5 +1,5 @@
 import { type Millis, NODE_LIMITS, type NodeLimits } from "../../lib/base/mod.ts";
-import type { ClusterSettings } from "../../lib/node/mod.ts";
+import type { ClusterSettings } from "../../lib/cluster/node/mod.ts";
 import type { DiskConditions } from "./disk.ts";
 import { FAULT_KINDS, type FaultKind } from "./faults/kinds.ts";
 import { Random } from "./random.ts";

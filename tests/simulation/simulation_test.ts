@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { ReadBarrier } from "../../lib/node/consensus/read_barrier.ts";
+import { ReadBarrier } from "../../lib/cluster/node/consensus/read_barrier.ts";
 import { drawSettings, explain, simulate } from "./mod.ts";
 import { patch } from "./mutants/mutant.ts";
 

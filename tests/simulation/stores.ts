@@ -1,7 +1,12 @@
 /** The stores of a simulated process. They report to the invariants. */
 import type { Term } from "../../lib/base/mod.ts";
-import type { NodeOptions } from "../../lib/node/mod.ts";
-import type { Identity, IdentityStore, LogStore, SnapshotStore } from "../../lib/storage/mod.ts";
+import type { NodeOptions } from "../../lib/cluster/node/mod.ts";
+import type {
+  Identity,
+  IdentityStore,
+  LogStore,
+  SnapshotStore,
+} from "../../lib/cluster/storage/mod.ts";
 import { MemoryLogStore, MemorySnapshotStore } from "../support/storage/memory/mod.ts";
 import { splitWrites } from "./disk.ts";
 import { ShadowLog } from "./ledger.ts";

@@ -1,6 +1,6 @@
 import { type Millis, type NodeId, nodeId } from "../../lib/base/mod.ts";
-import type { Effect, Entry, LogPosition } from "../../lib/raft/mod.ts";
-import type { Command } from "../../lib/state/mod.ts";
+import type { Effect, Entry, LogPosition } from "../../lib/cluster/raft/mod.ts";
+import type { Command } from "../../lib/cluster/state/mod.ts";
 import { VirtualTime } from "../support/virtual_time.ts";
 import { identify } from "./commands.ts";
 import { Coverage } from "./coverage.ts";

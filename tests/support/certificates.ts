@@ -2,11 +2,15 @@
 
 import { Buffer } from "node:buffer";
 import { join } from "@std/path";
-import { CertificateAuthority, type KeyPair } from "../../lib/cli/certificate_authority.ts";
-import { type ChannelSecurity, tlsChannel } from "../../lib/credentials/channel.ts";
-import { type Certificates, openCertificates, type Reloaded } from "../../lib/credentials/mod.ts";
+import { CertificateAuthority, type KeyPair } from "../../lib/app/cli/certificate_authority.ts";
+import { type ChannelSecurity, tlsChannel } from "../../lib/base/credentials/channel.ts";
+import {
+  type Certificates,
+  openCertificates,
+  type Reloaded,
+} from "../../lib/base/credentials/mod.ts";
 import { systemClock, systemTimers } from "../../lib/base/system.ts";
-import { silentLogger } from "../../lib/telemetry/mod.ts";
+import { silentLogger } from "../../lib/base/telemetry/mod.ts";
 
 const DAYS = 30;
 

@@ -1,6 +1,6 @@
 // Clusters of node processes that live as long as a test.
 
-import { loadProtos } from "../../lib/grpc/rpc/protos.ts";
+import { loadProtos } from "../../lib/api/grpc/rpc/protos.ts";
 import { type Exit, NodeProcess } from "../../scripts/node_process.ts";
 import { PROGRAM, type Program } from "../../scripts/program.ts";
 import type { GetClusterStatusResponse__Output } from "../../proto/gen/conveyor_etl/router/GetClusterStatusResponse.ts";

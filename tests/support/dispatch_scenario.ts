@@ -10,9 +10,9 @@ import {
   PipelineCore,
   type Plan,
   type StagePlan,
-} from "../../lib/dispatch/mod.ts";
-import { STATUS } from "../../lib/buffer/mod.ts";
-import { RecordList, type Result } from "../../lib/record/mod.ts";
+} from "../../lib/engine/dispatch/core/mod.ts";
+import { STATUS } from "../../lib/engine/buffer/mod.ts";
+import { RecordList, type Result } from "../../lib/model/record/mod.ts";
 
 /** Records are letters. */
 type Letter = Item & { readonly name: string };

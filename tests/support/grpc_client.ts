@@ -12,7 +12,7 @@ import {
   type StatusObject,
 } from "@grpc/grpc-js";
 import type { MethodDefinition } from "@grpc/proto-loader";
-import { type ChannelSecurity, PLAIN } from "../../lib/credentials/channel.ts";
+import { type ChannelSecurity, PLAIN } from "../../lib/base/credentials/channel.ts";
 
 export type ClientMethod<In, Out> = Pick<
   MethodDefinition<In, never, unknown, Out>,

@@ -11,12 +11,12 @@ import {
   type PipelineProgress,
   startGrpcServer,
   type TapAccess,
-} from "../../lib/grpc/mod.ts";
-import { RecordRouter } from "../../lib/delivery/mod.ts";
-import { loadProtos, type Protos } from "../../lib/grpc/rpc/protos.ts";
-import type { BackupFiles } from "../../lib/storage/mod.ts";
+} from "../../lib/api/grpc/mod.ts";
+import { RecordRouter } from "../../lib/engine/mod.ts";
+import { loadProtos, type Protos } from "../../lib/api/grpc/rpc/protos.ts";
+import type { BackupFiles } from "../../lib/cluster/storage/mod.ts";
 import { MemoryRecordDisk, MemoryRecordStore } from "./storage/memory/mod.ts";
-import { type Logger, silentLogger } from "../../lib/telemetry/mod.ts";
+import { type Logger, silentLogger } from "../../lib/base/telemetry/mod.ts";
 import { eventually } from "./eventually.ts";
 import { connect, GrpcClient } from "./grpc_client.ts";
 import { MemoryPlane } from "./memory_plane.ts";

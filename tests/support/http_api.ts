@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import Ajv, { type ValidateFunction } from "ajv/dist/2020.js";
-import type { Input, Output, RouteName } from "../../lib/http/api/contract.ts";
-import { toRequest } from "../../lib/http/api/request.ts";
+import type { Input, Output, RouteName } from "../../lib/api/http/api/contract.ts";
+import { toRequest } from "../../lib/api/http/api/request.ts";
 import { withTimeout } from "./until.ts";
 
 type Content = { readonly content: Readonly<Record<string, { readonly schema: object }>> };

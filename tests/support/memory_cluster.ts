@@ -12,10 +12,10 @@ import type {
   ClusterStatus,
   Committed,
   OwnerConfirmation,
-} from "../../lib/node/api.ts";
-import { OwnerActivity } from "../../lib/node/ownership/owner_activity.ts";
-import { MeasuredConfirmation } from "../../lib/node/ownership/owner_confirmation.ts";
-import { type Command, decodeCommand, encodeCommand } from "../../lib/state/mod.ts";
+} from "../../lib/cluster/node/api.ts";
+import { OwnerActivity } from "../../lib/cluster/node/ownership/owner_activity.ts";
+import { MeasuredConfirmation } from "../../lib/cluster/node/ownership/owner_confirmation.ts";
+import { type Command, decodeCommand, encodeCommand } from "../../lib/cluster/state/mod.ts";
 import { MemoryPlane } from "./memory_plane.ts";
 import type { VirtualTime } from "./virtual_time.ts";
 

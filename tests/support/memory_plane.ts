@@ -8,7 +8,7 @@ import {
   nodeId,
   toLeaseTtl,
 } from "../../lib/base/mod.ts";
-import type { Member, MembershipChange } from "../../lib/raft/mod.ts";
+import type { Member, MembershipChange } from "../../lib/cluster/raft/mod.ts";
 import { systemClock, systemTimers } from "../../lib/base/system.ts";
 import type {
   AssignmentListener,
@@ -28,10 +28,10 @@ import type {
   SidecarHeartbeatResult,
   WatchListener,
   WatchRequest,
-} from "../../lib/node/api.ts";
-import { CheckpointUploader } from "../../lib/node/checkpoints/checkpoint_uploader.ts";
-import { AssignmentHub } from "../../lib/node/watches/assignment_hub.ts";
-import { SidecarManager } from "../../lib/node/leases/sidecar_manager.ts";
+} from "../../lib/cluster/node/api.ts";
+import { CheckpointUploader } from "../../lib/cluster/node/checkpoints/checkpoint_uploader.ts";
+import { AssignmentHub } from "../../lib/cluster/node/watches/assignment_hub.ts";
+import { SidecarManager } from "../../lib/cluster/node/leases/sidecar_manager.ts";
 import {
   type Command,
   filterEvent,
@@ -41,7 +41,7 @@ import {
   ReplicatedState,
   type SaveCheckpoint,
   type ServiceEvent,
-} from "../../lib/state/mod.ts";
+} from "../../lib/cluster/state/mod.ts";
 
 type Watcher = { readonly request: WatchRequest; readonly listener: WatchListener };
 

@@ -3,7 +3,7 @@
 
 import { join } from "@std/path";
 import manifest from "../../deno.json" with { type: "json" };
-import { FEATURE_VERSION } from "../../lib/state/mod.ts";
+import { FEATURE_VERSION } from "../../lib/cluster/state/mod.ts";
 import { type Program, ROOT, sourceProgram } from "../../scripts/program.ts";
 import { run } from "./commands.ts";
 
@@ -16,28 +16,28 @@ type Change = readonly [file: string, from: string, to: string];
 
 const FUTURE_COMMAND: readonly Change[] = [
   [
-    "lib/state/features/feature_version.ts",
+    "lib/cluster/state/features/feature_version.ts",
     `export const FEATURE_VERSION = ${FEATURE_VERSION};`,
     `export const FEATURE_VERSION = ${FEATURE_VERSION + 1};`,
   ],
   [
-    "lib/state/features/feature_version.ts",
+    "lib/cluster/state/features/feature_version.ts",
     "number>>> = {",
     `number>>> = { future_register: ${FEATURE_VERSION + 1},`,
   ],
   [
-    "lib/state/command.ts",
+    "lib/cluster/state/command.ts",
     "} as const satisfies",
     'future_register: "registrationId" } as const satisfies',
   ],
-  ["lib/state/command_codec.ts", "  register: 0,", "  register: 0, future_register: 200,"],
+  ["lib/cluster/state/command_codec.ts", "  register: 0,", "  register: 0, future_register: 200,"],
   [
-    "lib/state/command_codec.ts",
+    "lib/cluster/state/command_codec.ts",
     "  ...TOKEN_COMMANDS,\n",
     "  ...TOKEN_COMMANDS,\n  future_register: SERVICE_COMMANDS.register,\n",
   ],
   [
-    "lib/node/control_plane.ts",
+    "lib/cluster/node/control_plane.ts",
     "    checkFeature(command,",
     `    const isFuture = command.type === "register" && this.localState.featureVersion >= ${
       FEATURE_VERSION + 1
@@ -49,13 +49,13 @@ const FUTURE_COMMAND: readonly Change[] = [
 
 const FUTURE_SNAPSHOT: readonly Change[] = [
   [
-    "lib/state/snapshot/encoder.ts",
+    "lib/cluster/state/snapshot/encoder.ts",
     "    yield [KIND.FEATURES, packInteger(frozen.featureVersion)];\n",
     `    yield [KIND.FEATURES, packInteger(frozen.featureVersion)];
     if (frozen.featureVersion > ${FEATURE_VERSION}) yield [200, "future"];\n`,
   ],
   [
-    "lib/state/snapshot/decoder.ts",
+    "lib/cluster/state/snapshot/decoder.ts",
     "      case KIND.FEATURES:\n",
     "      case 200:\n        return void fields.string();\n      case KIND.FEATURES:\n",
   ],
@@ -65,17 +65,17 @@ const FUTURE_SNAPSHOT: readonly Change[] = [
 const FUTURE_MESSAGES: readonly Change[] = [
   ["proto/raft.proto", "message MemberHello {", "message MemberHello {\n  string future = 200;"],
   [
-    "lib/transport/frames/frame_codec.ts",
+    "lib/cluster/transport/frames/frame_codec.ts",
     "          address: purpose.address,\n",
     '          address: purpose.address,\n          future: "future",\n',
   ],
   [
-    "lib/node/forwarding/request_codec.ts",
+    "lib/cluster/node/forwarding/request_codec.ts",
     '    case "feature_version":\n',
     '    case "future":\n      return new Uint8Array([200]);\n    case "feature_version":\n',
   ],
   [
-    "lib/node/control_plane.ts",
+    "lib/cluster/node/control_plane.ts",
     '    return decodeRevision(await this.#requestFrom(member, { type: "feature_version" }));',
     `    await this.#requestFrom(member, { type: "future" }).then(
       () => { throw new Error("an unknown request was accepted"); },

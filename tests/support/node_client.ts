@@ -8,7 +8,7 @@ import {
   type ServiceError,
   status as Code,
 } from "@grpc/grpc-js";
-import { TRAILERS } from "../../lib/grpc/rpc/status.ts";
+import { TRAILERS } from "../../lib/api/grpc/rpc/status.ts";
 import type { ClientMethod } from "./grpc_client.ts";
 import { until } from "./until.ts";
 

@@ -1,12 +1,12 @@
 // The program under test as a process, with a client, and other commands.
 
-import { loadProtos } from "../../lib/grpc/rpc/protos.ts";
+import { loadProtos } from "../../lib/api/grpc/rpc/protos.ts";
 import { type NodeOptions, NodeProcess } from "../../scripts/node_process.ts";
 import { BINARY, PROGRAM, ROOT } from "../../scripts/program.ts";
 import type { ListServicesResponse__Output } from "../../proto/gen/conveyor_etl/registry/ListServicesResponse.ts";
 import type { RegisterRequest } from "../../proto/gen/conveyor_etl/registry/RegisterRequest.ts";
 import type { RegisterResponse__Output } from "../../proto/gen/conveyor_etl/registry/RegisterResponse.ts";
-import type { VersionInfo } from "../../lib/cli/mod.ts";
+import type { VersionInfo } from "../../lib/app/cli/mod.ts";
 import { GrpcClient } from "./grpc_client.ts";
 import { withTestTimeout, withTimeout } from "./until.ts";
 

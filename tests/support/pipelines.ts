@@ -6,7 +6,7 @@ import {
   type PipelineSpec,
   type Stage,
   STAGE_DEFAULTS,
-} from "../../lib/pipeline/mod.ts";
+} from "../../lib/model/pipeline/mod.ts";
 
 export type Edge = readonly [from: string, to: string, condition?: Condition];
 

@@ -3,8 +3,8 @@
 
 import type { ClientReadableStream } from "@grpc/grpc-js";
 import { Metadata } from "@grpc/grpc-js";
-import type { PlannedSidecar } from "../../lib/state/sidecars/assignment_planner.ts";
-import type { StageTarget } from "../../lib/state/mod.ts";
+import type { PlannedSidecar } from "../../lib/cluster/state/sidecars/assignment_planner.ts";
+import type { StageTarget } from "../../lib/cluster/state/mod.ts";
 import type { PipelineAssignment__Output } from "../../proto/gen/conveyor_etl/sidecar/PipelineAssignment.ts";
 import type { PipelineAssignmentEvent__Output } from "../../proto/gen/conveyor_etl/sidecar/PipelineAssignmentEvent.ts";
 import { NodeClient } from "./node_client.ts";

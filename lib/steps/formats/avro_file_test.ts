@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { deflateRawSync } from "node:zlib";
-import { ByteWriter } from "../schemas/bytes.ts";
+import { ByteWriter } from "./schemas/bytes.ts";
 import { openAvro } from "./avro_file.ts";
 import { fileOf } from "./input.ts";
 

@@ -4,8 +4,8 @@ import { join } from "@std/path";
 import { python, testWithLakeTools } from "../../../tests/support/s3/tools.ts";
 import { Buffer } from "node:buffer";
 import { withFolder } from "../fixtures_test.ts";
-import { avroCodec } from "../schemas/avro.ts";
-import { ByteWriter } from "../schemas/bytes.ts";
+import { avroCodec } from "./schemas/avro.ts";
+import { ByteWriter } from "./schemas/bytes.ts";
 import { openAvro } from "./avro_file.ts";
 import { fileOf } from "./input.ts";
 

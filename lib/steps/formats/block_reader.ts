@@ -1,7 +1,7 @@
 /** Reads a binary format whose rows come in blocks. Its positions count rows. */
 import { Buffer } from "node:buffer";
 import { NO_BYTES } from "../../base/mod.ts";
-import { type Shape, SourceBatch, type SourceRecords } from "../../record/mod.ts";
+import { type Shape, SourceBatch, type SourceRecords } from "../../model/record/mod.ts";
 import { FileRecords, LARGE_BYTES } from "./file_records.ts";
 import type { FileOrigin, FileRecord, Mark, ReadableFile, RecordReader, Records } from "./input.ts";
 

@@ -1,7 +1,7 @@
 /** The rows of a CSV file as JSON objects. */
 import { Buffer } from "node:buffer";
 import { parseCsvRow } from "../csv.ts";
-import { Layout, quoteString, RecordError } from "../../record/mod.ts";
+import { Layout, quoteString, RecordError } from "../../model/record/mod.ts";
 import {
   type CsvHead,
   type CsvOptions,

@@ -11,7 +11,7 @@ import {
   type RecordList,
   type StepRecord,
   stringOf,
-} from "../../record/mod.ts";
+} from "../../model/record/mod.ts";
 import { DONE, rejected, type StepResult } from "../step.ts";
 import { MissingFields } from "../missing_fields.ts";
 

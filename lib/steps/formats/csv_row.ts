@@ -1,6 +1,6 @@
 /** Finds the rows of a CSV file (RFC 4180), also where quotes are wrong. */
 import { parseCsvRow } from "../csv.ts";
-import { RecordError } from "../../record/mod.ts";
+import { RecordError } from "../../model/record/mod.ts";
 import { type FileText, type Incomplete, NO_LINE_END } from "./file_text.ts";
 
 export type Row =

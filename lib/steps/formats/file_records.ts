@@ -7,7 +7,7 @@ import {
   SourceBatch,
   type SourceDetails,
   type SourceRecords,
-} from "../../record/mod.ts";
+} from "../../model/record/mod.ts";
 import { FileText } from "./file_text.ts";
 import type { FileOrigin, FileRecord, Mark, Records } from "./input.ts";
 

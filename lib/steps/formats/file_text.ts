@@ -1,6 +1,6 @@
 /** What the formats of files have in common. They are pure: they get a part of a file and cut it. */
 import { Buffer, isAscii, isUtf8 } from "node:buffer";
-import { type LayoutMatcher, RecordError, type Row } from "../../record/mod.ts";
+import { type LayoutMatcher, RecordError, type Row } from "../../model/record/mod.ts";
 
 /** What can follow a part of a file. */
 export type Ending =

@@ -1,6 +1,6 @@
 /** What a transport gives a format, and what it gets back. */
 import type { Buffer } from "node:buffer";
-import type { SourceRecords } from "../../record/mod.ts";
+import type { SourceRecords } from "../../model/record/mod.ts";
 import type { Ending } from "./file_text.ts";
 
 /** A local file, an object, standard input or a body. */

@@ -1,6 +1,11 @@
 /** JSON values in a file: one per line, indented over several lines, or as the items of an array. */
 import { Buffer } from "node:buffer";
-import { LayoutMatcher, MAX_MATCHED_CHARS, RecordError, valuePattern } from "../../record/mod.ts";
+import {
+  LayoutMatcher,
+  MAX_MATCHED_CHARS,
+  RecordError,
+  valuePattern,
+} from "../../model/record/mod.ts";
 import {
   type Cut,
   cutAt,

@@ -1,7 +1,7 @@
 /** Writes whole files and bodies, in two passes: a header or schema needs all records. */
 import { Buffer } from "node:buffer";
 import { NO_BYTES } from "../../base/mod.ts";
-import { RecordError, RecordList, type Shape, StepRecord } from "../../record/mod.ts";
+import { RecordError, RecordList, type Shape, StepRecord } from "../../model/record/mod.ts";
 import type { Work } from "../in_slices.ts";
 import type { MissingFields } from "../missing_fields.ts";
 import { type Compression, COMPRESSIONS } from "./compression.ts";

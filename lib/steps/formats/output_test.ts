@@ -11,12 +11,12 @@ import {
   withSink,
 } from "../fixtures_test.ts";
 import { until } from "../../../tests/support/until.ts";
-import { openSource } from "../open_step.ts";
-import { FILE_SINK } from "../sinks/file.ts";
-import { HTTP_SINK } from "../sinks/http.ts";
-import { FILE_SOURCE } from "../sources/file.ts";
-import { HTTP_SOURCE } from "../sources/http.ts";
-import { POLL } from "../sources/poll.ts";
+import { openSource } from "../../engine/catalog/open_step.ts";
+import { FILE_SINK } from "../../connectors/file/sink.ts";
+import { HTTP_SINK } from "../../connectors/http/sink.ts";
+import { FILE_SOURCE } from "../../connectors/file/source.ts";
+import { HTTP_SOURCE } from "../../connectors/http/source.ts";
+import { POLL } from "../../connectors/http/poll/source.ts";
 
 /** The errors of the sink, and what the source reads of its file. */
 async function roundTrip(name: string, payloads: readonly string[], options = {}) {

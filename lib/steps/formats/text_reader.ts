@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { STEP_LIMITS } from "../../base/mod.ts";
-import { type Fit, type LayoutMatcher, MAX_MATCHED_CHARS } from "../../record/mod.ts";
+import { type Fit, type LayoutMatcher, MAX_MATCHED_CHARS } from "../../model/record/mod.ts";
 import { advance, FileRecords } from "./file_records.ts";
 import { type DetectFormat, type Ending, FileText, type RecordFormat } from "./file_text.ts";
 import type { FileEnding, Mark, ReadableFile, RecordReader } from "./input.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
 import { seededRng } from "../../base/mod.ts";
-import { JsonObject, toSourceBatch } from "../../record/mod.ts";
+import { JsonObject, toSourceBatch } from "../../model/record/mod.ts";
 import { fileOf, type Mark } from "./input.ts";
 import { openReader } from "./record_reader.ts";
 

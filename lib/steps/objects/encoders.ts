@@ -1,7 +1,12 @@
 /** The encoders of a sink, by target and by the types of the source. */
 import { hash } from "node:crypto";
 import { STEP_LIMITS } from "../../base/mod.ts";
-import { cachedByShape, InvalidJsonError, RecordError, type StepRecord } from "../../record/mod.ts";
+import {
+  cachedByShape,
+  InvalidJsonError,
+  RecordError,
+  type StepRecord,
+} from "../../model/record/mod.ts";
 import type { CreateEncoder, Encoder, FormatOutput, OutputOptions } from "../formats/output.ts";
 import { MissingFields } from "../missing_fields.ts";
 import { OpenTargets } from "../options/open_targets.ts";

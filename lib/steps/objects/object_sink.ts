@@ -1,7 +1,7 @@
 /** A sink that collects records over many calls, and writes them as whole objects or files. */
 import { Semaphore } from "../../base/concurrency.ts";
 import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
-import type { RecordList, StepRecord } from "../../record/mod.ts";
+import type { RecordList, StepRecord } from "../../model/record/mod.ts";
 import { inSlices } from "../in_slices.ts";
 import { findTargets, type Targeted, type Template, type ValueRule } from "../options/template.ts";
 import {

@@ -1,5 +1,5 @@
 /** Paths of fields, such as `customer.email`, and what `validate` says about other notations. */
-import { formatName } from "../../config/mod.ts";
+import { formatName } from "../../base/config/mod.ts";
 import type { Finding } from "../step.ts";
 
 /** The whole payload instead of a field. */

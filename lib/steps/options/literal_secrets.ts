@@ -1,6 +1,6 @@
 /** Finds passwords that are written literally: they would be stored and printed. */
 import type { FieldError } from "../../base/mod.ts";
-import { formatPath } from "../../config/mod.ts";
+import { formatPath } from "../../base/config/mod.ts";
 import type { Finding, StepKind } from "../step.ts";
 import { asReference } from "./reference.ts";
 import { basicCredentials, percentDecoded } from "./secret_forms.ts";

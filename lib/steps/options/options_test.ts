@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { z } from "zod";
 import { testContext, withFolder } from "../fixtures_test.ts";
 import type { StepKind } from "../step.ts";
-import { findStep } from "../steps.ts";
+import { findStep } from "../../engine/catalog/steps.ts";
 import { checkOptions, OptionsError, resolveOptions, validateOptions } from "./parse_options.ts";
 import { resolveReference } from "./reference.ts";
 import { fromStageConfig, toStageConfig } from "./stage_config.ts";

@@ -10,7 +10,7 @@ import {
   formatPath,
   issueMessage,
   valueAt,
-} from "../../config/mod.ts";
+} from "../../base/config/mod.ts";
 import type { z } from "zod";
 import type { Finding, StepKind } from "../step.ts";
 import { likelySecrets, literalSecrets } from "./literal_secrets.ts";

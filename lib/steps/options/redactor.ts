@@ -1,5 +1,5 @@
 import { STEP_LIMITS } from "../../base/mod.ts";
-import type { Fields, Logger } from "../../telemetry/mod.ts";
+import type { Fields, Logger } from "../../base/telemetry/mod.ts";
 import type { StepStatus } from "../step.ts";
 import { secretParts } from "./literal_secrets.ts";
 import { formsOf, lettersOf } from "./secret_forms.ts";

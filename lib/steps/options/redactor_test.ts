@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { STEP_LIMITS } from "../../base/mod.ts";
-import { findStep } from "../steps.ts";
+import { findStep } from "../../engine/catalog/steps.ts";
 import { checkOptions, validateOptions } from "./parse_options.ts";
 import { Redactor } from "./redactor.ts";
 

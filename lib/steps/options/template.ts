@@ -17,9 +17,9 @@ import {
   EvaluationContext,
   EvaluationError,
   type Evaluator,
-} from "../../pipeline/mod.ts";
+} from "../../model/pipeline/mod.ts";
 import type { Work } from "../in_slices.ts";
-import type { RecordList } from "../../record/mod.ts";
+import type { RecordList } from "../../model/record/mod.ts";
 import { type Finding, rejected, type StepResult } from "../step.ts";
 import { checkExpression } from "./check_expression.ts";
 

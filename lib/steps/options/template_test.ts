@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { RecordList } from "../../record/mod.ts";
+import { RecordList } from "../../model/record/mod.ts";
 import { record } from "../fixtures_test.ts";
 import { OpenTargets } from "./open_targets.ts";
 import { checkTemplate, findTargets, parseTemplate, type ValueRule } from "./template.ts";

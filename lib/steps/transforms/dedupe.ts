@@ -3,7 +3,7 @@ import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { transform } from "../define_step.ts";
 import { checkRecordKey, CONSTANT_KEY, newerKeyValues, recordKey } from "../options/record_key.ts";
 import { duration, integer } from "../options/schema.ts";
-import type { StepRecord } from "../../record/mod.ts";
+import type { StepRecord } from "../../model/record/mod.ts";
 import { type KeptKeys, PermanentError, type Step, type StepContext } from "../step.ts";
 import { BYTES_PER_KEY, SeenKeys } from "./seen_keys.ts";
 import { transformEach } from "./transform_each.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { RECORD_LIMITS, STEP_LIMITS } from "../../base/mod.ts";
-import { formatValue } from "../../config/mod.ts";
+import { formatValue } from "../../base/config/mod.ts";
 import { transform } from "../define_step.ts";
 import {
   type Entry,
@@ -9,7 +9,7 @@ import {
   quoteString,
   RecordError,
   type Shape,
-} from "../../record/mod.ts";
+} from "../../model/record/mod.ts";
 import { reshaping, transformEach } from "./transform_each.ts";
 
 export const FLATTEN = transform({

@@ -1,7 +1,13 @@
 import { z } from "zod";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { transform } from "../define_step.ts";
-import { type Entry, itemsOf, membersOf, RecordError, withOnlyFields } from "../../record/mod.ts";
+import {
+  type Entry,
+  itemsOf,
+  membersOf,
+  RecordError,
+  withOnlyFields,
+} from "../../model/record/mod.ts";
 import { fields } from "../options/schema.ts";
 import { checkFields, fieldPath } from "../options/field_paths.ts";
 import { reshaping, transformEach } from "./transform_each.ts";

@@ -2,11 +2,11 @@
 
 import assert from "node:assert/strict";
 import { seededRng } from "../../base/mod.ts";
-import { RecordList } from "../../record/mod.ts";
+import { RecordList } from "../../model/record/mod.ts";
 import { call, record, testContext } from "../fixtures_test.ts";
 import { CsvOutput } from "../formats/csv_output.ts";
 import { inSlices } from "../in_slices.ts";
-import { findStep, openStep } from "../mod.ts";
+import { findStep, openStep } from "../../engine/catalog/mod.ts";
 
 const VALUES = [
   ...["0", "-1.50", "12345678901234567890", "1E+3", "null", "true", '""', '"é\\u00e9😀"'],

@@ -2,20 +2,20 @@ import { z } from "zod";
 import { Semaphore } from "../../base/concurrency.ts";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import { formatValue } from "../../config/mod.ts";
+import { formatValue } from "../../base/config/mod.ts";
 import { transform } from "../define_step.ts";
 import { extensionOf } from "../formats/formats.ts";
 import { FileError } from "../formats/file_text.ts";
-import { toKey } from "../files/lookup_key.ts";
-import { LookupTable } from "../files/lookup_table.ts";
+import { toKey } from "./lookup/lookup_key.ts";
+import { LookupTable } from "./lookup/lookup_table.ts";
 import { type FileState, isSameState, OpenFile, readState } from "../files/open_file.ts";
 import { isLasting } from "../files/real_path.ts";
-import * as scan from "../../record/mod.ts";
+import * as scan from "../../model/record/mod.ts";
 import { checkPath, fieldPath } from "../options/field_paths.ts";
 import { checkCsvOptions, formatOptions } from "../options/format_options.ts";
 import { checkRecordKey, itemsOf, newerKeyValues, recordKey } from "../options/record_key.ts";
 import { field } from "../options/schema.ts";
-import { RecordError, withoutFields } from "../../record/mod.ts";
+import { RecordError, withoutFields } from "../../model/record/mod.ts";
 import {
   type Feature,
   type Finding,

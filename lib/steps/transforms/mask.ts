@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
 import { z } from "zod";
 import { transform } from "../define_step.ts";
-import { stringOf, withoutFields } from "../../record/mod.ts";
+import { stringOf, withoutFields } from "../../model/record/mod.ts";
 import { fields, integer } from "../options/schema.ts";
 import { checkFields, fieldPath } from "../options/field_paths.ts";
 import { hmacSha256 } from "./hmac.ts";

@@ -1,9 +1,15 @@
 import { z } from "zod";
-import { formatName } from "../../config/mod.ts";
-import { EvaluationError, isTimeZone, patternError } from "../../pipeline/mod.ts";
+import { formatName } from "../../base/config/mod.ts";
+import { EvaluationError, isTimeZone, patternError } from "../../model/pipeline/mod.ts";
 import { csvObject, parseCsvRow } from "../csv.ts";
 import { transform } from "../define_step.ts";
-import { quoteString, RecordError, type Shape, stringOf, withoutFields } from "../../record/mod.ts";
+import {
+  quoteString,
+  RecordError,
+  type Shape,
+  stringOf,
+  withoutFields,
+} from "../../model/record/mod.ts";
 import { nonEmptyMap } from "../options/schema.ts";
 import { type Finding, StepUnavailableError } from "../step.ts";
 import { checkKey, fieldPath, PAYLOAD } from "../options/field_paths.ts";

@@ -1,9 +1,9 @@
 /** Parsers that make a JSON object of a line of a log. */
 import { Buffer, isUtf8 } from "node:buffer";
 import { PIPELINE_LIMITS, STEP_LIMITS } from "../../base/mod.ts";
-import { formatValue } from "../../config/mod.ts";
-import { type Compiled, compileRegex } from "../../pipeline/mod.ts";
-import { quoteString, RecordError } from "../../record/mod.ts";
+import { formatValue } from "../../base/config/mod.ts";
+import { type Compiled, compileRegex } from "../../model/pipeline/mod.ts";
+import { quoteString, RecordError } from "../../model/record/mod.ts";
 import { notA } from "./parse_values.ts";
 
 export function regexParser(pattern: string): Compiled<(text: string) => string> {

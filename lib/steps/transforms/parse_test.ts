@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { systemClock } from "../../base/system.ts";
 import { call, record, testContext } from "../fixtures_test.ts";
-import { openStep } from "../open_step.ts";
+import { openStep } from "../../engine/catalog/open_step.ts";
 import { checkOptions, validateOptions } from "../options/parse_options.ts";
 import { PARSE } from "./parse.ts";
 

@@ -1,5 +1,5 @@
-import { formatValue } from "../../config/mod.ts";
-import { RecordError } from "../../record/mod.ts";
+import { formatValue } from "../../base/config/mod.ts";
+import { RecordError } from "../../model/record/mod.ts";
 
 const BOOLEANS: ReadonlyMap<string, string> = new Map([
   ...["true", "t", "yes", "y", "on", "1"].map((text) => [text, "true"] as const),

@@ -7,7 +7,7 @@ import {
   type RecordList,
   type StepRecord,
   type StepResult,
-} from "../../record/mod.ts";
+} from "../../model/record/mod.ts";
 import type { Slices } from "../in_slices.ts";
 import type { EachRecord, JoinPass, Work } from "../step.ts";
 

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { withoutFields } from "../../record/mod.ts";
+import { withoutFields } from "../../model/record/mod.ts";
 import { transform } from "../define_step.ts";
 import { fields } from "../options/schema.ts";
 import { checkFields, fieldPath } from "../options/field_paths.ts";

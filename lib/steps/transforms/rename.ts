@@ -1,7 +1,7 @@
-import { formatName } from "../../config/mod.ts";
+import { formatName } from "../../base/config/mod.ts";
 import { transform } from "../define_step.ts";
 import { field, nonEmptyMap } from "../options/schema.ts";
-import { RecordError, type Shape, withRenamedField } from "../../record/mod.ts";
+import { RecordError, type Shape, withRenamedField } from "../../model/record/mod.ts";
 import type { Finding } from "../step.ts";
 import { checkPath, fieldPath } from "../options/field_paths.ts";
 import { reshaping, transformEach } from "./transform_each.ts";

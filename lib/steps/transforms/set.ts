@@ -1,6 +1,6 @@
 import { transform } from "../define_step.ts";
 import { jsonExpression, nonEmptyMap } from "../options/schema.ts";
-import { RecordError, type Shape, withoutFields } from "../../record/mod.ts";
+import { RecordError, type Shape, withoutFields } from "../../model/record/mod.ts";
 import { fieldPath, PAYLOAD } from "../options/field_paths.ts";
 import { checkAssignments, setFields, toAssignments } from "./set_fields.ts";
 import { reshaping, transformEach } from "./transform_each.ts";

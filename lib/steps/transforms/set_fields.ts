@@ -1,7 +1,7 @@
 /** What `set` and the option `set` of `split` share. */
-import { formatName } from "../../config/mod.ts";
-import type { Evaluator } from "../../pipeline/mod.ts";
-import { JsonObject, RecordError } from "../../record/mod.ts";
+import { formatName } from "../../base/config/mod.ts";
+import type { Evaluator } from "../../model/pipeline/mod.ts";
+import { JsonObject, RecordError } from "../../model/record/mod.ts";
 import { checkExpression, checkLiteral } from "../options/check_expression.ts";
 import type { Finding } from "../step.ts";
 import { checkKey, fieldPath, PAYLOAD } from "../options/field_paths.ts";

@@ -1,10 +1,16 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { NO_BYTES } from "../../base/mod.ts";
-import { ReadBatch, RecordList, type Shape, StepRecord, toSourceBatch } from "../../record/mod.ts";
+import {
+  ReadBatch,
+  RecordList,
+  type Shape,
+  StepRecord,
+  toSourceBatch,
+} from "../../model/record/mod.ts";
 import { testContext } from "../fixtures_test.ts";
-import { openStep } from "../open_step.ts";
-import { findStep } from "../steps.ts";
+import { openStep } from "../../engine/catalog/open_step.ts";
+import { findStep } from "../../engine/catalog/steps.ts";
 
 const SHAPE: Shape = {
   fields: [

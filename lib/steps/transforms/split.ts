@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { DELIVERY_LIMITS } from "../../base/mod.ts";
 import { transform } from "../define_step.ts";
-import { itemsOf, RecordError, type StepRecord } from "../../record/mod.ts";
+import { itemsOf, RecordError, type StepRecord } from "../../model/record/mod.ts";
 import { field, jsonExpression } from "../options/schema.ts";
 import { checkPath, fieldPath, PAYLOAD } from "../options/field_paths.ts";
 import type { MissingFields } from "../missing_fields.ts";

@@ -5,7 +5,7 @@ import {
   type TimeParts,
   toEpochMs,
   toPlainDate,
-} from "../../pipeline/mod.ts";
+} from "../../model/pipeline/mod.ts";
 import { notA } from "./parse_values.ts";
 
 /**

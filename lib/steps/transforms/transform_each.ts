@@ -1,4 +1,4 @@
-import { EvaluationContext, EvaluationError } from "../../pipeline/mod.ts";
+import { EvaluationContext, EvaluationError } from "../../model/pipeline/mod.ts";
 import {
   cachedByShape,
   DONE,
@@ -10,7 +10,7 @@ import {
   type Reshape,
   type StepRecord,
   type StepResult,
-} from "../../record/mod.ts";
+} from "../../model/record/mod.ts";
 import type { EachRecord, JoinPass, Step, StepContext } from "../step.ts";
 import { Slices } from "../in_slices.ts";
 import { MissingFields } from "../missing_fields.ts";

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { Admin, Consumer, Producer } from "@platformatic/kafka";
-import { avroCodec } from "../../../lib/steps/schemas/avro.ts";
-import { ByteWriter } from "../../../lib/steps/schemas/bytes.ts";
+import { avroCodec } from "../../../lib/steps/formats/schemas/avro.ts";
+import { ByteWriter } from "../../../lib/steps/formats/schemas/bytes.ts";
 import { MockRegistry } from "../../../tests/support/kafka/mock_registry.ts";
 import { TestKafka, whyNoKafka } from "../../../tests/support/kafka/start.ts";
 import { MissingTool } from "../tools.ts";

@@ -1,12 +1,12 @@
 // Which records were on the disk of a node that is lost for good.
 
 import { nodeId } from "../../../lib/base/mod.ts";
-import { RecordBuffer } from "../../../lib/buffer/mod.ts";
-import { Audiences } from "../../../lib/delivery/store/audiences.ts";
-import { DeadLetterIndex } from "../../../lib/delivery/store/dead_letter_index.ts";
-import { IdempotencyKeyLog } from "../../../lib/delivery/store/idempotency_key_log.ts";
-import { recoverRecords } from "../../../lib/delivery/store/recovery.ts";
-import { openDataDir } from "../../../lib/storage/mod.ts";
+import { RecordBuffer } from "../../../lib/engine/buffer/mod.ts";
+import { Audiences } from "../../../lib/engine/store/audiences.ts";
+import { DeadLetterIndex } from "../../../lib/engine/store/dead_letter_index.ts";
+import { IdempotencyKeyLog } from "../../../lib/engine/store/idempotency_key_log.ts";
+import { recoverRecords } from "../../../lib/engine/store/recovery.ts";
+import { openDataDir } from "../../../lib/cluster/storage/mod.ts";
 import type { ClusterNode } from "../../support/cluster.ts";
 
 const SETTINGS = { maxTotalRecords: Infinity, maxPerStage: Infinity, backpressureThreshold: 1 };

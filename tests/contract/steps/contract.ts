@@ -20,7 +20,7 @@ import {
   type StepContext,
   type StepResult,
   StepUnavailableError,
-} from "../../../lib/steps/mod.ts";
+} from "../../../lib/engine/catalog/mod.ts";
 import { until } from "../../support/until.ts";
 
 export const TEXT = "Zoë 😀 'a' \"b\" \\ \n\t; -- %s $1";

@@ -4,7 +4,7 @@ import { Buffer } from "node:buffer";
 import { DatabaseSync } from "node:sqlite";
 import { STEP_LIMITS } from "../../../lib/base/mod.ts";
 import type { TestRoutes } from "../../../lib/steps/fixtures_test.ts";
-import { STEPS } from "../../../lib/steps/mod.ts";
+import { STEPS } from "../../../lib/engine/catalog/mod.ts";
 import { until } from "../../support/until.ts";
 import {
   type Fault,

@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import { Admin, Producer } from "@platformatic/kafka";
 import postgres from "postgres";
 import { SourceRun, testContext } from "../../../lib/steps/fixtures_test.ts";
-import { findStep, openSource } from "../../../lib/steps/mod.ts";
+import { findStep, openSource } from "../../../lib/engine/catalog/mod.ts";
 import { freeAddress } from "../../../scripts/ports.ts";
 import { TestKafka, whyNoKafka } from "../../support/kafka/start.ts";
 import { NO_FAULT, TcpProxy } from "../../support/network/tcp_proxy.ts";

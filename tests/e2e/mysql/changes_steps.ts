@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { POSITION_FORMAT } from "../../../lib/steps/binlog/position.ts";
-import { TestChanges } from "../../../lib/steps/replication/fixtures_test.ts";
-import { MYSQL_CHANGES } from "../../../lib/steps/sources/mysql_changes.ts";
+import { POSITION_FORMAT } from "../../../lib/connectors/mysql/binlog/position.ts";
+import { TestChanges } from "../../../lib/connectors/postgres/replication/fixtures_test.ts";
+import { MYSQL_CHANGES } from "../../../lib/connectors/mysql/changes_source.ts";
 import type { SourceKind } from "../../../lib/steps/step.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
 import { until } from "../../support/until.ts";

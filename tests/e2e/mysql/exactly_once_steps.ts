@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { StepRecord } from "../../../lib/record/mod.ts";
+import { StepRecord } from "../../../lib/model/record/mod.ts";
 import { call, record, testContext } from "../../../lib/steps/fixtures_test.ts";
-import { openStep } from "../../../lib/steps/open_step.ts";
-import { MYSQL_SINK } from "../../../lib/steps/sinks/mysql.ts";
+import { openStep } from "../../../lib/engine/catalog/open_step.ts";
+import { MYSQL_SINK } from "../../../lib/connectors/mysql/sink.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
 
 export async function testExactlyOnce(t: Deno.TestContext, server: TestMysql): Promise<void> {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { call, record, testContext, withSink } from "../../../lib/steps/fixtures_test.ts";
-import { openStep } from "../../../lib/steps/open_step.ts";
-import { MYSQL_SINK } from "../../../lib/steps/sinks/mysql.ts";
-import { testChanges } from "../../../lib/steps/sql/changes_steps_test.ts";
+import { openStep } from "../../../lib/engine/catalog/open_step.ts";
+import { MYSQL_SINK } from "../../../lib/connectors/mysql/sink.ts";
+import { testChanges } from "../../../lib/steps/database/sql/changes_steps_test.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
 
 export async function testSink(t: Deno.TestContext, server: TestMysql): Promise<void> {

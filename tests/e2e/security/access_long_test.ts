@@ -7,7 +7,7 @@ import { connect as connectTls } from "node:tls";
 import { join } from "@std/path";
 import { ServerCredentials, status as Code } from "@grpc/grpc-js";
 import { GRPC_LIMITS } from "../../../lib/base/mod.ts";
-import { tlsChannel } from "../../../lib/credentials/channel.ts";
+import { tlsChannel } from "../../../lib/base/credentials/channel.ts";
 import { filesBelow } from "../../../scripts/files.ts";
 import { TestAuthority } from "../../support/certificates.ts";
 import { GrpcClient } from "../../support/grpc_client.ts";

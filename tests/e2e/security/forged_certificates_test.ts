@@ -7,7 +7,7 @@ import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import { connect, createServer } from "node:tls";
 import { fromFileUrl, join } from "@std/path";
 import { systemClock, systemTimers } from "../../../lib/base/system.ts";
-import { acceptTls, connectTls, HandshakeThrottle } from "../../../lib/credentials/mod.ts";
+import { acceptTls, connectTls, HandshakeThrottle } from "../../../lib/base/credentials/mod.ts";
 import {
   type CertificatePaths,
   clientSecurity,

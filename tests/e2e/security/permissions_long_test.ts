@@ -9,10 +9,10 @@ import {
   HTTP_PERMISSIONS,
   METHOD_PERMISSIONS,
   ROLES,
-} from "../../../lib/auth/mod.ts";
-import type { RouteName } from "../../../lib/http/api/contract.ts";
-import { toRequest } from "../../../lib/http/api/request.ts";
-import { ROUTES } from "../../../lib/http/api/routes.ts";
+} from "../../../lib/base/auth/mod.ts";
+import type { RouteName } from "../../../lib/api/http/api/contract.ts";
+import { toRequest } from "../../../lib/api/http/api/request.ts";
+import { ROUTES } from "../../../lib/api/http/api/routes.ts";
 import { SECURITY_PAGE } from "../../../scripts/docs/permissions.ts";
 import { ROOT } from "../../../scripts/program.ts";
 import { TestAuthority } from "../../support/certificates.ts";

@@ -13,7 +13,7 @@ import {
   type StepKind,
   STEPS,
   withShorthand,
-} from "../../../lib/steps/mod.ts";
+} from "../../../lib/engine/catalog/mod.ts";
 import { withValueAt } from "../../../lib/steps/options/with_value_at.ts";
 import { HttpApiClient } from "../../support/http_api.ts";
 import { runProgram, withNode, withTempDir } from "../../support/nodes.ts";

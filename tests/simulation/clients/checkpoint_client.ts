@@ -1,6 +1,6 @@
 import type { ErrorCode } from "../../../lib/base/mod.ts";
 import { concatBytes } from "../../../lib/base/mod.ts";
-import { type Checkpoint, getCheckpoint } from "../../../lib/state/mod.ts";
+import { type Checkpoint, getCheckpoint } from "../../../lib/cluster/state/mod.ts";
 import type { OffsetInput, OffsetOutput, OpenOperation } from "../../linearizability/mod.ts";
 import type { NodeProcess } from "../machine.ts";
 import { RecordedClient, type Target } from "./recorded_client.ts";

@@ -1,6 +1,6 @@
 import type { ConveyorError, ErrorCode } from "../../../lib/base/mod.ts";
-import type { Heartbeat, HeartbeatResult } from "../../../lib/node/mod.ts";
-import type { Command, ReplicatedState, ResultOf } from "../../../lib/state/mod.ts";
+import type { Heartbeat, HeartbeatResult } from "../../../lib/cluster/node/mod.ts";
+import type { Command, ReplicatedState, ResultOf } from "../../../lib/cluster/state/mod.ts";
 import type { NodeProcess } from "../machine.ts";
 import type { Random } from "../random.ts";
 import type { World } from "../world.ts";

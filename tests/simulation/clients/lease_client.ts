@@ -1,6 +1,6 @@
 import { toLeaseTtl } from "../../../lib/base/mod.ts";
-import type { Heartbeat } from "../../../lib/node/mod.ts";
-import type { HealthStatus } from "../../../lib/state/mod.ts";
+import type { Heartbeat } from "../../../lib/cluster/node/mod.ts";
+import type { HealthStatus } from "../../../lib/cluster/state/mod.ts";
 import type { World } from "../world.ts";
 import { Client } from "./client.ts";
 import { serviceSpec } from "./service_spec.ts";

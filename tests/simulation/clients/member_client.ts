@@ -1,5 +1,5 @@
 import { toLeaseTtl } from "../../../lib/base/mod.ts";
-import type { HeartbeatCommands } from "../../../lib/state/mod.ts";
+import type { HeartbeatCommands } from "../../../lib/cluster/state/mod.ts";
 import type { World } from "../world.ts";
 import { Client } from "./client.ts";
 import { serviceSpec } from "./service_spec.ts";

@@ -6,7 +6,7 @@ import {
   getSourceWatermarks,
   type ReplicatedState,
   type ReportWatermark,
-} from "../../../lib/state/mod.ts";
+} from "../../../lib/cluster/state/mod.ts";
 import type { OffsetInput, OffsetOutput, OpenOperation } from "../../linearizability/mod.ts";
 import type { NodeProcess } from "../machine.ts";
 import { RecordedClient, type Target } from "./recorded_client.ts";

@@ -3,8 +3,8 @@ import {
   type PipelineSpec,
   STAGE_DEFAULTS,
   type StageType,
-} from "../../../lib/pipeline/mod.ts";
-import type { PipelineCommand } from "../../../lib/state/mod.ts";
+} from "../../../lib/model/pipeline/mod.ts";
+import type { PipelineCommand } from "../../../lib/cluster/state/mod.ts";
 import type { NodeProcess } from "../machine.ts";
 import type { World } from "../world.ts";
 import { Client } from "./client.ts";

@@ -1,4 +1,4 @@
-import { type Command, getService, type Service } from "../../../lib/state/mod.ts";
+import { type Command, getService, type Service } from "../../../lib/cluster/state/mod.ts";
 import type { OpenOperation, ServiceInput, ServiceOutput } from "../../linearizability/mod.ts";
 import type { NodeProcess } from "../machine.ts";
 import type { WriteResult } from "./client.ts";

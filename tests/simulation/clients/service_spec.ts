@@ -1,4 +1,4 @@
-import type { ServiceSpec, ServiceType } from "../../../lib/state/mod.ts";
+import type { ServiceSpec, ServiceType } from "../../../lib/cluster/state/mod.ts";
 
 const TYPES: readonly ServiceType[] = ["source", "transform", "sink", "lookup"];
 

@@ -1,7 +1,11 @@
 import type { ConveyorError, Revision } from "../../../lib/base/mod.ts";
-import type { StageType } from "../../../lib/pipeline/mod.ts";
+import type { StageType } from "../../../lib/model/pipeline/mod.ts";
 import { toLeaseTtl } from "../../../lib/base/mod.ts";
-import type { AssignmentChange, LocalService, SidecarSpec } from "../../../lib/state/mod.ts";
+import type {
+  AssignmentChange,
+  LocalService,
+  SidecarSpec,
+} from "../../../lib/cluster/state/mod.ts";
 import type { NodeProcess } from "../machine.ts";
 import type { World } from "../world.ts";
 import { Client } from "./client.ts";

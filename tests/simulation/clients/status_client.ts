@@ -1,4 +1,4 @@
-import { getService } from "../../../lib/state/mod.ts";
+import { getService } from "../../../lib/cluster/state/mod.ts";
 import type { World } from "../world.ts";
 import { Client } from "./client.ts";
 

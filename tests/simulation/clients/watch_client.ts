@@ -1,5 +1,5 @@
 import type { ConveyorError, Revision } from "../../../lib/base/mod.ts";
-import type { ServiceFilter } from "../../../lib/state/mod.ts";
+import type { ServiceFilter } from "../../../lib/cluster/state/mod.ts";
 import type { WatchSession } from "../invariants/watches.ts";
 import type { NodeProcess } from "../machine.ts";
 import type { World } from "../world.ts";

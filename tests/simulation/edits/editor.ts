@@ -1,7 +1,7 @@
 import { crc32 } from "node:zlib";
-import { keepStageIds } from "../../../lib/manifest/mod.ts";
-import type { PipelineSpec } from "../../../lib/pipeline/mod.ts";
-import type { Command } from "../../../lib/state/mod.ts";
+import { keepStageIds } from "../../../lib/model/manifest/mod.ts";
+import type { PipelineSpec } from "../../../lib/model/pipeline/mod.ts";
+import type { Command } from "../../../lib/cluster/state/mod.ts";
 import { ClusterClient } from "../record_path/cluster_client.ts";
 import { recordKey } from "../record_path/item.ts";
 import type { DeadLetter } from "../record_path/wire.ts";

@@ -1,9 +1,9 @@
 // `deno task sim --edits --seeds=FROM..TO` runs other seeds.
 
 import assert from "node:assert/strict";
-import { BatchRouter } from "../../../lib/delivery/routing/batch_router.ts";
-import { Lane } from "../../../lib/dispatch/lane.ts";
-import { Written } from "../../../lib/dispatch/written.ts";
+import { BatchRouter } from "../../../lib/engine/routing/batch_router.ts";
+import { Lane } from "../../../lib/engine/dispatch/core/lane.ts";
+import { Written } from "../../../lib/engine/dispatch/core/written.ts";
 import { explain, simulateEdits, sweepEdits } from "../mod.ts";
 import { findSeed } from "../mutants/find_seed.ts";
 import { patch } from "../mutants/mutant.ts";

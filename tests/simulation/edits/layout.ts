@@ -1,6 +1,6 @@
 /** A pipeline as its author sees it: what the stages do, without their ids. */
-import { type CompiledPipeline, loadManifests } from "../../../lib/manifest/mod.ts";
-import { MANIFEST_STEPS } from "../../../lib/steps/mod.ts";
+import { type CompiledPipeline, loadManifests } from "../../../lib/model/manifest/mod.ts";
+import { MANIFEST_STEPS } from "../../../lib/engine/catalog/mod.ts";
 import type { Random } from "../random.ts";
 
 /** Each step appends its letter to the trail of a record. Those in upper case are services. */

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { status as Code } from "@grpc/grpc-js";
-import { type Connect, ServiceCallError } from "../../../lib/delivery/mod.ts";
+import { type Connect, ServiceCallError } from "../../../lib/engine/mod.ts";
 import type { NodeProcess } from "../machine.ts";
 import type { Random } from "../random.ts";
 import { lotOf, recordKey } from "../record_path/item.ts";

@@ -1,8 +1,8 @@
 // `deno task sim --exactly-once --seeds=FROM..TO` runs other seeds.
 
 import assert from "node:assert/strict";
-import { PipelineRoutes } from "../../../lib/delivery/routing/pipeline_routes.ts";
-import { WrittenIds } from "../../../lib/steps/sql/exactly_once/id_list.ts";
+import { PipelineRoutes } from "../../../lib/engine/routing/pipeline_routes.ts";
+import { WrittenIds } from "../../../lib/steps/database/sql/exactly_once/id_list.ts";
 import { explain, simulateExactlyOnce, sweepExactlyOnce } from "../mod.ts";
 import { findSeed } from "../mutants/find_seed.ts";
 import { patch } from "../mutants/mutant.ts";

@@ -1,4 +1,4 @@
-import { planAssignments, type ReplicatedState } from "../../../lib/state/mod.ts";
+import { planAssignments, type ReplicatedState } from "../../../lib/cluster/state/mod.ts";
 import type { Invariant, SimulationView } from "../invariant.ts";
 import type { CommittedEntry } from "../ledger.ts";
 

@@ -1,6 +1,6 @@
 import type { NodeId } from "../../../lib/base/mod.ts";
-import { decodeMembership, type Message } from "../../../lib/raft/mod.ts";
-import type { Identity } from "../../../lib/storage/mod.ts";
+import { decodeMembership, type Message } from "../../../lib/cluster/raft/mod.ts";
+import type { Identity } from "../../../lib/cluster/storage/mod.ts";
 import * as format from "../format.ts";
 import type { Invariant, SimulationView } from "../invariant.ts";
 import type { NodeProcess } from "../machine.ts";

@@ -5,7 +5,7 @@ import {
   isQuorum,
   type Membership,
   type Message,
-} from "../../../lib/raft/mod.ts";
+} from "../../../lib/cluster/raft/mod.ts";
 import type { Invariant, SimulationView } from "../invariant.ts";
 import type { CommittedEntry } from "../ledger.ts";
 import type { NodeProcess } from "../machine.ts";

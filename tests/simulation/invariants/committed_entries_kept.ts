@@ -1,4 +1,4 @@
-import type { Effect } from "../../../lib/raft/mod.ts";
+import type { Effect } from "../../../lib/cluster/raft/mod.ts";
 import type { Invariant, SimulationView } from "../invariant.ts";
 import type { NodeProcess } from "../machine.ts";
 

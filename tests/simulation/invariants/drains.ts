@@ -1,6 +1,6 @@
 import type { Millis } from "../../../lib/base/mod.ts";
-import type { Effect } from "../../../lib/raft/mod.ts";
-import { decodeCommand } from "../../../lib/state/mod.ts";
+import type { Effect } from "../../../lib/cluster/raft/mod.ts";
+import { decodeCommand } from "../../../lib/cluster/state/mod.ts";
 import type { Invariant, SimulationView } from "../invariant.ts";
 import type { CommittedEntry } from "../ledger.ts";
 import type { NodeProcess } from "../machine.ts";

@@ -1,5 +1,5 @@
 import type { NodeId, Term } from "../../../lib/base/mod.ts";
-import type { Effect, Message } from "../../../lib/raft/mod.ts";
+import type { Effect, Message } from "../../../lib/cluster/raft/mod.ts";
 import type { Invariant, SimulationView } from "../invariant.ts";
 import type { NodeProcess } from "../machine.ts";
 

@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import type { Effect, Entry } from "../../../lib/raft/mod.ts";
+import type { Effect, Entry } from "../../../lib/cluster/raft/mod.ts";
 import type { Invariant, SimulationView } from "../invariant.ts";
 import type { NodeProcess } from "../machine.ts";
 

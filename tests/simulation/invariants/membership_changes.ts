@@ -1,5 +1,5 @@
 import type { LogIndex, NodeId } from "../../../lib/base/mod.ts";
-import { type Effect, isAwaited, isQuorum, type Member } from "../../../lib/raft/mod.ts";
+import { type Effect, isAwaited, isQuorum, type Member } from "../../../lib/cluster/raft/mod.ts";
 import type { Invariant, SimulationView } from "../invariant.ts";
 import type { CommittedEntry } from "../ledger.ts";
 import type { NodeProcess } from "../machine.ts";

@@ -1,5 +1,9 @@
-import { getGroupOffsets, getSourceOffsets, getSourceWatermarks } from "../../../lib/state/mod.ts";
-import type { Command, ReplicatedState } from "../../../lib/state/mod.ts";
+import {
+  getGroupOffsets,
+  getSourceOffsets,
+  getSourceWatermarks,
+} from "../../../lib/cluster/state/mod.ts";
+import type { Command, ReplicatedState } from "../../../lib/cluster/state/mod.ts";
 import type { Acknowledgement, Invariant, SimulationView } from "../invariant.ts";
 import type { CommittedEntry } from "../ledger.ts";
 

@@ -1,4 +1,4 @@
-import type { Command } from "../../../lib/state/mod.ts";
+import type { Command } from "../../../lib/cluster/state/mod.ts";
 import { identify } from "../commands.ts";
 import type { Invariant, SimulationView } from "../invariant.ts";
 import type { CommittedEntry } from "../ledger.ts";

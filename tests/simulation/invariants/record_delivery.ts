@@ -1,4 +1,8 @@
-import { type ClaimPartitions, findLostRecords, getLostRecords } from "../../../lib/state/mod.ts";
+import {
+  type ClaimPartitions,
+  findLostRecords,
+  getLostRecords,
+} from "../../../lib/cluster/state/mod.ts";
 import type { Invariant, SimulationView } from "../invariant.ts";
 import type { CommittedEntry } from "../ledger.ts";
 

@@ -1,4 +1,4 @@
-import type { Member, Membership } from "../../../lib/raft/mod.ts";
+import type { Member, Membership } from "../../../lib/cluster/raft/mod.ts";
 import type { Invariant, SimulationView } from "../invariant.ts";
 import type { Machine } from "../machine.ts";
 

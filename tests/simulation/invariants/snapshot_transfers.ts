@@ -1,5 +1,5 @@
 import { NODE_LIMITS } from "../../../lib/base/mod.ts";
-import type { Effect, LogPosition } from "../../../lib/raft/mod.ts";
+import type { Effect, LogPosition } from "../../../lib/cluster/raft/mod.ts";
 import type { Invariant, SimulationView } from "../invariant.ts";
 import type { NodeProcess } from "../machine.ts";
 

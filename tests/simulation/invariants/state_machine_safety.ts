@@ -1,6 +1,6 @@
 import { equalBytes } from "../../../lib/base/mod.ts";
-import type { Entry, LogPosition } from "../../../lib/raft/mod.ts";
-import { fingerprint } from "../../../lib/state/mod.ts";
+import type { Entry, LogPosition } from "../../../lib/cluster/raft/mod.ts";
+import { fingerprint } from "../../../lib/cluster/state/mod.ts";
 import type { Invariant, SimulationView } from "../invariant.ts";
 import type { NodeProcess } from "../machine.ts";
 

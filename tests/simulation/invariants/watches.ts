@@ -1,11 +1,11 @@
 import type { Revision } from "../../../lib/base/mod.ts";
-import type { WatchItem } from "../../../lib/node/mod.ts";
+import type { WatchItem } from "../../../lib/cluster/node/mod.ts";
 import {
   filterEvent,
   matchesTypeAndLabels,
   type Service,
   type ServiceFilter,
-} from "../../../lib/state/mod.ts";
+} from "../../../lib/cluster/state/mod.ts";
 import type { Invariant, SimulationView } from "../invariant.ts";
 
 type Event = Extract<WatchItem, { type: "event" }>;

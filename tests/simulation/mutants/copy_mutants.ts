@@ -1,12 +1,12 @@
 /** Each bug leaves out one rule of copies. */
 import { COPY_LIMITS } from "../../../lib/base/mod.ts";
-import { OwnerCore, type OwnerInput, type Peer } from "../../../lib/copies/mod.ts";
-import { CopyStore } from "../../../lib/delivery/copies/copy_store.ts";
-import { LetterRecovery } from "../../../lib/delivery/copies/letter_recovery.ts";
-import { OwnerDriver } from "../../../lib/delivery/copies/owner_driver.ts";
-import { PushAdmitter } from "../../../lib/delivery/intake/push_admitter.ts";
-import { type Command, ReplicatedState } from "../../../lib/state/mod.ts";
-import { SourceOffsetTable } from "../../../lib/state/sources/source_offset_table.ts";
+import { OwnerCore, type OwnerInput, type Peer } from "../../../lib/engine/copies/core/mod.ts";
+import { CopyStore } from "../../../lib/engine/copies/copy_store.ts";
+import { LetterRecovery } from "../../../lib/engine/copies/letter_recovery.ts";
+import { OwnerDriver } from "../../../lib/engine/copies/owner_driver.ts";
+import { PushAdmitter } from "../../../lib/engine/intake/push_admitter.ts";
+import { type Command, ReplicatedState } from "../../../lib/cluster/state/mod.ts";
+import { SourceOffsetTable } from "../../../lib/cluster/state/sources/source_offset_table.ts";
 import { CHECKS } from "../record_path/oracle/audit.ts";
 import type { ScenarioOverrides } from "../record_path/scenario.ts";
 import { all, patch, patchValue } from "./mutant.ts";

@@ -1,11 +1,11 @@
 /** Bugs in the Raft core. */
-import { startElection } from "../../../lib/raft/candidate.ts";
-import { quorumValue } from "../../../lib/raft/membership.ts";
-import { RaftCore } from "../../../lib/raft/mod.ts";
-import type { MessageOf } from "../../../lib/raft/mod.ts";
-import { RaftLog } from "../../../lib/raft/log.ts";
-import { type Leader, Raft } from "../../../lib/raft/raft.ts";
-import { ReadIndex } from "../../../lib/raft/read_index.ts";
+import { startElection } from "../../../lib/cluster/raft/candidate.ts";
+import { quorumValue } from "../../../lib/cluster/raft/membership.ts";
+import { RaftCore } from "../../../lib/cluster/raft/mod.ts";
+import type { MessageOf } from "../../../lib/cluster/raft/mod.ts";
+import { RaftLog } from "../../../lib/cluster/raft/log.ts";
+import { type Leader, Raft } from "../../../lib/cluster/raft/raft.ts";
+import { ReadIndex } from "../../../lib/cluster/raft/read_index.ts";
 import type { Overrides } from "../settings.ts";
 import { all, type Mutant, patch } from "./mutant.ts";
 

@@ -1,13 +1,13 @@
 /** Bugs in intake and dispatch. Most of them were in a release. */
 import { DELIVERY_LIMITS } from "../../../lib/base/mod.ts";
-import { FlowControl } from "../../../lib/buffer/flow_control.ts";
-import { Dispatcher } from "../../../lib/delivery/mod.ts";
-import { Batch } from "../../../lib/dispatch/batch.ts";
-import { Delivery } from "../../../lib/dispatch/delivery.ts";
-import { Lane } from "../../../lib/dispatch/lane.ts";
-import { DEAD_LETTER_STAGE, PipelineCore } from "../../../lib/dispatch/mod.ts";
-import { Stage } from "../../../lib/dispatch/stage.ts";
-import { RecordList } from "../../../lib/record/mod.ts";
+import { FlowControl } from "../../../lib/engine/buffer/flow_control.ts";
+import { Dispatcher } from "../../../lib/engine/mod.ts";
+import { Batch } from "../../../lib/engine/dispatch/core/batch.ts";
+import { Delivery } from "../../../lib/engine/dispatch/core/delivery.ts";
+import { Lane } from "../../../lib/engine/dispatch/core/lane.ts";
+import { DEAD_LETTER_STAGE, PipelineCore } from "../../../lib/engine/dispatch/core/mod.ts";
+import { Stage } from "../../../lib/engine/dispatch/core/stage.ts";
+import { RecordList } from "../../../lib/model/record/mod.ts";
 import { CHECKS } from "../record_path/oracle/audit.ts";
 import { patch, patchValue } from "./mutant.ts";
 import { ALONE, type RecordPathMutant } from "./record_path_mutants.ts";

@@ -1,7 +1,7 @@
 /** Bugs in the reassignment of partitions within a group. */
-import { LeaseManager } from "../../../lib/node/leases/lease_manager.ts";
-import { nextRebalanceStep } from "../../../lib/state/groups/rebalance.ts";
-import { type Command, ReplicatedState } from "../../../lib/state/mod.ts";
+import { LeaseManager } from "../../../lib/cluster/node/leases/lease_manager.ts";
+import { nextRebalanceStep } from "../../../lib/cluster/state/groups/rebalance.ts";
+import { type Command, ReplicatedState } from "../../../lib/cluster/state/mod.ts";
 import type { Mutant } from "./mutant.ts";
 import { patch } from "./mutant.ts";
 

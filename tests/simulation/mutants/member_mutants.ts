@@ -1,6 +1,6 @@
 /** Bugs in changes of the cluster's members. */
-import { CatchUp } from "../../../lib/node/members/catch_up.ts";
-import { MembershipHistory } from "../../../lib/raft/membership.ts";
+import { CatchUp } from "../../../lib/cluster/node/members/catch_up.ts";
+import { MembershipHistory } from "../../../lib/cluster/raft/membership.ts";
 import type { Overrides } from "../settings.ts";
 import { type Mutant, patch } from "./mutant.ts";
 

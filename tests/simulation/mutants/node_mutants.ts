@@ -1,13 +1,13 @@
 /** Bugs in the parts of a node around the Raft core. */
 import { ConveyorError, NODE_LIMITS } from "../../../lib/base/mod.ts";
-import { Applier } from "../../../lib/node/consensus/applier.ts";
-import { DrainTable } from "../../../lib/node/leases/drain_table.ts";
-import { LeaderClient } from "../../../lib/node/forwarding/leader_client.ts";
-import { LeaseClock } from "../../../lib/node/leases/lease_clock.ts";
-import { LeaseManager } from "../../../lib/node/leases/lease_manager.ts";
-import { LeaseTable } from "../../../lib/node/leases/lease_table.ts";
-import { ReadBarrier } from "../../../lib/node/consensus/read_barrier.ts";
-import { WatchHub } from "../../../lib/node/watches/watch_hub.ts";
+import { Applier } from "../../../lib/cluster/node/consensus/applier.ts";
+import { DrainTable } from "../../../lib/cluster/node/leases/drain_table.ts";
+import { LeaderClient } from "../../../lib/cluster/node/forwarding/leader_client.ts";
+import { LeaseClock } from "../../../lib/cluster/node/leases/lease_clock.ts";
+import { LeaseManager } from "../../../lib/cluster/node/leases/lease_manager.ts";
+import { LeaseTable } from "../../../lib/cluster/node/leases/lease_table.ts";
+import { ReadBarrier } from "../../../lib/cluster/node/consensus/read_barrier.ts";
+import { WatchHub } from "../../../lib/cluster/node/watches/watch_hub.ts";
 import { RELIABLE_NETWORK } from "../network.ts";
 import type { Overrides } from "../settings.ts";
 import { all, type Mutant, patch } from "./mutant.ts";

@@ -1,8 +1,8 @@
 /** Bugs in the ownership of source partitions. */
 import { NODE_LIMITS } from "../../../lib/base/mod.ts";
-import { Partition } from "../../../lib/buffer/mod.ts";
-import { type Command, ReplicatedState } from "../../../lib/state/mod.ts";
-import { RemovedNodes } from "../../../lib/state/sources/removed_nodes.ts";
+import { Partition } from "../../../lib/engine/buffer/mod.ts";
+import { type Command, ReplicatedState } from "../../../lib/cluster/state/mod.ts";
+import { RemovedNodes } from "../../../lib/cluster/state/sources/removed_nodes.ts";
 import { RELIABLE_NETWORK } from "../network.ts";
 import type { Overrides } from "../settings.ts";
 import { all, type Mutant, patch, patchValue } from "./mutant.ts";

@@ -1,15 +1,15 @@
 /** Bugs in the record store, in dead letters and in ownership. Most of them were in a release. */
 import { STORAGE_LIMITS } from "../../../lib/base/mod.ts";
-import { MemberRequestHandler } from "../../../lib/delivery/cluster/member_requests.ts";
-import { Epochs } from "../../../lib/delivery/copies/epochs.ts";
-import { NodeStart } from "../../../lib/delivery/copies/node_start.ts";
-import { DeadLetterManager } from "../../../lib/delivery/dead_letters/dead_letter_manager.ts";
-import { RecordSelection } from "../../../lib/delivery/dead_letters/record_selection.ts";
-import { Audiences } from "../../../lib/delivery/store/audiences.ts";
-import { DeadLetterIndex } from "../../../lib/delivery/store/dead_letter_index.ts";
-import { RecordWriter } from "../../../lib/delivery/store/record_writer.ts";
-import { KvBatch } from "../../../lib/storage/files/kv_batch.ts";
-import { KvRecordStore } from "../../../lib/storage/mod.ts";
+import { MemberRequestHandler } from "../../../lib/engine/all_nodes/member_requests.ts";
+import { Epochs } from "../../../lib/engine/copies/epochs.ts";
+import { NodeStart } from "../../../lib/engine/copies/node_start.ts";
+import { DeadLetterManager } from "../../../lib/engine/dead_letters/dead_letter_manager.ts";
+import { RecordSelection } from "../../../lib/engine/dead_letters/record_selection.ts";
+import { Audiences } from "../../../lib/engine/store/audiences.ts";
+import { DeadLetterIndex } from "../../../lib/engine/store/dead_letter_index.ts";
+import { RecordWriter } from "../../../lib/engine/store/record_writer.ts";
+import { KvBatch } from "../../../lib/cluster/storage/files/kv_batch.ts";
+import { KvRecordStore } from "../../../lib/cluster/storage/mod.ts";
 import { CHECKS } from "../record_path/oracle/audit.ts";
 import type { ScenarioOverrides } from "../record_path/scenario.ts";
 import { all, type Mutant, patch, patchValue } from "./mutant.ts";

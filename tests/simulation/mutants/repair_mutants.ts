@@ -1,9 +1,9 @@
 /** Bugs in the handling of bad disks, of followers that are behind, and of backups. */
 import { BACKUP_LIMITS, NODE_LIMITS } from "../../../lib/base/mod.ts";
-import { HangDetector } from "../../../lib/node/consensus/hang_detector.ts";
-import { LogWriter } from "../../../lib/node/consensus/log_writer.ts";
-import { SnapshotSender } from "../../../lib/node/snapshots/snapshot_sender.ts";
-import { Raft } from "../../../lib/raft/raft.ts";
+import { HangDetector } from "../../../lib/cluster/node/consensus/hang_detector.ts";
+import { LogWriter } from "../../../lib/cluster/node/consensus/log_writer.ts";
+import { SnapshotSender } from "../../../lib/cluster/node/snapshots/snapshot_sender.ts";
+import { Raft } from "../../../lib/cluster/raft/raft.ts";
 import { RELIABLE_NETWORK } from "../network.ts";
 import type { Overrides } from "../settings.ts";
 import { SimulatedIdentityStore } from "../stores.ts";

@@ -1,14 +1,14 @@
 /** Bugs in storage and recovery. */
 import { NODE_LIMITS } from "../../../lib/base/mod.ts";
-import type { LogBatch } from "../../../lib/storage/mod.ts";
+import type { LogBatch } from "../../../lib/cluster/storage/mod.ts";
 import {
   MemoryLogDisk,
   MemoryLogStore,
   MemorySnapshotDisk,
   MemorySnapshotStore,
 } from "../../support/storage/memory/mod.ts";
-import type { Entry } from "../../../lib/raft/mod.ts";
-import { encodeMembership } from "../../../lib/raft/mod.ts";
+import type { Entry } from "../../../lib/cluster/raft/mod.ts";
+import { encodeMembership } from "../../../lib/cluster/raft/mod.ts";
 import { Machine } from "../machine.ts";
 import { type Mutant, patch } from "./mutant.ts";
 

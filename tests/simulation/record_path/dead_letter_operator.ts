@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
 import type { ErrorCode } from "../../../lib/base/mod.ts";
-import type { SelectedRecord } from "../../../lib/delivery/mod.ts";
+import type { SelectedRecord } from "../../../lib/engine/mod.ts";
 import type { World } from "../world.ts";
 import { ClusterClient } from "./cluster_client.ts";
 import { itemKey, recordKey } from "./item.ts";

@@ -5,7 +5,7 @@ import {
   getOwnership,
   getUnsettledPartitions,
   isOnTwoDisks,
-} from "../../../lib/state/mod.ts";
+} from "../../../lib/cluster/state/mod.ts";
 import { startProcess, switchOff } from "../lifecycle.ts";
 import type { Machine } from "../machine.ts";
 import type { World } from "../world.ts";

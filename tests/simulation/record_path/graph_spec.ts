@@ -1,6 +1,6 @@
 /** Turns the model of a pipeline into its specification. */
 import type { Endpoint } from "../../../lib/base/mod.ts";
-import type { PipelineSpec, Stage } from "../../../lib/pipeline/mod.ts";
+import type { PipelineSpec, Stage } from "../../../lib/model/pipeline/mod.ts";
 import { toStageConfig } from "../../../lib/steps/options/stage_config.ts";
 import { type Edge, pipelineOf } from "../../support/pipelines.ts";
 import {

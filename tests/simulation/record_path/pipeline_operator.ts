@@ -1,4 +1,4 @@
-import type { Command } from "../../../lib/state/mod.ts";
+import type { Command } from "../../../lib/cluster/state/mod.ts";
 import type { NodeProcess } from "../machine.ts";
 import type { World } from "../world.ts";
 import { ClusterClient } from "./cluster_client.ts";

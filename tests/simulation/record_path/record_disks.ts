@@ -1,5 +1,5 @@
 import { FatalError, type Millis, RECORD_LIMITS, STORAGE_LIMITS } from "../../../lib/base/mod.ts";
-import { type DiskUse, KvRecordStore, type RecordStore } from "../../../lib/storage/mod.ts";
+import { type DiskUse, KvRecordStore, type RecordStore } from "../../../lib/cluster/storage/mod.ts";
 import { DiskSession } from "../disk.ts";
 import { crashProcess } from "../lifecycle.ts";
 import type { Machine, NodeProcess } from "../machine.ts";

@@ -1,5 +1,5 @@
 import type { Millis } from "../../../lib/base/mod.ts";
-import { getPartitionLosses, type PartitionId } from "../../../lib/state/mod.ts";
+import { getPartitionLosses, type PartitionId } from "../../../lib/cluster/state/mod.ts";
 import { switchOff } from "../lifecycle.ts";
 import { OldCluster } from "../restore/old_cluster.ts";
 import type { World } from "../world.ts";

@@ -1,5 +1,5 @@
 import type { Millis } from "../../../lib/base/mod.ts";
-import type { PipelineReport } from "../../../lib/delivery/mod.ts";
+import type { PipelineReport } from "../../../lib/engine/mod.ts";
 import { EventLoop } from "../event_loop.ts";
 import { FaultInjector } from "../faults/fault_injector.ts";
 import { crashProcess } from "../lifecycle.ts";

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { status as Code } from "@grpc/grpc-js";
 import type { Millis } from "../../../lib/base/mod.ts";
-import { type Connect, ServiceCallError } from "../../../lib/delivery/mod.ts";
+import { type Connect, ServiceCallError } from "../../../lib/engine/mod.ts";
 import type { NodeProcess } from "../machine.ts";
 import type { Random } from "../random.ts";
 import type { World } from "../world.ts";

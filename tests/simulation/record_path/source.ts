@@ -4,8 +4,8 @@ import {
   type PushResult,
   type RecordBatch,
   type ResumedOffsets,
-} from "../../../lib/delivery/mod.ts";
-import { ProtobufWriter } from "../../../lib/protobuf/mod.ts";
+} from "../../../lib/engine/mod.ts";
+import { ProtobufWriter } from "../../../lib/base/protobuf/mod.ts";
 import type { NodeProcess } from "../machine.ts";
 import type { World } from "../world.ts";
 import { ClusterClient } from "./cluster_client.ts";

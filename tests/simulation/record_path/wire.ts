@@ -1,6 +1,6 @@
 /** Messages of the simulated sources, services and operators, written from proto/ alone. */
 import type { Buffer } from "node:buffer";
-import { decodeString, ProtobufReader, ProtobufWriter } from "../../../lib/protobuf/mod.ts";
+import { decodeString, ProtobufReader, ProtobufWriter } from "../../../lib/base/protobuf/mod.ts";
 import { type Item, parseItem, payloadOf } from "./item.ts";
 
 export type WireRecord = {

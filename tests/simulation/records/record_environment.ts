@@ -1,6 +1,6 @@
 import type { DeliveryLimits } from "../../../lib/base/mod.ts";
-import type { Connect, RecordRouterOptions } from "../../../lib/delivery/mod.ts";
-import type { RecordStore } from "../../../lib/storage/mod.ts";
+import type { Connect, RecordRouterOptions } from "../../../lib/engine/mod.ts";
+import type { RecordStore } from "../../../lib/cluster/storage/mod.ts";
 import type { NodeProcess } from "../machine.ts";
 
 /** The settings, stores and services with which nodes deliver records. */

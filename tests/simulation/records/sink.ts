@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { status as Code } from "@grpc/grpc-js";
 import type { Endpoint, Millis } from "../../../lib/base/mod.ts";
-import { type Connect, ServiceCallError } from "../../../lib/delivery/mod.ts";
+import { type Connect, ServiceCallError } from "../../../lib/engine/mod.ts";
 import type { SimulationView } from "../invariant.ts";
 import type { RecordDelivery } from "../invariants/record_delivery.ts";
 import type { NodeProcess } from "../machine.ts";

@@ -1,6 +1,6 @@
 import { ConveyorError } from "../../../lib/base/mod.ts";
-import type { PushResult, ResumedOffsets } from "../../../lib/delivery/mod.ts";
-import type { PipelineSpec } from "../../../lib/pipeline/mod.ts";
+import type { PushResult, ResumedOffsets } from "../../../lib/engine/mod.ts";
+import type { PipelineSpec } from "../../../lib/model/pipeline/mod.ts";
 import { pipelineOf } from "../../support/pipelines.ts";
 import { Client } from "../clients/client.ts";
 import type { NodeProcess } from "../machine.ts";

@@ -6,10 +6,10 @@ import {
   PipelineStatsReader,
   RecordRouter,
   SourceManager,
-} from "../../../lib/delivery/mod.ts";
-import type { Node } from "../../../lib/node/mod.ts";
+} from "../../../lib/engine/mod.ts";
+import type { Node } from "../../../lib/cluster/node/mod.ts";
 import { MemoryRecordStore } from "../../support/storage/memory/mod.ts";
-import type { Logger } from "../../../lib/telemetry/mod.ts";
+import type { Logger } from "../../../lib/base/telemetry/mod.ts";
 import { DiskSession } from "../disk.ts";
 import type { NodeProcess } from "../machine.ts";
 import type { World } from "../world.ts";

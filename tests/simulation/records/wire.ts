@@ -1,7 +1,12 @@
 /** Messages of simulated sources and sinks. */
 import { Buffer } from "node:buffer";
-import { decodeBatch, encodeRecordId, type RecordBatch } from "../../../lib/delivery/mod.ts";
-import { ProtobufReader, ProtobufWriter, tagOf, WIRE_TYPE } from "../../../lib/protobuf/mod.ts";
+import { decodeBatch, encodeRecordId, type RecordBatch } from "../../../lib/engine/mod.ts";
+import {
+  ProtobufReader,
+  ProtobufWriter,
+  tagOf,
+  WIRE_TYPE,
+} from "../../../lib/base/protobuf/mod.ts";
 
 const WRITE_STATUS_SUCCESS = 1;
 

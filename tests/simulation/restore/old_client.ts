@@ -1,5 +1,5 @@
 import type { Revision } from "../../../lib/base/mod.ts";
-import type { ClaimPartitions, CommitPartitionOffsets } from "../../../lib/state/mod.ts";
+import type { ClaimPartitions, CommitPartitionOffsets } from "../../../lib/cluster/state/mod.ts";
 import { Client } from "../clients/client.ts";
 import type { Ledger } from "../ledger.ts";
 import type { NodeProcess } from "../machine.ts";

@@ -1,12 +1,12 @@
 import { BACKUP_LIMITS, type NodeId, type Revision } from "../../../lib/base/mod.ts";
-import { membershipOf } from "../../../lib/node/formation/formation.ts";
-import type { ClusterBackup } from "../../../lib/node/mod.ts";
+import { membershipOf } from "../../../lib/cluster/node/formation/formation.ts";
+import type { ClusterBackup } from "../../../lib/cluster/node/mod.ts";
 import {
   encodeSnapshot,
   type FrozenState,
   restoredState,
   SnapshotDecoder,
-} from "../../../lib/state/mod.ts";
+} from "../../../lib/cluster/state/mod.ts";
 import type { Ledger, RestoredStart } from "../ledger.ts";
 import type { Machine } from "../machine.ts";
 

@@ -10,13 +10,13 @@ import type {
   Member,
   Message,
   SnapshotMeta,
-} from "../../../lib/raft/mod.ts";
-import type { Introduction } from "../../../lib/transport/transport.ts";
+} from "../../../lib/cluster/raft/mod.ts";
+import type { Introduction } from "../../../lib/cluster/transport/transport.ts";
 import {
   type Frame,
   PROTOCOL_VERSION,
   type RefusalReason,
-} from "../../../lib/transport/frames/frame.ts";
+} from "../../../lib/cluster/transport/frames/frame.ts";
 
 /** Objects with a prototype, like those of the codec. */
 const record = <T>(model: { [K in keyof T]: fc.Arbitrary<T[K]> }) =>

@@ -7,17 +7,17 @@ import {
   type NodeId,
   nodeId,
 } from "../../../lib/base/mod.ts";
-import { loadFrameCodec } from "../../../lib/transport/frames/frame_codec.ts";
+import { loadFrameCodec } from "../../../lib/cluster/transport/frames/frame_codec.ts";
 import {
   fillHeader,
   FrameReader,
   HEADER_BYTES,
-} from "../../../lib/transport/frames/frame_reader.ts";
+} from "../../../lib/cluster/transport/frames/frame_reader.ts";
 import {
   type Frame,
   type HelloFrame,
   PROTOCOL_VERSION,
-} from "../../../lib/transport/frames/frame.ts";
+} from "../../../lib/cluster/transport/frames/frame.ts";
 import { CLUSTER, Inbox, type TransportNode } from "./transports.ts";
 
 const codec = loadFrameCodec();

@@ -10,7 +10,7 @@ import {
 } from "../../../lib/base/mod.ts";
 import type { NodeId, Timers } from "../../../lib/base/mod.ts";
 import { systemClock, systemTimers } from "../../../lib/base/system.ts";
-import type { Member, Message } from "../../../lib/raft/mod.ts";
+import type { Member, Message } from "../../../lib/cluster/raft/mod.ts";
 import {
   type ClusterTransport,
   openRaftPort,
@@ -20,7 +20,7 @@ import {
   type RejectReason,
   type Sockets,
   type TransportHandler,
-} from "../../../lib/transport/mod.ts";
+} from "../../../lib/cluster/transport/mod.ts";
 import { MemoryNetwork } from "./memory/mod.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 

@@ -3,16 +3,16 @@
 import { join } from "@std/path";
 import type { ClusterId, Incarnation } from "../../../lib/base/mod.ts";
 import { NODE_LIMITS, nodeId, STORAGE_LIMITS } from "../../../lib/base/mod.ts";
-import { type RecoveredNode, recoverNode } from "../../../lib/node/recovery.ts";
-import { encodeMembership, type Entry, type Membership } from "../../../lib/raft/mod.ts";
+import { type RecoveredNode, recoverNode } from "../../../lib/cluster/node/recovery.ts";
+import { encodeMembership, type Entry, type Membership } from "../../../lib/cluster/raft/mod.ts";
 import {
   decodeCommand,
   encodeCommand,
   encodeSnapshot,
   fingerprint,
   ReplicatedState,
-} from "../../../lib/state/mod.ts";
-import { type DataDir, openDataDir } from "../../../lib/storage/mod.ts";
+} from "../../../lib/cluster/state/mod.ts";
+import { type DataDir, openDataDir } from "../../../lib/cluster/storage/mod.ts";
 
 export const NODE = nodeId(1);
 const INCARNATION = "0011223344556677" as Incarnation;

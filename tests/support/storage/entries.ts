@@ -1,8 +1,8 @@
 // Log entries for tests.
 
 import { seededRng } from "../../../lib/base/mod.ts";
-import type { Entry } from "../../../lib/raft/mod.ts";
-import type { LogStore, RecoveredLog } from "../../../lib/storage/mod.ts";
+import type { Entry } from "../../../lib/cluster/raft/mod.ts";
+import type { LogStore, RecoveredLog } from "../../../lib/cluster/storage/mod.ts";
 
 /** Returns pseudo-random bytes. */
 export function noise(size: number, seed = 1): Uint8Array {

@@ -1,9 +1,9 @@
 // Record stores on disks that a test can reopen: in a temporary directory or in memory.
 
 import { join } from "@std/path";
-import { KvRecordStore, type RecordStore } from "../../../lib/storage/mod.ts";
+import { KvRecordStore, type RecordStore } from "../../../lib/cluster/storage/mod.ts";
 import { MemoryRecordDisk, MemoryRecordStore } from "./memory/mod.ts";
-import { RecordMarkFile } from "../../../lib/storage/records/record_mark_file.ts";
+import { RecordMarkFile } from "../../../lib/cluster/storage/records/record_mark_file.ts";
 import { FaultyKv } from "./faulty_kv.ts";
 
 export interface RecordDisk {

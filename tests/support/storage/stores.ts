@@ -7,14 +7,14 @@ import {
   KvSnapshotStore,
   type LogStore,
   type SnapshotStore,
-} from "../../../lib/storage/mod.ts";
+} from "../../../lib/cluster/storage/mod.ts";
 import {
   MemoryLogDisk,
   MemoryLogStore,
   MemorySnapshotDisk,
   MemorySnapshotStore,
 } from "./memory/mod.ts";
-import { LogMarkFile } from "../../../lib/storage/log/log_mark_file.ts";
+import { LogMarkFile } from "../../../lib/cluster/storage/log/log_mark_file.ts";
 
 export type Stores = { readonly log: LogStore; readonly snapshots: SnapshotStore };
 

@@ -6,7 +6,7 @@ import {
   membersOf,
   RecordError,
   type Shape,
-} from "../../../record/mod.ts";
+} from "../../../model/record/mod.ts";
 import { type DeclaredTypes, MAX_DECIMAL_DIGITS } from "./declared_types.ts";
 import {
   digitsOf,

@@ -1,5 +1,5 @@
 /** The types that the option `schema` can name. */
-import type { FieldType } from "../../../record/mod.ts";
+import type { FieldType } from "../../../model/record/mod.ts";
 
 /** By the name of a field, or its path such as `address.zip`. */
 export type DeclaredTypes = ReadonlyMap<string, FieldType>;

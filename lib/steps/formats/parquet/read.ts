@@ -5,7 +5,7 @@ import { type FileMetaData, parquetMetadata, parquetSchema, type RowGroup } from
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import { systemTimers } from "../../../base/system.ts";
 import { yieldToIo } from "../../../base/wait.ts";
-import type { Shape } from "../../../record/mod.ts";
+import type { Shape } from "../../../model/record/mod.ts";
 import type { Block, BlockFile } from "../block_reader.ts";
 import { FileError } from "../file_text.ts";
 import type { ReadableFile } from "../input.ts";

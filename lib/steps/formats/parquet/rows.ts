@@ -1,6 +1,6 @@
 /** Puts the columns of a row group together as JSON, by their levels of definition and repetition. */
 import type { SchemaTree } from "hyparquet";
-import { type Field, type FieldType, quoteString, RecordError } from "../../../record/mod.ts";
+import { type Field, type FieldType, quoteString, RecordError } from "../../../model/record/mod.ts";
 import { GroupError, type Page } from "./pages.ts";
 import { leafTypeOf, type ToJson } from "./values.ts";
 

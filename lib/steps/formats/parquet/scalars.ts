@@ -1,6 +1,6 @@
 /** The Parquet type of each type of a field, and its values from JSON. */
 import type { SchemaElement } from "hyparquet";
-import { type FieldType, isJson, stringOf } from "../../../record/mod.ts";
+import { type FieldType, isJson, stringOf } from "../../../model/record/mod.ts";
 
 export type Scalar = {
   readonly kind: "scalar";

@@ -1,7 +1,7 @@
 /** The values of a Parquet column as JSON, without loss. */
 import { Buffer, isUtf8 } from "node:buffer";
 import type { SchemaElement } from "hyparquet";
-import { type FieldType, isJson, RecordError } from "../../../record/mod.ts";
+import { type FieldType, isJson, RecordError } from "../../../model/record/mod.ts";
 
 /** Gets a physical value. Throws RecordError. */
 // deno-lint-ignore no-explicit-any

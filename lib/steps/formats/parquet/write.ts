@@ -14,7 +14,7 @@ import {
   type Shape,
   type StepRecord,
   TextRow,
-} from "../../../record/mod.ts";
+} from "../../../model/record/mod.ts";
 import { type Encoder, type Lines, type OutputOptions, splitLines } from "../output.ts";
 import { type Column, Columns, scalarOfNumbers, type Struct } from "./columns.ts";
 import { JSON_TEXT } from "./scalars.ts";

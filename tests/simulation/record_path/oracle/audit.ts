@@ -1,4 +1,4 @@
-import type { PipelineReport } from "../../../../lib/delivery/mod.ts";
+import type { PipelineReport } from "../../../../lib/engine/mod.ts";
 import { isService, kindOf, nextOf, outputsOf, sourceOf, walk } from "../graph.ts";
 import { type Item, itemKey, recordKey } from "../item.ts";
 import type { Letter, PipelineHistory, SentRecord } from "./history.ts";

@@ -1,5 +1,5 @@
 import type { Millis } from "../../../../lib/base/mod.ts";
-import type { PipelineReport } from "../../../../lib/delivery/mod.ts";
+import type { PipelineReport } from "../../../../lib/engine/mod.ts";
 import type { World } from "../../world.ts";
 import { ClusterClient } from "../cluster_client.ts";
 import { DEAD_LETTER_SINK, GENERATE } from "../graph.ts";

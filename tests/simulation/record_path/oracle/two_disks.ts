@@ -1,18 +1,18 @@
-import { decodeCopyHead } from "../../../../lib/delivery/mod.ts";
-import { decodeItemHead } from "../../../../lib/delivery/store/item_head.ts";
+import { decodeCopyHead } from "../../../../lib/engine/mod.ts";
+import { decodeItemHead } from "../../../../lib/engine/store/item_head.ts";
 import {
   getOwnership,
   internalSourceOf,
   isOnTwoDisks,
   type PartitionId,
-} from "../../../../lib/state/mod.ts";
+} from "../../../../lib/cluster/state/mod.ts";
 import {
   type DeadLetterKey,
   originOfCopy,
   type RecordStore,
   type RecordWrite,
   REPLAYED,
-} from "../../../../lib/storage/mod.ts";
+} from "../../../../lib/cluster/storage/mod.ts";
 import type { Invariant } from "../../invariant.ts";
 import type { Machine } from "../../machine.ts";
 import { recordKey } from "../item.ts";

@@ -6,11 +6,11 @@ import type {
   Timers,
   TransportLimits,
 } from "../../../../lib/base/mod.ts";
-import type { Message } from "../../../../lib/raft/mod.ts";
-import type { Frame } from "../../../../lib/transport/frames/frame.ts";
-import type { FrameCodec } from "../../../../lib/transport/frames/frame_codec.ts";
-import { HEADER_BYTES } from "../../../../lib/transport/frames/frame_reader.ts";
-import { PayloadAllocator } from "../../../../lib/transport/frames/payload_allocator.ts";
+import type { Message } from "../../../../lib/cluster/raft/mod.ts";
+import type { Frame } from "../../../../lib/cluster/transport/frames/frame.ts";
+import type { FrameCodec } from "../../../../lib/cluster/transport/frames/frame_codec.ts";
+import { HEADER_BYTES } from "../../../../lib/cluster/transport/frames/frame_reader.ts";
+import { PayloadAllocator } from "../../../../lib/cluster/transport/frames/payload_allocator.ts";
 import { type Delivery, type LinkFaults, Links } from "./links.ts";
 
 export type LinkSimulatorOptions = {

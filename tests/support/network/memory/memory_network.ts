@@ -7,8 +7,11 @@ import {
   TRANSPORT_LIMITS,
   type TransportLimits,
 } from "../../../../lib/base/mod.ts";
-import { type FrameCodec, loadFrameCodec } from "../../../../lib/transport/frames/frame_codec.ts";
-import type { RaftPort } from "../../../../lib/transport/transport.ts";
+import {
+  type FrameCodec,
+  loadFrameCodec,
+} from "../../../../lib/cluster/transport/frames/frame_codec.ts";
+import type { RaftPort } from "../../../../lib/cluster/transport/transport.ts";
 import { LinkSimulator, type NetworkCounts, type NetworkEvents } from "./link_simulator.ts";
 import { type LinkFaults, PERFECT_LINK } from "./links.ts";
 import { MemoryPort, type MemoryPortOptions } from "./memory_port.ts";

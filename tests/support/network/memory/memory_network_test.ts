@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { VirtualTime } from "../../virtual_time.ts";
 import { type ClusterId, type Incarnation, nodeId, seededRng } from "../../../../lib/base/mod.ts";
 import type { NodeId, TransportLimits } from "../../../../lib/base/mod.ts";
-import type { Message } from "../../../../lib/raft/mod.ts";
-import { loadFrameCodec } from "../../../../lib/transport/frames/frame_codec.ts";
-import type { ClusterTransport, RaftPort } from "../../../../lib/transport/transport.ts";
+import type { Message } from "../../../../lib/cluster/raft/mod.ts";
+import { loadFrameCodec } from "../../../../lib/cluster/transport/frames/frame_codec.ts";
+import type { ClusterTransport, RaftPort } from "../../../../lib/cluster/transport/transport.ts";
 import { delayBetween, type LinkFaults, PERFECT_LINK } from "./links.ts";
 import { MemoryNetwork } from "./memory_network.ts";
 

@@ -1,18 +1,18 @@
 import { ConveyorError, type Incarnation, type NodeId } from "../../../../lib/base/mod.ts";
-import type { Cluster, LocalNode } from "../../../../lib/transport/admission.ts";
-import { PROTOCOL_VERSION, type Refusal } from "../../../../lib/transport/frames/frame.ts";
+import type { Cluster, LocalNode } from "../../../../lib/cluster/transport/admission.ts";
+import { PROTOCOL_VERSION, type Refusal } from "../../../../lib/cluster/transport/frames/frame.ts";
 import {
   answerIntroduction,
   type IntroductionHandler,
   type IntroductionReply,
   refusalError,
-} from "../../../../lib/transport/introduction.ts";
+} from "../../../../lib/cluster/transport/introduction.ts";
 import type {
   ClusterTransport,
   Introduction,
   RaftPort,
   TransportHandler,
-} from "../../../../lib/transport/transport.ts";
+} from "../../../../lib/cluster/transport/transport.ts";
 import type { LinkSimulator } from "./link_simulator.ts";
 import { MemoryTransport, type TransportPort } from "./memory_transport.ts";
 

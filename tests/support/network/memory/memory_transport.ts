@@ -1,14 +1,17 @@
 import { ConveyorError, type NodeId } from "../../../../lib/base/mod.ts";
-import { isAwaited, type Member, type Message } from "../../../../lib/raft/mod.ts";
+import { isAwaited, type Member, type Message } from "../../../../lib/cluster/raft/mod.ts";
 import {
   checkCallee,
   checkCaller,
   type Cluster,
   type LocalNode,
-} from "../../../../lib/transport/admission.ts";
-import type { MemberIdentity, Refusal } from "../../../../lib/transport/frames/frame.ts";
-import { checkMessageSize } from "../../../../lib/transport/frames/message_size.ts";
-import type { ClusterTransport, TransportHandler } from "../../../../lib/transport/transport.ts";
+} from "../../../../lib/cluster/transport/admission.ts";
+import type { MemberIdentity, Refusal } from "../../../../lib/cluster/transport/frames/frame.ts";
+import { checkMessageSize } from "../../../../lib/cluster/transport/frames/message_size.ts";
+import type {
+  ClusterTransport,
+  TransportHandler,
+} from "../../../../lib/cluster/transport/transport.ts";
 import type { LinkSimulator, Recipient, Sender } from "./link_simulator.ts";
 
 /** The port that a transport belongs to. */

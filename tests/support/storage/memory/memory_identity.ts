@@ -1,5 +1,8 @@
 import type { Term } from "../../../../lib/base/mod.ts";
-import type { Identity, IdentityStore } from "../../../../lib/storage/identity/identity_store.ts";
+import type {
+  Identity,
+  IdentityStore,
+} from "../../../../lib/cluster/storage/identity/identity_store.ts";
 
 /** In-memory implementation for tests. */
 export class MemoryIdentityStore implements IdentityStore {

@@ -1,11 +1,16 @@
 import { FatalError, type LogIndex } from "../../../../lib/base/mod.ts";
-import { type Entry, type HardState, type LogPosition, ORIGIN } from "../../../../lib/raft/mod.ts";
+import {
+  type Entry,
+  type HardState,
+  type LogPosition,
+  ORIGIN,
+} from "../../../../lib/cluster/raft/mod.ts";
 import type {
   EntryVisitor,
   LogBatch,
   LogStore,
   RecoveredLog,
-} from "../../../../lib/storage/log/log_store.ts";
+} from "../../../../lib/cluster/storage/log/log_store.ts";
 import type { WriteScheduler } from "./write_scheduler.ts";
 
 /** The disk of a simulated node, which survives its crashes. */

@@ -1,7 +1,7 @@
 import { ConveyorError, equalBytes } from "../../../../lib/base/mod.ts";
-import { checkWrite } from "../../../../lib/storage/records/check_write.ts";
-import { originOfCopy } from "../../../../lib/storage/records/copied_letters.ts";
-import { allItems } from "../../../../lib/storage/records/packed_items.ts";
+import { checkWrite } from "../../../../lib/cluster/storage/records/check_write.ts";
+import { originOfCopy } from "../../../../lib/cluster/storage/records/copied_letters.ts";
+import { allItems } from "../../../../lib/cluster/storage/records/packed_items.ts";
 import type {
   DeadLetterCount,
   DeadLetterKey,
@@ -16,7 +16,7 @@ import type {
   RecordVisitor,
   RecordWrite,
   StoredDeadLetter,
-} from "../../../../lib/storage/records/record_store.ts";
+} from "../../../../lib/cluster/storage/records/record_store.ts";
 import type { WriteScheduler } from "./write_scheduler.ts";
 
 const writeSoon: WriteScheduler = async (write) => {

@@ -1,12 +1,12 @@
 import { crc32 } from "node:zlib";
 import { ConveyorError, STORAGE_LIMITS } from "../../../../lib/base/mod.ts";
-import type { SnapshotMeta } from "../../../../lib/raft/mod.ts";
-import { isSameSnapshot } from "../../../../lib/storage/snapshots/kv_snapshot_store.ts";
+import type { SnapshotMeta } from "../../../../lib/cluster/raft/mod.ts";
+import { isSameSnapshot } from "../../../../lib/cluster/storage/snapshots/kv_snapshot_store.ts";
 import type {
   SnapshotStore,
   SnapshotWriter,
   StoredSnapshot,
-} from "../../../../lib/storage/snapshots/snapshot_store.ts";
+} from "../../../../lib/cluster/storage/snapshots/snapshot_store.ts";
 import type { WriteScheduler } from "./write_scheduler.ts";
 
 /** The disk of a simulated node, which survives its crashes. */

@@ -1,0 +1,41 @@
+import { mayCall, permissionOf } from "../../../base/auth/mod.ts";
+import type { NodeId } from "../../../base/mod.ts";
+import { type Pipeline, WHOLE_PIPELINE } from "../../../cluster/state/mod.ts";
+import type { CallAccess } from "../rpc/call_access.ts";
+import type { HandlerContext } from "../rpc/handler_context.ts";
+
+const MAX_WARNINGS = 10;
+
+/** What keeps the records of pipelines from flowing on these nodes, as far as the client may see it. */
+export async function findPipelineWarnings(
+  { plane, progress }: HandlerContext,
+  access: CallAccess,
+  nodeIds: Iterable<NodeId>,
+): Promise<string[]> {
+  const permission = permissionOf("conveyor_etl.router.RouterAdmin/ListPipelineSummaries");
+  const { pipelines } = plane.localState;
+  if (pipelines.size === 0 || !mayCall(access.identity, permission)) return [];
+  const report = await progress.summaries?.(undefined, nodeIds);
+  const warnings = [...pipelines.values()].flatMap(({ spec: { id, nodeId }, pauses }) => {
+    if (!access.mayUse(id)) return [];
+    const { blocked, onOneDisk = 0 } = report?.summaries.get(id) ?? {};
+    const { heldBy = [], lostPartitions = 0 } = report?.missing.get(id) ?? {};
+    const hasNoNode = [...plane.localState.removedNodes.ids].some((it) => it === nodeId);
+    return [
+      ...(hasNoNode
+        ? [`belongs to node ${nodeId}, which was removed; set "node" to another one`]
+        : []),
+      ...(blocked ? [`stage ${blocked.stageId} is blocked: ${blocked.message}`] : []),
+      ...(pauses.size > 0 ? [describePauses(pauses)] : []),
+      ...[...heldBy].map((nodeId) => `records may wait on node ${nodeId}`),
+      ...(lostPartitions > 0 ? ["records may have been lost with a removed node"] : []),
+      ...(onOneDisk > 0 ? [`waiting records on one disk only: ${onOneDisk}`] : []),
+    ].map((problem) => `pipeline ${id}: ${problem}`);
+  });
+  const omitted = warnings.splice(MAX_WARNINGS).length;
+  return omitted === 0 ? warnings : [...warnings, `${omitted} more; see "get pipelines"`];
+}
+
+function describePauses(pauses: Pipeline["pauses"]): string {
+  return pauses.has(WHOLE_PIPELINE) ? "paused" : `paused stages: ${[...pauses.keys()].join(", ")}`;
+}

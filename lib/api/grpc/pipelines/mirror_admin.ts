@@ -1,0 +1,43 @@
+import { ConveyorError } from "../../../base/mod.ts";
+import type { Mirrors, TableVerdict } from "../../../engine/catalog/mod.ts";
+import type { RouterAdminDefinition } from "../../../../proto/gen/conveyor_etl/router/RouterAdmin.ts";
+import type { VerifiedTable } from "../../../../proto/gen/conveyor_etl/router/VerifiedTable.ts";
+import type { Call } from "../rpc/call.ts";
+import type { HandlerContext } from "../rpc/handler_context.ts";
+import type { MethodRegistrar } from "../rpc/method_registrar.ts";
+import { requireId } from "../rpc/validation.ts";
+
+/** The methods of RouterAdmin for pipelines that mirror a database. */
+export function addMirrorAdmin(
+  methods: MethodRegistrar,
+  { RereadTable, VerifyPipeline }: RouterAdminDefinition,
+  context: HandlerContext,
+): void {
+  methods.unary(RereadTable, async ({ pipeline_id, table }, call) => {
+    const [id, name] = [requireId("pipeline_id", pipeline_id), requireId("table", table)];
+    return { table: await (await mirrorsOf(context, call)).reread(id, name, call.signal) };
+  });
+
+  methods.unary(VerifyPipeline, async ({ pipeline_id, table, repair }, call) => {
+    const id = requireId("pipeline_id", pipeline_id);
+    const verdicts = await (await mirrorsOf(context, call)).verify(id, table, repair, call.signal);
+    const isEqual = verdicts.every((it) => it.problem === "" && it.differing === it.repaired);
+    return { equal: isEqual, tables: verdicts.map(toVerifiedTable) };
+  });
+}
+
+/** Waits until this node has the current version of the pipeline. */
+async function mirrorsOf({ plane, mirrors }: HandlerContext, call: Call): Promise<Mirrors> {
+  await plane.read(() => undefined, call.readOptions());
+  if (mirrors !== undefined) return mirrors;
+  throw new ConveyorError("unimplemented", "this node runs no built-in steps");
+}
+
+function toVerifiedTable(verdict: TableVerdict): VerifiedTable {
+  const { table, stageId, rows, differing, repaired, unsettled, problem } = verdict;
+  return {
+    ...{ table, stage_id: stageId, rows, differing, repaired, unsettled, problem },
+    differences: verdict.differences,
+    ignored_columns: [...verdict.ignoredColumns],
+  };
+}

@@ -1,0 +1,232 @@
+import { ConveyorError, invalidArgument, type NodeId } from "../../../base/mod.ts";
+import { sleep } from "../../../base/wait.ts";
+import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
+import {
+  checkPipelineCommand,
+  findUnchanged,
+  type Pipeline,
+  type ReplicatedState,
+  type SetPipelineEnabled,
+  type StoreCommand,
+} from "../../../cluster/state/mod.ts";
+import {
+  findNewerFeature,
+  hasPushPath,
+  validateNode,
+  validatePushPaths,
+} from "../../../engine/catalog/mod.ts";
+import type { GetPipelineResponse } from "../../../../proto/gen/conveyor_etl/router/GetPipelineResponse.ts";
+import type { RouterAdminDefinition } from "../../../../proto/gen/conveyor_etl/router/RouterAdmin.ts";
+import type { UpdatePipelineResponse } from "../../../../proto/gen/conveyor_etl/router/UpdatePipelineResponse.ts";
+import type { Call } from "../rpc/call.ts";
+import { encodeChunked } from "../rpc/chunked_response.ts";
+import { encodeResponse } from "../rpc/encoding/codec.ts";
+import type { HandlerContext } from "../rpc/handler_context.ts";
+import type { MethodRegistrar } from "../rpc/method_registrar.ts";
+import { requireId } from "../rpc/validation.ts";
+import { deletePipeline, type OffsetDeletion } from "./delete_pipeline.ts";
+import { getHosting, type Hosting } from "./hosting.ts";
+import { addMirrorAdmin } from "./mirror_admin.ts";
+import * as requests from "./requests.ts";
+import { toPipelineConfig } from "./pipeline_config.ts";
+import { toPipelineStatus } from "./responses.ts";
+
+/** The pipeline methods of RouterAdmin. */
+export function addPipelineAdmin(
+  methods: MethodRegistrar,
+  definition: RouterAdminDefinition,
+  context: HandlerContext,
+  offsets: OffsetDeletion,
+): void {
+  addCreateAndUpdate(methods, definition, context);
+  methods.unary(
+    definition.DeletePipeline,
+    (request, call) =>
+      deletePipeline(context, offsets, requests.parseDeletePipeline(request), call),
+  );
+  addEnableAndDisable(methods, definition, context);
+  addPauseAndResume(methods, definition, context);
+  addMirrorAdmin(methods, definition, context);
+  addQueries(methods, definition, context);
+}
+
+function addCreateAndUpdate(
+  methods: MethodRegistrar,
+  { CreatePipeline, UpdatePipeline }: RouterAdminDefinition,
+  context: HandlerContext,
+): void {
+  methods.unary(CreatePipeline, async (request, call, requestBytes) => {
+    const command = requests.parseCreatePipeline(request, requestBytes);
+    await checkInCluster(context, command.spec, call);
+    if (request.validate_only) await validateOnly(context, command, call);
+    else await storePipeline(context, command, call);
+    return { success: true, pipeline_id: command.spec.id };
+  });
+
+  methods.unary(
+    UpdatePipeline,
+    async (request, call, requestBytes): Promise<UpdatePipelineResponse> => {
+      const command = requests.parseUpdatePipeline(request, requestBytes);
+      await checkInCluster(context, command.spec, call);
+      const version = request.validate_only
+        ? await validateOnly(context, command, call)
+        : await storePipeline(context, command, call);
+      return { success: true, version };
+    },
+  );
+}
+
+function addEnableAndDisable(
+  methods: MethodRegistrar,
+  { EnablePipeline, DisablePipeline }: RouterAdminDefinition,
+  context: HandlerContext,
+): void {
+  methods.unary(EnablePipeline, async (request, call) => {
+    await storePipeline(context, requests.parseSetPipelineEnabled(request, true), call);
+    return { success: true };
+  });
+
+  methods.unary(DisablePipeline, async (request, call) => {
+    const command = requests.parseSetPipelineEnabled(request, false);
+    await storePipeline(context, command, call);
+    // Pending records are still delivered, whether or not the client waits for it.
+    const { records, unreachable } = await context.progress.pending(command.pipelineId);
+    return { success: true, pending_records: records, error: incompleteCountWarning(unreachable) };
+  });
+}
+
+function addPauseAndResume(
+  methods: MethodRegistrar,
+  { PausePipeline, ResumePipeline }: RouterAdminDefinition,
+  { plane }: HandlerContext,
+): void {
+  methods.unary(PausePipeline, async (request, call) => {
+    const stage = requests.parseStageId(request);
+    await plane.propose(
+      { type: "pause_pipeline", ...stage, reason: "" },
+      call,
+    );
+    return { success: true };
+  });
+
+  methods.unary(ResumePipeline, async (request, call) => {
+    await plane.propose({ type: "resume_pipeline", ...requests.parseStageId(request) }, call);
+    return { success: true };
+  });
+}
+
+function addQueries(
+  methods: MethodRegistrar,
+  { GetPipeline, ListPipelines }: RouterAdminDefinition,
+  { plane, clock, timers, progress }: HandlerContext,
+): void {
+  methods.unary(GetPipeline, async (request, call): Promise<GetPipelineResponse> => {
+    const pipelineId = requireId("pipeline_id", request.pipeline_id);
+    const found = await plane.read(
+      (state): readonly [Pipeline, Hosting] | undefined => {
+        const pipeline = state.pipelines.get(pipelineId);
+        return pipeline && [pipeline, getHosting(state, pipeline)];
+      },
+      call.readOptions(),
+    );
+    if (found === undefined) return { found: false };
+    const [pipeline, hosting] = found;
+    // Taken first, so that records do not seem younger than they are.
+    const wallMs = clock.wall();
+    const { stages, ledger } = await progress.report(pipelineId);
+    const status = toPipelineStatus(pipeline, stages, ledger, hosting, wallMs);
+    return { found: true, config: toPipelineConfig(pipeline.spec), status };
+  });
+
+  methods.unaryChunked(ListPipelines, async (request, call) => {
+    const pipelines = await plane.read(
+      (state) =>
+        [...state.pipelines.values()].filter(({ spec }) =>
+          (spec.enabled || request.include_disabled) && call.access.mayUse(spec.id)
+        ),
+      call.readOptions(),
+    );
+    return await encodeChunked(
+      timers,
+      call,
+      encodeResponse(ListPipelines, {}),
+      pipelines,
+      (slice) =>
+        encodeResponse(ListPipelines, {
+          pipelines: slice.map(({ spec }) => toPipelineConfig(spec)),
+        }),
+    );
+  });
+}
+
+/**
+ * Returns the version of the stored pipeline. If it is already as requested, nothing is written to the
+ * log: some clients repeat the same request several times per second.
+ */
+async function storePipeline(
+  { plane }: HandlerContext,
+  command: StoreCommand,
+  call: Call,
+): Promise<number> {
+  const unchanged = await plane.read(
+    ({ pipelines }: ReplicatedState) => findUnchanged(pipelines, command),
+    { consistency: "linearizable", signal: call.signal },
+  );
+  if (unchanged !== undefined) return unchanged.version;
+  const { result } = await plane.propose(command, call);
+  return result.pipelineVersion;
+}
+
+/**
+ * Throws `invalid_argument` if the pipeline belongs to a node, but does not name one of the cluster, or
+ * if it has the push path of another pipeline. Throws `failed_precondition` if older nodes would misread it.
+ */
+async function checkInCluster(
+  { plane, timers }: HandlerContext,
+  spec: PipelineSpec,
+  { signal }: Call,
+): Promise<void> {
+  const { members } = await plane.status();
+  const errors = validateNode(spec, members.map(({ nodeId }) => nodeId));
+  if (hasPushPath(spec)) {
+    const validate = ({ pipelines }: ReplicatedState) =>
+      validatePushPaths(spec, pipelines.values());
+    errors.push(...await plane.read(validate, { consistency: "linearizable", signal }));
+  }
+  if (errors.length > 0) throw invalidArgument(errors);
+  for (let waitedMs = 0; members.length > 1; waitedMs += FEATURE_POLL_MS) {
+    const newer = findNewerFeature(spec, plane.localState.featureVersion);
+    if (newer === undefined) return;
+    if (waitedMs >= FEATURE_WAIT_MS) throw new ConveyorError("failed_precondition", newer);
+    await sleep(timers, FEATURE_POLL_MS, signal);
+  }
+}
+
+/** A new cluster raises its feature version a moment after its first election. */
+const [FEATURE_WAIT_MS, FEATURE_POLL_MS] = [2_500, 50];
+
+/** Returns the version that `command` would result in. Throws the error with which it would fail. */
+async function validateOnly(
+  { plane }: HandlerContext,
+  command: Exclude<StoreCommand, SetPipelineEnabled>,
+  call: Call,
+): Promise<number> {
+  const [refusal, unchanged, existing] = await plane.read(
+    ({ pipelines }: ReplicatedState) =>
+      [
+        checkPipelineCommand(pipelines, command),
+        findUnchanged(pipelines, command),
+        pipelines.get(command.spec.id),
+      ] as const,
+    { consistency: "linearizable", signal: call.signal },
+  );
+  if (refusal !== undefined) throw new ConveyorError(refusal.code, refusal.message);
+  return unchanged?.version ?? (existing?.version ?? 0) + 1;
+}
+
+/** Empty if all nodes have answered. */
+function incompleteCountWarning(nodeIds: readonly NodeId[]): string {
+  if (nodeIds.length === 0) return "";
+  const nodes = `${nodeIds.length === 1 ? "node" : "nodes"} ${[...nodeIds].sort().join(", ")}`;
+  return `${nodes} did not answer: pending_records does not include their records`;
+}

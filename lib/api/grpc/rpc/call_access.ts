@@ -1,0 +1,98 @@
+import { status as Code } from "@grpc/grpc-js";
+import {
+  ANONYMOUS,
+  type Identity,
+  matchesNames,
+  mayCall,
+  type MethodPermission,
+  permissionOf,
+} from "../../../base/auth/mod.ts";
+import { ConveyorError, GRPC_LIMITS, type Revision } from "../../../base/mod.ts";
+import type { RawCall } from "./raw_call.ts";
+import { describe } from "./call_guard.ts";
+import type { HandlerContext } from "./handler_context.ts";
+import { codeName } from "./status.ts";
+
+/** What the client of one call may do, and what the audit log records of the call. */
+export class CallAccess {
+  readonly #context: HandlerContext;
+  readonly #method: string;
+  readonly #raw: RawCall;
+  readonly #permission: MethodPermission;
+  #identity: Identity = ANONYMOUS;
+  #names: readonly string[] = [];
+  #isAudited = false;
+  /** Revision of the last change that the call has made. */
+  revision: Revision = 0;
+
+  /** `method`: `package.Service/Method` */
+  constructor(context: HandlerContext, method: string, raw: RawCall) {
+    this.#context = context;
+    this.#method = method;
+    this.#raw = raw;
+    this.#permission = permissionOf(method);
+  }
+
+  get identity(): Identity {
+    return this.#identity;
+  }
+
+  /**
+   * Identifies the client. Returns a promise only if it has to wait. Throws ConveyorError
+   * `unauthenticated` or `permission_denied`.
+   */
+  admit(): Promise<void> | undefined {
+    const identity = this.#context.guard.identify(this.#raw, this.#permission);
+    if (identity instanceof Promise) return identity.then((known) => this.#checkRole(known));
+    this.#checkRole(identity);
+    return undefined;
+  }
+
+  #checkRole(identity: Identity): void {
+    this.#identity = identity;
+    if (mayCall(identity, this.#permission)) return;
+    const admin = identity.role === "admin" ? "an admin that is not limited to names" : "admin";
+    const roles = [admin, ...this.#permission.roles ?? []].join(" or ");
+    const message = `${describe(identity)} has the role ${identity.role}; ` +
+      `${this.#method} requires ${roles}`;
+    throw new ConveyorError("permission_denied", message);
+  }
+
+  /** Throws ConveyorError `permission_denied` if the request names what the client may not use. */
+  checkRequest(request: unknown): void {
+    const { names, isAudited } = this.#permission;
+    this.#isAudited ||= isAudited?.(request, this.#identity) ?? false;
+    if (names === undefined || !(this.#isAudited || this.#identity.only.length > 0)) return;
+    this.#names = [...new Set(names(request))];
+    this.checkNames(this.#names);
+  }
+
+  checkNames(names: readonly string[] | ReadonlySet<string>): void {
+    if (matchesNames(this.#identity, names)) return;
+    const name = [...names].find((one) => !this.mayUse(one)) ?? "";
+    this.#names = [...names];
+    const message =
+      `${describe(this.#identity)} is limited to ${this.#identity.only.join(", ")}; ` +
+      `it may not use ${JSON.stringify(name)}`;
+    throw new ConveyorError("permission_denied", message);
+  }
+
+  mayUse(name: string): boolean {
+    return matchesNames(this.#identity, [name]);
+  }
+
+  /** Records the call, if it belongs into the audit log. */
+  report(code: Code): void {
+    const isRefused = code === Code.UNAUTHENTICATED || code === Code.PERMISSION_DENIED;
+    if (!this.#isAudited && !isRefused) return;
+    const { auditedNames, auditedNameLength } = GRPC_LIMITS;
+    this.#context.audit?.record({
+      client: this.#identity.name,
+      address: this.#raw.getPeer().replace(/:\d+$/, ""),
+      method: this.#method,
+      names: this.#names.slice(0, auditedNames).map((name) => name.slice(0, auditedNameLength)),
+      revision: this.revision,
+      status: codeName(code),
+    });
+  }
+}

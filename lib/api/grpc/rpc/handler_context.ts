@@ -1,0 +1,130 @@
+import type { AuditRecorder } from "../../../base/audit/mod.ts";
+import type { Clock, Millis, NodeId, Timers } from "../../../base/mod.ts";
+import type {
+  NodeUsage,
+  PendingRecords,
+  StageProgress,
+  SummaryReport,
+} from "../../../engine/mod.ts";
+import type { ControlPlane } from "../../../cluster/node/api.ts";
+import type { Stage } from "../../../model/pipeline/mod.ts";
+import type { Mirrors } from "../../../engine/catalog/mod.ts";
+import type { AdmissionControl } from "./server/admission_control.ts";
+import type { CallGuard } from "./call_guard.ts";
+import type { UnreadBudget } from "./server/unread_budget.ts";
+import type { Logger, Tracing } from "../../../base/telemetry/mod.ts";
+
+/** A finished call. */
+export type CallReport = {
+  /** `package.Service/Method`. */
+  readonly method: string;
+  /** gRPC's name of the status: `OK`, `NOT_FOUND`. */
+  readonly code: string;
+  readonly seconds: number;
+  /** The client decides how long a streaming call lasts, so `seconds` is not a latency. */
+  readonly isStreaming: boolean;
+};
+
+/** Listener for metrics. Its methods must not throw. */
+export interface CallObserver {
+  /** Called once per call, when it ends. */
+  onCall?(report: CallReport): void;
+  /** A watch reached its limit of bytes and was ended; its client may read too slowly. */
+  onWatchLimitReached?(): void;
+}
+
+/** Returns this node's metrics; keys are series in Prometheus notation: `name{label="value"}`. */
+export type MetricValues = () => Promise<ReadonlyMap<string, number>>;
+
+/** What a status contains besides the counts. Each part is omitted if there is nothing to report. */
+export type StageDetails = {
+  /** The most recent error of all nodes. */
+  readonly lastError?: string | undefined;
+  readonly lastErrorAt?: Millis | undefined;
+  /** Why the stage processes no records: `paused`, or the unreachable service and its error. */
+  readonly blockedBy?: string | undefined;
+  readonly blockedSince?: Millis | undefined;
+  /** A built-in source has read its input to the end. */
+  readonly isFinished?: boolean | undefined;
+  /** Records sent to each next stage, by stage id. */
+  readonly recordsSent?: Readonly<Record<string, number>> | undefined;
+};
+
+/** Records of a source partition that are on another node only. */
+export type HeldPartition = {
+  readonly sourceId: string;
+  readonly partition: number;
+  readonly nodeId: NodeId;
+  /** The records follow this offset. */
+  readonly afterOffset: bigint;
+};
+
+/** Accounts for every record that a pipeline accepted exactly once. */
+export type RecordLedger = {
+  readonly accepted: number;
+  /** Written by a sink. */
+  readonly delivered: number;
+  /** Finished without reaching a sink. */
+  readonly filtered: number;
+  /** Became a dead letter in at least one branch. */
+  readonly dead: number;
+  /** Not finished in every branch. */
+  readonly waiting: number;
+  /** Replayed dead letters: those that wait, and those that failed again since the start of their node. */
+  readonly replays: { readonly waiting: number; readonly failed: number };
+  /** Partitions with records that wait for an absent node; one entry per node. */
+  readonly held: readonly HeldPartition[];
+  /** Partitions with records that only a removed node had, and that were not sent again. */
+  readonly lost: readonly HeldPartition[];
+  /** Waiting records that were pushed and have no copy. */
+  readonly onOneDisk?: number;
+  /** Nodes that did not respond in time. */
+  readonly unreachable?: readonly NodeId[];
+};
+
+/** Progress of records in pipelines, over all nodes. */
+export interface PipelineProgress {
+  report(pipelineId: string): Promise<{
+    /** By id; stages without any records are omitted. */
+    readonly stages: ReadonlyMap<string, StageProgress & StageDetails>;
+    /** Undefined if the pipeline has no records. */
+    readonly ledger?: RecordLedger | undefined;
+  }>;
+  /** Versions and resources of the healthy nodes. */
+  usage?(): Promise<readonly NodeUsage[]>;
+  /** State of pipelines with records: of all, or of one. */
+  summaries?(pipelineId?: string, nodeIds?: Iterable<NodeId>): Promise<SummaryReport>;
+  /** Records queued or in flight in a pipeline; 0 for an unknown pipeline. */
+  pending(pipelineId: string): Promise<PendingRecords>;
+  /** Records in flight at a registered service. */
+  recordsInFlight(serviceId: string): Promise<number>;
+}
+
+/** For a server without record delivery. */
+export const NO_PROGRESS: PipelineProgress = {
+  report: () => Promise.resolve({ stages: new Map() }),
+  pending: () => Promise.resolve({ records: 0, unreachable: [] }),
+  recordsInFlight: () => Promise.resolve(0),
+};
+
+/** What handlers need from the node. */
+export type HandlerContext = {
+  readonly plane: ControlPlane;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly logger: Logger;
+  readonly observer: CallObserver;
+  readonly admission: AdmissionControl;
+  readonly guard: CallGuard;
+  readonly unread: UnreadBudget;
+  /** Undefined if there is no audit log. */
+  readonly audit: AuditRecorder | undefined;
+  /** Undefined if tracing is off. */
+  readonly tracing?: Tracing | undefined;
+  readonly progress: PipelineProgress;
+  readonly mirrors?: Mirrors | undefined;
+  /** For the built-in source of a deleted pipeline. Returns a warning if something stays. */
+  readonly cleanUpSource?:
+    | ((pipelineId: string, stage: Stage) => Promise<string | undefined>)
+    | undefined;
+};

@@ -1,0 +1,76 @@
+/** Loads the service definitions from `proto/*.proto`. */
+import "./server/patch_embedded_files.ts";
+import { loadPackageDefinition } from "@grpc/grpc-js";
+import { loadSync } from "@grpc/proto-loader";
+import { PROTO_DIR } from "../../../base/mod.ts";
+import type { AccessControlDefinition } from "../../../../proto/gen/conveyor_etl/access/AccessControl.ts";
+import type { BackupServiceDefinition } from "../../../../proto/gen/conveyor_etl/backup/BackupService.ts";
+import type { CheckpointServiceDefinition } from "../../../../proto/gen/conveyor_etl/checkpoint/CheckpointService.ts";
+import type { ServiceRegistryDefinition } from "../../../../proto/gen/conveyor_etl/registry/ServiceRegistry.ts";
+import type { SourceRouterDefinition } from "../../../../proto/gen/conveyor_etl/source/SourceRouter.ts";
+import type { SidecarCoordinatorDefinition } from "../../../../proto/gen/conveyor_etl/sidecar/SidecarCoordinator.ts";
+import type { RouterAdminDefinition } from "../../../../proto/gen/conveyor_etl/router/RouterAdmin.ts";
+import type { ProtoGrpcType as AccessProto } from "../../../../proto/gen/access.ts";
+import type { ProtoGrpcType as BackupProto } from "../../../../proto/gen/backup.ts";
+import type { ProtoGrpcType as CheckpointProto } from "../../../../proto/gen/checkpoint.ts";
+import type { ProtoGrpcType as RegistryProto } from "../../../../proto/gen/registry.ts";
+import type { ProtoGrpcType as RouterProto } from "../../../../proto/gen/router.ts";
+import type { ProtoGrpcType as SourceProto } from "../../../../proto/gen/source.ts";
+import type { ProtoGrpcType as SidecarProto } from "../../../../proto/gen/sidecar.ts";
+
+const FILES = [
+  "registry.proto",
+  "checkpoint.proto",
+  "router.proto",
+  "source.proto",
+  "sidecar.proto",
+  "access.proto",
+  "backup.proto",
+];
+
+/** Must match the options that generated the types in `proto/gen/`. */
+const OPTIONS = {
+  keepCase: true,
+  longs: String,
+  enums: String,
+  defaults: true,
+  oneofs: true,
+  includeDirs: [PROTO_DIR],
+};
+
+export type Protos = {
+  readonly registry: ServiceRegistryDefinition;
+  readonly checkpoint: CheckpointServiceDefinition;
+  readonly admin: RouterAdminDefinition;
+  readonly source: SourceRouterDefinition;
+  readonly sidecars: SidecarCoordinatorDefinition;
+  readonly access: AccessControlDefinition;
+  readonly backup: BackupServiceDefinition;
+};
+
+let protos: Protos | undefined;
+
+/** Loads the definitions on the first call, which takes some 20 ms. */
+export function loadProtos(): Protos {
+  return protos ??= readProtos();
+}
+
+function readProtos(): Protos {
+  const { conveyor_etl } = loadPackageDefinition(loadSync(FILES, OPTIONS)) as unknown as
+    & RegistryProto
+    & CheckpointProto
+    & RouterProto
+    & SourceProto
+    & SidecarProto
+    & AccessProto
+    & BackupProto;
+  return {
+    registry: conveyor_etl.registry.ServiceRegistry.service,
+    checkpoint: conveyor_etl.checkpoint.CheckpointService.service,
+    admin: conveyor_etl.router.RouterAdmin.service,
+    source: conveyor_etl.source.SourceRouter.service,
+    sidecars: conveyor_etl.sidecar.SidecarCoordinator.service,
+    access: conveyor_etl.access.AccessControl.service,
+    backup: conveyor_etl.backup.BackupService.service,
+  };
+}

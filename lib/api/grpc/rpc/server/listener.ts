@@ -1,0 +1,151 @@
+import { createServer, type Server, type Socket } from "node:net";
+import { setImmediate } from "node:timers";
+import { ConveyorError, GRPC_LIMITS, type Timers } from "../../../../base/mod.ts";
+import { acceptTls, type TlsServerOptions } from "../../../../base/credentials/mod.ts";
+
+/**
+ * The listening socket and its connections. grpc-js could listen itself, but a client that keeps
+ * its side open would then delay a stop, and every frame would cost a system call.
+ */
+export class ConnectionListener {
+  readonly #server: Server;
+  readonly #timers: Timers;
+  readonly #sockets = new Set<Socket>();
+  #refused = 0;
+  #onAllClosed: (() => void) | undefined;
+
+  private constructor(
+    timers: Timers,
+    accept: (socket: Socket) => void,
+    maxConnections: number,
+    tls: TlsServerOptions | undefined,
+  ) {
+    this.#timers = timers;
+    const serve = (socket: Socket) => {
+      this.#destroyAfterEnd(socket);
+      socket.setNoDelay();
+      coalesceWrites(socket);
+      accept(socket);
+    };
+    const start = tls === undefined ? serve : acceptTls(tls, serve);
+    this.#server = createServer((socket) => {
+      if (this.#sockets.size >= maxConnections) {
+        this.#refused++;
+        socket.destroy();
+        return;
+      }
+      this.#track(socket);
+      start(socket);
+    });
+  }
+
+  /**
+   * Listens on `address` (`host:port`); port 0 selects a free one. Closes connections beyond
+   * `maxConnections` at once. Throws ConveyorError if it cannot listen; `onError` receives later
+   * errors. With `tls`, connections are passed to `accept` after the handshake.
+   */
+  static async listen(
+    address: string,
+    timers: Timers,
+    accept: (socket: Socket) => void,
+    onError: (error: Error) => void,
+    maxConnections = Infinity,
+    tls: TlsServerOptions | undefined = undefined,
+  ): Promise<ConnectionListener> {
+    const listener = new ConnectionListener(timers, accept, maxConnections, tls);
+    await listener.#listen(address);
+    listener.#server.on("error", onError);
+    return listener;
+  }
+
+  /** Number of connections closed because of `maxConnections`. */
+  get refused(): number {
+    return this.#refused;
+  }
+
+  /** Number of open connections. */
+  get size(): number {
+    return this.#sockets.size;
+  }
+
+  get port(): number {
+    const address = this.#server.address();
+    return typeof address === "object" && address !== null ? address.port : 0;
+  }
+
+  /** Stops accepting connections. Resolves when the open ones have ended. */
+  close(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#onAllClosed = resolve;
+      this.#server.close();
+      this.#checkAllClosed();
+    });
+  }
+
+  destroyAll(): void {
+    for (const socket of this.#sockets) socket.destroy();
+  }
+
+  #listen(address: string): Promise<void> {
+    const colon = address.lastIndexOf(":");
+    const host = address.slice(0, colon).replace(/^\[|\]$/g, "");
+    return new Promise((resolve, reject) => {
+      const onError = (error: Error) => reject(listenError(address, error));
+      this.#server.once("error", onError);
+      this.#server.listen({ host, port: Number(address.slice(colon + 1)) }, () => {
+        this.#server.off("error", onError);
+        resolve();
+      });
+    });
+  }
+
+  #track(socket: Socket): void {
+    this.#sockets.add(socket);
+    socket.once("close", () => {
+      this.#sockets.delete(socket);
+      this.#checkAllClosed();
+    });
+  }
+
+  /** Disconnects a client that keeps its side open after this side is closed. */
+  #destroyAfterEnd(socket: Socket): void {
+    let cancel = () => {};
+    socket.once("finish", () => {
+      cancel = this.#timers.after(GRPC_LIMITS.lingerMs, () => socket.destroy());
+    });
+    socket.once("close", () => cancel());
+  }
+
+  #checkAllClosed(): void {
+    if (this.#sockets.size === 0) this.#onAllClosed?.();
+  }
+}
+
+/**
+ * Combines all writes of one event-loop turn into one system call. A unary response alone consists
+ * of three frames (headers, message, trailers), and responses to other calls on the connection are
+ * often ready in the same turn.
+ */
+function coalesceWrites(socket: Socket): void {
+  const write = socket.write.bind(socket);
+  let isCorked = false;
+  const flush = () => {
+    isCorked = false;
+    socket.uncork();
+  };
+  socket.write = (...args: unknown[]) => {
+    if (!isCorked) {
+      isCorked = true;
+      socket.cork();
+      setImmediate(flush);
+    }
+    return write(...args as Parameters<Socket["write"]>);
+  };
+}
+
+function listenError(address: string, error: Error): ConveyorError {
+  const reason = /EADDRINUSE|AddrInUse|address already in use/i.test(error.message)
+    ? "the port is in use; stop the other process, or set another --listen-addr"
+    : error.message;
+  return new ConveyorError("unavailable", `cannot listen on ${address}: ${reason}`);
+}

@@ -1,0 +1,282 @@
+import "./rpc/server/patch_http_status.ts";
+import { logVerbosity, Server, ServerCredentials, setLogVerbosity } from "@grpc/grpc-js";
+import {
+  type Cancel,
+  type Clock,
+  ConveyorError,
+  GRPC_LIMITS,
+  type Millis,
+  REQUEST_LIMITS,
+  type Timers,
+} from "../../base/mod.ts";
+import type { PushRouter } from "../../engine/mod.ts";
+import type { ControlPlane } from "../../cluster/node/api.ts";
+import type { BackupFiles } from "../../cluster/storage/mod.ts";
+import { type Logger, rateLimited, type Tracing } from "../../base/telemetry/mod.ts";
+import type { GrpcAccess } from "./access/grpc_access.ts";
+import type { OffsetChanges } from "./checkpoints/checkpoint_service.ts";
+import type { DeadRecordAccess } from "./records/dead_records.ts";
+import type { HistoryAccess } from "./pipelines/history.ts";
+import type { SearchAccess } from "./records/search.ts";
+import type { TapAccess } from "./records/tap.ts";
+import type { RemoveNode } from "./cluster/members.ts";
+import { registerServices } from "./register_services.ts";
+import { AdmissionControl, type OverloadReason } from "./rpc/server/admission_control.ts";
+import {
+  type CallObserver,
+  type HandlerContext,
+  type MetricValues,
+  NO_PROGRESS,
+  type PipelineProgress,
+} from "./rpc/handler_context.ts";
+import { CallGuard } from "./rpc/call_guard.ts";
+import { LocalCalls } from "./rpc/local_calls.ts";
+import { AnonymousBudget } from "./rpc/server/anonymous_budget.ts";
+import { ConnectionListener } from "./rpc/server/listener.ts";
+import { OpenStreams } from "./rpc/streams.ts";
+import { SessionStarter } from "./rpc/server/session_starter.ts";
+import { UnreadBudget } from "./rpc/server/unread_budget.ts";
+
+export type GrpcSettings = {
+  /** In bytes, for received messages. */
+  readonly maxMessageSize: number;
+  /** Interval of pings that detect dead connections. */
+  readonly keepaliveIntervalSecs: number;
+  /** Connections beyond this limit are closed at once. */
+  readonly maxConnections?: number;
+  /** Open calls per connection; the client queues further calls. */
+  readonly maxStreamsPerConnection?: number;
+  /** Watches beyond this limit fail with RESOURCE_EXHAUSTED. */
+  readonly maxWatches?: number;
+  /** What all watches may hold for clients that do not read. */
+  readonly maxUnreadBytes?: number;
+  /** Expected interval of sidecar heartbeats; a lease lasts three intervals. */
+  readonly sidecarHeartbeatIntervalMs?: Millis;
+};
+
+export type GrpcServerOptions = {
+  /** `host:port`; port 0 selects a free one. */
+  readonly listenAddr: string;
+  readonly settings: GrpcSettings;
+  /** Program version, for GetClusterStatus. */
+  readonly version: string;
+  readonly plane: ControlPlane;
+  readonly intake: PushRouter;
+  readonly logger: Logger;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly observer?: CallObserver;
+  /** For grpc.health.v1. Without it, the cluster always has a leader. */
+  readonly hasLeader?: () => boolean;
+  /** Without it, the server never considers itself overloaded. */
+  readonly overloadReason?: OverloadReason;
+  /** Undefined if tracing is off. */
+  readonly tracing?: Tracing | undefined;
+  /** For GetMetrics. */
+  readonly metrics?: MetricValues;
+  readonly progress?: PipelineProgress;
+  readonly mirrors?: HandlerContext["mirrors"];
+  readonly cleanUpSource?: HandlerContext["cleanUpSource"];
+  /** Without it, every client has full access. */
+  readonly access?: GrpcAccess;
+  /** Without it, the methods for dead letters are unimplemented. */
+  readonly deadRecords?: DeadRecordAccess;
+  /** Without it, the methods that find records are unimplemented. */
+  readonly search?: SearchAccess;
+  /** Without it, GetPipelineHistory is unimplemented. */
+  readonly history?: HistoryAccess;
+  /** Without it, TapPipeline is unimplemented. */
+  readonly taps?: TapAccess;
+  /** Without it, BackupService is unimplemented. */
+  readonly backups?: BackupFiles;
+  /** By default, only offsets of partitions without owner can be changed. */
+  readonly offsets?: OffsetChanges;
+  /** By default, nodes hand over no records before they are removed. */
+  readonly removeNode?: RemoveNode;
+};
+
+export interface GrpcServer {
+  /** `host:port` with the actual port. */
+  readonly address: string;
+  readonly port: number;
+  /** Calls from within the process. */
+  readonly calls: Pick<LocalCalls, "call" | "stream">;
+  readonly counts: {
+    /** Open connections. */
+    readonly connections: number;
+    /** Connections closed because of `maxConnections`, since the start. */
+    readonly connectionsRefused: number;
+    /** Open streams. */
+    readonly streams: number;
+  };
+  /** Sets the status reported by grpc.health.v1; initially SERVING. */
+  setServing(serving: boolean): void;
+  /**
+   * Rejects new connections and calls, ends streams with UNAVAILABLE, and waits up to `graceMs` for
+   * running calls before it closes their connections.
+   */
+  stop(graceMs: Millis): Promise<void>;
+  /** Closes all connections at once, also during `stop`. */
+  forceStop(): void;
+}
+
+/** Failed calls are logged at most this often; repeated lines are counted. */
+const ERROR_LOG_INTERVAL_MS = 1_000;
+
+/** Starts serving. Throws ConveyorError if it cannot listen on the address. */
+export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcServer> {
+  // grpc-js would write to the console.
+  setLogVerbosity(logVerbosity.NONE);
+  const { listenAddr, logger, settings, timers, access } = options;
+  const context = handlerContext(options);
+  const interceptors = access?.authenticator.isEnabled
+    ? [new AnonymousBudget(context.guard).interceptor]
+    : [];
+  const server = new Server({ ...channelOptions(settings), interceptors });
+  const streams = new OpenStreams();
+  const calls = new LocalCalls(server);
+  const health = registerServices(server, calls, streams, context, {
+    version: options.version,
+    intake: options.intake,
+    metrics: options.metrics ?? (() => Promise.resolve(new Map())),
+    deadRecords: options.deadRecords,
+    search: options.search,
+    history: options.history,
+    taps: options.taps,
+    access,
+    backups: options.backups,
+    offsets: options.offsets ?? changesOf(options.plane),
+    removeNode: options.removeNode ?? removerOf(options.plane),
+    maxMessageSize: settings.maxMessageSize,
+    sidecarHeartbeatIntervalMs: settings.sidecarHeartbeatIntervalMs ??
+      REQUEST_LIMITS.heartbeatIntervalDefaultMs,
+  });
+  const connections = server.createConnectionInjector(ServerCredentials.createInsecure());
+  const { injectConnection: startSession } = connections;
+  const sessions = new SessionStarter({
+    timers,
+    startSession,
+    isServing: () => health.isServing,
+  });
+  const listener = await ConnectionListener.listen(
+    listenAddr,
+    timers,
+    (socket) => sessions.accept(socket),
+    (error) => logger.error("cannot accept a connection", { error }),
+    settings.maxConnections,
+    access?.tls,
+  );
+  const stopChecks = startChecks(streams, health, options.hasLeader, context);
+  const { port } = listener;
+
+  return {
+    calls,
+    address: listenAddr.replace(/:\d+$/, `:${port}`),
+    port,
+    get counts() {
+      const { size: connections, refused: connectionsRefused } = listener;
+      return { connections, connectionsRefused, streams: streams.size };
+    },
+    setServing: (serving) => health.setServing(serving),
+    async stop(graceMs) {
+      stopChecks();
+      health.setServing(false);
+      const closed = listener.close();
+      sessions.close();
+      streams.endAll(new ConveyorError("unavailable", "the node is stopping"));
+      connections.drain(graceMs);
+      const cancels = [
+        timers.after(graceMs, () => {
+          logger.warn("closing connections with unfinished calls", { connections: listener.size });
+        }),
+        // Sessions ended by `drain` get time to notify their clients.
+        timers.after(graceMs + GRPC_LIMITS.lingerMs, () => listener.destroyAll()),
+      ];
+      await closed;
+      for (const cancel of cancels) cancel();
+      server.forceShutdown();
+    },
+    forceStop() {
+      stopChecks();
+      void listener.close();
+      server.forceShutdown();
+      listener.destroyAll();
+    },
+  };
+}
+
+function handlerContext(options: GrpcServerOptions): HandlerContext {
+  const { plane, clock, timers, settings, tracing } = options;
+  const { observer = {}, progress = NO_PROGRESS, overloadReason = () => undefined } = options;
+  const logger = rateLimited(options.logger, { clock, intervalMs: ERROR_LOG_INTERVAL_MS });
+  const admission = new AdmissionControl(overloadReason, settings.maxWatches ?? Infinity);
+  const guard = new CallGuard(options.access?.authenticator, plane);
+  const audit = options.access?.audit;
+  const unread = new UnreadBudget(settings.maxUnreadBytes ?? GRPC_LIMITS.unreadBytes);
+  const node = { plane, clock, timers, logger, observer, progress, tracing };
+  const { cleanUpSource, mirrors } = options;
+  return { ...node, admission, guard, audit, unread, cleanUpSource, mirrors };
+}
+
+/** Ends streams whose client has lost its access, and updates the health. Returns a function that stops both. */
+function startChecks(
+  streams: OpenStreams,
+  health: { setHasLeader(hasLeader: boolean): void },
+  hasLeader: (() => boolean) | undefined,
+  { guard, timers }: HandlerContext,
+): Cancel {
+  const revalidate = () => streams.endInvalid((identity) => guard.isValid(identity));
+  const cancels = [repeat(timers, GRPC_LIMITS.revalidationIntervalMs, revalidate)];
+  if (hasLeader !== undefined) {
+    const update = () => health.setHasLeader(hasLeader());
+    update();
+    cancels.push(repeat(timers, GRPC_LIMITS.healthIntervalMs, update));
+  }
+  return () => cancels.forEach((cancel) => cancel());
+}
+
+function repeat(timers: Timers, intervalMs: Millis, action: () => void): Cancel {
+  let cancel: Cancel = () => {};
+  const schedule = () => {
+    cancel = timers.after(intervalMs, () => {
+      action();
+      schedule();
+    });
+  };
+  schedule();
+  return () => cancel();
+}
+
+function channelOptions(settings: GrpcSettings) {
+  const { maxMessageSize, keepaliveIntervalSecs } = settings;
+  const { maxStreamsPerConnection = GRPC_LIMITS.concurrentStreams } = settings;
+  return {
+    "grpc.max_receive_message_length": maxMessageSize,
+    "grpc.max_concurrent_streams": maxStreamsPerConnection,
+    "grpc.keepalive_time_ms": keepaliveIntervalSecs * 1_000,
+    "grpc.keepalive_timeout_ms": GRPC_LIMITS.keepaliveTimeoutMs,
+    // Channelz statistics take a tenth of a call's time, and nothing reads them.
+    "grpc.enable_channelz": 0,
+  };
+}
+
+function removerOf(plane: ControlPlane): RemoveNode {
+  return async (id, _force, options) => {
+    await plane.changeMembers({ type: "remove", id }, options);
+    return 0;
+  };
+}
+
+function changesOf(plane: ControlPlane): OffsetChanges {
+  return {
+    releaseAll: () => Promise.resolve(),
+    resetOffset: async (command, options) => void await plane.propose(command, options),
+    deleteOffsets: async (sourceId, partition, options) => {
+      const { result } = await plane.propose(
+        { type: "delete_offsets", sourceId, partition },
+        options,
+      );
+      return result.deletedPartitions;
+    },
+  };
+}

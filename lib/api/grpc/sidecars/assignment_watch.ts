@@ -1,0 +1,84 @@
+import type { Buffer } from "node:buffer";
+import { ConveyorError, GRPC_LIMITS } from "../../../base/mod.ts";
+import type { AssignmentListener } from "../../../cluster/node/api.ts";
+import type { AssignmentChange } from "../../../cluster/state/mod.ts";
+import type { PipelineAssignmentEvent } from "../../../../proto/gen/conveyor_etl/sidecar/PipelineAssignmentEvent.ts";
+import type { WatchAssignmentsRequest__Output } from "../../../../proto/gen/conveyor_etl/sidecar/WatchAssignmentsRequest.ts";
+import { encodeResponse, type Method } from "../rpc/encoding/codec.ts";
+import type { HandlerContext } from "../rpc/handler_context.ts";
+import type { StreamHandler } from "../rpc/method_registrar.ts";
+import type { ResponseStream } from "../rpc/streams.ts";
+import { requireId } from "../rpc/validation.ts";
+import type { WatchStream } from "../rpc/server/unread_budget.ts";
+import { YieldingQueue } from "../rpc/yielding_queue.ts";
+import { toAssignmentEvent } from "./responses.ts";
+
+type WatchMethod = Method<WatchAssignmentsRequest__Output, PipelineAssignmentEvent>;
+
+/** SidecarCoordinator.WatchPipelineAssignments. */
+export function assignmentWatchHandler(
+  method: WatchMethod,
+  context: HandlerContext,
+): StreamHandler<WatchAssignmentsRequest__Output> {
+  return (request, stream) => {
+    const sidecarId = requireId("sidecar_id", request.sidecar_id);
+    const encode = (change: AssignmentChange) => encodeResponse(method, toAssignmentEvent(change));
+    const session = new AssignmentWatchSession(encode, context, stream);
+    const stop = context.plane.watchAssignments(sidecarId, stream.readOptions(), session);
+    stream.onEnd(() => {
+      session.close();
+      stop();
+    });
+  };
+}
+
+/** One watch stream. If all watches together hold too much, it can end, and the client watches again. */
+class AssignmentWatchSession implements AssignmentListener, WatchStream {
+  readonly #queue: YieldingQueue<AssignmentChange>;
+  #isEnding = false;
+  readonly canResume = true;
+
+  constructor(
+    private readonly encode: (change: AssignmentChange) => Buffer,
+    private readonly context: HandlerContext,
+    private readonly stream: ResponseStream,
+  ) {
+    this.#queue = new YieldingQueue({
+      timers: context.timers,
+      deliver: (change) => this.#deliver(change),
+      end: (error) => stream.end(error),
+    });
+  }
+
+  next(change: AssignmentChange): void {
+    this.#queue.push(change);
+  }
+
+  end(error: Error): void {
+    this.#queue.end(error);
+  }
+
+  close(): void {
+    this.#queue.close();
+    if (!this.#isEnding) this.context.unread.close(this);
+  }
+
+  #deliver(change: AssignmentChange): number {
+    const message = this.encode(change);
+    this.stream.send(message);
+    this.context.unread.add(this, message.length);
+    return message.length;
+  }
+
+  endAtLimit(): void {
+    this.#queue.close();
+    const { timers, unread } = this.context;
+    const message = `${unread.limitMessage}; watch again: ` +
+      "the new stream starts with all current assignments";
+    const error = new ConveyorError("resource_exhausted", message);
+    this.#isEnding = true;
+    timers.after(GRPC_LIMITS.endDelayMs, () => {
+      this.stream.endOrDisconnect(error, timers, () => unread.close(this));
+    });
+  }
+}

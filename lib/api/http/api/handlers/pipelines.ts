@@ -1,0 +1,144 @@
+import type { PipelineSummary__Output } from "../../../../../proto/gen/conveyor_etl/router/PipelineSummary.ts";
+import { API_LIMITS, ConveyorError } from "../../../../base/mod.ts";
+import { loadProtos } from "../../../grpc/rpc/protos.ts";
+import { formatManifest } from "../../../operations/format_manifest.ts";
+import type { PipelineState, PipelineSummary } from "../contract.ts";
+import { toRecord, toTime } from "../convert.ts";
+import type { Handlers } from "../handler.ts";
+import type { RateMeter } from "../rate_meter.ts";
+import { toPipeline } from "./pipeline_details.ts";
+import { toVerification } from "../verification.ts";
+
+type PipelineRoute =
+  | "GET /api/pipelines"
+  | `${"GET" | "DELETE"} /api/pipelines/{id}`
+  | `GET /api/pipelines/{id}/${"manifest" | "waiting"}`
+  | `POST /api/pipelines/{id}/${"enable" | "disable" | "pause" | "resume" | "reread" | "verify"}`;
+
+export const PIPELINE_HANDLERS: Handlers<PipelineRoute> = {
+  "GET /api/pipelines": async (_parameters, { grpc, rates }) => {
+    const { pipelines } = await grpc.call(loadProtos().admin.ListPipelineSummaries, {});
+    return { pipelines: pipelines.map((pipeline) => toSummary(pipeline, rates)) };
+  },
+  "GET /api/pipelines/{id}": async ({ id: pipeline_id }, { grpc, rates }) => {
+    const { admin } = loadProtos();
+    const [{ pipelines: [summary], unreachable_nodes }, { config, status }] = await Promise.all([
+      grpc.call(admin.ListPipelineSummaries, { pipeline_id }),
+      grpc.call(admin.GetPipeline, { pipeline_id }),
+    ]);
+    if (summary === undefined || config === null || status === null) {
+      throw notFound(pipeline_id);
+    }
+    const pipeline = toPipeline(toSummary(summary, rates), config, status, rates);
+    // A node can be late for one of the two calls.
+    const unreachable = new Set([...pipeline.unreachable_nodes, ...unreachable_nodes.map(Number)]);
+    return { ...pipeline, unreachable_nodes: [...unreachable] };
+  },
+  "GET /api/pipelines/{id}/manifest": async ({ id: pipeline_id }, { grpc }) => {
+    const { config } = await grpc.call(loadProtos().admin.GetPipeline, { pipeline_id });
+    if (config === null) throw notFound(pipeline_id);
+    return { manifest: formatManifest(config) ?? null };
+  },
+  "GET /api/pipelines/{id}/waiting": async ({ id: pipeline_id, limit = 0 }, { grpc }) => {
+    const response = await grpc.call(loadProtos().admin.ListWaitingRecords, { pipeline_id, limit });
+    return {
+      records: response.records.map(({ record, node_id, since, stage_id }) => ({
+        node_id: Number(node_id),
+        since: toTime(since) ?? new Date(0).toISOString(),
+        stage_id,
+        record: toRecord(record, API_LIMITS.listedPayloadBytes),
+      })),
+      unreachable_nodes: response.unreachable_nodes.map(Number),
+    };
+  },
+  "DELETE /api/pipelines/{id}": async ({ id: pipeline_id, force = false }, { grpc }) => {
+    const { DeletePipeline } = loadProtos().admin;
+    const response = await grpc.call(DeletePipeline, { pipeline_id, force });
+    throwIfRefused(response);
+    return { pipeline_id, ...(response.error !== "" && { warning: response.error }) };
+  },
+  "POST /api/pipelines/{id}/enable": async ({ id: pipeline_id }, { grpc }) => {
+    throwIfRefused(await grpc.call(loadProtos().admin.EnablePipeline, { pipeline_id }));
+    return { pipeline_id };
+  },
+  "POST /api/pipelines/{id}/disable": async ({ id: pipeline_id }, { grpc }) => {
+    const response = await grpc.call(loadProtos().admin.DisablePipeline, { pipeline_id });
+    throwIfRefused(response);
+    return { pipeline_id, backlog: Number(response.pending_records) };
+  },
+  "POST /api/pipelines/{id}/pause": async ({ id: pipeline_id, stage_id = "" }, { grpc }) => {
+    throwIfRefused(await grpc.call(loadProtos().admin.PausePipeline, { pipeline_id, stage_id }));
+    return { pipeline_id };
+  },
+  "POST /api/pipelines/{id}/resume": async ({ id: pipeline_id, stage_id = "" }, { grpc }) => {
+    throwIfRefused(await grpc.call(loadProtos().admin.ResumePipeline, { pipeline_id, stage_id }));
+    return { pipeline_id };
+  },
+  "POST /api/pipelines/{id}/reread": async ({ id: pipeline_id, table }, { grpc }) => {
+    const response = await grpc.call(loadProtos().admin.RereadTable, { pipeline_id, table });
+    return { pipeline_id, table: response.table };
+  },
+  "POST /api/pipelines/{id}/verify": async (
+    { id: pipeline_id, table = "", repair = false },
+    { grpc },
+  ) =>
+    toVerification(
+      await grpc.call(loadProtos().admin.VerifyPipeline, { pipeline_id, table, repair }),
+    ),
+};
+
+function notFound(pipelineId: string): ConveyorError {
+  return new ConveyorError("not_found", `pipeline ${JSON.stringify(pipelineId)} not found`);
+}
+
+function throwIfRefused({ success, error }: { success: boolean; error: string }): void {
+  if (!success) throw new ConveyorError("failed_precondition", error);
+}
+
+function toSummary(summary: PipelineSummary__Output, rates: RateMeter): PipelineSummary {
+  const { id, name, metadata, version, ledger, blocked } = summary;
+  return {
+    id,
+    name,
+    metadata,
+    version: Number(version),
+    state: pipelineStateOf(summary),
+    accepted_per_second: rates.read(
+      JSON.stringify([id, "accepted"]),
+      Number(ledger?.accepted ?? 0),
+    ),
+    backlog: Number(ledger?.waiting ?? 0),
+    on_one_disk: Number(ledger?.on_one_disk ?? 0),
+    lag_ms: Number(summary.oldest_waiting_ms),
+    dead_letters: Number(summary.records_dead),
+    lost_partitions: summary.lost_partitions,
+    held_by: summary.held_by.map(Number),
+    blocked: blocked && {
+      stage_id: blocked.stage_id,
+      reason: blocked.message,
+      since: toTime(blocked.time),
+    },
+    last_error: toError(summary),
+  };
+}
+
+function pipelineStateOf(
+  summary: PipelineSummary__Output,
+): PipelineState {
+  const { enabled, blocked, held_by, paused, lost_partitions, records_dead, finished } = summary;
+  if (!enabled) return "off";
+  if (blocked !== null) return "blocked";
+  if (held_by.length > 0) return "held";
+  if (paused) return "paused";
+  if (lost_partitions > 0) return "lost";
+  if (records_dead !== "0") return "dead";
+  return finished ? "finished" : "flowing";
+}
+
+function toError(
+  { last_error: problem, last_error_is_past: is_past }: PipelineSummary__Output,
+): PipelineSummary["last_error"] {
+  const at = toTime(problem?.time);
+  if (problem === null || at === null) return null;
+  return { stage_id: problem.stage_id, message: problem.message, at, is_past };
+}

@@ -1,0 +1,53 @@
+import { API_LIMITS, ConveyorError, invalidArgument } from "../../../../base/mod.ts";
+import { loadPipelines } from "../../../operations/load_pipelines.ts";
+import { manifestSchema } from "../../../operations/manifest_schema.ts";
+import { applyPipeline } from "../../../operations/mod.ts";
+import { toBytes } from "../convert.ts";
+import type { Handlers } from "../handler.ts";
+
+let schema: Record<string, unknown> | undefined;
+
+export const TRIAL_HANDLERS: Handlers<"GET /api/manifests/schema" | "POST /api/manifests/try"> = {
+  "GET /api/manifests/schema": () => Promise.resolve(schema ??= manifestSchema()),
+  "POST /api/manifests/try": async ({ manifest, pipeline_id: id, records }, { grpc, runTrial }) => {
+    const { pipelines, errors } = loadPipelines([{ name: "manifest", content: manifest }]);
+    if (errors.length > 0) {
+      throw invalidArgument(errors.map(({ path, message }) => ({ path, message })));
+    }
+    const pipeline = pipelines.find(({ spec }) => spec.id === (id ?? spec.id));
+    if (pipeline === undefined) {
+      throw invalidArgument([{
+        path: "pipeline_id",
+        message: "the manifest has no such pipeline",
+      }]);
+    }
+    // Steps read files and variables of the node, so the client must be allowed to apply them.
+    await applyPipeline(grpc, pipeline, { isDryRun: true }).catch((error) => {
+      const isOfContent = error instanceof ConveyorError &&
+        (error.code === "invalid_argument" || error.code === "failed_precondition");
+      if (!isOfContent) throw error;
+    });
+    const results = await runTrial(pipeline.spec, records);
+    const { trialSteps, trialOutputs, listedPayloadBytes } = API_LIMITS;
+    const isCut = results.records.some((steps) =>
+      steps.length > trialSteps || steps.some(({ payloads }) => payloads.length > trialOutputs)
+    );
+    const cut =
+      `only ${trialSteps} steps of a record and ${trialOutputs} outputs of a step are shown`;
+    return {
+      warnings: [...results.warnings, ...(isCut ? [cut] : [])],
+      records: results.records.map((steps) => ({
+        steps: steps.slice(0, trialSteps).map((
+          { stageId, kind, payloads, nextStages, target, error },
+        ) => ({
+          stage_id: stageId,
+          result: kind === "written" ? "reached" as const : kind,
+          payloads: payloads.slice(0, trialOutputs).map((it) => toBytes(it, listedPayloadBytes)),
+          next_stages: [...nextStages],
+          target,
+          error,
+        })),
+      })),
+    };
+  },
+};

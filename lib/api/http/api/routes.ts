@@ -1,0 +1,313 @@
+/**
+ * The table of the HTTP API. The server, its OpenAPI document, the web page and the tests use it.
+ *
+ * `input` has the parameters of a request by name. Those in the path replace `{name}`; the others are
+ * query parameters of GET and DELETE requests, and members of the JSON body of POST requests.
+ */
+import { z } from "zod";
+import type { ApiRoute } from "../../../base/auth/mod.ts";
+import { COMMANDS } from "./commands.ts";
+import * as cluster from "./schemas/cluster.ts";
+import { next, page, unreachable } from "./schemas/common.ts";
+import * as letters from "./schemas/dead_letters.ts";
+import { history } from "./schemas/history.ts";
+import * as manifests from "./schemas/manifests.ts";
+import { verification } from "./schemas/mirrors.ts";
+import * as pipelines from "./schemas/pipelines.ts";
+import * as services from "./schemas/services.ts";
+
+export type Route = {
+  readonly summary: string;
+  readonly input: z.ZodObject;
+  /** Body of the response; for a stream, the data of one event. */
+  readonly output: z.ZodType;
+  /** The command line that does the same. */
+  readonly command?: (input: never) => string;
+  /** Whether the response is a stream of server-sent events. */
+  readonly isStream?: boolean;
+  /** Whether `GET /api/events` can watch it. */
+  readonly isWatchable?: boolean;
+};
+
+const none = z.object({});
+const pipelineId = z.object({ id: z.string() });
+const stageOfPipeline = pipelineId.extend({
+  stage_id: z.string().optional().describe("Without it, the whole pipeline"),
+});
+const changed = z.object({ pipeline_id: z.string() });
+
+export const ROUTES = {
+  "GET /api/openapi.json": {
+    summary: "Get this description of the API",
+    input: none,
+    output: z.record(z.string(), z.unknown()),
+  },
+  "GET /api/session": {
+    summary: "Get the identity of the client",
+    input: none,
+    output: cluster.session,
+  },
+  "POST /api/session": {
+    summary: "Sign in a browser with a token; sets a cookie",
+    input: z.object({ token: z.string() }),
+    output: cluster.session,
+  },
+  "DELETE /api/session": {
+    summary: "Sign out",
+    input: none,
+    output: none,
+  },
+  "GET /api/events": {
+    summary: "Watch responses of other paths: sends each one again when it changes",
+    input: z.object({
+      watch: z.array(z.string()).min(1).max(8)
+        .describe("Path and query of a GET request, for example /api/pipelines/orders"),
+    }),
+    output: z.object({
+      path: z.string(),
+      status: z.int().describe("HTTP status of the response"),
+      body: z.unknown().describe("Body of the response"),
+    }),
+    isStream: true,
+  },
+  "GET /api/pipelines": {
+    summary: "List pipelines with their state",
+    input: none,
+    output: z.object({ pipelines: z.array(pipelines.pipelineSummary) }),
+    command: COMMANDS.listPipelines,
+    isWatchable: true,
+  },
+  "GET /api/pipelines/{id}": {
+    summary: "Get the stages, counts and problems of a pipeline",
+    input: pipelineId,
+    output: pipelines.pipeline,
+    command: COMMANDS.getPipeline,
+    isWatchable: true,
+  },
+  "GET /api/pipelines/{id}/manifest": {
+    summary: "Get a pipeline as a manifest that can be edited and applied",
+    input: pipelineId,
+    output: z.object({
+      manifest: z.string().nullable().describe("YAML; null if no manifest can express it"),
+    }),
+  },
+  "DELETE /api/pipelines/{id}": {
+    summary: "Delete a pipeline",
+    input: pipelineId.extend({
+      force: z.stringbool().optional().describe("Also if it is enabled or has a backlog"),
+    }),
+    output: changed.extend({
+      warning: z.string().optional().describe("What remains of it, and how to remove that"),
+    }),
+    command: COMMANDS.deletePipeline,
+  },
+  "POST /api/pipelines/{id}/enable": {
+    summary: "Accept records for a pipeline",
+    input: pipelineId,
+    output: changed,
+    command: COMMANDS.enablePipeline,
+  },
+  "POST /api/pipelines/{id}/disable": {
+    summary: "Accept no more records for a pipeline; accepted ones are still delivered",
+    input: pipelineId,
+    output: changed.extend({ backlog: z.int() }),
+    command: COMMANDS.disablePipeline,
+  },
+  "POST /api/pipelines/{id}/pause": {
+    summary: "Pause the delivery of a pipeline or of one stage",
+    input: stageOfPipeline,
+    output: changed,
+    command: COMMANDS.pausePipeline,
+  },
+  "POST /api/pipelines/{id}/resume": {
+    summary: "Resume a pipeline or one stage",
+    input: stageOfPipeline,
+    output: changed,
+    command: COMMANDS.resumePipeline,
+  },
+  "POST /api/pipelines/{id}/reread": {
+    summary: "Read one table of a mirror again",
+    input: pipelineId.extend({ table: z.string().min(1) }),
+    output: changed.extend({ table: z.string() }),
+    command: COMMANDS.rereadTable,
+  },
+  "POST /api/pipelines/{id}/verify": {
+    summary: "Compare the tables of a mirror with their source",
+    input: pipelineId.extend({
+      table: z.string().optional().describe("Without it, all tables"),
+      repair: z.boolean().optional().describe("Send the rows that differ again"),
+    }),
+    output: verification,
+    command: COMMANDS.verifyPipeline,
+  },
+  "GET /api/pipelines/{id}/tap": {
+    summary: "Watch a sample of the records that pass the stages",
+    input: pipelineId.extend({
+      stage_id: z.string().optional().describe("Without it, records are followed through all"),
+      per_second: z.coerce.number().int().positive().optional()
+        .describe("Records to sample on each node"),
+      where: z.string().min(1).optional().describe("CEL expression; only records that match"),
+    }),
+    output: pipelines.tapEvent,
+    command: COMMANDS.tapPipeline,
+    isStream: true,
+  },
+  "GET /api/pipelines/{id}/history": {
+    summary: "Get counts per minute and events of the last 24 hours",
+    input: pipelineId.extend({
+      minutes: z.coerce.number().int().min(1).max(1_440).optional().describe("A shorter period"),
+    }),
+    output: history,
+  },
+  "GET /api/pipelines/{id}/waiting": {
+    summary: "List the records that have waited longest; long payloads are truncated",
+    input: pipelineId.extend({ limit: page.limit }),
+    output: z.object({
+      records: z.array(pipelines.waitingRecord),
+      unreachable_nodes: unreachable.describe("Nodes whose records are missing"),
+    }),
+    command: COMMANDS.peekPipeline,
+  },
+  "GET /api/manifests/schema": {
+    summary: "Get the JSON Schema of manifests",
+    input: none,
+    output: z.record(z.string(), z.unknown()),
+  },
+  "POST /api/manifests/try": {
+    summary: "Show sample records after every step; calls no sink or service",
+    input: manifests.trial,
+    output: manifests.trialResult,
+  },
+  "POST /api/manifests/validate": {
+    summary: "Validate manifests and show what applying them would change",
+    input: manifests.manifest,
+    output: manifests.manifestResult,
+    command: COMMANDS.validateManifest,
+  },
+  "POST /api/manifests/apply": {
+    summary: "Create or update the pipelines of manifests",
+    input: manifests.manifest.extend({
+      versions: z.record(z.string(), z.int()).optional()
+        .describe("Fail for a pipeline that has another version by now; 0 for a new one"),
+    }),
+    output: manifests.manifestResult,
+    command: COMMANDS.applyManifest,
+  },
+  "GET /api/dead-letters": {
+    summary: "List dead letters; long payloads are truncated",
+    input: z.object({ pipeline_id: z.string(), ...letters.deadLetterFilter, ...page }),
+    output: z.object({
+      dead_letters: z.array(letters.deadLetter),
+      next,
+      unreachable_nodes: unreachable,
+    }),
+    command: COMMANDS.listDeadLetters,
+  },
+  "GET /api/dead-letters/reasons": {
+    summary: "Count dead letters by pipeline, stage and reason",
+    input: z.object({ pipeline_id: z.string().optional() }),
+    output: z.object({
+      reasons: z.array(letters.deadLetterReason),
+      is_complete: z.boolean().describe("Whether all dead letters were counted"),
+      unreachable_nodes: unreachable,
+    }),
+    isWatchable: true,
+  },
+  "GET /api/dead-letters/{pipeline_id}/{id}": {
+    summary: "Get a dead letter with its whole payload",
+    input: z.object({ pipeline_id: z.string(), id: z.string(), stage_id: z.string().optional() }),
+    output: letters.deadLetter,
+  },
+  "POST /api/dead-letters/replay": {
+    summary: "Deliver dead letters again, also with corrected payloads",
+    input: letters.replayRequest,
+    output: letters.replayResponse,
+    command: COMMANDS.replayDeadLetters,
+  },
+  "POST /api/dead-letters/discard": {
+    summary: "Delete dead letters",
+    input: letters.deadLetterSelection,
+    output: letters.discardResponse,
+    command: COMMANDS.discardDeadLetters,
+  },
+  "GET /api/dead-letters/search": {
+    summary: "List the dead letters for which an expression is true",
+    input: letters.deadLetterSearch.extend({ limit: page.limit }),
+    output: letters.searchProgress.extend({ dead_letters: z.array(letters.deadLetter) }),
+    command: COMMANDS.listDeadLetters,
+  },
+  "POST /api/dead-letters/replay-matching": {
+    summary: "Deliver the dead letters again for which an expression is true",
+    input: letters.deadLetterSearch.extend({ force: letters.replayRequest.shape.force }),
+    output: letters.searchProgress.extend({ replayed: letters.replayResponse.shape.replayed }),
+    command: COMMANDS.replayDeadLetters,
+  },
+  "POST /api/dead-letters/discard-matching": {
+    summary: "Delete the dead letters for which an expression is true",
+    input: letters.deadLetterSearch,
+    output: letters.searchProgress.extend({ discarded: letters.discardResponse.shape.discarded }),
+    command: COMMANDS.discardDeadLetters,
+  },
+  "GET /api/cluster": {
+    summary: "Get the nodes of the cluster and their state",
+    input: none,
+    output: cluster.cluster,
+    command: COMMANDS.getCluster,
+    isWatchable: true,
+  },
+  "GET /api/services": {
+    summary: "List services by name",
+    input: z.object({ search: z.string().optional().describe("Part of the name"), ...page }),
+    output: z.object({ services: z.array(services.serviceSummary), next }),
+    command: COMMANDS.listServices,
+    isWatchable: true,
+  },
+  "GET /api/services/{name}": {
+    summary: "List the instances of a service",
+    input: z.object({ name: z.string(), ...page }),
+    output: z.object({ instances: z.array(services.serviceInstance), next }),
+    command: COMMANDS.getService,
+    isWatchable: true,
+  },
+  "GET /api/sidecars": {
+    summary: "List sidecars with their services and assigned pipelines",
+    input: z.object(page),
+    output: z.object({ sidecars: z.array(services.sidecar), next }),
+    command: COMMANDS.listSidecars,
+    isWatchable: true,
+  },
+  "GET /api/groups": {
+    summary: "List consumer groups with their members and lag",
+    input: z.object(page),
+    output: z.object({ groups: z.array(services.group), next }),
+    command: COMMANDS.listGroups,
+    isWatchable: true,
+  },
+  "GET /api/offsets": {
+    summary: "List committed offsets by source and partition",
+    input: z.object({ source_id: z.string().optional(), ...page }),
+    output: z.object({ offsets: z.array(services.partitionOffset), next }),
+    command: COMMANDS.listOffsets,
+    isWatchable: true,
+  },
+  "POST /api/offsets/{source_id}/reset": {
+    summary: "Continue a source after another record",
+    input: z.object({
+      source_id: z.string(),
+      to: z.string().regex(/^\d{1,20}$/),
+      partition: z.int().nonnegative().optional()
+        .describe("Without it, all partitions with a higher offset"),
+    }),
+    output: z.object({ source_id: z.string(), partitions: z.array(services.offsetReset) }),
+    command: COMMANDS.resetOffset,
+  },
+  "DELETE /api/offsets/{source_id}": {
+    summary: "Forget offsets and watermarks of a source",
+    input: z.object({
+      source_id: z.string(),
+      partition: z.coerce.number().int().nonnegative().optional(),
+    }),
+    output: z.object({ source_id: z.string(), deleted_partitions: z.int() }),
+    command: COMMANDS.deleteOffsets,
+  },
+} as const satisfies Record<ApiRoute, Route>;

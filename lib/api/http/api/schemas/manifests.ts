@@ -1,0 +1,53 @@
+import { z } from "zod";
+import { API_LIMITS } from "../../../../base/mod.ts";
+import { bytes, count } from "./common.ts";
+
+export const manifestError = z.object({
+  line: count,
+  path: z.string().describe("For example `spec.steps[1].filter`; empty for the whole document"),
+  message: z.string(),
+});
+
+/** What applying a manifest does, or did, to one pipeline. */
+export const pipelineChange = z.object({
+  pipeline_id: z.string(),
+  action: z.enum(["created", "updated", "unchanged", "failed"]),
+  version: count.describe("Version that the change is based on; 0 for a new pipeline"),
+  changes: z.array(z.string()).describe("One line per changed field of the gRPC interface"),
+  edits: z.array(z.string()).describe("One line per change, in the words of the manifest"),
+  effects: z.array(z.object({ severity: z.enum(["note", "warning"]), message: z.string() }))
+    .describe("What happens to waiting records, dead letters and offsets"),
+  error: z.string().describe("Empty unless it failed"),
+});
+
+export const manifestResult = z.object({
+  errors: z.array(manifestError).describe("Nothing is applied if there are any"),
+  warnings: z.array(manifestError).describe("Likely mistakes, which do not prevent applying"),
+  pipelines: z.array(pipelineChange),
+});
+
+export const manifest = z.object({
+  manifest: z.string().describe("YAML documents, as in a file for `apply -f`"),
+});
+
+export const trial = manifest.extend({
+  pipeline_id: z.string().optional().describe("By default the first pipeline of the manifest"),
+  records: z.array(z.object({
+    payload: z.string().max(API_LIMITS.trialRecordChars),
+    metadata: z.record(z.string(), z.string()).default({}),
+  })).min(1).max(API_LIMITS.trialRecords).describe("They enter behind the first source"),
+});
+
+export const trialResult = z.object({
+  warnings: z.array(z.string()),
+  records: z.array(z.object({
+    steps: z.array(z.object({
+      stage_id: z.string(),
+      result: z.enum(["sent", "filtered", "reached", "dead"]),
+      payloads: z.array(bytes).describe("Outputs of a transform, or else the record as it arrived"),
+      next_stages: z.array(z.string()),
+      target: z.string().describe("Of a sink with `${…}`; empty otherwise"),
+      error: z.string().describe("Why it is a dead letter; empty otherwise"),
+    })),
+  })),
+});

@@ -1,0 +1,31 @@
+/** Signing in and out with the web page. */
+import type { IncomingMessage } from "node:http";
+import type { Identity } from "../../../base/auth/mod.ts";
+import { ConveyorError } from "../../../base/mod.ts";
+import { type HttpAccess, identifyByToken } from "../client_identity.ts";
+import type { Session } from "./contract.ts";
+import type { ApiResponse } from "./handler.ts";
+
+export function getSession(
+  { name, role, only }: Identity,
+  { authenticator }: HttpAccess,
+): Session {
+  return { name, role, only: [...only], needs_token: authenticator.isEnabled };
+}
+
+/** Fails with ConveyorError `unauthenticated`. */
+export async function signIn(
+  request: IncomingMessage,
+  { token }: { readonly token: string },
+  access: HttpAccess,
+): Promise<ApiResponse> {
+  const identity = await identifyByToken(request, token, access);
+  if ("reason" in identity) throw new ConveyorError("unauthenticated", identity.reason);
+  const body = getSession(identity, access);
+  const headers = { "set-cookie": access.sessions.start(identity) };
+  return { status: 200, body, headers };
+}
+
+export function signOut(cookie: string | undefined, { sessions }: HttpAccess): ApiResponse {
+  return { status: 200, body: {}, headers: { "set-cookie": sessions.end(cookie) } };
+}

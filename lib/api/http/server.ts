@@ -1,0 +1,287 @@
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { createServer as createSecureServer } from "node:https";
+import {
+  HTTP_PERMISSIONS,
+  type HttpPath,
+  matchesNames,
+  PUSH_PERMISSION,
+} from "../../base/auth/mod.ts";
+import { ConveyorError, HTTP_LIMITS } from "../../base/mod.ts";
+import { systemTimers } from "../../base/system.ts";
+import {
+  superviseTls,
+  type TlsServerOptions,
+  tlsServerOptions,
+} from "../../base/credentials/mod.ts";
+import type { Logger } from "../../base/telemetry/mod.ts";
+import { isSameOrigin, PAGE_HEADERS, refuseHost } from "./browser_requests.ts";
+import {
+  hasTokenInUrl,
+  type HttpAccess,
+  identifyClient,
+  isIdentified,
+  recordRefusal,
+} from "./client_identity.ts";
+import { Connections } from "./connections.ts";
+import type { NodeUrls } from "./node_urls.ts";
+import { postRequest, type PostRoute, type PostRoutes } from "./post_routes.ts";
+import type { HttpApi } from "./api/http_api.ts";
+import type { Readiness } from "./readiness.ts";
+import { isDocument, type PageSource, serveDocument, serveFile } from "./page.ts";
+
+export type HttpServerOptions = {
+  readonly host: string;
+  /** 0 selects a free one. */
+  readonly port: number;
+  readonly getReadiness: () => Promise<Readiness>;
+  readonly metrics: { readonly contentType: string; text(): Promise<string> };
+  /** Further paths. */
+  readonly posts?: PostRoutes;
+  /** The web page. */
+  readonly page?: PageSource;
+  /** The page continues on another node when this one is lost. */
+  readonly nodeUrls?: Pick<NodeUrls, "all">;
+  /** Names of the node in URLs of the page. */
+  readonly hostnames?: readonly string[];
+  /** Handles all paths below `/api/`. */
+  readonly api?: Pick<HttpApi, "handle"> | undefined;
+  readonly logger: Logger;
+  /** Without it, every client may request everything. */
+  readonly access?: HttpAccess | undefined;
+  /** Without it, connections are not encrypted. */
+  readonly tls?: TlsServerOptions | undefined;
+};
+
+export interface HttpServer {
+  /** `host:port` with the actual port. */
+  readonly address: string;
+  /** Closes all connections. */
+  stop(): Promise<void>;
+}
+
+export type HttpResponse = {
+  readonly status: number;
+  readonly type: string;
+  readonly body: string | Uint8Array;
+  readonly headers?: Readonly<Record<string, string>>;
+};
+
+const PLAIN_TEXT = "text/plain; charset=utf-8";
+const TOKEN_IN_URL =
+  "tokens are not accepted in URLs, because URLs are logged; revoke this one and " +
+  "send the header authorization: Bearer TOKEN\n";
+
+/** Throws ConveyorError: `already_exists` if the port is in use, otherwise `unavailable`. */
+export async function startHttpServer(options: HttpServerOptions): Promise<HttpServer> {
+  const server = createHttpServer(options);
+  const connections = new Connections(server, HTTP_LIMITS.connections);
+  // Malformed and slow requests get no response.
+  server.on("clientError", (_error: Error, socket: { destroy(): void }) => socket.destroy());
+  const port = await listen(server, options);
+  server.on("error", (error) => options.logger.warn("http: cannot accept a connection", { error }));
+  const { host } = options;
+  return {
+    address: `${host.includes(":") ? `[${host}]` : host}:${port}`,
+    stop: () =>
+      new Promise((resolve) => {
+        server.close(() => resolve());
+        connections.closeAll();
+      }),
+  };
+}
+
+function createHttpServer(options: HttpServerOptions): Server {
+  const { tls } = options;
+  const settings = {
+    maxHeaderSize: HTTP_LIMITS.headerBytes,
+    headersTimeout: HTTP_LIMITS.requestMs,
+    // In Deno this would also limit the time until the response.
+    requestTimeout: 0,
+    keepAliveTimeout: HTTP_LIMITS.idleMs,
+    connectionsCheckingInterval: HTTP_LIMITS.timeoutCheckIntervalMs,
+  };
+  const onRequest = (request: IncomingMessage, response: ServerResponse) =>
+    void handle(options, request, response);
+  if (tls === undefined) return createServer(settings, onRequest);
+  const server = createSecureServer({ ...settings, ...tlsServerOptions(tls) }, onRequest);
+  superviseTls(server, tls);
+  return server;
+}
+
+function listen(server: Server, { host, port }: HttpServerOptions): Promise<number> {
+  return new Promise((resolve, reject) => {
+    const onError = (error: Error) => reject(listenError(`${host}:${port}`, error));
+    server.once("error", onError);
+    server.listen({ host, port }, () => {
+      server.off("error", onError);
+      const address = server.address();
+      resolve(typeof address === "object" && address !== null ? address.port : port);
+    });
+  });
+}
+
+function listenError(address: string, error: Error): ConveyorError {
+  const isInUse = /EADDRINUSE|AddrInUse|address already in use/i.test(error.message);
+  const reason = isInUse
+    ? "the port is in use; stop the other process, or set another --http-addr"
+    : error.message;
+  const code = isInUse ? "already_exists" : "unavailable";
+  return new ConveyorError(code, `cannot listen on ${address}: ${reason}`);
+}
+
+async function handle(
+  options: HttpServerOptions,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
+  let result: HttpResponse | undefined;
+  try {
+    result = await route(options, request, response);
+  } catch (error) {
+    options.logger.error("http: request failed", { error: String(error) });
+    result = { status: 500, type: PLAIN_TEXT, body: "internal error\n" };
+  }
+  if (result === undefined) return;
+  const { status, type, headers } = result;
+  const body = typeof result.body === "string"
+    ? new TextEncoder().encode(result.body)
+    : result.body;
+  response.writeHead(status, {
+    "content-type": type,
+    "content-length": String(body.length),
+    "cache-control": "no-store",
+    ...PAGE_HEADERS,
+    ...(status === 405 && { allow: "GET, HEAD" }),
+    ...headers,
+    ...(status === 401 && { "www-authenticate": "Bearer" }),
+    // An unread body would be parsed as the connection's next request.
+    ...(hasBody(request) && !request.readableEnded && { connection: "close" }),
+  });
+  response.end(request.method === "HEAD" ? undefined : body);
+}
+
+function hasBody({ headers }: IncomingMessage): boolean {
+  return headers["transfer-encoding"] !== undefined || Number(headers["content-length"] ?? 0) > 0;
+}
+
+/** Returns undefined if the response has been sent. */
+async function route(
+  options: HttpServerOptions,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<HttpResponse | undefined> {
+  const path = (request.url ?? "").replace(/[?#].*$/s, "");
+  if (hasTokenInUrl(request)) return { status: 400, type: PLAIN_TEXT, body: TOKEN_IN_URL };
+  const isPush = request.method === "POST" && path.startsWith("/push/");
+  const post = isPush ? await options.posts?.waitFor(path, systemTimers) : undefined;
+  if (post !== undefined) {
+    const refusal = await refusePost(request, post, options);
+    if (refusal !== undefined) return refusal;
+    const cancel = systemTimers.after(HTTP_LIMITS.bodyMs, () => request.destroy());
+    request.once("end", cancel);
+    request.once("close", cancel);
+    return { type: "application/json", ...await post.handler(postRequest(request, response)) };
+  }
+  if (path.startsWith("/api/") && options.api !== undefined) {
+    const result = await options.api.handle(request, response);
+    return result && { ...json(result.status, result.body), headers: result.headers ?? {} };
+  }
+  const page = options.page?.find(path);
+  if (page !== undefined && isRead(request)) {
+    const refusal = refuseUnknownHost(request, options);
+    if (refusal !== undefined) return refusal;
+    if (!isDocument(page)) return serveFile(page, request.headers);
+    return serveDocument(page, request.headers, await findNodeUrls(request, options));
+  }
+  if (options.posts?.get(path) !== undefined) {
+    return {
+      status: 405,
+      type: PLAIN_TEXT,
+      body: "method not allowed: use POST\n",
+      headers: { allow: "POST" },
+    };
+  }
+  if (!isKnownPath(path)) return { status: 404, type: PLAIN_TEXT, body: notFound(path) };
+  if (!isRead(request)) {
+    return { status: 405, type: PLAIN_TEXT, body: "method not allowed: use GET or HEAD\n" };
+  }
+  if (options.access !== undefined) {
+    const client = await identifyClient(request, HTTP_PERMISSIONS[path], options.access);
+    if ("reason" in client) {
+      return { status: client.status, type: PLAIN_TEXT, body: `${client.reason}\n` };
+    }
+  }
+  return await HANDLERS[path](options);
+}
+
+function notFound(path: string): string {
+  return path.startsWith("/push/")
+    ? `no enabled pipeline on this node takes records at ${path}\n`
+    : "not found: use /livez, /readyz, /metrics or /api/openapi.json\n";
+}
+
+/** The document is for everyone, but only clients that have signed in learn the addresses of other nodes. */
+async function findNodeUrls(
+  request: IncomingMessage,
+  { access, nodeUrls }: HttpServerOptions,
+): Promise<readonly string[]> {
+  const mayKnow = access === undefined || await isIdentified(request, access);
+  return mayKnow ? await nodeUrls?.all() ?? [] : [];
+}
+
+function refuseUnknownHost(
+  request: IncomingMessage,
+  { hostnames = [], access }: HttpServerOptions,
+): HttpResponse | undefined {
+  const refusal = refuseHost(request, hostnames, access?.authenticator.isEnabled ?? false);
+  return refusal === undefined
+    ? undefined
+    : { status: 403, type: PLAIN_TEXT, body: `${refusal}\n` };
+}
+
+async function refusePost(
+  request: IncomingMessage,
+  { sourceId }: PostRoute,
+  options: HttpServerOptions,
+): Promise<HttpResponse | undefined> {
+  const { access } = options;
+  // Only browsers send `origin`; programs can use any name.
+  const refusal = request.headers.origin && refuseUnknownHost(request, options);
+  if (refusal) return refusal;
+  if (!isSameOrigin(request.headers)) {
+    return { status: 403, type: PLAIN_TEXT, body: "requests from other websites are refused\n" };
+  }
+  if (access === undefined || sourceId === undefined) return undefined;
+  const client = await identifyClient(request, PUSH_PERMISSION, access);
+  if ("reason" in client) {
+    return { status: client.status, type: PLAIN_TEXT, body: `${client.reason}\n` };
+  }
+  if (matchesNames(client, [sourceId])) return undefined;
+  recordRefusal(request, client, access);
+  const body = `${client.name} may not send records of ${sourceId}\n`;
+  return { status: 403, type: PLAIN_TEXT, body };
+}
+
+function isRead({ method }: IncomingMessage): boolean {
+  return method === "GET" || method === "HEAD";
+}
+
+function isKnownPath(path: string): path is HttpPath {
+  return Object.hasOwn(HTTP_PERMISSIONS, path);
+}
+
+const HANDLERS: Readonly<Record<HttpPath, (options: HttpServerOptions) => Promise<HttpResponse>>> =
+  {
+    "/livez": () => Promise.resolve(json(200, { live: true })),
+    "/readyz": async ({ getReadiness }) => {
+      const readiness = await getReadiness();
+      return json(readiness.ready ? 200 : 503, readiness);
+    },
+    "/metrics": async ({ metrics }) => {
+      return { status: 200, type: metrics.contentType, body: await metrics.text() };
+    },
+  };
+
+function json(status: number, value: unknown): HttpResponse {
+  return { status, type: "application/json", body: `${JSON.stringify(value)}\n` };
+}

@@ -1,0 +1,81 @@
+import { ConveyorError } from "../../base/mod.ts";
+import type { GrpcCaller } from "../grpc/mod.ts";
+import { parsePipelineConfig } from "../grpc/pipelines/requests.ts";
+import { loadProtos } from "../grpc/rpc/protos.ts";
+import { type CompiledPipeline, keepStageIds } from "../../model/manifest/mod.ts";
+import { type EditEffect, findEditEffects } from "../../engine/catalog/mod.ts";
+import { describeEdits } from "./describe_edits.ts";
+import { diffPipelines } from "./pipeline_diff.ts";
+import { toStoredPipeline } from "./proto_pipeline.ts";
+
+export type AppliedPipeline = {
+  readonly action: "created" | "updated" | "unchanged";
+  /** The version that was replaced; "0" if the pipeline is new. */
+  readonly version: string;
+  /** One line per changed field of `PipelineConfig`. */
+  readonly changes: readonly string[];
+  /** The same in the words of the manifest. */
+  readonly edits: readonly string[];
+  readonly effects: readonly EditEffect[];
+};
+
+export type ApplyOptions = {
+  /** Only validates the change. */
+  readonly isDryRun: boolean;
+  /** Fails with `aborted` if the stored pipeline has another version. */
+  readonly expectedVersion?: string | undefined;
+};
+
+/** Creates or updates a pipeline, unless it is stored already. */
+export async function applyPipeline(
+  caller: GrpcCaller,
+  pipeline: CompiledPipeline,
+  { isDryRun, expectedVersion }: ApplyOptions,
+): Promise<AppliedPipeline> {
+  const { admin } = loadProtos();
+  const { CreatePipeline, UpdatePipeline, GetPipeline } = admin;
+  const current = await caller.call(GetPipeline, { pipeline_id: pipeline.spec.id });
+  const stored = current.config === null ? undefined : parsePipelineConfig(current.config);
+  const spec = keepStageIds(pipeline, stored);
+  const { enabled } = pipeline.setsEnabled ? spec : current.config ?? spec;
+  const config = toStoredPipeline(admin, { ...spec, enabled });
+  const version = current.found ? current.status?.version ?? "0" : "0";
+  if (expectedVersion !== undefined && expectedVersion !== version) {
+    const message = `version ${expectedVersion} was expected, but the pipeline has ${version}`;
+    throw new ConveyorError("aborted", message);
+  }
+  if (!current.found || current.config === null) {
+    throwIfRefused(await caller.call(CreatePipeline, { config, validate_only: isDryRun }));
+    return { action: "created", version, ...NO_CHANGES };
+  }
+  const changes = diffPipelines(current.config, config);
+  if (changes.length === 0) return { action: "unchanged", version, ...NO_CHANGES };
+  throwIfRefused(
+    await caller.call(UpdatePipeline, {
+      pipeline_id: config.id,
+      config,
+      // Fails if another client has changed the pipeline since it was read.
+      expected_version: version,
+      validate_only: isDryRun,
+    }),
+  );
+  const edits = describeEdits(current.config, config);
+  const stages = Object.entries(current.status?.stage_statuses ?? {});
+  const effects = stored === undefined ? [] : findEditEffects(stored, spec, {
+    waitingCount: Number(current.status?.ledger?.waiting ?? 0),
+    deadCounts: new Map(stages.map(([id, { records_dead }]) => [id, Number(records_dead)])),
+  });
+  return {
+    action: "updated",
+    version,
+    changes,
+    edits: edits.length > 0 ? edits : changes,
+    effects,
+  };
+}
+
+const NO_CHANGES = { changes: [], edits: [], effects: [] } as const;
+
+function throwIfRefused({ success, error }: { success: boolean; error: string }): void {
+  if (!success) throw new ConveyorError("failed_precondition", error);
+}

@@ -1,0 +1,67 @@
+import { createHash } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
+import { gzipSync } from "node:zlib";
+import { PACKAGE_DIR } from "../../base/mod.ts";
+
+/** Where the files are, in the source tree and in a compiled binary. */
+const FOLDER = `${PACKAGE_DIR}/lib/api/web/files`;
+
+const DOCUMENT = "index.html";
+/** Not checked in: without a build, the page has a plain text field. */
+const EDITOR = "editor.js";
+
+const CONTENT_TYPES = {
+  [DOCUMENT]: "text/html; charset=utf-8",
+  "app.js": "text/javascript; charset=utf-8",
+  [EDITOR]: "text/javascript; charset=utf-8",
+  "app.css": "text/css; charset=utf-8",
+  "icon.svg": "image/svg+xml",
+} as const;
+
+type FileName = keyof typeof CONTENT_TYPES;
+
+/** Addresses of the page. Its script shows what the rest of the path names. */
+const PAGE_PATH = /^\/(?:(?:pipelines|dead-letters|services|cluster|apply)(?:\/.*)?)?$/;
+
+export type PageFile = {
+  readonly type: string;
+  readonly bytes: Uint8Array;
+  readonly gzip: Uint8Array;
+  /** Changes with the content. */
+  readonly etag: string;
+};
+
+/** Reads each file when it is first requested: most nodes never serve the page. */
+export class PageFiles {
+  readonly #files = new Map<FileName, PageFile>();
+
+  /** Undefined if the page has no such path. */
+  find(path: string): PageFile | undefined {
+    if (PAGE_PATH.test(path)) return this.#readDocument(path.split("/").length - 2);
+    const name = path.slice(1);
+    if (name === EDITOR && !existsSync(`${FOLDER}/${name}`)) return undefined;
+    return Object.hasOwn(CONTENT_TYPES, name) ? this.#read(name as FileName) : undefined;
+  }
+
+  /** Its links are relative, so that the page also works below a path of a reverse proxy. */
+  #readDocument(depth: number): PageFile {
+    const document = this.#read(DOCUMENT);
+    if (depth === 0) return document;
+    const html = new TextDecoder().decode(document.bytes);
+    return toFile(
+      DOCUMENT,
+      new TextEncoder().encode(html.replaceAll('="./', `="${"../".repeat(depth)}`)),
+    );
+  }
+
+  #read(name: FileName): PageFile {
+    const file = this.#files.get(name) ?? toFile(name, readFileSync(`${FOLDER}/${name}`));
+    this.#files.set(name, file);
+    return file;
+  }
+}
+
+function toFile(name: FileName, bytes: Uint8Array): PageFile {
+  const hash = createHash("sha256").update(bytes).digest("base64url").slice(0, 16);
+  return { type: CONTENT_TYPES[name], bytes, gzip: gzipSync(bytes), etag: `"${hash}"` };
+}

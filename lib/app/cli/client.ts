@@ -1,0 +1,284 @@
+import {
+  Client,
+  connectivityState as State,
+  Metadata,
+  type ServiceError,
+  status as Code,
+} from "@grpc/grpc-js";
+import type { MethodDefinition } from "@grpc/proto-loader";
+import { CLI_LIMITS } from "../../base/mod.ts";
+import type { Address } from "../../base/config/mod.ts";
+import {
+  connectionFailure,
+  PLAIN,
+  proxyOptions,
+  tlsChannel,
+} from "../../base/credentials/channel.ts";
+import type { Connection } from "./connection.ts";
+import { CommandError } from "./errors.ts";
+import { TOKEN_VARIABLE } from "./flags.ts";
+import type { Io } from "./io.ts";
+
+export type ClientMethod<Request, Response> = Pick<
+  MethodDefinition<Request, never, unknown, Response>,
+  "path" | "requestSerialize" | "responseDeserialize"
+>;
+
+const CONNECTION_FAILED = "connection failed";
+
+/** Trailer of a failed write that may have been applied. It must not be retried automatically. */
+const OUTCOME_TRAILER = "x-conveyor-outcome";
+
+/** A gRPC status other than OK. */
+export class CallError extends CommandError {
+  constructor(readonly code: Code, readonly details: string, server: string) {
+    const hint = code === Code.UNAUTHENTICATED ? `; set --token or $${TOKEN_VARIABLE}` : "";
+    super(`${server}: ${Code[code]}: ${details}${hint}`);
+  }
+}
+
+/** Client of a cluster: uses one node, and another one if that is unavailable. */
+export class ClusterClient {
+  #client: Client | undefined;
+  #serverIndex = 0;
+
+  constructor(
+    private readonly servers: readonly Address[],
+    private readonly clock: Io["clock"],
+    private readonly connection: Connection = { token: undefined, tls: undefined },
+  ) {}
+
+  /**
+   * Calls a method. If a node is unavailable and the request was not applied, the next node is tried.
+   * Throws CallError for any other status, and CommandError if no node is available.
+   */
+  call<Request, Response>(
+    method: ClientMethod<Request, Response>,
+    request: Request,
+    timeoutMs: number = CLI_LIMITS.callTimeoutMs,
+  ): Promise<Response> {
+    return this.#tryNodes((client) => {
+      const deadline = this.clock.wall() + timeoutMs;
+      return callUnary(client, method, request, this.#metadata(), deadline);
+    });
+  }
+
+  /**
+   * Reads a stream until it ends, or until `onMessage` returns false. If the node goes away, another one is
+   * called. Throws as `call`.
+   */
+  readStream<Request, Response>(
+    method: ClientMethod<Request, Response>,
+    request: Request,
+    onMessage: (message: Response) => boolean,
+  ): Promise<void> {
+    return this.#tryNodes((client) =>
+      readStream(client, method, request, this.#metadata(), onMessage)
+    );
+  }
+
+  async #tryNodes<Result>(use: (client: Client) => Promise<Result>): Promise<Result> {
+    const failures: string[] = [];
+    for (let attempt = 0; attempt < this.servers.length; attempt++) {
+      const address = this.servers[this.#serverIndex];
+      if (address === undefined) break;
+      const server = address.hostPort;
+      try {
+        return await use(this.#client ??= await this.#connect(address));
+      } catch (error) {
+        if (!isStatus(error)) throw error;
+        if (!canRetry(error)) throw new CallError(error.code, detailsOf(error), server);
+        failures.push(`${server}: ${this.#describe(error.details)}`);
+        this.#selectNextServer();
+      }
+    }
+    throw new CommandError(noNodeAvailable(failures));
+  }
+
+  /** Reads a stream from the node that answered the last call. Throws CallError. */
+  async *stream<Request, Response>(
+    { path, requestSerialize, responseDeserialize }: ClientMethod<Request, Response>,
+    request: Request,
+  ): AsyncGenerator<Response> {
+    const server = this.servers[this.#serverIndex]?.hostPort ?? "";
+    if (this.#client === undefined) throw new Error("stream() needs a call before it");
+    const metadata = this.#metadata();
+    try {
+      yield* this.#client.makeServerStreamRequest(
+        ...[path, requestSerialize, responseDeserialize, request, metadata] as const,
+      );
+    } catch (error) {
+      throw isStatus(error) ? new CallError(error.code, error.details, server) : error;
+    }
+  }
+
+  close(): void {
+    this.#client?.close();
+    this.#client = undefined;
+  }
+
+  #selectNextServer(): void {
+    this.close();
+    this.#serverIndex = (this.#serverIndex + 1) % this.servers.length;
+  }
+
+  /** Adds what probably helps to the details of a failed connection. */
+  #describe(details: string): string {
+    const reason = connectionFailure(details);
+    if (reason === undefined) return details;
+    if (reason.startsWith("the proxy ")) return reason;
+    const { tls } = this.connection;
+    if (tls === undefined) {
+      // The server has accepted the connection, but does not speak HTTP/2 without TLS.
+      const mayUseTls = reason.startsWith("Failed to connect");
+      return mayUseTls ? `${CONNECTION_FAILED}; if it uses TLS, set --tls-ca` : CONNECTION_FAILED;
+    }
+    // A server that requires a certificate closes the connection after the handshake.
+    const isClosed = /EPIPE|ECONNRESET|socket hang up|CertificateRequired/.test(reason);
+    if (!isClosed) return /unable to verify/.test(reason) ? `${reason}; check --tls-ca` : reason;
+    return tls.cert === undefined
+      ? "requires a certificate; set --tls-cert and --tls-key"
+      : "closed the connection; check that --tls-cert is of the node's CA and has not expired";
+  }
+
+  #metadata(): Metadata {
+    const metadata = new Metadata();
+    const { token } = this.connection;
+    if (token !== undefined) metadata.set("authorization", `Bearer ${token}`);
+    return metadata;
+  }
+
+  async #connect({ host, port, hostPort }: Address): Promise<Client> {
+    const { tls } = this.connection;
+    const { credentials, options } = tls === undefined ? PLAIN : tlsChannel(host, tls);
+    const client = new Client(hostPort, credentials, {
+      ...options,
+      ...proxyOptions(host, port),
+      "grpc.use_local_subchannel_pool": 1,
+      "grpc.max_receive_message_length": -1,
+      "grpc.enable_retries": 0,
+    });
+    const error = await waitUntilReady(client, this.clock.wall() + CLI_LIMITS.connectTimeoutMs);
+    // After a failed connection, the first call has the reason.
+    if (error === undefined || error === CONNECTION_FAILED) return client;
+    client.close();
+    throw statusError(Code.UNAVAILABLE, error);
+  }
+}
+
+/** Calls `use` with a client that is closed afterwards. */
+export async function withClient<T>(
+  servers: readonly Address[],
+  io: Io,
+  use: (client: ClusterClient) => Promise<T>,
+): Promise<T> {
+  const client = new ClusterClient(servers, io.clock, io.connection);
+  try {
+    return await use(client);
+  } finally {
+    client.close();
+  }
+}
+
+/** Resolves with undefined once the client is connected, or with an error message. */
+function waitUntilReady(client: Client, deadline: number): Promise<string | undefined> {
+  const channel = client.getChannel();
+  return new Promise((resolve) => {
+    const checkState = () => {
+      const state = channel.getConnectivityState(true);
+      if (state === State.READY) return resolve(undefined);
+      if (state === State.TRANSIENT_FAILURE || state === State.SHUTDOWN) {
+        return resolve(CONNECTION_FAILED);
+      }
+      channel.watchConnectivityState(state, deadline, (error) => {
+        if (error) resolve(`no connection within ${CLI_LIMITS.connectTimeoutMs / 1_000} s`);
+        else checkState();
+      });
+    };
+    checkState();
+  });
+}
+
+function callUnary<Request, Response>(
+  client: Client,
+  method: ClientMethod<Request, Response>,
+  request: Request,
+  metadata: Metadata,
+  deadline: number,
+): Promise<Response> {
+  return new Promise((resolve, reject) => {
+    client.makeUnaryRequest(
+      method.path,
+      method.requestSerialize,
+      method.responseDeserialize,
+      request,
+      metadata,
+      { deadline },
+      (error, response) => {
+        if (error !== null) reject(error);
+        else if (response !== undefined) resolve(response);
+      },
+    );
+  });
+}
+
+function readStream<Request, Response>(
+  client: Client,
+  method: ClientMethod<Request, Response>,
+  request: Request,
+  metadata: Metadata,
+  onMessage: (message: Response) => boolean,
+): Promise<void> {
+  const { path, requestSerialize, responseDeserialize } = method;
+  return new Promise((resolve, reject) => {
+    const stream = client.makeServerStreamRequest(
+      path,
+      requestSerialize,
+      responseDeserialize,
+      request,
+      metadata,
+    );
+    stream.on("data", (message: Response) => {
+      if (onMessage(message)) return;
+      resolve();
+      stream.cancel();
+    });
+    stream.on("end", resolve);
+    stream.on("error", (error: ServiceError) => {
+      // grpc-js reports CANCELLED if the connection is lost.
+      const isLost = error.code === Code.CANCELLED;
+      reject(isLost ? statusError(Code.UNAVAILABLE, "connection lost") : error);
+    });
+  });
+}
+
+type Status = Pick<ServiceError, "code" | "details" | "metadata">;
+
+function isStatus(error: unknown): error is Status {
+  return error instanceof Error && "code" in error && "details" in error;
+}
+
+function statusError(code: Code, details: string): Error & Status {
+  return Object.assign(new Error(details), { code, details, metadata: new Metadata() });
+}
+
+/** Whether the request was not applied, so that another node can be tried. */
+function canRetry({ code, metadata }: Status): boolean {
+  return code === Code.UNAVAILABLE && metadata.get(OUTCOME_TRAILER).length === 0;
+}
+
+function detailsOf({ code, details, metadata }: Status): string {
+  // grpc-js also reports CANCELLED if the connection is lost during a call.
+  const isOutcomeUnknown = code === Code.CANCELLED || code === Code.DEADLINE_EXCEEDED ||
+    metadata.get(OUTCOME_TRAILER).length > 0;
+  return isOutcomeUnknown
+    ? `${details}; outcome unknown, check the state before you retry`
+    : details;
+}
+
+function noNodeAvailable(failures: readonly string[]): string {
+  const hint = "set --server to the address of a node";
+  const [first] = failures;
+  if (failures.length === 1) return `no node available: ${first}; ${hint}`;
+  return [`no node available; ${hint}:`, ...failures.map((failure) => `  ${failure}`)].join("\n");
+}

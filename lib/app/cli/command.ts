@@ -1,0 +1,71 @@
+import type { Address } from "../../base/config/mod.ts";
+import {
+  CONNECTION_FLAGS,
+  type FlagName,
+  type GraphFormat,
+  type Language,
+  type OutputFormat,
+} from "./flags.ts";
+import type { Io } from "./io.ts";
+
+export const PROGRAM = "conveyor-etl-router";
+
+/** Positional argument. */
+export type Argument = {
+  readonly name: string;
+  readonly isRequired: boolean;
+  /** Accepts any number of values. Only for the last argument. */
+  readonly isRepeated?: boolean;
+  readonly choices?: readonly string[];
+};
+
+/** A parsed command line. Flags that the command does not have are at their defaults. */
+export type Invocation = {
+  /** Positional arguments. */
+  readonly args: readonly string[];
+  readonly files: readonly string[];
+  readonly output: OutputFormat;
+  readonly format: GraphFormat;
+  readonly language: Language;
+  readonly servers: readonly Address[];
+  readonly dryRun: boolean;
+  readonly drain: boolean;
+  readonly force: boolean;
+  readonly watch: boolean;
+  readonly intervalMs: number;
+  readonly config: string | undefined;
+  readonly dataDir: string | undefined;
+  readonly scratch: string;
+  readonly limit: number;
+  readonly input: string | undefined;
+  readonly reason: string | undefined;
+  readonly from: string | undefined;
+  readonly stage: string | undefined;
+  readonly partition: string | undefined;
+  readonly to: string | undefined;
+  readonly help: boolean;
+  /** Values of all flags that are present; [] for a flag without a value. */
+  readonly flagValues: ReadonlyMap<FlagName, readonly string[]>;
+};
+
+/** Returns the exit code. */
+export type CommandHandler = (invocation: Invocation, io: Io) => number | Promise<number>;
+
+export type CliCommand = {
+  readonly name: string;
+  /** One line without a full stop. */
+  readonly summary: string;
+  readonly description?: string;
+  readonly arguments: readonly Argument[];
+  /** In addition to `--help`. */
+  readonly flags: readonly FlagName[];
+  readonly requiredFlags?: readonly FlagName[];
+  readonly examples: readonly (readonly [comment: string, commandLine: string])[];
+  /** Loads the implementation, so that a command loads only the code it needs. */
+  readonly load: () => Promise<{ readonly run: CommandHandler }>;
+};
+
+/** All flags of a command. */
+export function flagsOf({ flags }: Pick<CliCommand, "flags">): readonly FlagName[] {
+  return [...flags, ...(flags.includes("server") ? CONNECTION_FLAGS : []), "help"];
+}

@@ -1,0 +1,104 @@
+import type { GetClusterStatusResponse__Output } from "../../../../../proto/gen/conveyor_etl/router/GetClusterStatusResponse.ts";
+import { sleep } from "../../../../base/wait.ts";
+import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
+import { type ClusterClient, withClient } from "../../client.ts";
+import type { Invocation } from "../../command.ts";
+import { CommandError, EXIT } from "../../errors.ts";
+import { escapeControlCharacters, formatEnum } from "../../format.ts";
+import type { Io } from "../../io.ts";
+import { printItem, printResult } from "../../output.ts";
+import { formatNodes } from "../../resources/cluster.ts";
+
+type ClusterStatus = GetClusterStatusResponse__Output;
+
+/** Output of `status -o json`. Numbers are at most 2^53 - 1. */
+type StatusData = {
+  readonly cluster_id: string;
+  /** 0 without a leader. */
+  readonly leader_id: number;
+  readonly term: number;
+  readonly revision: number;
+  readonly health: string;
+  readonly warnings: readonly string[];
+  readonly nodes: readonly {
+    readonly id: number;
+    readonly address: string;
+    readonly role: string;
+    readonly healthy: boolean;
+    /** Only the leader knows the index of the other nodes. */
+    readonly match_index: number;
+  }[];
+};
+
+const CLEAR_SCREEN = "\x1b[H\x1b[2J";
+
+export async function run(invocation: Invocation, io: Io): Promise<number> {
+  return await withClient(invocation.servers, io, async (client) => {
+    if (!invocation.watch) {
+      await printStatus(invocation, io, client);
+      return EXIT.ok;
+    }
+    for (;;) {
+      await refreshStatus(invocation, io, client);
+      await sleep(io.timers, invocation.intervalMs);
+    }
+  });
+}
+
+async function printStatus(
+  invocation: Invocation,
+  io: Io,
+  client: ClusterClient,
+): Promise<void> {
+  const { watch, output } = invocation;
+  const status = await client.call(loadProtos().admin.GetClusterStatus, {});
+  if (watch && output === "table" && io.isTerminal) io.out(CLEAR_SCREEN);
+  const print = watch ? printItem : printResult;
+  print(io, invocation, statusData(status), () => formatStatus(status));
+}
+
+/** Prints errors instead of throwing them: `--watch` continues while the cluster is unavailable. */
+async function refreshStatus(
+  invocation: Invocation,
+  io: Io,
+  client: ClusterClient,
+): Promise<void> {
+  try {
+    await printStatus(invocation, io, client);
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    io.err(`${error.message}\n`);
+  }
+}
+
+function statusData(status: ClusterStatus): StatusData {
+  return {
+    cluster_id: status.cluster_id,
+    leader_id: Number(status.leader_id),
+    term: Number(status.term),
+    revision: Number(status.revision),
+    health: formatEnum(status.health, "CLUSTER_HEALTH_"),
+    warnings: status.warnings,
+    nodes: status.nodes.map((node) => ({
+      id: Number(node.node_id),
+      address: node.address,
+      role: formatEnum(node.role, "NODE_ROLE_"),
+      healthy: node.healthy,
+      match_index: Number(node.match_index),
+    })),
+  };
+}
+
+function formatStatus(status: ClusterStatus): string {
+  const warnings = status.warnings.map((warning) => {
+    return `\nWarning:   ${escapeControlCharacters(warning)}`;
+  });
+  const leader = status.leader_id === "0" ? "none" : `node ${status.leader_id}`;
+  return `Cluster:   ${status.cluster_id}
+Health:    ${formatEnum(status.health, "CLUSTER_HEALTH_")}
+Leader:    ${leader} (term ${status.term})
+Revision:  ${status.revision}
+Source:    node ${status.node_id}, version ${status.version}${warnings.join("")}
+
+${formatNodes(status)}`;
+}

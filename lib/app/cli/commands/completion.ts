@@ -1,0 +1,171 @@
+import { FLAGS } from "../../../base/config/mod.ts";
+import { type Argument, type CliCommand, flagsOf, type Invocation, PROGRAM } from "../command.ts";
+import { COMMANDS, type SHELLS } from "../command_table.ts";
+import { EXIT } from "../errors.ts";
+import { COMMAND_FLAGS, type CommandFlag } from "../flags.ts";
+import type { Io } from "../io.ts";
+
+export type Shell = typeof SHELLS[number];
+
+export function run({ args: [shell] }: Invocation, io: Io): number {
+  // Parsing has checked the shell.
+  io.out(completionScript(shell as Shell));
+  return EXIT.ok;
+}
+
+export function completionScript(shell: Shell): string {
+  switch (shell) {
+    case "bash":
+      return bashScript();
+    case "zsh":
+      return zshScript();
+    case "fish":
+      return fishScript();
+    default: {
+      const rest: never = shell;
+      return rest;
+    }
+  }
+}
+
+const COMMAND_NAMES = ["run", "quickstart", "help", ...COMMANDS.map(({ name }) => name)];
+const RUN_FLAGS = FLAGS.map(({ name }) => `--${name}`);
+const FUNCTION_NAME = `_${PROGRAM.replaceAll("-", "_")}`;
+
+function commandFlags(command: CliCommand): CommandFlag[] {
+  return flagsOf(command).map((name) => COMMAND_FLAGS[name]);
+}
+
+function notationsOf(flag: CommandFlag): string[] {
+  return [`--${flag.name}`, ...(flag.short === undefined ? [] : [`-${flag.short}`])];
+}
+
+function isPath({ value }: CommandFlag): boolean {
+  return value === "PATH" || value === "FILE" || value === "DIR";
+}
+
+function choicesOf(argument: Argument | undefined): readonly string[] {
+  return argument?.choices ?? [];
+}
+
+function bashScript(): string {
+  const flagValues = Object.values<CommandFlag>(COMMAND_FLAGS).flatMap((flag) => {
+    if (flag.value === undefined) return [];
+    const completion = flag.choices === undefined
+      ? isPath(flag) ? 'COMPREPLY=($(compgen -f -- "$current"))' : "COMPREPLY=()"
+      : `COMPREPLY=($(compgen -W "${flag.choices.join(" ")}" -- "$current"))`;
+    return [`    ${notationsOf(flag).join("|")}) ${completion}; return ;;`];
+  });
+  const commandWords = COMMANDS.map((command) => {
+    const choices = choicesOf(command.arguments[0]);
+    const flags = commandFlags(command).map(({ name }) => `--${name}`);
+    return `    ${command.name}) words="${[...choices, ...flags].join(" ")}" ;;`;
+  });
+  return `# bash completion for ${PROGRAM}
+${FUNCTION_NAME}() {
+  local current="\${COMP_WORDS[COMP_CWORD]}" previous="\${COMP_WORDS[COMP_CWORD-1]}" words
+  COMPREPLY=()
+  case "$previous" in
+${flagValues.join("\n")}
+  esac
+  if [ "$COMP_CWORD" -eq 1 ]; then
+    COMPREPLY=($(compgen -W "${[...COMMAND_NAMES, ...RUN_FLAGS].join(" ")}" -- "$current"))
+    return
+  fi
+  case "\${COMP_WORDS[1]}" in
+${commandWords.join("\n")}
+    help) words="${COMMAND_NAMES.join(" ")}" ;;
+    *) words="${RUN_FLAGS.join(" ")}" ;;
+  esac
+  COMPREPLY=($(compgen -W "$words" -- "$current"))
+}
+complete -o default -F ${FUNCTION_NAME} ${PROGRAM}
+`;
+}
+
+function zshScript(): string {
+  const quoted = (text: string) => text.replaceAll("'", "'\\''").replaceAll(/[[\]:]/g, "\\$&");
+  const commands = [
+    "'run:Run a node'",
+    "'help:Show help for a command'",
+    ...COMMANDS.map(({ name, summary }) => `'${name}:${quoted(summary)}'`),
+  ];
+  const flagSpecs = (one: CommandFlag) => {
+    const action = one.value === undefined
+      ? ""
+      : `:${one.name}:${one.choices ? `(${one.choices.join(" ")})` : isPath(one) ? "_files" : ""}`;
+    const repeated = one.isRepeatable ? "*" : "";
+    return notationsOf(one).map((name) => `'${repeated}${name}[${quoted(one.help)}]${action}'`);
+  };
+  const cases = COMMANDS.map((command) => {
+    const words = command.arguments.map((argument, i) => {
+      const position = argument.isRepeated ? "*" : String(i + 1);
+      return `'${position}:${argument.name}:(${choicesOf(argument).join(" ")})'`;
+    });
+    return `    ${command.name}) _arguments ${
+      [...words, ...commandFlags(command).flatMap(flagSpecs)].join(" ")
+    } ;;`;
+  });
+  return `#compdef ${PROGRAM}
+${FUNCTION_NAME}() {
+  local -a commands
+  commands=(${commands.join(" ")})
+  if (( CURRENT == 2 )); then
+    _describe command commands
+    compadd -- ${RUN_FLAGS.join(" ")}
+    return
+  fi
+  local command="\${words[2]}"
+  shift words
+  (( CURRENT-- ))
+  case "$command" in
+${cases.join("\n")}
+    help) compadd -- ${COMMAND_NAMES.join(" ")} ;;
+    *) compadd -- ${RUN_FLAGS.join(" ")} ;;
+  esac
+}
+if [ "$funcstack[1]" = "_${PROGRAM}" ]; then
+  ${FUNCTION_NAME} "$@"
+else
+  compdef ${FUNCTION_NAME} ${PROGRAM}
+fi
+`;
+}
+
+function fishScript(): string {
+  const quoted = (text: string) => `'${text.replaceAll("\\", "\\\\").replaceAll("'", "\\'")}'`;
+  const onFirstArgument = `complete -c ${PROGRAM} -n __fish_use_subcommand`;
+  const commands = [
+    `${onFirstArgument} -f -a run -d ${quoted("Run a node")}`,
+    `${onFirstArgument} -f -a help -d ${quoted("Show help for a command")}`,
+    ...COMMANDS.map(({ name, summary }) =>
+      `${onFirstArgument} -f -a ${name} -d ${quoted(summary)}`
+    ),
+    ...FLAGS.map(({ name, short, value, help }) => {
+      const shortOption = short === undefined ? "" : ` -s ${short}`;
+      return `${onFirstArgument} -l ${name}${shortOption}${value === undefined ? "" : " -r"} -d ${
+        quoted(help)
+      }`;
+    }),
+  ];
+  const commandArguments = COMMANDS.flatMap((command) => {
+    const onCommand = `complete -c ${PROGRAM} -n '__fish_seen_subcommand_from ${command.name}'`;
+    const choices = choicesOf(command.arguments[0]);
+    const words = choices.length === 0 ? [] : [`${onCommand} -f -a ${quoted(choices.join(" "))}`];
+    return [
+      ...words,
+      ...commandFlags(command).map((flag) => `${onCommand} ${fishFlag(flag, quoted)}`),
+    ];
+  });
+  return `# fish completion for ${PROGRAM}\n${[...commands, ...commandArguments].join("\n")}\n`;
+}
+
+function fishFlag(flag: CommandFlag, quoted: (text: string) => string): string {
+  const short = flag.short === undefined ? [] : [`-s ${flag.short}`];
+  const value = flag.value === undefined
+    ? ["-f"]
+    : flag.choices === undefined
+    ? [isPath(flag) ? "-r -F" : "-x"]
+    : [`-x -a ${quoted(flag.choices.join(" "))}`];
+  return [`-l ${flag.name}`, ...short, ...value, `-d ${quoted(flag.help)}`].join(" ");
+}

@@ -1,0 +1,163 @@
+import type { GetPipelineResponse__Output } from "../../../../../proto/gen/conveyor_etl/router/GetPipelineResponse.ts";
+import type { PipelineConfig__Output } from "../../../../../proto/gen/conveyor_etl/router/PipelineConfig.ts";
+import type { PipelineStatus__Output } from "../../../../../proto/gen/conveyor_etl/router/PipelineStatus.ts";
+import { parseStageOptions } from "../../../../api/grpc/pipelines/stage_options.ts";
+import { changedOptions } from "../../../../model/pipeline/mod.ts";
+import { withClient } from "../../client.ts";
+import type { Invocation } from "../../command.ts";
+import { EXIT } from "../../errors.ts";
+import {
+  escapeControlCharacters,
+  formatCount,
+  formatEndpoint,
+  formatTime,
+  toPlainData,
+} from "../../format.ts";
+import type { Io } from "../../io.ts";
+import { formatTable, printResult } from "../../output.ts";
+import { drawGraph, formatRetries, hasDeadLetterService } from "../../pipelines/pipeline_graph.ts";
+import {
+  formatLag,
+  formatLedger,
+  formatProblems,
+  formatSkipped,
+  isFinished,
+} from "../../pipelines/pipeline_status.ts";
+import { findPipeline, pipelineNotFound } from "../../pipelines/pipelines.ts";
+
+export async function run(invocation: Invocation, io: Io): Promise<number> {
+  const { args: [, id = ""], servers } = invocation;
+  const pipeline = await withClient(servers, io, (client) => findPipeline(client, id));
+  if (pipeline === undefined) throw pipelineNotFound(id);
+  const { config, status } = pipeline;
+  printResult(io, invocation, toPlainData({ config, status }), () => formatPipeline(pipeline));
+  return EXIT.ok;
+}
+
+function formatPipeline({ config, status }: GetPipelineResponse__Output): string {
+  if (config === null) return "";
+  const sections = [
+    formatFields(config, status),
+    ...formatProblems(status),
+    drawGraph([config], "text").trimEnd(),
+    formatStages(config, status),
+    ...formatLag(status),
+    ...formatRecordsSent(status),
+    ...formatStageOptions(config),
+    ...formatStageConfigs(config),
+    ...formatRejections(status),
+  ];
+  return sections.join("\n\n");
+}
+
+function formatFields(
+  config: PipelineConfig__Output,
+  status: PipelineStatus__Output | null,
+): string {
+  const metadata = Object.entries(config.metadata).map(([key, value]) => `${key}=${value}`).sort();
+  const fields: readonly (readonly [string, string])[] = [
+    ["Pipeline", config.id],
+    ["Name", config.name === config.id ? "" : config.name],
+    ["Description", config.description],
+    ["Enabled", config.enabled ? "yes" : "no"],
+    ["Version", status?.version ?? ""],
+    ["Created", formatTime(status?.created_at)],
+    ["Updated", formatTime(status?.updated_at)],
+    ["Metadata", metadata.join(", ")],
+    ["Node", config.node_id === "0" ? "" : config.node_id],
+    ["Buffer", formatBuffer(config)],
+    ["Dead letters", formatDeadLetterConfig(config)],
+    ["Paused", status?.paused_stages.join(", ") ?? ""],
+    ["Unhosted", status?.unhosted_stages.join(", ") ?? ""],
+    ["Records", status?.ledger ? formatLedger(status.ledger) : ""],
+    ["State", isFinished(config, status) ? "finished" : ""],
+    ["Skipped", formatSkipped(status)],
+  ];
+  return fields.filter(([, value]) => value !== "")
+    .map(([name, value]) => `${`${name}:`.padEnd(14)}${escapeControlCharacters(value)}`)
+    .join("\n");
+}
+
+function formatBuffer({ max_buffered_records: limit, when_full }: PipelineConfig__Output): string {
+  const overflow = when_full === "WHEN_FULL_DEAD_LETTER" ? "dead letters when full" : "";
+  return [limit === "0" ? "" : `up to ${formatCount(limit, "record")}`, overflow]
+    .filter(Boolean).join(", ");
+}
+
+function formatDeadLetterConfig({ dead_letter: config }: PipelineConfig__Output): string {
+  if (config === null) return "";
+  return [
+    config.service_name,
+    formatEndpoint(config.endpoint),
+    hasDeadLetterService(config) ? config.keep && "also stored" : "stored",
+    `after ${formatRetries(config.max_retries)}`,
+    `backoff ${config.initial_backoff_ms} to ${config.max_backoff_ms} ms`,
+  ].filter(Boolean).join(", ");
+}
+
+function formatStages(
+  config: PipelineConfig__Output,
+  status: PipelineStatus__Output | null,
+): string {
+  return formatTable(
+    [
+      ...["STAGE", "SERVICE", "ENDPOINT", "PROCESSED", "BUFFERED", "IN FLIGHT", "ERRORS"],
+      ...["DEAD LETTERS", "LATENCY"],
+    ],
+    config.stages.map(({ id, stage_type, service_selector, endpoint, builtin }) => {
+      const stage = status?.stage_statuses[id];
+      const names = [
+        id,
+        service_selector?.service_name ?? "",
+        builtin === "" ? formatEndpoint(endpoint) || "registered" : `built-in ${builtin}`,
+      ];
+      // Nothing is delivered to a source: zeros would read as if it had no records.
+      if (stage_type === "STAGE_TYPE_SOURCE") return [...names, "", "", "", "", "", ""];
+      return [
+        ...names,
+        stage?.records_processed ?? "0",
+        stage?.records_buffered ?? "0",
+        stage?.records_in_flight ?? "0",
+        stage?.errors ?? "0",
+        stage?.records_dead ?? "0",
+        stage === undefined ? "" : `${stage.avg_latency_ms.toFixed(1)} ms`,
+      ];
+    }),
+    "no stages",
+  );
+}
+
+function formatRecordsSent(status: PipelineStatus__Output | null): string[] {
+  const rows = Object.entries(status?.stage_statuses ?? {}).flatMap(([from, { records_sent }]) =>
+    Object.entries(records_sent).map(([to, count]) => [from, to, count])
+  );
+  return rows.length === 0 ? [] : [formatTable(["FROM", "TO", "RECORDS SENT"], rows, "")];
+}
+
+function formatStageOptions({ stages }: PipelineConfig__Output): string[] {
+  const rows = stages.flatMap((stage) =>
+    changedOptions(parseStageOptions(stage)).map((
+      [path, value],
+    ) => [stage.id, path.join("."), String(value)])
+  );
+  return rows.length === 0 ? [] : [formatTable(["STAGE", "OPTION", "VALUE"], rows, "")];
+}
+
+function formatStageConfigs({ stages }: PipelineConfig__Output): string[] {
+  const rows = stages.flatMap(({ id, config }) =>
+    Object.entries(config).sort(([a], [b]) => a < b ? -1 : 1)
+      .map(([key, value]) => [id, key, value])
+  );
+  return rows.length === 0 ? [] : [formatTable(["STAGE", "SETTING", "VALUE"], rows, "")];
+}
+
+function formatRejections(status: PipelineStatus__Output | null): string[] {
+  const rows = (status?.rejections ?? []).map(({ sidecar_id, version, at, reason }) => [
+    sidecar_id,
+    version,
+    formatTime(at),
+    reason,
+  ]);
+  if (rows.length === 0) return [];
+  return [formatTable(["REJECTED BY", "VERSION", "TIME", "REASON"], rows, "")];
+}

@@ -1,0 +1,35 @@
+import type { ManifestError, Manifests } from "../../../../model/manifest/mod.ts";
+import type { Invocation } from "../../command.ts";
+import { EXIT } from "../../errors.ts";
+import { formatCount } from "../../format.ts";
+import type { Io } from "../../io.ts";
+import { formatManifestErrors, printWarnings, readManifests } from "../../pipelines/manifests.ts";
+import { printResult } from "../../output.ts";
+
+export function run(invocation: Invocation, io: Io): number {
+  const manifests = readManifests(invocation.files);
+  const { counts, pipelines, errors } = manifests;
+  const isValid = errors.length === 0;
+  const data = {
+    valid: isValid,
+    counts,
+    pipelines: pipelines.map(({ spec }) => spec.id),
+    errors: errors.map(toData),
+    warnings: pipelines.flatMap(({ warnings }) => warnings).map(toData),
+  };
+  if (invocation.output === "table") printWarnings(io, pipelines);
+  if (invocation.output === "table" && !isValid) io.err(`${formatManifestErrors(errors)}\n`);
+  else printResult(io, invocation, data, () => formatCounts(manifests));
+  return isValid ? EXIT.ok : EXIT.failure;
+}
+
+function toData({ file, line, path, message }: ManifestError): ManifestError {
+  return { file, line, path, message };
+}
+
+function formatCounts({ counts }: Manifests): string {
+  const parts = Object.entries(counts).map(([kind, count]) =>
+    formatCount(count, kind.toLowerCase())
+  );
+  return `valid: ${parts.join(", ")}`;
+}

@@ -1,0 +1,268 @@
+import type { DeadRecord__Output } from "../../../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
+import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
+import { CLI_LIMITS } from "../../../../base/mod.ts";
+import { type ClusterClient, withClient } from "../../client.ts";
+import type { Invocation } from "../../command.ts";
+import { batchCorrections } from "../../dead_letters/batch_corrections.ts";
+import { type Correction, parseCorrections } from "../../dead_letters/corrections.ts";
+import { deadLetterData } from "../../dead_letters/dead_letter_data.ts";
+import { exportLines } from "../../dead_letters/export_lines.ts";
+import {
+  checkComplete,
+  checkFound,
+  readDeadLetters,
+} from "../../dead_letters/read_dead_letters.ts";
+import { Replay } from "../../dead_letters/replay.ts";
+import { Search } from "../../dead_letters/search.ts";
+import { type Selection, selectionOf } from "../../dead_letters/selection.ts";
+import { showDeadLetter } from "../../dead_letters/show_dead_letter.ts";
+import { CommandError, EXIT, UsageError } from "../../errors.ts";
+import { formatCount, formatTime, toPlainData } from "../../format.ts";
+import type { Io } from "../../io.ts";
+import { formatTable, printResult } from "../../output.ts";
+import { formatBytes } from "../../records/payload.ts";
+import { whereOf } from "../../records/search_report.ts";
+import { findDeadLetters, formatDeadLetterIds } from "../../../../api/operations/mod.ts";
+
+/** `dead export` has all of them. */
+const MAX_LISTED = 1_000;
+/** UTF-16 units of a column. */
+const COLUMN_LENGTH = 80;
+
+type Action = (
+  client: ClusterClient,
+  selection: Selection,
+  invocation: Invocation,
+  io: Io,
+) => Promise<number>;
+
+const ACTIONS: Readonly<Record<string, Action>> = {
+  list,
+  show,
+  export: exportDeadLetters,
+  replay,
+  discard,
+};
+
+export async function run(invocation: Invocation, io: Io): Promise<number> {
+  const [name = ""] = invocation.args;
+  const action = ACTIONS[name] ?? list;
+  if (invocation.from !== undefined && action !== replay) {
+    throw new UsageError("--from: is for dead replay only");
+  }
+  if (invocation.force && action !== replay) {
+    throw new UsageError("--force: is for dead replay only");
+  }
+  const selection = selectionOf(invocation);
+  if (selection.pipeline_id === "" && invocation.from === undefined) {
+    throw new UsageError("PIPELINE: is missing");
+  }
+  const where = whereOf(invocation);
+  if (where !== undefined && (selection.ids.length > 0 || invocation.from !== undefined)) {
+    throw new UsageError("--where: cannot be combined with an ID or --from");
+  }
+  const search = where === undefined ? undefined : new Search(where, io);
+  try {
+    return await withClient(
+      invocation.servers,
+      io,
+      (client) => action(client, { ...selection, search }, invocation, io),
+    );
+  } finally {
+    search?.printWarnings();
+  }
+}
+
+async function list(
+  client: ClusterClient,
+  selection: Selection,
+  invocation: Invocation,
+  io: Io,
+): Promise<number> {
+  const records: DeadRecord__Output[] = [];
+  let hasMore = false;
+  let failure: CommandError | undefined;
+  try {
+    for await (const record of readDeadLetters(client, selection)) {
+      hasMore = records.length === MAX_LISTED;
+      if (hasMore) break;
+      records.push(record);
+    }
+  } catch (error) {
+    // A node is away: those of the others help too.
+    if (!(error instanceof CommandError) || records.length === 0) throw error;
+    failure = error;
+  }
+  await checkFound(client, selection, records.length);
+  const ids = formatDeadLetterIds(records);
+  const data = invocation.output === "table" ? [] : listData(records, ids, invocation);
+  const { search } = selection;
+  const empty = search === undefined ? "no dead letters" : "no dead letter matches";
+  printResult(
+    io,
+    invocation,
+    { records: data, ...search?.data },
+    () => formatList(records, ids, empty),
+  );
+  if (hasMore) io.err(`Only the first ${MAX_LISTED} are listed; "dead export" prints all.\n`);
+  if (failure !== undefined) {
+    throw new CommandError(`the list may be incomplete: ${failure.message}`);
+  }
+  return EXIT.ok;
+}
+
+/** `record` is for programs that were written against version 0.1.0. */
+function listData(
+  letters: readonly DeadRecord__Output[],
+  ids: readonly string[],
+  { output }: Invocation,
+): unknown[] {
+  let bytes = 0;
+  return letters.map((letter, i) => {
+    const { record } = letter;
+    bytes += record?.payload.length ?? 0;
+    const payload = bytes <= CLI_LIMITS.repeatedPayloadBytes ? record?.payload : null;
+    return {
+      ...deadLetterData(letter, output, ids[i]),
+      record: toPlainData(record && { ...record, payload }),
+    };
+  });
+}
+
+function formatList(
+  records: readonly DeadRecord__Output[],
+  ids: readonly string[],
+  empty: string,
+): string {
+  const places = records.map(({ record }) => {
+    const { file, line } = record?.metadata ?? {};
+    return file === undefined || line === undefined ? "" : `${file}:${line}`;
+  });
+  const ifPlaces = (cell = "") => places.some(Boolean) ? [cell] : [];
+  return formatTable(
+    ["RECORD", ...ifPlaces("READ FROM"), "STAGE", "ATTEMPTS", "FAILED AT", "REASON", "PAYLOAD"],
+    records.map(({ record, stage_id, attempts, failed_at, error }, i) => [
+      ids[i] ?? "",
+      ...ifPlaces(places[i]),
+      stage_id,
+      String(attempts),
+      formatTime(failed_at),
+      error.length > COLUMN_LENGTH ? `${error.slice(0, COLUMN_LENGTH)}…` : error,
+      formatBytes(record?.payload ?? new Uint8Array(), COLUMN_LENGTH),
+    ]),
+    empty,
+  );
+}
+
+async function show(
+  client: ClusterClient,
+  selection: Selection,
+  invocation: Invocation,
+  io: Io,
+): Promise<number> {
+  if (selection.ids.length === 0) throw new UsageError("ID: is missing; dead list prints the IDs");
+  const { letters, unreachableNodes } = await findDeadLetters(client, selection);
+  for (const [i, letter] of letters.entries()) {
+    if (i > 0 && invocation.output === "table") io.out("\n");
+    showDeadLetter(letter, invocation, io);
+  }
+  checkComplete(selection, letters.length, unreachableNodes);
+  await checkFound(client, selection, letters.length);
+  return EXIT.ok;
+}
+
+async function exportDeadLetters(
+  client: ClusterClient,
+  selection: Selection,
+  _invocation: Invocation,
+  io: Io,
+): Promise<number> {
+  let count = 0;
+  for await (const line of exportLines(client, selection)) {
+    io.out(`${line}\n`);
+    count++;
+  }
+  await checkFound(client, selection, count);
+  io.err(`${formatCount(count, "dead letter")} exported\n`);
+  return EXIT.ok;
+}
+
+async function replay(
+  client: ClusterClient,
+  given: Selection,
+  invocation: Invocation,
+  io: Io,
+): Promise<number> {
+  const corrections = readCorrections(given, invocation, io);
+  const selection = { ...given, pipeline_id: given.pipeline_id || pipelineOf(corrections) };
+  const { pipeline_id, ids } = selection;
+  const requests = corrections === undefined
+    ? [await requestFor(client, selection)]
+    : batchCorrections(selection, corrections);
+  const expected = corrections?.length ?? (ids.length > 0 ? ids.length : undefined);
+  const result = await new Replay(client, pipeline_id, io, selection.search)
+    .run(requests.map((request) => ({ ...request, force: invocation.force })), expected);
+  const { replayed, failed, waiting, blockedBy, unreachable } = result;
+  const isMissing = expected !== undefined && replayed < expected;
+  if (unreachable.size === 0) await checkFound(client, selection, replayed);
+  const data = { pipeline_id, replayed, failed, waiting, ...selection.search?.data };
+  printResult(io, invocation, data, () => {
+    const failure = failed > 0 ? `, ${failed} failed again` : "";
+    return `${formatCount(replayed, "record")} replayed${failure}`;
+  });
+  if (waiting > 0) io.err(`${formatCount(waiting, "record")} waiting for ${blockedBy}\n`);
+  checkComplete(selection, replayed, unreachable, "change");
+  if (isMissing) {
+    throw new CommandError(`${formatCount(expected - replayed, "record")} not found`);
+  }
+  return failed > 0 ? EXIT.failure : EXIT.ok;
+}
+
+/** Throws if an id names several records. */
+async function requestFor(client: ClusterClient, selection: Selection) {
+  const { exact } = await findDeadLetters(client, selection);
+  return { ...selection, ...exact };
+}
+
+function pipelineOf(corrections: readonly Correction[] = []): string {
+  const [id, other] = new Set(corrections.map(({ pipelineId }) => pipelineId));
+  if (id && other === undefined) return id;
+  throw new UsageError("PIPELINE: is missing, and the lines of the file do not name the same one");
+}
+
+function readCorrections({ ids, reason }: Selection, { from }: Invocation, io: Io) {
+  if (from === undefined) return undefined;
+  if (ids.length > 0) throw new UsageError("ID: cannot be combined with --from");
+  if (reason !== "") throw new UsageError("--reason: cannot be combined with --from");
+  const content = io.readFile(from);
+  if (content === undefined) throw new CommandError(`${from}: no such file`);
+  return parseCorrections(from, content);
+}
+
+async function discard(
+  client: ClusterClient,
+  selection: Selection,
+  invocation: Invocation,
+  io: Io,
+): Promise<number> {
+  const { DiscardDeadRecords } = loadProtos().admin;
+  const request = await requestFor(client, selection);
+  const { search } = selection;
+  const limit = CLI_LIMITS.replayedRecords;
+  const unreachable = new Set<string>();
+  let count = 0;
+  let after = "";
+  do {
+    const part = search === undefined
+      ? await client.call(DiscardDeadRecords, { ...request, limit, after })
+      : await search.call(client, "discarded", { ...request, after });
+    count += Number("matched" in part ? part.matched : part.discarded);
+    for (const id of part.unreachable_nodes) unreachable.add(id);
+    after = part.next;
+  } while (after !== "");
+  if (unreachable.size === 0) await checkFound(client, selection, count);
+  const data = { pipeline_id: selection.pipeline_id, discarded: count, ...search?.data };
+  printResult(io, invocation, data, () => `${formatCount(count, "record")} discarded`);
+  checkComplete(selection, count, unreachable, "change");
+  return EXIT.ok;
+}

@@ -1,0 +1,68 @@
+import type { DeadRecord__Output } from "../../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
+import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
+import type { ClusterClient } from "../client.ts";
+import { CommandError } from "../errors.ts";
+import { findPipeline, pipelineNotFound } from "../pipelines/pipelines.ts";
+import { formatRecordId, isNamedBy } from "../../../api/operations/mod.ts";
+import type { Selection } from "./selection.ts";
+
+/** Reads dead letters page by page. Throws CommandError at the end if some can be missing. */
+export async function* readDeadLetters(
+  client: ClusterClient,
+  selection: Selection,
+): AsyncGenerator<DeadRecord__Output> {
+  const { ListDeadRecords } = loadProtos().admin;
+  const { ids, search } = selection;
+  const request = { ...selection, ids: ids.map(({ id }) => id) };
+  const unreachable = new Set<string>();
+  let after = "";
+  let count = 0;
+  do {
+    const page = search === undefined
+      ? await client.call(ListDeadRecords, { ...request, after })
+      : await search.call(client, "found", { ...request, after });
+    const letters = page.records.filter((letter) =>
+      ids.length === 0 || ids.some((id) => isNamedBy(id, letter))
+    );
+    yield* letters;
+    count += letters.length;
+    for (const id of page.unreachable_nodes) unreachable.add(id);
+    after = page.next;
+  } while (after !== "");
+  checkComplete(selection, count, unreachable);
+}
+
+/** Throws CommandError if nodes did not respond, unless all selected dead letters were found on others. */
+export function checkComplete(
+  { ids }: Selection,
+  count: number,
+  unreachable: ReadonlySet<string>,
+  access: "read" | "change" = "read",
+): void {
+  if (unreachable.size === 0 || (ids.length > 0 && count >= ids.length)) return;
+  const nodes = [...unreachable].join(", ");
+  const effect = access === "read"
+    ? "are included only as far as other nodes have copies"
+    : 'are left out until it is back, or removed with "cluster remove"';
+  throw new CommandError(`node ${nodes} does not respond; its dead letters ${effect}`);
+}
+
+/** Throws CommandError if nothing was found and the pipeline, the stage or a record does not exist. */
+export async function checkFound(
+  client: ClusterClient,
+  { pipeline_id, stage_id, ids }: Selection,
+  count: number,
+): Promise<void> {
+  if (count > 0) return;
+  const pipeline = await findPipeline(client, pipeline_id);
+  if (pipeline === undefined) throw pipelineNotFound(pipeline_id);
+  const stages = pipeline.config?.stages.map(({ id }) => id) ?? [];
+  if (stage_id !== "" && !stages.includes(stage_id)) {
+    throw new CommandError(
+      `pipeline "${pipeline_id}" has no stage "${stage_id}"; its stages are ${stages.join(", ")}`,
+    );
+  }
+  if (ids.length === 0) return;
+  const names = ids.map(({ id, checksum }) => formatRecordId(id, checksum)).join(", ");
+  throw new CommandError(`no dead letter of pipeline ${pipeline_id}: ${names}`);
+}

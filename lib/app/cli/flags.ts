@@ -1,0 +1,226 @@
+import { ROLES } from "../../base/auth/mod.ts";
+import { DEFAULT_CONFIG_FILE, type FlagSyntax } from "../../base/config/mod.ts";
+
+export type FlagName =
+  | "cases"
+  | "certificate"
+  | "client"
+  | "config"
+  | "data-dir"
+  | "days"
+  | "drain"
+  | "dry-run"
+  | "expect"
+  | "expires"
+  | "file"
+  | "force"
+  | "format"
+  | "from"
+  | "from-start"
+  | "help"
+  | "input"
+  | "interval"
+  | "junit"
+  | "lang"
+  | "limit"
+  | "nodes"
+  | "only"
+  | "output"
+  | "partition"
+  | "repair"
+  | "reason"
+  | "where"
+  | "rejects"
+  | "replay"
+  | "role"
+  | "scratch"
+  | "server"
+  | "stage"
+  | "timeout"
+  | "tls-ca"
+  | "tls-cert"
+  | "tls-key"
+  | "to"
+  | "token"
+  | "update"
+  | "watch";
+
+/** Every command with the flag `server` has these too. */
+export const CONNECTION_FLAGS: readonly FlagName[] = ["token", "tls-ca", "tls-cert", "tls-key"];
+
+export type CommandFlag = FlagSyntax<FlagName> & {
+  readonly choices?: readonly string[];
+  /** Whether the flag can be repeated. Otherwise the last occurrence wins. */
+  readonly isRepeatable?: boolean;
+  readonly help: string;
+};
+
+export const OUTPUT_FORMATS = ["table", "json", "yaml"] as const;
+export type OutputFormat = typeof OUTPUT_FORMATS[number];
+
+/** Of `new`. */
+export const LANGUAGES = ["python", "typescript"] as const;
+export type Language = typeof LANGUAGES[number];
+
+export const GRAPH_FORMATS = ["text", "dot", "mermaid"] as const;
+export type GraphFormat = typeof GRAPH_FORMATS[number];
+
+export const DEFAULT_SERVER = "127.0.0.1:50051";
+export const SERVER_VARIABLE = "CONVEYOR_SERVER";
+export const TOKEN_VARIABLE = "CONVEYOR_TOKEN";
+/** The same as those of a node, so that commands in its container need no flags. */
+export const TLS_VARIABLES = {
+  "tls-ca": "CONVEYOR_TLS__CA",
+  "tls-cert": "CONVEYOR_TLS__CERT",
+  "tls-key": "CONVEYOR_TLS__KEY",
+} as const;
+export const DEFAULT_SCRATCH = "/tmp";
+export const INTERVAL_SECONDS = { min: 0.1, max: 3_600, default: 2 } as const;
+
+/** Flags of the subcommands. Those of `run` are in lib/base/config. */
+export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
+  file: {
+    name: "file",
+    short: "f",
+    value: "PATH",
+    isRepeatable: true,
+    help: "Manifest file, or directory with .yaml and .yml files; can be repeated",
+  },
+  config: {
+    name: "config",
+    short: "c",
+    value: "FILE",
+    help: `Settings file of the node (default ${DEFAULT_CONFIG_FILE}, if it exists)`,
+  },
+  "data-dir": {
+    name: "data-dir",
+    value: "DIR",
+    help: "Data directory (default: from the settings; a temporary one for once)",
+  },
+  scratch: {
+    name: "scratch",
+    value: "DIR",
+    help: `Directory for a temporary copy of the data (default ${DEFAULT_SCRATCH})`,
+  },
+  "dry-run": { name: "dry-run", help: "Validate on the server without applying changes" },
+  drain: { name: "drain", help: "Wait until all accepted records are processed" },
+  force: { name: "force", help: "Proceed even if records can be lost or skip a step" },
+  format: {
+    name: "format",
+    value: "FORMAT",
+    choices: GRAPH_FORMATS,
+    help: `Output format: ${GRAPH_FORMATS.join(", ")} (default ${GRAPH_FORMATS[0]})`,
+  },
+  watch: { name: "watch", short: "w", help: "Refresh until interrupted" },
+  interval: {
+    name: "interval",
+    value: "SECONDS",
+    help: `Refresh interval of --watch (default ${INTERVAL_SECONDS.default})`,
+  },
+  lang: {
+    name: "lang",
+    value: "LANGUAGE",
+    choices: LANGUAGES,
+    help: `Language: ${LANGUAGES.join(" or ")} (default ${LANGUAGES[0]})`,
+  },
+  from: { name: "from", value: "FILE", help: "Lines of `dead export`, with corrected payloads" },
+  "from-start": {
+    name: "from-start",
+    help: "Forget what --data-dir has of these pipelines, and read everything again",
+  },
+  where: {
+    name: "where",
+    value: "EXPRESSION",
+    help: "Only records for which this is true, such as 'record.json.id == 17'",
+  },
+  repair: { name: "repair", help: "Send the rows that differ through the pipeline again" },
+  reason: {
+    name: "reason",
+    value: "TEXT",
+    help: "Only those with this reason, as the web page lists it",
+  },
+  rejects: { name: "rejects", value: "FILE", help: "Append dead letters to this file" },
+  replay: {
+    name: "replay",
+    help: "Deliver the dead letters of --rejects again, in place of reading the sources",
+  },
+  timeout: {
+    name: "timeout",
+    value: "TIME",
+    help: "How long a stage may be blocked, such as 30s or 2h (default 1m)",
+  },
+  input: { name: "input", value: "FILE", help: "Sample records: JSON lines, or CSV" },
+  limit: { name: "limit", value: "COUNT", help: "Stop after this many results" },
+  expect: { name: "expect", value: "FILE", help: "Expected results of --input, as JSON" },
+  cases: {
+    name: "cases",
+    value: "DIR",
+    help: "Test cases: PIPELINE/NAME.jsonl or .csv, with PIPELINE/NAME.expected.json",
+  },
+  update: { name: "update", help: "Write the expected results of the cases that do not pass" },
+  junit: { name: "junit", value: "FILE", help: "Write a report in JUnit XML" },
+  stage: { name: "stage", value: "STAGE", help: "Only this stage (default: the whole pipeline)" },
+  partition: {
+    name: "partition",
+    value: "NUMBER",
+    help: "Only this partition (default: all partitions of the source)",
+  },
+  to: { name: "to", value: "OFFSET", help: "Number of the last record that counts as processed" },
+  output: {
+    name: "output",
+    short: "o",
+    value: "FORMAT",
+    choices: OUTPUT_FORMATS,
+    help: `Output format: ${OUTPUT_FORMATS.join(", ")} (default ${OUTPUT_FORMATS[0]})`,
+  },
+  server: {
+    name: "server",
+    short: "s",
+    value: "HOST:PORT,...",
+    help: `Addresses of nodes, tried in order (default $${SERVER_VARIABLE} or ${DEFAULT_SERVER})`,
+  },
+  token: {
+    name: "token",
+    value: "TOKEN",
+    help: `Token for clusters with authentication (default $${TOKEN_VARIABLE})`,
+  },
+  "tls-ca": {
+    name: "tls-ca",
+    value: "FILE",
+    help: `CA of the nodes; connects with TLS (default $${TLS_VARIABLES["tls-ca"]})`,
+  },
+  "tls-cert": {
+    name: "tls-cert",
+    value: "FILE",
+    help: `Certificate of this client (default $${TLS_VARIABLES["tls-cert"]})`,
+  },
+  "tls-key": {
+    name: "tls-key",
+    value: "FILE",
+    help: `Private key of the certificate (default $${TLS_VARIABLES["tls-key"]})`,
+  },
+  role: { name: "role", value: "ROLE", choices: ROLES, help: `Role: ${ROLES.join(", ")}` },
+  only: {
+    name: "only",
+    value: "PATTERN",
+    isRepeatable: true,
+    help: "Name that the token is limited to; * matches any characters; can be repeated",
+  },
+  expires: {
+    name: "expires",
+    value: "TIME",
+    help: "Lifetime, such as 30s, 12h or 30d (default: forever)",
+  },
+  certificate: {
+    name: "certificate",
+    help: "Give the role to client certificates with the common name NAME",
+  },
+  nodes: {
+    name: "nodes",
+    value: "HOST,...",
+    help: "Names or IP addresses of the nodes, one certificate for each",
+  },
+  client: { name: "client", value: "NAME", help: "Name of the client certificate (default admin)" },
+  days: { name: "days", value: "N", help: "Lifetime of the certificates (default 365)" },
+  help: { name: "help", short: "h", help: "Show help" },
+};

@@ -1,0 +1,82 @@
+import { flagsHelp, formatColumns, formatFlag } from "../../base/config/mod.ts";
+import { type Argument, type CliCommand, flagsOf, PROGRAM } from "./command.ts";
+import { COMMANDS } from "./command_table.ts";
+import { COMMAND_FLAGS, type FlagName } from "./flags.ts";
+import type { VersionInfo } from "./io.ts";
+
+const LINE_WIDTH = 100;
+
+function wrap(text: string): string {
+  const pattern = new RegExp(`(.{1,${LINE_WIDTH}})(?: |$)`, "gm");
+  return text.replace(pattern, "$1\n").replaceAll(/\n(\n|$)/g, "$1");
+}
+
+function formatArgument({ name, isRequired, isRepeated }: Argument): string {
+  const usage = isRepeated ? `${name}...` : name;
+  return isRequired ? usage : `[${usage}]`;
+}
+
+export function flagRow(name: FlagName): [string, string] {
+  return [formatFlag(COMMAND_FLAGS[name]), COMMAND_FLAGS[name].help];
+}
+
+export function usageOf(command: CliCommand): string {
+  const requiredFlags = (command.requiredFlags ?? []).map((name) =>
+    `--${name} ${COMMAND_FLAGS[name].value}`
+  );
+  const args = command.arguments.map(formatArgument);
+  return [PROGRAM, command.name, ...args, ...requiredFlags, "[flags]"].join(" ");
+}
+
+export function commandHelp(command: CliCommand): string {
+  const examples = command.examples.map(([comment, commandLine]) =>
+    `  # ${comment}\n  ${commandLine.includes(PROGRAM) ? "" : `${PROGRAM} `}${commandLine}`
+  );
+  const parts = [
+    `${command.summary}.`,
+    ...(command.description === undefined ? [] : [wrap(command.description)]),
+    `Usage:\n  ${usageOf(command)}`,
+    `Examples:\n${examples.join("\n\n")}`,
+    `Flags:\n${formatColumns(flagsOf(command).map(flagRow))}`,
+    "Exit codes: 0 success, 1 failure, 2 invalid command line",
+  ];
+  return `${parts.join("\n\n")}\n`;
+}
+
+/** Help of the program: all commands, and the flags of `run`. */
+export function programHelp(): string {
+  const commands = COMMANDS.map(({ name, summary }): [string, string] => [name, summary]);
+  return `Runs and manages nodes of the Conveyor ETL control plane.
+
+Usage:
+  ${PROGRAM} [run] --node-id N [flags]
+  ${PROGRAM} COMMAND [arguments] [flags]
+
+Commands:
+${
+    formatColumns([
+      ["run", "Run a node (default)"],
+      ["quickstart", "Run a node with an example pipeline in ./quickstart; takes the flags of run"],
+      ...commands,
+      ["help", "Show help for a command"],
+    ])
+  }
+
+Flags of run:
+${flagsHelp()}
+
+Examples:
+  # Run a single node
+  ${PROGRAM} run --node-id 1
+
+  # Show the status of the cluster
+  ${PROGRAM} status
+
+Use "${PROGRAM} COMMAND --help" for details of a command.
+`;
+}
+
+/** Output of `--version`. */
+export function versionText({ version, commit }: VersionInfo): string {
+  return `${PROGRAM} ${version}${commit === undefined ? "" : ` (${commit})`}`;
+}

@@ -1,0 +1,89 @@
+import { Buffer } from "node:buffer";
+import type { DeadRecord__Output } from "../../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
+import type { Millis } from "../../../base/mod.ts";
+import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
+import type { JobDeadLetter, JobListener, JobProgress } from "../../once/mod.ts";
+import { formatRecordId } from "../../../api/operations/mod.ts";
+import { ProtobufWriter } from "../../../base/protobuf/mod.ts";
+import { escapeControlCharacters, formatCount } from "../format.ts";
+import type { Io } from "../io.ts";
+import { ProgressLine } from "../progress.ts";
+import { formatBytes } from "../records/payload.ts";
+import { formatProgress } from "./format_progress.ts";
+import { formatReject } from "./reject_line.ts";
+import type { RejectsFile } from "./rejects_file.ts";
+
+const PROGRESS_INTERVAL_MS: Millis = 500;
+
+/** Shows the progress of a job on standard error, and prints or saves its dead letters. */
+export class JobReport implements JobListener {
+  deadLetterCount = 0;
+  /** Dead letters in the file after a replay. */
+  remainingCount: number | undefined;
+  readonly #line: ProgressLine;
+  readonly #startedAt: Millis;
+  #shownAt: Millis;
+
+  constructor(private readonly io: Io, private readonly rejects: RejectsFile | undefined) {
+    this.#line = new ProgressLine(io);
+    this.#startedAt = this.#shownAt = io.clock.monotonic();
+  }
+
+  onProgress(progress: JobProgress): void {
+    const now = this.io.clock.monotonic();
+    if (now - this.#shownAt < PROGRESS_INTERVAL_MS) return;
+    this.#shownAt = now;
+    this.#line.show(formatProgress(progress, now - this.#startedAt));
+  }
+
+  onNotice(text: string): void {
+    this.#print(`warning: ${escapeControlCharacters(text)}\n`);
+  }
+
+  async onDeadLetters(letters: readonly JobDeadLetter[]): Promise<void> {
+    const decoded = decodeLetters(letters.map(({ encoded }) => encoded));
+    if (this.rejects === undefined) this.#print(decoded.map(formatLetter).join(""));
+    else await this.rejects.append(decoded.map((it, i) => formatReject(it, letters[i]!)));
+    this.deadLetterCount += letters.length;
+  }
+
+  /** Says what has become of the dead letters. `keepsPositions`: the next run does not read them again. */
+  end(keepsPositions: boolean): void {
+    this.#line.clear();
+    const { io, rejects, deadLetterCount, remainingCount } = this;
+    if (remainingCount !== undefined) {
+      return io.err(`${formatCount(remainingCount, "dead letter")} left in ${rejects?.path}\n`);
+    }
+    if (deadLetterCount === 0) return;
+    const count = formatCount(deadLetterCount, "dead letter");
+    if (rejects !== undefined) {
+      const remedy = rejects.isRegular ? "; after a correction, run with --replay" : "";
+      io.err(`${count} added to ${rejects.path}${remedy}\n`);
+    } else if (keepsPositions) {
+      io.err(`the next run skips the ${count}; with --from-start it reads everything again\n`);
+    }
+  }
+
+  #print(text: string): void {
+    this.#line.clear();
+    this.io.err(text);
+  }
+}
+
+function decodeLetters(encoded: readonly Uint8Array[]): readonly DeadRecord__Output[] {
+  const writer = new ProtobufWriter(encoded.reduce((sum, { length }) => sum + length + 16, 0));
+  for (const letter of encoded) writer.bytes(1, letter);
+  return loadProtos().admin.ListDeadRecords.responseDeserialize(Buffer.from(writer.finish()))
+    .records;
+}
+
+function formatLetter({ record, pipeline_id, stage_id, error }: DeadRecord__Output): string {
+  const { file, line } = record?.metadata ?? {};
+  const place = file !== undefined && line !== undefined
+    ? `${file}:${line}`
+    : formatRecordId(record?.id);
+  // The errors of a source begin with the place.
+  const reason = error.startsWith(`${place}: `) ? error.slice(place.length + 2) : error;
+  const head = escapeControlCharacters(`${place}: ${pipeline_id}/${stage_id}: ${reason}`);
+  return `${head}\n  ${formatBytes(record?.payload ?? new Uint8Array())}\n`;
+}

@@ -1,0 +1,117 @@
+/** The file of `--rejects`. */
+import { Buffer } from "node:buffer";
+import { type FileHandle, open } from "node:fs/promises";
+import type { RejectedRecord } from "../../once/mod.ts";
+import { readFileChunks, saveFile } from "../../../cluster/storage/mod.ts";
+import { CommandError } from "../errors.ts";
+import { parseReject } from "./reject_line.ts";
+
+const [NEWLINE, CHUNK_BYTES] = [0x0a, 256 * 1_024];
+
+export class RejectsFile implements Disposable {
+  #needsLineBreak = false;
+  /** Pipelines whose dead letters were skipped. */
+  readonly #others = new Set<string>();
+
+  /** `oldBytes`: what it had before this run. */
+  private constructor(
+    readonly path: string,
+    private readonly file: FileHandle,
+    readonly isRegular: boolean,
+    readonly oldBytes: number,
+  ) {}
+
+  /** Throws CommandError if it cannot be written. */
+  static async open(path: string): Promise<RejectsFile> {
+    const file = await open(path, "a").catch(cannotWrite(path));
+    const info = await file.stat();
+    const rejects = new RejectsFile(path, file, info.isFile(), info.isFile() ? info.size : 0);
+    // An editor or a crash can leave the last line open.
+    rejects.#needsLineBreak = rejects.oldBytes > 0 &&
+      await readByte(path, info.size - 1).catch(() => NEWLINE) !== NEWLINE;
+    return rejects;
+  }
+
+  async append(lines: readonly string[]): Promise<void> {
+    const { file, path } = this;
+    const text = `${this.#needsLineBreak ? "\n" : ""}${lines.join("\n")}\n`;
+    this.#needsLineBreak = false;
+    await file.appendFile(text).catch(cannotWrite(path));
+    // A pipe or a terminal cannot be synced.
+    if (this.isRegular) await file.datasync().catch(cannotWrite(path));
+  }
+
+  /** The dead letters that these pipelines had before this run. Throws CommandError for an invalid line. */
+  async *read(
+    pipelineIds: ReadonlySet<string>,
+    warn: (text: string) => void,
+  ): AsyncGenerator<RejectedRecord> {
+    for await (const { text, number, isOld } of this.#lines()) {
+      if (!isOld) return;
+      const letter = parseReject(text, `${this.path}:${number}`);
+      if (pipelineIds.has(letter.pipelineId)) yield letter;
+      else if (this.#others.size < this.#others.add(letter.pipelineId).size) {
+        warn(`the dead letters of pipeline ${letter.pipelineId} stay: it is not part of this job`);
+      }
+    }
+  }
+
+  /** Removes the first `count` of those that `read` returns. Returns how many dead letters stay. */
+  async remove(pipelineIds: ReadonlySet<string>, count: number): Promise<number> {
+    let [removedCount, keptCount] = [0, 0];
+    const lines = this.#lines();
+    async function* keptLines(): AsyncGenerator<Uint8Array> {
+      let chunk = "";
+      for await (const { text } of lines) {
+        if (removedCount < count && pipelineIds.has(JSON.parse(text).pipeline_id)) removedCount++;
+        else [chunk, keptCount] = [`${chunk}${text}\n`, keptCount + 1];
+        if (chunk.length < CHUNK_BYTES) continue;
+        yield Buffer.from(chunk);
+        chunk = "";
+      }
+      yield Buffer.from(chunk);
+    }
+    const { mode } = await this.file.stat();
+    await Deno.realPath(this.path)
+      .then((path) => saveFile(path, keptLines(), (partial) => Deno.chmod(partial, mode & 0o777)))
+      .catch(cannotWrite(this.path));
+    return keptCount;
+  }
+
+  [Symbol.dispose](): void {
+    void this.file.close();
+  }
+
+  /** Those that are not empty. */
+  async *#lines(): AsyncGenerator<{ text: string; number: number; isOld: boolean }> {
+    let [rest, offset, number] = [Buffer.alloc(0), 0, 0];
+    const { path } = this;
+    async function* chunks(): AsyncGenerator<Uint8Array> {
+      yield* readFileChunks(path, CHUNK_BYTES);
+      yield Uint8Array.of(NEWLINE);
+    }
+    for await (const chunk of chunks()) {
+      rest = Buffer.concat([rest, chunk]);
+      for (let end; (end = rest.indexOf(NEWLINE)) >= 0; rest = rest.subarray(end + 1)) {
+        const text = rest.toString("utf8", 0, end).trim();
+        number++;
+        if (text !== "") yield { text, number, isOld: offset < this.oldBytes };
+        offset += end + 1;
+      }
+    }
+  }
+}
+
+async function readByte(path: string, at: number): Promise<number | undefined> {
+  using file = await Deno.open(path);
+  const bytes = new Uint8Array(1);
+  await file.seek(at, Deno.SeekMode.Start);
+  await file.read(bytes);
+  return bytes[0];
+}
+
+function cannotWrite(path: string): (error: Error) => never {
+  return ({ message }) => {
+    throw new CommandError(`--rejects: cannot write ${path}: ${message}`);
+  };
+}

@@ -1,0 +1,113 @@
+import { join } from "@std/path";
+import { MANIFEST_LIMITS } from "../../../base/mod.ts";
+import type { ManifestError, ManifestFile } from "../../../model/manifest/mod.ts";
+import { CommandError } from "../errors.ts";
+
+const MANIFEST_NAME = /\.ya?ml$/;
+
+/**
+ * Reads files, and the .yaml and .yml files in directories, recursively and sorted by name. A file
+ * that cannot be read is one of the errors. Throws CommandError if a path does not exist, or if there are
+ * too many files.
+ */
+export function readManifestFiles(
+  paths: readonly string[],
+): { readonly files: readonly ManifestFile[]; readonly errors: readonly ManifestError[] } {
+  const filePaths = new Set<string>();
+  for (const path of paths) {
+    const previousCount = filePaths.size;
+    if (attempt(path, () => Deno.statSync(path)).isDirectory) {
+      collectFiles(path, filePaths, 0);
+      if (filePaths.size === previousCount) {
+        throw new CommandError(`${path}: no .yaml or .yml files in this directory`);
+      }
+    } else {
+      addFile(filePaths, path);
+    }
+  }
+  const files: ManifestFile[] = [];
+  const { totalBytes } = MANIFEST_LIMITS;
+  const errors: ManifestError[] = [];
+  let byteCount = 0;
+  for (const name of filePaths) {
+    try {
+      const file = readFile(name);
+      byteCount += file.byteCount;
+      files.push({ name, content: file.content });
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error;
+      errors.push({ file: name, line: 0, path: "", message: error.message.slice(name.length + 2) });
+    }
+    if (byteCount > totalBytes) {
+      throw new CommandError(`${name}: exceeds the limit of ${totalBytes} bytes for all files`);
+    }
+  }
+  return { files, errors };
+}
+
+function collectFiles(directory: string, filePaths: Set<string>, depth: number): void {
+  if (depth > MANIFEST_LIMITS.depth) {
+    throw new CommandError(`${directory}: directories are nested too deeply`);
+  }
+  const entries = attempt(directory, () => [...Deno.readDirSync(directory)])
+    .filter(({ name }) => !name.startsWith("."))
+    .sort((a, b) => a.name < b.name ? -1 : 1);
+  const isDirectory = (entry: Deno.DirEntry) =>
+    entry.isDirectory ||
+    // Kubernetes mounts the files of a ConfigMap as symbolic links.
+    (entry.isSymlink &&
+      attempt(entry.name, () => Deno.statSync(join(directory, entry.name)).isDirectory));
+  for (const entry of entries) {
+    if (MANIFEST_NAME.test(entry.name) && !isDirectory(entry)) {
+      addFile(filePaths, join(directory, entry.name));
+    }
+  }
+  for (const entry of entries) {
+    // Links to directories are not followed, since they can form a cycle.
+    if (entry.isDirectory) collectFiles(join(directory, entry.name), filePaths, depth + 1);
+  }
+}
+
+function addFile(filePaths: Set<string>, path: string): void {
+  filePaths.add(path);
+  if (filePaths.size > MANIFEST_LIMITS.files) {
+    throw new CommandError(`exceeds the limit of ${MANIFEST_LIMITS.files} manifest files`);
+  }
+}
+
+/** Stops reading at the limit. The size in the file system is not reliable, for example for devices. */
+function readFile(path: string): { content: string; byteCount: number } {
+  const { fileBytes } = MANIFEST_LIMITS;
+  using file = attempt(path, () => Deno.openSync(path));
+  const buffer = new Uint8Array(fileBytes + 1);
+  let byteCount = 0;
+  while (byteCount < buffer.length) {
+    const readCount = attempt(path, () => file.readSync(buffer.subarray(byteCount)));
+    if (readCount === null) break;
+    byteCount += readCount;
+  }
+  if (byteCount > fileBytes) {
+    throw new CommandError(`${path}: exceeds the limit of ${fileBytes} bytes`);
+  }
+  try {
+    // PowerShell writes redirected output as UTF-16.
+    const mark = buffer.subarray(0, 2).toHex();
+    const encoding = mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8";
+    const decoder = new TextDecoder(encoding, { fatal: true });
+    return { content: decoder.decode(buffer.subarray(0, byteCount)), byteCount };
+  } catch {
+    throw new CommandError(`${path}: is not valid UTF-8`);
+  }
+}
+
+function attempt<T>(path: string, operation: () => T): T {
+  try {
+    return operation();
+  } catch (error) {
+    if (error instanceof Deno.errors.NotFound) {
+      throw new CommandError(`${path}: no such file or directory`);
+    }
+    if (!(error instanceof Error)) throw error;
+    throw new CommandError(`${path}: cannot be read: ${error.message}`);
+  }
+}

@@ -1,0 +1,75 @@
+import { MANIFEST_LIMITS } from "../../../base/mod.ts";
+import {
+  type CompiledPipeline,
+  formatManifestError,
+  type ManifestError,
+  type Manifests,
+} from "../../../model/manifest/mod.ts";
+import { loadPipelines } from "../../../api/operations/load_pipelines.ts";
+import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
+import { commandLine } from "../command_line.ts";
+import { CommandError } from "../errors.ts";
+import { escapeControlCharacters, formatCount } from "../format.ts";
+import type { Io } from "../io.ts";
+import { readManifestFiles } from "./manifest_files.ts";
+
+/**
+ * Reads and validates manifests, which can refer to steps of `served` pipelines. Throws CommandError if a
+ * file cannot be read, or if there are none.
+ */
+export function readManifests(
+  paths: readonly string[],
+  served: readonly PipelineSpec[] = [],
+): Manifests {
+  const { files, errors } = readManifestFiles(paths);
+  const loaded = loadPipelines(files, served);
+  const manifests = { ...loaded, errors: [...errors, ...loaded.errors] };
+  const isEmpty = Object.values(manifests.counts).every((count) => count === 0);
+  if (isEmpty && manifests.errors.length === 0) {
+    throw new CommandError(
+      `${paths.join(", ")}: no manifests; "${commandLine("init")}" writes a first one`,
+    );
+  }
+  return manifests;
+}
+
+/** Reads the pipelines in manifests. Throws CommandError with all errors. */
+export function readPipelines(paths: readonly string[]): readonly CompiledPipeline[] {
+  return validPipelines(readManifests(paths));
+}
+
+/** As `readPipelines`. Steps that are not in the manifests are looked up on the server. */
+export async function readPipelinesFor(
+  paths: readonly string[],
+  listServed: () => Promise<readonly PipelineSpec[]>,
+): Promise<readonly CompiledPipeline[]> {
+  const manifests = readManifests(paths);
+  const { errors } = manifests;
+  if (errors.length === 0 || !errors.every(({ isUnknownStep }) => isUnknownStep)) {
+    return validPipelines(manifests);
+  }
+  return validPipelines(readManifests(paths, await listServed()));
+}
+
+function validPipelines({ pipelines, errors }: Manifests): readonly CompiledPipeline[] {
+  if (errors.length > 0) throw new CommandError(formatManifestErrors(errors));
+  return pipelines;
+}
+
+export function printWarnings(io: Io, pipelines: readonly CompiledPipeline[]): void {
+  for (const warning of pipelines.flatMap(({ warnings }) => warnings)) {
+    io.err(`warning: ${escapeControlCharacters(formatManifestError(warning))}\n`);
+  }
+}
+
+/** One line per error, and a last line with their number. */
+export function formatManifestErrors(errors: readonly ManifestError[]): string {
+  const lines = errors.slice(0, MANIFEST_LIMITS.errors)
+    .map((error) => escapeControlCharacters(formatManifestError(error)));
+  const unlistedCount = errors.length - lines.length;
+  return [
+    ...lines,
+    ...(unlistedCount > 0 ? [`and ${unlistedCount} more`] : []),
+    formatCount(errors.length, "error"),
+  ].join("\n");
+}

@@ -1,0 +1,183 @@
+/** Formats what `describe pipeline` and `get pipelines` show about records and stages. */
+import type { HeldPartition__Output } from "../../../../proto/gen/conveyor_etl/router/HeldPartition.ts";
+import type { Ledger__Output } from "../../../../proto/gen/conveyor_etl/router/Ledger.ts";
+import type { PipelineConfig__Output } from "../../../../proto/gen/conveyor_etl/router/PipelineConfig.ts";
+import type { PipelineStatus__Output } from "../../../../proto/gen/conveyor_etl/router/PipelineStatus.ts";
+import type { StageStatus__Output } from "../../../../proto/gen/conveyor_etl/router/StageStatus.ts";
+import { CLI_LIMITS, HELD_PARTITIONS_PER_SOURCE } from "../../../base/mod.ts";
+import { formatCount, formatTime } from "../format.ts";
+import { formatTable } from "../output.ts";
+
+/** UTF-16 units of an error message in a list of pipelines. */
+const MAX_LISTED_ERROR = 100;
+
+type StageEntry = readonly [stageId: string, status: StageStatus__Output];
+
+/** For example `10 accepted: 6 delivered, 1 filtered, 1 dead, 2 waiting`. */
+export function formatLedger(ledger: Ledger__Output): string {
+  const { accepted, delivered, filtered, dead, waiting, on_one_disk, unreachable_nodes } = ledger;
+  const gaps = describeGaps(ledger);
+  const counts =
+    `${accepted} accepted: ${delivered} delivered, ${filtered} filtered, ${dead} dead, ` +
+    `${waiting} waiting${on_one_disk === "0" ? "" : ` (${on_one_disk} on one disk only)`}`;
+  if (gaps !== "") return `${counts}; incomplete: ${gaps}`;
+  if (unreachable_nodes.length === 0) return counts;
+  return `${counts}; node ${unreachable_nodes.join(", ")} does not respond`;
+}
+
+/** The records that no count includes; "" if there are none. */
+function describeGaps({ held, lost }: Ledger__Output): string {
+  const describe = (text: string, partitions: readonly HeldPartition__Output[]) => {
+    const nodes = [...new Set(partitions.map(({ node_id }) => node_id))];
+    return nodes.length === 0 ? [] : `${text} ${nodes.join(", ")}`;
+  };
+  return [
+    describe("records may have been lost with node", lost),
+    describe("records may wait on node", held),
+  ].flat().join("; ");
+}
+
+/** Tables of blocked stages, last errors, warnings, and the records of absent and removed nodes. */
+export function formatProblems(status: PipelineStatus__Output | null): string[] {
+  if (status === null) return [];
+  const { held = [], lost = [] } = status.ledger ?? {};
+  return [
+    formatTable(
+      ["BLOCKED STAGE", "SINCE", "REASON"],
+      blockedStages(status).map(([id, { blocked_by, blocked_since }]) => {
+        return [id, formatTime(blocked_since), blocked_by];
+      }),
+      "",
+    ),
+    formatTable(
+      ["STAGE", "LAST ERROR AT", "LAST ERROR"],
+      failedStages(status).map(([id, { last_error, last_error_at, last_error_is_past }]) => {
+        return [
+          id,
+          formatTime(last_error_at),
+          `${last_error_is_past ? "past: " : ""}${last_error}`,
+        ];
+      }),
+      "",
+    ),
+    formatTable(["STAGE", "WARNING"], warningsOf(status), ""),
+    formatMissingRecords(held, lost),
+  ].filter((table) => table !== "");
+}
+
+/** Tables of what waits for the sources in the systems that they read. */
+export function formatLag(status: PipelineStatus__Output | null): string[] {
+  const stages = Object.entries(status?.stage_statuses ?? {});
+  const lags = stages.flatMap(([id, { lag }]) =>
+    lag.map(({ partition, name, records }) => [id, String(partition), name, records])
+  );
+  const retained = stages.filter(([, { retained_bytes }]) => Number(retained_bytes) > 0)
+    .map(([id, { retained_bytes }]) => [id, `${(Number(retained_bytes) / 1e6).toFixed(1)} MB`]);
+  return [
+    formatTable(["SOURCE", "PARTITION", "INPUT", "LAG"], lags, ""),
+    formatTable(["SOURCE", "RETAINED WAL"], retained, ""),
+  ].filter((table) => table !== "");
+}
+
+/** Lost records come first: held ones arrive by themselves. */
+function formatMissingRecords(
+  held: readonly HeldPartition__Output[],
+  lost: readonly HeldPartition__Output[],
+): string {
+  const rows = [
+    ...lost.map((it) => formatHeldPartition(it, `lost with node ${it.node_id}; push them again`)),
+    ...held.map((it) => formatHeldPartition(it, `waiting for node ${it.node_id}`)),
+  ];
+  const omitted = rows.splice(CLI_LIMITS.listedPartitions).length;
+  const table = formatTable(["SOURCE", "PARTITION", "AFTER OFFSET", "RECORDS"], rows, "");
+  if (omitted === 0) return table;
+  return held.length < HELD_PARTITIONS_PER_SOURCE
+    ? `${table}\n… and ${omitted} more; -o json lists all`
+    : `${table}\n… and at least ${omitted} more; -o json lists these`;
+}
+
+function formatHeldPartition(
+  { source_id, partition, after_offset }: HeldPartition__Output,
+  records: string,
+): string[] {
+  return [source_id, String(partition), after_offset, records];
+}
+
+/** Missing records and the most urgent problem of a stage, in one line; "" if there is none. */
+export function summarizeProblems(status: PipelineStatus__Output): string {
+  const { ledger } = status;
+  const onOneDisk = Number(ledger?.on_one_disk ?? 0);
+  return [
+    ledger ? describeGaps(ledger) : "",
+    summarizeStages(status),
+    onOneDisk > 0 ? `${formatCount(onOneDisk, "record")} on one disk only` : "",
+  ].filter((problem) => problem !== "").join("; ");
+}
+
+function summarizeStages(status: PipelineStatus__Output): string {
+  const blocked = blockedStages(status);
+  const [first] = blocked;
+  if (first !== undefined) {
+    const [id, { blocked_by, blocked_since }] = first;
+    const others = blocked.length > 1 ? ` (and ${blocked.length - 1} more)` : "";
+    const since = blocked_since === null ? "" : ` since ${formatTime(blocked_since)}`;
+    return `${id} blocked${since}${others}: ${truncate(blocked_by)}`;
+  }
+  const failed = failedStages(status);
+  const current = failed.find(([, { last_error_is_past }]) => !last_error_is_past);
+  if (current !== undefined) return formatFailure(current);
+  const [id, warning] = warningsOf(status)[0] ?? [];
+  if (warning !== undefined) return `${id}: ${truncate(warning)}`;
+  return failed[0] === undefined ? "" : `past: ${formatFailure(failed[0])}`;
+}
+
+function formatFailure([id, { last_error, last_error_at }]: StageEntry): string {
+  return `${id} failed at ${formatTime(last_error_at)}: ${truncate(last_error)}`;
+}
+
+/** Whether all sources have read their input to its end, and no record waits. */
+export function isFinished(
+  { stages }: PipelineConfig__Output,
+  status: PipelineStatus__Output | null,
+): boolean {
+  const sources = stages.filter(({ stage_type }) => stage_type === "STAGE_TYPE_SOURCE");
+  return status?.ledger?.waiting === "0" && describeGaps(status.ledger) === "" &&
+    sources.every(({ id }) => status.stage_statuses[id]?.finished);
+}
+
+function warningsOf({ stage_statuses }: PipelineStatus__Output): [string, string][] {
+  return Object.entries(stage_statuses).flatMap(([id, { warnings }]) =>
+    warnings.map((warning): [string, string] => [id, warning])
+  );
+}
+
+/** For example `10 records that the source could not read`; "" for none. */
+export function formatSkipped(status: PipelineStatus__Output | null): string {
+  const count = Object.values(status?.stage_statuses ?? {})
+    .reduce((sum, { records_skipped }) => sum + Number(records_skipped), 0);
+  return count === 0 ? "" : `${formatCount(count, "record")} that the source could not read`;
+}
+
+/** The stage that has been blocked the longest comes first. */
+function blockedStages(status: PipelineStatus__Output): StageEntry[] {
+  return Object.entries(status.stage_statuses)
+    .filter(([, { blocked_by }]) => blocked_by !== "")
+    .sort(([, a], [, b]) => compareTimes(a.blocked_since, b.blocked_since));
+}
+
+/** The most recent error comes first. */
+function failedStages(status: PipelineStatus__Output): StageEntry[] {
+  return Object.entries(status.stage_statuses)
+    .filter(([, { last_error }]) => last_error !== "")
+    .sort(([, a], [, b]) => compareTimes(b.last_error_at, a.last_error_at));
+}
+
+type Time = StageStatus__Output["last_error_at"];
+
+function compareTimes(a: Time, b: Time): number {
+  return Number(a?.seconds ?? 0) - Number(b?.seconds ?? 0) || (a?.nanos ?? 0) - (b?.nanos ?? 0);
+}
+
+function truncate(text: string): string {
+  return text.length <= MAX_LISTED_ERROR ? text : `${text.slice(0, MAX_LISTED_ERROR)}…`;
+}

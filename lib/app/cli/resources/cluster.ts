@@ -1,0 +1,25 @@
+import type { GetClusterStatusResponse__Output } from "../../../../proto/gen/conveyor_etl/router/GetClusterStatusResponse.ts";
+import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
+import type { ClusterClient } from "../client.ts";
+import { formatEnum, toPlainData } from "../format.ts";
+import { formatTable } from "../output.ts";
+import type { ResourceList } from "./resource.ts";
+
+export async function getCluster(client: ClusterClient): Promise<ResourceList> {
+  const status = await client.call(loadProtos().admin.GetClusterStatus, {});
+  return { data: toPlainData(status), text: () => formatNodes(status) };
+}
+
+export function formatNodes({ nodes }: GetClusterStatusResponse__Output): string {
+  return formatTable(
+    ["NODE", "ADDRESS", "ROLE", "HEALTHY", "MATCH INDEX"],
+    nodes.map(({ node_id, address, role, healthy, match_index }) => [
+      node_id,
+      address,
+      formatEnum(role, "NODE_ROLE_"),
+      healthy ? "yes" : "no",
+      match_index,
+    ]),
+    "no nodes",
+  );
+}

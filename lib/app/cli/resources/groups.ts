@@ -1,0 +1,60 @@
+import type { GroupMember__Output } from "../../../../proto/gen/conveyor_etl/registry/GroupMember.ts";
+import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
+import type { ClusterClient } from "../client.ts";
+import { toPlainData } from "../format.ts";
+import { formatTable } from "../output.ts";
+import { readAllPages } from "../read_all_pages.ts";
+import type { ResourceList } from "./resource.ts";
+
+export async function getGroups(
+  client: ClusterClient,
+  names: readonly string[],
+): Promise<ResourceList> {
+  const { registry } = loadProtos();
+  const selections = names.length === 0 ? [""] : names;
+  const pages = await Promise.all(selections.map((group_id) =>
+    readAllPages(
+      (after) => client.call(registry.ListGroups, { group_id, after }),
+      (page) => page.groups,
+    )
+  ));
+  const groups = pages.flat();
+  const text = () =>
+    formatTable(
+      ["GROUP", "GENERATION", "MEMBER", "PARTITIONS", "REBALANCING"],
+      groups.flatMap(({ group_id, generation, members }) =>
+        members.map((member) => [
+          group_id,
+          generation,
+          member.service_id,
+          formatPartitions(member.partitions),
+          formatRebalancing(member),
+        ])
+      ),
+      "no groups",
+    );
+  return { data: { groups: toPlainData(groups) }, text };
+}
+
+function formatRebalancing(
+  { partitions, releasing, target, leaving }: GroupMember__Output,
+): string {
+  const pending = target.filter((partition) => !partitions.includes(partition));
+  return [
+    ...(leaving ? ["leaving"] : []),
+    ...(releasing.length > 0 ? [`releasing ${formatPartitions(releasing)}`] : []),
+    ...(pending.length > 0 ? [`waiting for ${formatPartitions(pending)}`] : []),
+  ].join(", ");
+}
+
+/** For example `0-3,7`. */
+export function formatPartitions(partitions: readonly number[]): string {
+  const ranges: [first: number, last: number][] = [];
+  for (const partition of [...partitions].sort((a, b) => a - b)) {
+    const range = ranges.at(-1);
+    if (range !== undefined && range[1] === partition - 1) range[1] = partition;
+    else ranges.push([partition, partition]);
+  }
+  return ranges.map(([first, last]) => first === last ? `${first}` : `${first}-${last}`)
+    .join(",") || "none";
+}

@@ -1,0 +1,32 @@
+import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
+import type { ClusterClient } from "../client.ts";
+import { formatEndpoint, formatEnum, toPlainData } from "../format.ts";
+import { formatTable } from "../output.ts";
+import { formatPartitions } from "./groups.ts";
+import { isSelected, type ResourceList } from "./resource.ts";
+
+export async function getServices(
+  client: ClusterClient,
+  names: readonly string[],
+): Promise<ResourceList> {
+  const { registry } = loadProtos();
+  const response = await client.call(registry.ListServices, { include_unhealthy: true });
+  const services = response.services.filter(({ identity }) =>
+    isSelected(names, identity?.service_id, identity?.name)
+  );
+  const text = () =>
+    formatTable(
+      ["SERVICE", "NAME", "TYPE", "ENDPOINT", "HEALTH", "GROUP", "PARTITIONS"],
+      services.map(({ identity, endpoint, health, assigned_partitions }) => [
+        identity?.service_id ?? "",
+        identity?.name ?? "",
+        formatEnum(identity?.service_type ?? "", "SERVICE_TYPE_"),
+        formatEndpoint(endpoint),
+        formatEnum(health?.status ?? "", "HEALTH_STATUS_"),
+        identity?.group_id ?? "",
+        formatPartitions(assigned_partitions),
+      ]),
+      "no services",
+    );
+  return { data: { services: toPlainData(services) }, text };
+}

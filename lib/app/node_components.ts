@@ -1,0 +1,385 @@
+/** Composes a node: starts its components in order, and stops them. */
+import { dirname, join } from "@std/path";
+import { ConveyorError, FatalError, type Incarnation, STOP_GRACE_MS } from "../base/mod.ts";
+import { randomHex, systemClock, systemRng, systemTimers } from "../base/system.ts";
+import { commandLine, type VersionInfo } from "./cli/mod.ts";
+import type { Config } from "../base/config/mod.ts";
+import {
+  cleanUpSource,
+  ClusterRecords,
+  Dispatcher,
+  findMissingRecords,
+  PipelineStatsReader,
+  RecordRouter,
+  SourceManager,
+  takeReadings,
+} from "../engine/mod.ts";
+import { History, HistoryFiles, HistoryRecorder } from "../engine/history/mod.ts";
+import { NodeTrials } from "../engine/trial/mod.ts";
+import {
+  checkReadiness,
+  HttpApi,
+  type HttpServer,
+  NodeUrls,
+  PostRoutes,
+  startHttpServer,
+} from "../api/http/mod.ts";
+import {
+  collectStartupGarbage,
+  freeMemoryForSteps,
+  MemoryGuard,
+  Metrics,
+  readNodeUsage,
+  timedLogStore,
+} from "../api/metrics/mod.ts";
+import { type GrpcServer, startGrpcServer } from "../api/grpc/mod.ts";
+import { openMigratedDataDir, raiseFormatWithCluster } from "./migration/mod.ts";
+import { type Node, startNode } from "../cluster/node/mod.ts";
+import { type NodeAccess, openNodeAccess } from "./node_access.ts";
+import { PipelineFiles } from "./pipeline_files/mod.ts";
+import { findRestoredBackup } from "./restore/mod.ts";
+import { AllowedFiles, Mirrors } from "../engine/catalog/mod.ts";
+import { type DataDir, FILE_NAMES } from "../cluster/storage/mod.ts";
+import {
+  LineBuffer,
+  type Logger,
+  openTracing,
+  rateLimited,
+  type Tracing,
+} from "../base/telemetry/mod.ts";
+import { openRaftPort, type RaftPort } from "../cluster/transport/mod.ts";
+import { PageFiles } from "../api/web/mod.ts";
+
+/** Any client can cause these events on the Raft port. */
+const TRANSPORT_LOG_INTERVAL_MS = 10_000;
+
+/** Running components, in the order in which they start. */
+export type Components = {
+  readonly log: LineBuffer;
+  access?: NodeAccess;
+  dir?: DataDir;
+  port?: RaftPort;
+  node?: Node;
+  stopRaisingFormat?: () => Promise<void>;
+  records?: RecordRouter;
+  dispatcher?: Dispatcher;
+  sources?: SourceManager;
+  history?: HistoryRecorder;
+  clusterRecords?: ClusterRecords;
+  pipelineFiles?: PipelineFiles;
+  trials?: NodeTrials;
+  grpc?: GrpcServer;
+  http?: HttpServer;
+  metrics?: Metrics;
+};
+
+const system = { clock: systemClock, timers: systemTimers, rng: systemRng };
+
+/**
+ * The HTTP server starts first, so that the start of the node can be observed. Returns a warning if it is
+ * disabled because its port is in use.
+ */
+async function startHttp(
+  { http: { listenAddr, publicHost, isDefaultAddr, hostnames } }: Config,
+  version: string,
+  logger: Logger,
+  components: Components,
+  metrics: Metrics,
+  stopping: AbortSignal,
+  posts: PostRoutes,
+): Promise<string | undefined> {
+  if (listenAddr === undefined) return undefined;
+  const getReadiness = () => {
+    const { node, grpc } = components;
+    const started = node !== undefined && grpc !== undefined && {
+      hasLeader: () => node.stats().raft.hasLeader,
+      readLinearizable: (signal: AbortSignal) =>
+        node.controlPlane.read(() => undefined, { consistency: "linearizable", signal }),
+    };
+    return checkReadiness(started || undefined, stopping.aborted, systemTimers);
+  };
+  const { host, port } = listenAddr;
+  const { access } = components;
+  const security = { access: access?.http, tls: access?.httpTls };
+  const names = [host, publicHost ?? host, ...hostnames];
+  const page = new PageFiles();
+  const nodeUrls = new NodeUrls(async () =>
+    await components.clusterRecords?.progress.usage() ?? []
+  );
+  const api = access && new HttpApi({
+    ...system,
+    access: access.http,
+    calls: () => components.grpc?.calls,
+    runTrial: (spec, samples) =>
+      components.trials?.run(spec, samples) ??
+        Promise.reject(new ConveyorError("unavailable", "the node is starting", 1_000)),
+    stateSize: () => components.node?.controlPlane.localState,
+    hostnames: names,
+    version,
+    logger,
+  });
+  try {
+    components.http = await startHttpServer({
+      ...{ host, port, getReadiness, metrics, posts, api, page, nodeUrls, logger, ...security },
+      hostnames: names,
+    });
+  } catch (error) {
+    const isInUse = error instanceof ConveyorError && error.code === "already_exists";
+    if (!isInUse || !isDefaultAddr) throw error;
+    return `no web page, health checks and metrics: ${error.message}`;
+  }
+  return undefined;
+}
+
+function allowedFiles({ node, steps, tls, security }: Config, logger: Logger): AllowedFiles {
+  // The default of a systemd unit.
+  const isInRoot = dirname(Deno.cwd()) === Deno.cwd();
+  if (isInRoot && steps.paths.length === 0) {
+    logger.warn("steps may use no files, since the working directory is /; set steps.paths");
+  }
+  const ports = Object.values(tls);
+  const trustFiles = ports.flatMap((port) => [port?.key, port?.ca]);
+  const others = [
+    ...ports.map((port) => port?.cert),
+    security.adminTokenFile,
+    security.settingsFile,
+  ];
+  return new AllowedFiles({
+    folders: isInRoot ? steps.paths : [".", ...steps.paths],
+    dataDir: node.dataDir,
+    pipelinesDir: node.pipelinesDir,
+    credentials: [...trustFiles, ...others].filter((file) => file !== undefined),
+    trustFiles: trustFiles.filter((file) => file !== undefined),
+  });
+}
+
+async function createTracing(
+  { version, traces = true }: VersionInfo,
+  logger: Logger,
+): Promise<Tracing | undefined> {
+  const tracing = await openTracing(Deno.env.toObject(), version);
+  if (traces || tracing === undefined) return tracing;
+  logger.warn(
+    "OTEL_DENO is set, but traces are not exported: the binary was built without --traces",
+  );
+  return undefined;
+}
+
+export async function start(
+  config: Config,
+  info: VersionInfo,
+  logger: Logger,
+  components: Components,
+  stopping: AbortSignal,
+  onFatal: (error: FatalError) => void,
+  onRemoved: (message: string) => void,
+): Promise<void> {
+  const { node, cluster, buffer, grpc } = config;
+  const { version, commit = "" } = info;
+  const metrics = new Metrics({ ...system, build: { version, commit } });
+  components.metrics = metrics;
+  collectStartupGarbage();
+  const access = openNodeAccess(config, () => components.node?.controlPlane, logger);
+  components.access = access;
+  metrics.attach({ certificates: access.certificateExpiries });
+  metrics.attach({ logs: { node: components.log, audit: access.audit } });
+  const posts = new PostRoutes();
+  const warning = await startHttp(config, version, logger, components, metrics, stopping, posts);
+  const backup = await findRestoredBackup(node.dataDir);
+  const dir = await openMigratedDataDir(
+    node.dataDir,
+    node.id,
+    () => randomHex(8) as Incarnation,
+    logger,
+  );
+  components.dir = dir;
+  // If the directory is in use, that is the reason for both.
+  if (warning !== undefined) logger.warn(warning);
+  const historyFiles = new HistoryFiles(join(dir.path, FILE_NAMES.history), logger);
+  const savedHistory = await historyFiles.load();
+  const transportLogger = rateLimited(logger, {
+    clock: systemClock,
+    intervalMs: TRANSPORT_LOG_INTERVAL_MS,
+  });
+  const { nodeId, incarnation } = dir.identity.get();
+  const port = await openRaftPort({
+    ...system,
+    listen: node.raftAddr.hostPort,
+    advertise: node.raftAdvertiseAddr?.hostPort,
+    nodeId,
+    incarnation,
+    sockets: access.sockets,
+    log: transportLogger,
+    metrics: metrics.peers,
+    onFailure: (error) =>
+      onFatal(error instanceof FatalError ? error : new FatalError(`unexpected error: ${error}`)),
+  });
+  components.port = port;
+  const tracing = await createTracing(info, logger);
+  components.node = await startNode({
+    ...system,
+    stores: { ...dir, log: timedLogStore(dir.log, systemClock, (took) => metrics.onCommit(took)) },
+    port,
+    peers: node.peers.map(({ hostPort }) => hostPort),
+    backup,
+    settings: {
+      electionTimeout: cluster.electionTimeoutMs,
+      heartbeatInterval: cluster.heartbeatIntervalMs,
+      snapshotInterval: cluster.snapshotInterval,
+    },
+    logger,
+    onFatal,
+    onRemoved,
+    signal: stopping,
+    maxStateBytes: config.limits.maxStateBytes,
+    ownerTimeoutMs: config.records.ownerTimeoutSecs * 1_000,
+    tracing,
+  });
+  metrics.attach({ node: components.node });
+  const plane = components.node.controlPlane;
+  const featureVersion = () => plane.localState.featureVersion;
+  components.stopRaisingFormat = raiseFormatWithCluster({ ...system, dir, featureVersion, logger });
+  components.records = await RecordRouter.start({
+    ...system,
+    settings: buffer,
+    makesCopies: config.records.copies > 1,
+    ownerTimeoutMs: config.records.ownerTimeoutSecs * 1_000,
+    nodeId,
+    plane,
+    store: dir.records,
+    logger,
+    onFatal,
+  });
+  const lent = {
+    files: allowedFiles(config, logger),
+    http: posts,
+    spoolDir: config.node.dataDir,
+    env: (name: string) => Deno.env.get(name),
+    freeMemoryBytes: () => freeMemoryForSteps(config.limits.memoryThreshold),
+  };
+  const context = { ...lent, ...system, logger };
+  const mirrors = new Mirrors({ state: () => plane.localState, nodeId, context });
+  const stepAccess = { ...lent, mirrors };
+  components.trials = new NodeTrials(stepAccess);
+  components.dispatcher = Dispatcher.start({
+    stepAccess,
+    ...system,
+    records: components.records,
+    plane,
+    nodeId,
+    logger,
+    serviceSecurity: access.services,
+    limits: {
+      storedDeadLetterBytes: config.records.maxDeadLetterBytes,
+      deadLettersInARow: config.records.maxDeadLettersInARow,
+    },
+  });
+  const { records, dispatcher } = components;
+  components.sources = SourceManager.start({ ...system, records, plane, stepAccess, logger });
+  const stats = new PipelineStatsReader(records, dispatcher);
+  const { buffer: recordBuffer, intake } = records;
+  metrics.attach({
+    records: {
+      buffer: recordBuffer,
+      intake,
+      pipelines: () => stats.all(),
+      missing: () => findMissingRecords(plane.localState, records),
+    },
+  });
+  const history = components.history = new HistoryRecorder({
+    ...system,
+    plane,
+    history: new History(nodeId, savedHistory),
+    files: historyFiles,
+    takeReadings: () => takeReadings(stats),
+  });
+  const httpUrl = httpUrlOf(config, components);
+  const clusterRecords = new ClusterRecords({
+    ...system,
+    plane,
+    nodeId,
+    records,
+    dispatcher,
+    stats,
+    history,
+    readUsage: async () => ({ version, httpUrl, ...await readNodeUsage(node.dataDir) }),
+  });
+  components.clusterRecords = clusterRecords;
+  const memory = new MemoryGuard(config.limits.memoryThreshold, systemClock);
+  components.grpc = await startGrpcServer({
+    ...system,
+    listenAddr: node.listenAddr.hostPort,
+    settings: {
+      ...grpc,
+      sidecarHeartbeatIntervalMs: config.sidecars.heartbeatIntervalSecs * 1_000,
+    },
+    version,
+    plane,
+    hasLeader: () => components.node?.hasLeader === true,
+    intake: components.records.pushes,
+    progress: clusterRecords.progress,
+    deadRecords: clusterRecords.deadLetters,
+    search: clusterRecords.search,
+    taps: clusterRecords,
+    history: clusterRecords,
+    offsets: clusterRecords.offsets,
+    mirrors,
+    cleanUpSource: (id, stage) => cleanUpSource({ ...system, stepAccess, logger }, id, stage),
+    removeNode: (id, force, options) => clusterRecords.removal.remove(id, force, options),
+    backups: dir.backups,
+    access: access.grpc,
+    observer: metrics.grpc,
+    metrics: () => metrics.values(),
+    overloadReason: () => memory.overloadReason(),
+    tracing,
+    logger,
+  });
+  metrics.attach({ grpc: components.grpc });
+  const { pipelinesDir } = node;
+  if (pipelinesDir !== "") {
+    const options = { ...system, dir: pipelinesDir, plane, logger };
+    components.pipelineFiles = PipelineFiles.start(options);
+  }
+}
+
+/** URL of the HTTP port for other hosts. */
+function httpUrlOf({ http, tls }: Config, { http: server }: Components): string | undefined {
+  if (server === undefined || http.publicHost === undefined) return undefined;
+  const [port] = /\d+$/.exec(server.address) ?? [];
+  return `${tls.http === undefined ? "http" : "https"}://${http.publicHost}:${port}`;
+}
+
+export function logAddresses(
+  { node, tls, security }: Config,
+  logger: Logger,
+  { grpc, port, http }: Components,
+): void {
+  const data = Deno.realPathSync(node.dataDir);
+  logger.info("serving", {
+    node: node.id,
+    grpc: grpc?.address ?? "",
+    raft: port?.address ?? "",
+    http: http?.address ?? "",
+    data,
+  });
+  // Calls of other nodes need credentials, which do not belong into a log.
+  if (tls.grpc !== undefined || security.adminTokenFile !== undefined) return;
+  logger.info(`try it: ${commandLine(`status --server ${grpc?.address}`)}`);
+}
+
+export async function stop(components: Components, logger: Logger): Promise<void> {
+  components.pipelineFiles?.stop();
+  await components.grpc?.stop(STOP_GRACE_MS);
+  await components.sources?.stop();
+  await components.dispatcher?.stop(STOP_GRACE_MS);
+  await components.history?.stop();
+  await components.records?.stop();
+  await components.stopRaisingFormat?.();
+  await components.node?.stop();
+  await components.port?.close();
+  await components.http?.stop();
+  components.metrics?.stop();
+  components.dir?.close();
+  await components.access?.stop();
+  logger.info("stopped");
+}

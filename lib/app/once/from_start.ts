@@ -1,0 +1,100 @@
+/** Makes pipelines forget their earlier runs. */
+import { join } from "@std/path";
+import { ConveyorError, DELIVERY_LIMITS, type Millis, type Timers } from "../../base/mod.ts";
+import { sleep } from "../../base/wait.ts";
+import { type Partition, type Slice, STATUS } from "../../engine/buffer/mod.ts";
+import type { RecordRouter } from "../../engine/mod.ts";
+import { getOwnedPartitions } from "../../cluster/state/mod.ts";
+import { saveFile, syncDirectory } from "../../cluster/storage/mod.ts";
+import { standardInputOf } from "./check_pipelines.ts";
+import { JobKeys } from "./job_keys.ts";
+import type { JobNode } from "./job_node.ts";
+import { PartialDeliveries } from "./partial_deliveries.ts";
+
+/**
+ * Has the ids of the pipelines until they are reset. Dropping a record moves the offset past it, so the
+ * next run has to complete a reset that was interrupted.
+ */
+const MARK = "from-start";
+const RETRY_MS: Millis = 10;
+
+/** Deletes offsets, waiting records and the keys of `dedupe`. Returns the dropped records by pipeline. */
+export async function resetPipelines(
+  node: JobNode,
+  requested: readonly string[],
+  timers: Timers,
+): Promise<ReadonlyMap<string, number>> {
+  const mark = join(node.dataDir, MARK);
+  const interrupted = await Deno.readTextFile(mark).catch((error: unknown) => {
+    if (error instanceof Deno.errors.NotFound) return "[]";
+    throw error;
+  });
+  const ids = new Set([...JSON.parse(interrupted) as string[], ...requested]);
+  const dropped = new Map<string, number>();
+  if (ids.size === 0) return dropped;
+  await saveFile(mark, [new TextEncoder().encode(JSON.stringify([...ids]))]);
+  for (const id of ids) {
+    const { ledger } = node.records.buffer.backlog(id);
+    const before = ledger.waiting;
+    await JobKeys.remove(node.dataDir, id);
+    await PartialDeliveries.remove(node.dataDir, id);
+    for (const sourceId of sourcesOf(node, id)) await resetSource(node, id, sourceId, timers);
+    dropped.set(id, before - ledger.waiting);
+  }
+  await Deno.remove(mark);
+  syncDirectory(node.dataDir);
+  return dropped;
+}
+
+/** Also those that it had before. Not standard input, which cannot be read again. */
+function sourcesOf({ plane: { localState } }: JobNode, pipelineId: string): string[] {
+  const spec = localState.pipelines.get(pipelineId)?.spec;
+  const input = spec && standardInputOf(spec)?.selector.serviceName;
+  // The id of a pipeline in a namespace has a slash too.
+  const isOwn = (id: string) =>
+    id.slice(0, id.lastIndexOf("/")) === pipelineId ||
+    spec?.stages.some(({ builtin, selector }) => builtin !== "" && selector.serviceName === id);
+  return Array.from(localState.offsets.values(), ({ sourceId }) => sourceId)
+    .filter((id) => isOwn(id) && id !== input);
+}
+
+async function resetSource(
+  { plane, records }: JobNode,
+  pipelineId: string,
+  sourceId: string,
+  timers: Timers,
+): Promise<void> {
+  const owned = getOwnedPartitions(plane.localState, records.nodeId)
+    .filter((it) => it.sourceId === sourceId);
+  for (let isReleased = owned.length === 0; !isReleased;) {
+    for (const partition of records.buffer.source(sourceId).partitions()) {
+      for (const slice of takeWaiting(partition, pipelineId, "all")) {
+        await drop(records, partition, slice);
+      }
+    }
+    // Fails until the offsets have passed the dropped records.
+    isReleased = await records.partitions.release(owned, {}).then(() => true, async (error) => {
+      const isEarly = error instanceof ConveyorError &&
+        ["failed_precondition", "unavailable"].includes(error.code);
+      if (!isEarly) throw error;
+      await sleep(timers, RETRY_MS);
+      return false;
+    });
+  }
+  await plane.propose({ type: "delete_offsets", sourceId, partition: undefined });
+}
+
+export function* takeWaiting(
+  partition: Partition,
+  pipelineId: string,
+  which: "all" | "replayed",
+): Generator<Slice> {
+  const limits = { records: DELIVERY_LIMITS.batchRecords, bytes: DELIVERY_LIMITS.batchBytes };
+  const options = { isOwner: which === "all" };
+  for (let slice; (slice = partition.take(pipelineId, limits, options)) !== undefined;) yield slice;
+}
+
+export async function drop(records: RecordRouter, lane: Partition, slice: Slice): Promise<void> {
+  await records.writer.settle(lane, slice, { outcomes: STATUS.filtered, deadLetters: [] });
+  records.onProgress(lane);
+}

@@ -1,0 +1,142 @@
+/**
+ * The keys of `dedupe` in the data directory. A key is written only when its record is finished and is no
+ * dead letter, so no crash can leave a key that hides an undelivered row from the next run.
+ */
+import type { Buffer } from "node:buffer";
+import { hash } from "node:crypto";
+import { join } from "@std/path";
+import { FatalError } from "../../base/mod.ts";
+import type { PipelineSpec } from "../../model/pipeline/mod.ts";
+import type { KeptKeys, StepRecord } from "../../engine/catalog/mod.ts";
+import { syncDirectory } from "../../cluster/storage/mod.ts";
+import { encodeEntry, KeyFile } from "./key_file.ts";
+import { idOf, type Origin, originOf } from "./origin.ts";
+
+type StageKeys = {
+  readonly file: KeyFile;
+  /** Keys whose records may not be finished. */
+  pending: (Origin & { readonly entry: Buffer })[];
+};
+
+const SUFFIX = ".keys";
+
+export class JobKeys {
+  /** By `PIPELINE/STAGE`. */
+  readonly #stages = new Map<string, StageKeys>();
+  /** Dead letters, and the records that they are parts of, by `idOf`. */
+  readonly #dead = new Map<string, Origin>();
+
+  private constructor(private readonly warn: (text: string) => void) {}
+
+  /** Deletes the keys of stages that the pipelines no longer have. */
+  static async open(
+    dataDir: string,
+    specs: readonly PipelineSpec[],
+    warn: (text: string) => void,
+  ): Promise<JobKeys> {
+    const keys = new JobKeys(warn);
+    for (const spec of specs) {
+      await keys.#open(folderOf(dataDir, spec.id), spec).catch(cannotWrite(dataDir));
+    }
+    return keys;
+  }
+
+  static async remove(dataDir: string, pipelineId: string): Promise<void> {
+    const folder = folderOf(dataDir, pipelineId);
+    const names = await listKeyFiles(folder);
+    for (const name of names) await Deno.remove(join(folder, name));
+    if (names.length > 0) syncDirectory(folder);
+  }
+
+  of(pipelineId: string, stageId: string): KeptKeys | undefined {
+    const name = `${pipelineId}/${stageId}`;
+    const stage = this.#stages.get(name);
+    return stage && {
+      load: async (sinceMs, take) => {
+        if (await stage.file.load(sinceMs, take)) return;
+        this.warn(
+          `${name}: ${stage.file.path} was damaged, so duplicates of earlier runs can pass`,
+        );
+      },
+      add: (key, seenAt, record) => {
+        const { sourceId, partition, sequence, part } = originOf(record);
+        stage.pending.push({
+          sourceId,
+          partition,
+          sequence,
+          part,
+          entry: encodeEntry(key, seenAt),
+        });
+      },
+    };
+  }
+
+  onDeadLetter(record: StepRecord): void {
+    if (this.#stages.size === 0) return;
+    const origin = originOf(record);
+    const numbers = origin.part === "" ? [] : origin.part.split("/");
+    for (let count = 0; count <= numbers.length; count++) {
+      this.#dead.set(idOf({ ...origin, part: numbers.slice(0, count).join("/") }), origin);
+    }
+  }
+
+  /** Writes the keys of finished records. `onDeadLetter` must have got all dead letters among those. */
+  async save(isFinished: (origin: Origin) => boolean): Promise<void> {
+    const finished = Array.from(this.#stages.values(), (stage) => {
+      const groups = Map.groupBy(stage.pending, isFinished);
+      stage.pending = groups.get(false) ?? [];
+      const delivered = (groups.get(true) ?? [])
+        .filter((it) => this.#dead.size === 0 || !this.#dead.has(idOf(it)));
+      return { file: stage.file, entries: delivered.map(({ entry }) => entry) };
+    });
+    for (const [id, origin] of this.#dead) if (isFinished(origin)) this.#dead.delete(id);
+    for (const { file, entries } of finished) {
+      if (entries.length > 0) await file.append(entries).catch(cannotWrite(file.path));
+    }
+  }
+
+  async #open(folder: string, { id: pipelineId, stages }: PipelineSpec): Promise<void> {
+    const dedupes = stages.filter(({ builtin }) => builtin === "dedupe");
+    const unused = new Set(await listKeyFiles(folder));
+    if (dedupes.length > 0) await Deno.mkdir(folder, { recursive: true });
+    for (const { id, config } of dedupes) {
+      // An id can change with the position of the stage, so it counts only where it is needed.
+      const isUnique = dedupes.filter((it) =>
+        it.config.get("key") === config.get("key")
+      ).length < 2;
+      const name = digest(JSON.stringify([config.get("key"), isUnique || id])) + SUFFIX;
+      unused.delete(name);
+      this.#stages.set(`${pipelineId}/${id}`, {
+        file: new KeyFile(join(folder, name)),
+        pending: [],
+      });
+    }
+    for (const name of unused) await Deno.remove(join(folder, name));
+    if (unused.size === 0 || dedupes.length === 0) return;
+    this.warn(`${pipelineId}: a dedupe step has changed, so duplicates of earlier runs can pass`);
+  }
+}
+
+function folderOf(dataDir: string, pipelineId: string): string {
+  return join(dataDir, "dedupe", digest(pipelineId));
+}
+
+function digest(text: string): string {
+  return hash("sha256", text, "hex").slice(0, 32);
+}
+
+async function listKeyFiles(folder: string): Promise<string[]> {
+  try {
+    const entries = await Array.fromAsync(Deno.readDir(folder));
+    return entries.map(({ name }) => name).filter((name) => name.endsWith(SUFFIX));
+  } catch (error) {
+    if (error instanceof Deno.errors.NotFound) return [];
+    throw error;
+  }
+}
+
+function cannotWrite(path: string): (error: Error) => never {
+  return ({ message }) => {
+    throw new FatalError(`cannot keep the keys of dedupe in ${path}: ${message}`);
+  };
+}

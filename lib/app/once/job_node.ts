@@ -1,0 +1,204 @@
+/** The components of a node that a job needs. */
+import { join } from "@std/path";
+import { FatalError, type Incarnation, nodeId, STOP_GRACE_MS } from "../../base/mod.ts";
+import { randomHex, systemClock, systemRng, systemTimers } from "../../base/system.ts";
+import type { Config } from "../../base/config/mod.ts";
+import type { ServiceSecurity } from "../../base/credentials/channel.ts";
+import { Dispatcher, PipelineStatsReader, RecordRouter, SourceManager } from "../../engine/mod.ts";
+import { type CompiledPipeline, keepStageIds } from "../../model/manifest/mod.ts";
+import { freeMemoryForSteps } from "../../api/metrics/memory_guard.ts";
+import { openMigratedDataDir, raiseFormatWithCluster } from "../migration/mod.ts";
+import { type ControlPlane, startNode } from "../../cluster/node/mod.ts";
+import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
+import {
+  type Command,
+  findUnchanged,
+  type StoreCommand,
+  WHOLE_PIPELINE,
+} from "../../cluster/state/mod.ts";
+import {
+  AllowedFiles,
+  findStep,
+  fromStageConfig,
+  type JobContext,
+  Mirrors,
+  openStep,
+  RecordList,
+  StageNotices,
+  StandardInput,
+} from "../../engine/catalog/mod.ts";
+import { FILE_NAMES, type RecordStore } from "../../cluster/storage/mod.ts";
+import { silentLogger } from "../../base/telemetry/mod.ts";
+import { portWithoutPeers } from "../../cluster/transport/mod.ts";
+
+type Pipeline = Pick<CompiledPipeline, "spec" | "unnamedIds">;
+
+export type JobNodeOptions = {
+  readonly pipelines: readonly Pipeline[];
+  readonly dataDir: string;
+  readonly config: Pick<Config, "buffer" | "cluster" | "limits" | "records">;
+  readonly serviceSecurity: ServiceSecurity;
+  readonly onFatal: (error: FatalError) => void;
+};
+
+export type JobNode = {
+  readonly dataDir: string;
+  /** As they are stored. */
+  readonly specs: readonly PipelineSpec[];
+  /** The pipelines of the data directory before this run, by id; also those of other jobs. */
+  readonly earlierSpecs: ReadonlyMap<string, PipelineSpec>;
+  readonly plane: ControlPlane;
+  readonly store: RecordStore;
+  readonly records: RecordRouter;
+  readonly standardInput: StandardInput;
+  start(job: JobContext, options: { readonly readsSources: boolean }): Delivery;
+  /** Stops sources and delivery, and commits the offsets. The records stay readable. */
+  finish(): Promise<void>;
+  close(): Promise<void>;
+};
+
+export type Delivery = {
+  readonly stats: PipelineStatsReader;
+  readonly sources: SourceManager | undefined;
+  readonly held: Dispatcher["held"];
+  /** Opens a sink, which may not have got a record, and closes it. */
+  touchSink(pipelineId: string, stage: Stage): Promise<void>;
+};
+
+const ID = nodeId(1);
+/** Marks the data directories of jobs. A job disables other pipelines and deletes dead letters. */
+const MARK = "once";
+const system = { clock: systemClock, timers: systemTimers, rng: systemRng };
+
+/** Throws FatalError if the directory cannot be used. */
+export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
+  const { pipelines, dataDir, config, serviceSecurity, onFatal } = options;
+  const logger = silentLogger();
+  await markDirectory(dataDir);
+  const dir = await openMigratedDataDir(dataDir, ID, () => randomHex(8) as Incarnation, logger);
+  const port = portWithoutPeers("127.0.0.1:0");
+  const node = await startNode({
+    ...{ ...system, stores: dir, port, peers: [], logger, onFatal },
+    settings: {
+      electionTimeout: config.cluster.electionTimeoutMs,
+      heartbeatInterval: config.cluster.heartbeatIntervalMs,
+      snapshotInterval: config.cluster.snapshotInterval,
+    },
+    signal: new AbortController().signal,
+  });
+  const plane = node.controlPlane;
+  const featureVersion = () => plane.localState.featureVersion;
+  const stopRaising = raiseFormatWithCluster({ ...system, dir, featureVersion, logger });
+  const earlierSpecs = await applyPipelines(plane, pipelines);
+  const common = { ...system, nodeId: ID, plane, logger };
+  const records = await RecordRouter.start({
+    ...{ ...common, onFatal },
+    ...{ settings: config.buffer, store: dir.records },
+  });
+  const standardInput = new StandardInput(Deno.stdin, systemTimers);
+  let stopDelivery = async () => {};
+  let finished: Promise<void> | undefined;
+  const finish = () => finished ??= stopDelivery().then(() => records.stop());
+  return {
+    ...{ dataDir, earlierSpecs, plane, records, standardInput, finish, store: dir.records },
+    specs: pipelines.map(({ spec }) => plane.localState.pipelines.get(spec.id)?.spec ?? spec),
+    start(job, { readsSources }) {
+      const lent = {
+        files: new AllowedFiles({ folders: ["/"], dataDir }),
+        http: { add: () => () => {} },
+        env: (name: string) => Deno.env.get(name),
+        freeMemoryBytes: () => freeMemoryForSteps(config.limits.memoryThreshold),
+        ...{ endsWithInput: true, job, standardInput, spoolDir: dataDir },
+      };
+      const mirrors = new Mirrors({
+        state: () => plane.localState,
+        nodeId: 0,
+        context: { ...common, ...lent },
+      });
+      const stepAccess = { ...lent, mirrors };
+      const dispatcher = Dispatcher.start({
+        ...{ ...common, records, stepAccess, serviceSecurity },
+        limits: {
+          storedDeadLetterBytes: config.records.maxDeadLetterBytes,
+          deadLettersInARow: Infinity,
+        },
+      });
+      const sources = readsSources
+        ? SourceManager.start({ ...common, records, stepAccess })
+        : undefined;
+      stopDelivery = async () => {
+        await sources?.stop();
+        await dispatcher.stop(STOP_GRACE_MS);
+      };
+      return {
+        ...{ sources, stats: new PipelineStatsReader(records, dispatcher), held: dispatcher.held },
+        async touchSink(pipelineId, { id: stageId, builtin, config }) {
+          const status = new StageNotices(systemClock);
+          const context = { ...stepAccess, ...system, pipelineId, stageId, logger, status };
+          const sink = openStep(findStep("sink", builtin)!, fromStageConfig(config), context);
+          await sink.call(RecordList.of([]), new AbortController().signal).finally(sink.close);
+        },
+      };
+    },
+    async close() {
+      await finish();
+      await stopRaising();
+      await node.stop();
+      await port.close();
+      dir.close();
+    },
+  };
+}
+
+async function markDirectory(path: string): Promise<void> {
+  const has = (name: string) => Deno.stat(join(path, name)).then(() => true, () => false);
+  if (await has(MARK)) return;
+  if (await has(FILE_NAMES.identity)) {
+    throw new FatalError(`${path} is the data directory of a node; give the job one of its own`);
+  }
+  try {
+    await Deno.mkdir(path, { recursive: true, mode: 0o700 });
+    await Deno.writeTextFile(join(path, MARK), "");
+  } catch (error) {
+    throw new FatalError(`cannot write to data directory ${path}: ${(error as Error).message}`);
+  }
+}
+
+/**
+ * Pipelines of earlier runs that are not among `given` keep their offsets and waiting records. They are
+ * paused, since a disabled pipeline still delivers. Returns the pipelines as they were before, by id.
+ */
+async function applyPipelines(
+  plane: ControlPlane,
+  given: readonly Pipeline[],
+): Promise<ReadonlyMap<string, PipelineSpec>> {
+  const earlier = new Map<string, PipelineSpec>();
+  const commands = await plane.read(({ pipelines }) => {
+    for (const { spec } of pipelines.values()) earlier.set(spec.id, spec);
+    const specs = given.map((it) => keepStageIds(it, earlier.get(it.spec.id)));
+    const others = [...pipelines.values()].filter(({ spec }) =>
+      !specs.some(({ id }) => id === spec.id)
+    );
+    const wanted = [
+      ...others.map(({ spec }) => ({ ...spec, enabled: false })),
+      ...specs.map((spec) => ({ ...spec, nodeId: 0 })),
+    ];
+    const pauses = [...pipelines.values()].flatMap((pipeline): Command[] => {
+      const whole = { pipelineId: pipeline.spec.id, stageId: WHOLE_PIPELINE };
+      const isOther = others.includes(pipeline);
+      if (isOther === pipeline.pauses.has(WHOLE_PIPELINE)) return [];
+      return isOther
+        ? [{ type: "pause_pipeline", ...whole, reason: "" }]
+        : [{ type: "resume_pipeline", ...whole }];
+    });
+    const changes = wanted.map((spec): StoreCommand => {
+      const current = pipelines.get(spec.id);
+      return current === undefined
+        ? { type: "create_pipeline", spec }
+        : { type: "update_pipeline", spec, expectedVersion: BigInt(current.version) };
+    }).filter((command) => findUnchanged(pipelines, command) === undefined);
+    return [...changes, ...pauses];
+  }, { consistency: "linearizable" });
+  for (const command of commands) await plane.propose(command);
+  return earlier;
+}

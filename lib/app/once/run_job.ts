@@ -1,0 +1,275 @@
+import type { Clock, Millis, Timers } from "../../base/mod.ts";
+import { sleep } from "../../base/wait.ts";
+import { type JobContext, StepRecord } from "../../engine/catalog/mod.ts";
+import { findChangeWarnings } from "./change_warnings.ts";
+import { standardInputOf } from "./check_pipelines.ts";
+import { drainDeadLetters, type JobDeadLetter } from "./dead_letters.ts";
+import { resetPipelines } from "./from_start.ts";
+import { JobKeys } from "./job_keys.ts";
+import { type Delivery, type JobNode, type JobNodeOptions, openJobNode } from "./job_node.ts";
+import {
+  type Blockage,
+  findBlockages,
+  type JobProgress,
+  type Ledger,
+  ledgerSince,
+  progressOf,
+} from "./job_state.ts";
+import { JobOutputs } from "./job_outputs.ts";
+import type { Origin } from "./origin.ts";
+import { PartialDeliveries } from "./partial_deliveries.ts";
+import { countReplayed, dropReplayed, giveUpReplayed, type ReadRejects, Replay } from "./replay.ts";
+import { findChainWarnings } from "./shared_files.ts";
+
+export interface JobListener {
+  onProgress(progress: JobProgress): void;
+  /** Called once for each text. */
+  onNotice(text: string): void;
+  /** They are deleted when it resolves. */
+  onDeadLetters(letters: readonly JobDeadLetter[]): Promise<void>;
+}
+
+/** What a run reads. */
+export type JobInput =
+  | { readonly kind: "continue" | "from_start" }
+  /** In place of the sources. `remove` gets the number of those that need not be kept any more. */
+  | {
+    readonly kind: "replay";
+    readonly read: ReadRejects;
+    readonly remove: (count: number) => Promise<void>;
+  };
+
+export type JobOptions = JobNodeOptions & {
+  readonly input: JobInput;
+  /** The data directory stays for the next run. */
+  readonly keepsPositions: boolean;
+  /** For how long a stage may be blocked. */
+  readonly timeoutMs: Millis;
+  readonly listener: JobListener;
+  /** Ends the job early. */
+  readonly signal: AbortSignal;
+  readonly clock: Clock;
+  readonly timers: Timers;
+};
+
+type Outcome = {
+  readonly kind: "finished" | "interrupted" | "failed";
+  readonly errors: readonly string[];
+};
+
+export type JobResult = Outcome & {
+  /** Of this run, by pipeline. */
+  readonly ledgers: ReadonlyMap<string, Ledger>;
+};
+
+/** The pause between two checks grows, so that a short job ends soon and a long one pays little. */
+const [FIRST_CHECK_MS, LAST_CHECK_MS] = [5, 100];
+/** A stage that is blocked for less time is not mentioned. */
+const NOTICE_MS: Millis = 2_000;
+
+/** Throws FatalError if the data directory cannot be used, and the errors of the listener. */
+export async function runJob(options: JobOptions): Promise<JobResult> {
+  const { input, listener } = options;
+  const notices = new Set<string>();
+  const notify = (text: string) => {
+    if (notices.size < notices.add(text).size) listener.onNotice(text);
+  };
+  const { result, replay, waitingReplays } = await withNode(options, async (node) => {
+    await forgetEarlierRuns(node, options, notify);
+    if (input.kind !== "from_start") findChangeWarnings(node).forEach(notify);
+    if (input.kind !== "replay") findChainWarnings(node.specs).forEach(notify);
+    const keys = options.keepsPositions
+      ? await JobKeys.open(node.dataDir, node.specs, notify)
+      : undefined;
+    const replay = input.kind === "replay"
+      ? await Replay.open(node, input.read, notify)
+      : undefined;
+    const partials = new Map<string, PartialDeliveries>();
+    // A replayed record has the id of an earlier one, but may have been corrected.
+    for (const spec of options.keepsPositions && !replay ? node.specs : []) {
+      partials.set(spec.id, await PartialDeliveries.open(node.dataDir, spec, notify));
+    }
+    const result = await new Job(node, { ...options, notify, keys, partials, replay }).run()
+      .finally(() => replay?.close());
+    const waitingReplays = countReplayed(node);
+    if (input.kind === "replay" && waitingReplays === 0) await input.remove(replay?.count ?? 0);
+    return { result, replay, waitingReplays };
+  });
+  if (input.kind !== "replay" || waitingReplays === 0) return result;
+  // Only a new start frees the batches that were in delivery.
+  await withNode(options, async (node) => {
+    // Otherwise another run has had the directory in between.
+    if (countReplayed(node) < waitingReplays) return;
+    await giveUpReplayed(node);
+    await drainDeadLetters(node, (letters) => listener.onDeadLetters(letters));
+    await input.remove(replay?.count ?? 0);
+  });
+  return result;
+}
+
+async function withNode<T>(options: JobOptions, use: (node: JobNode) => Promise<T>): Promise<T> {
+  const node = await openJobNode(options);
+  try {
+    return await use(node);
+  } finally {
+    await node.close();
+  }
+}
+
+async function forgetEarlierRuns(
+  node: JobNode,
+  { input, timers }: JobOptions,
+  notify: (text: string) => void,
+): Promise<void> {
+  await dropReplayed(node);
+  const ids = input.kind === "from_start" ? node.specs.map(({ id }) => id) : [];
+  for (const [id, count] of await resetPipelines(node, ids, timers)) {
+    if (count === 0) continue;
+    notify(`${id}: the waiting records of an earlier run (${count}) are dropped, to be read again`);
+  }
+}
+
+type JobParts = JobOptions & {
+  readonly notify: (text: string) => void;
+  readonly keys: JobKeys | undefined;
+  /** By pipeline. */
+  readonly partials: ReadonlyMap<string, PartialDeliveries>;
+  readonly replay: Replay | undefined;
+};
+
+class Job {
+  readonly #before: ReadonlyMap<string, Ledger>;
+  /** Of transforms and sinks, by `PIPELINE/STAGE`. */
+  readonly #permanentErrors = new Map<string, string>();
+
+  constructor(private readonly node: JobNode, private readonly parts: JobParts) {
+    const { buffer } = node.records;
+    this.#before = new Map(node.specs.map(({ id }) => [id, buffer.backlog(id).ledger.counts]));
+  }
+
+  async run(): Promise<JobResult> {
+    const { node, parts: { replay, notify } } = this;
+    const outputs: JobOutputs = new JobOutputs(node.specs, (...it) => delivery.touchSink(...it));
+    const context = { ...this.#context(), addOutput: outputs.add.bind(outputs) };
+    const delivery = node.start(context, { readsSources: replay === undefined });
+    const outcome = await this.#watch(delivery).finally(() => node.finish());
+    await this.#storeResults(true);
+    const ledgers = this.#readLedgers();
+    const hasDead = ledgers.values().some(({ dead }) => dead > 0);
+    const errors = await outputs.finish(
+      outcome.kind !== "finished" ? "failed" : hasDead ? "dead_letters" : "succeeded",
+      notify,
+    );
+    return { ...errors.length > 0 ? { kind: "failed", errors } : outcome, ledgers };
+  }
+
+  async #watch(delivery: Delivery): Promise<Outcome> {
+    const { node, parts: { listener, signal, clock, timers, timeoutMs, notify, replay } } = this;
+    const { specs } = node;
+    for (let pauseMs = FIRST_CHECK_MS;; pauseMs = Math.min(LAST_CHECK_MS, 1.1 * pauseMs)) {
+      await replay?.feed();
+      await sleep(timers, pauseMs);
+      await this.#storeResults(false);
+      const stats = specs.map(({ id }) => delivery.stats.of(id));
+      const inputs = [...node.records.sourceNotices.values()].map(({ progress }) => progress);
+      listener.onProgress(progressOf([...this.#readLedgers().values()], inputs));
+      for (const { pipelineId, stages } of stats) {
+        for (const { stageId, warnings } of stages) {
+          for (const warning of warnings) notify(`${pipelineId}/${stageId}: ${warning}`);
+        }
+      }
+      const running = [...delivery.sources?.running.values() ?? []];
+      const hasRead = (id: string) =>
+        running.every(({ found, hasEnded }) => hasEnded || found.pipelineId !== id);
+      const waitingOf = (id: string) => node.records.buffer.backlog(id).ledger.counts.waiting;
+      const isDone = ({ id }: { readonly id: string }) => hasRead(id) && waitingOf(id) === 0;
+      for (const { id } of specs) {
+        if (hasRead(id) && waitingOf(id) <= delivery.held.countOf(id)) delivery.held.flush(id);
+      }
+      // The partitions of a source can fail for one reason.
+      const failures = running.flatMap(({ found: { pipelineId, stage }, failures }) =>
+        Array.from(new Set(failures), (reason) => `${pipelineId}/${stage.id}: ${reason}`)
+      );
+      const blockages = findBlockages(stats)
+        .filter(({ stage, reason }) => !failures.includes(`${stage}: ${reason}`));
+      if (signal.aborted) {
+        node.standardInput.close();
+        // Other sources can be read again.
+        if (replay !== undefined || specs.filter(standardInputOf).every(isDone)) {
+          return { kind: "interrupted", errors: failures };
+        }
+      }
+      if (specs.every(isDone) && replay?.hasEnded !== false) {
+        return { kind: failures.length === 0 ? "finished" : "failed", errors: failures };
+      }
+      const lasts = (ms: Millis) => ({ since }: Blockage) => clock.wall() - since >= ms;
+      const errors = [
+        ...Array.from(this.#permanentErrors, ([stage, reason]) => `${stage}: ${reason}`),
+        ...blockages.filter(({ stage }) => !this.#permanentErrors.has(stage))
+          .filter(lasts(timeoutMs))
+          .map(({ stage, reason }) => `${stage} is blocked for longer than --timeout: ${reason}`),
+      ];
+      if (errors.length > 0) return { kind: "failed", errors: [...failures, ...errors] };
+      for (const { stage, reason } of blockages.filter(lasts(NOTICE_MS))) {
+        notify(`${stage} is blocked: ${reason}`);
+      }
+    }
+  }
+
+  #context(): JobContext {
+    const { keys, partials, keepsPositions } = this.parts;
+    const sinkNames = new Set(this.node.specs.map(({ deadLetter }) => deadLetter?.serviceName));
+    return {
+      keepsPositions,
+      keptKeys: (pipelineId, stageId) => keys?.of(pipelineId, stageId),
+      wrapSink: (pipelineId, stageId, sink) =>
+        partials.get(pipelineId)?.wrap(stageId, sink) ?? sink,
+      onCall: (name, records) => {
+        if (!sinkNames.has(name)) return;
+        for (const it of records) if (it.metadata.has("conveyor.error")) keys?.onDeadLetter(it);
+      },
+      onPermanentError: (pipelineId, stageId, message) =>
+        void this.#permanentErrors.set(`${pipelineId}/${stageId}`, message),
+    };
+  }
+
+  /** Passes dead letters on, then keeps the keys of the other records that had finished before. */
+  async #storeResults(isLast: boolean): Promise<void> {
+    const { keys, partials, listener } = this.parts;
+    const isFinished = keys && this.#findFinished(isLast);
+    await drainDeadLetters(this.node, (letters) => {
+      for (const { record } of letters) if (record) keys?.onDeadLetter(new StepRecord(record));
+      return listener.onDeadLetters(letters);
+    });
+    if (!isFinished) return;
+    await keys.save(isFinished);
+    for (const partial of partials.values()) {
+      partial.forget(isFinished);
+      if (isLast) await partial.save();
+    }
+  }
+
+  /** As of now. An offset is committed only after the dead letters below it are stored. */
+  #findFinished(isLast: boolean): (origin: Origin) => boolean {
+    if (isLast && this.#readLedgers().values().every(({ waiting }) => waiting === 0)) {
+      return () => true;
+    }
+    // The offset has passed a replayed record long ago.
+    if (this.parts.replay !== undefined) return () => false;
+    const offsets = new Map(Array.from(this.node.records.buffer.sources(), (source) => [
+      source.id,
+      new Map(Array.from(source.partitions(), (it) => [it.number, it.committedOffset])),
+    ]));
+    return ({ sourceId, partition, sequence }) =>
+      sequence > 0n && sequence <= (offsets.get(sourceId)?.get(partition) ?? 0n);
+  }
+
+  #readLedgers(): ReadonlyMap<string, Ledger> {
+    const { buffer } = this.node.records;
+    return new Map(
+      [...this.#before].map((
+        [id, before],
+      ) => [id, ledgerSince(before, buffer.backlog(id).ledger.counts)]),
+    );
+  }
+}

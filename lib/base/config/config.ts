@@ -1,0 +1,173 @@
+import { type NodeId, nodeId } from "../mod.ts";
+import { type Address, publicHostOf } from "./address.ts";
+import { DEFAULT_HTTP_ADDR, type ValidSettings } from "./schema.ts";
+import { filesOf, findOpenAddresses, type PortName } from "./security.ts";
+
+export type LogLevel = ValidSettings["log"]["level"];
+export type LogFormat = ValidSettings["log"]["format"];
+
+/** Paths of the PEM files of one port. */
+export type PortCertificates = {
+  readonly cert: string;
+  readonly key: string;
+  /** Undefined if the other side needs no certificate. */
+  readonly ca: string | undefined;
+};
+
+/** Validated configuration of a node, deeply frozen. schema.ts describes the settings. */
+export type Config = {
+  readonly node: {
+    readonly id: NodeId;
+    readonly listenAddr: Address;
+    readonly raftAddr: Address;
+    readonly raftAdvertiseAddr: Address | undefined;
+    /** Without this node's own address. */
+    readonly peers: readonly Address[];
+    readonly dataDir: string;
+    /** "" for none. */
+    readonly pipelinesDir: string;
+  };
+  readonly cluster: {
+    readonly electionTimeoutMs: number;
+    readonly heartbeatIntervalMs: number;
+    readonly snapshotInterval: number;
+    readonly secret: string | undefined;
+  };
+  readonly buffer: {
+    readonly maxTotalRecords: number;
+    readonly maxPerStage: number;
+    readonly backpressureThreshold: number;
+  };
+  readonly records: {
+    readonly ownerTimeoutSecs: number;
+    readonly copies: number;
+    readonly maxDeadLetterBytes: number;
+    readonly maxDeadLettersInARow: number;
+  };
+  readonly grpc: {
+    readonly maxMessageSize: number;
+    readonly keepaliveIntervalSecs: number;
+    readonly maxConnections: number;
+    readonly maxStreamsPerConnection: number;
+    readonly maxWatches: number;
+    readonly maxUnreadBytes: number;
+  };
+  readonly http: {
+    /** Undefined if disabled. */
+    readonly listenAddr: Address | undefined;
+    /** Whether `listenAddr` is the default. Then the node may start without it. */
+    readonly isDefaultAddr: boolean;
+    /** Host in URLs for clients on other hosts; undefined if they can't connect. */
+    readonly publicHost: string | undefined;
+    /** Further names of the node in URLs. */
+    readonly hostnames: readonly string[];
+  };
+  /** Undefined for ports without TLS. */
+  readonly tls: { readonly [Port in PortName]: PortCertificates | undefined };
+  readonly security: {
+    readonly adminTokenFile: string | undefined;
+    /** It can contain `cluster.secret`, and need not exist. */
+    readonly settingsFile: string;
+    /** Addresses at which everyone on the network has full access, as `--insecure` allows. */
+    readonly openAddresses: readonly string[];
+  };
+  readonly sidecars: {
+    readonly heartbeatIntervalSecs: number;
+  };
+  /** Folders of files that built-in steps may use, besides the working directory. */
+  readonly steps: { readonly paths: readonly string[] };
+  readonly limits: {
+    readonly maxStateBytes: number;
+    readonly memoryThreshold: number;
+  };
+  readonly log: { readonly level: LogLevel; readonly format: LogFormat };
+};
+
+export function toConfig(settings: ValidSettings, settingsFile: string): Config {
+  const {
+    node,
+    cluster,
+    buffer,
+    records,
+    grpc,
+    http,
+    tls,
+    security,
+    sidecars,
+    steps,
+    limits,
+    log,
+  } = settings;
+  const ownAddr = node.raft_advertise_addr ?? node.raft_addr;
+  return deepFreeze({
+    node: {
+      id: nodeId(node.id),
+      listenAddr: node.listen_addr,
+      raftAddr: node.raft_addr,
+      raftAdvertiseAddr: node.raft_advertise_addr,
+      peers: node.peers.filter((peer) => peer.hostPort !== ownAddr.hostPort),
+      dataDir: node.data_dir,
+      pipelinesDir: node.pipelines_dir,
+    },
+    cluster: {
+      electionTimeoutMs: cluster.election_timeout_ms,
+      heartbeatIntervalMs: cluster.heartbeat_interval_ms,
+      snapshotInterval: cluster.snapshot_interval,
+      secret: cluster.secret || undefined,
+    },
+    buffer: {
+      maxTotalRecords: buffer.max_total_records,
+      maxPerStage: buffer.max_per_stage,
+      backpressureThreshold: buffer.backpressure_threshold,
+    },
+    records: {
+      ownerTimeoutSecs: records.owner_timeout_secs,
+      copies: records.copies,
+      maxDeadLetterBytes: records.max_dead_letter_bytes,
+      maxDeadLettersInARow: records.max_dead_letters_in_a_row,
+    },
+    grpc: {
+      maxMessageSize: grpc.max_message_size,
+      keepaliveIntervalSecs: grpc.keepalive_interval_secs,
+      maxConnections: grpc.max_connections,
+      maxStreamsPerConnection: grpc.max_streams_per_connection,
+      maxWatches: grpc.max_watches,
+      maxUnreadBytes: grpc.max_unread_bytes,
+    },
+    http: {
+      listenAddr: http.listen_addr,
+      isDefaultAddr: http.listen_addr?.hostPort === DEFAULT_HTTP_ADDR,
+      publicHost: http.listen_addr && publicHostOf(http.listen_addr, ownAddr),
+      hostnames: http.hostnames,
+    },
+    tls: {
+      grpc: toCertificates(tls, "grpc"),
+      raft: toCertificates(tls, "raft"),
+      http: toCertificates(tls, "http"),
+    },
+    security: {
+      adminTokenFile: security.admin_token_file || undefined,
+      settingsFile,
+      openAddresses: findOpenAddresses(settings).map(({ address }) => address.hostPort),
+    },
+    sidecars: { heartbeatIntervalSecs: sidecars.heartbeat_interval_secs },
+    steps: { paths: steps.paths },
+    limits: {
+      maxStateBytes: limits.max_state_bytes,
+      memoryThreshold: limits.memory_threshold,
+    },
+    log: { level: log.level, format: log.format },
+  });
+}
+
+function toCertificates(tls: ValidSettings["tls"], port: PortName): PortCertificates | undefined {
+  const { cert, key, ca } = filesOf(tls, port);
+  return cert === "" ? undefined : { cert, key, ca: ca || undefined };
+}
+
+function deepFreeze<T extends object>(value: T): T {
+  for (const inner of Object.values(value)) {
+    if (typeof inner === "object" && inner !== null) deepFreeze(inner);
+  }
+  return Object.freeze(value);
+}

@@ -1,0 +1,174 @@
+/**
+ * A second check of the other side's certificate, for the cases in which Deno 2.8.3 has none:
+ *
+ * - A server resumes every session of the process, also of clients that it did not authorize.
+ * - A server takes a CA certificate of version 1 as that of a client, without proof of its key.
+ * - A client with a `ca` checks only the name of the issuer if a certificate has version 1 or is malformed.
+ * - Both sides accept a root that has expired, and a CA without the key usage `keyCertSign`.
+ */
+import "./patch_peer_certificate.ts";
+import { Buffer } from "node:buffer";
+import { constants, verify, X509Certificate } from "node:crypto";
+import { checkServerIdentity, type PeerCertificate } from "node:tls";
+import { TLS_LIMITS } from "../mod.ts";
+import { systemClock } from "../system.ts";
+import { namesIssuer, readParts } from "./certificate_parts.ts";
+
+/** A certificate with those that were sent behind it, as `getPeerCertificate(true)` returns it. */
+export type PeerChain = {
+  readonly raw: Uint8Array;
+  readonly issuerCertificate?: PeerChain | undefined;
+};
+
+const USAGES = { server: "2b06010505070301", client: "2b06010505070302" } as const;
+const HASH_BITS = [256, 384, 512];
+const PEM = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
+
+/** A CA has signed the certificate, but may not. */
+class IssuerError extends Error {}
+
+/** The option `checkServerIdentity` of every TLS client that has a `ca`. */
+export function serverCheck(
+  ca: Buffer | string,
+): (host: string, peer: PeerCertificate) => Error | undefined {
+  return (host, peer) => findChainError(peer, ca, "server") ?? checkServerIdentity(host, peer);
+}
+
+/** Undefined if an authority in `ca` has signed the certificate. */
+export function findChainError(
+  chain: PeerChain,
+  ca: Buffer | string | readonly X509Certificate[],
+  side: keyof typeof USAGES,
+): Error | undefined {
+  return findError(side, () => {
+    const authorities = Array.isArray(ca)
+      ? ca
+      : (`${ca}`.match(PEM) ?? []).map((pem) => new X509Certificate(pem));
+    verifyChain(listCertificates(chain), authorities, side);
+  });
+}
+
+/**
+ * For a client that Deno has authorized in a full handshake. Deno knows more algorithms and longer
+ * chains, so a chain that cannot be followed here is no error.
+ */
+export function findOverlookedError(
+  chain: PeerChain,
+  authorities: readonly X509Certificate[],
+): Error | undefined {
+  const error = findChainError(chain, authorities, "client");
+  if (error === undefined || error.cause instanceof IssuerError) return error;
+  return findError("client", () => readParts(Buffer.from(chain.raw)));
+}
+
+/** Why others with the same CA would refuse the node's own certificates; undefined if they would not. */
+export function findOwnChainProblem(
+  own: readonly [X509Certificate, ...X509Certificate[]],
+  authorities: readonly X509Certificate[],
+): string | undefined {
+  try {
+    verifySignatures(own, authorities);
+    return undefined;
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
+/** Throws unless the certificate has version 3. */
+export function hasUsage({ raw }: X509Certificate, side: keyof typeof USAGES): boolean {
+  return readParts(raw).usages?.includes(USAGES[side]) !== false;
+}
+
+export function nameOf({ subject }: X509Certificate): string {
+  return JSON.stringify((subject ?? "").replaceAll("\n", ", "));
+}
+
+function findError(side: keyof typeof USAGES, check: () => void): Error | undefined {
+  try {
+    check();
+    return undefined;
+  } catch (error) {
+    return new Error(`invalid ${side} certificate: ${(error as Error).message}`, { cause: error });
+  }
+}
+
+function verifyChain(
+  [leaf, ...intermediates]: readonly X509Certificate[],
+  authorities: readonly X509Certificate[],
+  side: keyof typeof USAGES,
+): void {
+  if (leaf === undefined) throw new Error("it is missing");
+  if (!hasUsage(leaf, side)) {
+    throw new Error(`it is not for a ${side}: its extended key usage lacks ${side}Auth`);
+  }
+  if (!isCurrent(leaf)) throw new Error(`it is valid from ${leaf.validFrom} to ${leaf.validTo}`);
+  verifySignatures([leaf, ...intermediates], authorities);
+}
+
+function verifySignatures(
+  [leaf, ...intermediates]: readonly [X509Certificate, ...X509Certificate[]],
+  authorities: readonly X509Certificate[],
+): void {
+  if (authorities.some(({ raw }) => raw.equals(leaf.raw))) return;
+  // From the top, so that no key is used before it is trusted: parsing a hostile one can take minutes.
+  const trusted = new Set(authorities);
+  let refusal: IssuerError | undefined;
+  for (const issuer of trusted) {
+    const signed = [leaf, ...intermediates].filter((next) =>
+      (next === leaf || !trusted.has(next)) && hasSigned(issuer, next)
+    );
+    const problem = signed.length === 0 ? undefined : findIssuerProblem(issuer);
+    if (problem !== undefined) refusal = new IssuerError(`its CA ${nameOf(issuer)} ${problem}`);
+    else if (signed.includes(leaf)) return;
+    else for (const next of signed) if (next.ca && isCurrent(next)) trusted.add(next);
+  }
+  throw refusal ?? new Error("the CA has not signed it");
+}
+
+function findIssuerProblem(issuer: X509Certificate): string | undefined {
+  if (!isCurrent(issuer)) return `is valid from ${issuer.validFrom} to ${issuer.validTo}`;
+  try {
+    return readParts(issuer.raw).maySign ? undefined : "lacks the key usage keyCertSign";
+  } catch {
+    // A root can have version 1, which has no key usage.
+    return undefined;
+  }
+}
+
+function listCertificates(chain: PeerChain): X509Certificate[] {
+  // A root refers to itself.
+  const links = new Set(chain.raw === undefined ? [] : [chain]);
+  for (const { issuerCertificate: next } of links) {
+    if (next !== undefined && links.size < TLS_LIMITS.chainCertificates) links.add(next);
+  }
+  return Array.from(links, ({ raw }) => {
+    const certificate = new X509Certificate(raw);
+    // The constructor prefers any PEM block within the bytes, which TLS has not used.
+    if (!certificate.raw.equals(raw)) throw new Error("it contains another certificate");
+    return certificate;
+  });
+}
+
+/** By the time of the system, like the first check. */
+function isCurrent({ validFrom, validTo }: X509Certificate): boolean {
+  const now = systemClock.wall();
+  return Date.parse(validFrom) <= now && now <= Date.parse(validTo);
+}
+
+export function hasSigned(issuer: X509Certificate, certificate: X509Certificate): boolean {
+  try {
+    if (!namesIssuer(certificate.raw, issuer.raw)) return false;
+    const { publicKey: key } = issuer;
+    const { signedBytes, signature } = readParts(certificate.raw);
+    if (key.asymmetricKeyType === "ed25519") return certificate.verify(key);
+    // `X509Certificate.verify` knows only one hash for each curve and for PSS, and accepts SHA-1.
+    return HASH_BITS.some((bits) => {
+      const pss = { key, padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: bits / 8 };
+      const keys = key.asymmetricKeyType === "rsa" ? [key, pss] : [key];
+      return keys.some((key) => verify(`sha${bits}`, signedBytes, key, signature));
+    });
+  } catch {
+    // Another authority can still have signed it.
+    return false;
+  }
+}

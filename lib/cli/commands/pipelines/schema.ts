@@ -1,9 +1,0 @@
-import { formatManifestSchema } from "../../../operations/manifest_schema.ts";
-import type { Invocation } from "../../command.ts";
-import { EXIT } from "../../errors.ts";
-import type { Io } from "../../io.ts";
-
-export function run(_: Invocation, io: Io): number {
-  io.out(formatManifestSchema());
-  return EXIT.ok;
-}

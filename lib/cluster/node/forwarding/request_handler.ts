@@ -1,0 +1,149 @@
+import {
+  ConveyorError,
+  type Millis,
+  NO_BYTES,
+  type NodeId,
+  type Revision,
+} from "../../../base/mod.ts";
+import { type Command, decodeProposal, FEATURE_VERSION } from "../../state/mod.ts";
+import type { MembershipChange } from "../../raft/mod.ts";
+import type { Span, Tracing } from "../../../base/telemetry/mod.ts";
+import type {
+  ClusterStatus,
+  Heartbeat,
+  HeartbeatResult,
+  MemberTopic,
+  Registration,
+  SidecarHeartbeat,
+  SidecarHeartbeatResult,
+} from "../api.ts";
+import type { Leadership } from "../consensus/leadership.ts";
+import type { ProposalQueue, ProposalResult } from "../consensus/proposal_queue.ts";
+import type { LeaseManager } from "../leases/lease_manager.ts";
+import type { MemberManager } from "../members/member_manager.ts";
+import type { SidecarManager } from "../leases/sidecar_manager.ts";
+import type { OwnerActivity } from "../ownership/owner_activity.ts";
+import { traceForwardedProposal } from "../tracing.ts";
+import * as messages from "./messages.ts";
+import {
+  encodeProposalResult,
+  encodeRevision,
+  encodeStatus,
+  type ForwardedRequest,
+} from "./request_codec.ts";
+
+export type RequestHandlerOptions = {
+  readonly leadership: Leadership;
+  readonly proposals: ProposalQueue;
+  readonly leases: LeaseManager;
+  readonly sidecars: SidecarManager;
+  readonly owners: OwnerActivity;
+  readonly memberManager: MemberManager;
+  readonly status: () => ClusterStatus;
+  readonly tracing: Tracing | undefined;
+};
+
+type MemberHandler = (request: Uint8Array) => Promise<Uint8Array>;
+
+/** Executes requests on this node, on behalf of other members and of its own clients. */
+export class RequestHandler {
+  readonly #options: RequestHandlerOptions;
+  /** Handlers of requests of type `member`. */
+  readonly memberHandlers = new Map<MemberTopic, MemberHandler>();
+
+  constructor(options: RequestHandlerOptions) {
+    this.#options = options;
+  }
+
+  /** Returns the encoded response. */
+  async handle(request: ForwardedRequest, from: NodeId): Promise<Uint8Array> {
+    const { leadership, tracing, status } = this.#options;
+    switch (request.type) {
+      case "propose": {
+        if (leadership.status.role !== "leader") throw notLeader();
+        // Throws for commands of a newer version, which must not get into the log.
+        const { command } = decodeProposal(request.command);
+        const submit = (span?: Span) => this.propose(command, request.command, span);
+        return encodeProposalResult(
+          await traceForwardedProposal(tracing, request.traceparent, submit),
+        );
+      }
+      case "heartbeat":
+        return messages.HEARTBEAT_RESULTS.encode(await this.heartbeat(request.heartbeats));
+      case "sidecar_heartbeat":
+        return messages.SIDECAR_HEARTBEAT_RESULT.encode(
+          await this.sidecarHeartbeat(request.heartbeat),
+        );
+      case "last_heartbeats":
+        return messages.LAST_HEARTBEATS.encode(this.lastHeartbeats(request.registrations));
+      case "confirm_owner":
+        return encodeRevision(await this.confirmOwner(from));
+      case "change_members":
+        return encodeRevision(await this.changeMembers(request.change));
+      case "transfer_leadership":
+        await this.transferLeadership(request.from, request.target);
+        return NO_BYTES;
+      case "status":
+        return encodeStatus(status());
+      case "feature_version":
+        return encodeRevision(FEATURE_VERSION);
+      case "member":
+        return await this.#callMemberHandler(request.topic, request.request);
+      default: {
+        const rest: never = request;
+        return rest;
+      }
+    }
+  }
+
+  /** `encoded` is the same command. */
+  propose(command: Command, encoded: Uint8Array, span?: Span): Promise<ProposalResult> {
+    const { proposals, owners } = this.#options;
+    if (command.type !== "claim_partitions") return proposals.submit(encoded, span);
+    return owners.claim(command, (allowed) => proposals.submit(allowed, span));
+  }
+
+  /** See `OwnerActivity.confirm`. */
+  async confirmOwner(owner: NodeId): Promise<Revision> {
+    const revision = await this.#options.owners.confirm(owner);
+    if (revision === undefined) throw notLeader();
+    return revision;
+  }
+
+  changeMembers(change: MembershipChange): Promise<Revision> {
+    return this.#options.memberManager.change(change);
+  }
+
+  /** See `MemberManager.transfer`. */
+  // deno-lint-ignore require-await -- errors become rejections
+  async transferLeadership(from: NodeId, target: NodeId | undefined): Promise<void> {
+    this.#options.memberManager.transfer(from, target);
+  }
+
+  async #callMemberHandler(topic: MemberTopic, request: Uint8Array): Promise<Uint8Array> {
+    const handler = this.memberHandlers.get(topic);
+    if (handler !== undefined) return await handler(request);
+    throw new ConveyorError("unavailable", "this node is starting; try again");
+  }
+
+  async heartbeat(heartbeats: readonly Heartbeat[]): Promise<HeartbeatResult[]> {
+    const results = await this.#options.leases.heartbeat(heartbeats);
+    if (results === undefined) throw notLeader();
+    return results;
+  }
+
+  async sidecarHeartbeat(heartbeat: SidecarHeartbeat): Promise<SidecarHeartbeatResult> {
+    const result = await this.#options.sidecars.heartbeat(heartbeat);
+    if (result === undefined) throw notLeader();
+    return result;
+  }
+
+  lastHeartbeats(registrations: readonly Registration[]): (Millis | undefined)[] {
+    const { leases } = this.#options;
+    return registrations.map((registration) => leases.lastHeartbeat(registration));
+  }
+}
+
+function notLeader(): ConveyorError {
+  return new ConveyorError("unavailable", "this node is not the leader; try again");
+}

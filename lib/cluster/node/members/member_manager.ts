@@ -1,0 +1,239 @@
+import {
+  type Cancel,
+  type Clock,
+  ConveyorError,
+  type LogIndex,
+  type Millis,
+  type NodeId,
+  type Term,
+  type Timers,
+} from "../../../base/mod.ts";
+import {
+  changeMembers,
+  encodeMembership,
+  type Entry,
+  isAwaited,
+  type Membership,
+  type MembershipChange,
+  startedMembers,
+} from "../../raft/mod.ts";
+import { COPIES_VERSION } from "../../state/mod.ts";
+import type { Command } from "../../state/mod.ts";
+import type { Applier } from "../consensus/applier.ts";
+import type { RaftDriver } from "../consensus/raft_driver.ts";
+import { CatchUp } from "./catch_up.ts";
+
+export type MemberManagerOptions = {
+  readonly nodeId: NodeId;
+  /** This node's Raft address, as the others reach it. */
+  readonly address: string;
+  readonly driver: Pick<RaftDriver, "core" | "step">;
+  readonly applier: Pick<Applier, "state">;
+  readonly clock: Pick<Clock, "monotonic">;
+  readonly timers: Timers;
+  readonly electionTimeout: Millis;
+  readonly intervalMs: Millis;
+  readonly propose: (command: Command) => Promise<unknown>;
+  readonly isHealthy: (id: NodeId) => boolean;
+  /** Whether the node may still deliver records of its partitions. */
+  readonly isActiveOwner: (id: NodeId) => boolean;
+};
+
+type PendingChange = {
+  readonly term: Term;
+  readonly resolve: (index: LogIndex) => void;
+  readonly reject: (error: ConveyorError) => void;
+};
+
+/** Changes the members of the cluster while this node is the leader, one at a time. */
+export class MemberManager {
+  readonly #options: MemberManagerOptions;
+  readonly #catchUp: CatchUp;
+  /** Changes in the log, by index. */
+  readonly #pending = new Map<LogIndex, PendingChange>();
+  #isRunning = false;
+  #cancelCheck: Cancel | undefined;
+
+  constructor(options: MemberManagerOptions) {
+    this.#options = options;
+    this.#catchUp = new CatchUp(options.electionTimeout);
+  }
+
+  /** Call when this node becomes the leader. */
+  start(): void {
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    this.#scheduleCheck();
+  }
+
+  stop(): void {
+    this.#isRunning = false;
+    this.#cancelCheck?.();
+    this.#cancelCheck = undefined;
+    this.#catchUp.clear();
+    for (const { reject } of this.#pending.values()) reject(outcomeUnknown());
+    this.#pending.clear();
+  }
+
+  /** Call after every applied entry. */
+  onApplied({ index, term, kind }: Entry): void {
+    if (kind === "membership") this.#scheduleCheck();
+    const change = this.#pending.get(index);
+    if (change === undefined) return;
+    this.#pending.delete(index);
+    if (change.term === term) change.resolve(index);
+    else change.reject(notNow());
+  }
+
+  /**
+   * Returns the index of the committed change; 0 if nothing had to be changed. Throws ConveyorError;
+   * `unavailable` if it can succeed later.
+   */
+  async change(change: MembershipChange): Promise<LogIndex> {
+    const { applier, nodeId } = this.#options;
+    const membership = this.#membership();
+    if (change.type === "add") {
+      this.#checkAdded(change.id, change.address, membership);
+      return await this.#propose(change);
+    }
+    if (change.type !== "remove") return await this.#propose(change);
+    if (this.#plan(change) === undefined) return this.#confirmUnchanged();
+    const { offsets, removedNodes } = applier.state;
+    // A leader that is being removed starts no other removal: no voter might remain.
+    if (change.id === nodeId || (removedNodes.has(nodeId) && !removedNodes.has(change.id))) {
+      this.#options.driver.step({ type: "transfer_leadership" });
+      throw new ConveyorError("unavailable", `node ${nodeId} hands over the lead first; try again`);
+    }
+    if (offsets.ownedCount(change.id) > 0 && this.#options.isActiveOwner(change.id)) {
+      const message = `node ${change.id} may still deliver records; try again in some seconds`;
+      throw new ConveyorError("unavailable", message);
+    }
+    // If this node fails in between, the next leader finds a removed node among the members.
+    if (!removedNodes.has(change.id)) {
+      const hasCopies = applier.state.featureVersion >= COPIES_VERSION;
+      const members = hasCopies ? { members: startedMembers(membership) } : {};
+      await this.#options.propose({ type: "forget_node", nodeId: change.id, ...members });
+    }
+    return await this.#propose(change);
+  }
+
+  /**
+   * Transfers leadership from node `from`, to `target` if it is given. Does nothing if another node leads
+   * already.
+   */
+  transfer(from: NodeId, target: NodeId | undefined): void {
+    const { driver, nodeId, isHealthy } = this.#options;
+    if (nodeId !== from || nodeId === target) return;
+    const { members } = this.#membership();
+    const isPossible = members.some(({ id, voter }) =>
+      voter && id !== nodeId && (target === undefined || id === target) && isHealthy(id)
+    );
+    if (!isPossible) {
+      throw new ConveyorError(
+        "failed_precondition",
+        target === undefined
+          ? `no other voter responds; node ${nodeId} keeps the lead`
+          : `node ${target} is not a voter that responds; node ${nodeId} keeps the lead`,
+      );
+    }
+    driver.step({ type: "transfer_leadership", ...(target !== undefined && { target }) });
+    throw new ConveyorError("unavailable", `node ${nodeId} has not handed over the lead in time`);
+  }
+
+  #membership(): Membership {
+    const { membership } = this.#options.driver.core;
+    if (this.#isRunning && membership !== undefined) return membership;
+    throw new ConveyorError("unavailable", "this node is not the leader; try again");
+  }
+
+  #checkAdded(id: NodeId, address: string, { members }: Membership): void {
+    const { applier, address: ownAddress } = this.#options;
+    if (applier.state.removedNodes.has(id)) {
+      const message = `node ${id} was removed, and its id is not used again: choose another id`;
+      throw new ConveyorError("failed_precondition", message);
+    }
+    if (members.length > 1 || !isLoopback(ownAddress) || isLoopback(address)) return;
+    throw new ConveyorError(
+      "failed_precondition",
+      `other machines cannot reach this node at ${ownAddress}: restart it with --raft-addr HOST:PORT`,
+    );
+  }
+
+  #plan(change: MembershipChange): Membership | undefined {
+    const { isHealthy, nodeId, address } = this.#options;
+    const membership = this.#membership();
+    const isSelf = (id: NodeId) => id === nodeId;
+    const members = changeMembers(membership, change, (id) => isSelf(id) || isHealthy(id));
+    if (members === undefined) return undefined;
+    // The address of a single node can have changed since it was first started.
+    return {
+      ...membership,
+      members: members.map((member) => isSelf(member.id) ? { ...member, address } : member),
+    };
+  }
+
+  async #propose(change: MembershipChange): Promise<LogIndex> {
+    const membership = this.#plan(change);
+    if (membership === undefined) return this.#confirmUnchanged();
+    const entry = { kind: "membership", data: encodeMembership(membership) } as const;
+    const { promise, resolve, reject } = Promise.withResolvers<LogIndex>();
+    const { driver } = this.#options;
+    const first = driver.core.lastPosition.index + 1;
+    // First, since a single node can apply the entry at once.
+    this.#pending.set(first, { term: driver.core.status.term, resolve, reject });
+    const effects = driver.step({ type: "propose", entries: [entry] });
+    if (!effects.some(({ type }) => type === "proposed")) {
+      this.#pending.delete(first);
+      reject(notNow());
+    }
+    return await promise;
+  }
+
+  /** A repeated change has succeeded only once its first attempt is committed: that can be undone. */
+  #confirmUnchanged(): LogIndex {
+    if (this.#membership().index > this.#options.driver.core.commitIndex) throw notNow();
+    return 0;
+  }
+
+  #scheduleCheck(): void {
+    if (!this.#isRunning) return;
+    this.#cancelCheck ??= this.#options.timers.after(this.#options.intervalMs, () => {
+      this.#cancelCheck = undefined;
+      this.#check();
+    });
+  }
+
+  /** Promotes learners that have caught up, and completes removals of an earlier leader. */
+  #check(): void {
+    const { driver: { core }, applier, clock } = this.#options;
+    const { members } = this.#membership();
+    const learners = members.filter((member) => !member.voter && !isAwaited(member));
+    const removed = members.filter(({ id }) => applier.state.removedNodes.has(id));
+    if (learners.length + removed.length > 0) this.#scheduleCheck();
+    const matches = new Map(core.peers().map(({ id, matchIndex }) => [id, matchIndex]));
+    const last = core.lastPosition.index;
+    const caughtUp = learners.filter(({ id }) =>
+      this.#catchUp.hasCaughtUp(id, matches.get(id) ?? 0, last, clock.monotonic())
+    );
+    const [next] = [
+      ...removed.map(({ id }) => ({ type: "remove", id }) as const),
+      ...caughtUp.map(({ id }) => ({ type: "promote", id }) as const),
+    ];
+    // A change that is not possible now is tried again.
+    if (next !== undefined) this.change(next).catch(() => {});
+  }
+}
+
+function isLoopback(address: string): boolean {
+  return /^(127\.|localhost:|\[::1\])/.test(address);
+}
+
+function notNow(): ConveyorError {
+  return new ConveyorError("unavailable", "another change of members is in progress; try again");
+}
+
+function outcomeUnknown(): ConveyorError {
+  const message =
+    "the leader changed before the change of members was committed; it may be in effect";
+  return new ConveyorError("outcome_unknown", message);
+}

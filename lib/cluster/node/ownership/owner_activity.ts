@@ -1,0 +1,126 @@
+import type { Clock, Millis, NodeId, Revision } from "../../../base/mod.ts";
+import {
+  type ClaimPartitions,
+  encodeCommand,
+  type Outcome,
+  type ReplicatedState,
+} from "../../state/mod.ts";
+import type { Applier } from "../consensus/applier.ts";
+import type { ProposalResult } from "../consensus/proposal_queue.ts";
+
+export type OwnerActivityOptions = {
+  readonly applier: Pick<Applier, "state" | "index">;
+  readonly clock: Pick<Clock, "monotonic">;
+  /** Resolves once a majority has confirmed that this node is the leader. */
+  readonly confirmLeadership: () => Promise<void>;
+  /** Those that can hold copies. */
+  readonly members?: () => readonly NodeId[];
+  /** An owner that was not confirmed for this long can be replaced. */
+  readonly ownerTimeoutMs: Millis;
+};
+
+/** What the leader knows about owners during one term. */
+type Term = {
+  readonly startedAt: Millis;
+  /** Monotonic time of the last request for a confirmation. */
+  readonly askedAt: Map<NodeId, Millis>;
+  /** Claims that were let through and have no outcome yet. */
+  readonly claims: Set<Promise<unknown>>;
+};
+
+/**
+ * The leader's part of record ownership: it confirms owners, and lets no node claim the partitions of
+ * an owner that it has confirmed within the timeout. A confirmation is valid for half of that.
+ */
+export class OwnerActivity {
+  readonly #options: OwnerActivityOptions;
+  /** Undefined while this node is not the leader. */
+  #term: Term | undefined;
+
+  constructor(options: OwnerActivityOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Call when this node becomes the leader. It does not know whom the previous one has confirmed, so
+   * every owner counts as confirmed now.
+   */
+  start(): void {
+    const startedAt = this.#options.clock.monotonic();
+    this.#term ??= { startedAt, askedAt: new Map(), claims: new Set() };
+  }
+
+  /** Call when this node stops being the leader. */
+  stop(): void {
+    this.#term = undefined;
+  }
+
+  /**
+   * Returns the revision that the owner must have applied before the confirmation counts: it includes
+   * every claim that was let through before. Returns undefined if this node is not the leader, or
+   * has lost leadership in the meantime.
+   */
+  async confirm(owner: NodeId): Promise<Revision | undefined> {
+    const term = this.#term;
+    if (term === undefined) return undefined;
+    // First, so that no later claim is let through.
+    term.askedAt.set(owner, this.#options.clock.monotonic());
+    await Promise.all([this.#options.confirmLeadership(), ...term.claims]);
+    return this.#term === term ? this.#options.applier.index : undefined;
+  }
+
+  /**
+   * Proposes a claim without the partitions of confirmed owners, whose entries count as refused.
+   * `submit` proposes an encoded command.
+   */
+  async claim(
+    command: ClaimPartitions,
+    submit: (command: Uint8Array) => Promise<ProposalResult>,
+  ): Promise<ProposalResult> {
+    const { applier, members } = this.#options;
+    const isAllowed = this.#findAllowed(command, applier.state);
+    const partitions = command.partitions.filter((_, i) => isAllowed[i]);
+    if (partitions.length === 0) {
+      return { outcome: appliedOutcome(isAllowed), revision: applier.index };
+    }
+    // The node that claims may not know all members.
+    const copies = command.copies && { ...command.copies, members: members?.() ?? [] };
+    const allowed = { ...command, partitions, ...(copies && { copies }) };
+    const encoded = encodeCommand({ at: 0, command: allowed });
+    const { outcome, revision } = await this.#track(submit(encoded));
+    if (!outcome.ok || !("applied" in outcome.result)) return { outcome, revision };
+    const results = outcome.result.applied.values();
+    const applied = isAllowed.map((allowed) => allowed && results.next().value === true);
+    return { outcome: appliedOutcome(applied), revision };
+  }
+
+  /** Whether the owner may still deliver records. */
+  isActive(owner: NodeId): boolean {
+    return !this.#isAbsent(owner, this.#options.clock.monotonic());
+  }
+
+  #findAllowed({ nodeId, partitions }: ClaimPartitions, { offsets }: ReplicatedState): boolean[] {
+    const now = this.#options.clock.monotonic();
+    return partitions.map(({ sourceId, partition }) => {
+      const { owner } = offsets.ownership(sourceId, partition);
+      return owner === undefined || owner === nodeId || this.#isAbsent(owner, now);
+    });
+  }
+
+  #isAbsent(owner: NodeId, now: Millis): boolean {
+    if (this.#term === undefined) return false;
+    const { askedAt, startedAt } = this.#term;
+    return now - (askedAt.get(owner) ?? startedAt) >= this.#options.ownerTimeoutMs;
+  }
+
+  #track<T>(claim: Promise<T>): Promise<T> {
+    const claims = this.#term?.claims;
+    const settled = claim.then(() => {}, () => {}).finally(() => claims?.delete(settled));
+    claims?.add(settled);
+    return claim;
+  }
+}
+
+function appliedOutcome(applied: readonly boolean[]): Outcome {
+  return { ok: true, result: { applied } };
+}

@@ -1,0 +1,331 @@
+import {
+  type Cancel,
+  ConveyorError,
+  type Millis,
+  type Revision,
+  type Timers,
+  WATCH_LIMITS,
+} from "../../../base/mod.ts";
+import {
+  type EventHistory,
+  filterEvent,
+  matchesTypeAndLabels,
+  type Service,
+  type ServiceEvent,
+  type ServiceFilter,
+  SortedRecords,
+} from "../../state/mod.ts";
+import type { WatchListener } from "../api.ts";
+import type { ChangeHistory } from "./change_history.ts";
+
+/** Budget of one event-loop turn, and what work costs of it. Roughly microseconds. */
+const TURN_BUDGET = 2_000;
+const COST = {
+  /** Serving a watcher: one write to its stream. */
+  watcher: 10,
+  /** Sending a service of the initial state, which has to be encoded. */
+  service: 10,
+  /** Skipping a service that does not match. */
+  mismatch: 0.3,
+  /** Sending an event, which is encoded once for all watchers. */
+  event: 1,
+} as const;
+
+/** Delay until a slow reader is checked again; doubles from the first to the maximum. */
+const READER_POLL_MS = { first: 1, max: 64 } as const;
+
+type WatchOptions = {
+  readonly filter: ServiceFilter;
+  readonly sendBookmarks: boolean;
+  readonly listener: WatchListener;
+};
+
+type Watcher = WatchOptions & {
+  /** The rest of the initial state; undefined when all of it is sent. */
+  initialState: Iterator<Service> | undefined;
+  /** The revision of the initial state, or the one that the watch resumes after. */
+  readonly startRevision: Revision;
+  /** All events up to this revision are sent. Valid once the initial state is sent. */
+  cursor: Revision;
+  pollDelay: Millis;
+  phase: "catching_up" | "live" | "ended";
+  /** Send a bookmark as soon as the watcher is live. */
+  isBookmarkDue: boolean;
+  cancelTimer: Cancel;
+};
+
+/**
+ * Sends service events to watchers. A watcher first gets its initial state, then the events since
+ * then from a limited history. Watchers that are not up to date take turns; each gets everything it
+ * lacks at once, so that under load more events share a write.
+ */
+export class WatchHub {
+  readonly #timers: Timers;
+  readonly #history: ChangeHistory<ServiceEvent>;
+  readonly #watchers = new Set<Watcher>();
+  /** Watchers in phase `catching_up`, in the order of their turns. */
+  #queue: Watcher[] = [];
+  /** Watchers in phase `live`. */
+  readonly #live = new Set<Watcher>();
+  /** Watchers from a state that have never been live, oldest first. */
+  readonly #initializing = new Set<Watcher>();
+  #isTurnScheduled = false;
+  readonly #services = new SortedRecords<Service, ChangeOrder>((service) => service, isEarlier);
+  #revision: Revision;
+
+  /**
+   * `services` is the state at `revision`, in code-unit order of the ids. `history` leads up to that
+   * revision.
+   */
+  constructor(
+    timers: Timers,
+    history: ChangeHistory<ServiceEvent>,
+    revision: Revision,
+    services: readonly Service[],
+  ) {
+    this.#timers = timers;
+    this.#history = history;
+    this.#revision = revision;
+    this.#services.load(sortByChange(services));
+  }
+
+  /** The number of watches. */
+  get size(): number {
+    return this.#watchers.size;
+  }
+
+  /** Call after each applied entry, with its event if it has one. */
+  advance(revision: Revision, event: ServiceEvent | undefined): void {
+    this.#revision = revision;
+    if (event === undefined) return;
+    const [oldest] = this.#initializing;
+    this.#history.push(event, oldest?.startRevision);
+    const { kind, service, previous } = event;
+    if (previous !== undefined) this.#services.remove(previous);
+    if (kind !== "removed") this.#services.put(service);
+    this.#wakeLive();
+  }
+
+  recentEvents(): EventHistory {
+    return this.#history.newest();
+  }
+
+  /**
+   * Replaces the state with that of a snapshot. Watches continue if the snapshot's history reaches
+   * back far enough for them.
+   */
+  replaceState(
+    revision: Revision,
+    services: readonly Service[],
+    { afterRevision, events }: EventHistory,
+  ): void {
+    const previousRevision = this.#revision;
+    this.#revision = revision;
+    this.#history.reset(afterRevision, events);
+    this.#services.load(sortByChange(services));
+    const { startRevision } = this.#history;
+    for (const watcher of [...this.#watchers]) {
+      if (watcher.phase === "live") watcher.cursor = Math.max(watcher.cursor, previousRevision);
+      if (watcher.cursor < startRevision) this.#end(watcher, tooOld(startRevision));
+    }
+    this.#wakeLive();
+  }
+
+  #wakeLive(): void {
+    for (const watcher of this.#live) {
+      watcher.phase = "catching_up";
+      this.#enqueue(watcher);
+    }
+    this.#live.clear();
+  }
+
+  /** Sends the matching services in order of their last change, then events. */
+  watchFromState(options: WatchOptions): Cancel {
+    const watcher = this.#add(options, this.#services.iterateSnapshot(), this.#revision);
+    this.#initializing.add(watcher);
+    return () => this.#remove(watcher);
+  }
+
+  /**
+   * Sends the events after `revision`. Throws ConveyorError `out_of_range` if it is too old,
+   * `invalid_argument` if it is in the future.
+   */
+  watchFromRevision(revision: Revision, options: WatchOptions): Cancel {
+    if (revision > this.#revision) {
+      const message = `start_revision: ${revision} is after the current revision ${this.#revision}`;
+      throw new ConveyorError("invalid_argument", message);
+    }
+    const { startRevision } = this.#history;
+    if (revision < startRevision) throw tooOld(startRevision);
+    const watcher = this.#add(options, undefined, revision);
+    return () => this.#remove(watcher);
+  }
+
+  #add(
+    { filter, sendBookmarks, listener }: WatchOptions,
+    initialState: Iterator<Service> | undefined,
+    startRevision: Revision,
+  ): Watcher {
+    const watcher: Watcher = {
+      filter,
+      sendBookmarks,
+      listener,
+      initialState,
+      startRevision,
+      cursor: startRevision,
+      pollDelay: READER_POLL_MS.first,
+      phase: "catching_up",
+      isBookmarkDue: sendBookmarks,
+      cancelTimer: () => {},
+    };
+    this.#watchers.add(watcher);
+    this.#enqueue(watcher);
+    return watcher;
+  }
+
+  #enqueue(watcher: Watcher): void {
+    this.#queue.push(watcher);
+    if (this.#isTurnScheduled) return;
+    this.#isTurnScheduled = true;
+    // Later, so that the caller can cancel the watch from the first call of `next`.
+    queueMicrotask(() => this.#runTurn());
+  }
+
+  #remove(watcher: Watcher): void {
+    this.#watchers.delete(watcher);
+    this.#live.delete(watcher);
+    this.#initializing.delete(watcher);
+    watcher.phase = "ended";
+    watcher.cancelTimer();
+  }
+
+  #end(watcher: Watcher, error: ConveyorError): void {
+    if (watcher.phase === "ended") return;
+    this.#remove(watcher);
+    watcher.listener.end(error);
+  }
+
+  /** Serves queued watchers until the budget is used up; the others get a later turn. */
+  #runTurn(): void {
+    let budget = TURN_BUDGET;
+    let served = 0;
+    for (; served < this.#queue.length && budget > 0; served++) {
+      const watcher = this.#queue[served]!;
+      if (watcher.phase === "ended" || this.#mustWait(watcher)) continue;
+      budget -= COST.watcher + this.#catchUp(watcher, budget);
+      if (watcher.phase === "catching_up") this.#queue.push(watcher);
+    }
+    this.#queue = this.#queue.slice(served);
+    this.#isTurnScheduled = this.#queue.length > 0;
+    if (this.#isTurnScheduled) this.#timers.after(0, () => this.#runTurn());
+  }
+
+  /**
+   * Postpones the initial state while the client is not reading, because the encoded state would
+   * fill the memory. Ends the watch if the history no longer reaches back to that state.
+   */
+  #mustWait(watcher: Watcher): boolean {
+    if (!this.#initializing.has(watcher)) return false;
+    const { startRevision } = this.#history;
+    if (watcher.cursor < startRevision) {
+      this.#end(watcher, tooOld(startRevision));
+      return true;
+    }
+    if (watcher.listener.isBehind?.() !== true) {
+      watcher.pollDelay = READER_POLL_MS.first;
+      return false;
+    }
+    watcher.cancelTimer = this.#timers.after(watcher.pollDelay, () => this.#enqueue(watcher));
+    watcher.pollDelay = Math.min(2 * watcher.pollDelay, READER_POLL_MS.max);
+    return true;
+  }
+
+  /** Sends what the watcher lacks, within `budget`. Returns the cost. */
+  #catchUp(watcher: Watcher, budget: number): number {
+    const cost = this.#sendInitialState(watcher, budget);
+    const maxEvents = Math.ceil((budget - cost) / COST.event);
+    if (maxEvents <= 0) return cost;
+    const events = this.#history.after(watcher.cursor, maxEvents);
+    if (events === undefined) {
+      this.#end(watcher, tooOld(this.#history.startRevision));
+      return cost;
+    }
+    for (const event of events) this.#sendEvent(watcher, event);
+    if (events.length < maxEvents) this.#setLive(watcher);
+    return cost + events.length * COST.event;
+  }
+
+  /** Sends the initial state, within `budget`. Returns the cost. */
+  #sendInitialState(watcher: Watcher, budget: number): number {
+    const { initialState, listener, filter } = watcher;
+    let cost = 0;
+    while (initialState !== undefined && cost < budget && watcher.phase !== "ended") {
+      const { done, value: service } = initialState.next();
+      if (done) {
+        watcher.initialState = undefined;
+        break;
+      }
+      if (!matchesTypeAndLabels(filter, service)) {
+        cost += COST.mismatch;
+        continue;
+      }
+      cost += COST.service;
+      const revision = service.modifiedRevision;
+      listener.next({ type: "event", kind: "added", service, revision });
+    }
+    return cost;
+  }
+
+  #setLive(watcher: Watcher): void {
+    if (watcher.phase === "ended") return;
+    watcher.phase = "live";
+    this.#live.add(watcher);
+    this.#initializing.delete(watcher);
+    if (watcher.isBookmarkDue) this.#sendBookmark(watcher);
+  }
+
+  #sendBookmark(watcher: Watcher): void {
+    watcher.isBookmarkDue = false;
+    watcher.cancelTimer = this.#timers.after(WATCH_LIMITS.bookmarkIntervalMs, () => {
+      if (watcher.phase === "live") this.#sendBookmark(watcher);
+      else watcher.isBookmarkDue = true;
+    });
+    watcher.listener.next({ type: "bookmark", revision: this.#revision });
+  }
+
+  #sendEvent(watcher: Watcher, event: ServiceEvent): void {
+    if (watcher.phase === "ended") return;
+    watcher.cursor = event.revision;
+    const watched = filterEvent(watcher.filter, event);
+    if (watched !== undefined) watcher.listener.next({ type: "event", ...watched });
+  }
+}
+
+type ChangeOrder = Pick<Service, "modifiedRevision" | "serviceId">;
+
+/**
+ * Sorts services by their last change; `services` must be in order of their ids. Sorting numbers is
+ * several times faster than sorting objects, so revision and position are combined into one number.
+ */
+export function sortByChange(services: readonly Service[]): Service[] {
+  const { length } = services;
+  const keys = new Float64Array(length);
+  for (let i = 0; i < length; i++) keys[i] = services[i]!.modifiedRevision * length + i;
+  keys.sort();
+  const isExact = length === 0 || keys[length - 1]! <= Number.MAX_SAFE_INTEGER;
+  if (!isExact) return [...services].sort((a, b) => isEarlier(a, b) ? -1 : 1);
+  return Array.from(keys, (key) => services[key % length]!);
+}
+
+/** The id only matters in artificial snapshots: a command changes at most one service. */
+function isEarlier(a: ChangeOrder, b: ChangeOrder): boolean {
+  if (a.modifiedRevision !== b.modifiedRevision) return a.modifiedRevision < b.modifiedRevision;
+  return a.serviceId < b.serviceId;
+}
+
+function tooOld(oldestUsable: Revision): ConveyorError {
+  return new ConveyorError(
+    "out_of_range",
+    `start_revision is too old; the oldest usable start_revision is ${oldestUsable}; list again`,
+  );
+}

@@ -1,0 +1,60 @@
+/**
+ * During an upgrade, the members of a cluster run different versions. The cluster has a feature version:
+ * the highest that all members support. It never goes back.
+ *
+ * A release that writes anything which older versions cannot read (a command, a field, a record of a
+ * snapshot, a message between nodes) increments `FEATURE_VERSION`. It writes that only once
+ * `ReplicatedState.featureVersion` has reached the new value.
+ */
+import { ConveyorError } from "../../../base/mod.ts";
+import type { Command, CommandType } from "../command.ts";
+
+/**
+ * The feature version that this program supports.
+ *
+ * 2: the positions of the `kafka` source have the id of their topic; data directories have format 2.
+ * 3: copies of records and dead letters; positions of files beside their waiting records.
+ * 4: steps, options and functions with `since: 4`; starts and stops of nodes, and the comparison of copies.
+ */
+export const FEATURE_VERSION = 4;
+
+export const COPIES_VERSION = 3;
+
+/** Dead letters and their replays are stored with their place in the pipeline. */
+export const PLACES_VERSION = 4;
+
+/** Nodes report their starts and stops, and compare their copies. */
+export const PRESENCE_VERSION = 4;
+
+/** Records that their source can read again are not stored; the store has notes of their commits. */
+export const UNSTORED_VERSION = 4;
+
+/** A partition keeps the revision of its first claim or last reset. */
+export const RESETS_VERSION = 4;
+
+/** The feature version of a new cluster until its leader raises it. */
+export const FIRST_FEATURE_VERSION = 1;
+
+/** Commands that were added after the first feature version, with their own. */
+const INTRODUCED_IN: Readonly<Partial<Record<CommandType, number>>> = {
+  set_copies: COPIES_VERSION,
+  report_presence: PRESENCE_VERSION,
+};
+
+/** Throws ConveyorError `failed_precondition` if some members may not know the command. */
+export function checkFeature({ type }: Command, clusterVersion: number): void {
+  requireFeatureVersion(INTRODUCED_IN[type] ?? FIRST_FEATURE_VERSION, clusterVersion);
+}
+
+export function requireFeatureVersion(needed: number, clusterVersion: number): void {
+  if (needed <= clusterVersion) return;
+  throw new ConveyorError(
+    "failed_precondition",
+    `this needs feature version ${needed}, but the cluster has ${clusterVersion}: upgrade all nodes first`,
+  );
+}
+
+export function describeNewerFeatures(version: number): string {
+  return `the cluster has feature version ${version}, but this program supports ${FEATURE_VERSION}; ` +
+    "use a newer version of the program";
+}

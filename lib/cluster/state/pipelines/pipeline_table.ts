@@ -1,0 +1,82 @@
+import { isExactlyOnce } from "../../../model/pipeline/mod.ts";
+import { SortedRecords } from "../collections/sorted_records.ts";
+import type { Pipeline } from "./pipeline.ts";
+
+export interface ReadonlyPipelineTable {
+  readonly size: number;
+  /** Incremented by every change, also of a pause. */
+  readonly changeCount: number;
+  get(pipelineId: string): Pipeline | undefined;
+  /** In code-unit order of the ids. */
+  values(): Iterable<Pipeline>;
+}
+
+export class PipelineTable implements ReadonlyPipelineTable {
+  readonly #byId = new Map<string, Pipeline>();
+  readonly #sorted = new SortedRecords<Pipeline>(({ spec }) => spec.id);
+
+  readonly #exactlyOnce = new Set<string>();
+  #changeCount = 0;
+
+  get size(): number {
+    return this.#byId.size;
+  }
+
+  get changeCount(): number {
+    return this.#changeCount;
+  }
+
+  get hasExactlyOnce(): boolean {
+    return this.#exactlyOnce.size > 0;
+  }
+
+  get(pipelineId: string): Pipeline | undefined {
+    return this.#byId.get(pipelineId);
+  }
+
+  values(): Iterable<Pipeline> {
+    return this.#sorted;
+  }
+
+  toArray(): Pipeline[] {
+    return this.#sorted.toArray();
+  }
+
+  /**
+   * The parallelism of a stage, given as `pipeline/stage` or by its id alone, which finds the first
+   * pipeline with such a stage. Undefined if it is not set. O(pipelines).
+   */
+  parallelismOf(stage: string): number | undefined {
+    // Both ids may contain slashes.
+    for (let slash = stage.lastIndexOf("/"); slash > 0; slash = stage.lastIndexOf("/", slash - 1)) {
+      const pipeline = this.#byId.get(stage.slice(0, slash));
+      const found = findParallelism(pipeline, stage.slice(slash + 1));
+      if (found !== undefined) return found;
+    }
+    for (const pipeline of this.#sorted) {
+      const found = findParallelism(pipeline, stage);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+
+  put(pipeline: Pipeline): void {
+    this.#changeCount++;
+    this.#byId.set(pipeline.spec.id, pipeline);
+    this.#sorted.put(pipeline);
+    if (pipeline.spec.stages.some(isExactlyOnce)) this.#exactlyOnce.add(pipeline.spec.id);
+    else this.#exactlyOnce.delete(pipeline.spec.id);
+  }
+
+  remove(pipelineId: string): void {
+    this.#changeCount++;
+    this.#byId.delete(pipelineId);
+    this.#sorted.remove(pipelineId);
+    this.#exactlyOnce.delete(pipelineId);
+  }
+}
+
+/** In a spec, 0 means "not set". */
+function findParallelism(pipeline: Pipeline | undefined, stageId: string): number | undefined {
+  return pipeline?.spec.stages.find(({ id }) => id === stageId)?.parallelism || undefined;
+}

@@ -1,0 +1,104 @@
+import type { NodeId, Revision } from "../../../base/mod.ts";
+import { isInternalSource } from "../checkpoints/unnumbered.ts";
+import { RESETS_VERSION } from "../features/feature_version.ts";
+import type { FrozenSource } from "../checkpoints/partition_table.ts";
+import type { Service } from "../services/service.ts";
+import { createServiceRecord, NO_OWNED_PARTITIONS } from "../services/service_record.ts";
+import type { FrozenSidecar } from "../sidecars/sidecar_table.ts";
+import { isVacant, type Ownership } from "../sources/ownership.ts";
+import type { FrozenRemovedNodes, LostRecords } from "../sources/removed_nodes.ts";
+import type { FrozenState } from "../state.ts";
+
+/**
+ * The first state of a cluster that is restored from a backup. `revision` is above every revision of
+ * the old cluster, whose clients are fenced: services stay listed, but have to register again and then
+ * join their groups again. Source partitions have no owner.
+ *
+ * Records that the old nodes may have held are listed as lost, except for those of `recordsOf`, whose
+ * records and copies are restored too, on the node `restoredTo`.
+ */
+export function restoredState(
+  state: FrozenState,
+  revision: Revision,
+  recordsOf?: NodeId,
+  restoredTo?: NodeId,
+): FrozenState {
+  const registrationId = `reg-${revision}`;
+  const ownership: Ownership = { owner: undefined, epoch: revision, earlier: [] };
+  const restore = (old: Ownership | undefined): Ownership => {
+    if (recordsOf === undefined || restoredTo === undefined) return ownership;
+    if (old?.copies === undefined || isVacant(old)) return ownership;
+    // The node hands its copies over, as after the loss of their owner.
+    return { ...old, ...ownership, earlier: [restoredTo], copies: { since: old.copies.since } };
+  };
+  // Numbers that an internal source has given since the backup are given to other records.
+  const resetOf = (sourceId: string) =>
+    isInternalSource(sourceId) && state.featureVersion >= RESETS_VERSION &&
+    { resetRevision: revision };
+  return {
+    ...state,
+    revision,
+    services: state.services.map((service) => fenceService(service, registrationId, revision)),
+    groups: [],
+    checkpoints: { ...state.checkpoints, uploads: [] },
+    sidecars: state.sidecars.map((sidecar) => fenceSidecar(sidecar, registrationId, revision)),
+    offsets: state.offsets.map(({ sourceId, partitions }) => ({
+      sourceId,
+      partitions: partitions.map(([partition, { epochEnds: _, ...committed }]) => {
+        return [partition, {
+          ...committed,
+          ...resetOf(sourceId),
+          ownership: restore(committed.ownership),
+        }];
+      }),
+    })),
+    removedNodes: withLosses(state, recordsOf),
+    // The ids of the old nodes can be used again.
+    finishedCounts: [],
+    tombstones: { offsets: [], replays: [] },
+    presences: [],
+  };
+}
+
+function fenceService(service: Service, registrationId: string, revision: Revision): Service {
+  const { registeredAt, health, leaseExpired, drain, resumed } = service;
+  // The backup of another cluster can have higher revisions than the running one that restores it.
+  const modifiedRevision = Math.min(service.modifiedRevision, revision - 1);
+  const status = { registeredAt, health, leaseExpired, drain, resumed, modifiedRevision };
+  const ownedPartitions = NO_OWNED_PARTITIONS;
+  return createServiceRecord(service, { ...status, registrationId, ownedPartitions });
+}
+
+/** The sidecar may run a newer assignment than that of the backup, so it gets all of them again. */
+function fenceSidecar(
+  { sidecar, assignments }: FrozenSidecar,
+  registrationId: string,
+  version: Revision,
+): FrozenSidecar {
+  return {
+    sidecar: { ...sidecar, registrationId, appliedVersions: new Map(), rejections: new Map() },
+    assignments: assignments.map((assignment) => ({ ...assignment, version })),
+  };
+}
+
+/** The new cluster has never removed a node. */
+function withLosses(state: FrozenState, recordsOf: NodeId | undefined): FrozenRemovedNodes {
+  const losses = new Map(
+    state.removedNodes.lost.map(({ sourceId, partitions }) => [sourceId, new Map(partitions)]),
+  );
+  for (const { sourceId, partitions } of state.offsets) {
+    for (const [partition, { offset: afterOffset, ownership }] of partitions) {
+      const { owner, earlier = [] } = ownership ?? {};
+      const lost: LostRecords[] = [...earlier, ...(owner === undefined ? [] : [owner])]
+        .filter((nodeId) => nodeId !== recordsOf)
+        .map((nodeId) => ({ nodeId, afterOffset }));
+      if (lost.length === 0) continue;
+      const ofSource = losses.get(sourceId) ?? new Map<number, readonly LostRecords[]>();
+      losses.set(sourceId, ofSource.set(partition, [...ofSource.get(partition) ?? [], ...lost]));
+    }
+  }
+  const lost: FrozenSource<readonly LostRecords[]>[] = [...losses]
+    .map(([sourceId, partitions]) => ({ sourceId, partitions: [...partitions] }))
+    .sort((a, b) => a.sourceId < b.sourceId ? -1 : 1);
+  return { nodeIds: [], lost };
+}

@@ -1,0 +1,64 @@
+import type { NodeId } from "../../../base/mod.ts";
+import {
+  type FrozenSource,
+  PartitionTable,
+  type ReadonlyPartitionTable,
+} from "../checkpoints/partition_table.ts";
+
+/** Records that only a removed node had, if any. */
+export type LostRecords = {
+  readonly nodeId: NodeId;
+  /** The committed offset when the node was removed: every lost record is above it. */
+  readonly afterOffset: bigint;
+};
+
+export interface ReadonlyRemovedNodes {
+  readonly ids: ReadonlySet<NodeId>;
+  has(nodeId: NodeId): boolean;
+  /** The losses of each partition, in the order of removal. */
+  readonly lost: ReadonlyPartitionTable<readonly LostRecords[]>;
+}
+
+export type FrozenRemovedNodes = {
+  readonly nodeIds: readonly NodeId[];
+  readonly lost: readonly FrozenSource<readonly LostRecords[]>[];
+};
+
+/** Nodes that were removed from the cluster, and the partitions of which they may have had records. */
+export class RemovedNodes implements ReadonlyRemovedNodes {
+  readonly #nodeIds = new Set<NodeId>();
+  readonly lost = new PartitionTable<readonly LostRecords[]>();
+
+  get ids(): ReadonlySet<NodeId> {
+    return this.#nodeIds;
+  }
+
+  has(nodeId: NodeId): boolean {
+    return this.#nodeIds.has(nodeId);
+  }
+
+  add(nodeId: NodeId): void {
+    this.#nodeIds.add(nodeId);
+  }
+
+  #lossesOf(sourceId: string, partition: number): readonly LostRecords[] {
+    return this.lost.get(sourceId)?.get(partition) ?? [];
+  }
+
+  addLoss(sourceId: string, partition: number, loss: LostRecords): void {
+    this.lost.put(sourceId, partition, [...this.#lossesOf(sourceId, partition), loss]);
+  }
+
+  /** Returns false if there is no such loss. */
+  removeLoss(sourceId: string, partition: number, nodeId: NodeId): boolean {
+    const losses = this.#lossesOf(sourceId, partition);
+    const rest = losses.filter((loss) => loss.nodeId !== nodeId);
+    if (rest.length === 0) this.lost.remove(sourceId, partition);
+    else this.lost.put(sourceId, partition, rest);
+    return rest.length < losses.length;
+  }
+
+  freeze(): FrozenRemovedNodes {
+    return { nodeIds: [...this.#nodeIds].sort((a, b) => a - b), lost: this.lost.freeze() };
+  }
+}

@@ -1,0 +1,162 @@
+import type { Token } from "../../base/auth/mod.ts";
+import { FatalError, type Millis, type Revision } from "../../base/mod.ts";
+import { applyCommand, type ApplyResult } from "./apply_command.ts";
+import { emptyParts, type StateParts } from "./state_parts.ts";
+import type { FrozenCheckpoints, ReadonlyCheckpointTable } from "./checkpoints/checkpoint_table.ts";
+import type { Watermark } from "./checkpoints/commands.ts";
+import type { FrozenSource } from "./checkpoints/partition_table.ts";
+import type { ReadonlyWatermarkTable } from "./checkpoints/watermark_table.ts";
+import type { StampedCommand } from "./command.ts";
+import type { ConsumerGroup } from "./groups/group.ts";
+import type { FrozenGroupOffsets, ReadonlyGroupOffsetTable } from "./groups/group_offset_table.ts";
+import type { ReadonlyGroupTable } from "./groups/group_table.ts";
+import type { Pipeline } from "./pipelines/pipeline.ts";
+import type { ReadonlyPipelineTable } from "./pipelines/pipeline_table.ts";
+import type { Service } from "./services/service.ts";
+import type { ReadonlyServiceTable } from "./services/service_table.ts";
+import type { FrozenSidecar, ReadonlySidecarTable } from "./sidecars/sidecar_table.ts";
+import type { PipelineCounts, ReadonlyFinishedCountTable } from "./sources/finished_counts.ts";
+import type { FrozenTombstones, ReadonlyTombstones } from "./sources/tombstones.ts";
+import type { Presences } from "./sources/presence.ts";
+import type { FrozenRemovedNodes, ReadonlyRemovedNodes } from "./sources/removed_nodes.ts";
+import type { ReadonlySourceOffsetTable, SourceOffset } from "./sources/source_offset_table.ts";
+import type { ReadonlyTokenTable } from "./tokens/token_table.ts";
+
+/** The state at one revision, unaffected by later commands. Sorted by id in code-unit order. */
+export type FrozenState = {
+  readonly revision: Revision;
+  readonly time: Millis;
+  readonly services: readonly Service[];
+  readonly pipelines: readonly Pipeline[];
+  readonly offsets: readonly FrozenSource<SourceOffset>[];
+  readonly watermarks: readonly FrozenSource<Watermark>[];
+  readonly groupOffsets: readonly FrozenGroupOffsets[];
+  readonly groups: readonly ConsumerGroup[];
+  readonly checkpoints: FrozenCheckpoints;
+  readonly sidecars: readonly FrozenSidecar[];
+  readonly removedNodes: FrozenRemovedNodes;
+  readonly finishedCounts: readonly PipelineCounts[];
+  readonly tombstones: FrozenTombstones;
+  readonly presences: Presences;
+  readonly tokens: readonly Token[];
+  readonly featureVersion: number;
+};
+
+/**
+ * The replicated state machine: every replica that applies the same commands at the same revisions
+ * has the same state, outcomes and events. Records are immutable; changes replace them.
+ */
+export class ReplicatedState {
+  readonly #parts: StateParts;
+
+  /** Takes ownership of `parts`. */
+  constructor(parts: StateParts = emptyParts()) {
+    this.#parts = parts;
+  }
+
+  /** The log index of the last applied command; 0 before the first. */
+  get revision(): Revision {
+    return this.#parts.revision;
+  }
+
+  /** The latest time of all commands. Never goes back, even if a new leader's clock is behind. */
+  get time(): Millis {
+    return this.#parts.time;
+  }
+
+  get services(): ReadonlyServiceTable {
+    return this.#parts.services;
+  }
+
+  get pipelines(): ReadonlyPipelineTable {
+    return this.#parts.pipelines;
+  }
+
+  get offsets(): ReadonlySourceOffsetTable {
+    return this.#parts.offsets;
+  }
+
+  get watermarks(): ReadonlyWatermarkTable {
+    return this.#parts.watermarks;
+  }
+
+  get groupOffsets(): ReadonlyGroupOffsetTable {
+    return this.#parts.groupOffsets;
+  }
+
+  get groups(): ReadonlyGroupTable {
+    return this.#parts.groups;
+  }
+
+  get checkpoints(): ReadonlyCheckpointTable {
+    return this.#parts.checkpoints;
+  }
+
+  get sidecars(): ReadonlySidecarTable {
+    return this.#parts.sidecars;
+  }
+
+  get removedNodes(): ReadonlyRemovedNodes {
+    return this.#parts.removedNodes;
+  }
+
+  get finishedCounts(): ReadonlyFinishedCountTable {
+    return this.#parts.finishedCounts;
+  }
+
+  get tombstones(): ReadonlyTombstones {
+    return this.#parts.tombstones;
+  }
+
+  get presences(): Presences {
+    return this.#parts.presences;
+  }
+
+  get tokens(): ReadonlyTokenTable {
+    return this.#parts.tokens;
+  }
+
+  /** All members support what it allows to write. */
+  get featureVersion(): number {
+    return this.#parts.featureVersion;
+  }
+
+  /**
+   * Applies the command at the log index `revision`. A refusal is an outcome; no command throws.
+   * Takes O(1) in the size of the state, except for the groups, sidecars and partitions that are
+   * affected, and for the removal of a node.
+   * Throws FatalError if `revision` is not higher than the last one.
+   */
+  apply({ at, command }: StampedCommand, revision: Revision): ApplyResult {
+    const parts = this.#parts;
+    if (!(revision > parts.revision)) {
+      throw new FatalError(`cannot apply log entry ${revision} after entry ${parts.revision}`);
+    }
+    parts.revision = revision;
+    if (at > parts.time) parts.time = at;
+    return applyCommand(parts, command);
+  }
+
+  /** O(n), but copies only pointers: a few milliseconds for 200,000 services. */
+  freeze(): FrozenState {
+    const parts = this.#parts;
+    return {
+      revision: parts.revision,
+      time: parts.time,
+      services: parts.services.toArray(),
+      pipelines: parts.pipelines.toArray(),
+      offsets: parts.offsets.freeze(),
+      watermarks: parts.watermarks.freeze(),
+      groupOffsets: parts.groupOffsets.freeze(),
+      groups: parts.groups.toArray(),
+      checkpoints: parts.checkpoints.freeze(),
+      sidecars: parts.sidecars.freeze(),
+      removedNodes: parts.removedNodes.freeze(),
+      finishedCounts: parts.finishedCounts.toArray(),
+      tombstones: parts.tombstones.freeze(),
+      presences: parts.presences,
+      tokens: parts.tokens.toArray(),
+      featureVersion: parts.featureVersion,
+    };
+  }
+}

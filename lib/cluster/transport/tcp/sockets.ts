@@ -1,0 +1,96 @@
+/** Opens and accepts connections. An implementation with encryption can replace the plain one. */
+import "./patch_socket_close.ts";
+import net from "node:net";
+import { ConveyorError } from "../../../base/mod.ts";
+
+export type Socket = net.Socket;
+
+export type HostPort = { readonly host: string; readonly port: number };
+
+export interface Listener {
+  readonly port: number;
+  /** Stops accepting connections. Resolves when all accepted connections are closed. */
+  close(): Promise<void>;
+}
+
+export interface Sockets {
+  /**
+   * Listens on `at` and passes each connection to `accept` once it is ready for data. `failed`
+   * receives errors of single connections. Rejects with ConveyorError if it cannot listen.
+   */
+  listen(
+    at: HostPort,
+    accept: (socket: Socket) => void,
+    failed: (error: Error) => void,
+  ): Promise<Listener>;
+  /** Connects to `to` and calls `ready` once the connection is ready for data. */
+  dial(to: HostPort, ready: () => void): Socket;
+  /** Whether the other side has a certificate for its address `at`. Absent without certificates. */
+  isValidFor?(socket: Socket, at: HostPort): boolean;
+}
+
+/**
+ * Plain TCP without Nagle's algorithm, because writes are already batched. Uses `setNoDelay`, since
+ * runtimes before 2.8 ignore the option `noDelay`; with high packet loss those nodes could not keep
+ * a leader.
+ */
+export const plainSockets: Sockets = {
+  listen({ host, port }, accept, failed) {
+    const server = net.createServer((socket) => accept(socket.setNoDelay()));
+    return new Promise((resolve, reject) => {
+      const refuse = (error: Error) => reject(cannotListen({ host, port }, error));
+      server.once("error", refuse);
+      server.listen({ host, port }, () => {
+        server.off("error", refuse);
+        server.on("error", failed);
+        const address = server.address();
+        resolve({
+          port: address !== null && typeof address === "object" ? address.port : port,
+          close: () => new Promise((closed) => void server.close(() => closed())),
+        });
+      });
+    });
+  },
+  dial({ host, port }, ready) {
+    const socket = net.connect({ host, port }, () => {
+      socket.setNoDelay();
+      ready();
+    });
+    return socket;
+  },
+};
+
+function cannotListen({ host, port }: HostPort, error: Error): ConveyorError {
+  const reason = /EADDRINUSE|AddrInUse|address already in use/i.test(error.message)
+    ? "the port is in use; stop the other process, or set another --raft-addr"
+    : error.message;
+  return new ConveyorError(
+    "unavailable",
+    `cannot listen on ${formatAddress({ host, port })}: ${reason}`,
+  );
+}
+
+/** Formats `host:port`, with brackets around an IPv6 address. */
+export function formatAddress({ host, port }: HostPort): string {
+  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+}
+
+const ADDRESS = /^(?:\[([^\]]+)\]|([^:[\]]+)):(\d{1,5})$/;
+
+export function isAddress(address: string): boolean {
+  return Number(ADDRESS.exec(address)?.[3] ?? Infinity) <= 65_535;
+}
+
+/** Parses `host:port`. Throws ConveyorError `invalid_argument` if it is invalid. */
+export function parseAddress(address: string): HostPort {
+  const match = ADDRESS.exec(address);
+  const host = match?.[1] ?? match?.[2];
+  const port = Number(match?.[3]);
+  if (host === undefined || port > 65_535) {
+    throw new ConveyorError(
+      "invalid_argument",
+      `invalid address ${JSON.stringify(address)}: must be host:port`,
+    );
+  }
+  return { host, port };
+}

@@ -1,0 +1,118 @@
+import { z } from "zod";
+import type { Mark } from "../../steps/formats/input.ts";
+import type { ResumePoint } from "../../steps/step.ts";
+import type { FileState } from "../../steps/files/open_file.ts";
+
+/** Where a source continues in a file, and how it recognizes the file. */
+export type FilePosition = {
+  /** Added to the offset, so that sequence numbers rise from file to file. */
+  readonly base: bigint;
+  readonly mark: Mark;
+  readonly file: FileState;
+  /** Whether the file was so old when it was read that a change must show in its state. */
+  readonly isSettled: boolean;
+  /** Bytes of the last record, if only the end of the file has ended it. */
+  readonly openBytes: number;
+  /** What the format has detected. */
+  readonly detected: string;
+  /** Checksum of the options with which dead letters were made; 0 if there were none. */
+  readonly failedOptions: number;
+};
+
+/** The position of 0.2.0, which knows a file by its first bytes. */
+export type HeadPosition = {
+  readonly base: bigint;
+  readonly offset: number;
+  readonly inode: number;
+  readonly headBytes: number;
+  /** The first 16 hexadecimal digits of their SHA-256. */
+  readonly head: string;
+};
+
+const BASE = z.string().regex(/^\d+$/).transform(BigInt);
+const VERSION_1 = z.tuple([z.number(), z.int().min(0), z.string(), BASE]);
+const VERSION_2 = z.object({
+  v: z.literal(2),
+  base: BASE,
+  mark: z.tuple([z.int(), z.int()]),
+  file: z.tuple([z.number(), z.int(), z.number(), z.number()]),
+  settled: z.boolean().default(false),
+  open: z.int().default(0),
+  detected: z.string().default(""),
+  failed: z.int().default(0),
+});
+const PENDING = z.object({ pending: z.tuple([BASE, z.string()]) });
+
+/** Empty lines or a closing bracket after the last record of a file. */
+export const TRAILING_BYTES = 4;
+
+/** Without the offset, which is the sequence number minus `base`. `hasMore`: the file has more records. */
+export function encodeFilePosition(position: FilePosition, hasMore = false): Uint8Array {
+  const { base, mark, file, isSettled, openBytes, detected, failedOptions } = position;
+  return new TextEncoder().encode(JSON.stringify({
+    v: 2,
+    base: String(base),
+    mark: [mark.lineBreaks, mark.checksum],
+    file: [file.inode, file.size, file.modifiedMs, file.changedMs],
+    settled: isSettled || undefined,
+    open: openBytes || undefined,
+    detected: detected || undefined,
+    failed: failedOptions || undefined,
+    more: hasMore || undefined,
+  }));
+}
+
+/** Returns undefined for a position of another kind of source. */
+export function decodeFilePosition(
+  { sequence, position }: ResumePoint,
+): FilePosition | HeadPosition | undefined {
+  const json = parseJson(position);
+  const first = VERSION_1.safeParse(json).data;
+  if (first !== undefined) {
+    const [inode, headBytes, head, base] = first;
+    return { base, offset: Number(sequence - base), inode, headBytes, head };
+  }
+  const second = VERSION_2.safeParse(json).data;
+  if (second === undefined) return undefined;
+  const { base, mark: [lineBreaks, checksum], file: [inode, size, modifiedMs, changedMs] } = second;
+  return {
+    base,
+    mark: { offset: Number(sequence - base), lineBreaks, checksum },
+    file: { inode, size, modifiedMs, changedMs },
+    isSettled: second.settled,
+    openBytes: second.open,
+    detected: second.detected,
+    failedOptions: second.failed,
+  };
+}
+
+/**
+ * Adds the point behind records that are about to be pushed. Their file must then be found again after a
+ * restart, although none of them was committed.
+ */
+export function withPending(before: Uint8Array | undefined, pending: ResumePoint): Uint8Array {
+  const json = before && parseJson(before);
+  if (before !== undefined && Array.isArray(json)) return before;
+  const point = [String(pending.sequence), new TextDecoder().decode(pending.position)];
+  return new TextEncoder().encode(JSON.stringify({ ...json ?? {}, pending: point }));
+}
+
+export function decodePending({ position }: ResumePoint): FilePosition | HeadPosition | undefined {
+  const [sequence, text] = PENDING.safeParse(parseJson(position)).data?.pending ?? [];
+  if (sequence === undefined) return undefined;
+  return decodeFilePosition({ sequence, position: new TextEncoder().encode(text) });
+}
+
+/** Whether the file is known to have had records after the position. */
+export function isUnfinished(position: Uint8Array): boolean {
+  const { more, pending } = Object(parseJson(position)) as Record<string, unknown>;
+  return (more ?? pending) !== undefined;
+}
+
+function parseJson(bytes: Uint8Array): unknown {
+  try {
+    return JSON.parse(new TextDecoder().decode(bytes));
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,180 @@
+import { hash } from "node:crypto";
+import { type Clock, type Millis, STEP_LIMITS } from "../../base/mod.ts";
+import type { SourceRecords } from "../../model/record/mod.ts";
+import {
+  encodeFilePosition,
+  type FilePosition,
+  type HeadPosition,
+  TRAILING_BYTES,
+} from "./file_position.ts";
+import { type FileState, isSameState, type OpenFile } from "../../steps/files/open_file.ts";
+import { advance, FileRecords } from "../../steps/formats/file_records.ts";
+import type { FileEnding, RecordReader, Records } from "../../steps/formats/input.ts";
+import { openReader, type ReadOptions } from "../../steps/formats/record_reader.ts";
+import { FileChangedError } from "../../steps/formats/text_stream.ts";
+
+export type ReadingOptions = ReadOptions & {
+  /** Checksum of the options that decide which lines are dead letters. */
+  readonly optionsChecksum: number;
+  readonly clock: Clock;
+  /** Only the file has the records that wait. */
+  readonly isUnstored: boolean;
+};
+
+/** A change within this time of the last one may leave the times of a file as they are. */
+const SETTLE_MS: Millis = 50;
+
+/** One pass through one file: its records, their numbers, and whether it is still the same file. */
+export class FileReading {
+  /** When `state` was first seen, on the monotonic clock. */
+  #seenAt: Millis;
+  #isSettled: boolean;
+  /** Whether the file has changed since all that was read was last compared with it. */
+  #needsCheck = false;
+  #nextCheckAt: Millis = 0;
+  #openBytes = 0;
+  #failedOptions = 0;
+
+  private constructor(
+    private readonly options: ReadingOptions,
+    readonly file: OpenFile,
+    readonly reader: RecordReader,
+    private readonly base: bigint,
+    public state: FileState,
+  ) {
+    this.#seenAt = options.clock.monotonic();
+    this.#isSettled = options.clock.wall() - state.changedMs > SETTLE_MS;
+  }
+
+  static async start(options: ReadingOptions, file: OpenFile, base: bigint): Promise<FileReading> {
+    const state = await file.readState();
+    return new FileReading(options, file, await openReader(file, options), base, state);
+  }
+
+  /** Undefined if the file does not start with what was read up to `position`. */
+  static async resume(
+    options: ReadingOptions,
+    file: OpenFile,
+    position: FilePosition | HeadPosition,
+  ): Promise<FileReading | undefined> {
+    const state = await file.readState();
+    const reader = "mark" in position
+      ? await readerAtMark(options, file, state, position)
+      : await readerAtOffset(options, file, position);
+    if (reader === undefined) return undefined;
+    const reading = new FileReading(options, file, reader, position.base, state);
+    if ("mark" in position) {
+      reading.#failedOptions = position.failedOptions;
+      if (reader.mark.offset === position.mark.offset) reading.#openBytes = position.openBytes;
+    }
+    return reading;
+  }
+
+  /** Behind everything that was returned. */
+  get position(): FilePosition {
+    return {
+      ...{ base: this.base, mark: this.reader.mark, file: this.state, isSettled: this.#isSettled },
+      ...{ openBytes: this.#openBytes, failedOptions: this.#failedOptions },
+      detected: this.reader.detected ?? "",
+    };
+  }
+
+  /** Time until the file counts as complete, if nothing more is written. */
+  get untilRestMs(): Millis {
+    const { clock } = this.options;
+    const age = Math.max(clock.wall() - this.state.modifiedMs, clock.monotonic() - this.#seenAt);
+    return Math.max(0, STEP_LIMITS.fileRestMs - age);
+  }
+
+  /** Time until `update` has work to do even if the file does not change. */
+  get untilCheckMs(): Millis {
+    if (!this.#needsCheck && this.#isSettled) return Infinity;
+    return Math.max(SETTLE_MS, this.#nextCheckAt - this.options.clock.monotonic());
+  }
+
+  /** Takes note of changes. Throws FileChangedError unless the file has only grown. */
+  async update(): Promise<void> {
+    const { clock } = this.options;
+    const [before, state] = [this.state, await this.file.readState()];
+    const isChanged = !isSameState(before, state);
+    const isRewritten = this.untilRestMs === 0 && state.size <= before.size &&
+      state.modifiedMs !== before.modifiedMs;
+    // These readers cannot go on, but a new one can resume.
+    const isStuck = this.reader.isPacked || this.reader.detected === undefined ||
+      this.#openBytes > 0;
+    if (isChanged && isStuck) throw new FileChangedError();
+    const needsCheck = this.#needsCheck ||= isChanged || !this.#isSettled;
+    if (needsCheck && (isRewritten || clock.monotonic() >= this.#nextCheckAt)) await this.#check();
+    if (isChanged) this.#seenAt = clock.monotonic();
+    this.state = state;
+    this.#isSettled = !this.#needsCheck && clock.wall() - state.changedMs > SETTLE_MS;
+  }
+
+  /** The next records; none at the end of the file. */
+  async read(ending: FileEnding): Promise<SourceRecords> {
+    return this.#toRecords(await this.reader.read(ending));
+  }
+
+  /** The next records in what was read from a file that is gone. A line that was cut is dead. */
+  readRest(ending: FileEnding): SourceRecords {
+    const records = this.reader.readRest(ending);
+    const { rest: payload, mark: start, waitsFor } = this.reader;
+    if (records.length > 0 || waitsFor === "" || payload.length === 0) {
+      return this.#toRecords(records);
+    }
+    const mark = advance(start, payload, 0);
+    this.reader.seek(mark);
+    const error = "the file was replaced before the end of this line was read";
+    return this.#toRecords(FileRecords.ofFailure(payload, error, start.lineBreaks + 1, mark));
+  }
+
+  /** Compares all that was read. For a large file that keeps growing, this happens rarely. */
+  async #check(): Promise<void> {
+    const { mark } = this.reader;
+    const again = await openReader(this.file, this.options);
+    const isSame = await again.skipTo(mark.offset) && again.mark.checksum === mark.checksum;
+    if (!isSame) throw new FileChangedError();
+    const pauseMs = mark.offset / STEP_LIMITS.fileCheckBytesPerSecond * 1_000;
+    [this.#needsCheck, this.#nextCheckAt] = [false, this.options.clock.monotonic() + pauseMs];
+  }
+
+  #toRecords(records: Records): SourceRecords {
+    if (records.length === 0) return [];
+    this.#openBytes = records.openBytesAt(records.length - 1);
+    if (records.hasErrors) this.#failedOptions = this.options.optionsChecksum;
+    const { position } = this;
+    const end = this.options.isUnstored && this.reader.isPlain ? position.file.size : 0;
+    return records.toSourceRecords({
+      ...{ name: this.options.name, base: this.base, detected: position.detected },
+      positionAt: (mark, openBytes) =>
+        encodeFilePosition({ ...position, mark, openBytes }, mark.offset + TRAILING_BYTES < end),
+    });
+  }
+}
+
+async function readerAtMark(
+  options: ReadOptions,
+  file: OpenFile,
+  state: FileState,
+  { mark, openBytes, detected, isSettled, file: before }: FilePosition,
+): Promise<RecordReader | undefined> {
+  const open = () => openReader(file, options, detected || undefined);
+  const reader = await open();
+  if (isSettled && isSameState(before, state) && reader.isPlain) reader.seek(mark);
+  if (!await reader.skipTo(mark.offset) || reader.mark.checksum !== mark.checksum) return undefined;
+  if (openBytes === 0 || !await reader.isMidLine()) return reader;
+  // The last line was not complete after all, so it is delivered again in full.
+  const earlier = await open();
+  return await earlier.skipTo(mark.offset - openBytes) ? earlier : undefined;
+}
+
+async function readerAtOffset(
+  options: ReadOptions,
+  file: OpenFile,
+  { inode, headBytes, head, offset }: HeadPosition,
+): Promise<RecordReader | undefined> {
+  const isSame = file.inode === inode &&
+    hash("sha256", await file.read(0, headBytes), "hex").startsWith(head);
+  const reader = isSame ? await openReader(file, options) : undefined;
+  return reader?.isPlain && await reader.skipTo(offset) ? reader : undefined;
+}

@@ -1,0 +1,126 @@
+/** Local files that appear whole or not at all. */
+import { basename, dirname, join } from "@std/path";
+import { hash } from "node:crypto";
+import { append, pruneRotated, rotatedName } from "../../steps/files/line_file.ts";
+import { type StepContext, StepUnavailableError } from "../../steps/step.ts";
+import { TargetError } from "../../steps/write_records.ts";
+import type { ObjectStore, PutState, Staged } from "../../steps/objects/object_sink.ts";
+import type { Content } from "../../steps/objects/open_objects.ts";
+
+export type FileStoreOptions = {
+  /** Returns the real path. */
+  readonly resolve: (name: string) => Promise<string>;
+  readonly keep: number | undefined;
+};
+
+/** By job: the real paths of the files that it replaces. */
+const REPLACED = new WeakMap<object, Set<string>>();
+
+export class FileStore implements ObjectStore {
+  constructor(private readonly options: FileStoreOptions, private readonly context: StepContext) {}
+
+  async check(name: string): Promise<void> {
+    await this.options.resolve(name);
+  }
+
+  /** The first file gets the name, and later ones have the time in it. */
+  async put(name: string, content: Content, state: PutState): Promise<void> {
+    const { options: { resolve, keep }, context: { clock, files } } = this;
+    const path = await resolve(name);
+    await explained(name, async () => {
+      if (state.name === undefined) {
+        const temporary = await this.#writeBeside(path, content);
+        try {
+          let free = path;
+          while (!await publish(temporary, free)) {
+            free = await files.resolve(await rotatedName(path, clock.wall()), "write");
+          }
+          state.name = free;
+        } finally {
+          await Deno.remove(temporary).catch(() => {});
+        }
+      }
+      await syncFolder(path);
+      // The new file is not among the earlier ones.
+      await pruneRotated(path, keep === undefined ? keep : keep + 1, files);
+    });
+  }
+
+  /** For a job that replaces the file. */
+  async stage(name: string, content: Content): Promise<Staged> {
+    const path = await this.options.resolve(name);
+    const { job = this } = this.context;
+    const replaced = REPLACED.get(job) ?? new Set();
+    if (replaced.has(path)) {
+      throw new TargetError(`${name} would be replaced twice; give each sink its own file`);
+    }
+    REPLACED.set(job, replaced.add(path));
+    const temporary = await explained(name, () => this.#writeBeside(path, content));
+    return {
+      commit: () =>
+        explained(name, async () => {
+          const { mode = null, uid = null, gid = null } = await Deno.stat(path).catch(() => {}) ??
+            {};
+          await Deno.chown(temporary, uid, gid).catch(() => {});
+          if (mode !== null) await Deno.chmod(temporary, mode & 0o777);
+          await Deno.rename(temporary, path);
+          await syncFolder(path);
+        }),
+      discard: () => Deno.remove(temporary).catch(() => {}),
+    };
+  }
+
+  /** The name is the same after a crash, so that what that has left is removed. */
+  async #writeBeside(path: string, content: Content): Promise<string> {
+    const { pipelineId, stageId, spoolDir, job } = this.context;
+    const writer = job && !job.keepsPositions ? spoolDir : "";
+    const id = hash("sha256", `${basename(path)}/${pipelineId}/${stageId}/${writer}`, "hex");
+    const temporary = join(dirname(path), `.${id.slice(0, 16)}.tmp`);
+    await Deno.mkdir(dirname(path), { recursive: true });
+    await Deno.remove(temporary).catch(() => {});
+    using file = await Deno.open(temporary, { write: true, createNew: true });
+    try {
+      for await (const part of content.read()) await append(file, part);
+      await file.sync();
+      return temporary;
+    } catch (error) {
+      await Deno.remove(temporary).catch(() => {});
+      throw error;
+    }
+  }
+}
+
+/** False if the name is taken. */
+async function publish(temporary: string, path: string): Promise<boolean> {
+  try {
+    await Deno.link(temporary, path);
+  } catch (error) {
+    const isTaken = error instanceof Deno.errors.AlreadyExists ||
+      await Deno.lstat(path).then(() => true, () => false);
+    if (isTaken) return false;
+    // Some file systems have no links.
+    await Deno.rename(temporary, path);
+  }
+  return true;
+}
+
+async function syncFolder(path: string): Promise<void> {
+  if (Deno.build.os === "windows") return;
+  using folder = await Deno.open(dirname(path));
+  await folder.sync();
+}
+
+/** Errors that one path can have alone, unlike a full or failing disk. */
+const OF_PATH = /^(PermissionDenied|IsADirectory|NotADirectory|AlreadyExists|FilesystemLoop)$/;
+
+export async function explained<T>(name: string, write: () => Promise<T>): Promise<T> {
+  try {
+    return await write();
+  } catch (error) {
+    const message = `${name}: ${(error as Error).message}`;
+    if (error instanceof TargetError) throw new TargetError(message, "missing");
+    throw OF_PATH.test((error as Error).name)
+      ? new TargetError(message)
+      : new StepUnavailableError(message);
+  }
+}

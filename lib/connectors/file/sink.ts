@@ -1,0 +1,415 @@
+import { Buffer } from "node:buffer";
+import { extname } from "@std/path";
+import { z } from "zod";
+import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
+import { formatValue } from "../../base/config/mod.ts";
+import { sink } from "../../steps/define_step.ts";
+import { CsvOutput } from "../../steps/formats/csv_output.ts";
+import { addColumns, readHeader, repairLastRow } from "./csv_rows.ts";
+import {
+  append,
+  type FileWriters,
+  joinWriters,
+  openForAppending,
+  repairEnd,
+  rotate,
+} from "../../steps/files/line_file.ts";
+import { compressionOfName, withoutCompression } from "../../steps/formats/compression.ts";
+import { OUTPUT_NAMES, outputOf } from "../../steps/formats/formats.ts";
+import { outerCompression } from "../../steps/formats/output.ts";
+import { Encoders } from "../../steps/objects/encoders.ts";
+import { explained, FileStore } from "./file_store.ts";
+import { objectStep } from "../../steps/objects/object_sink.ts";
+import { checkOutput, outputOptions, size } from "../../steps/options/output_options.ts";
+import { inSlices } from "../../steps/in_slices.ts";
+import { OpenTargets } from "../../steps/options/open_targets.ts";
+import { duration, integer } from "../../steps/options/schema.ts";
+import {
+  checkTemplate,
+  FILE_NAME,
+  findTargets,
+  type Template,
+  template,
+  TEMPLATE_DETAILS,
+} from "../../steps/options/template.ts";
+import type { RecordList } from "../../model/record/mod.ts";
+import { withTimeLimit } from "../../steps/time_limit.ts";
+import {
+  type Finding,
+  PermanentError,
+  type Step,
+  type StepContext,
+  type StepResult,
+  StepUnavailableError,
+} from "../../steps/step.ts";
+import { WriteError, writeRecords } from "../../steps/write_records.ts";
+import { toLine, toLines } from "../../steps/lines.ts";
+
+const PERIODS = { hour: 3_600_000, day: 86_400_000 } as const satisfies Record<string, Millis>;
+
+const OPTIONS = z.strictObject({
+  path: template().meta({ description: "Path of the file, which is created; it can have `${…}`" }),
+  format: z.enum(OUTPUT_NAMES).optional().meta({
+    since: 3,
+    description:
+      "See [formats](../formats.md#writing); `parquet` if the name says so, else `jsonl`",
+  }),
+  ...outputOptions(3),
+  replace: z.boolean().default(false).meta({
+    since: 4,
+    description: "For `once`: whether the job replaces the file, and only if it succeeds",
+  }),
+  maxBytes: size().optional().meta({
+    description: "Size at which a new file is started, such as `10MB`",
+  }),
+  every: z.union([z.enum(["hour", "day"]).transform((name) => PERIODS[name]), duration()], {
+    error: "must be hour, day, or a time such as 5m",
+  }).optional().meta({
+    description: "Period after which a new file is started, in UTC, such as `5m`",
+  }),
+  keep: integer(0, 100_000).optional().meta({
+    description: "Number of earlier files to keep; all by default",
+  }),
+});
+
+type Options = z.output<typeof OPTIONS>;
+
+export const FILE_SINK = sink({
+  name: "file",
+  since: 1,
+  summary: "Writes records to files, as JSON lines, CSV or Parquet",
+  details:
+    `A record is delivered when its line is on disk. After a crash the last records may be written
+again.
+
+With \`maxBytes\` or \`every\`, the file is renamed, for example to \`orders-20261217T101500000Z.jsonl\`, and a
+new one is started. Other programs may rename or remove the file, and several sinks may share it.
+
+### Parquet and compressed files
+
+These cannot be appended to, so each appears whole or not at all. Records are collected [as for S3](s3.md#when-records-are-delivered),
+by default up to 128 MB or for one minute. The first file has the name in \`path\`, and is never changed. Later files have the time in
+their names.
+
+### Replacing a file
+
+With \`replace: true\`, [\`once\`](../once.md) writes all records as one file, and renames that to \`path\` if it ends with
+exit code 0. After a failure, a signal or a dead letter, the old file stays as it is. Without records, the file becomes empty.
+With \`--data-dir\`, it needs \`--from-start\`. No other sink may write the file. An empty Parquet file has only the columns
+in \`schema\`, and DuckDB refuses one without any.
+
+### CSV
+
+Each file starts with one header. Null and missing fields are empty, and lists and objects are written as JSON.
+
+- **With \`columns\`**, other fields are left out. A column that no record has causes a warning, and an existing file with
+  another header blocks the stage. Set \`columns\` if another program follows the file.
+- **Without \`columns\`**, a new field becomes the last column. The sink then rewrites the file, with an empty value in
+  earlier rows. A file of more than 64 MiB is rotated instead, with a warning.
+
+A string that starts with \`=\`, \`+\`, \`-\`, \`@\`, a tab or a carriage return counts as a formula, unless it is a number.
+
+After a crash, an incomplete last row is removed. A row that was cut within its last value looks complete: it stays, and
+the whole row follows it.
+
+### A file per value
+
+With \`path: out/\${record.json.country}.jsonl\`, each value is one name, or a part of one. A value with a slash, a
+backslash, a control character or a leading dot becomes a dead letter, and so does one that leads to a file which steps
+may not use. Slashes in the expression itself create folders: \`\${formatTime(record.json.at, "%Y/%m/%d")}\`.
+Beyond ${STEP_LIMITS.openTargets} files the sink continues and warns, since each costs a write to disk per batch.
+${TEMPLATE_DETAILS}`,
+  example: "file: { path: out/orders.jsonl, every: day, keep: 30 }",
+  shorthand: "path",
+  isLocal: true,
+  options: OPTIONS,
+  check: (
+    written,
+  ) => [
+    ...checkTemplate("path", written.path),
+    ...checkStream(written.path),
+    ...checkFormat(written),
+  ],
+  newerValues: ({ path, format, every }) => [
+    ...format === "parquet" ? [{ name: "format: parquet", since: 4 }] : [],
+    ...compressionOfName(String(path)) || formatOf({ path, format }) === "parquet"
+      ? [{ name: `path with the ending ${extname(String(path))}`, since: 4 }]
+      : [],
+    ...typeof every === "string" && !(every in PERIODS)
+      ? [{ name: `every: ${every}`, since: 4 }]
+      : [],
+  ],
+  isBulk: true,
+  create: createSink,
+});
+
+function checkStream(path: unknown): Finding[] {
+  if (path !== "-" && path !== "/dev/stdout") return [];
+  const file = path === "-" ? ", or ./- for a file with this name" : "";
+  const message = `${path} is not standard output here; write stdout: {} for that${file}`;
+  return [{ severity: "error", path: "path", message }];
+}
+
+function formatOf(
+  { format, path }: { readonly format?: unknown; readonly path?: unknown },
+): unknown {
+  return format ?? (/\.parquet$/i.test(String(path)) ? "parquet" : "jsonl");
+}
+
+function checkFormat(written: Readonly<Record<string, unknown>>): Finding[] {
+  const [path, format] = [withoutCompression(String(written.path)), formatOf(written)];
+  const findings = checkOutput(written, format);
+  for (const name of written.replace === true ? ["maxBytes", "every", "keep"] : []) {
+    const message = "has no effect with replace, which writes one file; remove it";
+    if (name in written) findings.push({ severity: "error", path: name, message });
+  }
+  const warn = (
+    message: string,
+  ): Finding[] => [...findings, { severity: "warning", path: "path", message }];
+  if (format === "csv" && !("delimiter" in written) && /\.(tsv|tab)$/i.test(path)) {
+    return warn(
+      'names a file with tabs, but the sink writes commas; set delimiter: tab, or delimiter: ","',
+    );
+  }
+  const [extension] = /\.(csv|tsv|xlsx?|parquet|zip)$/i.exec(path) ?? [];
+  if (format !== "jsonl" || extension === undefined) return findings;
+  const remedy = /sv$/i.test(extension)
+    ? `set format: csv${/t/i.test(extension) ? " and delimiter: tab" : ""}, or `
+    : "";
+  return warn(
+    `ends with ${extension}, but the sink writes JSON lines; ${remedy}name the file .jsonl`,
+  );
+}
+
+function createSink(given: Options, context: StepContext, previous: Step | undefined): Step {
+  const { path, replace, keep, maxBytes = STEP_LIMITS.objectBytes, every = STEP_LIMITS.objectMs } =
+    given;
+  const output = outputOf(formatOf({ ...given, path: path.source }) as "jsonl");
+  const options = { ...given, compression: given.compression ?? compressionOfName(path.source) };
+  if (!replace && !output.isBinary && !outerCompression(options)) {
+    return new FileSink(options, context, previous);
+  }
+  if (replace && context.job === undefined) {
+    throw new PermanentError(
+      "replace needs the end of a job; run the pipeline with once, or remove replace",
+    );
+  }
+  const store = new FileStore(
+    { resolve: (name) => resolveTarget(path, name, context), keep },
+    context,
+  );
+  return objectStep(
+    {
+      ...{ target: path, rule: FILE_NAME, store, maxBytes, everyMs: Math.min(every, PERIODS.day) },
+      encoders: new Encoders(output, options, toLine),
+      stage: replace ? (name, content) => store.stage(name, content) : undefined,
+    },
+    context,
+    previous,
+  );
+}
+
+/** `added` is set if the file lacks columns. */
+type Lines = {
+  readonly lines: Uint8Array;
+  readonly results: readonly StepResult[];
+  readonly added?: { readonly columns: readonly string[]; readonly oldCount: number };
+};
+
+class FileSink implements Step {
+  readonly #csv: CsvOutput | undefined;
+  /** By real path. No file stays open between writes, since others can rename it. */
+  readonly #files: OpenTargets<ReturnType<typeof joinWriters>>;
+  /** The last file that has passed the check, with its real path. */
+  #checked: { readonly name: string; readonly path: string; readonly at: Millis } | undefined;
+
+  constructor(
+    private readonly options: Options,
+    private readonly context: StepContext,
+    previous: Step | undefined,
+  ) {
+    const missing = previous instanceof FileSink ? previous.#csv?.missing : undefined;
+    this.#csv = options.format === "csv" ? new CsvOutput(options, missing) : undefined;
+    this.#files = new OpenTargets(
+      (path) => joinWriters(path, context.pipelineId),
+      // Once no write is in progress, so that the next sink waits for one that hangs.
+      ({ writers, leave }) => void writers.turn.run(() => Promise.resolve(leave())),
+    );
+  }
+
+  async call(...[records, signal]: Parameters<Step["call"]>): Promise<readonly StepResult[]> {
+    const [{ path }, { context }] = [this.options, this];
+    // Without records it still says whether the path may be used.
+    if (path.fixed !== undefined && records.length === 0) {
+      await resolveTarget(path, path.fixed, context);
+    }
+    const { targetAt, results } = await inSlices(
+      context,
+      findTargets(records, path, FILE_NAME, context.clock),
+    );
+    try {
+      return await writeRecords(results, {
+        write: async (group) => {
+          const name = targetAt(group[0] ?? 0);
+          const written = await withTimeLimit(
+            context,
+            { waitsFor: `the disk with ${name}`, signal },
+            (signal) => this.#write(name, records.pick(group), signal),
+          );
+          group.forEach((position, i) => results[position] = written[i]);
+        },
+        targets: path.fixed === undefined ? { of: targetAt, areSeparate: true } : undefined,
+        concurrency: STEP_LIMITS.filesWrittenAtOnce,
+        isStopping: context.isStopping,
+      });
+    } finally {
+      this.#csv?.missing.report(context.status);
+      if (path.fixed === undefined) {
+        this.#files.warnOfOverflow(
+          context.status,
+          "path",
+          "files",
+          "costs a write to disk per batch",
+        );
+      }
+    }
+  }
+
+  close(): Promise<void> {
+    this.#files.clear();
+    return Promise.resolve();
+  }
+
+  /** The check takes a dozen system calls, so it counts for a while if `name` still leads to the same file. */
+  async #resolve(name: string): Promise<string> {
+    const [checked, now] = [this.#checked, this.context.clock.monotonic()];
+    const isRecent = checked?.name === name && now - checked.at < STEP_LIMITS.fileCheckMs;
+    if (isRecent && await Deno.realPath(name).catch(() => "") === checked.path) return checked.path;
+    const path = await resolveTarget(this.options.path, name, this.context);
+    this.#checked = { name, path, at: now };
+    return path;
+  }
+
+  async #write(
+    name: string,
+    records: RecordList,
+    signal: AbortSignal,
+  ): Promise<readonly StepResult[]> {
+    const path = await this.#resolve(name);
+    signal.throwIfAborted();
+    const { writers } = this.#files.get(path);
+    return await writers.turn.run(() => {
+      // A write that has waited too long is repeated by a later call.
+      signal.throwIfAborted();
+      return explained(name, () => this.#append(path, records, writers, true));
+    });
+  }
+
+  async #append(
+    path: string,
+    records: RecordList,
+    writers: FileWriters,
+    mayRotate: boolean,
+    columns?: readonly string[],
+  ): Promise<readonly StepResult[]> {
+    {
+      using file = await openForAppending(path);
+      // A repair would change the time of the last write.
+      let stat = await file.stat();
+      const lastWriteMs = stat.mtime?.getTime() ?? 0;
+      if (!writers.isRepaired && stat.size > 0) {
+        await (this.#csv ? repairLastRow(file, this.#csv) : repairEnd(file));
+        stat = await file.stat();
+      }
+      writers.isRepaired = true;
+      const { size } = stat;
+      const isDue = (newBytes: number) =>
+        mayRotate && size > 0 && this.#isDue(size + newBytes, lastWriteMs);
+      const written = isDue(0) ? undefined : await this.#toLines(records, file, columns);
+      if (written?.lines.length === 0) return written.results;
+      if (written !== undefined && !isDue(written.lines.length)) {
+        const { lines, results, added } = written;
+        if (added === undefined) return await appendDurably(file, lines, size).then(() => results);
+        if (size <= STEP_LIMITS.csvRewriteBytes) {
+          if (this.#csv) await addColumns(path, this.#csv, added.columns, added.oldCount);
+          using wider = await openForAppending(path);
+          await appendDurably(wider, lines, (await wider.stat()).size);
+          return results;
+        }
+        columns = added.columns;
+        this.context.status.setWarning(
+          "columns",
+          `${path} is too large to get the column ${
+            formatValue(columns[added.oldCount])
+          }, so it was renamed with the ` +
+            "time, and a new file was started; set columns to keep one file",
+        );
+      }
+    }
+    // A new column must not cost an earlier file.
+    const keep = columns === undefined ? this.options.keep : undefined;
+    await rotate(path, this.context.clock.wall(), keep, this.context.files);
+    return await this.#append(path, records, writers, false, columns);
+  }
+
+  /** `first`: the columns with which a new file starts. */
+  async #toLines(
+    records: RecordList,
+    file: Deno.FsFile,
+    first: readonly string[] | undefined,
+  ): Promise<Lines> {
+    const csv = this.#csv;
+    if (csv === undefined) return toLines(records);
+    const header = await readHeader(file, csv);
+    const { columns, rows, results } = await inSlices(
+      this.context,
+      csv.toRows(records, header ?? first),
+    );
+    const lines = Buffer.from(
+      header === undefined && rows !== "" ? csv.headerOf(columns) + rows : rows,
+    );
+    const oldCount = header?.length ?? columns.length;
+    return { lines, results, ...(oldCount < columns.length && { added: { columns, oldCount } }) };
+  }
+
+  #isDue(newSize: number, lastWriteMs: Millis): boolean {
+    const { maxBytes = Infinity, every } = this.options;
+    if (newSize > maxBytes) return true;
+    if (every === undefined) return false;
+    const periodOf = (timeMs: Millis) => Math.floor(timeMs / every);
+    return periodOf(lastWriteMs) !== periodOf(this.context.clock.wall());
+  }
+}
+
+async function appendDurably(file: Deno.FsFile, lines: Uint8Array, size: number): Promise<void> {
+  try {
+    await append(file, lines);
+    await file.syncData();
+  } catch (error) {
+    // On a full disk a part of the lines can be in the file.
+    await file.truncate(size);
+    throw error;
+  }
+}
+
+/** The real path. Throws WriteError if only the values of records make it unusable. */
+async function resolveTarget(
+  path: Template,
+  name: string,
+  { files }: StepContext,
+): Promise<string> {
+  if (path.fixed !== undefined) return await files.resolve(name, "write");
+  const { fileNameBytes } = STEP_LIMITS;
+  const bytes = Math.max(...name.split("/").map((part) => Buffer.byteLength(part)));
+  try {
+    if (bytes <= fileNameBytes) return await files.resolve(name, "write");
+    throw new WriteError(
+      `a name in the path is ${bytes} bytes; the limit is ${fileNameBytes}`,
+      "record",
+    );
+  } catch (error) {
+    if (!(error instanceof StepUnavailableError)) throw error;
+    await files.resolve(path.sample("VALUE"), "write");
+    throw new WriteError(error.message, "record");
+  }
+}

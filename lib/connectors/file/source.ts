@@ -1,0 +1,222 @@
+import { hash } from "node:crypto";
+import { crc32 } from "node:zlib";
+import { resolve } from "@std/path";
+import { z } from "zod";
+import { Semaphore } from "../../base/concurrency.ts";
+import { STEP_LIMITS } from "../../base/mod.ts";
+import { source } from "../../steps/define_step.ts";
+import { FilePattern, isPattern } from "./file_pattern.ts";
+import { describeFormats } from "../../steps/formats/formats.ts";
+import { isUnfinished } from "./file_position.ts";
+import { FileWatcher } from "./file_watcher.ts";
+import { PathReader } from "./path_reader.ts";
+import { checkCsvOptions, formatOptions, newerFormat } from "../../steps/options/format_options.ts";
+import { readStandardInput } from "./read_standard_input.ts";
+import { isStandardInput } from "../../steps/files/standard_input.ts";
+import { PermanentError, type SourceStep, type StepContext } from "../../steps/step.ts";
+
+const OPTIONS = z.strictObject({
+  path: z.string().min(1).meta({
+    description:
+      "Path of the file, or a pattern such as `logs/*.jsonl`, which `**` extends to subfolders; `-` is the standard input of `once`",
+  }),
+  follow: z.boolean().default(false).meta({
+    description: "Whether the file is a log, which grows line by line and can be rotated",
+  }),
+  ...formatOptions({ encoding: 3, skipRows: 3, header: 3 }),
+});
+
+type Options = z.output<typeof OPTIONS>;
+
+export const FILE_SOURCE = source({
+  name: "file",
+  since: 1,
+  summary: "Reads JSON, CSV, Parquet or text from files",
+  details: `### Formats
+
+${describeFormats()}
+
+Files can be compressed with gzip or zstd, and lines can end with LF, CRLF or CR. Empty lines are skipped. The
+metadata \`file\` and \`line\` say where a record starts, and \`array_item\` marks the items of an array.
+
+In CSV, a first line \`sep=;\` sets the delimiter. A column without a name becomes \`column_3\`, and the second
+\`x\` becomes \`x_2\`. Spaces around quotes, delimiters at the end of all rows, rows of empty values and repeated
+headers are ignored.
+
+A line that cannot be read becomes a dead letter with its file and line, and the next one is read. If you then
+change the options of the source, such files are read again from the start. If a whole file is unreadable or
+ambiguous, the stage shows as blocked with the reason, but other files are still read.
+
+### Files that change
+
+| Change                                    | Result                                                                     |
+| ----------------------------------------- | -------------------------------------------------------------------------- |
+| lines are added                           | they are read, also without \`follow\`                                       |
+| the last line has no line break           | it counts after 5 s without a change; with \`follow\`, only after a rotation |
+| that line is continued later              | it is delivered again, in full                                             |
+| the file is overwritten                   | it is read from the start, unless the part that was read is unchanged      |
+| another file is moved to its place        | it is read from the start, also if it begins with the same lines           |
+| a followed file is rotated                | the rest of the old file is read, then any rotated since, then the new one |
+| the path is a link that gets a new target | as a rotation                                                              |
+
+A rotated file is found in the same folder, whether it was renamed, copied or compressed. If it is gone,
+\`describe\` warns that its last lines may be missing.
+
+Every file that matches a pattern is a partition of its own, so the order between files is not kept. A pattern
+must not match the names that rotated files get.`,
+  example: "file: { path: orders.jsonl, follow: true }",
+  shorthand: "path",
+  isLocal: true,
+  options: OPTIONS,
+  newerValues: newerFormat,
+  check: checkCsvOptions,
+  canReadAgain: isAtRest,
+  keepsIds: isAtRest,
+  create: (options, context, previous) => new FileSource(options, context, previous),
+});
+
+function isAtRest({ path, follow = false }: Readonly<Record<string, unknown>>): boolean {
+  return follow === false && typeof path === "string" && !isStandardInput(path);
+}
+
+/** The feature version from which a node does not store the records of a file at rest. */
+const UNSTORED_SINCE = 4;
+
+/** What the runs of a source share, also after the source was opened again. */
+type Shared = {
+  readonly slots: Semaphore;
+  readonly watcher: FileWatcher;
+  /** Paths that are being read, by partition. They stay partitions when they no longer match. */
+  readonly running: Map<number, string>;
+};
+
+class FileSource implements SourceStep {
+  readonly #shared: Shared;
+  readonly #pattern: FilePattern | undefined;
+  #matched: readonly string[] = [];
+  #hasMatched = false;
+  /** Partitions whose files were unfinished at the start, and have not matched since. */
+  #missing: Set<number> | undefined;
+  /** Paths by partition. */
+  #paths: ReadonlyMap<number, string> = new Map();
+  /** Undefined if they have changed. */
+  #partitions: readonly number[] | undefined;
+
+  constructor(
+    private readonly options: Options,
+    private readonly context: StepContext,
+    previous: SourceStep | undefined,
+  ) {
+    const { path } = options;
+    this.#shared = previous instanceof FileSource ? previous.#shared : {
+      slots: new Semaphore(STEP_LIMITS.filesAtOnce),
+      watcher: new FileWatcher(context.timers),
+      running: new Map(),
+    };
+    if (isPattern(path)) {
+      const checkFolder = (folder: string) => context.files.resolve(folder, "list");
+      this.#pattern = new FilePattern(path, context.clock, checkFolder);
+    }
+  }
+
+  async partitions(): Promise<readonly number[]> {
+    if (this.#pattern === undefined) return this.#partitions ??= [0];
+    const matched = await this.#pattern.match();
+    if (matched !== this.#matched) this.#warnOfMissing(matched);
+    this.#hasMatched ||= matched.length > 0 || this.#shared.running.size > 0;
+    if (!this.#hasMatched) throw new PermanentError(`${this.options.path} matches no file`);
+    if (matched !== this.#matched || this.#partitions === undefined) {
+      [this.#matched, this.#paths] = [matched, this.#toPartitions(matched)];
+      this.#partitions = [...this.#paths.keys()];
+    }
+    return this.#partitions;
+  }
+
+  async run(
+    ...[partition, from, push, signal, progress]: Parameters<SourceStep["run"]>
+  ): Promise<void> {
+    const { options, context } = this;
+    if (isStandardInput(options.path) && context.standardInput !== undefined) {
+      const format = { ...options, name: "" };
+      signal.addEventListener("abort", () => context.standardInput?.close());
+      return await readStandardInput(context.standardInput, format, context, from, push);
+    }
+    const isMatch = this.#pattern !== undefined;
+    if (isMatch && !this.#paths.has(partition)) await this.partitions();
+    const name = isMatch ? this.#paths.get(partition) : this.options.path;
+    if (name === undefined) return;
+    const { path: _, follow, ...format } = this.options;
+    const { running, slots, watcher } = this.#shared;
+    const isUnstored = !follow && !context.endsWithInput &&
+      (context.featureVersion?.() ?? 0) >= UNSTORED_SINCE;
+    // The run goes on without its file, since that can be back before the next listing.
+    const onPresence = (isPresent: boolean) => {
+      if (isPresent) running.set(partition, name);
+      else if (running.delete(partition)) this.#partitions = undefined;
+    };
+    const reader = new PathReader(
+      {
+        ...{
+          partition,
+          name,
+          follow,
+          isMatch,
+          onPresence,
+          slots,
+          watcher,
+          clock: this.context.clock,
+        },
+        ...format,
+        optionsChecksum: crc32(JSON.stringify(format)),
+        isOther: (path) => this.#matched.some((one) => resolve(one) === path),
+        ...{ isUnstored, mark: isUnstored ? progress?.mark : undefined },
+        mayStayOpen: () => running.size <= STEP_LIMITS.openFiles,
+      },
+      this.context,
+      push,
+      signal,
+    );
+    onPresence(true);
+    try {
+      await reader.run(from, progress?.committed().offset);
+    } finally {
+      onPresence(false);
+    }
+  }
+
+  /** The records of a file that is still open are delivered, so only an earlier run leaves any behind. */
+  #warnOfMissing(matched: readonly string[]): void {
+    const { options: { path }, context: { positions, status } } = this;
+    this.#missing ??= new Set(
+      positions?.().entries().filter(([, bytes]) => isUnfinished(bytes)).map(([number]) => number),
+    );
+    const missing = this.#missing;
+    if (missing.size > 0) { for (const name of matched) missing.delete(partitionOf(name)); }
+    const warning = `${missing.size} of the files that matched ${path} were removed before their ` +
+      "end was delivered; put them there again to deliver the rest";
+    status.setWarning("removed", missing.size > 0 ? warning : undefined);
+  }
+
+  /** A file that cannot be read is reported, and does not hold up the others. */
+  #toPartitions(matched: readonly string[]): Map<number, string> {
+    const paths = new Map(this.#shared.running);
+    let problem: string | undefined;
+    for (const path of matched) {
+      const partition = partitionOf(path);
+      const other = paths.get(partition) ?? path;
+      if (other !== path) problem = `${path} gets the same partition as ${other}; rename it`;
+      else if (paths.size < STEP_LIMITS.files) paths.set(partition, path);
+      else if (!paths.has(partition)) {
+        problem = `${this.options.path} matches ${matched.length} files; the limit is ` +
+          `${STEP_LIMITS.files}; move away those that were read`;
+      }
+    }
+    this.context.status.setWait("pattern", problem);
+    return paths;
+  }
+}
+
+/** Derived from the path alone, so that it stays the same when other files come and go. */
+function partitionOf(path: string): number {
+  return Number.parseInt(hash("sha256", path, "hex").slice(0, 8), 16);
+}

@@ -1,0 +1,139 @@
+import { Buffer } from "node:buffer";
+import { z } from "zod";
+import { Semaphore } from "../../base/concurrency.ts";
+import { formatValue } from "../../base/config/mod.ts";
+import type { RecordList } from "../../model/record/mod.ts";
+import { writeStandardOutput } from "../../base/telemetry/mod.ts";
+import { sink } from "../../steps/define_step.ts";
+import { COMPRESSIONS } from "../../steps/formats/compression.ts";
+import { CsvOutput } from "../../steps/formats/csv_output.ts";
+import { OUTPUT_NAMES, outputOf } from "../../steps/formats/formats.ts";
+import { outerCompression } from "../../steps/formats/output.ts";
+import { inSlices } from "../../steps/in_slices.ts";
+import { Encoders } from "../../steps/objects/encoders.ts";
+import { objectStep, type Stage } from "../../steps/objects/object_sink.ts";
+import { checkOutput, outputOptions } from "../../steps/options/output_options.ts";
+import { parseTemplate } from "../../steps/options/template.ts";
+import {
+  PermanentError,
+  rejected,
+  type Step,
+  type StepContext,
+  type StepResult,
+  StepUnavailableError,
+} from "../../steps/step.ts";
+import { withTimeLimit } from "../../steps/time_limit.ts";
+import { toLine, toLines } from "../../steps/lines.ts";
+
+const OPTIONS = z.strictObject({
+  format: z.enum(OUTPUT_NAMES).default("jsonl").meta({
+    since: 4,
+    description: "See [formats](../formats.md#writing)",
+  }),
+  ...outputOptions(4),
+});
+
+type Options = z.output<typeof OPTIONS>;
+
+export const STDOUT = sink({
+  name: "stdout",
+  since: 1,
+  summary: "Prints records on the standard output of the node that delivers them",
+  details:
+    `Every payload is a line. The log of the node goes to the same place. While the output is not read, the stage waits.
+
+CSV has one header. Without \`columns\`, it has the fields of the first batch, and a later record with another field becomes
+a dead letter. Parquet and compression are for [\`once\`](../once.md); Parquet is printed when the job has finished.`,
+  example: "stdout: {}",
+  options: OPTIONS,
+  check: (written) => checkOutput(written, written.format ?? "jsonl"),
+  create(options, context, previous) {
+    const output = outputOf(options.format);
+    if (context.job === undefined && (output.isBinary || outerCompression(options))) {
+      throw new PermanentError("the log of a node would damage binary output; use once, or a file");
+    }
+    if (!output.isBinary) return previous ?? new Printer(options, context);
+    const done = () => Promise.resolve();
+    const stage: Stage = async (_, content) => {
+      for await (const bytes of content.read()) {
+        await writeStandardOutput(bytes, new AbortController().signal).catch(explain);
+      }
+      return { commit: done, discard: done };
+    };
+    return objectStep(
+      {
+        ...{ target: parseTemplate(""), rule: { refuse: () => undefined }, stage },
+        ...{ encoders: new Encoders(output, options, toLine), store: { check: done, put: done } },
+        ...{ maxBytes: Infinity, everyMs: Infinity },
+      },
+      context,
+      previous,
+    );
+  },
+});
+
+type Text = { readonly lines: Uint8Array; readonly results: readonly StepResult[] };
+
+class Printer implements Step {
+  readonly #csv: CsvOutput | undefined;
+  readonly #turn = new Semaphore(1);
+  /** That was printed. */
+  #header: readonly string[] | undefined;
+
+  constructor(private readonly options: Options, private readonly context: StepContext) {
+    this.#csv = options.format === "csv" ? new CsvOutput(options) : undefined;
+  }
+
+  call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
+    return this.#turn.run(async () => {
+      const { lines, results } = this.#csv
+        ? await this.#toRows(this.#csv, records)
+        : toLines(records);
+      const packed = outerCompression(this.options);
+      const bytes = packed && lines.length > 0 ? await COMPRESSIONS[packed].pack(lines) : lines;
+      // A write cannot be withdrawn, so a retry after a time limit would repeat its lines.
+      const limit = { waitsFor: "the reader of standard output", signal, limitMs: Infinity };
+      await withTimeLimit(
+        this.context,
+        limit,
+        (it) => writeStandardOutput(bytes, it).catch(explain),
+      );
+      return results;
+    });
+  }
+
+  close(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  async #toRows(csv: CsvOutput, records: RecordList): Promise<Text> {
+    const header = this.#header;
+    const { columns, rows, results } = await inSlices(this.context, csv.toRows(records, header));
+    csv.missing.report(this.context.status);
+    if (header === undefined && rows !== "") {
+      this.#header = columns;
+      return { lines: Buffer.from(csv.headerOf(columns) + rows), results };
+    }
+    if (header === undefined || columns.length === header.length) {
+      return { lines: Buffer.from(rows), results };
+    }
+    const known = new Set(header);
+    const checked = Array.from(records, (record, i) => {
+      const name = results[i]?.kind === "done"
+        ? record.object.names.find((it) => !known.has(it))
+        : undefined;
+      return name === undefined ? results[i] as StepResult : rejected(
+        `the field ${formatValue(name)} is not in the header that was printed; set columns`,
+      );
+    });
+    const fitting = records.pick([...checked.keys()].filter((i) => checked[i]?.kind === "done"));
+    return { lines: (await this.#toRows(csv, fitting)).lines, results: checked };
+  }
+}
+
+function explain(error: Error): never {
+  if (error instanceof Deno.errors.BrokenPipe) {
+    throw new PermanentError(`standard output is closed: ${error.message}`);
+  }
+  throw new StepUnavailableError(`cannot write to standard output: ${error.message}`);
+}

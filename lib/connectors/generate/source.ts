@@ -1,0 +1,111 @@
+import { z } from "zod";
+import { type Clock, NO_BYTES, STEP_LIMITS } from "../../base/mod.ts";
+import { sleep } from "../../base/wait.ts";
+import { formatName } from "../../base/config/mod.ts";
+import { type ConditionRecord, EvaluationContext } from "../../model/pipeline/mod.ts";
+import { source } from "../../steps/define_step.ts";
+import { JsonObject } from "../../model/record/mod.ts";
+import { checkExpression } from "../../steps/options/check_expression.ts";
+import { integer, jsonExpression } from "../../steps/options/schema.ts";
+import { PermanentError, type SourceRecord, type StepContext } from "../../steps/step.ts";
+import { checkPosition } from "./check_position.ts";
+
+/** Pause between the records of high rates. */
+const TICK_MS = 10;
+
+const OPTIONS = z.strictObject({
+  rate: z.number({ error: "must be a number of records per second" }).gt(0).max(1_000_000)
+    .default(1).meta({ description: "Records per second" }),
+  count: integer(1, Number.MAX_SAFE_INTEGER).optional().meta({
+    description: "Number of records after which the source ends; by default it never ends",
+  }),
+  template: z.record(z.string().min(1), jsonExpression(), {
+    error: "must be a map from fields to expressions, such as { id: record.sequence_number }",
+  }).prefault({ id: "record.sequence_number" }).meta({
+    description: "Fields of the payload, as CEL expressions",
+  }),
+});
+
+type Options = z.output<typeof OPTIONS>;
+
+export const GENERATE = source({
+  name: "generate",
+  since: 1,
+  summary: "Generates sample records, for trials and load tests",
+  details: `The expressions see \`record.sequence_number\`, which counts from 1, and
+\`record.event_time\`, the current time. A number always gives the same record, apart from its time. A restart continues
+with the next number.`,
+  example: `generate:
+  rate: 10
+  template:
+    id: record.sequence_number
+    net: record.sequence_number * 7 % 100
+    status: 'record.sequence_number % 10 == 0 ? "cancelled" : "new"'`,
+  options: OPTIONS,
+  check: ({ template = {} }) =>
+    Object.entries(template as object).flatMap(([key, expression]) =>
+      checkExpression(`template.${formatName(key)}`, expression)
+    ),
+  canReadAgain: () => true,
+  keepsIds: () => true,
+  create: (options, context) => ({
+    partitions: () => Promise.resolve([0]),
+    async run(_partition, from, push, signal) {
+      checkPosition(from, NO_BYTES, context);
+      const { rate, count = Infinity } = options;
+      const first = Number(from?.sequence ?? 0n) + 1;
+      const startMs = context.clock.monotonic();
+      for (let next = first; next <= count && !signal.aborted;) {
+        const elapsedMs = context.clock.monotonic() - startMs;
+        const due = Math.min(count, first + Math.floor(elapsedMs * rate / 1_000));
+        const end = Math.min(due + 1, next + STEP_LIMITS.pushRecords);
+        if (next < end) {
+          const numbers = Array.from({ length: end - next }, (_, i) => next + i);
+          await push(numbers.map((number) => generate(number, options, context)));
+          next = end;
+        }
+        // Slower than asked for: the next records are due already.
+        if (next > due) await sleep(context.timers, Math.max(TICK_MS, 1_000 / rate / 2), signal);
+      }
+    },
+  }),
+});
+
+function generate(
+  number: number,
+  { template }: Options,
+  { clock, pipelineId, stageId }: StepContext,
+): SourceRecord {
+  const sequence = BigInt(number);
+  const eventTimeMs = clock.wall();
+  const context = new EvaluationContext(
+    emptyRecord(`${pipelineId}/${stageId}`, sequence, eventTimeMs),
+    eventTimeMs,
+  );
+  const object = JsonObject.parse("{}");
+  for (const [path, evaluate] of Object.entries(template)) {
+    if (object?.set(path, evaluate(context))) continue;
+    throw new PermanentError(`template: cannot set ${path}: a part of the path is not a map`);
+  }
+  const payload = new TextEncoder().encode(String(object));
+  return { sequence, position: NO_BYTES, payload, eventTimeMs };
+}
+
+function emptyRecord(
+  sourceId: string,
+  sequenceNumber: bigint,
+  timeMs: ReturnType<Clock["wall"]>,
+): ConditionRecord {
+  return {
+    sourceId,
+    partition: 0,
+    sequenceNumber,
+    recordType: "",
+    key: NO_BYTES,
+    payload: NO_BYTES,
+    payloadSize: 0,
+    json: undefined,
+    metadata: new Map(),
+    eventTime: { seconds: BigInt(Math.floor(timeMs / 1_000)), nanos: timeMs % 1_000 * 1e6 },
+  };
+}

@@ -1,0 +1,67 @@
+/** The options of steps that send requests. */
+import { z } from "zod";
+import { STEP_LIMITS } from "../../base/mod.ts";
+import { formatName } from "../../base/config/mod.ts";
+import { integer } from "../../steps/options/schema.ts";
+import { type Finding, StepUnavailableError } from "../../steps/step.ts";
+
+/** These headers carry credentials. */
+export const SECRET_HEADERS =
+  /^headers\.(.*authorization|cookie|.*(api-?key|token|secret|password).*)$/i;
+
+export const REQUEST_OPTIONS = {
+  headers: z.record(z.string().min(1), z.string(), { error: "must be a map of headers" })
+    .default({}).meta({
+      description:
+        "Further headers, which replace the defaults; those with credentials must be references",
+    }),
+  timeoutMs: integer(1, STEP_LIMITS.httpTimeoutMs).default(STEP_LIMITS.callTimeoutMs).meta({
+    since: 3,
+    description: "Time for the service to answer a request",
+  }),
+};
+
+export const HEADER_NAME = /^[\w!#$%&'*+.^`|~-]+$/;
+/** `fetch` removes white space at the ends, and sends a character as one byte. */
+const VALUE = /^[\t -~\x80-\xff]*$/;
+/** `fetch` drops or replaces these. */
+const AUTOMATIC = /^(host|content-length|transfer-encoding)$/i;
+
+export function checkHeaders({ headers = {} }: Readonly<Record<string, unknown>>): Finding[] {
+  const names = new Map<string, string>();
+  return Object.entries(headers as object).flatMap(([name, value]): Finding[] => {
+    const path = `headers.${formatName(name)}`;
+    const earlier = names.get(name.toLowerCase());
+    names.set(name.toLowerCase(), name);
+    const text = typeof value === "string" ? value : "";
+    const error = syntaxError(name, text) ??
+      (AUTOMATIC.test(name) ? "follows from url and the body; remove it" : undefined) ??
+      (earlier && `is the same header as ${earlier}; remove one`);
+    if (error !== undefined) return [{ severity: "error", path, message: error }];
+    if (name.toLowerCase() !== "idempotency-key") return [];
+    const message = "is the same for all requests, so the service may take them for repeats; " +
+      "without it, each record has a key of its own";
+    return [{ severity: "warning", path, message }];
+  });
+}
+
+/** `own` replace `defaults` in any case. Throws StepUnavailableError if one cannot be sent. */
+export function mergeHeaders(
+  defaults: Readonly<Record<string, string>>,
+  own: Readonly<Record<string, string>>,
+): Headers {
+  const headers = new Headers(defaults);
+  for (const [name, value] of Object.entries(own)) {
+    const error = syntaxError(name, value);
+    if (error !== undefined) throw new StepUnavailableError(`headers.${formatName(name)} ${error}`);
+    headers.set(name, value);
+  }
+  return headers;
+}
+
+/** Without the value, which can be a secret. */
+function syntaxError(name: string, value: string): string | undefined {
+  if (!HEADER_NAME.test(name)) return "is not the name of a header; use letters, digits and -";
+  if (VALUE.test(value.trim())) return undefined;
+  return "has a character that HTTP cannot send; use ASCII on one line, or percent-encode the value";
+}

@@ -1,0 +1,115 @@
+/** Sends the request for a page, and follows its redirections. */
+import { Buffer } from "node:buffer";
+import { type Millis, STEP_LIMITS } from "../../../base/mod.ts";
+import type { FileRecord } from "../../../steps/formats/input.ts";
+import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
+import { type PageRequest, withoutUser } from "./page_request.ts";
+import {
+  answerOf,
+  exchange,
+  type Limit,
+  rateLimitMs,
+  retryAfterMs,
+} from "../../../steps/http_request.ts";
+
+export type PageResponse = {
+  /** After redirections. */
+  readonly url: URL;
+  readonly status: number;
+  readonly headers: Headers;
+  readonly bytes: Buffer;
+  /** Set for a format whose body is nothing but records. */
+  readonly records?: readonly FileRecord[];
+  /** Time for which the API wants no further request. */
+  readonly pauseMs: Millis;
+};
+
+/** Whether the same request can succeed later. */
+export type Prospect = "likely" | "doubtful" | "none";
+
+/** The API has answered, but not with a page. */
+export class PageError extends StepUnavailableError {
+  constructor(
+    message: string,
+    readonly prospect: Prospect,
+    readonly status = 200,
+    readonly pauseMs: Millis = 0,
+  ) {
+    super(message);
+  }
+}
+
+export const RATE_LIMITED = /rate.?limit|throttl|too many requests|quota|limit.?exceeded/i;
+
+const READ_BYTES = 64 * 1024;
+const REDIRECTS: readonly number[] = [301, 302, 303, 307, 308];
+const TRANSIENT: readonly number[] = [408, 409, 423, 425, 429];
+
+/** Only `origin` gets the headers and body. Throws StepUnavailableError. */
+export async function fetchPage(
+  request: PageRequest,
+  origin: string,
+  context: StepContext,
+  limit: Limit,
+): Promise<PageResponse> {
+  let { url, method, body } = request;
+  for (let count = 0; count <= STEP_LIMITS.pollRedirects; count++) {
+    const isOwn = url.origin === origin;
+    const headers = new Headers(
+      isOwn ? request.headers : { accept: "application/json, */*;q=0.5" },
+    );
+    // Otherwise `fetch` unpacks gzip itself, and drops all of it after the first member.
+    if (!headers.has("accept-encoding")) headers.set("accept-encoding", "identity");
+    const init = isOwn ? { method, headers, body: body ?? null } : { headers };
+    const result = await exchange(url.href, init, context, limit, async (response) => {
+      const { status, headers, ok } = response;
+      const now = context.clock.wall();
+      const pauseMs = retryAfterMs(headers, now) || rateLimitMs(status, headers, now);
+      if (ok) return { url, status, headers, pauseMs, bytes: await readBody(response, url) };
+      const { message } = await answerOf(response, url.href, context);
+      const location = headers.get("location");
+      if (status === 303) [method, body] = ["GET", undefined];
+      if (REDIRECTS.includes(status) && location !== null) return resolveLink(location, url);
+      const note = isOwn ? "" : `; it got no headers, since ${url.origin} is not the origin of url`;
+      const isTransient = status >= 500 || TRANSIENT.includes(status) ||
+        (status !== 401 && (pauseMs > 0 || RATE_LIMITED.test(message)));
+      throw new PageError(message + note, isTransient ? "likely" : "none", status, pauseMs);
+    });
+    if (!(result instanceof URL)) return result;
+    url = result;
+  }
+  throw new PageError(
+    `${request.url.host} redirects more than ${STEP_LIMITS.pollRedirects} times; check url`,
+    "none",
+  );
+}
+
+export function resolveLink(target: string, base: URL): URL {
+  const url = URL.parse(target, base);
+  if (url !== null && /^https?:$/.test(url.protocol)) return withoutUser(url);
+  throw new PageError(`${base.host} names a next page that is not an HTTP URL`, "none");
+}
+
+/** Counts the bytes after they are unpacked. */
+async function readBody({ body }: Response, { host }: URL): Promise<Buffer> {
+  const { pollPageBytes } = STEP_LIMITS;
+  const parts: Uint8Array[] = [];
+  // Without a buffer of ours, each part of 4 KiB would get one of 64 KiB.
+  const reader = body?.getReader({ mode: "byob" });
+  let buffer = new ArrayBuffer(READ_BYTES);
+  for (let length = 0; reader !== undefined;) {
+    const { done, value } = await reader.read(new Uint8Array(buffer));
+    if (done) break;
+    if ((length += value.length) > pollPageBytes) {
+      await reader.cancel();
+      throw new PageError(
+        `the response of ${host} is larger than ${pollPageBytes} bytes; ask for smaller pages in ` +
+          "url, or download it and use the file source",
+        "none",
+      );
+    }
+    parts.push(value.slice());
+    buffer = value.buffer;
+  }
+  return Buffer.concat(parts);
+}

@@ -1,0 +1,107 @@
+/** Reads pages at the rate that the API allows, and retries what can succeed later. */
+import type { Millis } from "../../../base/mod.ts";
+import { sleep } from "../../../base/wait.ts";
+import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
+import { unpackPage } from "./page_content.ts";
+import { fetchPage, PageError, type PageResponse } from "./page_fetch.ts";
+import type { PageRequest, Place } from "./page_request.ts";
+import type { PollOptions } from "./poll_options.ts";
+
+const [MIN_RETRY_MS, MAX_RETRY_MS] = [500, 60_000];
+/** Requests after which a job gives up on a response that is no page. */
+const DOUBTFUL_TRIES = 3;
+/** Statuses with which APIs refuse a cursor that has expired, or a page past the last. */
+const NO_SUCH_PAGE: readonly number[] = [400, 404, 410, 416, 422];
+
+export class PageReader {
+  /** On the monotonic clock. */
+  #pausedUntil: Millis = 0;
+  /** Requests for the latest page. */
+  tryCount = 0;
+
+  constructor(
+    private readonly options: PollOptions,
+    private readonly context: StepContext,
+    private readonly signal: AbortSignal,
+  ) {}
+
+  /**
+   * Retries until `parse` accepts the response. A job gets a PermanentError if no retry can help. A node
+   * retries here: a run that fails starts again within seconds, whatever the API asks for.
+   */
+  read<T>(place: Place, request: PageRequest, parse: (it: PageResponse) => T): Promise<T> {
+    return this.#retry(place, () => this.readOnce(request, parse));
+  }
+
+  /** The same, but undefined if the API has no such page. */
+  readUnlessGone<T>(
+    place: Place,
+    request: PageRequest,
+    parse: (it: PageResponse) => T,
+  ): Promise<T | undefined> {
+    return this.#retry(place, () =>
+      this.readOnce(request, parse).catch((error: unknown) => {
+        if (!(error instanceof PageError && NO_SUCH_PAGE.includes(error.status))) throw error;
+        return undefined;
+      }));
+  }
+
+  async #retry<T>(place: Place, attempt: () => Promise<T>): Promise<T> {
+    const { clock, status, endsWithInput } = this.context;
+    let doubtfulCount = 0;
+    this.tryCount = 0;
+    for (let retryMs = MIN_RETRY_MS;; retryMs = Math.min(2 * retryMs, MAX_RETRY_MS)) {
+      try {
+        this.tryCount++;
+        return await attempt();
+      } catch (error) {
+        if (this.signal.aborted || !(error instanceof StepUnavailableError)) throw error;
+        const message = error.message + this.#hintFor(error, place);
+        const prospect = error instanceof PageError ? error.prospect : "likely";
+        if (prospect === "doubtful") doubtfulCount++;
+        if (endsWithInput && (prospect === "none" || doubtfulCount >= DOUBTFUL_TRIES)) {
+          throw new PermanentError(message);
+        }
+        const ownMs = Math.min(retryMs, Math.max(this.options.intervalMs, 10 * MIN_RETRY_MS));
+        this.#pausedUntil = Math.max(this.#pausedUntil, clock.monotonic() + ownMs);
+        status.setWait("request", message);
+      }
+    }
+  }
+
+  /** Throws StepUnavailableError. */
+  async readOnce<T>(request: PageRequest, parse: (it: PageResponse) => T): Promise<T> {
+    const { options: { url, timeoutMs }, context, signal } = this;
+    const { clock, timers, status } = context;
+    const { host, origin } = new URL(url);
+    for (let leftMs; (leftMs = this.#pausedUntil - clock.monotonic()) > 0;) {
+      status.setWait(
+        "pause",
+        `waiting ${Math.ceil(leftMs / 1_000)} s for the rate limit of ${host}`,
+      );
+      await sleep(timers, leftMs, signal).finally(() => status.setWait("pause", undefined));
+    }
+    const response = await fetchPage(request, origin, context, { signal, limitMs: timeoutMs })
+      .catch((error: unknown) => {
+        if (error instanceof PageError) this.#pausedUntil = clock.monotonic() + error.pauseMs;
+        throw error;
+      });
+    this.#pausedUntil = clock.monotonic() + response.pauseMs;
+    const page = parse(await unpackPage(response, this.options));
+    status.setWait("request", undefined);
+    return page;
+  }
+
+  #hintFor(error: StepUnavailableError, place: Place): string {
+    if (!(error instanceof PageError)) return "";
+    if (error.pauseMs > 0) return `; waiting ${Math.ceil(error.pauseMs / 1_000)} s, as it asks`;
+    if (!NO_SUCH_PAGE.includes(error.status) || place.kind === "first") return "";
+    if (this.options.page ?? this.options.offset) {
+      return "; if that is its answer past the last page, set total or more";
+    }
+    const { pipelineId, stageId, job } = this.context;
+    if (job?.keepsPositions === false) return "";
+    const command = job ? "once --from-start" : `offsets delete ${pipelineId}/${stageId}`;
+    return `; if the page has expired, start from the first with "${command}"`;
+  }
+}

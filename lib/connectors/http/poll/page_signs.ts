@@ -1,0 +1,110 @@
+/** What the fields that APIs commonly use say about a response: that it is an error, or that there is more. */
+import { membersOf } from "../../../model/record/mod.ts";
+
+/** A value that is not an object, or an empty one. `name` is the end of `path`, in lower case without `_` and `-`. */
+export type Leaf = { readonly path: string; readonly name: string; readonly json: string };
+
+const DEPTH = 6;
+const SHOWN_CHARS = 500;
+const NOTHING = /^(null|false|0|""|"0"|\[\s*\]|\{\s*\})$/;
+const ERROR = /^(errors?|error(code|messages?|msg|description)|errcode|fault|exception)$/;
+const FAILURE = /^(?:"(?:error|fail|failed|failure)"|"?[45]\d\d"?)$/i;
+const HAS_MORE =
+  /^(hasmore\w*|more|hasnext(page)?|more(results|records|items)\w*|(is)?truncated|incompleteresults)$/;
+const IS_LAST = /^(islast(page)?|last|lastpage|done|endofstream)$/;
+const NEXT =
+  /^(next(page)?(url|uri|link|token|cursor|offset|marker|key|start)?|nextrecordsurl|continuation(token)?)$/;
+/** On later pages, these can be the cursor of the page itself. */
+const CURSOR = /^((end)?cursor|after|scrollid|bookmark|marker|pagetoken|nextid|resumptiontoken)$/;
+const TOTAL =
+  /^(total(count|results|size|items|entries|elements|records|rows|hits)?|count|numfound)$/;
+const TOTAL_PAGES = /^(totalpages|pagecount|pages|lastpage)$/;
+const ENVELOPE =
+  /^(kind|etag|object|ok|success|\w*(token|cursor|context|link)|next\w*|page|perpage|pagesize|limit|offset|startat|maxresults|requestid)$/;
+
+export function leavesOf(json: string, path = "", depth = 0): Leaf[] {
+  const members = depth < DEPTH && json.startsWith("{") ? membersOf(json) ?? [] : [];
+  if (members.length === 0) return path === "" ? [] : [leafOf(path, json)];
+  return members.flatMap(({ key, text, valueAt }) =>
+    leavesOf(text.slice(valueAt), path === "" ? key : `${path}.${key}`, depth + 1)
+  );
+}
+
+function leafOf(path: string, json: string): Leaf {
+  return { path, name: nameOf(path.slice(path.lastIndexOf(".") + 1)), json };
+}
+
+function nameOf(key: string): string {
+  return key.toLowerCase().replaceAll(/[-_@]/g, "");
+}
+
+export function leavesOfHeaders(headers: Headers): Leaf[] {
+  return [...headers].map(([header, value]) => ({
+    path: `the header ${header}`,
+    name: nameOf(header.replace(/^x-(ms-|wp-|pagination-)?/, "")),
+    json: /^(\d+|true|false|null)$/.test(value) ? value : JSON.stringify(value),
+  }));
+}
+
+/** The fields of a response that report an error, as text. `items` is the path of its records. */
+export function findError(json: string, items: string): string | undefined {
+  const fields = (membersOf(json) ?? []).filter(({ key }) => key !== items.split(".")[0]);
+  const isError = fields.some(({ key, text, valueAt }) => {
+    const [name, value] = [nameOf(key), text.slice(valueAt)];
+    if (ERROR.test(name)) return !NOTHING.test(value);
+    if (name === "ok" || name === "success") return value === "false";
+    return /^(status|code|statuscode)$/.test(name) && FAILURE.test(value);
+  });
+  return isError ? excerptOf(`{${fields.map(({ text }) => text)}}`) : undefined;
+}
+
+export function excerptOf(text: string): string {
+  const start = text.slice(0, SHOWN_CHARS).replaceAll(/\s+/g, " ");
+  return text.length > SHOWN_CHARS ? `${start}…` : start;
+}
+
+/** Some APIs leave out a list that is empty. Another list, or a message, is a sign of a mistake. */
+export function isEmptyPage(leaves: readonly Leaf[]): boolean {
+  return leaves.every(({ name, json }) =>
+    json.startsWith("[") ? ERROR.test(name) : NOTHING.test(json) || ENVELOPE.test(name)
+  );
+}
+
+/** What was read up to the end of a page; undefined if that is not known. */
+export type Counts = { readonly rows: number; readonly pages: number } | undefined;
+
+/** Without the numbers of objects that are neither around the list at `items` nor about pages. */
+export function aboutPages(leaves: readonly Leaf[], items: string): Leaf[] {
+  return leaves.filter(({ path, json }) => {
+    const parent = path.slice(0, path.lastIndexOf(".") + 1);
+    return !/^"?\d/.test(json) || items.startsWith(parent) ||
+      /meta|pag|info|link|odata/i.test(parent);
+  });
+}
+
+/** Says which field tells that there is more. The value of a cursor is not shown. */
+export function findSignOfMore(leaves: readonly Leaf[], read: Counts): string | undefined {
+  const isEnd = leaves.some(({ name, json }) =>
+    (HAS_MORE.test(name) && name !== "incompleteresults" && json === "false") ||
+    (IS_LAST.test(name) && json === "true")
+  );
+  for (const { path, name, json } of leaves) {
+    if (json === (HAS_MORE.test(name) ? "true" : IS_LAST.test(name) ? "false" : "")) {
+      return `${path} is ${json}`;
+    }
+    if (isEnd) continue;
+    const isNext = NEXT.test(name) || (read?.pages === 1 && read.rows > 0 && CURSOR.test(name)) ||
+      /(^|\.)next\.(href|url|link|after)$/.test(path) ||
+      (name === "offset" && /^"\D/.test(json));
+    if (isNext && !NOTHING.test(json)) return `${path} names a next page`;
+    const count = Number(json.replaceAll('"', ""));
+    if (read === undefined || !Number.isInteger(count)) continue;
+    if (TOTAL.test(name) && count > read.rows) {
+      return `${path} is ${count} after ${read.rows} items`;
+    }
+    if (TOTAL_PAGES.test(name) && read.rows > 0 && count > read.pages) {
+      return `${path} is ${count} after page ${read.pages}`;
+    }
+  }
+  return undefined;
+}

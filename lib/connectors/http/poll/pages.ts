@@ -1,0 +1,169 @@
+/** Finds the page after a response, or why there is none. */
+import { JsonObject } from "../../../model/record/mod.ts";
+import { PAYLOAD } from "../../../steps/options/field_paths.ts";
+import { type Content, describeFields } from "./page_content.ts";
+import { PageError, type PageResponse, resolveLink } from "./page_fetch.ts";
+import { type Place, textOf } from "./page_request.ts";
+import { aboutPages, type Counts, findSignOfMore, leavesOfHeaders } from "./page_signs.ts";
+import type { PollOptions } from "./poll_options.ts";
+
+export type Sequel =
+  /** `isPromised`: a field says that there is more. */
+  | { readonly kind: "next"; readonly place: Place; readonly isPromised: boolean }
+  /** `later`: a cursor for the items that are not there yet. */
+  | { readonly kind: "end"; readonly later?: Place; readonly warning?: string }
+  /** There is more, but no way to it. */
+  | { readonly kind: "lost"; readonly problem: string };
+
+const LINK = /<([^<>]*)>((?:\s*;\s*[\w*-]+\s*(?:=\s*(?:"[^"]*"|[^\s;,"]*))?)*)/g;
+const PARAMETER = /;\s*([\w*-]+)\s*=\s*(?:"([^"]*)"|([^\s;,]*))/g;
+
+/** `read` includes the page at `place`. Throws PageError. */
+export function findSequel(
+  place: Place,
+  response: PageResponse,
+  content: Content,
+  read: Counts,
+  options: PollOptions,
+): Sequel {
+  const { host } = response.url;
+  const body = JsonObject.parse(content.json ?? "");
+  const flag = options.more && textOf(valueAt(body, options.more) ?? "");
+  const [isPromised, isLast] = [flag === "true" || flag === "1", flag === "false" || flag === "0"];
+  const total = options.total && Number(textOf(valueAt(body, options.total) ?? "null"));
+  if (Number.isNaN(total) && content.rows.length > 0 && place.kind === "first") {
+    const fields = describeFields(content.json ?? "no JSON");
+    throw new PageError(
+      `the response of ${host} has no number at ${options.total}; ${fields}`,
+      "none",
+    );
+  }
+  const rest = typeof total === "number" && read ? total - read.rows : NaN;
+  const isCounted = (options.page ?? options.offset) !== undefined;
+  const next = isCounted
+    ? countOn(place, content, isPromised, options)
+    : options.cursor
+    ? findCursor(response, content, body, isPromised, options.cursor)
+    : findLink(response, body, options.next);
+  const leaves = [
+    ...aboutPages(content.leaves, options.items),
+    ...leavesOfHeaders(response.headers),
+  ];
+  const saysMore = isPromised ||
+    findSignOfMore(leaves.filter(({ json }) => json === "true" || json === "false"), undefined) !==
+      undefined;
+  if (isLast || (isCounted && rest <= 0 && !saysMore)) {
+    // Without more items, only a cursor is sure to lead to those that come later.
+    return { kind: "end", ...options.cursor && next && { later: next } };
+  }
+  if (next !== undefined) return { kind: "next", place: next, isPromised: saysMore };
+  if (isPromised) {
+    const { cursor, next } = options;
+    const lacking = cursor?.field ?? cursor?.header ?? next;
+    const reason = lacking === undefined ? "names no next page" : `has no ${lacking}`;
+    const fields = cursor?.header
+      ? `it has the headers ${[...response.headers.keys()].join(", ")}`
+      : describeFields(content.json ?? "");
+    const problem = `${options.more} is true, but the response of ${host} ${reason}; ${fields}`;
+    return { kind: "lost", problem };
+  }
+  // A request past the last page is answered like any other, with a next page.
+  const isPastEnd = content.rows.length === 0 && (isCounted || options.cursor?.itemField);
+  const telling = leaves.filter(({ name }) => !isPastEnd || !name.startsWith("next"));
+  const sign = rest > 0
+    ? `${options.total} is ${total} after ${read?.rows} items`
+    : !isPastEnd && linkOf(response.headers) !== undefined
+    ? "the header link names a next page"
+    : findSignOfMore(telling, options.total === undefined ? read : undefined);
+  if (sign === undefined) return { kind: "end" };
+  const warning = `${host} seems to have more items than were read: ${sign}; ` +
+    remedyFor(content, options);
+  return { kind: "end", warning };
+}
+
+function remedyFor({ json }: Content, options: PollOptions): string {
+  const paging = (["next", "cursor", "page", "offset"] as const).find((name) => options[name]);
+  if (paging !== undefined) return `check ${paging}`;
+  const isWhole = options.items === PAYLOAD && json?.startsWith("{");
+  return `set ${isWhole ? "items, and " : ""}next, cursor, page or offset`;
+}
+
+function countOn(
+  place: Place,
+  { rows }: Content,
+  isPromised: boolean,
+  { page, offset }: PollOptions,
+): Place | undefined {
+  if (rows.length === 0 && !(page && isPromised)) return undefined;
+  const number = place.kind === "value" ? Number(place.text) : (page ?? offset)?.start ?? 0;
+  return { kind: "value", text: String(number + (page ? 1 : rows.length)) };
+}
+
+function findCursor(
+  { headers, url }: PageResponse,
+  { rows, items }: Content,
+  body: JsonObject | undefined,
+  isPromised: boolean,
+  { field = "", itemField, header, in: part }: NonNullable<PollOptions["cursor"]>,
+): Place | undefined {
+  const at = (object: JsonObject | undefined, path: string) =>
+    cursorAt(object, path, part === "body");
+  let json: string | undefined;
+  if (header !== undefined) {
+    const value = headers.get(header) ?? "";
+    json = value === "" || value === "null" ? undefined : JSON.stringify(value);
+  } else if (itemField === undefined) json = at(body, field);
+  else if (rows.length > 0) {
+    const [row, item] = [rows.at(-1) ?? "", items.at(-1)?.text ?? ""];
+    json = at(JsonObject.parse(row), itemField) ?? at(JsonObject.parse(item), itemField);
+    if (json === undefined) {
+      throw new PageError(
+        `the last item from ${url.host} has no ${itemField}; ${
+          describeFields(row)
+        }: check cursor.itemField`,
+        "none",
+      );
+    }
+  }
+  const isZero = itemField === undefined && !isPromised && textOf(json ?? "") === "0";
+  return json === undefined || isZero ? undefined : { kind: "value", text: json };
+}
+
+function findLink(
+  { headers, url }: PageResponse,
+  body: JsonObject | undefined,
+  next: string | undefined,
+): Place | undefined {
+  const json = next && cursorAt(body, next, false);
+  const target = next === undefined ? linkOf(headers) : json && textOf(json);
+  return target === undefined ? undefined : { kind: "link", text: resolveLink(target, url).href };
+}
+
+/** RFC 8288. */
+function linkOf(headers: Headers): string | undefined {
+  for (const [, target, parameters = ""] of (headers.get("link") ?? "").matchAll(LINK)) {
+    const rel = parameters.matchAll(PARAMETER).find(([, name]) => name?.toLowerCase() === "rel");
+    const [, , quoted, plain = ""] = rel ?? [];
+    if ((quoted ?? plain).toLowerCase().split(/\s+/).includes("next")) return target;
+  }
+  return undefined;
+}
+
+/** Within a list, that of its last item. */
+export function valueAt(object: JsonObject | undefined, path: string): string | undefined {
+  let found: string | undefined;
+  object?.edit(path, (value) => found = value);
+  return found;
+}
+
+/** Undefined for what says that there is no next page. Only a body can take a list or an object. */
+function cursorAt(
+  object: JsonObject | undefined,
+  path: string,
+  isForBody: boolean,
+): string | undefined {
+  const json = valueAt(object, path);
+  if (json === undefined || ["null", "false", '""'].includes(json)) return undefined;
+  if (isForBody || !/^[[{]/.test(json)) return json;
+  throw new PageError(`${path} is not a string or number; name a field within it`, "none");
+}

@@ -1,0 +1,139 @@
+/** Which items of a page `poll` has read, and version 1 of its position: that page and those items. */
+import { Buffer } from "node:buffer";
+import { hash } from "node:crypto";
+import { STEP_LIMITS } from "../../../base/mod.ts";
+import { PermanentError } from "../../../steps/step.ts";
+
+const VERSION = 1;
+/** Characters of Base64 in the digest of an item, and in its stored form, which has 6 bytes. */
+const DIGEST_CHARS = 16;
+export const STORED_CHARS = 8;
+/** Bytes of a position that a page may not take. */
+const RESERVED_BYTES = 64;
+const SECRET_NAME = /key|token|secret|password|sig|auth/i;
+
+export function digestOf(text: string): string {
+  return hash("sha256", text, "base64").slice(0, DIGEST_CHARS);
+}
+
+export function shortDigestOf(text: string): string {
+  return digestOf(text).slice(0, STORED_CHARS);
+}
+
+/** What was read of a page: its first `count` items if they still have `prefix`, and those with `digests`. */
+export type Seen = {
+  readonly count: number;
+  readonly prefix: string;
+  readonly digests: readonly string[];
+};
+
+export const NOTHING_SEEN: Seen = { count: 0, prefix: "", digests: [] };
+
+/** For each item of the page, whether it was read. Equal items count one by one. */
+export function findSeen({ count, prefix, digests }: Seen, items: readonly string[]): boolean[] {
+  const start = count > 0 && digestOf(items.slice(0, count).join("")) === prefix ? count : 0;
+  const left = new Map<string, number>();
+  for (const digest of digests) left.set(digest, (left.get(digest) ?? 0) + 1);
+  return items.map((item, i) => {
+    const digest = item.slice(0, digests[0]?.length);
+    const times = left.get(digest) ?? 0;
+    if (times > 0) left.set(digest, times - 1);
+    return times > 0 || i < start;
+  });
+}
+
+/** Those of `known` that a page with `digests` does not have. */
+export function without(known: readonly string[], digests: readonly string[]): string[] {
+  const met = new Set(digests.map((digest) => digest.slice(0, known[0]?.length)));
+  return known.filter((digest) => !met.has(digest));
+}
+
+/** Positions are stored and shown, so they leave out what a page shares with `url`, which can be a secret. */
+export class PollPositions {
+  readonly #source: string;
+
+  /** A position is void once `url`, apart from its secrets, or `options` have changed. */
+  constructor(private readonly url: URL, options: unknown) {
+    const query = [...url.searchParams].filter(([name]) => !SECRET_NAME.test(name));
+    this.#source = digestOf(JSON.stringify([url.origin, url.pathname, query, options])).slice(
+      0,
+      STORED_CHARS,
+    );
+  }
+
+  /** Whether a position can name the page. */
+  fits(page: URL): boolean {
+    return Buffer.byteLength(JSON.stringify(this.#shorten(page))) + RESERVED_BYTES <=
+      STEP_LIMITS.positionBytes;
+  }
+
+  /** What a position has of the page's URL. */
+  textsOf(page: URL): string[] {
+    const [, path, query] = this.#shorten(page);
+    return [
+      path,
+      ...query.flatMap((it) => typeof it === "string" ? it.slice(it.indexOf("=") + 1) : []),
+    ];
+  }
+
+  /** The first `count` of `items` were read, and those that `wasSeen`. */
+  encode(
+    page: URL,
+    items: readonly string[],
+    count: number,
+    wasSeen: readonly boolean[],
+  ): Uint8Array {
+    const prefix = digestOf(items.slice(0, count).join(""));
+    const head = Buffer.from(
+      `${JSON.stringify([VERSION, this.#source, this.#shorten(page), count, prefix])}\n`,
+    );
+    const room = Math.floor((STEP_LIMITS.positionBytes - head.length) / (STORED_CHARS * 3 / 4));
+    const digests = items.values().filter((_, i) => i < count || wasSeen[i]).take(room)
+      .map((digest) => digest.slice(0, STORED_CHARS)).toArray();
+    return Buffer.concat([head, Buffer.from(digests.join(""), "base64")]);
+  }
+
+  /** Undefined for the position of another source. */
+  decode(position: Uint8Array): { readonly page: URL; readonly seen: Seen } | undefined {
+    const bytes = Buffer.from(position);
+    if (!bytes.toString().startsWith(`[${VERSION},"${this.#source}",`)) return undefined;
+    try {
+      return this.#read(bytes);
+    } catch {
+      throw new PermanentError(
+        "the stored position is damaged; run `offsets delete` for the source",
+      );
+    }
+  }
+
+  #read(bytes: Buffer): { readonly page: URL; readonly seen: Seen } {
+    const end = bytes.indexOf("\n");
+    const [, , [origin, path, query], count, prefix] = JSON.parse(
+      bytes.toString("utf8", 0, end),
+    ) as [number, string, ShortUrl, number, string];
+    const page = new URL((origin || this.url.origin) + (path || this.url.pathname));
+    page.search = query.map((pair) => typeof pair === "string" ? pair : this.#ownPair(pair[0]))
+      .join("&");
+    const digests =
+      bytes.toString("base64", end + 1).match(new RegExp(`.{${STORED_CHARS}}`, "g")) ?? [];
+    return { page, seen: { count, prefix, digests } };
+  }
+
+  #shorten({ origin, pathname, search }: URL): ShortUrl {
+    const { url } = this;
+    const query = search.slice(1).split("&").map((pair) => {
+      const [[name, value] = ["", ""]] = new URLSearchParams(pair);
+      return url.searchParams.get(name) === value ? [name] as const : pair;
+    });
+    return [origin === url.origin ? "" : origin, pathname === url.pathname ? "" : pathname, query];
+  }
+
+  #ownPair(name: string): string {
+    return this.url.search.slice(1).split("&").find((pair) =>
+      new URLSearchParams(pair).has(name)
+    ) ?? "";
+  }
+}
+
+/** Empty strings, and names in lists, stand for those parts of `url`. */
+type ShortUrl = readonly [origin: string, path: string, query: (string | readonly [string])[]];

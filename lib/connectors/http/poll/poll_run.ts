@@ -1,0 +1,144 @@
+/** The state of `poll` from its start to its stop, and the records and positions that it hands over. */
+import { Buffer } from "node:buffer";
+import { type Millis, NO_BYTES, STEP_LIMITS } from "../../../base/mod.ts";
+import type {
+  Progress,
+  Push,
+  ResumePoint,
+  SourceRecord,
+  StepContext,
+} from "../../../steps/step.ts";
+import type { Item } from "./page_content.ts";
+import type { PollOptions } from "./poll_options.ts";
+import { NO_SCAN, NOTHING_KNOWN } from "./poll_scan.ts";
+import { type PollState, PollStates, resumesAtPage, START } from "./poll_state.ts";
+
+export type Output = { readonly push: Push; readonly progress: Progress | undefined };
+
+export class PollRun {
+  state: PollState;
+  /** When the next poll starts, on the monotonic clock. */
+  dueAt: Millis = 0;
+  readonly #states: PollStates;
+  #sequence: bigint;
+  /** The latest one that was handed over. */
+  #point: ResumePoint | undefined;
+
+  /** `previous`: the run that has ended for a new secret, or by a failure. */
+  constructor(
+    private readonly options: PollOptions,
+    private readonly context: StepContext,
+    from: ResumePoint | undefined,
+    private readonly output: Output,
+    previous: PollRun | undefined,
+  ) {
+    this.#states = new PollStates(options, context);
+    const before = previous && previous.#point;
+    const continues = before !== undefined && from?.sequence === before.sequence;
+    const stored = from && (options.resume || continues)
+      ? this.#states.decode(from.position)
+      : undefined;
+    if (continues && stored !== undefined) this.dueAt = previous?.dueAt ?? 0;
+    this.state = this.#adopt(stored);
+    this.#point = from;
+    // Numbers of an earlier run may belong to other items, since pages change. A clock is beyond them.
+    const now = BigInt(Math.floor(context.clock.wall())) * 1_000n;
+    this.#sequence = from === undefined || now > from.sequence ? now : from.sequence;
+  }
+
+  /** Forgets what was read. */
+  reset(): void {
+    this.state = this.#adopt(undefined);
+  }
+
+  /** The option `order` can have changed since the state was stored. */
+  #adopt(stored: PollState | undefined): PollState {
+    const { since, order } = this.options;
+    if (resumesAtPage(this.options)) return { ...stored ?? START, scan: undefined };
+    // The time of another account would skip items.
+    if (stored === undefined || (stored.isDoubtful && since)) return { ...START, scan: NO_SCAN };
+    if (stored.scan !== undefined) {
+      if (!stored.isDoubtful) return stored;
+      return { ...START, scan: { ...NO_SCAN, known: stored.scan.known } };
+    }
+    if (order !== "newest_first") return { ...START, scan: NO_SCAN };
+    // The older pages are read to their end first. Then the former first page is what is known.
+    const items = stored.head?.map((digest) => ({ digest })) ?? [];
+    const scan = stored.place.kind === "first"
+      ? NO_SCAN
+      : { ...NO_SCAN, found: { ...NOTHING_KNOWN, items, forgotten: "any" as const }, startedAt: 0 };
+    return { ...stored, head: undefined, scan };
+  }
+
+  /** Pushes the items of the page at `state.place` that were not seen. */
+  async pushNew(
+    items: readonly Item[],
+    digests: readonly string[],
+    wasSeen: readonly boolean[],
+  ): Promise<void> {
+    const { state } = this;
+    const obstacle = this.#states.findObstacle(state.place);
+    if (obstacle !== undefined && this.options.resume) {
+      this.context.status.setWarning(
+        "position",
+        `the URL or cursor of a page ${obstacle} and is not stored, so a restart reads earlier pages again`,
+      );
+    }
+    const earlier = this.#point?.position ?? NO_BYTES;
+    let [records, bytes]: [SourceRecord[], number] = [[], 0];
+    const flush = async () => {
+      const last = records.at(-1);
+      if (last === undefined) return;
+      await this.output.push(records);
+      this.#point = { sequence: last.sequence, position: last.position };
+      [records, bytes] = [[], 0];
+    };
+    for (const [i, item] of items.entries()) {
+      if (wasSeen[i]) continue;
+      const encode = () => this.#states.encode(state, { digests, count: i + 1, wasSeen });
+      records.push(
+        new PolledRecord(++this.#sequence, item, () => obstacle ? earlier : encode() ?? earlier),
+      );
+      bytes += item.text.length;
+      if (records.length >= STEP_LIMITS.pushRecords || bytes >= STEP_LIMITS.pushBytes) {
+        await flush();
+      }
+    }
+    await flush();
+  }
+
+  /** Stores what has changed since the last record. */
+  mark(): void {
+    const point = this.#point;
+    if (point === undefined) return;
+    const { scan, head } = this.state;
+    // Resuming at the page of the last record is safer than at a cursor past the end.
+    const state = scan ? this.state : this.#states.decode(point.position);
+    if (state === undefined || (!scan && state.isDoubtful)) return;
+    if (this.#states.findObstacle(state.place)) return;
+    const position = this.#states.encode({ ...state, head, scan });
+    if (position === undefined || Buffer.compare(position, point.position) === 0) return;
+    this.output.progress?.mark(position);
+    this.#point = { ...point, position };
+  }
+}
+
+/** The position is computed on demand, since only that of the last record of a push is stored. */
+class PolledRecord implements SourceRecord {
+  readonly payload: Uint8Array;
+  declare readonly error?: string;
+  #position: Uint8Array | undefined;
+
+  constructor(
+    readonly sequence: bigint,
+    { text, error }: Item,
+    private readonly getPosition: () => Uint8Array,
+  ) {
+    this.payload = Buffer.from(text);
+    if (error !== undefined) this.error = error;
+  }
+
+  get position(): Uint8Array {
+    return this.#position ??= this.getPosition();
+  }
+}

@@ -1,0 +1,313 @@
+/** Goes through the pages of an API, again and again. */
+import { STEP_LIMITS } from "../../../base/mod.ts";
+import { sleep } from "../../../base/wait.ts";
+import { JsonObject } from "../../../model/record/mod.ts";
+import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
+import { type Content, describeFields, type Item, readContent } from "./page_content.ts";
+import { PageError, type PageResponse } from "./page_fetch.ts";
+import { PageReader } from "./page_reader.ts";
+import { FIRST, type PageRequest, type Place, requestFor, textOf } from "./page_request.ts";
+import type { Counts } from "./page_signs.ts";
+import { findSequel, type Sequel, valueAt } from "./pages.ts";
+import type { PollOptions } from "./poll_options.ts";
+import { digestOf, findSeen, NOTHING_SEEN, shortDigestOf, without } from "./poll_position.ts";
+import type { PollRun } from "./poll_run.ts";
+import { endScan, scanPage, type ScanRule, type Trace } from "./poll_scan.ts";
+import { seenOf, START } from "./poll_state.ts";
+import { formatLevel, levelOf } from "./since.ts";
+
+type Page = Content & {
+  readonly digests: readonly string[];
+  /** Of all its rows. */
+  readonly digest: string;
+  readonly traces: readonly Trace[];
+  readonly read: Counts;
+  readonly sequel: Sequel;
+};
+
+/** Items of the first page that are compared to notice a change. */
+const HEAD_ITEMS = 32;
+
+export class Poller {
+  readonly #reader: PageReader;
+  readonly #host: string;
+  readonly #rule: ScanRule;
+  /** Whether any page had the path in `items`. */
+  #hasPath = false;
+
+  constructor(
+    private readonly options: PollOptions,
+    private readonly context: StepContext,
+    private readonly run: PollRun,
+    private readonly signal: AbortSignal,
+  ) {
+    const { url, since, order } = options;
+    this.#reader = new PageReader(options, context, signal);
+    this.#host = new URL(url).host;
+    // With `since`, an old item can have changed.
+    this.#rule = { since, stopsEarly: order === "newest_first" && since === undefined };
+  }
+
+  async keepPolling(): Promise<void> {
+    const { options: { intervalMs, resume }, context, run, signal } = this;
+    const { status, timers, clock, endsWithInput } = context;
+    try {
+      for (;;) {
+        if (run.dueAt > 0) {
+          await sleep(timers, Math.max(0, run.dueAt - clock.monotonic()), signal);
+          if (!resume) run.reset();
+          run.dueAt = 0;
+        }
+        // The rest of an interrupted poll does not have what is new since its start.
+        const isInterrupted = run.state.scan?.startedAt !== undefined;
+        const problem = await this.#poll() ?? (isInterrupted ? await this.#poll() : undefined);
+        if (endsWithInput && problem !== undefined) throw new PermanentError(problem);
+        if (endsWithInput) return;
+        status.setWait("pages", problem);
+        run.dueAt = clock.monotonic() + intervalMs;
+      }
+    } finally {
+      for (const key of ["pages", "request"]) status.setWait(key, undefined);
+    }
+  }
+
+  /** Returns why it has not reached the last page. */
+  async #poll(): Promise<string | undefined> {
+    const { run, context: { clock } } = this;
+    const { scan } = run.state;
+    if (scan === undefined) await this.#checkFirstPage();
+    else run.state = { ...run.state, scan: { ...scan, startedAt: scan.startedAt ?? clock.wall() } };
+    const problem = await this.#readPages();
+    if (problem !== undefined) return problem;
+    if (run.state.scan) run.state = { ...START, scan: endScan(run.state.scan, this.#rule) };
+    run.mark();
+    return undefined;
+  }
+
+  async #readPages(): Promise<string | undefined> {
+    const { run, options: { maxPages, more, page: numbered, offset } } = this;
+    const [pagesOf, isCounted] = [`the pages of ${this.#host}`, (numbered ?? offset) !== undefined];
+    const visited = new Set<string>();
+    let { place, read, seen } = run.state;
+    let [emptyCount, previous, isRepeat] = [0, "", false];
+    let atPrevious = run.state;
+    for (let count = 1;; count++) {
+      const request = this.#requestFor(place);
+      visited.add(keyOf(request));
+      const page = count === 1
+        ? await this.#readResumed(request)
+        : await this.#reader.read(place, request, (it) => this.#parse(it, place, read));
+      if (page === undefined) return await this.#readPages();
+      const { rows, digests, sequel } = page;
+      if (rows.length > 0 && page.digest === previous && !isRepeat) {
+        run.state = atPrevious;
+        const remedy = isCounted ? "check parameter, or set total or more" : "check next or cursor";
+        return `${pagesOf} do not end: two in a row have the same items; ${remedy}`;
+      }
+      const wasSeen = findSeen(seen, digests);
+      if (count === 1) this.#checkResumedPage(page, wasSeen);
+      if (isRepeat && this.#reader.tryCount > 1) {
+        this.#warn(
+          "scroll",
+          `${pagesOf} have one cursor, so a request that failed can have skipped one`,
+        );
+      }
+      // A number past the last page need not be where the next item appears.
+      if (rows.length > 0 || !isCounted) run.state = { ...run.state, place, read, seen };
+      const { isEnd, hasNew } = await this.#deliver(page, place, wasSeen);
+      if (isEnd) return undefined;
+      atPrevious = run.state;
+      if (sequel.kind === "end" && this.#rule.stopsEarly && run.state.scan?.known.forgotten) {
+        this.#warn(
+          "repeats",
+          `${pagesOf} have no known item, so items can have been delivered again`,
+        );
+      }
+      this.#warn("more", sequel.kind === "end" ? sequel.warning : undefined, sequel.kind === "end");
+      if (sequel.kind === "lost") return sequel.problem;
+      const next = sequel.kind === "next" ? sequel.place : sequel.later;
+      if (next === undefined) return undefined;
+      const key = keyOf(this.#requestFor(next));
+      // A scroll has one cursor for all pages.
+      isRepeat = key === keyOf(request);
+      if (isRepeat && (sequel.kind === "end" || (!hasNew && count > 1) || rows.length === 0)) {
+        if (sequel.kind === "end" || !sequel.isPromised) return undefined;
+        return `${pagesOf} do not end: there are more items, but the next page is the same; check next or cursor`;
+      }
+      if (!isRepeat && visited.has(key)) {
+        return `${pagesOf} do not end: page ${count} leads back to an earlier one; check next or cursor`;
+      }
+      // Items that have left their page can have moved to the next.
+      seen = isRepeat
+        ? run.state.seen
+        : { ...NOTHING_SEEN, digests: without(seen.digests, digests) };
+      [place, read, previous] = [next, isRepeat && !hasNew ? read : page.read, page.digest];
+      if (!isCounted || run.state.scan) run.state = { ...run.state, place, read, seen };
+      if (sequel.kind === "end") return undefined;
+      emptyCount = rows.length === 0 ? emptyCount + 1 : 0;
+      if (emptyCount >= STEP_LIMITS.pollEmptyPages) {
+        const remedy = more === undefined
+          ? "set more to the field that is false on the last page"
+          : "check more";
+        return `${pagesOf} do not end: ${emptyCount} in a row are empty; ${remedy}`;
+      }
+      if (count >= maxPages) {
+        run.state = { ...run.state, place, read, seen };
+        return `${pagesOf} have not ended after ${maxPages}; if there are more, raise maxPages`;
+      }
+    }
+  }
+
+  /** Pushes the new items, and moves the state behind the page. */
+  async #deliver(page: Page, place: Place, wasSeen: readonly boolean[]) {
+    const { run } = this;
+    const { items, digests, traces, lacksPath, warning } = page;
+    const { scan } = run.state;
+    this.#hasPath ||= page.rows.length > 0 && !lacksPath;
+    this.#warn("page", warning);
+    if (lacksPath || this.#hasPath) {
+      const message = this.#hasPath
+        ? undefined
+        : `no item from ${this.#host} has ${this.options.items}; ` +
+          describeFields(page.rows[0] ?? "");
+      this.#warn("path", message, true);
+    }
+    const scanned = scan && scanPage(scan, shortDigestOf(page.digest), traces, this.#rule);
+    const isOld = wasSeen.map((it, i) => it || scanned?.isKnown[i] === true);
+    if (scanned?.mayRepeat && isOld.includes(false)) {
+      this.#warn("repeats", repeatWarning("the previous poll", "shorten since.overlap, or "));
+    }
+    if (place.kind === "first" && !scan) run.state = { ...run.state, head: headOf(page) };
+    await run.pushNew(items, digests, isOld);
+    // A page that is empty for a moment does not make its items new.
+    if (items.length > 0) {
+      run.state = { ...run.state, seen: seenOf({ digests, count: digests.length, wasSeen }) };
+    }
+    if (scanned) run.state = { ...run.state, scan: scanned.scan };
+    return { isEnd: scanned?.isEnd === true, hasNew: wasSeen.includes(false) };
+  }
+
+  /** A poll that resumes at the last page would miss new items on the first. */
+  async #checkFirstPage(): Promise<void> {
+    const { run, options: { order } } = this;
+    const { place, head, isDoubtful } = run.state;
+    if (place.kind === "first" || (order !== undefined && !isDoubtful)) return;
+    const request = this.#requestFor(FIRST);
+    const parse = (it: PageResponse) => this.#parse(it, FIRST, START.read);
+    const remedy = "set order to newest_first if new items appear there, else to oldest_first";
+    try {
+      const now = headOf(
+        await (isDoubtful
+          ? this.#reader.read(FIRST, request, parse)
+          : this.#reader.readOnce(request, parse)),
+      );
+      if (isDoubtful && !now.some((it) => head?.includes(it))) return run.reset();
+      const isChanged = now[0] !== undefined && head?.includes(now[0]) === false;
+      const warning =
+        `the first page of ${this.#host} starts with an item that was not delivered; ${remedy}`;
+      this.#warn("order", isChanged && order === undefined ? warning : undefined, true);
+      run.state = { ...run.state, head: isChanged ? head : now, isDoubtful: false };
+    } catch (error) {
+      if (isDoubtful || this.signal.aborted || !(error instanceof StepUnavailableError)) {
+        throw error;
+      }
+      this.#warn("order", `cannot check the first page for new items: ${error.message}; ${remedy}`);
+    }
+  }
+
+  /** The cursor of an interrupted poll can have expired. Then it starts again, with what it has found. */
+  async #readResumed(request: PageRequest): Promise<Page | undefined> {
+    const { run } = this;
+    const { place, read, scan, seen } = run.state;
+    const parse = (it: PageResponse) => this.#parse(it, place, read);
+    if (place.kind === "first" || scan === undefined) {
+      return await this.#reader.read(place, request, parse);
+    }
+    const page = await this.#reader.readUnlessGone(place, request, parse);
+    if (page !== undefined) return page;
+    run.state = { ...START, seen: { ...NOTHING_SEEN, digests: seen.digests }, scan };
+    this.#warn(
+      "repeats",
+      `a page of ${this.#host} has expired; the poll starts again, and can repeat items`,
+    );
+    return undefined;
+  }
+
+  #checkResumedPage({ digests }: Page, wasSeen: readonly boolean[]): void {
+    const { options: { page, offset }, run: { state: { place, seen, scan } } } = this;
+    if (seen.count > seen.digests.length && wasSeen.slice(0, seen.count).includes(false)) {
+      this.#warn("repeats", repeatWarning("a page that has changed", ""));
+    }
+    if (scan || place.kind === "first" || seen.count === 0) return;
+    // With fewer items before it, new ones can have moved to an earlier page.
+    if ((page ?? offset) && !wasSeen.includes(true)) {
+      this.#warn(
+        "moved",
+        `the last page of ${this.#host} has ${digests.length === 0 ? "no" : "other"} items now; ` +
+          "if items were deleted, new ones can be missed: use since, or set resume to false",
+      );
+    }
+  }
+
+  #requestFor(place: Place): PageRequest {
+    const { options, run: { state: { scan } } } = this;
+    const since = options.since && formatLevel(scan?.since, options.since);
+    return requestFor(place, options, { since, nowMs: scan?.startedAt ?? 0 });
+  }
+
+  #parse(response: PageResponse, place: Place, before: Counts): Page {
+    const content = readContent(response, this.options, place.kind === "first");
+    const { rows, items } = content;
+    const digests = items.map(({ text }) => digestOf(text));
+    const read = before && { rows: before.rows + rows.length, pages: before.pages + 1 };
+    return {
+      ...{ ...content, digests, read, digest: digestOf(rows.join("\n")) },
+      traces: this.run.state.scan ? this.#tracesOf(items) : [],
+      sequel: findSequel(place, response, content, read, this.options),
+    };
+  }
+
+  /** Throws PageError if `since.field` is wrong. */
+  #tracesOf(items: readonly Item[]): Trace[] {
+    const { since } = this.options;
+    const field = since?.field;
+    const parents = new Map<string | undefined, { digest: string; json: string | undefined }>();
+    const at = (text: string) => field && valueAt(JsonObject.parse(text), field);
+    let hasField = field === undefined;
+    const traces = items.map(({ text, parent = "", error }) => {
+      const outer = parents.get(parent) ?? { digest: digestOf(parent), json: at(parent) };
+      parents.set(parent, outer);
+      // Equal lines of two orders are two items.
+      const digest = shortDigestOf(parent === "" ? text : outer.digest + text);
+      const json = outer.json ?? at(text);
+      hasField ||= json !== undefined || error !== undefined;
+      if (!since || json === undefined || json === "null" || json === '""') return { digest };
+      const level = levelOf(textOf(json), since);
+      if (level !== undefined) return { digest, level };
+      const message =
+        `${field} of an item from ${this.#host} is ${json.slice(0, 80)}; since.field ` +
+        "must be a number or, if since.start is a time, a time in ISO 8601";
+      throw new PageError(message, "none");
+    });
+    if (hasField || items[0] === undefined) return traces;
+    const fields = describeFields(items[0].text);
+    throw new PageError(`the items from ${this.#host} have no ${field}; ${fields}`, "none");
+  }
+
+  #warn(key: string, message: string | undefined, replaces = message !== undefined): void {
+    if (replaces) this.context.status.setWarning(key, message);
+  }
+}
+
+function keyOf({ url, body, headers }: PageRequest): string {
+  return digestOf(JSON.stringify([url.href, body, [...headers]]));
+}
+
+function headOf({ items }: Content): string[] {
+  return items.slice(0, HEAD_ITEMS).map(({ text }) => shortDigestOf(text));
+}
+
+function repeatWarning(of: string, remedy: string): string {
+  return `items can be delivered again: not all of ${of} are remembered, the limit is ` +
+    `${STEP_LIMITS.pollKnownItems}; ${remedy}drop repeats with dedupe or the key of a database`;
+}

@@ -1,0 +1,235 @@
+import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
+import fc from "fast-check";
+import { until } from "../../../../tests/support/until.ts";
+import { STEP_LIMITS } from "../../../base/mod.ts";
+import { systemClock, systemTimers } from "../../../base/system.ts";
+import { SourceRun, testContext, withFolder } from "../../../steps/fixtures_test.ts";
+import { formatLevel, levelOf, nextLevel } from "./since.ts";
+import { openSource } from "../../../engine/catalog/mod.ts";
+import { Job, rows, serve } from "./fixtures_test.ts";
+import { POLL } from "./source.ts";
+
+const ids = (from: number, to: number) => rows(from, to).map(({ id }) => id);
+const PAGE = { page: { parameter: "p", start: 0 } };
+const pageOf = <T>(all: T[], query: URLSearchParams, size = 3) =>
+  all.slice(size * Number(query.get("p")), size * (Number(query.get("p")) + 1));
+
+Deno.test("new items on the first page get a warning, whose remedy delivers them", async () => {
+  let count = 70;
+  await using api = serve((query) => {
+    const below = Number(query.get("after") ?? Infinity);
+    return rows(1, count).reverse().filter(({ id }) => id < below).slice(0, 40);
+  });
+  const job = new Job({ url: api.url, cursor: { itemField: "id", parameter: "after" } });
+  assert.equal((await job.ids()).length, 70);
+  assert.deepEqual(await job.ids(), []);
+  count = 72;
+  for (const _ of [1, 2]) assert.match((await job.run()).warnings, /set order to newest_first/);
+  job.options.order = "newest_first";
+  assert.deepEqual([await job.ids(), await job.ids()], [[72, 71], []]);
+});
+
+Deno.test("every item arrives once, whenever runs crash and items are added", async () => {
+  let count = 0;
+  const timeOf = (id: number) => new Date(1.7e12 + 20_000 * id).toISOString();
+  await using api = serve((query) => {
+    const all = rows(1, count).map(({ id }) => ({ id, at: timeOf(id) }))
+      .filter(({ at }) => Date.parse(at) >= Date.parse(query.get("since") ?? "2000"));
+    return pageOf(query.has("newest") ? all.reverse() : all, query);
+  });
+  const since = { field: "at", start: "2020-01-01T00:00:00Z" };
+  const kinds = [
+    { url: api.url },
+    { url: `${api.url}?newest`, order: "newest_first" },
+    { url: api.url + "?since=${since}", since },
+    { url: api.url + "?newest&since=${since}", since },
+  ];
+  const steps = fc.array(fc.tuple(fc.nat(8), fc.option(fc.nat(6), { nil: undefined, freq: 2 })), {
+    maxLength: 5,
+  });
+  await fc.assert(
+    fc.asyncProperty(fc.constantFrom(...kinds), steps, async (kind, steps) => {
+      const [job, delivered] = [new Job({ ...kind, ...PAGE }), [] as unknown[]];
+      count = 0;
+      for (const [added, kept] of [...steps, [0, undefined] as const]) {
+        count += added;
+        delivered.push(...await job.ids(kept));
+      }
+      assert.deepEqual(delivered.toSorted((a, b) => Number(a) - Number(b)), ids(1, count));
+    }),
+    { numRuns: 30, seed: 1 },
+  );
+});
+
+Deno.test("with the newest first, a poll ends at known items, also below a pinned one", async () => {
+  let [count, requests] = [1_500, 0];
+  await using api = serve((query) => {
+    requests++;
+    return pageOf([{ id: 0 }, ...rows(1, count).reverse()], query, 500);
+  });
+  const job = new Job({ url: api.url, order: "newest_first", ...PAGE });
+  assert.equal((await job.ids()).length, 1_501);
+  [count, requests] = [2_100, 0];
+  assert.deepEqual([await job.ids(), requests], [ids(1_501, 2_100).reverse(), 2]);
+});
+
+Deno.test("since finds late and changed items, and says when it can repeat some", async () => {
+  let all = [{ id: 1, at: 1_000 }, { id: 2, at: 2_000 }];
+  const asked: unknown[] = [];
+  await using api = serve(async (query, request) => {
+    const { from } = await request.json();
+    if (query.get("p") === "0") asked.push(from);
+    return pageOf(all.filter(({ at }) => at >= from), query, 2_000);
+  });
+  const since = { field: "at", start: 0, overlap: "100s" };
+  const job = new Job({ url: api.url, body: { from: "${since}" }, since, ...PAGE });
+  assert.deepEqual([await job.ids(), await job.ids()], [[1, 2], []]);
+  all = [{ id: 1, at: 2_001 }, { id: 2, at: 2_000 }, { id: 3, at: 1_950 }];
+  assert.deepEqual([await job.ids(), await job.ids()], [[1, 3], []]);
+  assert.deepEqual(asked, [0, 1_900, 1_900, 1_901]);
+
+  const { pollKnownItems } = STEP_LIMITS;
+  all = ids(1, pollKnownItems + 1).map((id) => ({ id, at: 3_000 }));
+  assert.deepEqual([(await job.ids()).length, await job.ids()], [all.length, []]);
+  all.unshift({ id: 0, at: 3_000 });
+  const { ids: again, warnings } = await job.run();
+  assert.deepEqual(again, [0, pollKnownItems + 1]);
+  assert.match(warnings, /items can be delivered again/);
+
+  job.options.since = { ...since, field: "ta" };
+  assert.match((await job.run()).failure, /have no ta; it has the fields id, at/);
+});
+
+Deno.test("since has the form of its start, and is never after the start of a poll", () => {
+  const now = Date.parse("2026-12-17T12:00:00Z");
+  const next = (start: string, highest: string | undefined, overlap?: number) => {
+    const options = { start, overlap, field: highest && "at" };
+    const level = highest === undefined ? undefined : levelOf(highest, options);
+    return formatLevel(nextLevel(options, undefined, level, now), options);
+  };
+  const time = "2026-12-17T11:30:15.250+0100";
+  assert.equal(next("2020-01-01T00:00:00+02:00", time), "2026-12-17T10:29:15Z");
+  assert.equal(next("2020-01-01T00:00:00.000Z", time), "2026-12-17T10:29:15.000Z");
+  assert.equal(next("2020-01-01 00:00", time), "2026-12-17 10:29");
+  assert.equal(next("2020-01-01", time), "2026-12-17");
+  assert.equal(next("2020-01-01T00:00:00Z", "2031-01-01"), "2026-12-17T11:59:00Z");
+  assert.equal(next("2020-01-01T00:00:00Z", undefined, 5_000), "2026-12-17T11:59:55Z");
+  assert.equal(next("2020-01-01T00:00:00Z", "2019-01-01"), "2020-01-01T00:00:00Z");
+  assert.equal(next("0", "1850000000000000001"), "1850000000000000001");
+  assert.equal(next("0", "1700000000.000216", 1_000), "1699999999.000216");
+  assert.equal(next("0", "1700000000000", 1_000), "1699999999000");
+});
+
+Deno.test("an expression in the URL is evaluated and encoded, and repeats nothing", async () => {
+  const asked = new Set<string | null>();
+  await using api = serve((query) => (asked.add(query.get("t")), rows(1, 2)));
+  const url = api.url + '?t=${formatTime(now() - duration("24h"), "%F %H:%M+")}';
+  const clock = { wall: () => Date.parse("2026-12-17T12:00:00Z"), monotonic: () => 0 };
+  const job = new Job({ url }, { clock });
+  assert.deepEqual([await job.ids(), await job.ids()], [[1, 2], []]);
+  assert.deepEqual([...asked], ["2026-12-16 12:00+"]);
+});
+
+Deno.test("an interrupted poll whose cursor has expired starts again", async () => {
+  let cursor = "a";
+  await using api = serve((query) => {
+    if (!query.has("c")) return { data: rows(3, 4).reverse(), next: cursor };
+    return query.get("c") === cursor
+      ? { data: rows(1, 2).reverse() }
+      : new Response("", { status: 410 });
+  });
+  const paging = { items: "data", cursor: { field: "next", parameter: "c" } };
+  const job = new Job({ url: api.url, order: "newest_first", ...paging });
+  assert.deepEqual(await job.ids(3), [4, 3, 2]);
+  cursor = "b";
+  assert.deepEqual((await job.run()).ids, [1]);
+});
+
+Deno.test("deleted items that move new ones to an earlier page get a warning", async () => {
+  let all = rows(1, 7);
+  await using api = serve((query) => pageOf(all, query));
+  const job = new Job({ url: api.url, order: "oldest_first", ...PAGE });
+  await job.ids();
+  all = rows(3, 9);
+  assert.match((await job.run()).warnings, /if items were deleted, new ones can be missed/);
+});
+
+Deno.test("a position of version 1 resumes, and is written until all nodes know version 2", async () => {
+  let count = 0;
+  await using api = serve((query) => {
+    const from = Number(query.get("c"));
+    const next = from + 2 < count ? from + 2 : null;
+    return { data: rows(from + 1, Math.min(count, from + 2)), next, link: next && `?c=${next}` };
+  });
+  for (const paging of [{ next: "link" }, { cursor: { field: "next", parameter: "c" } }]) {
+    const job = new Job({ url: api.url, items: "data", ...paging }, { featureVersion: () => 3 });
+    const startOf = () => Buffer.from(job.point!.position).toString().slice(0, 6);
+    count = 5;
+    assert.deepEqual([await job.ids(), startOf().slice(0, 3)], [ids(1, 5), "[1,"]);
+    [count, job.context] = [7, {}];
+    assert.deepEqual([await job.ids(), startOf(), await job.ids()], [[6, 7], '{"v":2', []]);
+  }
+});
+
+Deno.test("a position has no secret, and follows one that is replaced", async () => {
+  let [count, token, account] = [5, "", 0];
+  await using api = serve((query, { url }) => {
+    assert.ok(url.includes(token) && (query.get("t") ?? `${token}h`) === `${token}h`, url);
+    const from = Number(/page\/(\d+)/.exec(url)?.[1] ?? 0);
+    const signed = query.has("signed") ? `&signed=${btoa(token)}` : "";
+    const next = from + 2 < count
+      ? `/bot${token}/items/page/${from + 2}?t=${token}h${signed}`
+      : null;
+    return { data: rows(account + from + 1, account + Math.min(count, from + 2)), next };
+  });
+  const options = { url: { env: "URL" }, headers: { Authorization: { env: "AUTH" } } };
+  const job = new Job({ ...options, items: "data", next: "next" });
+  const run = async (value: string, query = "", featureVersion = 4) => {
+    token = value;
+    const URL = api.url.replace("/api", `/bot${token}/items${query}`);
+    job.context = { env: { URL, AUTH: `Bearer ${token}h` }, featureVersion: () => featureVersion };
+    const outcome = await job.run();
+    const stored = Buffer.from(job.point!.position).toString();
+    for (const form of [token, btoa(token)]) assert.ok(!stored.includes(form.slice(2, 12)), stored);
+    return [outcome.ids, outcome.warnings] as const;
+  };
+  assert.deepEqual(await run("abc123def456ghi789"), [ids(1, 5), ""]);
+  count = 7;
+  assert.deepEqual(await run("zyx987wvu654tsr3210"), [[6, 7], ""]);
+  account = 100;
+  assert.deepEqual(await run("another0account0000"), [ids(101, 107), ""]);
+  assert.match(
+    (await run("abc123def456ghi789", "?signed"))[1],
+    /a part of a secret and is not stored/,
+  );
+  assert.match(
+    (await run("abc123def456ghi789", "?old", 3))[1],
+    /a part of a secret and is not stored/,
+  );
+});
+
+Deno.test("a running poll takes a new token, and neither repeats items nor polls early", () =>
+  withFolder(async (folder) => {
+    const [file, tokens] = [`${folder}/token`, [] as (string | null)[]];
+    await using api = serve((_, { headers }) => rows(1, tokens.push(headers.get("authorization"))));
+    await Deno.writeTextFile(file, "old");
+    let [opens, endPause] = [0, () => {}];
+    const timers = {
+      after(ms: number, callback: () => void) {
+        if (ms < 60_000) return systemTimers.after(ms > 1_000 ? ms : ms / 50, callback);
+        [opens, endPause] = [opens + 1, callback];
+        return () => {};
+      },
+    };
+    const context = testContext({ folder, timers, clock: systemClock, endsWithInput: false });
+    const options = { url: api.url, headers: { Authorization: { file } }, intervalMs: 3_600_000 };
+    const run = new SourceRun(openSource(POLL, options, context));
+    await until("the first pause", () => opens === 1 || undefined);
+    await Deno.writeTextFile(file, "new");
+    await until("the pause of the new step", () => opens === 2 || undefined);
+    assert.deepEqual(tokens, ["old"]);
+    endPause();
+    await run.waitFor(2);
+    assert.deepEqual([await run.stop(), tokens], [['{"id":1}', '{"id":2}'], ["old", "new"]]);
+  }));

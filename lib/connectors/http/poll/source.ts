@@ -1,0 +1,154 @@
+import { source } from "../../../steps/define_step.ts";
+import { checkHeaders, HEADER_NAME, SECRET_HEADERS } from "../headers.ts";
+import { templatesIn } from "./page_request.ts";
+import { POLL_OPTIONS, type PollOptions } from "./poll_options.ts";
+import { PollRun } from "./poll_run.ts";
+import { parsePollTemplate } from "./poll_template.ts";
+import { Poller } from "./poller.ts";
+import { checkPath, PAYLOAD } from "../../../steps/options/field_paths.ts";
+import { checkCsvOptions } from "../../../steps/options/format_options.ts";
+import type { Finding, SourceStep, StepContext } from "../../../steps/step.ts";
+import { POLL_DETAILS } from "./details.ts";
+
+type Written = Readonly<Record<string, unknown>>;
+
+const PAGING = ["next", "cursor", "page", "offset"] as const;
+const SECRET_FIELDS =
+  /^body\.(.*\.)?([\w-]*(password|secret)|api[-_]?key|(access|refresh)[-_]?token)$/;
+
+export const POLL = source({
+  name: "poll",
+  since: 3,
+  newerValues: (written) =>
+    templatesOf(written).filter(({ template }) => template.fixed !== template.source)
+      .map(({ path }) => ({ name: `${path} with \${…}`, since: 4 })),
+  summary: "Reads an HTTP API at an interval, page by page",
+  details: POLL_DETAILS,
+  example: `poll:
+  url: https://example.com/api/orders?limit=100
+  headers: { Authorization: { env: ORDERS_AUTHORIZATION } }
+  items: data
+  cursor: { field: next_cursor, parameter: cursor }`,
+  shorthand: "url",
+  secrets: new RegExp(`${SECRET_HEADERS.source}|${SECRET_FIELDS.source}`, "i"),
+  options: POLL_OPTIONS,
+  check: (written) =>
+    [checkHeaders, checkEncoding, checkCsvOptions, checkPaths, checkPaging, checkTemplates].flatMap(
+      (check) => check(written),
+    ),
+  hasNewNumbers: true,
+  create: (options, context, previous) => new PollSource(options, context, previous),
+});
+
+class PollSource implements SourceStep {
+  /** Shared with the instances that this one replaces. */
+  readonly #latest: { run?: PollRun };
+
+  constructor(
+    private readonly options: PollOptions,
+    private readonly context: StepContext,
+    previous: SourceStep | undefined,
+  ) {
+    this.#latest = previous instanceof PollSource ? previous.#latest : {};
+  }
+
+  partitions(): Promise<readonly number[]> {
+    return Promise.resolve([0]);
+  }
+
+  async run(...[_, from, push, signal, progress]: Parameters<SourceStep["run"]>): Promise<void> {
+    const { options, context } = this;
+    // `check` does not see the value of a reference.
+    const [mistake] = checkTemplates({
+      url: options.url,
+      since: options.since,
+      body: options.body,
+    });
+    context.status.setWarning("template", mistake && `${mistake.path}: ${mistake.message}`);
+    const run = new PollRun(options, context, from, { push, progress }, this.#latest.run);
+    this.#latest.run = run;
+    await new Poller(options, context, run, signal).keepPolling();
+  }
+}
+
+function error(path: string, message: string): Finding {
+  return { severity: "error", path, message };
+}
+
+function checkEncoding({ headers }: Written): Finding[] {
+  const message =
+    "only the first member of a gzip response is read, so items can be missing; remove the header unless the API needs it";
+  return Object.entries(Object(headers))
+    .filter(([name, value]) => name.toLowerCase() === "accept-encoding" && value !== "identity")
+    .map(([name]) => ({ severity: "warning", path: `headers.${name}`, message }));
+}
+
+function checkPaths({ items, next, more, total, cursor, since }: Written): Finding[] {
+  const { field, itemField }: Written = Object(cursor);
+  const paths = {
+    ...{ items, next, more, total },
+    ...{ "cursor.field": field, "cursor.itemField": itemField, "since.field": Object(since).field },
+  };
+  return Object.entries(paths).flatMap(([option, path]) =>
+    option === "items" && path === PAYLOAD ? [] : checkPath(option, path)
+  );
+}
+
+function checkPaging(written: Written): Finding[] {
+  const { method, body, format, cursor, since, order, resume } = written;
+  const findings: Finding[] = [];
+  const [first, second] = PAGING.filter((name) => written[name] !== undefined);
+  if (first && second) findings.push(error(first, `cannot be used with ${second}; remove one`));
+  const { parameter, in: part }: Written = Object(first && written[first]);
+  if (part === "body" && body === undefined) {
+    findings.push(error(`${first}.in`, "needs body; for one without other fields write body: {}"));
+  }
+  if (part === "header" && typeof parameter === "string" && !HEADER_NAME.test(parameter)) {
+    findings.push(error(`${first}.parameter`, "must be the name of a header"));
+  }
+  if (method === "GET" && body !== undefined) {
+    findings.push(error("body", "cannot be sent with GET; remove method"));
+  }
+  if (typeof format === "string" && format !== "json") {
+    const { next, more, total, items } = written;
+    const fields = { next, more, total, "cursor.field": Object(cursor).field };
+    for (
+      const [path, value] of Object.entries(format === "jsonl" ? fields : { ...fields, items })
+    ) {
+      if (value === undefined || value === PAYLOAD) continue;
+      findings.push(error(path, `names a field of a JSON response, but format is ${format}`));
+    }
+  }
+  if (resume === false && (since !== undefined || order === "newest_first")) {
+    const option = since === undefined ? "order" : "since";
+    findings.push(error(option, "has no effect with resume: false; remove one"));
+  }
+  return findings;
+}
+
+function templatesOf(written: Written) {
+  const { start }: Written = Object(written.since);
+  // The value of a reference is not known.
+  const sample = typeof start === "object" || start === undefined ? "0" : String(start);
+  return templatesIn(written).map(([path, text]) => ({
+    path,
+    template: parsePollTemplate(text, written.since === undefined ? undefined : sample),
+  }));
+}
+
+function checkTemplates(written: Written): Finding[] {
+  const templates = templatesOf(written);
+  const findings = templates.flatMap(({ path, template }) => {
+    if (template.error) return error(path, `${template.error}; for a literal \${ write \${"$"}{`);
+    const isInHost = path === "url" && template.fixed === undefined &&
+      !/^https?:\/\/[^/?#\\]+[/?]/i.test(template.texts[0]?.trim() ?? "");
+    return isInHost ? error(path, "can have ${…} only in its path and query, not in its host") : [];
+  });
+  const isUsed = templates.some(({ template }) =>
+    template.expressions.some((it) => /\bsince\b/.test(it))
+  );
+  const isHidden = typeof written.url !== "string" ||
+    /"(env|file)":/.test(JSON.stringify(written.body ?? 0));
+  if (written.since === undefined || isUsed || isHidden || findings.length > 0) return findings;
+  return [error("since", "is not used; write ${since} in url or body")];
+}

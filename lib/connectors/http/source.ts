@@ -1,0 +1,277 @@
+import { Buffer } from "node:buffer";
+import { createHash, hash, randomUUID, timingSafeEqual } from "node:crypto";
+import { z } from "zod";
+import {
+  concatBytes,
+  ConveyorError,
+  NO_BYTES,
+  RECORD_LIMITS,
+  STEP_LIMITS,
+} from "../../base/mod.ts";
+import { source } from "../../steps/define_step.ts";
+import type { Finding, HttpRequest, HttpResponse, Push, SourceRecord } from "../../steps/step.ts";
+import { decompress, isCompressed, readAsFile, RequestError, splitBody } from "./body.ts";
+import { HEADER_NAME } from "./headers.ts";
+import { expectSignature, metadataOf, readForm } from "./webhooks.ts";
+import { checkCsvOptions, formatOptions } from "../../steps/options/format_options.ts";
+
+const FORMAT = formatOptions({ encoding: 4, skipRows: 4, delimiter: 4, columns: 4, header: 4 });
+const PREFIX = "/push/";
+const RETRY_SECONDS = "1";
+
+const header = () =>
+  z.string().regex(HEADER_NAME, { error: "must be the name of a header, such as X-Event" });
+/** They can have a client's token for the node. */
+const CREDENTIALS = /^((proxy-)?authorization|cookie)$/i;
+
+const OPTIONS = z.strictObject({
+  path: z.string().regex(/^[\w./~-]+$/, { error: "must be a path such as orders/eu" }).optional()
+    .meta({ description: `Part of the URL after \`${PREFIX}\`; the pipeline's id by default` }),
+  token: z.string().min(1).optional().meta({
+    description: "Requests need the header `Authorization: Bearer TOKEN`",
+  }),
+  signature: z.strictObject({ header: header(), secret: z.string().min(1) }).optional().meta({
+    since: 3,
+    description: "Requests need the HMAC-SHA256 of their body under `secret` in that `header`",
+  }),
+  headers: z.array(
+    header().refine((name) => !CREDENTIALS.test(name), {
+      error: "must not be a header with credentials",
+    }),
+  )
+    .default([]).meta({
+      since: 3,
+      description: "Headers that become metadata, with their names in lower case",
+    }),
+  query: z.array(z.string().min(1)).default([]).meta({
+    since: 3,
+    description: "Parameters of the URL that become metadata",
+  }),
+  form: z.boolean().default(false).meta({
+    since: 3,
+    description: "Whether a form becomes a JSON object",
+  }),
+  ...FORMAT,
+  format: FORMAT.format.meta({
+    since: 4,
+    description: "Reads each body as a file in this [format](../formats.md)",
+  }),
+});
+
+type Options = z.output<typeof OPTIONS>;
+
+export const HTTP_SOURCE = source({
+  name: "http",
+  since: 1,
+  summary: "Takes records as POST requests on the HTTP port of every node",
+  details: `\`\`\`sh
+curl -d '{"id": 7}' http://127.0.0.1:9090${PREFIX}orders
+\`\`\`
+
+A JSON object is a record, a JSON list a record per item, and JSON lines a record per line. A body that
+starts with neither \`{\` nor \`[\` is one record as it is.
+
+| Header                               | Effect                                                                  |
+| ------------------------------------ | ----------------------------------------------------------------------- |
+| \`Content-Type: application/x-ndjson\` | every line is a record, also one that is a list                         |
+| \`Content-Type: text/plain\`           | text such as \`[10:00] started\` is one record                            |
+| \`charset\` in \`Content-Type\`          | the body is converted to UTF-8; without it, JSON must be UTF-8          |
+| \`Content-Encoding\`                   | \`gzip\`, \`deflate\`, \`br\` and \`zstd\` are unpacked; others get status 415  |
+| \`Idempotency-Key\`                    | a repeated request changes nothing, and \`duplicates\` counts its records |
+
+A request with one record is a repeat if an earlier request with one record had the same key. A request with several
+records is a repeat only if the records are the same too.
+
+With \`format\`, a request that has a row which cannot be read gets status 400, and none of its rows is accepted.
+
+With \`form: true\`, a URL-encoded or multipart form is one record with a string per field, or a list for a repeated one.
+Files in a form are refused.
+
+For the webhooks of GitHub, write \`signature: { header: X-Hub-Signature-256, secret: { env: HOOK_SECRET } }\`. The signature
+is that of the body as it was sent, as hex or Base64, with or without \`sha256=\`. It does not cover headers and parameters,
+and does not prevent a request from being sent again.
+
+Without \`token\` and \`signature\`, a node with authentication requires a token of the role \`source\` for the pipeline's id.
+
+The response \`{"accepted": 1}\` comes when the records are on disk, in a cluster on two. A request that cannot be
+stored within ${
+    RECORD_LIMITS.postWaitMs / 1_000
+  } s gets status 503 and is dropped; \`error\` names the cause, such as a full pipeline or disk. Send it
+again, with the same \`Idempotency-Key\` if \`error\` says that the outcome is unknown. A waiting request is also dropped if its
+client closes the connection.
+
+A request waits until there is room for all its records. Only one that could never fit is accepted in parts.
+[Limits](../limits.md#http-sources) has the maximum sizes.`,
+  example: "http: { token: { env: ORDERS_TOKEN } }",
+  secrets: /^(token|signature\.secret)$/,
+  check: (written) => [...checkMetadata(written), ...checkFormat(written)],
+  runsEverywhere: true,
+  keepsIds: () => true,
+  options: OPTIONS,
+  create: (options, { http, pipelineId }) => ({
+    partitions: () => Promise.resolve([0]),
+    async run(_partition, _from, push, signal) {
+      const receiver = new Receiver(options, push);
+      const path = pushPath(options.path ?? pipelineId);
+      const sourceId = (options.token ?? options.signature) === undefined ? pipelineId : undefined;
+      const remove = http.add(path, (request) => receiver.receive(request, signal), sourceId);
+      try {
+        await new Promise<void>((resolve) => {
+          if (signal.aborted) resolve();
+          else signal.addEventListener("abort", () => resolve(), { once: true });
+        });
+      } finally {
+        remove();
+      }
+    },
+  }),
+});
+
+function checkFormat(written: Readonly<Record<string, unknown>>): Finding[] {
+  if ("format" in written) return checkCsvOptions(written);
+  return Object.keys(FORMAT).filter((path) => path in written)
+    .map((path) => ({ severity: "error", path, message: "needs format, such as csv" }));
+}
+
+function checkMetadata({ headers, query }: Readonly<Record<string, unknown>>): Finding[] {
+  if (!Array.isArray(headers) || !Array.isArray(query)) return [];
+  const name = query.find((it) => headers.some((header) => String(header).toLowerCase() === it));
+  const message =
+    `${name} is also in headers, and the metadata have one value per name; remove one`;
+  return name === undefined ? [] : [{ severity: "error", path: "query", message }];
+}
+
+/** The path in the URL for the option `path`. */
+export function pushPath(path: string): string {
+  return PREFIX + path.replace(/^\/+/, "");
+}
+
+/** `duplicates` are those of the accepted records that were on disk already. */
+type Ack = { readonly accepted: number; readonly duplicates?: number };
+
+class Receiver {
+  #bytesInFlight = 0;
+
+  constructor(private readonly options: Options, private readonly push: Push) {}
+
+  async receive(request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {
+    try {
+      this.#authenticate(request);
+      return { status: 200, body: `${JSON.stringify(await this.#accept(request, signal))}\n` };
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      const { status, message, headers } = error;
+      return { status, body: `${JSON.stringify({ error: message })}\n`, headers };
+    }
+  }
+
+  #authenticate({ headers: { authorization = "" } }: HttpRequest): void {
+    const { token } = this.options;
+    const given = /^bearer +(.*)$/i.exec(authorization)?.[1] ?? "";
+    if (token === undefined || equalTexts(given, token)) return;
+    throw new RequestError(401, "missing or wrong token", { "www-authenticate": "Bearer" });
+  }
+
+  /** Resolves when the records are on disk. */
+  async #accept(request: HttpRequest, signal: AbortSignal): Promise<Ack> {
+    const [{ headers, body }, { signature, form }] = [request, this.options];
+    const checkSignature = signature && expectSignature(signature, request);
+    const metadata = metadataOf(this.options, request);
+    const { "idempotency-key": key = "", "content-encoding": encoding = "" } = headers;
+    if (Buffer.byteLength(key) > MAX_KEY_BYTES) {
+      throw new RequestError(400, `the Idempotency-Key is longer than ${MAX_KEY_BYTES} bytes`);
+    }
+    let bytes = 0;
+    const read = async (parts: AsyncIterable<Uint8Array>, name: string) => {
+      const chunks: Uint8Array[] = [];
+      const start = bytes;
+      for await (const chunk of parts) {
+        bytes += chunk.length;
+        this.#bytesInFlight += chunk.length;
+        this.#checkRoom(bytes - start, name);
+        chunks.push(chunk);
+      }
+      return concatBytes(chunks);
+    };
+    try {
+      const sent = await read(body, "request");
+      checkSignature?.(sent);
+      const unpacked = isCompressed(encoding)
+        ? await read(decompress(sent, encoding), "unpacked request")
+        : sent;
+      const { "content-type": type = "" } = headers;
+      const fields = form ? await readForm(unpacked, type) : undefined;
+      const payloads = checkSizes(
+        fields !== undefined
+          ? [fields]
+          : this.options.format === undefined
+          ? splitBody(unpacked, type)
+          : await readAsFile(unpacked, this.options),
+      );
+      const prefix = keyPrefix(key, payloads);
+      const outcome = await this.push(
+        payloads.map((payload, i): SourceRecord => ({
+          sequence: 0n,
+          position: NO_BYTES,
+          payload,
+          metadata,
+          idempotencyKey: Buffer.from(`${prefix}/${i}`),
+        })),
+        request.signal,
+      );
+      const duplicates = outcome?.duplicateCount ?? 0;
+      return { accepted: payloads.length, ...(duplicates > 0 && { duplicates }) };
+    } catch (error) {
+      if (signal.aborted || request.signal?.aborted) throw noRoom();
+      if (error instanceof ConveyorError && error.code === "unavailable") {
+        throw new RequestError(503, error.message, { "retry-after": RETRY_SECONDS });
+      }
+      throw error;
+    } finally {
+      this.#bytesInFlight -= bytes;
+    }
+  }
+
+  #checkRoom(requestBytes: number, name: string): void {
+    const { httpSourceRequestBytes, httpBytesInFlight } = STEP_LIMITS;
+    if (requestBytes > httpSourceRequestBytes) {
+      throw new RequestError(413, `the ${name} is larger than ${httpSourceRequestBytes} bytes`);
+    }
+    if (this.#bytesInFlight > httpBytesInFlight) throw noRoom();
+  }
+}
+
+/** Leaves room for the number of the record in the request. */
+const MAX_KEY_BYTES = RECORD_LIMITS.keyBytes - 10;
+
+/**
+ * Records need a key, since they have no number. Those of a request with other records differ in all
+ * keys: otherwise a part of it would be taken for a repeat.
+ */
+function keyPrefix(key: string, payloads: readonly Uint8Array[]): string {
+  if (key === "" || key === '""') return randomUUID();
+  if (payloads.length === 1) return key;
+  const digest = createHash("sha256").update(key);
+  for (const payload of payloads) digest.update("\n").update(payload);
+  return digest.digest("hex").slice(0, 32);
+}
+
+function noRoom(): RequestError {
+  return new RequestError(503, "no room now; retry later", { "retry-after": RETRY_SECONDS });
+}
+
+/** The time does not depend on the position of the first difference. */
+function equalTexts(a: string, b: string): boolean {
+  return timingSafeEqual(Buffer.from(hash("sha256", a)), Buffer.from(hash("sha256", b)));
+}
+
+function checkSizes(payloads: Uint8Array[]): Uint8Array[] {
+  const { batchRecords, recordBytes } = RECORD_LIMITS;
+  if (payloads.length > batchRecords) {
+    throw new RequestError(413, `the request has more than ${batchRecords} records`);
+  }
+  const maxBytes = recordBytes - RECORD_LIMITS.headBytes;
+  const large = payloads.findIndex(({ length }) => length > maxBytes);
+  if (large < 0) return payloads;
+  throw new RequestError(413, `record ${large + 1} is larger than ${maxBytes} bytes`);
+}

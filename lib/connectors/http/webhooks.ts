@@ -1,0 +1,129 @@
+/** What the `http` source reads of a request besides JSON: signatures, forms, headers and parameters. */
+import { Buffer } from "node:buffer";
+import { createHmac, timingSafeEqual } from "node:crypto";
+import { STEP_LIMITS } from "../../base/mod.ts";
+import type { HttpRequest } from "../../steps/step.ts";
+import { RequestError } from "./body.ts";
+
+export type Signature = { readonly header: string; readonly secret: string };
+
+const SIGNATURE = /^(?:sha256=)?(?:([\da-f]{64})|([\w+/-]{43}=?))$/i;
+
+/** Returns the check of the body. Both throw RequestError, this one before the body is read. */
+export function expectSignature(
+  { header, secret }: Signature,
+  { headers }: HttpRequest,
+): (body: Uint8Array) => void {
+  const [, hex, base64] = SIGNATURE.exec(headers[header.toLowerCase()] ?? "") ?? [];
+  if (hex === undefined && base64 === undefined) {
+    throw new RequestError(
+      401,
+      `the header ${header} must have the HMAC-SHA256 of the body, as hex or Base64`,
+    );
+  }
+  const given = hex === undefined ? Buffer.from(base64 ?? "", "base64") : Buffer.from(hex, "hex");
+  return (body) => {
+    if (timingSafeEqual(given, createHmac("sha256", secret).update(body).digest())) return;
+    throw new RequestError(401, `the signature in ${header} does not match the body`);
+  };
+}
+
+/** The named headers and parameters that the request has. Throws RequestError. */
+export function metadataOf(
+  names: { readonly headers: readonly string[]; readonly query: readonly string[] },
+  { headers, query = "" }: HttpRequest,
+): Map<string, string> {
+  const metadata = new Map<string, string>();
+  for (const name of names.headers.map((it) => it.toLowerCase())) {
+    if (Object.hasOwn(headers, name)) metadata.set(name, headers[name] ?? "");
+  }
+  const parameters = new URLSearchParams(query);
+  for (const name of names.query) {
+    if (parameters.has(name)) metadata.set(name, parameters.getAll(name).join(", "));
+  }
+  const [bytes, limit] = [
+    Buffer.byteLength([...metadata.values()].join("")),
+    STEP_LIMITS.httpMetadataBytes,
+  ];
+  if (bytes <= limit) return metadata;
+  throw new RequestError(
+    431,
+    `the values of ${[...metadata.keys()].join(", ")} are ${bytes} bytes; the limit is ${limit}`,
+  );
+}
+
+/** The fields of a form as a JSON object; undefined for another body. Throws RequestError. */
+export async function readForm(
+  body: Uint8Array,
+  contentType: string,
+): Promise<Uint8Array | undefined> {
+  const isEncoded = /^\s*application\/x-www-form-urlencoded/i.test(contentType);
+  if (!isEncoded && !/^\s*multipart\/form-data/i.test(contentType)) return undefined;
+  const text = Buffer.from(body).toString("latin1");
+  // `curl -d` sends JSON as a form.
+  if (/^\s*([[{]|$)/.test(text)) return undefined;
+  const values = new Map<string, string[]>();
+  for (
+    const [name, value] of isEncoded
+      ? decodePairs(text, contentType)
+      : await readParts(body, contentType)
+  ) {
+    values.set(name, values.get(name) ?? []).get(name)?.push(value);
+  }
+  const fields = Array.from(
+    values,
+    ([name, all]) => `${JSON.stringify(name)}:${JSON.stringify(all.length > 1 ? all : all[0])}`,
+  );
+  return Buffer.from(`{${fields.join(",")}}`);
+}
+
+/** `URLSearchParams` would replace what is not UTF-8. */
+function decodePairs(text: string, contentType: string): [string, string][] {
+  const charset = /;\s*charset="?([^\s";]+)/i.exec(contentType)?.[1] ?? "utf-8";
+  const pairs = text.trim().split("&", STEP_LIMITS.httpFormFields + 1);
+  if (pairs.length > STEP_LIMITS.httpFormFields) throw tooManyFields();
+  try {
+    const decoder = new TextDecoder(charset, { fatal: true });
+    const decode = (part: string) => {
+      const bytes = part.replaceAll("+", " ").replaceAll(
+        /%([\da-f]{2})/gi,
+        (_, hex) => String.fromCharCode(parseInt(hex, 16)),
+      );
+      return decoder.decode(Buffer.from(bytes, "latin1"));
+    };
+    return pairs.filter((pair) => pair !== "").map((pair) => {
+      const end = `${pair}=`.indexOf("=");
+      return [decode(pair.slice(0, end)), decode(pair.slice(end + 1))];
+    });
+  } catch {
+    throw new RequestError(
+      400,
+      `the form is not ${charset}; send UTF-8, or name its charset in Content-Type`,
+    );
+  }
+}
+
+async function readParts(body: Uint8Array, contentType: string): Promise<[string, string][]> {
+  const response = new Response(body as Uint8Array<ArrayBuffer>, {
+    headers: { "content-type": contentType },
+  });
+  const parts = [...await response.formData().catch(() => [])];
+  if (parts.length === 0) {
+    throw new RequestError(
+      400,
+      "the body is not a multipart form with the boundary of its Content-Type",
+    );
+  }
+  if (parts.length > STEP_LIMITS.httpFormFields) throw tooManyFields();
+  return parts.map(([name, value]) => {
+    if (typeof value === "string") return [name, value];
+    throw new RequestError(
+      415,
+      `the field ${JSON.stringify(name)} is a file; send only text fields`,
+    );
+  });
+}
+
+function tooManyFields(): RequestError {
+  return new RequestError(413, `the form has more than ${STEP_LIMITS.httpFormFields} fields`);
+}

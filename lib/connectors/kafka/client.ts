@@ -1,0 +1,98 @@
+import { createPrivateKey } from "node:crypto";
+import type { ConnectionOptions } from "node:tls";
+import type * as Kafka from "@platformatic/kafka";
+import { STEP_LIMITS } from "../../base/mod.ts";
+import { serverCheck } from "../../base/credentials/mod.ts";
+import { PermanentError } from "../../steps/step.ts";
+import { type WaitContext, withTimeLimit } from "../../steps/time_limit.ts";
+import { type Connection, isPem } from "./options.ts";
+import { patchLibrary } from "./patch_library.ts";
+
+type Client = Pick<Kafka.Producer, "metadata" | "connections"> & {
+  close(force: boolean): Promise<void>;
+};
+
+let library: Promise<typeof Kafka> | undefined;
+
+/** Loaded when it is needed: a node without such a step saves the memory. */
+export function loadKafka(): Promise<typeof Kafka> {
+  return library ??= import("@platformatic/kafka").then((kafka) => {
+    patchLibrary(kafka);
+    return kafka;
+  });
+}
+
+/** Options that all clients have. */
+export function clientOptions({ brokers, tls, sasl }: Omit<Connection, "topic">): ClientOptions {
+  return {
+    clientId: "conveyor-etl-router",
+    bootstrapBrokers: brokers,
+    connectTimeout: STEP_LIMITS.connectTimeoutMs,
+    // Behind the limit of `callBrokers`, whose message is better.
+    requestTimeout: 2 * STEP_LIMITS.callTimeoutMs,
+    autocreateTopics: false,
+    ...(tls !== false && { tls: tls === true ? {} : tlsOptions(tls) }),
+    ...(sasl && { sasl }),
+  };
+}
+
+type ClientOptions = {
+  readonly clientId: string;
+  readonly bootstrapBrokers: string[];
+  readonly connectTimeout: number;
+  readonly requestTimeout: number;
+  readonly autocreateTopics: boolean;
+  readonly tls?: ConnectionOptions;
+  readonly sasl?: NonNullable<Connection["sasl"]>;
+};
+
+function tlsOptions(tls: Exclude<Connection["tls"], boolean>): ConnectionOptions {
+  for (const [name, text] of Object.entries(tls)) {
+    if (text === undefined || isPem(text)) continue;
+    throw new PermanentError(
+      `tls.${name} is not PEM text, which has a line -----BEGIN; to read a file, write { file: PATH }`,
+    );
+  }
+  const { ca, cert, key } = tls;
+  try {
+    // TLS would connect without a certificate.
+    if (key !== undefined) createPrivateKey(key);
+  } catch {
+    throw new PermanentError("tls.key is not a private key in PEM without a passphrase");
+  }
+  return {
+    ...(ca !== undefined && { ca, checkServerIdentity: serverCheck(ca) }),
+    ...(cert !== undefined && { cert }),
+    ...(key !== undefined && { key }),
+  };
+}
+
+/** Runs a call with the time limit. */
+export function callBrokers<T>(
+  { brokers }: Pick<Connection, "brokers">,
+  context: WaitContext,
+  signal: AbortSignal,
+  call: () => Promise<T>,
+): Promise<T> {
+  return withTimeLimit(context, { waitsFor: `Kafka at ${brokers.join(", ")}`, signal }, call);
+}
+
+/** From the client's cache unless `forceUpdate` is set. */
+export async function findTopic(
+  client: Client,
+  topic: string,
+  forceUpdate: boolean,
+): Promise<Kafka.ClusterTopicMetadata> {
+  const { topics } = await client.metadata({ topics: [topic], forceUpdate });
+  const metadata = topics.get(topic);
+  if (metadata !== undefined) return metadata;
+  throw new PermanentError(`Kafka: ${topic} is an internal topic; use another one`);
+}
+
+/** Does not wait for a broker that has stopped reading. */
+export async function closeClient(client: Client): Promise<void> {
+  const connections = [...client.connections];
+  const closed = client.close(true).catch(() => {});
+  for (const [, connection] of connections) connection.socket?.destroy();
+  await closed;
+}

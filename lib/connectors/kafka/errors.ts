@@ -1,0 +1,94 @@
+/** Messages for the errors of the Kafka client. */
+import { PermanentError, StepUnavailableError } from "../../steps/step.ts";
+import { TargetError } from "../../steps/write_records.ts";
+import type { Connection } from "./options.ts";
+
+/** An error code in the response of a broker. */
+export type BrokerError = Error & {
+  /** Such as MESSAGE_TOO_LARGE. */
+  readonly apiId: string;
+  readonly canRetry: boolean;
+  readonly serverErrorMessage: string | null;
+};
+
+/** The brokers refuse the commit of a client that is not a member of the group. */
+export class GroupInUseError extends Error {}
+
+/** The error and all that it contains, each before its causes. */
+export function errorsIn(error: unknown): Error[] {
+  if (!(error instanceof Error)) return [];
+  const inner: unknown[] = error instanceof AggregateError ? error.errors : [error.cause];
+  return [error, ...inner.flatMap(errorsIn)];
+}
+
+/** The errors without causes of their own. */
+export function rootErrors(error: unknown): Error[] {
+  return errorsIn(error).filter((one) => errorsIn(one).length === 1);
+}
+
+export function isBrokerError(error: Error): error is BrokerError {
+  return "apiId" in error;
+}
+
+export function hasErrorId(error: unknown, id: string): boolean {
+  return errorsIn(error).some((one) => isBrokerError(one) && one.apiId === id);
+}
+
+export function unavailable(error: unknown, connection: Connection): StepUnavailableError {
+  if (error instanceof StepUnavailableError) return error;
+  const reason = describe(error, connection);
+  return new (LASTING.test(reason) ? PermanentError : StepUnavailableError)(`Kafka: ${reason}`);
+}
+
+/** What `describe` says of a missing topic, a refused login or permission, and wrong TLS settings. */
+const LASTING =
+  /^Unknown topic|requires TLS|is not trusted|_AUTHORIZATION_FAILED|refuses the login: (?!Connection|.*(timed out|ECONN|EPIPE))/;
+
+/** As `unavailable`, for a request about one topic. */
+export function topicError(error: unknown, connection: Connection): StepUnavailableError {
+  const outage = unavailable(error, connection);
+  if (/^Kafka: Unknown topic/.test(outage.message)) {
+    return new TargetError(outage.message, "missing");
+  }
+  const isOfTopic = hasErrorId(error, "TOPIC_AUTHORIZATION_FAILED") ||
+    hasErrorId(error, "INVALID_TOPIC_EXCEPTION");
+  return isOfTopic ? new TargetError(outage.message) : outage;
+}
+
+function describe(error: unknown, connection: Connection): string {
+  const { topic, brokers } = connection;
+  const [root = new Error(String(error))] = rootErrors(error);
+  const messages = errorsIn(error).map(({ message }) => message).join("\n");
+  // It can be an address that the brokers advertise.
+  const broker = /^Connection to (\S+) /m.exec(messages)?.[1] ?? brokers.join(", ");
+  const reason = withoutStop((isBrokerError(root) && root.serverErrorMessage) || root.message);
+  if (/^Unknown topic/.test(reason)) return `${reason} at ${broker}; create it, or correct topic`;
+  if (/SASL/.test(messages)) return `${broker} refuses the login: ${reason}; check sasl`;
+  if (isBrokerError(root)) return `${reason} (${root.apiId}, topic ${topic} at ${broker})`;
+  if (/requires TLS/.test(messages)) return `${broker} requires TLS; set tls`;
+  if (/TLS handshake failed/.test(messages)) {
+    return `${broker} closed the connection in the TLS handshake; if it does not use TLS, remove tls`;
+  }
+  if (/verify|self.signed|UnknownIssuer/i.test(reason)) {
+    return `the certificate of ${broker} is not trusted: ${reason}; set tls.ca`;
+  }
+  if (/^Connection closed|ECONNRESET|EPIPE|alert/i.test(reason)) {
+    return `${broker} closed the connection${credentialsHint(connection)}`;
+  }
+  return reason.includes(broker) ? reason : `${broker}: ${reason}`;
+}
+
+/** A broker closes the connection of a client that does not authenticate, and gives no reason. */
+function credentialsHint({ sasl, tls }: Connection): string {
+  const hasCertificate = typeof tls === "object" && tls.cert !== undefined;
+  const missing = [
+    ...(sasl === undefined ? ["sasl"] : []),
+    ...(tls === false ? ["tls"] : hasCertificate ? [] : ["tls.cert and tls.key"]),
+  ];
+  if (missing.length === 0) return "; if it is running, check sasl and tls.cert";
+  return `; if it requires authentication, set ${missing.join(" or ")}`;
+}
+
+export function withoutStop(message: string): string {
+  return message.replace(/\.$/, "");
+}

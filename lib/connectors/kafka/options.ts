@@ -1,0 +1,73 @@
+/** How to connect to Kafka, for sources and sinks. */
+import { z } from "zod";
+import { parseAddress } from "../../base/config/mod.ts";
+import type { Finding } from "../../steps/step.ts";
+
+const MECHANISMS = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"] as const;
+
+const broker = z.string().refine((address) => (parseAddress(address)?.port ?? 0) > 0, {
+  error: "must be host:port, such as kafka-1:9092",
+});
+
+export const TOPIC = z.string().regex(/^[\w.-]{1,249}$/, { error: "must be the name of a topic" });
+
+export const CONNECTION = {
+  brokers: z.array(broker).min(1).meta({
+    description: "Addresses of some brokers, as `host:port`; the others are found through them",
+  }),
+  topic: TOPIC.meta({ description: "Name of the topic" }),
+  tls: z.union([
+    z.boolean(),
+    z.strictObject({
+      ca: z.string().optional(),
+      cert: z.string().optional(),
+      key: z.string().optional(),
+    }),
+  ], { error: "must be true, or a map with ca, cert and key" }).default(false).meta({
+    description:
+      "Whether to use TLS; `ca`, `cert` and `key` are in PEM format, such as `{ file: ca.pem }`",
+  }),
+  sasl: z.strictObject({
+    mechanism: z.enum(MECHANISMS).default("SCRAM-SHA-512"),
+    username: z.string().min(1),
+    password: z.string().min(1),
+  }).optional().meta({
+    description: "Credentials: `username`, `password` and `mechanism`, which is `PLAIN`, " +
+      "`SCRAM-SHA-256` or by default `SCRAM-SHA-512`",
+  }),
+};
+
+export type Connection = z.output<z.ZodObject<typeof CONNECTION>>;
+
+export const SECRETS = /^(sasl\.password|(registry\.)?tls\.key|registry\.(password|token))$/;
+
+export function isPem(text: string): boolean {
+  return text.includes("-----BEGIN ");
+}
+
+export function checkConnection({ tls, registry }: Readonly<Record<string, unknown>>): Finding[] {
+  const { tls: own, username, password } = (registry ?? {}) as Readonly<Record<string, unknown>>;
+  const findings = checkTls(own);
+  if (password !== undefined && username === undefined) {
+    findings.push({
+      severity: "error",
+      path: "username",
+      message: "is missing; password needs it",
+    });
+  }
+  return [...checkTls(tls), ...findings.map((it) => ({ ...it, path: `registry.${it.path}` }))];
+}
+
+function checkTls(tls: unknown): Finding[] {
+  if (typeof tls !== "object" || tls === null) return [];
+  const findings = Object.entries(tls).flatMap(([name, value]): Finding[] => {
+    if (!["ca", "cert"].includes(name) || typeof value !== "string" || isPem(value)) return [];
+    const path = /^[\w./~-]{1,200}$/.test(value) ? value : "PATH";
+    const message = `is not PEM text; to read a file, write \`${name}: { file: ${path} }\``;
+    return [{ severity: "error", path: `tls.${name}`, message }];
+  });
+  if ("cert" in tls === "key" in tls) return findings;
+  const path = "cert" in tls ? "tls.key" : "tls.cert";
+  const message = "is missing; a client certificate needs both cert and key";
+  return [...findings, { severity: "error", path, message }];
+}

@@ -1,0 +1,144 @@
+/** The REST API of Confluent's schema registry, which others offer too. */
+import { Buffer } from "node:buffer";
+import { z } from "zod";
+import { STEP_LIMITS } from "../../../base/mod.ts";
+import { exchange } from "../../../steps/http_request.ts";
+import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
+import type { ReadingOptions } from "./options.ts";
+
+const SCHEMA = z.object({
+  schema: z.string(),
+  schemaType: z.string().nullish(),
+  references: z.array(
+    z.object({ name: z.string(), subject: z.string(), version: z.union([z.number(), z.string()]) }),
+  ).nullish(),
+});
+const ID = z.object({ id: z.number().int() });
+const VERSION = SCHEMA.extend(ID.shape);
+const ERROR = z.object({ error_code: z.number(), message: z.string().nullish() });
+const CONTENT_TYPE = "application/vnd.schemaregistry.v1+json";
+
+export type Schema = z.output<typeof SCHEMA>;
+export type Version = z.output<typeof VERSION>;
+
+/** Methods return undefined for what the registry does not have. They throw StepUnavailableError. */
+export class RegistryClient {
+  /** For messages. */
+  readonly name: string;
+
+  constructor(private readonly options: ReadingOptions, private readonly context: StepContext) {
+    this.name = `the registry at ${new URL(options.url).host}`;
+  }
+
+  /** `subject` selects the context, and is what some registries authorize. */
+  findId(id: number, subject: string, signal: AbortSignal): Promise<Schema | undefined> {
+    const path = `schemas/ids/${id}?subject=${encodeURIComponent(subject)}`;
+    return this.#request(path, undefined, SCHEMA, signal);
+  }
+
+  findVersion(
+    subject: string,
+    version: number | string,
+    signal: AbortSignal,
+  ): Promise<Version | undefined> {
+    // A schema can refer to a version that was deleted softly.
+    const query = version === "latest" ? "" : "?deleted=true";
+    const path = `${pathOf(subject)}/versions/${encodeURIComponent(version)}${query}`;
+    return this.#request(path, undefined, VERSION, signal);
+  }
+
+  /** The id of the schema, if the subject has it. */
+  async lookUp(subject: string, schema: Schema, signal: AbortSignal): Promise<number | undefined> {
+    return (await this.#request(pathOf(subject), schema, ID, signal))?.id;
+  }
+
+  async register(subject: string, schema: Schema, signal: AbortSignal): Promise<number> {
+    const answer = await this.#request(`${pathOf(subject)}/versions`, schema, ID, signal);
+    if (answer !== undefined) return answer.id;
+    throw new PermanentError(`${this.name} lacks a schema that the one of ${subject} refers to`);
+  }
+
+  async #request<T>(
+    path: string,
+    body: Schema | undefined,
+    shape: z.ZodType<T>,
+    signal: AbortSignal,
+  ): Promise<T | undefined> {
+    const base = new URL(this.options.url);
+    const url = `${base.origin}${base.pathname.replace(/\/+$/, "")}/${path}`;
+    using client = this.#httpClient();
+    const init = {
+      ...client && { client },
+      ...body && { method: "POST", body: JSON.stringify(body) },
+      headers: {
+        accept: `${CONTENT_TYPE}, application/json`,
+        ...body && { "content-type": CONTENT_TYPE },
+        ...this.#authorization(base),
+      },
+    };
+    const limit = { signal, limitMs: STEP_LIMITS.callTimeoutMs };
+    const { status, json } = await exchange(url, init, this.context, limit, readJson).catch(
+      (error: Error) => {
+        const hint = /UnknownIssuer/.test(error.message) ? "; set registry.tls.ca" : "";
+        throw signal.aborted
+          ? error
+          : new StepUnavailableError(`registry: ${error.message}${hint}`);
+      },
+    );
+    const [answer, error] = [shape.safeParse(json), ERROR.safeParse(json).data];
+    if (status === 200 && answer.success) return answer.data;
+    if (status === 404 && error !== undefined && error.error_code > 404) return undefined;
+    const cause = error?.message ? `: ${error.message.slice(0, 500).replace(/\.$/, "")}` : "";
+    const remedy = REMEDIES[status] ?? (status < 405 ? REMEDIES[404] : "");
+    const action = body ? `the schema for ${decodeURIComponent(path.split("/")[1] ?? "")}` : path;
+    const isLasting = status < 500 && status !== 408 && status !== 429;
+    throw new (isLasting ? PermanentError : StepUnavailableError)(
+      `${this.name} responded to ${action} with ${status}${cause}${remedy && `; ${remedy}`}`,
+    );
+  }
+
+  #authorization({ username: inUrl, password: passwordInUrl }: URL): Record<string, string> {
+    const { token, username = decodeURIComponent(inUrl), password } = this.options;
+    if (token !== undefined) return { authorization: `Bearer ${token}` };
+    if (username === "") return {};
+    const pair = `${username}:${password ?? decodeURIComponent(passwordInUrl)}`;
+    return { authorization: `Basic ${Buffer.from(pair).toString("base64")}` };
+  }
+
+  #httpClient(): Deno.HttpClient | undefined {
+    const { ca, cert, key } = this.options.tls ?? {};
+    if ((ca ?? cert) === undefined) return undefined;
+    try {
+      return Deno.createHttpClient({ ...ca && { caCerts: [ca] }, ...cert && key && { cert, key } });
+    } catch (error) {
+      throw new PermanentError(`registry.tls cannot be used: ${(error as Error).message}`);
+    }
+  }
+}
+
+const REMEDIES: Readonly<Record<number, string>> = {
+  401: "check registry.username and password, or token",
+  403: "give the user of registry the right to it",
+  404: "check registry.url, which for Apicurio ends with /apis/ccompat/v7",
+  409: "change the records or the compatibility of the subject",
+};
+
+function pathOf(subject: string): string {
+  return `subjects/${encodeURIComponent(subject)}`;
+}
+
+async function readJson(response: Response): Promise<{ status: number; json: unknown }> {
+  const parts: Uint8Array[] = [];
+  let length = 0;
+  for await (const part of response.body ?? []) {
+    if ((length += part.length) > STEP_LIMITS.schemaBytes) {
+      throw new PermanentError(`a response exceeds the limit of ${STEP_LIMITS.schemaBytes} bytes`);
+    }
+    parts.push(part);
+  }
+  try {
+    return { status: response.status, json: JSON.parse(Buffer.concat(parts).toString()) };
+  } catch {
+    return { status: response.status, json: undefined };
+  }
+}

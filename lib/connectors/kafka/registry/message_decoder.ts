@@ -1,0 +1,125 @@
+/** Decodes the keys and values of one topic by the schemas whose ids they start with. */
+import { type Millis, STEP_LIMITS } from "../../../base/mod.ts";
+import { sleep } from "../../../base/wait.ts";
+import { type FieldType, RecordError } from "../../../model/record/mod.ts";
+import { ByteReader } from "../../../steps/formats/schemas/bytes.ts";
+import type { Codec } from "../../../steps/formats/schemas/codec.ts";
+import { PermanentError, type StepContext } from "../../../steps/step.ts";
+import { RegistryClient } from "./client.ts";
+import { codecOf, HEADER_BYTES } from "./codecs.ts";
+import type { ReadingOptions } from "./options.ts";
+
+export type Decoded = { readonly json: string; readonly type: FieldType | undefined };
+export type Message = { readonly key: Uint8Array | null; readonly value: Uint8Array | null };
+
+const RETRY_MS = 1_000;
+
+export class MessageDecoder {
+  readonly #client: RegistryClient;
+  /** Null for an id that the registry does not have. */
+  readonly #codecs = new Map<number, Codec | null>();
+  #hasKeySchema: boolean | undefined;
+  readonly #plainKeyIds = new Set<number>();
+  /** Until when an unknown id is asked for again, after a registry has last known one. */
+  #waitsUntil: Millis | undefined;
+
+  constructor(
+    options: ReadingOptions,
+    private readonly topic: string,
+    private readonly context: StepContext,
+  ) {
+    this.#client = new RegistryClient(options, context);
+    this.#hasKeySchema = options.keys;
+  }
+
+  /** Gets the schemas of `messages`, which can then be decoded. Throws StepUnavailableError. */
+  async prepare(messages: readonly Message[], signal: AbortSignal): Promise<void> {
+    const isFull = this.#codecs.size > STEP_LIMITS.cachedSchemas;
+    for (const [id, codec] of this.#codecs) if (isFull || codec === null) this.#codecs.delete(id);
+    if (this.#hasKeySchema === undefined) await this.#findKeySchema(messages, signal);
+    for (const { key, value } of messages) {
+      if (this.#isNew(value)) await this.#load(idOf(value), "value", signal);
+      if (this.#hasKeySchema && this.#isNew(key)) await this.#load(idOf(key), "key", signal);
+    }
+  }
+
+  /** Undefined if the key stays as it is. Throws RecordError. */
+  decodeKey(key: Uint8Array): Decoded | undefined {
+    return this.#hasKeySchema && idOf(key) >= 0 ? this.#decode(key, "key") : undefined;
+  }
+
+  /** Throws RecordError. */
+  decodeValue(value: Uint8Array): Decoded {
+    if (idOf(value) >= 0) return this.#decode(value, "value");
+    throw new RecordError("the value lacks the registry's header, a zero and the id of a schema");
+  }
+
+  #decode(bytes: Uint8Array, part: string): Decoded {
+    const id = idOf(bytes);
+    const codec = this.#codecs.get(id);
+    if (!codec) throw new RecordError(`the ${part} names schema ${id}, which the registry lacks`);
+    try {
+      const input = new ByteReader(bytes, HEADER_BYTES);
+      const { type, read } = codec.open(input);
+      const json = read(input);
+      if (input.isAtEnd) return { json, type };
+      throw new RecordError(`it has ${input.end - input.at} more bytes`);
+    } catch (error) {
+      if (!(error instanceof RecordError)) throw error;
+      throw new RecordError(`the ${part} does not fit schema ${id}: ${error.message}`);
+    }
+  }
+
+  /** A number as a key starts with a zero too. A new id can be that of a subject that was just registered. */
+  async #findKeySchema(messages: readonly Message[], signal: AbortSignal): Promise<void> {
+    const known = this.#plainKeyIds;
+    const ids = messages.map(({ key }) => idOf(key)).filter((id) => id >= 0 && !known.has(id));
+    if (ids.length === 0) return;
+    if (await this.#hasSubject("key", signal)) this.#hasKeySchema = true;
+    if (known.size > STEP_LIMITS.cachedSchemas) known.clear();
+    for (const id of ids) known.add(id);
+  }
+
+  #isNew(bytes: Uint8Array | null): boolean {
+    const id = idOf(bytes);
+    return id >= 0 && !this.#codecs.has(id);
+  }
+
+  async #load(id: number, part: string, signal: AbortSignal): Promise<void> {
+    const [client, { clock, timers, status }] = [this.#client, this.context];
+    const [subject, key] = [`${this.topic}-${part}`, Symbol()];
+    const problem = `${client.name} has no schema ${id}, which a message of ${this.topic} names`;
+    try {
+      for (;;) {
+        const schema = await client.findId(id, subject, signal);
+        if (schema !== undefined) {
+          this.#waitsUntil = undefined;
+          return void this.#codecs.set(id, await codecOf(client, schema, `schema ${id}`, signal));
+        }
+        // A replica of the registry can be behind.
+        this.#waitsUntil ??= clock.monotonic() + STEP_LIMITS.unknownSchemaMs;
+        if (clock.monotonic() >= this.#waitsUntil) break;
+        status.setWait(key, problem);
+        await sleep(timers, RETRY_MS, signal);
+      }
+    } finally {
+      status.setWait(key, undefined);
+    }
+    const isRightRegistry = this.#codecs.values().some((codec) => codec !== null) ||
+      await this.#hasSubject("value", signal);
+    if (isRightRegistry) return void this.#codecs.set(id, null);
+    throw new PermanentError(`${problem}, and no subject ${this.topic}-value; check registry.url`);
+  }
+
+  async #hasSubject(part: string, signal: AbortSignal): Promise<boolean> {
+    return await this.#client.findVersion(`${this.topic}-${part}`, "latest", signal) !== undefined;
+  }
+}
+
+/** -1 without the header. */
+function idOf(bytes: Uint8Array | null): number {
+  if (bytes === null || bytes.length < HEADER_BYTES || bytes[0] !== 0) return -1;
+  let id = 0;
+  for (let i = 1; i < HEADER_BYTES; i++) id = id * 256 + (bytes[i] as number);
+  return id;
+}

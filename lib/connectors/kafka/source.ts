@@ -1,0 +1,167 @@
+import type { Consumer } from "@platformatic/kafka";
+import { z } from "zod";
+import { STEP_LIMITS } from "../../base/mod.ts";
+import { source } from "../../steps/define_step.ts";
+import { callBrokers, clientOptions, closeClient, findTopic, loadKafka } from "./client.ts";
+import { GroupInUseError, unavailable } from "./errors.ts";
+import { MessageContents } from "./message_contents.ts";
+import { EMPTY_PARTS, EXACT_HEADERS } from "./message_parts.ts";
+import { checkConnection, CONNECTION, SECRETS, TOPIC } from "./options.ts";
+import { PartitionReader } from "./partition_reader.ts";
+import { blockOf, firstNumbers, locate } from "./topics.ts";
+import { READING, REGISTRY_META } from "./registry/options.ts";
+import { PermanentError, type SourceStep, type StepContext } from "../../steps/step.ts";
+
+const OPTIONS = z.strictObject({
+  ...CONNECTION,
+  topic: CONNECTION.topic.optional().meta({ description: "Name of the topic" }),
+  topics: z.array(TOPIC).min(1).optional().meta({
+    since: 3,
+    description: "Names of several topics, in place of `topic`",
+  }),
+  since: z.union([z.iso.datetime({ offset: true }), z.literal("latest")], {
+    error: "must be latest, or a time such as 2026-12-17T10:00:00Z",
+  }).optional().meta({
+    description: "Time of the first message to read, or `latest`; the oldest one by default",
+  }),
+  group: z.string().min(1).optional().meta({
+    since: 3,
+    description: "Consumer group to which the offsets are reported, for Kafka's tools",
+  }),
+  registry: READING.optional().meta(REGISTRY_META),
+  unwrap: z.enum(["debezium"]).optional().meta({
+    since: 4,
+    description: "Reads Debezium's events as [changes](../schema-registry.md#debezium)",
+  }),
+}).refine(({ topic, topics }) => topic !== undefined || topics !== undefined, {
+  path: ["topic"],
+  error: "is missing; name a topic, or several in topics",
+}).refine(({ topic, topics }) => topic === undefined || topics === undefined, {
+  error: "needs either topic or topics",
+}).refine(({ topics = [] }) => new Set(topics.map(blockOf)).size === new Set(topics).size, {
+  path: ["topics"],
+  error: "has two names that get the same partition numbers; divide them among two pipelines",
+});
+
+type Options = z.output<typeof OPTIONS>;
+
+export const KAFKA_SOURCE = source({
+  name: "kafka",
+  since: 1,
+  summary: "Reads the messages of Kafka topics",
+  details: `Each partition is read by one node. Partitions are spread over the nodes, and move when
+a node is down. Partitions that are added later are read from their beginning. Message n of a partition has the
+sequence number n + 1.
+
+The value becomes the payload, the key the key, headers metadata, and the timestamp the event time. Messages
+of aborted transactions are left out.
+
+Reading starts at the first message of each partition whose time is \`since\` or later; with \`latest\`, at the
+partition's end when the source first starts.
+
+The cluster stores the offsets. \`describe\`, the web page and \`conveyor_source_lag_records\` show the lag of each
+partition. With \`group\`, \`kafka-consumer-groups.sh\` shows it too. The source neither joins that group nor reads its offsets.
+
+With \`topics\`, \`record.type\` is the name of the topic, and \`record.partition % ${STEP_LIMITS.kafkaPartitions}u\` its partition. Topics keep
+their offsets when the list changes, or when \`topic\` becomes a list.
+
+| Situation                                       | Effect                                                                         |
+| ----------------------------------------------- | ------------------------------------------------------------------------------ |
+| A message is larger than a record may be        | It becomes a dead letter that names partition and offset                       |
+| Retention deletes messages before they are read | Reading resumes at the oldest one; \`describe\` and the metrics count the others |
+| The topic is created again                      | The source waits until its offsets are deleted                                 |
+
+A tombstone has an empty payload; \`filter: size(record.payload) > 0\` leaves it out. \`record.key\` is bytes,
+which \`set\` writes as base64; \`string(record.key)\` makes it a string.
+
+The metadata have the last value of each header as a string. If a header is binary, null or repeated, the entry
+\`${EXACT_HEADERS}\` lists all of them in base64. \`${EMPTY_PARTS}\` names a key or value that
+is empty instead of null. With these two, the sink makes an exact copy.`,
+  example: `kafka:
+  brokers: [kafka-1:9092, kafka-2:9092]
+  topic: orders`,
+  secrets: SECRETS,
+  options: OPTIONS,
+  newerValues: ({ since }) => since === "latest" ? [{ name: "since: latest", since: 3 }] : [],
+  check: checkConnection,
+  canReadAgain: () => true,
+  keepsIds: () => true,
+  create: (options, context) => new KafkaSource(options, context),
+});
+
+class KafkaSource implements SourceStep {
+  constructor(private readonly options: Options, private readonly context: StepContext) {}
+
+  partitions(signal: AbortSignal): Promise<readonly number[]> {
+    const { options, context } = this;
+    return this.#withConsumer(async (consumer) => {
+      const numbers: number[] = [];
+      for (const [topic, first] of this.#firstNumbers()) {
+        const find = () => findTopic(consumer, topic, true);
+        const { partitions } = await callBrokers(options, context, signal, find).catch((error) => {
+          throw unavailable(error, { ...options, topic });
+        });
+        if (options.topics && partitions.length > STEP_LIMITS.kafkaPartitions) {
+          throw new PermanentError(
+            `${topic} has ${partitions.length} partitions; the limit in topics is ` +
+              `${STEP_LIMITS.kafkaPartitions}: read it with topic`,
+          );
+        }
+        numbers.push(...partitions.map((_, i) => first + i));
+      }
+      return numbers;
+    });
+  }
+
+  async run(
+    ...[number, from, push, signal, progress]: Parameters<SourceStep["run"]>
+  ): Promise<void> {
+    const { options, context } = this;
+    const found = options.topic === undefined
+      ? locate(this.#firstNumbers(), number)
+      : { topic: options.topic, partition: number };
+    // After `offsets delete`, the topic can have other numbers.
+    if (found === undefined) return;
+    const { topic, partition } = found;
+    const { group, since: text } = options;
+    const since = text === undefined || text === "latest" ? text : Date.parse(text);
+    const [connection, recordType] = [{ ...options, topic }, options.topics && topic];
+    const contents = (options.registry ?? options.unwrap) &&
+      new MessageContents(options, topic, context);
+    await this.#withConsumer((consumer) => {
+      consumer.topics.track(topic);
+      const reader = new PartitionReader({
+        ...{ connection, partition, number, since, group, recordType, contents },
+        ...{ consumer, context, progress, signal },
+      });
+      return reader.run(from, push).catch((error: unknown) => {
+        throw unavailable(error, connection);
+      });
+    });
+  }
+
+  #firstNumbers(): ReadonlyMap<string, number> {
+    const { options: { topic, topics = [] }, context } = this;
+    if (topic !== undefined) return new Map([[topic, 0]]);
+    return firstNumbers(topics, context.positions?.() ?? new Map());
+  }
+
+  /** A client of its own, since a broker answers the requests of a connection one after another. */
+  async #withConsumer<T>(task: (consumer: Consumer) => Promise<T>): Promise<T> {
+    const { Consumer } = await loadKafka();
+    const consumer = new Consumer({
+      ...clientOptions(this.options),
+      groupId: this.options.group ?? "conveyor-etl-router",
+      retries: 1,
+      retryDelay: 250,
+    });
+    // It never joins the group, which the library would try after a refused commit.
+    consumer.joinGroup =
+      ((_: unknown, callback: (error: Error) => void) => callback(new GroupInUseError())) as never;
+    try {
+      return await task(consumer);
+    } finally {
+      await closeClient(consumer);
+    }
+  }
+}

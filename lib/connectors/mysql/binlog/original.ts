@@ -1,0 +1,85 @@
+/** A `mysql_changes` source as `reread` and `verify` see it. Requests reach the running one through the log. */
+import { toMirrored } from "../../../steps/database/changes/mirrored_tables.ts";
+import type { MirroredTable, Original, ReadRequest } from "../../../steps/database/mirror/ports.ts";
+import type { Client, Database } from "../database.ts";
+import { DENIED, errorNumber, messageOf, NO_TABLE, READ_ONLY } from "../errors.ts";
+import { quoteName, quoteText } from "../quote.ts";
+import { MysqlRows } from "../row_reader.ts";
+import { PermanentError } from "../../../steps/step.ts";
+import { readCatalog } from "./catalog.ts";
+import { type Names, REQUESTS_TABLE } from "./names.ts";
+import { POSITION_FORMAT } from "./position.ts";
+import { serverHash } from "./resume.ts";
+import { readEnd } from "./server.ts";
+import { tableHash } from "./stable_ids.ts";
+
+export class MysqlOriginal implements Original {
+  readonly reader: MysqlRows;
+
+  constructor(
+    private readonly database: Database,
+    private readonly names: Names,
+    private readonly listed: readonly string[] | undefined,
+    private readonly signal: AbortSignal,
+  ) {
+    this.reader = new MysqlRows(database, signal);
+  }
+
+  async tables(): Promise<readonly MirroredTable[]> {
+    return (await this.#use((client) => readCatalog(client, this.listed, []))).tables.map(
+      toMirrored,
+    );
+  }
+
+  /** The table stays empty. */
+  request(request: ReadRequest): Promise<void> {
+    return this.#use(async (client) => {
+      const { execute, server, link } = client;
+      const own = server.database ?? request.schema;
+      const schema = (await readEnd(client)).hasSchema(own) ? own : request.schema;
+      const table = `${quoteName(schema)}.${REQUESTS_TABLE}`;
+      const values = [this.names.source, JSON.stringify(request)].map(quoteText);
+      const send = async () => {
+        await execute("begin");
+        const { insertId } = await execute(`insert into ${table} values (null, ${values})`);
+        await execute(`delete from ${table} where id = ${insertId}`);
+        await execute("commit");
+      };
+      try {
+        await send().catch(async (error: unknown) => {
+          if (errorNumber(error) !== NO_TABLE) throw error;
+          await execute(`create table if not exists ${table} (id bigint auto_increment primary key,
+            source text not null, request longtext not null) engine = InnoDB character set utf8mb4`);
+          await send();
+        });
+      } catch (error) {
+        link[Symbol.dispose]();
+        if (![...DENIED, ...READ_ONLY].includes(errorNumber(error))) throw error;
+        const remedy = DENIED.includes(errorNumber(error))
+          ? `run \`grant create, select, insert, delete on ${table} to ${server.account}\``
+          : "connect to the primary";
+        throw new PermanentError(
+          `reading rows again needs a write to the binary log (${messageOf(error)}); ${remedy}`,
+        );
+      }
+    });
+  }
+
+  barrier(table: MirroredTable): Promise<(position: Uint8Array) => boolean> {
+    return this.#use(async (client) => {
+      const [{ lsn }, server, oid] = [
+        await readEnd(client),
+        serverHash(client.server),
+        tableHash(table),
+      ];
+      return (bytes: Uint8Array) => {
+        const position = POSITION_FORMAT.decode(bytes);
+        return position?.server === server && position.lsn >= lsn && position.tables.includes(oid);
+      };
+    });
+  }
+
+  #use<T>(task: (client: Client) => Promise<T>): Promise<T> {
+    return this.database.use({ signal: this.signal }, task);
+  }
+}

@@ -1,0 +1,85 @@
+import { z } from "zod";
+import { ConveyorError } from "../../base/mod.ts";
+import { ChangeReader } from "./binlog/change_reader.ts";
+import { namesOf } from "./binlog/names.ts";
+import { MysqlOriginal } from "./binlog/original.ts";
+import { runTasks } from "../../steps/database/changes/run_tasks.ts";
+import { source } from "../../steps/define_step.ts";
+import { Database } from "./database.ts";
+import { unavailable } from "./errors.ts";
+import { checkOptions, URL_OPTION } from "./options.ts";
+
+const OPTIONS = z.strictObject({
+  url: URL_OPTION,
+  tables: z.array(z.string().min(1)).min(1).optional().meta({
+    description: "Names of the tables, or `database.table`; all of the URL's database by default",
+  }),
+  snapshot: z.boolean().default(true).meta({
+    description: "Whether to read the existing rows before the changes",
+  }),
+  oldValues: z.boolean().default(false).meta({
+    description:
+      "Whether an update has the old row as JSON in the metadata `old`, and a delete the whole row",
+  }),
+});
+
+export const MYSQL_CHANGES = source({
+  name: "mysql_changes",
+  since: 4,
+  summary: "Reads the rows of MySQL or MariaDB tables, then every insert, update and delete",
+  details:
+    `It reads the binary log. [MySQL and MariaDB](../mysql.md) shows how to set that up and what to watch. \`url\` is that of the
+[\`mysql\` source](mysql.md#source), but must not lead through a proxy that splits reads from writes.
+
+The payload is the row as a JSON object, with the values that the \`mysql\` source gives. The key is the primary key, or else
+a unique index without nulls, such as \`{"id":7}\`. The metadata are \`op\`, \`schema\` (the database), \`table\`, \`lsn\` (the number of
+the log file and the offset in it) and, except for \`read\`, \`commit_time\`, which is also the event time. Changes come in the
+order of their commits.
+
+| \`op\`       | Payload                             |
+| ---------- | ----------------------------------- |
+| \`read\`     | a row that existed before           |
+| \`insert\`   | the new row                         |
+| \`update\`   | the new row                         |
+| \`delete\`   | the key; without one, the whole row |
+| \`truncate\` | \`{}\`                                |
+
+A changed key is a \`delete\` and an \`insert\`, and so is every update of a table without a key. Virtual columns are absent.`,
+  example: `mysql_changes:
+  url: { env: DATABASE_URL }
+  tables: [orders, customers]`,
+  options: OPTIONS,
+  check: checkOptions,
+  canReadAgain: () => true,
+  hasNewNumbers: true,
+  countsRows: "of_log",
+  hasChanges: true,
+  create(options, context) {
+    const names = namesOf(`${context.pipelineId}/${context.stageId}`, context.job !== undefined);
+    const withDatabase = async <T>(task: (database: Database) => Promise<T>): Promise<T> => {
+      using database = new Database(options.url, 2, context);
+      return await task(database).catch((error: unknown) => {
+        throw error instanceof ConveyorError ? error : unavailable(error);
+      });
+    };
+    return {
+      partitions: () => Promise.resolve([0]),
+      run: (_partition, from, push, stop, progress) =>
+        withDatabase((database) =>
+          runTasks(stop, (signal) => {
+            const reader = new ChangeReader(options, names, database, {
+              push,
+              progress,
+              context,
+              signal,
+            });
+            return context.job?.keepsPositions === false ? [reader.readRows()] : reader.tasks(from);
+          })
+        ),
+      withOriginal: (signal, task) =>
+        withDatabase((database) =>
+          task(new MysqlOriginal(database, names, options.tables, signal))
+        ),
+    };
+  },
+});

@@ -1,0 +1,66 @@
+/** From a column to JSON. The text of a value is the same in a `select` and in the binary log. */
+import { isJson, quoteString } from "../../model/record/mod.ts";
+import type { ToJson } from "../../steps/database/changes/row_format.ts";
+import type { MysqlType } from "./types.ts";
+
+/** An expression for the text of a value, with all its digits. Bytes are in hex. */
+export function textOf(column: string, { family }: MysqlType): string {
+  if (family === "bytes") return `lower(hex(${column}))`;
+  const value = family === "float" || family === "double"
+    ? `${column} + 0e0`
+    : family === "bit" || family === "year"
+    ? `cast(${column} as unsigned)`
+    : column;
+  return `convert(${value} using utf8mb4)`;
+}
+
+export function converterOf({ family }: MysqlType): ToJson {
+  switch (family) {
+    case "integer":
+    case "decimal":
+    case "bit":
+    case "year":
+      // `zerofill` adds zeros.
+      return (text) => text[0] === "0" ? text.replace(/^0+(?=\d)/, "") : text;
+    case "float":
+      return (text) => shortestFloat(Number(text));
+    case "double":
+      return (text) => String(Number(text));
+    case "date":
+      return (text) => `"${text}"`;
+    case "time":
+      return (text) => `"${withoutZeros(text)}"`;
+    case "datetime":
+      return (text) => `"${text.slice(0, 10)}T${withoutZeros(text.slice(11))}"`;
+    case "timestamp":
+      return (text) => `"${text.slice(0, 10)}T${withoutZeros(text.slice(11))}+00:00"`;
+    case "bytes":
+      return (text) => `"\\\\x${text}"`;
+    case "json":
+      // MariaDB stores text, which can be older than its check.
+      return (text) => isJson(text) ? text : quoteString(text);
+    case "string":
+    case "enum":
+    case "set":
+    case "fixed":
+      return quoteString;
+    default: {
+      const rest: never = family;
+      return rest;
+    }
+  }
+}
+
+/** The fewest digits that are the same float of 32 bits. */
+export function shortestFloat(value: number): string {
+  const float = Math.fround(value);
+  for (let digits = 1; digits < 9; digits++) {
+    const short = Number(float.toPrecision(digits));
+    if (Math.fround(short) === float) return String(short);
+  }
+  return String(Number(float.toPrecision(9)));
+}
+
+function withoutZeros(time: string): string {
+  return time.includes(".") ? time.replace(/\.?0*$/, "") : time;
+}

@@ -1,0 +1,63 @@
+import { z } from "zod";
+import { sink } from "../../steps/define_step.ts";
+import { MYSQL, MysqlConnection } from "./dialect.ts";
+import { checkOptions, URL_OPTION } from "./options.ts";
+import { integer } from "../../steps/options/schema.ts";
+import { checkTemplate, parseTemplate } from "../../steps/options/template.ts";
+import { CHANGE_DETAILS, tableOptions } from "../../steps/database/sql/options.ts";
+import { SqlSink } from "../../steps/database/sql/sink.ts";
+
+const OPTIONS = z.strictObject({
+  url: URL_OPTION,
+  ...tableOptions("Name of the table, or `database.table`; can contain `${…}`"),
+  triggers: z.boolean().default(false).meta({
+    description:
+      "Whether foreign keys are checked for the changes of a mirror; triggers always fire",
+  }),
+  connections: integer(1, 64).default(4).meta({ description: "Maximum number of connections" }),
+});
+
+export const MYSQL_SINK = sink({
+  name: "mysql",
+  since: 4,
+  summary: "Writes records to a MySQL or MariaDB table",
+  details:
+    `[MySQL and MariaDB](../mysql.md) lists the supported versions. Fields of the JSON payload become columns of the same name; nested ones are
+stored as JSON. With a \`key\`, a record that is repeated changes nothing, and fields that a record does not have keep
+their value. Without a \`key\` or \`exactlyOnce\`, a repeated record adds another row. A batch has the same result as
+writing its records one by one.
+
+Values are stored unchanged, whatever the server's settings. These records are dead letters:
+
+- A value that its column would round, cut, pad or replace: 1.5 for an \`int\`, milliseconds for a \`datetime\`, an emoji for
+  \`utf8mb3\`, a space at the end of a \`char\`, a number of 20 digits in \`json\`.
+- A record that collides in a unique index with a row that has another key. Keys are compared exactly: with a collation
+  that ignores case, \`"A"\` does not replace \`"a"\`.
+
+Times are in ISO 8601 and stored in UTC; one without an offset is stored as it is. \`true\` and \`false\` are 1 and 0. A binary
+column takes \`"\\\\x00ff"\` as hex. A field for a generated column is ignored. \`null\` is SQL null, also in a JSON column,
+unless that column is \`not null\`.
+
+\`create\` uses the [types that the source knows](../mysql.md#types). Otherwise it makes columns of the types \`decimal(65,30)\`,
+\`longtext\`, \`tinyint(1)\`, \`datetime(6)\` and \`json\`, by the first value that is not null; in the key, \`decimal(65,0)\` and
+\`varchar(255)\`. A new column stays even if its record is refused.
+
+A missing table or column blocks the stage, as do [other errors](README.md#errors-and-warnings) that every record gets.
+
+${CHANGE_DETAILS}
+
+\`url\` is that of the [source](#source).`,
+  example: `mysql:
+  url: { env: DATABASE_URL }
+  table: orders
+  key: [id]
+  create: true`,
+  options: OPTIONS,
+  check: ({ url, table }) => [
+    ...checkOptions({ url, table: typeof table === "string" && parseTemplate(table).sample("x") }),
+    ...checkTemplate("table", table),
+  ],
+  isBulk: true,
+  create: (options, context, previous) =>
+    new SqlSink(MYSQL, new MysqlConnection(options, context), options, context, previous),
+});

@@ -1,0 +1,44 @@
+import { source } from "../../steps/define_step.ts";
+import { Database } from "./database.ts";
+import { unavailable } from "./errors.ts";
+import { checkOptions, URL_OPTION } from "./options.ts";
+import { MysqlPolled } from "./polled.ts";
+import { URL_DETAILS } from "./url.ts";
+import { pollingOptions } from "../../steps/database/polling/options.ts";
+import { Reader } from "../../steps/database/polling/reader.ts";
+
+export const MYSQL_SOURCE = source({
+  name: "mysql",
+  since: 4,
+  summary: "Reads new and changed rows of a MySQL or MariaDB table or query",
+  details:
+    `A row becomes a JSON object with its columns, and [their values as they are](../mysql.md#types). The cursor works as in the
+[\`postgres\` source](postgres.md#source), also for open transactions, null cursors, times in the future, replicas and edits
+of the options. An \`auto_increment\` id finds new rows, and a column \`updated_at\` also changed ones. Deletions need
+[\`mysql_changes\`](mysql_changes.md).
+
+To see open transactions and a \`truncate\`, the source needs the privilege \`process\`; without it, \`describe\` warns.
+
+${URL_DETAILS}`,
+  example: `mysql:
+  url: { env: DATABASE_URL }
+  table: orders
+  cursor: [updated_at]`,
+  options: pollingOptions(URL_OPTION, "Name of the table, or `database.table`"),
+  check: checkOptions,
+  canReadAgain: () => true,
+  hasNewNumbers: true,
+  countsRows: "of_table",
+  create: (options, context) => ({
+    partitions: () => Promise.resolve([0]),
+    async run(_partition, from, push, signal) {
+      using database = new Database(options.url, 1, context);
+      try {
+        const polled = await MysqlPolled.open(options, database, context, signal);
+        await new Reader(options, polled, context, { push, signal, from }).poll();
+      } catch (error) {
+        throw signal.aborted ? error : unavailable(error);
+      }
+    },
+  }),
+});

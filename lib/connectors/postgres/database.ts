@@ -1,0 +1,194 @@
+import { Semaphore } from "../../base/concurrency.ts";
+import { STEP_LIMITS } from "../../base/mod.ts";
+import type { StepContext } from "../../steps/step.ts";
+import { withTimeLimit } from "../../steps/time_limit.ts";
+import { connect, type Connection, destroy } from "./connect.ts";
+import { sqlState, unavailable } from "./errors.ts";
+import { parseUrl, type Target } from "./url.ts";
+
+const IDLE_MS = 60_000;
+const CLOSE_MS = 1_000;
+
+/** They decide how values are written as text. Poolers refuse most of them at the start of a session. */
+const FORMATS = [
+  ["DateStyle", "ISO"],
+  ["IntervalStyle", "postgres"],
+  ["extra_float_digits", "3"],
+  ["bytea_output", "hex"],
+  ["xmloption", "content"],
+  ["standard_conforming_strings", "on"],
+] as const;
+
+/**
+ * Runs a statement of a transaction. It is sent at once, without waiting for those before it, and fails
+ * with the error of the first that has failed.
+ */
+export type Query = <Row = unknown>(
+  statement: string,
+  parameters?: readonly string[],
+) => Promise<readonly Row[]>;
+
+/** The one statement that can follow an error. */
+export const ROLL_BACK_ATTEMPT = "rollback to attempt";
+
+type ResultField = {
+  readonly name: string;
+  readonly dataTypeID: number;
+  readonly dataTypeModifier: number;
+};
+
+/** Of results without rows. */
+const FIELDS = new WeakMap<readonly unknown[], readonly ResultField[]>();
+
+/** The columns of a `select`, with the ids and modifiers of their types. */
+export async function describe(
+  query: Query,
+  select: string,
+): Promise<{ readonly name: string; readonly type: number; readonly modifier: number }[]> {
+  return (FIELDS.get(await query(`${select} limit 0`)) ?? [])
+    .map((it) => ({ name: it.name, type: it.dataTypeID, modifier: it.dataTypeModifier }));
+}
+
+export type DatabaseOptions = {
+  readonly url: string;
+  readonly connections: number;
+  readonly applicationName: string;
+};
+
+/** The connections of one step. Every statement runs in a transaction and has a time limit. */
+export class Database {
+  readonly #target: Target;
+  readonly #slots: Semaphore;
+  /** With the function that cancels the end of each. */
+  readonly #idle = new Map<Connection, () => void>();
+  #isClosed = false;
+
+  constructor(
+    { url, connections, applicationName }: DatabaseOptions,
+    private readonly context: StepContext,
+  ) {
+    const target = parseUrl(url, context.env);
+    const options = new Map([["application_name", applicationName], ...target.options]);
+    this.#target = { ...target, options };
+    this.#slots = new Semaphore(connections);
+  }
+
+  /** Commits unless `body` throws. `limitMs` applies to each statement. */
+  transaction<T>(
+    signal: AbortSignal,
+    body: (query: Query) => Promise<T>,
+    limitMs: number = STEP_LIMITS.callTimeoutMs,
+  ): Promise<T> {
+    return this.#slots.run(async () => {
+      signal.throwIfAborted();
+      const connection = this.#takeIdle() ?? await connect(this.#target, this.context, signal);
+      const query = this.#createQuery(connection, signal, limitMs);
+      try {
+        const begun = query(beginStatement(this.#target, limitMs)).catch((error: unknown) => {
+          throw unavailable(error);
+        });
+        begun.catch(() => {});
+        // A busy node reads an answer only between two slices of its work, so each round trip idles the server.
+        const result = await body(query).finally(() => begun);
+        await query("commit");
+        return result;
+      } catch (error) {
+        const rollBack = this.#createQuery(connection, signal, limitMs);
+        await rollBack("rollback").catch(() => destroy(connection.client));
+        throw error;
+      } finally {
+        await this.#release(connection);
+      }
+    });
+  }
+
+  /** Transactions that are under way go on, so that their outcome is known. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.all([...this.#idle.keys()].map((connection) => this.#end(connection)));
+  }
+
+  #createQuery({ client, name }: Connection, signal: AbortSignal, limitMs: number): Query {
+    let last: Promise<unknown> = Promise.resolve();
+    return <Row>(statement: string, parameters: readonly string[] = []) => {
+      const sent = client.query(statement, [...parameters]);
+      const wait = async () => {
+        try {
+          const limit = { waitsFor: name, signal, limitMs };
+          const { rows, fields } = await withTimeLimit(this.context, limit, () => sent);
+          if (rows?.length === 0) FIELDS.set(rows, fields);
+          return rows as Row[];
+        } catch (error) {
+          if (sqlState(error) === undefined) destroy(client);
+          throw error;
+        }
+      };
+      const answered = statement === ROLL_BACK_ATTEMPT ? last.then(wait, wait) : last.then(wait);
+      // After an error, the later statements are not awaited.
+      for (const promise of [sent, answered]) promise.catch(() => {});
+      last = answered;
+      return answered;
+    };
+  }
+
+  #takeIdle(): Connection | undefined {
+    for (const [connection, cancelEnd] of [...this.#idle].reverse()) {
+      cancelEnd();
+      this.#idle.delete(connection);
+      if (isOpen(connection)) return connection;
+    }
+    return undefined;
+  }
+
+  async #release(connection: Connection): Promise<void> {
+    if (this.#isClosed || !isOpen(connection)) return await this.#end(connection);
+    const cancelEnd = this.context.timers.after(IDLE_MS, () => void this.#end(connection));
+    this.#idle.set(connection, cancelEnd);
+  }
+
+  async #end(connection: Connection): Promise<void> {
+    this.#idle.get(connection)?.();
+    this.#idle.delete(connection);
+    if (!isOpen(connection)) return;
+    const late = Promise.withResolvers<void>();
+    const cancel = this.context.timers.after(CLOSE_MS, late.resolve);
+    await Promise.race([connection.client.end().catch(() => {}), late.promise]);
+    cancel();
+    destroy(connection.client);
+  }
+}
+
+function isOpen({ client }: Connection): boolean {
+  return !client.connection.stream.destroyed;
+}
+
+/**
+ * The server gives up before the client does. So its error names the cause, and a session that the
+ * client has left neither waits nor holds locks for ever. Lower limits of the database stay.
+ */
+function beginStatement(target: Target, limitMs: number): string {
+  const limits = Object.entries({
+    lock_timeout: STEP_LIMITS.postgresLockWaitMs,
+    statement_timeout: limitMs - STEP_LIMITS.slowCallMs,
+    idle_in_transaction_session_timeout: limitMs,
+  }).map(([name, ms]) =>
+    `case when current_setting('${name}')::interval not between '1ms' and '${ms}ms'
+      then set_config('${name}', '${ms}', true) end`
+  );
+  // Queries of the catalog look costly, and compiling them takes far longer than running them.
+  const noJit =
+    "case when current_setting('jit', true) = 'on' then set_config('jit', 'off', true) end";
+  return `begin; select ${[...setFormats(target, true), ...limits, noJit].join(", ")}`;
+}
+
+/** Expressions that apply the settings of the URL and the formats, to a transaction or the session. */
+export function setFormats({ settings }: Target, isLocal: boolean): string[] {
+  return [["TimeZone", "UTC"] as const, ...settings, ...FORMATS]
+    .map(([name, value]) => `set_config(${quoteText(name)}, ${quoteText(value)}, ${isLocal})`);
+}
+
+/** Quotes a string, whatever `standard_conforming_strings` is. */
+export function quoteText(text: string): string {
+  const quoted = `'${text.replaceAll("'", "''")}'`;
+  return text.includes("\\") ? `E${quoted.replaceAll("\\", "\\\\")}` : quoted;
+}

@@ -1,0 +1,232 @@
+import { STEP_LIMITS } from "../../base/mod.ts";
+import type { Field } from "../../model/record/mod.ts";
+import type { RowReader } from "../../steps/database/mirror/ports.ts";
+import { Database, type Query } from "./database.ts";
+import { quoteTable } from "../../steps/database/sql/column_types.ts";
+import type {
+  Alteration,
+  Connection,
+  Dialect,
+  Note,
+  Session,
+  TextRow,
+} from "../../steps/database/sql/dialect.ts";
+import { NOTES_TABLE } from "../../steps/database/sql/dialect.ts";
+import type { SqlOptions } from "../../steps/database/sql/options.ts";
+import type { Row } from "../../steps/database/sql/rows.ts";
+import type { Table, TableShape } from "../../steps/database/sql/table_shape.ts";
+import type { StepContext } from "../../steps/step.ts";
+import { WriteError } from "../../steps/write_records.ts";
+import { alter, attempt, statementOf } from "./alterations.ts";
+import { rounds, typesOf } from "./column_types.ts";
+import { isMisfit, sqlState, tableError, toWriteError, unavailable } from "./errors.ts";
+import { PostgresRows } from "./row_reader.ts";
+import { planStatements } from "./statements.ts";
+import {
+  checkTypes,
+  isUnchanged,
+  NAME_RULES,
+  type PostgresColumn,
+  type PostgresTable,
+  readTable,
+} from "./table.ts";
+
+export const POSTGRES: Dialect<PostgresColumn> = {
+  name: "postgres",
+  maxColumns: STEP_LIMITS.postgresColumns,
+  normalize: (name) => name,
+  names: NAME_RULES,
+  guessedTypes: {
+    number: "numeric",
+    string: "text",
+    timestamp: "timestamptz",
+    boolean: "boolean",
+    json: "jsonb",
+  },
+  rounds,
+  convertsValues: true,
+  statementOf,
+  toWriteError,
+  toTableError: tableError,
+  isConflict: (error) => ["23503", "23505", "23P01"].includes(sqlState(error) ?? ""),
+  isMisfit,
+  costOfTable: "costs statements of its own per batch",
+  progress: { textType: "text", tableOptions: "", forUpdate: " for update" },
+};
+
+type Options = SqlOptions & {
+  readonly url: string;
+  readonly connections: number;
+  readonly triggers: boolean;
+};
+
+const AS_REPLICA = "set local session_replication_role = replica";
+
+export class PostgresConnection implements Connection<PostgresColumn> {
+  readonly sendsAhead = true;
+  readonly #database: Database;
+  /** Whether the role may keep triggers from firing. */
+  readonly #role: { isAllowed?: boolean } = {};
+
+  constructor(private readonly options: Options, private readonly context: StepContext) {
+    this.#database = new Database({ ...options, applicationName: "conveyor-etl-router" }, context);
+  }
+
+  transaction<T>(
+    signal: AbortSignal,
+    body: (session: Session<PostgresColumn>) => Promise<T>,
+  ): Promise<T> {
+    const { options, context } = this;
+    return this.#database.transaction(
+      signal,
+      (query) => body(new PostgresSession(query, options, context, this.#role)),
+    );
+  }
+
+  inTurn<T>(call: () => Promise<T>): Promise<T> {
+    return call();
+  }
+
+  reader(signal: AbortSignal): RowReader {
+    return new PostgresRows(this.#database, signal, (name) => ({ sqlName: quoteTable(name) }));
+  }
+
+  async probe(signal: AbortSignal): Promise<void> {
+    await this.#database.transaction(signal, () => Promise.resolve()).catch((error: unknown) => {
+      throw unavailable(error);
+    });
+  }
+
+  close(): Promise<void> {
+    return this.#database.close();
+  }
+}
+
+type Shapes = ReadonlyMap<string, TableShape<PostgresColumn>>;
+
+class PostgresSession implements Session<PostgresColumn> {
+  readonly databaseId = 0;
+  #asReplica: Promise<boolean> | undefined;
+
+  constructor(
+    private readonly query: Query,
+    private readonly options: Options,
+    private readonly context: StepContext,
+    private readonly role: { isAllowed?: boolean },
+  ) {}
+
+  async readTable(
+    name: string,
+    known: Table<PostgresColumn> | undefined,
+    isMirror: boolean,
+  ): Promise<PostgresTable> {
+    const mayMute = isMirror && !this.options.triggers;
+    const isMuted = mayMute && await this.#mute();
+    const table = await readTable(this.query, name, known as PostgresTable | undefined, isMuted);
+    if (mayMute && !isMuted && table.hasTriggers) {
+      this.context.status.setWarning(
+        `triggers ${name}`,
+        `triggers or foreign keys of table ${name} fire again, and can change or delete rows; drop ` +
+          `them, or run \`grant set on parameter session_replication_role to ${table.role}\`, ` +
+          `then disable and enable the pipeline and run \`verify ${this.context.pipelineId} --repair\``,
+      );
+    }
+    return table;
+  }
+
+  async lock(name: string): Promise<void> {
+    await this.query("select pg_advisory_xact_lock(hashtext($1))", [`conveyor table ${name}`]);
+  }
+
+  typesOf(fields: readonly Field[]): Promise<readonly string[]> {
+    return typesOf(this.query, fields);
+  }
+
+  alter(
+    name: string,
+    table: Table<PostgresColumn>,
+    alteration: Alteration,
+    mayClear: boolean,
+  ): Promise<void> {
+    return alter(this.query, name, table as PostgresTable, alteration, mayClear);
+  }
+
+  async readNotes(owner: string): Promise<readonly Note[]> {
+    const [notes] = await this.query<{ isUsable: boolean | null }>(
+      `select has_table_privilege(to_regclass('${NOTES_TABLE}'), 'select') as "isUsable"`,
+    );
+    if (!notes?.isUsable) return [];
+    return await this.query(`select name, definition from ${NOTES_TABLE} where owner = $1`, [
+      owner,
+    ]);
+  }
+
+  async writeNote(owner: string, { name, definition }: Note, oldName: string): Promise<void> {
+    const { query } = this;
+    await attempt(query, /^(42501|3F000)$/, async () => {
+      if ((await query(`select where to_regclass('${NOTES_TABLE}') is null`)).length > 0) {
+        await this.lock(NOTES_TABLE);
+        await query(`create table if not exists ${NOTES_TABLE} (
+          owner text, name text, definition text not null, primary key (owner, name))`);
+      }
+      const remove = `delete from ${NOTES_TABLE} where owner = $1 and name in ($2, $3)`;
+      await query(remove, [owner, name, oldName]);
+      await query(`insert into ${NOTES_TABLE} values ($1, $2, $3)`, [owner, name, definition]);
+    });
+  }
+
+  execute(statement: string, values: readonly string[]): Promise<readonly TextRow[]> {
+    let count = 0;
+    return this.query(statement.replaceAll("?", () => `$${++count}`), values);
+  }
+
+  write(tables: Shapes, rows: readonly Row[]): Promise<void> {
+    return this.#run(tables, rows, false);
+  }
+
+  async writeIfUnchanged(
+    tables: Shapes,
+    rows: readonly Row[],
+    areChanges: boolean,
+  ): Promise<boolean> {
+    const isMuted = areChanges && !this.options.triggers && await this.#mute();
+    const checks = Array.from(
+      tables,
+      ([name, { table }]) => isUnchanged(this.query, name, table as PostgresTable, isMuted),
+    );
+    const written = this.#run(tables, rows, false);
+    // Its error counts only if the tables are unchanged, and no statement may follow the rollback.
+    await Promise.allSettled([written, ...checks]);
+    const areSame = await Promise.all(checks).catch((error: unknown) => {
+      throw tableError(error);
+    });
+    if (areSame.includes(false)) return false;
+    await written;
+    return true;
+  }
+
+  async rehearse(tables: Shapes, rows: readonly Row[]): Promise<void> {
+    await this.#run(tables, rows, true);
+    // Takes back the new columns.
+    await this.query("rollback; begin");
+  }
+
+  /** Each statement is sent when it is encoded, so the server runs it while the next one is. */
+  async #run(tables: Shapes, rows: readonly Row[], isEmpty: boolean): Promise<void> {
+    const answers = planStatements(rows, { ...this.options, tables, isEmpty })
+      .map(({ text, parameters }) => this.query(text, parameters()));
+    const [repeated] = await Promise.all([Promise.all(answers), checkTypes(this.query, tables)]);
+    if (repeated.flat().length > 0) throw new WriteError("records have the same key", "unknown");
+  }
+
+  #mute(): Promise<boolean> {
+    return this.#asReplica ??= this.#actAsReplica();
+  }
+
+  async #actAsReplica(): Promise<boolean> {
+    const { query, role } = this;
+    // An error fails the statements after it.
+    if (role.isAllowed) query(AS_REPLICA).catch(() => {});
+    return role.isAllowed ??= await attempt(query, /^42501$/, () => query(AS_REPLICA));
+  }
+}

@@ -1,0 +1,150 @@
+import { Buffer } from "node:buffer";
+import { STEP_LIMITS } from "../../../base/mod.ts";
+import { connect, type Connection, destroy } from "../connect.ts";
+import { setFormats } from "../database.ts";
+import { sqlState } from "../errors.ts";
+import { READER_NAME } from "../open_transactions.ts";
+import { parseUrl } from "../url.ts";
+import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
+import { type TimeLimit, withTimeLimit } from "../../../steps/time_limit.ts";
+import { Inbox } from "./inbox.ts";
+import { isKeepalive } from "./pgoutput.ts";
+
+type Wait = Partial<Pick<TimeLimit, "waitsFor" | "limitMs">>;
+
+const SETTINGS = {
+  statement_timeout: 0,
+  idle_in_transaction_session_timeout: 0,
+  lock_timeout: 0,
+  idle_session_timeout: 0,
+  transaction_timeout: 0,
+  // Frees the slot of a node that has stopped responding.
+  wal_sender_timeout: STEP_LIMITS.postgresSenderMs,
+  // A policy then is an error, instead of hiding rows.
+  row_security: "off",
+};
+/** Rows take several times their size in memory. */
+const READ_AHEAD_BYTES = STEP_LIMITS.pushBytes / 4;
+const POOLER =
+  "connect to PostgreSQL itself: a pooler such as PgBouncer does not pass replication on";
+
+/** A replication connection. It runs statements without parameters, and streams their output. */
+export class Link implements Disposable {
+  #inbox = new Inbox();
+  #wake = () => {};
+  #isReplicating = false;
+  #receivedLsn = 0n;
+
+  private constructor(
+    private readonly connection: Connection,
+    private readonly context: StepContext,
+    private readonly signal: AbortSignal,
+  ) {
+    connection.client.connection.on("copyData", ({ chunk }: { chunk: Buffer }) => this.#add(chunk));
+  }
+
+  static async open(url: string, context: StepContext, signal: AbortSignal): Promise<Link> {
+    const parsed = parseUrl(url, context.env);
+    const options = new Map([
+      ["application_name", READER_NAME],
+      ...parsed.options,
+      ["replication", "database"],
+    ]);
+    const connection = await connect({ ...parsed, options }, context, signal).catch((error) => {
+      throw withRemedy(error, options.get("user") ?? "ROLE");
+    });
+    const link = new Link(connection, context, signal);
+    try {
+      // Older versions lack some.
+      const own = Object.entries(SETTINGS).map(([name, value]) =>
+        `case when current_setting('${name}', true) is not null then set_config('${name}', '${value}', false) end`
+      );
+      await link.query(`select ${[...setFormats(parsed, false), ...own].join()}`);
+      await link.query("IDENTIFY_SYSTEM");
+      return link;
+    } catch (error) {
+      destroy(connection.client);
+      if (sqlState(error) !== "42601") throw error;
+      throw new PermanentError(`${connection.name} knows no replication commands; ${POOLER}`);
+    }
+  }
+
+  async query<Row>(statement: string, wait: Wait = {}): Promise<readonly Row[]> {
+    const { rows } = await this.#wait(wait, () => this.connection.client.query(statement));
+    return rows;
+  }
+
+  /** The output of `copy` or `START_REPLICATION`, in the parts in which it has arrived. */
+  async *stream(statement: string, wait: Wait): AsyncGenerator<Iterable<Buffer>> {
+    const { client } = this.connection;
+    this.#isReplicating = statement.startsWith("START_REPLICATION");
+    let hasEnded = false;
+    const ended = client.query(statement);
+    ended.catch(() => {}).finally(() => {
+      hasEnded = true;
+      this.#wake();
+    });
+    while (this.#inbox.size > 0 || !hasEnded) {
+      this.signal.throwIfAborted();
+      if (this.#inbox.size === 0) {
+        // Not within the limit: data can arrive before its call starts.
+        const woken = new Promise<void>((resolve) => this.#wake = resolve);
+        await this.#wait(wait, () => woken);
+        continue;
+      }
+      const inbox = this.#inbox;
+      this.#inbox = new Inbox();
+      client.connection.stream.resume();
+      yield inbox;
+    }
+    await ended;
+  }
+
+  /** Lets the server remove the WAL before `confirmedLsn`; 0 confirms nothing. */
+  sendStatus(confirmedLsn: bigint, asksForReply: boolean): void {
+    const { connection } = this.connection.client;
+    if (this.#receivedLsn === 0n || !connection.stream.writable) return;
+    const message = Buffer.alloc(39);
+    message.write("d\0\0\0\x26r");
+    message.writeBigUInt64BE(this.#receivedLsn, 6);
+    for (const at of [14, 22]) message.writeBigUInt64BE(confirmedLsn, at);
+    message[38] = Number(asksForReply);
+    connection.stream.write(message);
+  }
+
+  [Symbol.dispose](): void {
+    destroy(this.connection.client);
+  }
+
+  #add(chunk: Buffer): void {
+    if (this.#isReplicating && (this.#receivedLsn === 0n || isKeepalive(chunk))) {
+      this.#receivedLsn = chunk.readBigUInt64BE(1) || 1n;
+      // A server that shuts down waits until all is confirmed, or without a confirmation, received.
+      if (isKeepalive(chunk) && chunk[17] === 1) this.sendStatus(0n, false);
+    }
+    this.#inbox.add(chunk);
+    if (this.#inbox.size >= READ_AHEAD_BYTES) this.connection.client.connection.stream.pause();
+    this.#wake();
+  }
+
+  #wait<T>(wait: Wait, call: () => Promise<T>): Promise<T> {
+    const limit = { waitsFor: this.connection.name, signal: this.signal, ...wait };
+    return withTimeLimit(this.context, limit, call);
+  }
+}
+
+function withRemedy(error: unknown, user: string): unknown {
+  if (!(error instanceof StepUnavailableError)) return error;
+  // Another sender can end.
+  if (/max_wal_senders/.test(error.message)) {
+    return new StepUnavailableError(
+      `${error.message}; raise max_wal_senders, and restart PostgreSQL`,
+    );
+  }
+  const remedies: readonly (readonly [RegExp, string])[] = [
+    [/startup parameter: replication/, POOLER],
+    [/\[42501\]/, `run \`alter role "${user}" replication\``],
+  ];
+  const [, remedy] = remedies.find(([pattern]) => pattern.test(error.message)) ?? [];
+  return remedy === undefined ? error : new PermanentError(`${error.message}; ${remedy}`);
+}

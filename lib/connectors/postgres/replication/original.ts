@@ -1,0 +1,68 @@
+/** A `postgres_changes` source as `reread` and `verify` see it. Requests reach the running one through the log. */
+import { toMirrored } from "../../../steps/database/changes/mirrored_tables.ts";
+import type { MirroredTable, Original, ReadRequest } from "../../../steps/database/mirror/ports.ts";
+import type { Database, Query } from "../database.ts";
+import { PostgresRows } from "../row_reader.ts";
+import { PermanentError } from "../../../steps/step.ts";
+import { compare } from "./marks.ts";
+import type { Names } from "./names.ts";
+import { decodePosition, parseLsn } from "./position.ts";
+import { readCatalog } from "./publication.ts";
+import { readServer } from "./slot.ts";
+import { checkVisible, type Table } from "./tables.ts";
+import { emit } from "./visibility.ts";
+
+/** Reads the rows that are published. */
+export function rowsOf(
+  database: Database,
+  signal: AbortSignal,
+  tables: () => readonly Table[],
+): PostgresRows {
+  return new PostgresRows(database, signal, (sqlName) => {
+    const table = tables().find((it) => it.sqlName === sqlName);
+    if (table !== undefined) checkVisible(table);
+    return { sqlName, filter: table?.filter ?? null };
+  });
+}
+
+export class PostgresOriginal implements Original {
+  readonly reader: PostgresRows;
+  #tables: readonly Table[] = [];
+
+  constructor(
+    database: Database,
+    private readonly query: Query,
+    private readonly names: Names,
+    private readonly listed: readonly string[] | undefined,
+    signal: AbortSignal,
+  ) {
+    this.reader = rowsOf(database, signal, () => this.#tables);
+  }
+
+  async tables(): Promise<readonly MirroredTable[]> {
+    this.#tables = (await readCatalog(this.query, this.names, this.listed)).tables;
+    return this.#tables.map(toMirrored);
+  }
+
+  async request(request: ReadRequest): Promise<void> {
+    if ((await readServer(this.query)).version < 140_000) {
+      throw new PermanentError(
+        `reading rows again needs PostgreSQL 14; upgrade it, or read all with ${this.names.restart}`,
+      );
+    }
+    await emit(this.query, this.names.slot, JSON.stringify(request));
+  }
+
+  async barrier({ sqlName }: MirroredTable): Promise<(position: Uint8Array) => boolean> {
+    const lsn = parseLsn(await emit(this.query, "conveyor"));
+    await this.tables();
+    const table = this.#tables.find((it) => it.sqlName === sqlName);
+    if (table === undefined) throw new PermanentError(`table ${sqlName} is no longer read`);
+    return (bytes) => {
+      const position = decodePosition(bytes);
+      const mark = position?.marks?.get(table.oid);
+      return position !== undefined && position.lsn >= lsn && position.tables.includes(table.oid) &&
+        (mark === undefined || compare(mark, undefined, table) === "none");
+    };
+  }
+}

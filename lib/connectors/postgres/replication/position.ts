@@ -1,0 +1,105 @@
+/** The position of a `postgres_changes` source: a line of JSON, the ids of the tables that were read, their marks. */
+import { Buffer } from "node:buffer";
+import { z } from "zod";
+import { STEP_LIMITS } from "../../../base/mod.ts";
+import { packIds, unpackIds } from "../../../steps/database/changes/packed_ids.ts";
+import type { LogPosition, PositionFormat } from "../../../steps/database/changes/ports.ts";
+import { shorten } from "./marks.ts";
+
+export type Position = LogPosition & {
+  /** Checksum of the server, the database, the slot and the publication. */
+  readonly origin: number;
+  /** Changes that were read of the transaction that commits at `lsn`. */
+  readonly within?: { readonly lsn: bigint; readonly count: number } | undefined;
+  /** The last transaction that was read; without `micros`, where the changes start. */
+  readonly witness?: { readonly lsn: bigint; readonly micros: bigint } | undefined;
+};
+
+const LSN = z.string().regex(/^[0-9A-F]+\/[0-9A-F]+$/).transform(parseLsn);
+const HEAD = z.object({
+  v: z.literal([1, 2]),
+  origin: z.number(),
+  run: z.string(),
+  lsn: LSN,
+  within: z.object({ lsn: LSN, count: z.number() }).optional(),
+  listed: z.number(),
+  copy: z.object({ table: z.string(), after: z.array(z.string()) }).optional(),
+  isRereading: z.boolean().optional(),
+  witness: z.object({ lsn: LSN, micros: z.string().transform(BigInt) }).optional(),
+  /** Bytes of the ids. */
+  ids: z.number().optional(),
+});
+/** Of the line of JSON, without `after`. */
+const HEAD_BYTES = 224;
+/** Of version 2, with a key of ordinary length. */
+const LONG_HEAD_BYTES = 400;
+/** The first feature version that reads version 2. */
+const MARKS_VERSION = 4;
+
+export const POSITION_FORMAT: PositionFormat<Position> = {
+  encode: encodePosition,
+  decode: decodePosition,
+  formatLsn,
+};
+
+export function parseLsn(text: string): bigint {
+  const [high, low] = text.split("/");
+  return BigInt(`0x${high}`) << 32n | BigInt(`0x${low}`);
+}
+
+export function formatLsn(lsn: bigint): string {
+  const [high, low] = [Number(lsn >> 32n), Number(BigInt.asUintN(32, lsn))];
+  return `${high.toString(16)}/${low.toString(16)}`.toUpperCase();
+}
+
+/** A key that does not fit is left out: a restart reads its table again. */
+export function encodePosition(position: Position, featureVersion = MARKS_VERSION): Uint8Array {
+  const { origin, run, lsn, within, listed, copy, tables, isRereading, witness, marks } = position;
+  const hasMarks = featureVersion >= MARKS_VERSION;
+  const ids = packIds(tables);
+  const head = JSON.stringify({
+    ...{ v: hasMarks ? 2 : 1, origin, run, lsn: formatLsn(lsn), listed },
+    copy: hasMarks || !isRereading ? copy : undefined,
+    within: within && { lsn: formatLsn(within.lsn), count: within.count },
+    ...hasMarks && {
+      isRereading,
+      witness: witness && { lsn: formatLsn(witness.lsn), micros: String(witness.micros) },
+      ids: ids.length,
+    },
+  });
+  const sorted = tables.toSorted((a, b) => a - b).map((oid) => marks?.get(oid) ?? "");
+  const width = hasMarks ? Math.min(markBytesOf(tables), ...sorted.map((it) => it.length / 2)) : 0;
+  const hex = sorted.map((mark) => shorten(mark, width)).join("");
+  const bytes = Buffer.concat([Buffer.from(`${head}\n`), ids, Buffer.from(hex, "hex")]);
+  if (bytes.length <= STEP_LIMITS.positionBytes) return bytes;
+  if (!copy?.after.length) return hasMarks ? encodePosition(position, MARKS_VERSION - 1) : bytes;
+  return encodePosition({ ...position, copy: { ...copy, after: [] } }, featureVersion);
+}
+
+/** Undefined for the position of another source. */
+export function decodePosition(position: Uint8Array): Position | undefined {
+  const bytes = Buffer.from(position);
+  const end = bytes.indexOf("\n");
+  try {
+    const { v: _, ids = bytes.length, ...head } = HEAD.parse(
+      JSON.parse(bytes.toString("utf8", 0, end)),
+    );
+    const tables = unpackIds(bytes.subarray(end + 1, end + 1 + ids));
+    const hex = bytes.subarray(end + 1 + ids).toString("hex");
+    const width = hex.length / tables.length;
+    const marks = new Map(tables.map((oid, i) => [oid, hex.slice(i * width, (i + 1) * width)]));
+    return { ...head, tables, ...hex !== "" && { marks } };
+  } catch {
+    return undefined;
+  }
+}
+
+/** What a position has room for, per table. */
+export function markBytesOf(tables: readonly number[]): number {
+  const free = STEP_LIMITS.positionBytes - LONG_HEAD_BYTES - packIds(tables).length;
+  return [4, 2].find((bytes) => bytes * tables.length <= free) ?? 0;
+}
+
+export function fitInPosition(tables: readonly number[]): boolean {
+  return HEAD_BYTES + packIds(tables).length <= STEP_LIMITS.positionBytes;
+}

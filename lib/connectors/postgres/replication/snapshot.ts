@@ -1,0 +1,108 @@
+/** Reads the existing rows of a table. */
+import { STEP_LIMITS } from "../../../base/mod.ts";
+import {
+  CatalogChanged,
+  hasKey,
+  type IsVisible,
+  type Scanner,
+  type Tuple,
+} from "../../../steps/database/changes/ports.ts";
+import { quoteText } from "../database.ts";
+import { messageOf, sqlState } from "../errors.ts";
+import { quoteName } from "../../../steps/database/sql/column_types.ts";
+import { PermanentError } from "../../../steps/step.ts";
+import type { Link } from "./link.ts";
+import { decodeCopyRow } from "./pgoutput.ts";
+import type { Table } from "./tables.ts";
+import { parseSnapshot, SNAPSHOT } from "./visibility.ts";
+
+const LONG_WAIT = { limitMs: STEP_LIMITS.postgresReadMs };
+
+export class PostgresScanner implements Scanner<Table> {
+  constructor(private readonly link: Link) {}
+
+  async begin(_table: Table, isHurried: boolean): Promise<IsVisible> {
+    const limit = isHurried ? "; set local lock_timeout = 100" : "";
+    await this.link.query(`begin read only isolation level repeatable read${limit}`);
+    const [now] = await this.link.query<{ readonly snapshot: string }>(SNAPSHOT);
+    const isVisible = parseSnapshot(now?.snapshot ?? "");
+    return (xid) => isVisible(Number(xid));
+  }
+
+  async lock(table: Table): Promise<void> {
+    await this.link.query("savepoint copy");
+    await lockTable(this.link, table);
+  }
+
+  async *scan(
+    table: Table,
+    after: readonly string[],
+    limit: number,
+  ): AsyncGenerator<Iterable<Tuple>> {
+    const statement = `copy (${selectOf(table, after)} ${
+      limit < Infinity ? `limit ${limit}` : ""
+    }) to stdout`;
+    try {
+      for await (const lines of this.link.stream(statement, LONG_WAIT)) {
+        yield Iterator.from(lines).map((line) => decodeCopyRow(line));
+      }
+    } catch (error) {
+      throw isEncodingError(error) ? encodingError(table, error) : error;
+    }
+  }
+
+  async unlock(): Promise<void> {
+    await this.link.query("rollback to copy");
+  }
+
+  async commit(): Promise<void> {
+    await this.link.query("commit");
+  }
+
+  [Symbol.dispose](): void {
+    this.link[Symbol.dispose]();
+  }
+}
+
+export function isEncodingError(error: unknown): boolean {
+  return ["22021", "22P05"].includes(sqlState(error) ?? "");
+}
+
+export function encodingError({ sqlName }: Table, error: unknown): PermanentError {
+  return new PermanentError(
+    `table ${sqlName} has text without a UTF-8 form (${
+      messageOf(error)
+    }); correct or delete its row`,
+  );
+}
+
+async function lockTable(link: Link, table: Table): Promise<void> {
+  const { oid, sqlName, revision } = table;
+  await link.query(`select from ${fromOf(table)} limit 0`, {
+    waitsFor: `a lock on table ${sqlName}; see pg_locks`,
+    ...LONG_WAIT,
+  }).catch((error: unknown) => {
+    throw sqlState(error) === "42P01" ? new CatalogChanged() : error;
+  });
+  // A table that was rewritten since the snapshot looks empty in it.
+  const changed = await link.query(`
+    select from pg_class where oid in (select ${oid}::oid union select relid from pg_partition_tree(${oid}))
+      and relfilenode <> 0 and relfilenode is distinct from pg_relation_filenode(oid)
+    union all select where to_regclass(${quoteText(sqlName)})::oid is distinct from ${oid}::oid
+    union all select from pg_attribute where attrelid = ${oid} and attnum > 0
+      having md5(string_agg(xmin::text, ',' order by attnum)) <> '${revision}'
+        or bool_or(not attisdropped and
+          attname <> (pg_identify_object_as_address('pg_class'::regclass, attrelid, attnum)).object_names[3])`);
+  if (changed.length > 0) throw new CatalogChanged();
+}
+
+function selectOf(table: Table, after: readonly string[]): string {
+  const key = table.key.map(quoteName).join();
+  const rest = after.length > 0 ? `(${key}) > (${after.map(quoteText).join()})` : "true";
+  return `select ${table.columns.map(({ name }) => quoteName(name)).join()} from ${fromOf(table)}
+    where (${table.filter ?? "true"}) and ${rest} ${hasKey(table) ? `order by ${key}` : ""}`;
+}
+
+export function fromOf({ kind, sqlName }: Table): string {
+  return kind === "p" ? sqlName : `only ${sqlName}`;
+}

@@ -1,0 +1,219 @@
+/** The tables of a source, and what the catalog says about them. */
+import type { Query } from "../database.ts";
+import type { TypedColumn } from "../fields.ts";
+import { quoteTable } from "../../../steps/database/sql/column_types.ts";
+import { PermanentError } from "../../../steps/step.ts";
+
+export type TableColumn = Required<TypedColumn> & {
+  readonly isGenerated: boolean;
+  /** The rows that existed when it was added have got a value. */
+  readonly isFilled: boolean;
+};
+
+export type Table = {
+  readonly oid: number;
+  readonly schema: string;
+  readonly name: string;
+  /** With its schema, quoted where SQL needs it. */
+  readonly sqlName: string;
+  /** As `relkind`; `u` if it is unlogged or temporary. */
+  readonly kind: string;
+  /** Of the primary key, or else of the index that is the replica identity. */
+  readonly key: readonly string[];
+  /** The table or a partition whose updates and deletes would fail in a publication. */
+  readonly withoutIdentity: string | null;
+  /** The table or a partition whose replica identity lacks a column of the primary key. */
+  readonly withOtherIdentity: string | null;
+  readonly hasGeneratedKey: boolean;
+  readonly isReadable: boolean;
+  /** Of the connection, quoted. */
+  readonly role: string;
+  /** Tables that its foreign keys refer to. */
+  readonly parents: readonly number[];
+  /** Tables of which it is a partition. */
+  readonly wholes: readonly number[];
+  /** Those that are published. */
+  readonly columns: readonly TableColumn[];
+  /** The condition for the rows that are published. */
+  readonly filter: string | null;
+  /** Changes when the table is republished; empty if it is not published. */
+  readonly membership: string;
+  /** Changes when a column is altered in any way. */
+  readonly revision: string;
+  /** Changes when the table is rewritten or truncated. */
+  readonly file: string;
+  /** Changes with the enums and composite types of its columns. */
+  readonly labels: string | null;
+  /** `id` changes when one is truncated. `isAttached`: it was not created as a partition. */
+  readonly partitions: readonly { readonly id: string; readonly isAttached: boolean }[];
+  /** Tables that inherit from it. */
+  readonly heirs: readonly { readonly oid: number; readonly name: string }[];
+  /** Of a primary key that is deferrable. */
+  readonly deferredKey: readonly string[];
+  readonly isIdentityFull: boolean;
+  /** Its replica identity is another index than its primary key. */
+  readonly hasWiderIdentity: boolean;
+  /** The table or a partition whose replica identity has a generated column, which PostgreSQL 18 refuses. */
+  readonly withGeneratedIdentity: string | null;
+  /** Row level security applies to the role. */
+  readonly isHidden: boolean;
+};
+
+const KEY_COLUMNS = "(indkey::int2[])[0:indnkeyatts - 1]";
+const IS_18 = "current_setting('server_version_num')::int >= 180000";
+const LEAVES = `pg_class leaf where leaf.oid in (
+  select c.oid union select relid from pg_partition_tree(c.oid)) and leaf.relkind = 'r'`;
+
+const TABLES = `
+  select c.oid, nspname as schema, relname as name, quote_ident(nspname) || '.' || quote_ident(relname) as "sqlName",
+    case relpersistence when 'p' then relkind::text else 'u' end as kind,
+    array(select attname::text from pg_attribute where attrelid = c.oid and attnum = any(key.columns)
+      order by array_position(key.columns, attnum)) as key,
+    exists (select from pg_attribute where attrelid = c.oid and attnum = any(key.columns)
+      and attgenerated <> '') as "hasGeneratedKey",
+    (select min(leaf.oid::regclass::text) from ${LEAVES} and leaf.relreplident <> 'f' and not exists (
+      select from pg_index where indrelid = leaf.oid and indisvalid and indimmediate
+        and case leaf.relreplident when 'd' then indisprimary when 'i' then indisreplident end
+    )) as "withoutIdentity",
+    (select min(leaf.oid::regclass::text) from ${LEAVES} and leaf.relreplident = 'i' and exists (
+      select from pg_index p join pg_index i using (indrelid)
+      where indrelid = leaf.oid and p.indisprimary and i.indisreplident
+        and not (p.indkey::int2[])[0:p.indnkeyatts - 1] <@ (i.indkey::int2[])[0:i.indnkeyatts - 1]
+    )) as "withOtherIdentity",
+    has_any_column_privilege(c.oid, 'select') as "isReadable", quote_ident(current_user) as role,
+    to_json(array(select confrelid::bigint from pg_constraint
+      where conrelid = c.oid and contype = 'f' order by 1)) as parents,
+    to_json(array(select relid::oid::bigint from pg_partition_ancestors(c.oid) where relid <> c.oid)) as wholes,
+    (select coalesce(json_agg(json_build_object('name', attname, 'type', atttypid::bigint, 'modifier', atttypmod,
+        'id', attnum, 'isNullable', not attnotnull, 'isGenerated', attgenerated <> '',
+        'isFilled', atthasmissing or (atthasdef and relkind = 'p')) order by attnum), '[]')
+      from pg_attribute where attrelid = c.oid and attnum > 0 and not attisdropped
+        and (attgenerated = '' or (attgenerated = 's' and ${IS_18}))) as columns,
+    null as filter, '' as membership, c.relfilenode::text as file,
+    (select md5(string_agg(xmin::text, ',' order by attnum)) from pg_attribute
+      where attrelid = c.oid and attnum > 0) as revision,
+    (select md5(string_agg(label, ',' order by label)) from pg_attribute a join pg_type t on t.oid = a.atttypid,
+      lateral (select e.oid || enumlabel as label from pg_enum e where enumtypid in (t.oid, typelem, typbasetype)
+        union all select f.attnum || f.attname from pg_attribute f where f.attrelid = typrelid) labels
+      where a.attrelid = c.oid and a.attnum > 0 and t.oid >= 16384) as labels,
+    to_json(array(select json_build_object('id', p.oid || '/' || p.relfilenode, 'isAttached', not i.xmin = t.xmin)
+      from pg_partition_tree(c.oid) join pg_class p on p.oid = relid join pg_inherits i on inhrelid = p.oid
+        join pg_type t on t.oid = p.reltype
+      where level > 0 order by p.oid)) as partitions,
+    to_json(array(select json_build_object('oid', inhrelid::bigint, 'name', inhrelid::regclass::text)
+      from pg_inherits where inhparent = c.oid and c.relkind = 'r' order by inhrelid)) as heirs,
+    array(select attname::text from pg_index join pg_attribute on attrelid = indrelid and attnum = any(${KEY_COLUMNS})
+      where indrelid = c.oid and indisprimary and not indimmediate) as "deferredKey",
+    c.relreplident = 'f' as "isIdentityFull", c.relreplident = 'i' as "hasWiderIdentity",
+    (select min(leaf.oid::regclass::text) from ${LEAVES} and leaf.relreplident = 'f' and ${IS_18} and exists (
+      select from pg_attribute where attrelid = leaf.oid and attgenerated <> '' and not attisdropped
+    )) as "withGeneratedIdentity",
+    row_security_active(c.oid) as "isHidden"
+  from json_array_elements_text($1) with ordinality listed (name, position)
+  left join pg_class c on c.oid = to_regclass(listed.name)
+  left join pg_namespace n on n.oid = relnamespace
+  left join lateral (
+    select ${KEY_COLUMNS} as columns from pg_index
+    where indrelid = c.oid and indimmediate and (indisprimary or indisreplident)
+    order by indisprimary desc limit 1) key on true
+  order by position`;
+
+/** For the option `tables`. Throws if one does not exist. */
+export async function findListed(query: Query, names: readonly string[]): Promise<Table[]> {
+  const tables = await lookUp(query, names.map(quoteTable));
+  const missing = names.find((_, i) => tables[i] === undefined);
+  if (missing !== undefined) {
+    throw new PermanentError(
+      `there is no table ${missing}; create it, or remove it from tables; if it was renamed, write its new name there`,
+    );
+  }
+  const oids = new Set(tables.map((table) => table?.oid));
+  const part = names.find((_, i) => tables[i]?.wholes.some((oid) => oids.has(oid)));
+  if (part === undefined) return parentsFirst(tables);
+  throw new PermanentError(
+    `${part} is a partition of another of the tables; remove it from tables`,
+  );
+}
+
+export async function findExisting(query: Query, sqlNames: readonly string[]): Promise<Table[]> {
+  return parentsFirst(await lookUp(query, sqlNames));
+}
+
+async function lookUp(query: Query, names: readonly string[]): Promise<(Table | undefined)[]> {
+  const rows = await query<Table>(TABLES, [JSON.stringify(names)]);
+  return rows.map((row) => row.oid === null ? undefined : row);
+}
+
+/** The order in which a sink with the same foreign keys accepts their rows. */
+function parentsFirst(tables: readonly (Table | undefined)[]): Table[] {
+  const rest = new Map(tables.flatMap((table) => table ? [[table.oid, table]] : []));
+  const sorted: Table[] = [];
+  const visit = (oid: number) => {
+    const table = rest.get(oid);
+    if (table === undefined) return;
+    rest.delete(oid);
+    table.parents.forEach(visit);
+    sorted.push(table);
+  };
+  for (const oid of rest.keys()) visit(oid);
+  return sorted;
+}
+
+/** Throws if the changes of the table cannot be applied to a copy. */
+export function checkReadable({ sqlName, withOtherIdentity, hasGeneratedKey }: Table): void {
+  if (hasGeneratedKey) {
+    throw new PermanentError(
+      `the key of table ${sqlName} has a generated column, which PostgreSQL does not replicate; ` +
+        "give it another primary key, or remove it from tables",
+    );
+  }
+  if (withOtherIdentity === null) return;
+  throw new PermanentError(
+    `the replica identity of table ${withOtherIdentity} lacks its primary key, so a delete would ` +
+      `not name its row; run \`alter table ${withOtherIdentity} replica identity default\``,
+  );
+}
+
+/** Throws if a publication cannot have the table, or would make writes to it fail. */
+export function checkPublishable(table: Table): void {
+  const { sqlName, kind, key } = table;
+  const refuse = (problem: string) => {
+    throw new PermanentError(problem);
+  };
+  if (kind === "u") {
+    refuse(`table ${sqlName} is unlogged; run \`alter table ${sqlName} set logged\``);
+  }
+  if (kind !== "r" && kind !== "p") refuse(`${sqlName} is not a table; remove it from tables`);
+  if (kind === "p" && key.length === 0) {
+    refuse(
+      `table ${sqlName} has no primary key, so PostgreSQL would refuse updates and deletes in new ` +
+        "partitions; add one",
+    );
+  }
+  const problem = whyWritesFail(table);
+  if (problem !== undefined) refuse(problem);
+}
+
+/** Why a publication makes the updates and deletes of the table fail, with the remedy. */
+export function whyWritesFail(table: Table): string | undefined {
+  const { key, columns, withoutIdentity, withGeneratedIdentity: full } = table;
+  const refuses = "so PostgreSQL would refuse its updates and deletes";
+  if (full !== null && !columns.some(({ isGenerated }) => isGenerated)) {
+    const remedy = `${
+      key.length > 0 ? "" : "add a primary key and "
+    }run \`alter table ${full} replica identity default\``;
+    return `table ${full} has a generated column in its replica identity, ${refuses}; ${remedy}`;
+  }
+  if (withoutIdentity === null) return undefined;
+  const remedy = key.length > 0
+    ? `run \`alter table ${withoutIdentity} replica identity default\``
+    : `add a primary key, or run \`alter table ${withoutIdentity} replica identity full\``;
+  return `table ${withoutIdentity} has no replica identity, ${refuses}; ${remedy}`;
+}
+
+export function checkVisible({ sqlName, isHidden, role }: Table): void {
+  if (!isHidden) return;
+  throw new PermanentError(
+    `row level security hides rows of table ${sqlName}; run \`alter role ${role} bypassrls\``,
+  );
+}

@@ -1,0 +1,38 @@
+/**
+ * Finds out whether the server has lost transactions that were read: its disk was restored, or it was a
+ * standby that was behind. A stream starts at the last transaction that was read, unless the slot proves
+ * that the server has it. That one must come again, and no other before the position.
+ */
+import type { PermanentError } from "../../../steps/step.ts";
+import type { Position } from "./position.ts";
+
+export class Witness {
+  readonly startLsn: bigint;
+  #expected: Position["witness"];
+
+  constructor(
+    private readonly position: Position,
+    confirmedLsn: bigint,
+    private readonly error: () => PermanentError,
+  ) {
+    const { lsn, witness = { lsn, micros: 0n } } = position;
+    const first = witness.lsn < lsn ? witness.lsn : lsn;
+    this.startLsn = first > confirmedLsn ? first : confirmedLsn;
+    if (witness.micros !== 0n && witness.lsn >= confirmedLsn) this.#expected = witness;
+  }
+
+  /** For a transaction with changes. */
+  onTransaction(lsn: bigint, micros: bigint): void {
+    const expected = this.#expected;
+    const isKnown = expected
+      ? expected.lsn === lsn && expected.micros === micros
+      : lsn >= this.position.lsn;
+    if (!isKnown) throw this.error();
+    this.#expected = undefined;
+  }
+
+  /** All transactions before `lsn` were sent. */
+  onPassed(lsn: bigint): void {
+    if (this.#expected !== undefined && lsn > this.#expected.lsn) throw this.error();
+  }
+}

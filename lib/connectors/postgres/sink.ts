@@ -1,0 +1,62 @@
+import { z } from "zod";
+import { sink } from "../../steps/define_step.ts";
+import { integer } from "../../steps/options/schema.ts";
+import { checkTemplate, parseTemplate } from "../../steps/options/template.ts";
+import { checkOptions } from "./checks.ts";
+import { POSTGRES, PostgresConnection } from "./dialect.ts";
+import { CHANGE_DETAILS, tableOptions } from "../../steps/database/sql/options.ts";
+import { SqlSink } from "../../steps/database/sql/sink.ts";
+
+const OPTIONS = z.strictObject({
+  url: z.string().regex(/^postgres(ql)?:\/\//, {
+    error: "must be a URL such as postgres://user@host:5432/database",
+  }).meta({ description: "Connection URL; with a password it must be a reference" }),
+  ...tableOptions("Name of the table, or `schema.table`; can contain `${…}`"),
+  triggers: z.boolean().default(false).meta({
+    since: 4,
+    description: "Whether triggers and foreign keys fire for the changes of a mirror",
+  }),
+  connections: integer(1, 64).default(4).meta({ description: "Maximum number of connections" }),
+});
+
+export const POSTGRES_SINK = sink({
+  name: "postgres",
+  since: 1,
+  summary: "Writes records to a PostgreSQL table",
+  details:
+    `Fields of the JSON payload become columns of the same name; nested ones are stored as JSON.
+With a \`key\`, a record that is repeated changes nothing, and fields that a record does not have keep
+their value. Without a \`key\` or \`exactlyOnce\`, a repeated record adds another row. A batch has the same result as writing its
+records one by one.
+
+- A time with an offset is converted to UTC for a column without a time zone.
+- A column with a precision, such as \`numeric(10, 2)\` or \`real\`, rounds to it.
+- A field for a generated column is ignored. An identity column takes the value of the record when its row
+  is inserted, which does not advance its sequence.
+- \`null\` is SQL null, also in a JSON column, unless that column is \`not null\`.
+
+\`create\` uses the types of the source, if it has any. Otherwise the first value that is not null decides: \`numeric\`, \`text\`,
+\`boolean\`, \`timestamptz\` or \`jsonb\`. Later strings are converted to that type: \`"12"\` to 12, \`"no"\` to false. \`"01067"\` and
+\`"tomorrow"\` are dead letters. A created column has a comment that names its field, so it is not created again after a
+rename. A column that is dropped while the step runs is not created again either.
+
+A missing table or column blocks the stage, as do [other errors](README.md#errors-and-warnings) that every record gets.
+After a statement has timed out, the sink writes smaller batches.
+
+${CHANGE_DETAILS}
+
+\`url\` is that of the [source](#source).`,
+  example: `postgres:
+  url: { env: DATABASE_URL }
+  table: orders
+  key: [id]
+  create: true`,
+  options: OPTIONS,
+  check: ({ url, table }) => [
+    ...checkOptions({ url, table: typeof table === "string" && parseTemplate(table).sample("x") }),
+    ...checkTemplate("table", table),
+  ],
+  isBulk: true,
+  create: (options, context, previous) =>
+    new SqlSink(POSTGRES, new PostgresConnection(options, context), options, context, previous),
+});

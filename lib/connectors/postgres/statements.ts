@@ -1,0 +1,84 @@
+/** The statements that write rows to their tables, with the result of writing them one by one. */
+import { netChanges, splitByOperation, withKey } from "../../steps/database/sql/changes.ts";
+import { quoteTable } from "../../steps/database/sql/column_types.ts";
+import { isPartial, type Row, type Run, splitIntoRuns } from "../../steps/database/sql/rows.ts";
+import type { TableShape } from "../../steps/database/sql/table_shape.ts";
+import { canReorder, mergeRuns } from "./merge_runs.ts";
+import type { PostgresColumn, PostgresTable } from "./table.ts";
+import { deleteStatement, upsertStatement } from "./upsert.ts";
+import { encodeRows, withLiterals } from "./values.ts";
+
+export type Statement = {
+  readonly text: string;
+  readonly parameters: () => readonly string[];
+};
+
+/** Of one statement: the server runs it while the next one is encoded. */
+const STATEMENT_ROWS = 500;
+
+export type Plan = {
+  /** By name. */
+  readonly tables: ReadonlyMap<string, TableShape<PostgresColumn>>;
+  readonly create: boolean;
+  readonly deletes: boolean;
+  /** The statements get no rows. */
+  readonly isEmpty: boolean;
+};
+
+export function planStatements(rows: readonly Row[], plan: Plan): Statement[] {
+  const tableOf = (name: string) => plan.tables.get(name) as TableShape<PostgresColumn>;
+  // There is nothing to delete in a table that `create` has not made yet.
+  const keyed = !plan.deletes ? rows : rows.flatMap((row) => {
+    const shape = tableOf(row.table);
+    return shape.columns.length === 0 && row.op !== "upsert" ? [] : withKey(row, shape);
+  });
+  // Foreign keys and triggers see the order of the tables.
+  const isOrdered = plan.tables.values().some((shape) => shape.columns[0]?.hasTriggers);
+  const groups = isOrdered || (plan.tables.size === 1 && !plan.deletes)
+    ? [keyed]
+    : Array.from(Map.groupBy(keyed, ({ table }) => table), ([name, rows]) => {
+      const { columns, key } = tableOf(name);
+      const changes = rows.filter(({ op }) => op !== "truncate");
+      const canNet = plan.deletes && key.length > 0 && canReorder(changes, columns, key);
+      return canNet ? netChanges(rows) : rows;
+    });
+  return groups.flatMap(splitByOperation).flatMap((part) =>
+    planPart(part, tableOf(part[0].table), plan)
+  );
+}
+
+function planPart(
+  rows: readonly [Row, ...Row[]],
+  shape: TableShape<PostgresColumn>,
+  { create, isEmpty }: Plan,
+): Statement[] {
+  const [{ op, table }, { key }] = [rows[0], shape];
+  const { canTruncate, isOnly, hasSpecialKey } = shape.table as PostgresTable;
+  const target = { table, key, isOnly, hasSpecialKey };
+  const withRows = (text: string, { columns, rows }: Run<PostgresColumn>): Statement[] =>
+    Array.from({ length: isEmpty ? 1 : Math.ceil(rows.length / STATEMENT_ROWS) }, (_, i) => {
+      const part = isEmpty ? [] : rows.slice(i * STATEMENT_ROWS, (i + 1) * STATEMENT_ROWS);
+      const parameters = () => [encodeRows({ columns, rows: part }, create)];
+      return { text, parameters };
+    });
+  const columnsOf = (row: Row) => withLiterals(shape.columnsOf(row), row);
+  if (op === "truncate") {
+    // Readers with an older snapshot would see a truncated table as empty.
+    const isRefilled = rows[0].isChange && !rows[0].record.metadata.has("commit_time");
+    const command = canTruncate && !isEmpty && !isRefilled ? "truncate" : "delete from";
+    const name = `${isOnly ? "only " : ""}${quoteTable(table)}`;
+    const text = `${command} ${name}${isEmpty ? " where false" : ""}`;
+    return [{ text, parameters: () => [] }];
+  }
+  if (op === "delete") {
+    const parts = key.length > 0 ? [rows] : rows.map((row) => [row] as const);
+    return parts.flatMap((rows) => {
+      const columns = key.length > 0 ? shape.keyColumns() : columnsOf(rows[0]);
+      const hasValue = (name: string) => rows[0].object.get(name) !== "null";
+      return withRows(deleteStatement(target, columns, hasValue), { columns, rows });
+    });
+  }
+  return mergeRuns(splitIntoRuns(rows, columnsOf), shape.columns, key).flatMap((run) =>
+    withRows(upsertStatement(target, shape.columns, run.columns, isPartial(run.rows[0])), run)
+  );
+}

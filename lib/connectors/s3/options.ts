@@ -1,0 +1,55 @@
+/** What the `s3` source and sink have in common. */
+import { Minimatch } from "minimatch";
+import { z } from "zod";
+import type { Finding } from "../../steps/step.ts";
+
+export const BUCKET_OPTIONS = {
+  bucket: z.string().regex(/^[\w.-]{1,255}$/, {
+    error: "must be the name of a bucket, without s3:// and slashes; put the rest in prefix",
+  }).meta({ description: "Name of the bucket" }),
+  endpoint: z.string().regex(/^https?:\/\/[^\s/?#@]+(\/[^\s?#]*)?$/, {
+    error: "must be a URL such as http://127.0.0.1:9000",
+  }).optional().meta({ description: "URL of a store other than AWS, such as MinIO" }),
+  region: z.string().regex(/^[a-z\d][a-z\d-]*$/i, { error: "must be a region such as eu-west-1" })
+    .optional().meta({
+      description: "By default that of the node's AWS settings, else `us-east-1`",
+    }),
+  pathStyle: z.boolean().optional().meta({
+    description:
+      "Whether the bucket is in the path, not the host name; by default with an endpoint",
+  }),
+  credentials: z.strictObject({
+    accessKeyId: z.string().min(1),
+    secretAccessKey: z.string().min(1),
+    sessionToken: z.string().min(1).optional(),
+  }).optional().meta({
+    description: "`accessKeyId`, `secretAccessKey` and `sessionToken`, in place of the node's",
+  }),
+} as const;
+
+export type BucketOptions = z.output<z.ZodObject<typeof BUCKET_OPTIONS>>;
+
+export const SECRETS = /^credentials\.(secretAccessKey|sessionToken)$/;
+
+export function checkPrefix({ prefix }: Readonly<Record<string, unknown>>): Finding[] {
+  if (typeof prefix !== "string") return [];
+  const fixed = prefix.replaceAll(/\$\{[^}]*\}/g, "x");
+  const message = /^s3:|^\//.test(fixed)
+    ? "must be the start of a key, such as orders/, without s3://, the bucket or a leading slash"
+    : /(^|\/)\.\.?\//.test(fixed)
+    ? "has . or .. between slashes, which some stores remove; use the folder's name"
+    : fixed.includes("*")
+    ? "is the start of a key, not a pattern; remove the *, and in a source set match"
+    : undefined;
+  return message === undefined ? [] : [{ severity: "error", path: "prefix", message }];
+}
+
+/** Whether a source reads a key below its prefix. */
+export function keyFilter(prefix: string, match: string | undefined): (key: string) => boolean {
+  const pattern = match && new Minimatch(match, { dot: true, matchBase: true });
+  const hidden = /(^|\/)$/.test(prefix) ? /(^|\/)[_.][^/=]*(\/|$)/ : /\/[_.][^/=]*(\/|$)/;
+  return (key) => {
+    const rest = key.slice(prefix.length);
+    return pattern ? pattern.match(rest.replace(/^\//, "")) : !hidden.test(rest);
+  };
+}

@@ -1,0 +1,247 @@
+/** Reads the objects below a prefix, in passes through its listing. */
+import { Buffer } from "node:buffer";
+import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
+import { sleep } from "../../base/wait.ts";
+import type { SourceRecord, SourceRecords } from "../../model/record/mod.ts";
+import { FileError } from "../../steps/formats/file_text.ts";
+import type { FileOrigin } from "../../steps/formats/input.ts";
+import { openReader, type ReadOptions } from "../../steps/formats/record_reader.ts";
+import type { Progress, Push, StepContext } from "../../steps/step.ts";
+import type { Bucket, Listed } from "./bucket.ts";
+import { ObjectError } from "./errors.ts";
+import {
+  digestOf,
+  type Finished,
+  needOf,
+  NOTHING_FINISHED,
+  type Pass,
+  Survey,
+} from "./finished.ts";
+import { ObjectFile } from "./object_file.ts";
+import { encodePosition, type Place, type Position } from "./position.ts";
+
+export type PrefixOptions = Omit<ReadOptions, "name"> & {
+  readonly bucket: string;
+  readonly prefix: string;
+  /** Identifies what the position belongs to. */
+  readonly scope: string;
+  readonly isWanted: (key: string) => boolean;
+  /** Undefined to end with the objects that are there. */
+  readonly intervalMs: Millis | undefined;
+};
+
+export type PrefixRun = {
+  readonly context: StepContext;
+  readonly push: Push;
+  readonly progress: Progress | undefined;
+  readonly signal: AbortSignal;
+  /** Above the numbers of all earlier runs. */
+  readonly firstNumber: bigint;
+};
+
+/** Objects whose first request is made while an earlier one is read. */
+const READ_AHEAD = 8;
+/** The records of smaller objects are pushed together, since each push has a position. */
+const SMALL_BYTES = 32 * 1024;
+const GATHER_MS: Millis = 200;
+/** An idle source makes at most one request in this time, on average. */
+const PAGE_PAUSE_MS: Millis = 1_000;
+
+export class PrefixReader {
+  #number: bigint;
+  #gathered: SourceRecord[] = [];
+  #gatheredBytes = 0;
+  #pushedAt: Millis = 0;
+  #missedCount = 0;
+  #lostCount = 0;
+  #bytes = { read: 0, total: 0 };
+
+  constructor(
+    private readonly bucket: Bucket,
+    private readonly options: PrefixOptions,
+    private readonly run: PrefixRun,
+  ) {
+    this.#number = run.firstNumber;
+  }
+
+  async read(from: Position | undefined): Promise<void> {
+    const {
+      options: { intervalMs, prefix, bucket },
+      run: { context: { timers, status }, signal },
+    } = this;
+    if (from?.place !== undefined) await this.#pass(from.pass, undefined, from.place);
+    let finished = from === undefined ? NOTHING_FINISHED : finishedBy(from.pass);
+    for (let endMs = Infinity;;) {
+      const { survey, nowMs, pageCount, count } = await this.#survey(finished);
+      const { pass, missedCount } = survey.plan();
+      // An end that moves with new objects may never come.
+      if (intervalMs === undefined) endMs = Math.min(endMs, nowMs + 2_000);
+      this.#reportMissed(missedCount);
+      const isEmpty = count === 0 && from === undefined && intervalMs === undefined;
+      status.setWarning("empty", isEmpty ? `s3://${bucket}/${prefix} has no objects` : undefined);
+      this.#bytes.total = this.#bytes.read + survey.dueBytes;
+      const isDue = survey.dueCount > 0 || pass.late.size > 0;
+      const objects = pass.late.size > 0 ? undefined : survey.due;
+      const waitingMs = isDue ? await this.#pass(pass, objects, undefined) : Infinity;
+      if (!isDue && !isSame(finished, finishedBy(pass))) this.#mark(pass);
+      finished = finishedBy(pass);
+      if (waitingMs <= endMs && waitingMs < Infinity) {
+        await sleep(timers, PAGE_PAUSE_MS * pageCount, signal);
+      } else if (intervalMs === undefined) return status.setFinished(0, true);
+      else await sleep(timers, Math.max(intervalMs, PAGE_PAUSE_MS * (pageCount - 1)), signal);
+    }
+  }
+
+  async #survey(
+    finished: Finished,
+  ): Promise<{ survey: Survey; nowMs: Millis; pageCount: number; count: number }> {
+    const { options: { prefix }, run: { signal } } = this;
+    let survey: Survey | undefined;
+    let [nowMs, pageCount, count] = [0, 0, 0];
+    for await (const page of this.bucket.list(prefix, undefined, signal)) {
+      survey ??= new Survey(finished, (nowMs = page.nowMs) - STEP_LIMITS.s3SettleMs);
+      const wanted = page.objects.filter((it) => this.#isWanted(it));
+      for (const object of wanted) survey.add(object);
+      [pageCount, count] = [pageCount + 1, count + wanted.length];
+    }
+    return { survey: survey as Survey, nowMs, pageCount, count };
+  }
+
+  #isWanted({ key, size }: Listed): boolean {
+    return size > 0 && !key.endsWith("/") && this.options.isWanted(key);
+  }
+
+  /** Returns the time of the oldest object that has to wait for room among the known ones. */
+  async #pass(
+    pass: Pass,
+    listed: readonly Listed[] | undefined,
+    from: Place | undefined,
+  ): Promise<Millis> {
+    const { bucket, options: { prefix }, run: { signal } } = this;
+    if (from?.offset !== undefined) {
+      await this.#readObject(pass, new ObjectFile(from.object, bucket, signal), from);
+    }
+    const pages = listed ? [{ objects: listed }] : bucket.list(prefix, from?.object.key, signal);
+    const queue: ObjectFile[] = [];
+    let [room, waitingMs] = [STEP_LIMITS.s3KnownObjects - pass.known.size, Infinity];
+    for await (const { objects } of pages) {
+      for (const object of objects) {
+        const need = this.#isWanted(object) ? needOf(pass, object) : "nothing";
+        if (need === "digest" && room-- <= 0) waitingMs = Math.min(waitingMs, object.timeMs);
+        else if (need !== "nothing") queue.push(new ObjectFile(object, bucket, signal));
+        if (queue.length > READ_AHEAD) await this.#readObject(pass, queue.shift()!, undefined);
+      }
+    }
+    for (const file of queue) await this.#readObject(pass, file, undefined);
+    await this.#push([]);
+    this.#mark(pass);
+    return waitingMs;
+  }
+
+  async #readObject(pass: Pass, file: ObjectFile, from: Place | undefined): Promise<void> {
+    const { options: { scope, bucket }, run: { context: { status, clock } } } = this;
+    const [{ object }, { size: knownCount }] = [file, pass.known];
+    const name = `s3://${bucket}/${object.key}`;
+    const metadata = [["bucket", bucket], ["key", object.key], ["file", name]] as const;
+    const base = this.#number - BigInt(from?.offset ?? 0);
+    let isStarted = from !== undefined;
+    let failure: string | undefined;
+    try {
+      const options = { ...this.options, follow: false, name: object.key };
+      const reader = await openReader(file, options, from?.detected || undefined);
+      await reader.skipTo(from?.offset ?? 0);
+      for (let records; (records = await reader.read("final")).length > 0; isStarted = true) {
+        const { detected = "", mark } = reader;
+        const positionAt = positionsIn({ scope, pass }, { object, detected }, knownCount);
+        const read = records.toSourceRecords({ name, metadata, base, detected, positionAt });
+        this.#number = base + BigInt(mark.offset);
+        if (object.size < SMALL_BYTES && mark.offset < SMALL_BYTES) this.#gather(read);
+        else await this.#push(read);
+        this.#reportProgress(file.readUpTo);
+      }
+      if (reader.waitsFor !== "") throw new FileError(`ends before ${reader.waitsFor}`);
+    } catch (error) {
+      if (error instanceof FileError) failure = error.about(name);
+      else if (!(error instanceof ObjectError)) throw error;
+      else if (error.kind === "unreadable") failure = `${name} ${error.message}`;
+      else if (isStarted) {
+        failure = `${name} ${error.message} while it was read; its rest is missing`;
+      } else {
+        const warning = `${name} ${error.message} before it was read`;
+        if (++this.#lostCount <= 10) status.setWarning(name, warning);
+      }
+    }
+    if (object.timeMs > pass.upToMs) pass.known.add(digestOf(object));
+    if (failure !== undefined) {
+      const place = { object, offset: undefined, detected: "" };
+      this.#gather([{
+        ...{ sequence: ++this.#number, error: failure, metadata: new Map(metadata) },
+        payload: Buffer.from(JSON.stringify({ bucket, key: object.key })),
+        position: encodePosition({ scope, pass, place }, pass.known.size),
+      }]);
+    }
+    this.#bytes.read += object.size;
+    this.#reportProgress(0);
+    const isFull = this.#gathered.length >= STEP_LIMITS.pushRecords / 2 ||
+      this.#gatheredBytes >= STEP_LIMITS.pushBytes / 2;
+    if (isFull || clock.monotonic() - this.#pushedAt >= GATHER_MS) await this.#push([]);
+  }
+
+  #gather(records: SourceRecords): void {
+    for (const record of records) {
+      this.#gathered.push(record);
+      this.#gatheredBytes += record.payload.length;
+    }
+  }
+
+  /** Pushes the gathered records first. */
+  async #push(records: SourceRecords): Promise<void> {
+    const { run: { push, signal, context } } = this;
+    const gathered = this.#gathered;
+    [this.#gathered, this.#gatheredBytes] = [[], 0];
+    for (const some of [gathered, records]) if (some.length > 0) await push(some);
+    this.#pushedAt = context.clock.monotonic();
+    signal.throwIfAborted();
+  }
+
+  #mark(pass: Pass): void {
+    this.run.progress?.mark(encodePosition({ scope: this.options.scope, pass }, pass.known.size));
+  }
+
+  #reportProgress(ofObject: number): void {
+    const { read, total } = this.#bytes;
+    this.run.context.status.setProgress(
+      0,
+      read + ofObject,
+      total > read + ofObject ? total : read + ofObject,
+    );
+  }
+
+  #reportMissed(count: number): void {
+    if (count === 0) return;
+    const { bucket, prefix } = this.options;
+    this.run.context.status.setWarning(
+      `late ${this.#missedCount += count}`,
+      `${count} objects below s3://${bucket}/${prefix} are not read: they have appeared long after ` +
+        "their time of modification, or now fit match; copy them to new keys",
+    );
+  }
+}
+
+/** Outside the reader, where the closure would keep its buffers. */
+function positionsIn(
+  position: Position,
+  place: Omit<Place, "offset">,
+  knownCount: number,
+): FileOrigin["positionAt"] {
+  return ({ offset }) => encodePosition({ ...position, place: { ...place, offset } }, knownCount);
+}
+
+function finishedBy({ upToMs, sketch, known }: Pass): Finished {
+  return { upToMs, sketch, known: [...known] };
+}
+
+function isSame(a: Finished, b: Finished): boolean {
+  return a.upToMs === b.upToMs && a.known.length === b.known.length &&
+    a.sketch.sums.every((sum, i) => sum === b.sketch.sums[i]);
+}

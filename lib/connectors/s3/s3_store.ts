@@ -1,0 +1,70 @@
+/** Writes each object under a new key. */
+import { Buffer } from "node:buffer";
+import { randomBytes } from "node:crypto";
+import type { ObjectStore, PutState } from "../../steps/objects/object_sink.ts";
+import type { Content } from "../../steps/objects/open_objects.ts";
+import type { StepContext } from "../../steps/step.ts";
+import { WriteError } from "../../steps/write_records.ts";
+import type { Bucket } from "./bucket.ts";
+import { DeniedError } from "./errors.ts";
+import type { BucketOptions } from "./options.ts";
+
+export type S3StoreOptions = BucketOptions & {
+  /** What all prefixes start with. */
+  readonly root: string;
+  readonly extension: string;
+  readonly contentType: string;
+};
+
+/** A key has 1,024 bytes, and in some stores a part between slashes has 255. Both include the name. */
+const [PREFIX_BYTES, PART_BYTES] = [960, 200];
+
+export class S3Store implements ObjectStore {
+  #bucket: Promise<Bucket> | undefined;
+  #isChecked = false;
+  #lastMs = 0;
+
+  constructor(private readonly options: S3StoreOptions, private readonly context: StepContext) {}
+
+  /** The first call finds wrong settings, long before the first object is due. */
+  async check(prefix: string, signal: AbortSignal): Promise<void> {
+    const longest = Math.max(...prefix.split("/").map((part) => Buffer.byteLength(part)));
+    if (Buffer.byteLength(prefix) > PREFIX_BYTES || longest > PART_BYTES) {
+      throw new WriteError(
+        `the prefix is too long; the limit is ${PREFIX_BYTES} bytes, and ${PART_BYTES} between slashes`,
+        "record",
+      );
+    }
+    if (this.#isChecked) return;
+    await (await this.#open()).list(this.options.root, undefined, signal, 1).next().catch(
+      (error) => {
+        // Writing needs no permission to list.
+        if (!(error instanceof DeniedError)) throw error;
+      },
+    );
+    this.#isChecked = true;
+  }
+
+  async put(prefix: string, content: Content, state: PutState, signal: AbortSignal): Promise<void> {
+    const [bucket, { extension, contentType }] = [await this.#open(), this.options];
+    for (;;) {
+      const isRepeat = state.name !== undefined;
+      // The keys of a sink sort in the order of their records.
+      const time = new Date(this.#lastMs = Math.max(this.#lastMs + 1, this.context.clock.wall()));
+      state.name ??= `${prefix}${time.toISOString().replaceAll(/[-:.]/g, "")}-` +
+        `${randomBytes(8).toHex()}${extension}`;
+      // Only an earlier attempt can have taken a random key.
+      if (await bucket.create(state.name, content, contentType, signal) || isRepeat) return;
+      delete state.name;
+    }
+  }
+
+  close(): void {
+    void this.#bucket?.then((bucket) => bucket.close(), () => {});
+  }
+
+  #open(): Promise<Bucket> {
+    return this.#bucket ??= import("./bucket.ts")
+      .then(({ Bucket }) => new Bucket(this.options, this.context));
+  }
+}

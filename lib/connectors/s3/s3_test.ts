@@ -1,0 +1,179 @@
+import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
+import { gzipSync, zstdCompressSync } from "node:zlib";
+import { MockS3, s3Error } from "../../../tests/support/s3/mock.ts";
+import { until } from "../../../tests/support/until.ts";
+import { systemTimers } from "../../base/system.ts";
+import { RecordList } from "../../model/record/mod.ts";
+import {
+  call,
+  readAll,
+  record,
+  SourceRun,
+  testContext,
+  withSink,
+} from "../../steps/fixtures_test.ts";
+import { holdOf } from "../../steps/hold.ts";
+import { openSource } from "../../engine/catalog/open_step.ts";
+import { S3_SINK } from "./sink.ts";
+import { S3_SOURCE } from "./source.ts";
+import { PermanentError, type ResumePoint } from "../../steps/step.ts";
+
+const { signal } = new AbortController();
+
+/** `point` is what a node would have committed. */
+async function read(s3: MockS3, from?: ResumePoint, options = {}) {
+  let position = from?.position;
+  const progress = {
+    committed: () => ({ offset: 0n, position }),
+    mark: (it: Uint8Array) => position = it,
+  };
+  const run = new SourceRun(openSource(S3_SOURCE, { ...s3.options, ...options }, testContext()), {
+    from,
+    progress,
+  });
+  await run.finished;
+  if (run.error) throw run.error;
+  const { records, payloads } = run;
+  return {
+    records,
+    payloads,
+    point: { sequence: records.at(-1)?.sequence ?? 0n, position: position! },
+  };
+}
+
+Deno.test("s3 source: an object that arrives in the same second under an earlier key is read once", async () => {
+  await using s3 = new MockS3();
+  const now = Date.now();
+  s3.put("in/b.jsonl", '{"b":1}\n', now);
+  const first = await read(s3);
+  s3.put("in/a.jsonl", '{"a":1}\n', now);
+  const second = await read(s3, first.point);
+  assert.deepEqual([first.payloads, second.payloads], [['{"b":1}'], ['{"a":1}']]);
+  assert.deepEqual((await read(s3, second.point)).payloads, []);
+  await assert.rejects(read(s3, second.point, { prefix: "other/" }), /another bucket or prefix/);
+});
+
+Deno.test("s3 source: all members of gzip and frames of zstd, whatever Content-Encoding says", async () => {
+  await using s3 = new MockS3();
+  const pack = (by: (text: string) => Buffer) => Buffer.concat([by("1\n"), by("2\n")]);
+  s3.put("a.jsonl.gz", pack(gzipSync));
+  s3.put("b.jsonl.gz", pack(gzipSync), Date.now(), { "content-encoding": "gzip" });
+  s3.put("c.jsonl.zst", pack(zstdCompressSync));
+  assert.equal((await read(s3)).payloads.join(""), "121212");
+});
+
+Deno.test("s3 source: responses that end early leave no gap, and a restart continues inside", async () => {
+  await using s3 = new MockS3();
+  const lines = Array.from({ length: 5_000 }, (_, i) => `{"id":${i}}`);
+  s3.put("a.jsonl", lines.join("\n"));
+  s3.cutAfter = 9_999;
+  const { payloads, records } = await read(s3);
+  assert.deepEqual(payloads, lines);
+  assert.deepEqual((await read(s3, records[4_000])).payloads, lines.slice(4_001));
+  s3.put("a.jsonl", "{}\n");
+  const again = await read(s3, records[4_000]);
+  assert.match(again.records[0]!.error!, /a.jsonl was removed or replaced while it was read/);
+  assert.equal(again.payloads[1], "{}");
+});
+
+Deno.test("s3 source: every page of a listing, true keys, and a bad object costs itself", async () => {
+  await using s3 = new MockS3();
+  const keys = ["100%25.json", "a b+c.json", "dt=2026-01-01/x.json", "é&<.json"];
+  for (let i = 0; i < 1_100; i++) s3.put(`_logs/${i}`, "ignored");
+  for (const key of keys) s3.put(key, "{}");
+  s3.put("cut.parquet", "PAR1\x15 and no more");
+  s3.put("cut.zst", zstdCompressSync("{}\n".repeat(100)).subarray(0, -2));
+  const [good, bad] = [[] as string[], [] as string[]];
+  for (const { error, metadata } of (await read(s3)).records) {
+    if (error) bad.push(error);
+    else good.push(metadata!.get("key")!);
+  }
+  assert.deepEqual(good, keys);
+  assert.match(
+    bad.join(),
+    /cut.parquet is not a complete Parquet file.*cut.zst is not a complete zstd/,
+  );
+});
+
+Deno.test("s3: wrong settings name their cause at the first call", async () => {
+  await using s3 = new MockS3();
+  const causes = [
+    [s3Error(404, "NoSuchBucket"), /NoSuchBucket.*create the bucket/],
+    [s3Error(403, "InvalidAccessKeyId"), /check the option credentials/],
+    [
+      s3Error(400, "AuthorizationHeaderMalformed", "<Region>eu-west-1</Region>"),
+      /set region: eu-west-1/,
+    ],
+  ] as const;
+  for (const [response, message] of causes) {
+    s3.intercept = () => response.clone();
+    const isRight = (error: Error) =>
+      error instanceof PermanentError && message.test(error.message);
+    await assert.rejects(readAll(S3_SOURCE, s3.options, testContext()), isRight);
+    await withSink(
+      S3_SINK,
+      s3.options,
+      testContext(),
+      (sink) => assert.rejects(sink.call(RecordList.of([record({})]), signal), isRight),
+    );
+  }
+});
+
+Deno.test("s3 sink: records are held until their time, and no object replaces another", async () => {
+  await using s3 = new MockS3();
+  let endHour = () => {};
+  const after: typeof systemTimers.after = (ms, task) =>
+    ms === 3_600_000 ? (endHour = task, () => {}) : systemTimers.after(ms, task);
+  const context = testContext({ timers: { after } });
+  for (const run of [0, 1]) {
+    await withSink(S3_SINK, { ...s3.options, every: "1h" }, context, async (sink) => {
+      const [result] = await sink.call(RecordList.of([record({ run })]), signal);
+      const hold = holdOf(result)!;
+      assert.deepEqual([hold.state, s3.keys.length], ["pending", run]);
+      endHour();
+      await until("the object", () => hold.state === "written" || undefined);
+    });
+  }
+  assert.deepEqual(s3.lines(), ['{"run":0}', '{"run":1}']);
+});
+
+Deno.test("s3 sink: an upload whose response is lost is stored once", async () => {
+  await using s3 = new MockS3();
+  s3.intercept = ({ method, url }) => {
+    if (method !== "PUT" || s3.keys.length > 0) return;
+    s3.put(new URL(url).pathname.slice("/lake/".length), "1\n");
+    return s3Error(500, "InternalError");
+  };
+  await withSink(S3_SINK, s3.options, testContext(), async (sink) => {
+    const hold = holdOf((await sink.call(RecordList.of([record(1)]), signal))[0])!;
+    hold.flush();
+    await hold.ended;
+    assert.deepEqual([hold.state, s3.lines()], ["written", ["1"]]);
+  });
+});
+
+Deno.test("s3 sink: a value is one name below the prefix, and an object ends at maxBytes", async () => {
+  await using s3 = new MockS3();
+  const options = { ...s3.options, prefix: "out/${record.json.c}/", maxBytes: 100 };
+  await withSink(S3_SINK, options, testContext(), async (sink) => {
+    const results = await call(
+      sink,
+      [{}, { c: null }, { c: "a/b" }, { c: ".." }].map((it) => record(it)),
+    );
+    for (const result of results) assert.notEqual(result, "done");
+    await call(sink, Array.from({ length: 25 }, () => record({ c: "DE" })));
+  });
+  assert.deepEqual(
+    s3.keys.map((key) => [key.slice(0, 7), s3.lines(key).length]),
+    [10, 10, 5].map((n) => ["out/DE/", n]),
+  );
+});
+
+Deno.test("s3 source: Parquet or Avro within gzip is not called incomplete", async () => {
+  await using s3 = new MockS3();
+  s3.put("a.avro.zst", zstdCompressSync("Obj\x01"));
+  s3.put("b.parquet.gz", gzipSync("PAR1\x15"));
+  const errors = (await read(s3)).records.map(({ error }) => error);
+  assert.match(errors.join(), /avro within zstd; unpack it,.*parquet within gzip; unpack it$/);
+});

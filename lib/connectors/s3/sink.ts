@@ -1,0 +1,98 @@
+import { z } from "zod";
+import { DELIVERY_LIMITS, STEP_LIMITS } from "../../base/mod.ts";
+import { sink } from "../../steps/define_step.ts";
+import { COMPRESSIONS } from "../../steps/formats/compression.ts";
+import { OUTPUT_NAMES, outputOf } from "../../steps/formats/formats.ts";
+import { outerCompression } from "../../steps/formats/output.ts";
+import { Encoders } from "../../steps/objects/encoders.ts";
+import { objectStep } from "../../steps/objects/object_sink.ts";
+import { checkOutput, outputOptions, size } from "../../steps/options/output_options.ts";
+import { duration } from "../../steps/options/schema.ts";
+import { checkTemplate, FILE_NAME, parseTemplate, template } from "../../steps/options/template.ts";
+import { BUCKET_OPTIONS, checkPrefix, SECRETS } from "./options.ts";
+import { S3Store } from "./s3_store.ts";
+import { toLine } from "../../steps/lines.ts";
+
+const { bucket, ...CONNECTION } = BUCKET_OPTIONS;
+const DAY_MS = 86_400_000;
+
+const OPTIONS = z.strictObject({
+  bucket,
+  prefix: template().optional().meta({
+    description: "Start of the keys, such as `orders/`; it can have `${…}`",
+  }),
+  format: z.enum(OUTPUT_NAMES).default("jsonl").meta({
+    description: "See [formats](../formats.md#writing)",
+  }),
+  every: duration().refine((ms) => ms <= DAY_MS, { error: "must be at most 24h" }).prefault("1m")
+    .meta({
+      description: "Longest time that a record waits for its object",
+    }),
+  maxBytes: size().prefault(`${STEP_LIMITS.objectBytes / 1e6}MB`).meta({
+    description: "Size at which an object is complete; estimated if it is compressed",
+  }),
+  ...CONNECTION,
+  ...outputOptions(4),
+});
+
+export const S3_SINK = sink({
+  name: "s3",
+  since: 4,
+  summary: "Writes records as objects to a bucket of S3 or a compatible store",
+  details:
+    `An object has a key such as \`orders/20261217T101500000Z-9f86d081884c7d65.parquet\`: the prefix, the time, a random
+part, and the extension of its format. No object is ever overwritten, so pipelines and nodes can share a prefix. Each is
+uploaded with one request, so it appears whole or not at all, and a crash leaves no unfinished upload to pay for.
+[Credentials](#credentials) are those of the source.
+
+### When records are delivered
+
+Records count as \`waiting\` until their object is stored, and so do the dead letters of their batches. Meanwhile they
+are outside the limits of the buffer. The sink collects them in a temporary file in the data directory.
+
+All open objects of a sink are written together, when the first of these happens:
+
+- One has reached \`maxBytes\`, or the oldest record has waited for \`every\`.
+- ${DELIVERY_LIMITS.heldRecords.toLocaleString("en")} records, ${
+      DELIVERY_LIMITS.heldBytes / 1024 ** 3
+    } GiB of them, or ${STEP_LIMITS.openObjects.toLocaleString("en")} prefixes wait.
+- A job ends, the node stops, or the sink is edited.
+
+A failed upload blocks the stage, and is retried. If you then edit the sink, the records are delivered again with the new
+options, and a batch in flight can arrive twice.
+
+Records are also delivered again after a crash, or a stop that takes more than 5 s. If their object had just been stored,
+they are then in the bucket twice.
+
+### A prefix per value
+
+With \`prefix: orders/country=\${record.json.country}/\`, each value is one name, or a part of one. A record becomes a dead
+letter if the [expression](../expressions.md) fails, or returns null, an empty string, or a value with a slash, a backslash, a
+control character or a leading dot. Slashes that are written in the expression make folders:
+\`\${formatTime(record.json.at, "%Y/%m/%d")}/\`.`,
+  example: 's3: { bucket: lake, prefix: "${record.metadata.table}/", format: parquet, every: 5m }',
+  secrets: SECRETS,
+  options: OPTIONS,
+  check: (written) => [
+    ...checkTemplate("prefix", written.prefix),
+    ...checkPrefix(written),
+    ...checkOutput(written, written.format ?? "jsonl"),
+  ],
+  isBulk: true,
+  create(options, context, previous) {
+    const { prefix: target = parseTemplate(""), format, maxBytes, every: everyMs } = options;
+    const output = outputOf(format);
+    const packed = output.isBinary ? undefined : outerCompression(options);
+    const store = new S3Store({
+      ...{ ...options, root: target.texts[0] ?? "" },
+      extension: output.extension + (packed ? COMPRESSIONS[packed].extension : ""),
+      contentType: packed ? `application/${packed}` : output.contentType,
+    }, context);
+    const encoders = new Encoders(output, options, toLine);
+    return objectStep(
+      { target, rule: FILE_NAME, encoders, store, maxBytes, everyMs },
+      context,
+      previous,
+    );
+  },
+});

@@ -1,0 +1,114 @@
+import { hash } from "node:crypto";
+import { z } from "zod";
+import { STEP_LIMITS } from "../../base/mod.ts";
+import { source } from "../../steps/define_step.ts";
+import { restartRemedy } from "../../steps/job.ts";
+import { checkCsvOptions, formatOptions } from "../../steps/options/format_options.ts";
+import { duration } from "../../steps/options/schema.ts";
+import { BUCKET_OPTIONS, checkPrefix, keyFilter, SECRETS } from "./options.ts";
+import { decodePosition } from "./position.ts";
+import { PrefixReader } from "./prefix_reader.ts";
+import { PermanentError } from "../../steps/step.ts";
+
+const { bucket, ...CONNECTION } = BUCKET_OPTIONS;
+
+const OPTIONS = z.strictObject({
+  bucket,
+  prefix: z.string().default("").meta({ description: "Start of the keys, such as `orders/`" }),
+  match: z.string().min(1).optional().meta({
+    description: "Pattern for the names after the prefix, such as `*.parquet` or `2026-*/*.csv`",
+  }),
+  follow: z.boolean().default(false).meta({ description: "Whether new objects are read too" }),
+  interval: duration().prefault("10s").meta({
+    description: "Time between two listings, with `follow`",
+  }),
+  ...CONNECTION,
+  ...formatOptions({}),
+});
+
+export const S3_SOURCE = source({
+  name: "s3",
+  since: 4,
+  summary: "Reads the objects in a bucket of S3 or a compatible store",
+  details:
+    `Each object is read once, in any [format](../formats.md) that a file can have. One that is overwritten is read
+again. The metadata \`bucket\`, \`key\` and \`line\` say where a record is from. Without \`match\`, names that start
+with \`_\` or \`.\` after the prefix are left out, such as \`_SUCCESS\`. A source that would read the objects of its own
+pipeline is refused.
+
+Without \`follow\`, the source ends with the objects that are there, and its next start reads the new ones. So does
+[\`once\`](../once.md) with \`--data-dir\`. In a cluster, one node reads at a time. After a crash, reading continues
+inside the object, and the last records can be delivered again.
+
+With \`follow\`, records wait on the disk of their node. Without it, a restart reads them again, and a takeover
+by another node always does. So **keep an object until its pipeline has nothing waiting**: otherwise its records can be
+lost without a warning.
+
+### Credentials
+
+Without \`credentials\`, the AWS SDK uses those of the node: \`AWS_ACCESS_KEY_ID\` and \`AWS_SECRET_ACCESS_KEY\`, the
+files in \`~/.aws\` with \`AWS_PROFILE\`, or the role of its pod, task or instance. \`credential_process\` is not
+supported, since a node starts no programs. See [security](../security.md#cloud-credentials). The source needs
+\`s3:ListBucket\` and \`s3:GetObject\`, and the sink \`s3:PutObject\`.
+
+### Errors
+
+| Situation                                             | Result                                                        |
+| ----------------------------------------------------- | ------------------------------------------------------------- |
+| wrong credentials, region or bucket; throttling       | the stage is blocked, and names the cause                     |
+| a line, row or row group cannot be read               | a dead letter; the rest of the object is read                 |
+| an object is truncated, archived or in another format | a dead letter with its key; store it again to have it read    |
+| an object is removed or replaced while it is read     | a dead letter with its key; a new version is read from byte 0 |
+
+### Many objects
+
+The position is at most 40 KB, however many objects are finished. It knows the newest ${
+      STEP_LIMITS.s3KnownObjects / 2
+    } to ${STEP_LIMITS.s3KnownObjects} objects one by
+one, and the others by their time. A slow upload can appear with an older time, and is still found. If many
+appear that late at once, a warning counts those that are missed. One can be **missed without a warning** if many old
+objects are removed between the same two listings. If a burst has more objects than the position holds, the rest waits for ${
+      STEP_LIMITS.s3SettleMs / 1_000
+    } s.
+
+A listing costs one request per 1,000 objects below the prefix, finished or not. The source waits a second per request
+before the next listing, so new objects among 1,000,000 are found within 20 minutes. Move finished objects away to shorten that.`,
+  example: "s3: { bucket: lake, prefix: orders/, follow: true }",
+  secrets: SECRETS,
+  options: OPTIONS,
+  check: (written) => [...checkPrefix(written), ...checkCsvOptions(written)],
+  // What is followed gets overwritten or moved away, also while its records wait.
+  canReadAgain: ({ follow = false }) => follow === false,
+  hasNewNumbers: true,
+  create: (options, context) => ({
+    partitions: () => Promise.resolve([0]),
+    async run(_partition, from, push, signal, progress) {
+      const { bucket: name, prefix, match, follow, interval } = options;
+      const scope = hash("sha256", `${name}/${prefix}`, "hex").slice(0, 16);
+      const position = from?.position.length ? decodePosition(from.position) : undefined;
+      if (from?.position.length && position?.scope !== scope) {
+        throw new PermanentError(
+          "the committed offset belongs to another bucket or prefix; start from the beginning with " +
+            restartRemedy(context),
+        );
+      }
+      const isWanted = keyFilter(prefix, match);
+      // A time and not a counter: after a crash, the same number could name another record.
+      const firstNumber = [from?.sequence ?? 0n, progress?.committed().offset ?? 0n]
+        .reduce((a, b) => a > b ? a : b, BigInt(Math.floor(context.clock.wall())) * 1_000_000n);
+      const intervalMs = follow && !context.endsWithInput ? interval : undefined;
+      const bucket = new (await import("./bucket.ts")).Bucket(options, context);
+      const ended = new AbortController();
+      context.status.setFinished(0, false);
+      try {
+        await new PrefixReader(bucket, { ...options, scope, isWanted, intervalMs }, {
+          ...{ context, push, progress, firstNumber },
+          signal: AbortSignal.any([signal, ended.signal]),
+        }).read(position);
+      } finally {
+        ended.abort();
+        bucket.close();
+      }
+    },
+  }),
+});

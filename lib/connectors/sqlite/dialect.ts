@@ -1,0 +1,109 @@
+import { Semaphore } from "../../base/concurrency.ts";
+import { STEP_LIMITS } from "../../base/mod.ts";
+import { sleep } from "../../base/wait.ts";
+import type { RowReader } from "../../steps/database/mirror/ports.ts";
+import type { Connection, Dialect, Session } from "../../steps/database/sql/dialect.ts";
+import type { SqlOptions } from "../../steps/database/sql/options.ts";
+import { type StepContext, StepUnavailableError } from "../../steps/step.ts";
+import { statementOf } from "./alterations.ts";
+import { DatabaseFile } from "./database_file.ts";
+import { isBusy, isConflict, toWriteError, unavailable } from "./errors.ts";
+import { SqliteRows } from "./row_reader.ts";
+import { sessionOf } from "./session.ts";
+import { foldCase, NAME_RULES, type SqliteColumn } from "./table.ts";
+
+/** How often another process is waited for, which may hold the lock for a moment. */
+const [BUSY_TRIES, BUSY_PAUSE_MS] = [50, 20];
+
+export const SQLITE: Dialect<SqliteColumn> = {
+  name: "sqlite",
+  maxColumns: STEP_LIMITS.sqliteColumns,
+  normalize: foldCase,
+  names: NAME_RULES,
+  // Without a type, SQLite does not round numbers that are stored as text.
+  guessedTypes: { number: "", string: "text", timestamp: "text", boolean: "boolean", json: "text" },
+  rounds: ({ affinity }, { type }) =>
+    affinity === "real" && type.kind === "decimal" && (type.precision ?? Infinity) > 15,
+  convertsValues: false,
+  statementOf,
+  toWriteError,
+  toTableError: (error) => isBusy(error) ? error : toWriteError(error),
+  isConflict,
+  isMisfit: () => false,
+  costOfTable: "slows down every write to the database",
+  progress: { textType: "text", tableOptions: "", forUpdate: "" },
+};
+
+export class SqliteConnection implements Connection<SqliteColumn> {
+  /** Calls share the connection, and keep their order. */
+  readonly #turn = new Semaphore(1);
+  #file: DatabaseFile | undefined;
+  #databaseId = 0;
+
+  constructor(
+    private readonly options: SqlOptions & { readonly path: string },
+    private readonly context: StepContext,
+  ) {}
+
+  async transaction<T>(
+    signal: AbortSignal,
+    body: (session: Session<SqliteColumn>) => Promise<T>,
+  ): Promise<T> {
+    for (let tries = 1;; tries++) {
+      const file = await this.#openFile();
+      let result: T;
+      try {
+        result = await file.transaction((database) =>
+          body(sessionOf(database, this.#databaseId, this.options, this.context))
+        );
+      } catch (error) {
+        if (!isBusy(error) || tries === BUSY_TRIES) throw error;
+        await sleep(this.context.timers, BUSY_PAUSE_MS, signal);
+        continue;
+      }
+      if (await file.isAtPath()) return result;
+      throw new StepUnavailableError(`${this.options.path} was deleted or replaced during a write`);
+    }
+  }
+
+  inTurn<T>(call: () => Promise<T>): Promise<T> {
+    return this.#turn.run(call);
+  }
+
+  reader(): RowReader {
+    return new SqliteRows((body) =>
+      this.inTurn(async () => await (await this.#openFile()).read(body)).catch((error: unknown) => {
+        throw unavailable(error);
+      })
+    );
+  }
+
+  probe(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  close(): Promise<void> {
+    return this.inTurn(() => Promise.resolve(this.#closeFile()));
+  }
+
+  async #openFile(): Promise<DatabaseFile> {
+    const { path } = this.options;
+    if (this.#file !== undefined) {
+      if (await this.#file.isAtPath()) return this.#file;
+      this.context.logger.warn("sqlite: the file was deleted or replaced; opening it again", {
+        path,
+      });
+      this.#closeFile();
+      this.#databaseId++;
+    }
+    const resolved = await this.context.files.resolve(path, "database");
+    return this.#file = await DatabaseFile.open(resolved, path).catch((error: unknown) => {
+      throw unavailable(error);
+    });
+  }
+
+  #closeFile(): void {
+    this.#file?.close();
+    this.#file = undefined;
+  }
+}

@@ -1,0 +1,52 @@
+import { PermanentError, StepUnavailableError } from "../../steps/step.ts";
+import { type ErrorCause, WriteError } from "../../steps/write_records.ts";
+
+/** Result codes of SQLite. */
+const [ERROR, BUSY, NO_MEMORY, FULL, TOO_BIG, CONSTRAINT, MISMATCH] = [1, 5, 7, 13, 18, 19, 20];
+
+/** Other codes are about the file. */
+const CAUSES = new Map<number | undefined, ErrorCause>([
+  [ERROR, "unknown"],
+  [NO_MEMORY, "load"],
+  [FULL, "load"],
+  [TOO_BIG, "record"],
+  [CONSTRAINT, "record"],
+  [MISMATCH, "record"],
+]);
+
+/** By text, since errors of opening a database have no code. */
+const LASTING =
+  /^(PermissionDenied|NotADirectory|AlreadyExists):|is not a database|readonly database|is malformed/;
+
+export function isBusy(error: unknown): boolean {
+  return codeOf(error) === BUSY;
+}
+
+/** A foreign key, a primary key or a unique index. */
+export function isConflict(error: unknown): boolean {
+  return codeOf(error) === CONSTRAINT && /^(UNIQUE|FOREIGN KEY) /.test((error as Error).message);
+}
+
+export function isOfStatement(error: unknown): boolean {
+  return (codeOf(error) ?? ERROR) === ERROR;
+}
+
+export function toWriteError(error: unknown): WriteError | StepUnavailableError {
+  if (error instanceof WriteError) return error;
+  const cause = CAUSES.get(codeOf(error));
+  if (cause === undefined) return unavailable(error);
+  return new WriteError((cause === "record" ? error as Error : unavailable(error)).message, cause);
+}
+
+export function unavailable(error: unknown): StepUnavailableError {
+  if (error instanceof StepUnavailableError) return error;
+  const { name, message } = error as Error;
+  const Kind = LASTING.test(`${name}: ${message}`) ? PermanentError : StepUnavailableError;
+  return new Kind(`SQLite: ${message}`);
+}
+
+/** The result code without its extension. In Deno, errors of `exec` have none. */
+function codeOf(error: unknown): number | undefined {
+  const isCode = error instanceof Error && "errcode" in error && typeof error.errcode === "number";
+  return isCode ? (error as { errcode: number }).errcode & 0xff : undefined;
+}

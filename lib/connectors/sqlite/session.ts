@@ -1,0 +1,67 @@
+import type { DatabaseSync } from "node:sqlite";
+import { Semaphore } from "../../base/concurrency.ts";
+import type { FieldType } from "../../model/record/mod.ts";
+import { inSlices, Slices, type Work } from "../../steps/in_slices.ts";
+import {
+  type Note,
+  NOTES_TABLE,
+  type Session,
+  type TextRow,
+} from "../../steps/database/sql/dialect.ts";
+import type { SqlOptions } from "../../steps/database/sql/options.ts";
+import type { StepContext } from "../../steps/step.ts";
+import { alter } from "./alterations.ts";
+import { readTable, type SqliteColumn } from "./table.ts";
+import { writeRows } from "./write_rows.ts";
+
+/** For an open transaction. */
+export function sessionOf(
+  database: DatabaseSync,
+  databaseId: number,
+  options: SqlOptions,
+  context: StepContext,
+): Session<SqliteColumn> {
+  const run = <T>(work: Work<T>) => inSlices(context, work);
+  const order = new Semaphore(1);
+  const slices = new Slices(context);
+  // A batch can have hundreds of tables.
+  const now = <T>(task: () => T) =>
+    order.run(async () => {
+      if (slices.isOver()) await slices.pause();
+      return task();
+    });
+  const hasNotes = () => readTable(database, { ...options, table: NOTES_TABLE }).columns.length > 0;
+  return {
+    databaseId,
+    readTable: (table) => now(() => readTable(database, { ...options, table })),
+    lock: () => Promise.resolve(),
+    typesOf: (fields) => Promise.resolve(fields.map(({ type }) => typeOf(type))),
+    alter: (...given) => run(alter(database, ...given)),
+    readNotes: (owner) =>
+      now(() => {
+        const select = `select name, definition from ${NOTES_TABLE} where owner = ?`;
+        return hasNotes() ? database.prepare(select).all(owner) as Note[] : [];
+      }),
+    writeNote: (owner, { name, definition }, oldName) =>
+      now(() => {
+        database.exec(`create table if not exists ${NOTES_TABLE} (
+            owner text, name text, definition text not null, primary key (owner, name))`);
+        database.prepare(`delete from ${NOTES_TABLE} where owner = ? and name in (?, ?)`)
+          .run(owner, name, oldName);
+        database.prepare(`insert into ${NOTES_TABLE} values (?, ?, ?)`).run(
+          owner,
+          name,
+          definition,
+        );
+      }),
+    execute: (statement, values) =>
+      now(() => database.prepare(statement).all(...values) as TextRow[]),
+    write: (tables, rows) => run(writeRows(database, tables, rows, options.deletes)),
+  };
+}
+
+function typeOf(type: FieldType): string {
+  if (type.kind === "integer") return type.isSigned || type.bits < 64 ? "integer" : "";
+  if (type.kind === "decimal") return "";
+  return type.kind === "float" ? "real" : type.kind === "boolean" ? "boolean" : "text";
+}

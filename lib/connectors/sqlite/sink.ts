@@ -1,0 +1,42 @@
+import { z } from "zod";
+import { sink } from "../../steps/define_step.ts";
+import { checkTemplate } from "../../steps/options/template.ts";
+import { CHANGE_DETAILS, tableOptions } from "../../steps/database/sql/options.ts";
+import { SqlSink } from "../../steps/database/sql/sink.ts";
+import { SQLITE, SqliteConnection } from "./dialect.ts";
+
+const OPTIONS = z.strictObject({
+  path: z.string().min(1).meta({ description: "Path of the database file, which is created" }),
+  ...tableOptions("Name of the table; can contain `${…}`"),
+});
+
+export const SQLITE_SINK = sink({
+  name: "sqlite",
+  since: 1,
+  summary: "Writes records to a SQLite database, with nothing to install",
+  details:
+    `Fields of the JSON payload become columns of the same name; nested ones are stored as JSON text,
+booleans as 1 and 0. With a \`key\`, a record that is repeated changes nothing, and fields that a record does
+not have keep their value. Without a \`key\` or \`exactlyOnce\`, a repeated record adds another row. Records are written in their
+order. A field for a generated column is ignored.
+
+Numbers keep their digits. A number that fits neither a 64-bit integer nor a double is stored as text if \`create\` has made
+the column. In an \`integer\` or \`numeric\` column, it is a dead letter. A \`real\` column rounds,
+unless it is in the key. In a key, \`1\` and \`"1"\` are the same.
+
+A missing table or column blocks the stage, as do [other errors](README.md#errors-and-warnings) that every record gets.
+If you rename a column that \`create\` has made, it is not created again. If the file is deleted or replaced, the sink
+opens the path again.
+
+${CHANGE_DETAILS}`,
+  example: `sqlite:
+  path: orders.db
+  table: orders
+  key: [id]
+  create: true`,
+  isLocal: true,
+  options: OPTIONS,
+  check: ({ table }) => checkTemplate("table", table),
+  create: (options, context, previous) =>
+    new SqlSink(SQLITE, new SqliteConnection(options, context), options, context, previous),
+});

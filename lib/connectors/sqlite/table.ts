@@ -1,0 +1,95 @@
+/** The table of a sink: what the schema says about it. */
+import type { DatabaseSync, StatementSync } from "node:sqlite";
+import { formatValue } from "../../base/config/mod.ts";
+import type { NameRules } from "../../steps/database/sql/rows.ts";
+import type {
+  Column,
+  Table,
+  TableOptions,
+  TableShape,
+} from "../../steps/database/sql/table_shape.ts";
+
+/** How SQLite converts the values of a column. `numeric` includes `integer`. */
+export type Affinity = "none" | "text" | "numeric" | "real";
+export type SqliteColumn = Column & { readonly affinity: Affinity; readonly isKey: boolean };
+export type SqliteShape = TableShape<SqliteColumn>;
+
+/** A created column has an empty constraint, whose name stays when the column is renamed. */
+const CREATED_FOR = / constraint "field ((?:[^"]|"")*)" null/g;
+
+type Catalog = { readonly tableInfo: StatementSync; readonly definition: StatementSync };
+
+/** The memory of a statement is freed only by a garbage collection, so these are prepared once. */
+const CATALOGS = new WeakMap<DatabaseSync, Catalog>();
+
+function catalogOf(database: DatabaseSync): Catalog {
+  const catalog = CATALOGS.get(database) ?? {
+    tableInfo: database.prepare(
+      "select name, type, hidden, pk, [notnull] from pragma_table_xinfo(?)",
+    ),
+    definition: database.prepare(
+      `select sql, case when sql like '%strict%' then (select strict from pragma_table_list(s.name)) end as strict
+       from sqlite_schema s where type = 'table' and name = ? collate nocase limit 1`,
+    ),
+  };
+  CATALOGS.set(database, catalog);
+  return catalog;
+}
+
+export function readTable(
+  database: DatabaseSync,
+  options: Pick<TableOptions, "table" | "key" | "deletes">,
+): Table<SqliteColumn> {
+  const { tableInfo, definition } = catalogOf(database);
+  const described = tableInfo.all(options.table);
+  // This reads the names of all tables.
+  const [schema] = described.length === 0 ? [] : definition.all(options.table);
+  const primaryKey = described.filter(({ pk }) => pk !== 0).map(({ name }) => String(name));
+  const key = (options.key.length === 0 && options.deletes ? primaryKey : options.key).map(
+    foldCase,
+  );
+  const columns = described.map((column) => ({
+    name: String(column.name),
+    type: String(column.type).toLowerCase(),
+    isNotNull: column.notnull === 1,
+    isGenerated: Number(column.hidden) > 1,
+    isKey: key.includes(foldCase(String(column.name))),
+    affinity: affinityOf(String(column.type), schema?.strict === 1),
+  }));
+  const createdFields = [...String(schema?.sql).matchAll(CREATED_FOR)]
+    .map(([, field = ""]) => field.replaceAll('""', '"'));
+  return { columns, createdFields, primaryKey };
+}
+
+/** The rules of https://sqlite.org/datatype3.html, in their order. */
+function affinityOf(type: string, isStrict: boolean): Affinity {
+  if (/int/i.test(type)) return "numeric";
+  if (/char|clob|text/i.test(type)) return "text";
+  if (/blob|^$/i.test(type) || (isStrict && /^any$/i.test(type))) return "none";
+  return /real|floa|doub/i.test(type) ? "real" : "numeric";
+}
+
+/** SQLite ignores the case of ASCII letters only. */
+export function foldCase(name: string): string {
+  return /[A-Z]/.test(name) ? name.replaceAll(/[A-Z]+/g, (text) => text.toLowerCase()) : name;
+}
+
+export const NAME_RULES: NameRules = {
+  value: { refuse: (value) => value.includes("\0") ? "has a null character" : undefined },
+  checkTable: (table) =>
+    /^(sqlite|pragma)_/i.test(table)
+      ? `${formatValue(table)} cannot be a table: SQLite reserves the name; change the expression`
+      : undefined,
+  checkNames,
+};
+
+/** Why the fields of a record cannot be columns; undefined if they can. */
+function checkNames(names: readonly string[]): string | undefined {
+  if (names.some((name) => name.includes("\0") || !name.isWellFormed())) {
+    return "the name of a field contains a null character or is not valid Unicode";
+  }
+  const isAmbiguous = new Set(names.map(foldCase)).size < new Set(names).size;
+  return isAmbiguous
+    ? "two fields differ only in case, which SQLite ignores; rename one"
+    : undefined;
+}

@@ -1,0 +1,61 @@
+/** JSON values as SQLite stores them without a change. */
+import { isSameNumber, parseDecimal, toInteger } from "../../steps/database/sql/numbers.ts";
+import { invalidValue, parseString } from "../../steps/database/sql/rows.ts";
+import type { SqliteColumn } from "./table.ts";
+
+export type Value = null | string | number | bigint;
+
+/** Some programs print floats with this many digits. */
+const FLOAT_DIGITS = 17;
+
+/** Throws WriteError if the column cannot hold the value. */
+export function toValue(json: string, column: SqliteColumn): Value {
+  switch (json[0]) {
+    case "n":
+      return null;
+    case "t":
+      return 1n;
+    case "f":
+      return 0n;
+    case "{":
+    case "[":
+      return json;
+    case '"': {
+      const text = parseString(json, column.name);
+      const isConverted = column.affinity === "numeric" || column.affinity === "real";
+      return isConverted && parseDecimal(text) ? toNumber(text, column) : text;
+    }
+    default:
+      return toNumber(json, column);
+  }
+}
+
+/** The other form in which a column without a type may have a key: 1 for "1", and "1" for 1. */
+export function twinOf(value: Value): Value {
+  if (typeof value !== "string") return String(value);
+  return /^-?(0|[1-9]\d*)(\.\d+)?$/.test(value) ? toExact(value) ?? value : value;
+}
+
+function toNumber(text: string, { name, affinity, isKey }: SqliteColumn): Value {
+  if (affinity === "text") return text;
+  if (affinity === "none") return toExact(text) ?? text;
+  const float = Number(text);
+  const integer = affinity === "numeric" ? toInteger(text) : undefined;
+  if (integer !== undefined) return integer;
+  if (isSameNumber(text, String(float))) return float;
+  // Rounding must not merge two keys.
+  if (!isKey && Number.isFinite(float) && float !== 0) {
+    if (affinity === "real" || isSameNumber(text, float.toPrecision(FLOAT_DIGITS))) return float;
+  }
+  throw invalidValue(name, text, "would be rounded; make the column `text`");
+}
+
+/** Undefined for integers of more than 64 bits, and for what a float would round. */
+function toExact(text: string): number | bigint | undefined {
+  if (/^-?\d+$/.test(text)) return text.length < 19 ? BigInt(text) : toInteger(text);
+  const float = Number(text);
+  const isExact = isSameNumber(text, String(float));
+  // Above 2^53 a float equals another integer than the one that it is printed as.
+  if (isExact && Math.abs(float) <= Number.MAX_SAFE_INTEGER) return float;
+  return toInteger(text) ?? (isExact ? float : undefined);
+}

@@ -1,0 +1,130 @@
+import type { DatabaseSync, StatementSync } from "node:sqlite";
+import type { Work } from "../../steps/in_slices.ts";
+import { splitByOperation, withKey } from "../../steps/database/sql/changes.ts";
+import { onConflict, quoteName } from "../../steps/database/sql/column_types.ts";
+import { isPartial, type Row, splitIntoRuns } from "../../steps/database/sql/rows.ts";
+import { TargetError } from "../../steps/write_records.ts";
+import { isOfStatement, unavailable } from "./errors.ts";
+import type { SqliteColumn, SqliteShape } from "./table.ts";
+import { toValue, twinOf, type Value } from "./values.ts";
+
+type WriteRow = (valueOf: (column: SqliteColumn) => Value) => void;
+
+/** Writes the rows one by one. `shapes`: by table. */
+export function* writeRows(
+  database: DatabaseSync,
+  shapes: ReadonlyMap<string, SqliteShape>,
+  rows: readonly Row[],
+  deletes: boolean,
+): Work<void> {
+  const writers = new Map<string, WriteRow>();
+  for (const part of splitByOperation(rows)) {
+    yield;
+    const [{ table, op }] = part;
+    const shape = shapes.get(table) as SqliteShape;
+    // There is nothing to delete in a table that `create` has not made yet.
+    if (shape.columns.length === 0 && op !== "upsert") continue;
+    if (op === "truncate") {
+      prepare(database, `delete from ${quoteName(table)}`).run();
+      continue;
+    }
+    const isByKey = op === "delete" && shape.key.length > 0;
+    const columnsOf = (row: Row) => isByKey ? shape.keyColumns() : shape.columnsOf(row);
+    for (
+      const { columns, rows } of splitIntoRuns(
+        deletes ? part.map((it) => withKey(it, shape)) : part,
+        columnsOf,
+      )
+    ) {
+      const onlyUpdates = isPartial(rows[0]);
+      const id = [op, onlyUpdates, table, ...columns.map(({ name }) => name)].join("\0");
+      const create = op === "delete" ? createDeleter : createWriter;
+      const write = writers.get(id) ??
+        create(database, quoteName(table), columns, shape.key, onlyUpdates);
+      writers.set(id, write);
+      for (const { object, names } of rows) {
+        yield;
+        const fieldOf = (column: SqliteColumn) => names.find((name) => shape.find(name) === column);
+        write((column) =>
+          toValue(object.get(column.name) ?? object.get(fieldOf(column) ?? "") ?? "null", column)
+        );
+      }
+    }
+  }
+}
+
+function createDeleter(
+  database: DatabaseSync,
+  table: string,
+  columns: readonly SqliteColumn[],
+  keyNames: readonly string[],
+): WriteRow {
+  if (keyNames.length > 0) {
+    const remove = prepare(database, `delete from ${table} where ${keyCondition(columns)}`);
+    return (valueOf) => void remove.run(...keyValuesOf(columns, valueOf));
+  }
+  const isEqual = columns.map(({ name }) => `${quoteName(name)} is ?`).join(" and ");
+  const remove = prepare(
+    database,
+    `delete from ${table} where _rowid_ = (select _rowid_ from ${table} where ${isEqual} limit 1)`,
+  );
+  return (valueOf) => void remove.run(...columns.map(valueOf));
+}
+
+export function keyCondition(key: readonly SqliteColumn[]): string {
+  return key.map(({ name, affinity }) =>
+    `${quoteName(name)} ${affinity === "none" ? "in (?, ?)" : "= ?"}`
+  ).join(" and ");
+}
+
+export function keyValuesOf(
+  key: readonly SqliteColumn[],
+  valueOf: (column: SqliteColumn) => Value,
+): Value[] {
+  return key.flatMap((column) => {
+    const value = valueOf(column);
+    return column.affinity === "none" ? [value, twinOf(value)] : [value];
+  });
+}
+
+function createWriter(
+  database: DatabaseSync,
+  table: string,
+  columns: readonly SqliteColumn[],
+  keyNames: readonly string[],
+  onlyUpdates: boolean,
+): WriteRow {
+  const inserted = columns.filter(({ isGenerated }) => !isGenerated);
+  const updated = inserted.filter(({ isKey }) => !isKey);
+  const key = columns.filter(({ isKey }) => isKey);
+  const insert = prepare(
+    database,
+    `insert into ${table} (${inserted.map(({ name }) => quoteName(name)).join(", ")})
+     values (${inserted.map(() => "?").join(", ")})
+     ${onConflict(keyNames, updated.map(({ name }) => name))}`,
+  );
+  if (key.length === 0) return (valueOf) => void insert.run(...inserted.map(valueOf));
+
+  // An insert checks its row before it looks for the key, so existing rows need an update.
+  const hasKey = keyCondition(key);
+  const find = prepare(database, `select 1 from ${table} where ${hasKey}`);
+  const changes = updated.map(({ name }) => `${quoteName(name)} = ?`).join(", ");
+  const update = changes === ""
+    ? undefined
+    : prepare(database, `update ${table} set ${changes} where ${hasKey}`);
+  return (valueOf) => {
+    const keyValues = keyValuesOf(key, valueOf);
+    if (!onlyUpdates && find.get(...keyValues) === undefined) insert.run(...inserted.map(valueOf));
+    else update?.run(...updated.map(valueOf), ...keyValues);
+  };
+}
+
+/** No record is at fault if the statement does not fit the table. */
+function prepare(database: DatabaseSync, statement: string): StatementSync {
+  try {
+    return database.prepare(statement);
+  } catch (error) {
+    const outage = unavailable(error);
+    throw isOfStatement(error) ? new TargetError(outage.message, "some") : outage;
+  }
+}

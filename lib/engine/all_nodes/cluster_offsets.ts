@@ -1,0 +1,93 @@
+import type { CallOptions, ControlPlane } from "../../cluster/node/api.ts";
+import {
+  type CommitOffset,
+  getOwnership,
+  getPartitionLosses,
+  getSourcePartitions,
+  internalSourceOf,
+} from "../../cluster/state/mod.ts";
+import type { MemberCalls } from "./member_calls.ts";
+
+/** Resets and deletes committed offsets through the owners of their partitions. */
+export class ClusterOffsets {
+  constructor(
+    private readonly calls: MemberCalls,
+    private readonly options: { readonly plane: ControlPlane },
+  ) {}
+
+  /**
+   * Sets the committed offset of a partition, through its owner if it has one. Fails with
+   * `failed_precondition` while records of the partition are not finished.
+   */
+  async resetOffset(command: CommitOffset, options: CallOptions): Promise<void> {
+    const { plane } = this.options;
+    const { owner } = await plane.read(
+      (state) => getOwnership(state, command),
+      { ...options, consistency: "linearizable" },
+    );
+    const { sourceId, partition, offset } = command;
+    if (owner === undefined) await plane.propose(command, options);
+    else {
+      const request = { type: "reset_offset", sourceId, partition, offset: `${offset}` } as const;
+      const revision = await this.calls.call(owner, request, options);
+      // Empty, and so 0, from version 0.2.0.
+      options.onCommitted?.(Number(new TextDecoder().decode(revision)));
+    }
+    // The operator has decided what the source sends again.
+    const losses = [sourceId, internalSourceOf(sourceId)].flatMap((sourceId) =>
+      getPartitionLosses(plane.localState, { sourceId, partition })
+        .map(({ nodeId }) => ({ sourceId, partition, nodeId }))
+    );
+    if (losses.length > 0) await plane.propose({ type: "clear_lost", losses }, options);
+  }
+
+  /**
+   * Deletes the committed offsets of a source, or of one of its partitions. Returns how many. Fails with
+   * `failed_precondition` while records are not finished.
+   */
+  async deleteOffsets(
+    sourceId: string,
+    partition: number | undefined,
+    options: CallOptions,
+  ): Promise<number> {
+    const { plane } = this.options;
+    const count = Math.max(
+      await this.#release(sourceId, partition, options),
+      await this.#release(internalSourceOf(sourceId), partition, options),
+    );
+    const command = { type: "delete_offsets", sourceId, partition } as const;
+    const { result: { deletedPartitions } } = await plane.propose(command, options);
+    // Those with offset 0 are gone when they have no owner.
+    return Math.max(deletedPartitions, count);
+  }
+
+  /** Makes all owners give up their partitions. Fails like `deleteOffsets`. */
+  async releaseAll(options: CallOptions): Promise<void> {
+    const sourceIds = await this.options.plane.read(
+      ({ offsets }) => Array.from(offsets.values(), ({ sourceId }) => sourceId),
+      { ...options, consistency: "linearizable" },
+    );
+    await Promise.all(sourceIds.map((sourceId) => this.#release(sourceId, undefined, options)));
+  }
+
+  /** Returns the number of selected partitions, with or without an owner. */
+  async #release(
+    sourceId: string,
+    partition: number | undefined,
+    options: CallOptions,
+  ): Promise<number> {
+    const { plane } = this.options;
+    const partitions = await plane.read(
+      (state) => Array.from(getSourcePartitions(state, sourceId, partition)),
+      { ...options, consistency: "linearizable" },
+    );
+    const owned = partitions.flatMap(([number, { ownership }]) => {
+      return ownership?.owner === undefined ? [] : { number, owner: ownership.owner };
+    });
+    for (const [owner, partitions] of Map.groupBy(owned, ({ owner }) => owner)) {
+      const numbers = partitions.map(({ number }) => number);
+      await this.calls.call(owner, { type: "release", sourceId, partitions: numbers }, options);
+    }
+    return partitions.length;
+  }
+}

@@ -1,0 +1,270 @@
+import { DELIVERY_LIMITS, type NodeId } from "../../base/mod.ts";
+import type { LedgerCounts, ReplayCounts } from "../buffer/mod.ts";
+import type { ControlPlane } from "../../cluster/node/api.ts";
+import { findHeldPartitions, type ReplicatedState } from "../../cluster/state/mod.ts";
+import type { Holder } from "../copies/core/mod.ts";
+import { unlessExpected } from "../copies/holders.ts";
+import type { RecordRouter } from "../record_router.ts";
+import { decodeJson } from "../store/notes.ts";
+import { countCopiedLetters } from "./copied_letters.ts";
+import type { Answers, MemberCalls } from "./member_calls.ts";
+import type { MemberResponses, NodeUsage, Question } from "./member_requests.ts";
+import {
+  type NodeCopies,
+  type PipelineProgress,
+  type StageProgress,
+  sumProgress,
+  withAbsentNodes,
+  withDeadLetters,
+} from "./pipeline_progress.ts";
+import {
+  addSummaries,
+  EMPTY_SUMMARY,
+  findLosses,
+  findMissingRecords,
+  type MissingRecords,
+  type PipelineSummary,
+  unlessReadAgain,
+} from "./pipeline_summary.ts";
+import { findStrandedPartitions, type HeldPartition } from "./stranded_partitions.ts";
+
+/** Unfinished records of a pipeline. */
+export type PendingRecords = {
+  readonly records: number;
+  /** Nodes that did not respond in time; their records are not counted. */
+  readonly unreachable: readonly NodeId[];
+  /** Absent nodes that may have records of it. */
+  readonly heldBy?: readonly NodeId[];
+};
+
+/** State of a pipeline over all nodes. */
+export type PipelineReport = {
+  readonly stages: ReadonlyMap<string, StageProgress>;
+  readonly ledger: LedgerReport;
+};
+
+/** State of pipelines over all nodes, by id. */
+export type SummaryReport = {
+  readonly summaries: ReadonlyMap<string, PipelineSummary>;
+  readonly missing: ReadonlyMap<string, MissingRecords>;
+  readonly unreachable: readonly NodeId[];
+};
+
+export type LedgerReport = LedgerCounts & {
+  readonly replays: ReplayCounts;
+  /** Waiting records that were pushed and have no copy. */
+  readonly onOneDisk: number;
+  /** Partitions with records that wait for an absent node. */
+  readonly held: readonly HeldPartition[];
+  /** Partitions with records that only a removed node had. */
+  readonly lost: readonly HeldPartition[];
+};
+
+export type ClusterProgressOptions = {
+  readonly plane: ControlPlane;
+  readonly nodeId: NodeId;
+  readonly records: RecordRouter;
+};
+
+function saysStarting(response: MemberResponses["progress" | "summaries"]): boolean {
+  const reports = "stages" in response ? [response] : response.map(([, summary]) => summary);
+  return reports.some(({ isStarting }) => isStarting === true);
+}
+
+/** Sums up the statistics of all nodes. Every node only knows its own records. */
+export class ClusterProgress {
+  constructor(
+    private readonly calls: MemberCalls,
+    private readonly options: ClusterProgressOptions,
+  ) {}
+
+  /** Accounts for every record of a pipeline. Of absent nodes, only finished records are known. */
+  async report(pipelineId: string): Promise<PipelineReport> {
+    const { records } = this.options;
+    const request = { type: "progress", pipelineId } as const;
+    const [answers, partitions] = await this.#survey(request, undefined, (state, stranded) => {
+      const isRead = ({ sourceId }: HeldPartition) =>
+        records.pipelines.pipelinesOf(state, sourceId).includes(pipelineId);
+      const gaps = unlessReadAgain(state, records, findHeldPartitions(state));
+      return {
+        held: [...gaps, ...stranded].filter(isRead),
+        lost: findLosses(state, records).filter(isRead),
+      };
+    });
+    const { stages, ledger, nodes, ...rest } = this.#sumProgress(pipelineId, answers);
+    const runs = await this.#findRunningHolders(nodes, answers);
+    const onOneDisk = nodes.reduce((sum, it) => sum + this.#onOneDisk(pipelineId, it, runs), 0);
+    const { unreachable } = answers;
+    const copied = await countCopiedLetters(this.calls, records, unreachable);
+    return {
+      stages: withDeadLetters(stages, copied.filter((it) => it.pipelineId === pipelineId)),
+      ledger: {
+        ...ledger,
+        ...rest,
+        onOneDisk,
+        ...partitions,
+        ...(unreachable.length > 0 && { unreachable }),
+      },
+    };
+  }
+
+  async pending(pipelineId: string): Promise<PendingRecords> {
+    const { records } = this.options;
+    const request = { type: "progress", pipelineId } as const;
+    const [answers, held] = await this.#survey(
+      request,
+      undefined,
+      (state, stranded) =>
+        [...findHeldPartitions(state), ...stranded].filter(({ sourceId }) =>
+          records.pipelines.allPipelinesOf(state, sourceId).includes(pipelineId) &&
+          records.copies.placement.isPushed(sourceId)
+        ),
+    );
+    const { ledger, replays } = this.#sumProgress(pipelineId, answers);
+    const heldBy = [...new Set(held.map(({ nodeId }) => nodeId))];
+    return {
+      records: Math.max(ledger.waiting, replays.waiting),
+      unreachable: answers.unreachable,
+      ...(heldBy.length > 0 && { heldBy }),
+    };
+  }
+
+  #sumProgress(pipelineId: string, { responses: nodes, responders }: Answers<"progress">) {
+    const sum = sumProgress(nodes);
+    const { localState } = this.options.plane;
+    const ledger = withAbsentNodes(sum.ledger, localState, pipelineId, responders);
+    return { ...sum, ledger, nodes };
+  }
+
+  /** An owner learns of the stop or start of a holder a moment later, or only after a timeout. */
+  async #findRunningHolders(
+    nodes: readonly NodeCopies[],
+    { responders }: { readonly responders: readonly NodeId[] },
+  ): Promise<(holder: Holder) => boolean> {
+    const { nodeId, records: { copies: { holders, comparisons } } } = this.options;
+    const named = nodes.flatMap(({ reliances = [] }) => reliances.flatMap((it) => it.holders));
+    const asked = responders.filter((id) => named.some((it) => it.nodeId === id));
+    const request = { type: "presence" } as const;
+    const since = await Promise.all(asked.map(async (id) => {
+      const response = id === nodeId
+        ? await comparisons.handle(request)
+        : await holders.call(id, request, DELIVERY_LIMITS.statusTimeoutMs).catch(unlessExpected);
+      return response && decodeJson<number | null>(response);
+    }));
+    return (holder) => since[asked.indexOf(holder.nodeId)] === holder.since;
+  }
+
+  /** A node that does not report the number makes no copies. */
+  #onOneDisk(
+    pipelineId: string,
+    node: PipelineProgress | PipelineSummary,
+    runs: (holder: Holder) => boolean,
+  ): number {
+    const { onOneDisk, ledger, reliances = [] } = node;
+    if (onOneDisk !== undefined) {
+      const doubted = reliances.filter(({ holders }) => !holders.every(runs));
+      return Math.max(onOneDisk, doubted.reduce((sum, { count }) => sum + count, 0));
+    }
+    const { pipelines, copies: { placement } } = this.options.records;
+    const isPushed = pipelines.get(pipelineId)?.spec.stages.some(({ stageType, selector }) =>
+      stageType === "source" && placement.isPushed(selector.serviceName)
+    );
+    return isPushed ? ledger.waiting : 0;
+  }
+
+  /**
+   * Calls the nodes, and finds the records that their answers lack. If absent nodes have partitions, the
+   * answers are taken afterwards: records that are taken over meanwhile must be in one of the two.
+   */
+  async #survey<Type extends "progress" | "summaries", T>(
+    request: Question<Type>,
+    nodeIds: Iterable<NodeId> | undefined,
+    findMissing: (state: ReplicatedState, stranded: readonly HeldPartition[]) => T,
+  ): Promise<readonly [Answers<Type>, T]> {
+    const { plane, records: { copies: { placement } } } = this.options;
+    const first = await this.calls.callAll<Type>(request, nodeIds);
+    const { responders } = first;
+    // Its answer can lack records, as that of an absent node does.
+    const isStarting = (id: NodeId) => {
+      const response = first.responses[responders.indexOf(id)];
+      return response && saysStarting(response);
+    };
+    const absent = plane.localMembers.filter(({ id, voter }) => voter && (isStarting(id) ?? true))
+      .map(({ id }) => id);
+    const { offsets } = plane.localState;
+    if (absent.every((id) => offsets.ownedCount(id) + offsets.unsettledCount(id) === 0)) {
+      return [first, await plane.read((state) => findMissing(state, []), { consistency: "stale" })];
+    }
+    const [owner] = absent;
+    // With two absent nodes, one can be the holder of the other.
+    const held = owner !== undefined && absent.length === 1 && placement.isPossible
+      ? await this.calls.callAll({ type: "copied_sources", owner }, responders)
+      : undefined;
+    const sources = held?.unreachable.length === 0 ? new Set(held.responses.flat()) : undefined;
+    const missing = await plane.read(
+      (state) => findMissing(state, findStrandedPartitions(state, absent, sources)),
+      { consistency: "stale" },
+    );
+    const second = await this.calls.callAll<Type>(request, responders);
+    return [{ ...second, unreachable: [...first.unreachable, ...second.unreachable] }, missing];
+  }
+
+  /** Versions and resources of the healthy nodes. */
+  async usage(): Promise<readonly NodeUsage[]> {
+    const { plane, nodeId } = this.options;
+    const { members } = await plane.status();
+    const healthy = members.filter((member) => member.healthy).map((member) => member.nodeId);
+    const { responses } = await this.calls.callAll(
+      { type: "usage" },
+      new Set([nodeId, ...healthy]),
+    );
+    return responses;
+  }
+
+  /**
+   * State of one or all pipelines that have, or had, records, without nodes that do not respond in time.
+   */
+  async summaries(pipelineId?: string, nodeIds?: Iterable<NodeId>): Promise<SummaryReport> {
+    const { plane, records } = this.options;
+    const [answers, missing] = await this.#survey(
+      { type: "summaries", pipelineId },
+      nodeIds,
+      (state, stranded) => findMissingRecords(state, records, stranded),
+    );
+    const summaries = new Map<string, PipelineSummary>();
+    const { responses, responders, unreachable } = answers;
+    const all = responses.flat();
+    const runs = await this.#findRunningHolders(all.map(([, summary]) => summary), answers);
+    for (const [id, reported] of all) {
+      const { reliances: _, isStarting: __, ...rest } = reported;
+      const summary = { ...rest, onOneDisk: this.#onOneDisk(id, reported, runs) };
+      const sum = summaries.get(id);
+      summaries.set(id, sum === undefined ? summary : addSummaries(sum, summary));
+    }
+    const absent = plane.localMembers.filter(({ id, voter }) => voter && !responders.includes(id));
+    const copied = Map.groupBy(
+      await countCopiedLetters(this.calls, records, absent.map(({ id }) => id)),
+      ({ pipelineId }) => pipelineId,
+    );
+    // An absent node may be the only one that has had records of a pipeline.
+    const { pipelines, finishedCounts } = plane.localState;
+    for (const { spec: { id } } of absent.length === 0 ? [] : pipelines.values()) {
+      const isKnown = copied.has(id) || finishedCounts.get(id) !== undefined;
+      if (isKnown && !summaries.has(id) && (pipelineId ?? id) === id) {
+        summaries.set(id, EMPTY_SUMMARY);
+      }
+    }
+    for (const [id, summary] of summaries) {
+      const ledger = withAbsentNodes(summary.ledger, plane.localState, id, responders);
+      const dead = (copied.get(id) ?? []).reduce((sum, { count }) => sum + count, summary.dead);
+      summaries.set(id, { ...summary, ledger, dead });
+    }
+    return { summaries, missing, unreachable };
+  }
+
+  /** Records that a service is processing, without nodes that do not respond in time. */
+  async recordsInFlight(serviceId: string): Promise<number> {
+    const { responses } = await this.calls.callAll({ type: "in_flight", serviceId });
+    return responses.reduce((sum, response) => sum + response, 0);
+  }
+}

@@ -1,0 +1,125 @@
+import { Buffer } from "node:buffer";
+import { type Clock, ConveyorError, type NodeId, SEARCH_LIMITS } from "../../base/mod.ts";
+import type { CallOptions, ControlPlane } from "../../cluster/node/api.ts";
+import { ProtobufWriter } from "../../base/protobuf/mod.ts";
+import { writeTimestamp } from "../../model/record/mod.ts";
+import { decodeDeadRecord } from "../dead_letters/dead_letter_reader.ts";
+import type { DeadLetterRange } from "../dead_letters/dead_letter_manager.ts";
+import type { RecordRouter } from "../record_router.ts";
+import {
+  searchedRecord,
+  type SearchQuery,
+  type SearchResult,
+} from "../dead_letters/dead_letter_search.ts";
+import { compileWhere, NO_COUNTS, RecordSearch, writeCounts } from "../search/record_search.ts";
+import { listCopiedLetters } from "./copied_letters.ts";
+import { decodeCursor, encodeCursor } from "./dead_letter_pages.ts";
+import { isUnreachable, type MemberCalls } from "./member_calls.ts";
+
+const SEARCH_FEATURE_VERSION = 4;
+const NOTHING: SearchResult = { records: [], matched: 0, counts: NO_COUNTS };
+
+export type ClusterSearchOptions = {
+  readonly plane: ControlPlane;
+  readonly records: RecordRouter;
+  readonly clock: Clock;
+};
+
+/** Finds records on all nodes. */
+export class ClusterSearch {
+  constructor(
+    private readonly calls: MemberCalls,
+    private readonly options: ClusterSearchOptions,
+  ) {}
+
+  /** Throws `invalid_argument`, or `failed_precondition` if a node may not know expressions here. */
+  async checkWhere(where: string): Promise<void> {
+    compileWhere(where);
+    const { plane } = this.options;
+    if (plane.localState.featureVersion >= SEARCH_FEATURE_VERSION) return;
+    const version = await plane.read((it) => it.featureVersion, { consistency: "linearizable" });
+    if (version >= SEARCH_FEATURE_VERSION) return;
+    const message = `where: requires feature version ${SEARCH_FEATURE_VERSION}, and the cluster ` +
+      `has ${version}; upgrade all nodes first`;
+    throw new ConveyorError("failed_precondition", message);
+  }
+
+  /** Searches a part of one node's dead letters. Returns a `router.SearchDeadRecordsResponse`. */
+  async searchDeadLetters(
+    query: SearchQuery,
+    cursor: string,
+    limit: number,
+    options: CallOptions,
+  ): Promise<Buffer> {
+    await this.checkWhere(query.where);
+    const [first, after, end = null] = cursor === "" ? [0, null] : decodeCursor(cursor);
+    const [id, nextId] = (await this.calls.nodeIds(false)).filter((id) => id >= first);
+    if (id === undefined) return encodeResult(NOTHING, "", []);
+    const range = id === first ? { after, end, limit } : { after: null, end: null, limit };
+    const [result, isComplete] = await this.#searchNode(id, query, range, options);
+    const next = result.next !== undefined
+      ? encodeCursor([id, result.next.after, result.next.end])
+      : nextId === undefined
+      ? ""
+      : encodeCursor([nextId, null]);
+    return encodeResult(result, next, isComplete ? [] : [id]);
+  }
+
+  async #searchNode(
+    id: NodeId,
+    query: SearchQuery,
+    range: DeadLetterRange,
+    options: CallOptions,
+  ): Promise<readonly [result: SearchResult, isComplete: boolean]> {
+    const { calls, options: { records, clock } } = this;
+    try {
+      return [await calls.ask(id, { type: "search", query, range }, options), true];
+    } catch (error) {
+      if (!isUnreachable(error)) throw error;
+    }
+    if (query.action !== "list") return [NOTHING, false];
+    const { after, limit, end } = range;
+    const request = { type: "list", filter: query.filter, after, limit, records: null } as const;
+    const page = await listCopiedLetters(calls, records, { ...request, origin: id }, [], options);
+    const search = new RecordSearch(query.where, clock);
+    const found = page.records.filter((encoded) => {
+      const { record, ...failure } = decodeDeadRecord(encoded);
+      return search.matches(searchedRecord(record, failure));
+    }).map((encoded) => Buffer.from(encoded).toString("base64"));
+    const next = page.next && { after: page.next, end };
+    const { counts } = search;
+    return [{ records: found, matched: found.length, counts, next }, page.isComplete];
+  }
+
+  /** Returns a `router.ListWaitingRecordsResponse`. */
+  async listWaitingRecords(pipelineId: string, limit: number): Promise<Buffer> {
+    const request = { type: "waiting", pipelineId, limit } as const;
+    const { responses, unreachable } = await this.calls.callAll(request);
+    const all = responses.flat();
+    const writer = new ProtobufWriter();
+    let bytes = 0;
+    for (const waiting of all.sort((a, b) => a.since - b.since).slice(0, limit)) {
+      const record = Buffer.from(waiting.record, "base64");
+      if ((bytes += record.length) > SEARCH_LIMITS.waitingBytes) break;
+      writer.message(1, () => {
+        writer.bytes(1, record);
+        writer.number(2, waiting.nodeId);
+        writeTimestamp(writer, 3, waiting.since);
+        writer.number(4, Number(waiting.isTruncated));
+        writer.string(5, waiting.stageId);
+      });
+    }
+    writer.numbers(2, unreachable);
+    return writer.finish();
+  }
+}
+
+function encodeResult(result: SearchResult, next: string, unreachable: readonly NodeId[]): Buffer {
+  const writer = new ProtobufWriter();
+  for (const record of result.records) writer.bytes(1, Buffer.from(record, "base64"));
+  writer.string(2, next);
+  writer.number(3, result.matched);
+  writeCounts(writer, 4, result.counts);
+  writer.numbers(5, unreachable);
+  return writer.finish();
+}

@@ -1,0 +1,165 @@
+import type { Millis, NodeId } from "../../base/mod.ts";
+import type { LedgerCounts } from "../buffer/mod.ts";
+import {
+  findLostRecords,
+  isGapOpen,
+  publicSourceOf,
+  type ReplicatedState,
+} from "../../cluster/state/mod.ts";
+import { findStep } from "../catalog/mod.ts";
+import type { PipelineStats } from "../dispatch/pipeline_stats.ts";
+import type { RecordRouter } from "../record_router.ts";
+import type { HeldPartition } from "./stranded_partitions.ts";
+import { addNumbers, EMPTY_LEDGER, type NodeCopies } from "./pipeline_progress.ts";
+
+export type StageProblem = {
+  readonly stageId: string;
+  readonly message: string;
+  /** Wall-clock time. */
+  readonly at: Millis;
+};
+
+/** State of a pipeline without its stages. Nodes exchange this type as JSON. */
+export type PipelineSummary = NodeCopies & {
+  readonly ledger: LedgerCounts;
+  /** Age of the oldest unfinished record; 0 without any. */
+  readonly oldestWaiting: Millis;
+  /** Waiting records without a copy. Nodes that make no copies yet omit it. */
+  readonly onOneDisk?: number | undefined;
+  /** Dead letters in the store. */
+  readonly dead: number;
+  /** The stage that has been blocked the longest, other than by a pause. */
+  readonly blocked?: StageProblem | undefined;
+  /** The most recent error. */
+  readonly lastError?: StageProblem | undefined;
+  /** Source stages that have read their input to the end. */
+  readonly finishedSources?: readonly string[] | undefined;
+};
+
+export const EMPTY_SUMMARY: PipelineSummary = { ledger: EMPTY_LEDGER, oldestWaiting: 0, dead: 0 };
+
+export function summarize({ ledger, onOneDisk, stages }: PipelineStats): PipelineSummary {
+  const blocked = stages.flatMap(({ stageId, blockedBy: message, blockedSince: at = 0 }) =>
+    message === undefined || isPause(message) ? [] : { stageId, message, at }
+  );
+  const errors = stages.flatMap(({ stageId, lastError: message, lastErrorAt: at = 0 }) =>
+    message === undefined ? [] : { stageId, message, at }
+  );
+  return {
+    ledger,
+    onOneDisk,
+    oldestWaiting: Math.max(0, ...stages.map(({ oldestBuffered }) => oldestBuffered)),
+    dead: stages.reduce((sum, stage) => sum + stage.dead, 0),
+    blocked: blocked.reduce(earlier, undefined),
+    lastError: errors.reduce(later, undefined),
+    finishedSources: stages.filter(({ isFinished }) => isFinished).map(({ stageId }) => stageId),
+  };
+}
+
+/** Sums up what all nodes report of a pipeline. */
+export function addSummaries(a: PipelineSummary, b: PipelineSummary): PipelineSummary {
+  return {
+    ledger: addNumbers(a.ledger, b.ledger),
+    oldestWaiting: Math.max(a.oldestWaiting, b.oldestWaiting),
+    onOneDisk: (a.onOneDisk ?? 0) + (b.onOneDisk ?? 0),
+    dead: a.dead + b.dead,
+    blocked: b.blocked === undefined ? a.blocked : earlier(a.blocked, b.blocked),
+    lastError: b.lastError === undefined ? a.lastError : later(a.lastError, b.lastError),
+    finishedSources: [...a.finishedSources ?? [], ...b.finishedSources ?? []],
+  };
+}
+
+/** Operators know of their pauses; the replicated state has them. */
+function isPause(reason: string): boolean {
+  return reason === "paused" || reason.startsWith("paused:");
+}
+
+function earlier(a: StageProblem | undefined, b: StageProblem): StageProblem {
+  return a === undefined || b.at < a.at ? b : a;
+}
+
+function later(a: StageProblem | undefined, b: StageProblem): StageProblem {
+  return a === undefined || b.at > a.at ? b : a;
+}
+
+/** Records of a pipeline that its nodes do not have at the moment. */
+export type MissingRecords = {
+  /** Absent nodes that may have some. */
+  readonly heldBy: ReadonlySet<NodeId>;
+  /** Partitions with records that only a removed node had. */
+  readonly lostPartitions: number;
+};
+
+/** Returns a test for an absent node: whether no other node reads its records of the source again by itself. */
+function dependsOn(
+  state: ReplicatedState,
+  { pipelines, copies: { placement } }: RecordRouter,
+  sourceId: string,
+): (id: NodeId) => boolean {
+  if (placement.isPushed(sourceId)) return () => true;
+  const fixed = pipelines.nodeFor(state, sourceId);
+  const readsFiles = fixed !== undefined &&
+    pipelines.pipelinesOf(state, sourceId).some((id) =>
+      pipelines.get(id)?.spec.stages.some(({ stageType, builtin, selector }) =>
+        selector.serviceName === sourceId && findStep(stageType, builtin)?.isLocal
+      )
+    );
+  return (id) => readsFiles || id === fixed;
+}
+
+/** Leaves out the partitions that another node reads again. */
+export function unlessReadAgain(
+  state: ReplicatedState,
+  records: RecordRouter,
+  partitions: readonly HeldPartition[],
+): HeldPartition[] {
+  return [...Map.groupBy(partitions, ({ sourceId }) => sourceId)].flatMap(([sourceId, some]) => {
+    const isNeeded = dependsOn(state, records, sourceId);
+    return some.filter(({ nodeId }) => isNeeded(nodeId));
+  });
+}
+
+/** Losses of removed nodes. */
+export function findLosses(state: ReplicatedState, records: RecordRouter): HeldPartition[] {
+  return unlessReadAgain(state, records, findLostRecords(state));
+}
+
+/** By pipeline; without pipelines that miss none. `stranded` are partitions of absent owners. */
+export function findMissingRecords(
+  state: ReplicatedState,
+  records: RecordRouter,
+  stranded: readonly HeldPartition[] = [],
+): ReadonlyMap<string, MissingRecords> {
+  const { pipelines } = records;
+  const found = new Map<string, { heldBy: Set<NodeId>; lostPartitions: number }>();
+  const entriesOf = (sourceId: string) =>
+    pipelines.pipelinesOf(state, publicSourceOf(sourceId)).map((id) => {
+      const entry = found.get(id) ?? { heldBy: new Set(), lostPartitions: 0 };
+      found.set(id, entry);
+      return entry;
+    });
+  // Every status runs this, so it makes no object per partition.
+  for (const { sourceId, partitions } of state.offsets.hasUnsettled ? state.offsets.values() : []) {
+    const nodeIds = new Set<NodeId>();
+    for (const { ownership } of partitions.values()) {
+      if (ownership === undefined || !isGapOpen(state, ownership)) continue;
+      for (const nodeId of ownership.earlier) nodeIds.add(nodeId);
+    }
+    for (
+      const nodeId of nodeIds.size === 0
+        ? []
+        : [...nodeIds].filter(dependsOn(state, records, sourceId))
+    ) {
+      for (const { heldBy } of entriesOf(sourceId)) heldBy.add(nodeId);
+    }
+  }
+  for (const [sourceId, held] of Map.groupBy(stranded, ({ sourceId }) => sourceId)) {
+    for (const { heldBy } of entriesOf(sourceId)) for (const { nodeId } of held) heldBy.add(nodeId);
+  }
+  const losses = findLosses(state, records);
+  for (const [sourceId, lost] of Map.groupBy(losses, ({ sourceId }) => sourceId)) {
+    const partitions = new Set(lost.map(({ partition }) => partition)).size;
+    for (const entry of entriesOf(sourceId)) entry.lostPartitions += partitions;
+  }
+  return found;
+}

@@ -1,0 +1,103 @@
+/** What a sink evaluates for each record, without opening it. */
+import { PIPELINE_LIMITS } from "../../base/mod.ts";
+import {
+  compileJson,
+  EvaluationContext,
+  EvaluationError,
+  type Stage,
+} from "../../model/pipeline/mod.ts";
+import { URL_SEGMENT } from "../../connectors/http/url_template.ts";
+import { annotatedSchema } from "../../steps/options/json_schema.ts";
+import { writtenOptions } from "../../steps/options/parse_options.ts";
+import { fromStageConfig } from "../../steps/options/stage_config.ts";
+import { FILE_NAME, parseTemplate, type ValueRule } from "../../steps/options/template.ts";
+import { NAME_RULES as MYSQL } from "../../connectors/mysql/table.ts";
+import { NAME_RULES as POSTGRES } from "../../connectors/postgres/table.ts";
+import type { StepRecord } from "../../model/record/mod.ts";
+import { PART_OF_NAME } from "../../connectors/kafka/sink.ts";
+import { NAME_RULES as SQLITE } from "../../connectors/sqlite/table.ts";
+import { DONE, rejected, type StepResult } from "../../steps/step.ts";
+import { findStep } from "./steps.ts";
+
+type TargetRules = {
+  readonly value: ValueRule;
+  readonly checkTable?: (name: string) => string | undefined;
+};
+
+const TARGET_RULES: Readonly<Record<string, TargetRules>> = {
+  file: { value: FILE_NAME },
+  http: { value: URL_SEGMENT },
+  kafka: { value: PART_OF_NAME },
+  mysql: MYSQL,
+  postgres: POSTGRES,
+  s3: { value: FILE_NAME },
+  sqlite: SQLITE,
+};
+
+const ANY_TARGET: TargetRules = { value: { refuse: () => undefined } };
+
+/** Throws EvaluationError. */
+type Check = (context: EvaluationContext) => unknown;
+
+/**
+ * Returns a function that fails a record for which an expression or `${…}` of a built-in sink fails.
+ * References are not read, so it needs no secrets.
+ */
+export function recordChecker(
+  { stageType, builtin, config }: Stage,
+): (record: StepRecord, nowMs: number) => StepResult {
+  const kind = findStep(stageType, builtin);
+  if (kind === undefined) return () => DONE;
+  const { properties = {} } = annotatedSchema(kind);
+  const checks = Object.entries(writtenOptions(kind, fromStageConfig(config)))
+    .flatMap(([name, text]) => {
+      if (typeof text !== "string") return [];
+      const holds = properties[name]?.holds;
+      if (holds === "template") return checkOfTarget(text, TARGET_RULES[builtin] ?? ANY_TARGET);
+      return holds === "expression" ? checkOfExpression(text) : [];
+    });
+  return (record, nowMs) => {
+    try {
+      for (const check of checks) check(new EvaluationContext(record, nowMs));
+      return DONE;
+    } catch (error) {
+      if (!(error instanceof EvaluationError)) throw error;
+      return rejected(error.message);
+    }
+  };
+}
+
+/**
+ * Returns a function that renders the `${…}` of a built-in sink, for a record that has passed
+ * `recordChecker`. Undefined if the sink has a fixed target.
+ */
+export function targetFinder(
+  { stageType, builtin, config }: Stage,
+): ((record: StepRecord, nowMs: number) => string) | undefined {
+  const kind = findStep(stageType, builtin);
+  if (kind === undefined) return undefined;
+  const { properties = {} } = annotatedSchema(kind);
+  const templates = Object.entries(writtenOptions(kind, fromStageConfig(config)))
+    .filter(([name, text]) => typeof text === "string" && properties[name]?.holds === "template")
+    .map(([, text]) => parseTemplate(String(text)))
+    .filter(({ fixed }) => fixed === undefined);
+  if (templates.length === 0) return undefined;
+  const { value } = TARGET_RULES[builtin] ?? ANY_TARGET;
+  return (record, nowMs) =>
+    templates.map((it) => it.render(new EvaluationContext(record, nowMs), value)).join(" ");
+}
+
+function checkOfTarget(text: string, { value, checkTable }: TargetRules): Check[] {
+  const template = parseTemplate(text);
+  if (template.fixed !== undefined) return [];
+  return [(context) => {
+    const target = template.render(context, value);
+    const error = checkTable?.(target);
+    if (error !== undefined) throw new EvaluationError(error);
+  }];
+}
+
+function checkOfExpression(text: string): Check[] {
+  const compiled = compileJson(text, { instructions: PIPELINE_LIMITS.patternInstructions });
+  return compiled.ok ? [compiled.value] : [];
+}

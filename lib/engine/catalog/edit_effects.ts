@@ -1,0 +1,153 @@
+/** What an edit of a pipeline means for its waiting records, dead letters and offsets. */
+import {
+  definitionOf,
+  findPlacement,
+  type PipelineSpec,
+  placeOf,
+  type Stage,
+  type StageIdentity,
+} from "../../model/pipeline/mod.ts";
+import { identitiesOf, targetOptions } from "./identify_stages.ts";
+import { writtenOptions } from "../../steps/options/parse_options.ts";
+import { fromStageConfig } from "../../steps/options/stage_config.ts";
+import { findStep } from "./steps.ts";
+
+type Identities = ReadonlyMap<string, StageIdentity>;
+
+/** `warning`: records are likely to be repeated, skipped or left behind. */
+export type EditEffect = { readonly severity: "note" | "warning"; readonly message: string };
+
+export type Backlog = {
+  readonly waitingCount: number;
+  /** No waiting record is only in memory. */
+  readonly isStored?: boolean;
+  /** By stage id. */
+  readonly deadCounts: ReadonlyMap<string, number>;
+};
+
+/** Without `backlog`, only the effects on offsets. */
+export function findEditEffects(
+  before: PipelineSpec,
+  after: PipelineSpec,
+  backlog?: Backlog,
+): EditEffect[] {
+  const ofOffsets = after.stages.filter(isBuiltInSource)
+    .flatMap((source) => effectOnOffsets(source, before, after) ?? []);
+  if (backlog === undefined) return ofOffsets;
+  const [old, current] = [identitiesOf(before), identitiesOf(after)];
+  return [
+    ...effectsOnWaiting(backlog.waitingCount, old, current),
+    ...backlog.waitingCount > 0 && !backlog.isStored ? effectsOnUnstored(before, after) : [],
+    ...[...backlog.deadCounts].flatMap(([id, count]) => {
+      const failedIn = count > 0 ? old.get(id) : undefined;
+      return (failedIn && effectOnDeadLetters(count, failedIn, current)) ?? [];
+    }),
+    ...ofOffsets,
+  ];
+}
+
+function isBuiltInSource({ stageType, builtin }: Stage): boolean {
+  return stageType === "source" && builtin !== "";
+}
+
+function targetOf(stage: Stage): string {
+  // These have no required option, since either of two will do.
+  return definitionOf(stage, [...targetOptions(stage), "topic", "topics", "table", "query"]);
+}
+
+function effectOnOffsets(
+  source: Stage,
+  before: PipelineSpec,
+  after: PipelineSpec,
+): EditEffect | undefined {
+  const { id } = source;
+  const sources = before.stages.filter(isBuiltInSource);
+  const own = sources.find((it) => it.id === id);
+  if (own !== undefined && targetOf(own) === targetOf(source)) return undefined;
+  const isSame = (stage: Stage) => targetOf(stage) === targetOf(source);
+  const former = sources.find((it) =>
+    isSame(it) && !after.stages.some((stage) => stage.id === it.id && isSame(stage))
+  );
+  if (former !== undefined) {
+    return warning(
+      `source ${id} reads its input again, since its offsets are stored under the id ${former.id}; ` +
+        `set id: ${former.id} to keep them`,
+    );
+  }
+  return own === undefined ? note(`source ${id} is new, and starts without offsets`) : warning(
+    `source ${id} has another input, but keeps its offsets; give it a new id to start without them`,
+  );
+}
+
+function effectsOnUnstored(before: PipelineSpec, after: PipelineSpec): EditEffect[] {
+  const inputs = new Set(after.stages.filter(isBuiltInSource).map(targetOf));
+  return before.stages.filter(isBuiltInSource).flatMap((source) => {
+    const kind = findStep("source", source.builtin);
+    const isUnstored = kind?.canReadAgain?.(writtenOptions(kind, fromStageConfig(source.config)));
+    return !isUnstored || inputs.has(targetOf(source)) ? [] : warning(
+      `the old input of source ${source.id} is no longer read; what waits of it is only in memory, ` +
+        "and is lost if its node stops before it is delivered",
+    );
+  });
+}
+
+function effectsOnWaiting(count: number, old: Identities, current: Identities): EditEffect[] {
+  const sinks = (identities: Identities) =>
+    [...identities.values()].filter(({ stage }) => stage.stageType === "sink");
+  const routes = (identities: Identities) =>
+    sinks(identities).map(({ key, input }) => `${key} ${input}`).sort().join();
+  if (count === 0 || routes(old) === routes(current)) return [];
+  const records = count === 1 ? "1 waiting record" : `${count} waiting records`;
+  const removed = sinks(old).filter((sink) =>
+    findPlacement(current, sink.stage.id, placeOf(sink)).kind === "removed"
+  );
+  return [
+    note(
+      `${records} will pass the new version, to each sink that has not written ${
+        count === 1 ? "it" : "them"
+      }`,
+    ),
+    ...removed.map(({ stage }) =>
+      warning(`${records} will not reach the removed sink ${stage.id}`)
+    ),
+  ];
+}
+
+function effectOnDeadLetters(
+  count: number,
+  failedIn: StageIdentity,
+  current: Identities,
+): EditEffect | undefined {
+  const { id } = failedIn.stage;
+  const letters = `${count === 1 ? "1 dead letter" : `${count} dead letters`} of ${id}`;
+  const placement = findPlacement(current, id, placeOf(failedIn));
+  switch (placement.kind) {
+    case "removed":
+      return warning(`${letters} cannot be replayed without that stage`);
+    case "mixed":
+      return warning(
+        `${letters} can be replayed only with --force, since steps change both before it and from it on`,
+      );
+    case "earlier":
+      return warning(`a replay of ${letters} skips the changes before that stage`);
+    case "current": {
+      const { path } = placement;
+      const own = current.get(path.at(-1) ?? "");
+      if (path.length > 1) return note(`a replay of ${letters} starts at ${path[0]}`);
+      const hasMoved = own?.stage.stageType === "sink" && own.key !== failedIn.key;
+      return hasMoved ? note(`a replay of ${letters} goes to its new target`) : undefined;
+    }
+    default: {
+      const rest: never = placement;
+      return rest;
+    }
+  }
+}
+
+function note(message: string): EditEffect {
+  return { severity: "note", message };
+}
+
+function warning(message: string): EditEffect {
+  return { severity: "warning", message };
+}

@@ -1,0 +1,94 @@
+/**
+ * What a pipeline needs of the nodes of its cluster. An older node takes `${…}` for text, cannot load a
+ * condition with a function that it lacks, and retries a step that it cannot open without end.
+ */
+import {
+  type Condition,
+  featureVersionOf,
+  type PipelineSpec,
+  type Stage,
+} from "../../model/pipeline/mod.ts";
+import { annotatedSchema, type JsonSchema } from "../../steps/options/json_schema.ts";
+import { writtenOptions } from "../../steps/options/parse_options.ts";
+import { asReference } from "../../steps/options/reference.ts";
+import { fromStageConfig } from "../../steps/options/stage_config.ts";
+import { parseTemplate } from "../../steps/options/template.ts";
+import type { Feature } from "../../steps/step.ts";
+import { findStep } from "./steps.ts";
+
+type StepUse = Pick<Stage, "stageType" | "builtin" | "config">;
+
+const TEMPLATES_VERSION = 3;
+
+/** Says what the valid pipeline uses that a cluster with this feature version lacks. */
+export function findNewerFeature(spec: PipelineSpec, featureVersion: number): string | undefined {
+  const newer = featuresOf(spec).find(({ since }) => since > featureVersion);
+  return newer && `${newer.name} needs this version on all nodes: upgrade them first`;
+}
+
+function featuresOf({ stages, edges, deadLetter, nodeId }: PipelineSpec): Feature[] {
+  // The sources of a pipeline that names its node run on no other. That node refuses an option
+  // that it lacks, but can misread a new value of an old one.
+  const pinned = stages.filter(({ stageType }) => stageType === "source" && nodeId !== 0);
+  const steps: StepUse[] = stages.filter((stage) => !pinned.includes(stage));
+  if (deadLetter?.builtIn) steps.push({ stageType: "sink", ...deadLetter.builtIn });
+  const links = [...edges, ...stages.flatMap(({ routingRules }) => routingRules)];
+  return [
+    ...steps.flatMap(featuresOfStep),
+    ...[...pinned, ...steps].flatMap(featuresOfValues),
+    ...links.flatMap(({ condition }) => expressionsOf(condition)).map(featureOfExpression),
+  ];
+}
+
+function featuresOfStep({ stageType, builtin, config }: StepUse): Feature[] {
+  const kind = findStep(stageType, builtin);
+  if (kind === undefined) return [];
+  const written = writtenOptions(kind, fromStageConfig(config));
+
+  function* walk(schema: JsonSchema, value: unknown, path: string): Generator<Feature> {
+    if (schema.since !== undefined) yield optionOf(builtin, { name: path, since: schema.since });
+    if (asReference(value) !== undefined) return;
+    for (const alternative of schema.anyOf ?? []) yield* walk(alternative, value, path);
+    if (typeof value === "string" && schema.holds === "expression") {
+      yield featureOfExpression(value);
+    } else if (typeof value === "string" && schema.holds === "template") {
+      const { fixed, expressions } = parseTemplate(value);
+      if (fixed !== value) {
+        yield { name: `\${…} in ${path} of ${builtin}`, since: TEMPLATES_VERSION };
+      }
+      yield* expressions.map(featureOfExpression);
+    } else if (typeof value === "object" && value !== null) {
+      for (const [name, item] of Object.entries(value)) {
+        const inner = Array.isArray(value)
+          ? schema.items
+          : schema.properties?.[name] ?? schema.additionalProperties;
+        if (inner) yield* walk(inner as JsonSchema, item, path === "" ? name : `${path}.${name}`);
+      }
+    }
+  }
+
+  return [
+    { name: `the ${stageType === "source" ? "source" : "step"} ${builtin}`, since: kind.since },
+    ...walk(annotatedSchema(kind), written, ""),
+  ];
+}
+
+function featuresOfValues({ stageType, builtin, config }: StepUse): Feature[] {
+  const kind = findStep(stageType, builtin);
+  const features = kind?.newerValues?.(writtenOptions(kind, fromStageConfig(config))) ?? [];
+  return features.map((feature) => optionOf(builtin, feature));
+}
+
+function optionOf(builtin: string, { name, since }: Feature): Feature {
+  return { name: `the option ${name} of ${builtin}`, since };
+}
+
+function featureOfExpression(expression: string): Feature {
+  return { name: `the expression ${expression}`, since: featureVersionOf(expression) };
+}
+
+function expressionsOf(condition: Condition | undefined): string[] {
+  if (condition?.type === "expression") return [condition.expression];
+  if (condition?.type === "not") return expressionsOf(condition.condition);
+  return condition && "conditions" in condition ? condition.conditions.flatMap(expressionsOf) : [];
+}

@@ -1,0 +1,111 @@
+/** Finds the tables that the sinks of a pipeline keep for a table of its source. */
+import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
+import type { Shape } from "../../model/record/mod.ts";
+import { openStep } from "./open_step.ts";
+import { resolveOptions, writtenOptions } from "../../steps/options/parse_options.ts";
+import { fromStageConfig } from "../../steps/options/stage_config.ts";
+import type { StepContext } from "../../steps/step.ts";
+import { findStep } from "./steps.ts";
+import type { Copies, Copy, MirroredTable } from "../../steps/database/mirror/ports.ts";
+import { sharesTarget } from "../../steps/database/mirror/shared_target.ts";
+
+export function sourceOfChanges({ stages }: PipelineSpec): Stage | undefined {
+  return stages.find(({ stageType, builtin }) =>
+    stageType === "source" && findStep("source", builtin)?.hasChanges
+  );
+}
+
+/** The sinks that apply changes. */
+export function replicasOf({ stages }: PipelineSpec): Stage[] {
+  return stages.filter(({ stageType, builtin, config }) =>
+    stageType === "sink" && builtin !== "" && (config.get("deletes") ?? "false") !== "false"
+  );
+}
+
+export class PipelineCopies implements Copies {
+  readonly #steps = new Map<string, ReturnType<typeof openStep>>();
+
+  /** `others`: the other pipelines. */
+  constructor(
+    private readonly spec: PipelineSpec,
+    private readonly others: () => Iterable<PipelineSpec>,
+    private readonly contextOf: (stage: Stage) => StepContext,
+    private readonly signal: AbortSignal,
+  ) {}
+
+  of(table: MirroredTable): Promise<readonly (Copy | string)[]> {
+    return Promise.all(replicasOf(this.spec).map((stage) => this.#copyIn(stage, table)));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.allSettled(this.#steps.values().map((step) => step.close()));
+  }
+
+  async #copyIn(stage: Stage, table: MirroredTable): Promise<Copy | string> {
+    const kind = findStep("sink", stage.builtin);
+    if (kind === undefined) return `stage ${stage.id} is not known to this version`;
+    const step = this.#steps.get(stage.id) ??
+      openStep(kind, fromStageConfig(stage.config), this.contextOf(stage));
+    this.#steps.set(stage.id, step);
+    const metadata = new Map([["schema", table.schema], ["table", table.name]]);
+    const target = await step.withReplica((replica) =>
+      Promise.resolve({ table: replica.locate(metadata), creates: replica.creates })
+    ).catch((error: Error) => `stage ${stage.id}: ${error.message}`);
+    if (typeof target === "string") return target;
+    if (target.table === undefined) {
+      return `the table of stage ${stage.id} depends on more than the source's table`;
+    }
+    const { shape, isDirect, obstacle } = await this.#trace(stage, table.shape);
+    const names = new Map(table.shape.fields.flatMap(({ name, id }) => {
+      const field = shape?.fields.find((it) => it.id === id);
+      return field === undefined ? [] : [[name, field.name]];
+    }));
+    const own = { sink: stage, table, target: target.table };
+    const sharedWith = Array.from(this.others()).find((other) =>
+      other.stages.some((it) => sharesTarget(own, it, sourceOfChanges(other)))
+    )?.id;
+    return {
+      ...{ stageId: stage.id, table: target.table, creates: target.creates, names, isDirect },
+      sharedWith,
+      obstacle: obstacle ?? (sharedWith && `pipeline ${sharedWith} writes to the same table`),
+      read: (task) => step.withReplica((replica) => task(replica.reader(this.signal))),
+    };
+  }
+
+  /** Follows the shape from the source to `stage`. A transform that says nothing is taken to keep the names. */
+  async #trace(
+    stage: Stage,
+    given: Shape,
+  ): Promise<{ readonly shape: Shape | undefined } & Pick<Copy, "isDirect" | "obstacle">> {
+    const { stages, edges } = this.spec;
+    const [edge, ...more] = edges.filter(({ toStage }) => toStage === stage.id);
+    const from = stages.find(({ id }) => id === edge?.fromStage);
+    if (from === undefined) return { shape: given, isDirect: true, obstacle: undefined };
+    const before = await this.#trace(from, given);
+    const isRouted = more.length > 0 || edge?.condition !== undefined ||
+      from.routingRules.length > 0;
+    const traced = isRouted
+      ? {
+        ...before,
+        isDirect: false,
+        obstacle: `a route decides which rows reach stage ${stage.id}`,
+      }
+      : before;
+    if (stage.stageType !== "transform") return traced;
+    const kind = findStep("transform", stage.builtin);
+    if (kind?.reshape === undefined) {
+      return {
+        ...traced,
+        isDirect: false,
+        obstacle: `transform ${stage.id} can drop or change rows`,
+      };
+    }
+    // The values of references do not decide which fields change.
+    const written = fromStageConfig(stage.config);
+    const options = await resolveOptions(kind, written, () => Promise.resolve("x"))
+      .catch(() => writtenOptions(kind, written));
+    const shape = traced.shape && kind.reshape(traced.shape, options);
+    const replaces = shape === undefined ? `transform ${stage.id} replaces the payload` : undefined;
+    return { shape, isDirect: false, obstacle: traced.obstacle ?? replaces };
+  }
+}

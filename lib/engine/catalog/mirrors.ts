@@ -1,0 +1,220 @@
+/** The mirrors of a node: `reread`, `verify`, and what their sources and sinks need of each other. */
+import { ConveyorError, STEP_LIMITS } from "../../base/mod.ts";
+import { sleep } from "../../base/wait.ts";
+import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
+import type { StepRecord } from "../../model/record/mod.ts";
+import { openSource } from "./open_step.ts";
+import { fromStageConfig } from "../../steps/options/stage_config.ts";
+import { StageNotices } from "../../steps/stage_notices.ts";
+import { type SourceKind, type StepContext, StepUnavailableError } from "../../steps/step.ts";
+import { findStep } from "./steps.ts";
+import { PipelineCopies, replicasOf, sourceOfChanges } from "./mirror_copies.ts";
+import type {
+  Copies,
+  Copy,
+  MirrorAccess,
+  MirroredTable,
+  Original,
+  ReadRequest,
+} from "../../steps/database/mirror/ports.ts";
+import { sendRequests } from "../../steps/database/mirror/requests.ts";
+import { newVerdict, type Verdict, Verification } from "../../steps/database/mirror/verify.ts";
+
+type Committed = {
+  readonly offset: bigint;
+  readonly position?: { readonly bytes: Uint8Array } | undefined;
+};
+
+export type MirrorsOptions = {
+  /** The replicated state, as this node has it. */
+  readonly state: () => {
+    readonly pipelines: {
+      get(id: string): { readonly spec: PipelineSpec } | undefined;
+      values(): Iterable<{ readonly spec: PipelineSpec }>;
+    };
+    readonly offsets: { get(sourceId: string): ReadonlyMap<number, Committed> | undefined };
+  };
+  readonly nodeId: number;
+  readonly context: Omit<StepContext, "pipelineId" | "stageId" | "status">;
+};
+
+export type TableVerdict = Readonly<Verdict> & { readonly table: string; readonly stageId: string };
+
+const POLL_MS = 50;
+
+export class Mirrors implements MirrorAccess {
+  constructor(private readonly options: MirrorsOptions) {}
+
+  /** Returns the name of the table once the request is durable. */
+  async reread(pipelineId: string, name: string, signal: AbortSignal): Promise<string> {
+    const spec = this.#mirror(pipelineId);
+    return await this.#withOriginal(spec, signal, async (original) => {
+      const [table] = choose(await original.tables(), name) as [MirroredTable];
+      await original.request({ schema: table.schema, name: table.name });
+      return table.sqlName;
+    }).catch(throwForClient);
+  }
+
+  /** `name`: of one table; empty for all. */
+  async verify(
+    pipelineId: string,
+    name: string,
+    repairs: boolean,
+    signal: AbortSignal,
+  ): Promise<readonly TableVerdict[]> {
+    const spec = this.#mirror(pipelineId);
+    const replicas = this.#checkReplicas(spec);
+    await using copies = this.openCopies(pipelineId, signal);
+    return await this.#withOriginal(spec, signal, async (original) => {
+      const verdicts: TableVerdict[] = [];
+      const stall: { error?: Error } = {};
+      const tables = await original.tables();
+      const all = (await Promise.all(tables.map((it) => copies.of(it)))).flat();
+      const isMerged = ({ stageId, table }: Copy) =>
+        all.filter((it) => typeof it !== "string" && it.stageId === stageId && it.table === table)
+          .length > 1;
+      for (const table of choose(tables, name)) {
+        const catchUp = () => this.#catchUp(spec, original, table, stall, signal);
+        for (const [i, found] of (await copies.of(table)).entries()) {
+          const copy = typeof found !== "string" && isMerged(found)
+            ? `other tables write to table ${found.table} too`
+            : found;
+          const verification = typeof copy === "string"
+            ? undefined
+            : new Verification({ pipelineId, original, table, copy, repairs, catchUp });
+          const verdict = verification?.verdict ?? newVerdict(String(copy));
+          await verification?.run().catch((error: Error) => {
+            signal.throwIfAborted();
+            verdict.problem = error.message;
+          });
+          verdicts.push({ ...verdict, table: table.sqlName, stageId: replicas[i]?.id ?? "" });
+        }
+      }
+      return verdicts;
+    }).catch(throwForClient);
+  }
+
+  hasCopies(pipelineId: string): boolean {
+    const spec = this.#specOf(pipelineId);
+    return spec !== undefined && replicasOf(spec).length > 0;
+  }
+
+  openCopies(pipelineId: string, signal: AbortSignal): Copies {
+    const spec = this.#mirror(pipelineId);
+    const others = () =>
+      Array.from(this.options.state().pipelines.values(), (it) => it.spec)
+        .filter(({ id, enabled }) => id !== pipelineId && enabled);
+    return new PipelineCopies(spec, others, (stage) => this.#contextOf(spec, stage), signal);
+  }
+
+  isReplayed({ sourceId, partition, sequenceNumber }: StepRecord): boolean {
+    const committed = this.options.state().offsets.get(sourceId)?.get(partition);
+    return sequenceNumber <= (committed?.offset ?? -1n) && this.#readBy(sourceId) !== undefined;
+  }
+
+  async request(
+    sourceId: string,
+    requests: readonly ReadRequest[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    const spec = this.#readBy(sourceId);
+    if (spec) await this.#withOriginal(spec, signal, (it) => sendRequests(it, requests));
+  }
+
+  /** `stall` keeps the other tables from waiting as well. */
+  async #catchUp(
+    spec: PipelineSpec,
+    original: Original,
+    table: MirroredTable,
+    stall: { error?: Error },
+    signal: AbortSignal,
+  ): Promise<void> {
+    if (stall.error !== undefined) throw stall.error;
+    const { clock, timers } = this.options.context;
+    const sourceId = sourceOfChanges(spec)?.selector.serviceName ?? "";
+    const isReached = await original.barrier(table);
+    const startMs = clock.monotonic();
+    for (let [offset, movedMs] = [-1n, startMs];; await sleep(timers, POLL_MS, signal)) {
+      const committed = this.options.state().offsets.get(sourceId)?.get(0);
+      if (committed?.position !== undefined && isReached(committed.position.bytes)) return;
+      const nowMs = clock.monotonic();
+      if (committed && committed.offset !== offset) [offset, movedMs] = [committed.offset, nowMs];
+      const { verifyStallMs, verifyWaitMs } = STEP_LIMITS;
+      if (nowMs - movedMs < verifyStallMs && nowMs - startMs < verifyWaitMs) continue;
+      throw stall.error = new Error(
+        `it differs, and the mirror does not catch up; see \`describe pipeline ${spec.id}\``,
+      );
+    }
+  }
+
+  #checkReplicas(spec: PipelineSpec): Stage[] {
+    const replicas = replicasOf(spec);
+    const isLocal = replicas.some(({ builtin }) => findStep("sink", builtin)?.isLocal);
+    const problem = replicas.length === 0
+      ? "has no SQL sink with deletes, so there is nothing to compare"
+      : isLocal && spec.nodeId > 0 && spec.nodeId !== this.options.nodeId
+      ? `writes to a file of node ${spec.nodeId}; send the request to that node`
+      : undefined;
+    if (problem === undefined) return replicas;
+    throw new ConveyorError(
+      "failed_precondition",
+      `pipeline ${JSON.stringify(spec.id)} ${problem}`,
+    );
+  }
+
+  #withOriginal<T>(
+    spec: PipelineSpec,
+    signal: AbortSignal,
+    task: (original: Original) => Promise<T>,
+  ): Promise<T> {
+    const stage = sourceOfChanges(spec) as Stage;
+    const kind = findStep("source", stage.builtin) as SourceKind;
+    const source = openSource(kind, fromStageConfig(stage.config), this.#contextOf(spec, stage));
+    return source.withOriginal?.(signal, task) as Promise<T>;
+  }
+
+  #contextOf({ id: pipelineId }: PipelineSpec, { id: stageId }: Stage): StepContext {
+    const { context } = this.options;
+    return { ...context, pipelineId, stageId, status: new StageNotices(context.clock) };
+  }
+
+  #mirror(pipelineId: string): PipelineSpec {
+    const [spec, name] = [this.#specOf(pipelineId), JSON.stringify(pipelineId)];
+    if (spec === undefined) throw new ConveyorError("not_found", `pipeline ${name} not found`);
+    if (sourceOfChanges(spec) !== undefined) return spec;
+    throw new ConveyorError(
+      "failed_precondition",
+      `pipeline ${name} is not a mirror: it has no source such as postgres_changes`,
+    );
+  }
+
+  #readBy(sourceId: string): PipelineSpec | undefined {
+    const spec = this.#specOf(sourceId.slice(0, sourceId.lastIndexOf("/")));
+    return spec && sourceOfChanges(spec)?.selector.serviceName === sourceId ? spec : undefined;
+  }
+
+  #specOf(pipelineId: string): PipelineSpec | undefined {
+    return this.options.state().pipelines.get(pipelineId)?.spec;
+  }
+}
+
+/** All tables for an empty name. */
+function choose(tables: readonly MirroredTable[], name: string): readonly MirroredTable[] {
+  if (name === "") return tables;
+  const found = tables.filter((it) =>
+    [it.name, it.sqlName, `${it.schema}.${it.name}`].includes(name)
+  );
+  if (found.length === 1) return found;
+  const names = (found.length > 0 ? found : tables).map(({ sqlName }) => sqlName).join(", ");
+  const problem = found.length > 0 ? "several tables are named" : "the source reads no table";
+  throw new ConveyorError(
+    "invalid_argument",
+    `${problem} ${JSON.stringify(name)}; use one of ${names}`,
+  );
+}
+
+/** Another node would fare no better. */
+function throwForClient(error: unknown): never {
+  if (!(error instanceof StepUnavailableError)) throw error;
+  throw new ConveyorError("failed_precondition", error.message);
+}

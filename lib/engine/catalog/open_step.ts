@@ -1,0 +1,285 @@
+/**
+ * Opens the steps of stages. Options are resolved when a step is first used, and again after it has
+ * failed or a referenced file has changed, so that a new password takes effect by itself.
+ */
+import {
+  assertInvariant,
+  ConveyorError,
+  messageOf,
+  NO_BYTES,
+  STEP_LIMITS,
+} from "../../base/mod.ts";
+import { sleep } from "../../base/wait.ts";
+import { SourceBatch } from "../../model/record/mod.ts";
+import { OptionsError, resolveOptions } from "../../steps/options/parse_options.ts";
+import { Redactor } from "../../steps/options/redactor.ts";
+import { ReferencedValues } from "../../steps/options/referenced_values.ts";
+import {
+  PermanentError,
+  type Progress,
+  type Push,
+  type SinkKind,
+  type SourceKind,
+  type SourceRecord,
+  type SourceStep,
+  type Step,
+  type StepContext,
+  type StepKind,
+  type StepResult,
+  StepUnavailableError,
+  type TransformKind,
+} from "../../steps/step.ts";
+
+/** `options` are valid, with references in place of secrets. Their values never leave the step. */
+export function openStep(
+  kind: TransformKind | SinkKind,
+  options: unknown,
+  context: StepContext,
+): Required<Omit<Step, "retire">> {
+  const opener = new Opener(kind, options, context, (it: Step) => it.close());
+  return {
+    call: (records, signal) =>
+      opener.use(async (step) => {
+        const results = await step.call(records, signal);
+        return results.map((result) => opener.redactResult(result));
+      }),
+    join: (count, signal, pass) =>
+      opener.use((step) => {
+        assertInvariant(step.join !== undefined, "only transforms are in a pass");
+        return step.join(
+          count,
+          signal,
+          (each) => pass((record, work) => opener.redactResult(each(record, work))),
+        );
+      }),
+    probe: (signal) => opener.use((step) => step.probe?.(signal) ?? Promise.resolve()),
+    withReplica: (task) =>
+      opener.use((step) => {
+        assertInvariant(step.withReplica !== undefined, "only SQL sinks are replicas");
+        return step.withReplica(task);
+      }),
+    close: () => opener.close().finally(() => opener.last?.retire?.()),
+  };
+}
+
+export function openSource(
+  kind: SourceKind,
+  options: unknown,
+  context: StepContext,
+): SourceStep {
+  const opener = new Opener(kind, options, context, (_: SourceStep) => Promise.resolve());
+  return {
+    partitions: (signal) => opener.use((source) => source.partitions(signal)),
+    async run(partition, from, push, signal, progress) {
+      // A run with new options continues after what the previous one has pushed.
+      let point = from;
+      const pushAndNote: Push = async (records, ...rest) => {
+        const { sequence = 0n, position = NO_BYTES } = records.at(-1) ?? {};
+        const isClean = records instanceof SourceBatch && records.parts.failed.size === 0;
+        const redacted = isClean ? records : Array.from(records, (it) => opener.redactRecord(it));
+        const outcome = await push(redacted, ...rest);
+        if (sequence > 0n) point = { sequence, position };
+        return outcome;
+      };
+      const markAndNote: Progress | undefined = progress && {
+        committed: () => progress.committed(),
+        mark(position) {
+          progress.mark(position);
+          point = { sequence: point?.sequence ?? 0n, position };
+        },
+      };
+      try {
+        await opener.keepRunning(
+          signal,
+          (source, signal) => source.run(partition, point, pushAndNote, signal, markAndNote),
+        );
+      } catch (error) {
+        // Waits are cancelled by an error.
+        if (!signal.aborted) throw error;
+      }
+    },
+    measure: (signal) => opener.use(async (source) => await source.measure?.(signal)),
+    cleanUp: (signal) => opener.use(async (source) => await source.cleanUp?.(signal)),
+    withOriginal: (signal, task) =>
+      opener.use((source) => {
+        assertInvariant(source.withOriginal !== undefined, "only sources of changes are originals");
+        return source.withOriginal(signal, task);
+      }),
+  };
+}
+
+/** A step with the values that its references had when it was created. */
+type Instance<T> = {
+  readonly step: Promise<T>;
+  readonly values: ReferencedValues;
+  /** Aborted when a step with newer values is ready. */
+  readonly replaced: AbortController;
+  openUses: number;
+  check?: Promise<void> | undefined;
+  /** Shared by the partitions of a source. */
+  watch?: { readonly abort: AbortController; runCount: number } | undefined;
+};
+
+class Opener<T> {
+  readonly #redactor = new Redactor();
+  readonly #context: StepContext;
+  #current: Instance<T> | undefined;
+  #previous: T | undefined;
+
+  constructor(
+    private readonly kind: StepKind,
+    private readonly options: unknown,
+    context: StepContext,
+    private readonly closeStep: (step: T) => Promise<void>,
+  ) {
+    this.#context = {
+      ...context,
+      logger: this.#redactor.wrap(context.logger),
+      status: this.#redactor.wrapStatus(context.status),
+      redact: (text) => this.#redactor.redact(text),
+      refresh: () => this.use(() => Promise.resolve()),
+    };
+  }
+
+  get last(): T | undefined {
+    return this.#previous;
+  }
+
+  async use<R>(task: (step: T) => Promise<R>): Promise<R> {
+    const current = this.#current;
+    if (current?.check || current?.values.isCheckDue) await this.#check(current);
+    return await this.#useCurrent(task);
+  }
+
+  /** Runs `task` to its end. When the step is replaced, it is aborted and starts again with the new one. */
+  async keepRunning(
+    signal: AbortSignal,
+    task: (step: T, signal: AbortSignal) => Promise<void>,
+  ): Promise<void> {
+    for (let isReplaced = true; isReplaced && !signal.aborted;) {
+      isReplaced = await this.#useCurrent(async (step, instance) => {
+        const { values, replaced } = instance;
+        if (!values.hasFiles) return await task(step, signal).then(() => false);
+        const stopWatch = this.#startWatch(instance);
+        try {
+          await task(step, AbortSignal.any([signal, replaced.signal]));
+        } catch (error) {
+          if (!replaced.signal.aborted) throw error;
+        } finally {
+          stopWatch();
+        }
+        return replaced.signal.aborted;
+      });
+    }
+  }
+
+  redactResult(result: StepResult): StepResult {
+    if (result.kind !== "failed") return result;
+    return { ...result, error: this.#redactor.redact(result.error) };
+  }
+
+  redactRecord(record: SourceRecord): SourceRecord {
+    if (record.error === undefined) return record;
+    const { metadata } = record;
+    return {
+      ...record,
+      // It can be a getter.
+      position: record.position,
+      error: this.#redactor.redact(record.error),
+      ...metadata && {
+        metadata: new Map([...metadata].map(([name, it]) => [name, this.#redactor.redact(it)])),
+      },
+    };
+  }
+
+  async close(): Promise<void> {
+    const current = this.#current;
+    this.#current = undefined;
+    if (current !== undefined) await this.closeStep(await current.step);
+  }
+
+  async #useCurrent<R>(task: (step: T, instance: Instance<T>) => Promise<R>): Promise<R> {
+    const instance = this.#current ??= this.#open();
+    instance.openUses++;
+    try {
+      return await task(await instance.step, instance);
+    } catch (error) {
+      if (this.#current === instance) {
+        this.#current = undefined;
+        this.#close(instance);
+      }
+      throw this.#redactError(error);
+    } finally {
+      if (--instance.openUses === 0 && instance.replaced.signal.aborted) this.#close(instance);
+    }
+  }
+
+  #check(instance: Instance<T>): Promise<void> {
+    return instance.check ??= this.#replaceIfChanged(instance)
+      .finally(() => instance.check = undefined);
+  }
+
+  /** `old` need not be the current one: a partition keeps running when another one fails. */
+  async #replaceIfChanged(old: Instance<T>): Promise<void> {
+    if (old.replaced.signal.aborted || !await old.values.haveChanged()) return;
+    const isCurrent = this.#current === old;
+    // The old one serves meanwhile, so that the path of an `http` source is never missing.
+    if (isCurrent) await (this.#current = this.#open()).step.catch(() => {});
+    this.#context.logger.info("a referenced file has changed; the step uses the new value", {
+      pipeline: this.#context.pipelineId,
+      stage: this.#context.stageId,
+    });
+    old.replaced.abort();
+    if (isCurrent && old.openUses === 0) this.#close(old);
+  }
+
+  /** Returns a function that stops it. */
+  #startWatch(instance: Instance<T>): () => void {
+    const watch = instance.watch ??= { abort: new AbortController(), runCount: 0 };
+    const run = async () => {
+      for (;;) {
+        await sleep(this.#context.timers, STEP_LIMITS.secretCheckMs, watch.abort.signal);
+        await this.#check(instance);
+      }
+    };
+    if (watch.runCount++ === 0) run().catch(() => {});
+    return () => {
+      if (--watch.runCount > 0) return;
+      watch.abort.abort();
+      instance.watch = undefined;
+    };
+  }
+
+  #open(): Instance<T> {
+    const values = new ReferencedValues(this.#context);
+    const step = resolveOptions(this.kind, this.options, async (reference, path) => {
+      const text = await values.resolve(reference, path);
+      this.#redactor.add(text);
+      return text;
+    }).then((options) => {
+      // The schema of the kind has validated the options.
+      const step = this.kind.create(options as never, this.#context, this.#previous as never);
+      return this.#previous = step as T;
+    });
+    return { step, values, replaced: new AbortController(), openUses: 0 };
+  }
+
+  #close({ step }: Instance<T>): void {
+    // A step that failed may also fail to close.
+    step.then(this.closeStep).catch(() => {});
+  }
+
+  #redactError(error: unknown): Error {
+    const message = this.#redactor.redact(messageOf(error));
+    if (error instanceof StepUnavailableError) {
+      return new (error instanceof PermanentError ? PermanentError : StepUnavailableError)(
+        message,
+        error.results.map((it) => it && this.redactResult(it)),
+        error.address,
+      );
+    }
+    if (error instanceof OptionsError) return new PermanentError(message);
+    if (error instanceof ConveyorError) return new ConveyorError(error.code, message);
+    return new Error(message);
+  }
+}

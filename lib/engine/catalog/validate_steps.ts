@@ -1,0 +1,164 @@
+import type { FieldError } from "../../base/mod.ts";
+import { closestMatch, didYouMean } from "../../base/config/mod.ts";
+import { isExactlyOnce, type PipelineSpec, type Stage } from "../../model/pipeline/mod.ts";
+import { wouldRead } from "../../connectors/file/file_pattern.ts";
+import { checkOptions, validateOptions } from "../../steps/options/parse_options.ts";
+import { fromStageConfig } from "../../steps/options/stage_config.ts";
+import { parseTemplate } from "../../steps/options/template.ts";
+import { checkBucketLoop } from "../../connectors/s3/loop.ts";
+import { whyNotExactlyOnce } from "../../steps/database/sql/exactly_once/check.ts";
+import type { Finding } from "../../steps/step.ts";
+import { findStep, STEPS } from "./steps.ts";
+
+/** Errors of the built-in steps of a pipeline, with paths as those of `validatePipeline`. */
+export function validateSteps(spec: PipelineSpec): FieldError[] {
+  return checkSteps(spec).filter(({ severity }) => severity === "error")
+    .map(({ path, message }) => ({ path, message }));
+}
+
+/** The errors of `validateSteps`, and warnings. */
+export function checkSteps(spec: PipelineSpec): Finding[] {
+  const { id, stages, deadLetter } = spec;
+  const sink = deadLetter?.builtIn;
+  const ofSink = sink === undefined ? [] : checkStep({ stageType: "sink", ...sink });
+  if (sink && isExactlyOnce(sink)) ofSink.push(refuseExactlyOnce("is not for dead letters"));
+  const ofStages = stages.flatMap((stage, i) => {
+    if (stage.builtin === "") return [];
+    const findings = checkStep(stage);
+    if (stage.stageType === "source") findings.push(...validateSourceId(id, stage).map(asError));
+    if (stage.stageType === "source") findings.push(...checkLoop(spec, stage));
+    if (stage.stageType === "sink") findings.push(...checkDeletes(spec, stage));
+    const obstacle = isExactlyOnce(stage) &&
+      whyNotExactlyOnce(spec, stage, (name) => findStep("source", name));
+    if (obstacle) findings.push(refuseExactlyOnce(obstacle));
+    return findings.map((finding) => below(`config.stages[${i}]`, finding));
+  });
+  return [...ofStages, ...ofSink.map((finding) => below("config.dead_letter", finding))];
+}
+
+/** Expressions are compiled for a check, and every status needs its result. */
+const FINDINGS = new WeakMap<PipelineSpec, readonly Finding[]>();
+
+/** What `checkSteps` finds in a stage of a stored pipeline, which runs nevertheless. */
+export function stageWarnings(spec: PipelineSpec, stage: Stage): string[] {
+  const findings = FINDINGS.get(spec) ?? checkSteps(spec);
+  FINDINGS.set(spec, findings);
+  const prefix = `config.stages[${spec.stages.indexOf(stage)}].config.`;
+  return findings.filter(({ path }) => path.startsWith(prefix))
+    .map(({ path, message }) => `${path.slice(prefix.length)}: ${message}`);
+}
+
+function asError(error: FieldError): Finding {
+  return { ...error, severity: "error" };
+}
+
+function refuseExactlyOnce(message: string): Finding {
+  return asError({ path: "config.exactlyOnce", message });
+}
+
+function below(parent: string, finding: Finding): Finding {
+  return { ...finding, path: `${parent}.${finding.path}` };
+}
+
+/** The steps of the pipeline that belong to one machine. */
+export function localSteps({ stages, deadLetter }: PipelineSpec): string[] {
+  const sink = deadLetter?.builtIn;
+  const steps: StepUse[] = sink === undefined
+    ? [...stages]
+    : [...stages, { stageType: "sink", ...sink }];
+  return steps.filter(({ stageType, builtin }) => findStep(stageType, builtin)?.isLocal)
+    .map(({ builtin }) => builtin);
+}
+
+/** Errors of the node to which a pipeline belongs, in a cluster of `nodeIds`. */
+export function validateNode(spec: PipelineSpec, nodeIds: readonly number[]): FieldError[] {
+  const path = "config.node_id";
+  if (spec.nodeId > 0) {
+    if (nodeIds.includes(spec.nodeId)) return [];
+    const message = `node ${spec.nodeId} is not a member of the cluster, which has the nodes ` +
+      nodeIds.join(", ");
+    return [{ path, message }];
+  }
+  const [step] = localSteps(spec);
+  if (step === undefined || nodeIds.length < 2) return [];
+  const message = `is missing; the step ${step} uses files of one machine: set node to the id of ` +
+    "the node that has them";
+  return [{ path, message }];
+}
+
+type StepUse = Pick<Stage, "stageType" | "builtin" | "config">;
+
+function checkStep({ stageType, builtin, config }: StepUse): Finding[] {
+  const kind = findStep(stageType, builtin);
+  if (kind === undefined) {
+    const names = STEPS.filter(({ role }) => role === stageType).map(({ name }) => name);
+    const hint = didYouMean(closestMatch(builtin, names)) || `; use ${names.join(", ")}`;
+    const message = `unknown built-in ${stageType} ${JSON.stringify(builtin)}${hint}`;
+    return [asError({ path: "builtin", message })];
+  }
+  const options = fromStageConfig(config);
+  const errors = validateOptions(kind, options).map(asError);
+  const findings = errors.length > 0 ? errors : checkOptions(kind, options);
+  return findings.map((finding) => below("config", finding));
+}
+
+/** A pipeline that reads its own output would never end. */
+function checkLoop({ stages, deadLetter }: PipelineSpec, source: Stage): Finding[] {
+  const pattern = source.builtin === "file" ? source.config.get("path") : undefined;
+  const sinks = [...stages.filter(({ stageType }) => stageType === "sink"), deadLetter?.builtIn];
+  if (source.builtin === "s3") return checkBucketLoop(source, sinks);
+  const path = sinks.map((sink) => sink?.builtin === "file" ? sink.config.get("path") : undefined)
+    .find((path) =>
+      path !== undefined && pattern !== undefined &&
+      wouldRead(pattern, parseTemplate(path).sample("x"))
+    );
+  const message = `matches ${path}, which a sink of this pipeline writes; write to another folder`;
+  return path === undefined ? [] : [asError({ path: "config.path", message })];
+}
+
+/** Options with which a SQL sink cannot become equal to a source of changes. */
+function checkDeletes({ stages }: PipelineSpec, stage: Stage): Finding[] {
+  const { builtin, config } = stage;
+  const hasChanges = stages.some((it) => findStep("source", it.builtin)?.hasChanges);
+  if (!hasChanges || !["postgres", "mysql", "sqlite"].includes(builtin)) return [];
+  const warn = (
+    message: string,
+  ): Finding[] => [{ severity: "warning", path: "config.deletes", message }];
+  if (config.has("key") && !config.has("deletes")) {
+    return warn(
+      "is missing, so deleted rows stay in the table; set it to true, or to false to keep them",
+    );
+  }
+  if (config.get("deletes") !== "true") return [];
+  const unordered = stages.find((it) =>
+    it.ordering === "none" && (it === stage || it.stageType === "transform")
+  );
+  const filter = stages.find((it) =>
+    it.builtin === "filter" && /record\.json/.test([...it.config.values()].join())
+  );
+  return [
+    ...unordered
+      ? warn(
+        `stage ${unordered.id} has \`ordering: none\`, so older values can win; remove that option`,
+      )
+      : [],
+    ...filter
+      ? warn(
+        `a row that stops passing stage ${filter.id} stays in the table; use a row filter in the publication`,
+      )
+      : [],
+  ];
+}
+
+/** Offsets and positions belong to a source id, so no two stages may share one. */
+function validateSourceId(pipelineId: string, { id, selector }: Stage): FieldError[] {
+  const expected = sourceIdOf(pipelineId, id);
+  if (selector.serviceName === expected) return [];
+  const message = `must be ${JSON.stringify(expected)} for a built-in source`;
+  return [{ path: "service_selector.service_name", message }];
+}
+
+/** The source id of records that a built-in source reads. */
+export function sourceIdOf(pipelineId: string, stageId: string): string {
+  return `${pipelineId}/${stageId}`;
+}

@@ -1,0 +1,131 @@
+import type { NodeId } from "../../base/mod.ts";
+import type { RecordBuffer, RunPart, SourceState } from "../buffer/mod.ts";
+import type { Holder } from "./core/mod.ts";
+import type { ControlPlane } from "../../cluster/node/api.ts";
+import { isOnTwoDisks, PRESENCE_VERSION, publicSourceOf } from "../../cluster/state/mod.ts";
+import type { PipelineView } from "../routing/pipeline_view.ts";
+import type { Holders } from "./holders.ts";
+import type { OwnerDriver } from "./owner_driver.ts";
+import type { CopyPlacement } from "./placement.ts";
+import type { ReplayedLetters } from "./replayed_letters.ts";
+
+export type CopyStatusOptions = {
+  readonly nodeId: NodeId;
+  readonly plane: ControlPlane;
+  readonly buffer: RecordBuffer;
+  readonly pipelines: PipelineView;
+  readonly holders: Holders;
+  readonly placement: CopyPlacement;
+  readonly driver: OwnerDriver;
+  readonly replayed: ReplayedLetters;
+  /** Whether the node has read all that it had at its start. */
+  readonly isVerified: () => boolean;
+};
+
+/** Records or dead letters that are on two disks only while these nodes run as this node knows them. */
+export type Reliance = { readonly holders: readonly Holder[]; readonly count: number };
+
+/** Says what of this node is on one disk, by pipeline. */
+export class CopyStatus {
+  constructor(private readonly options: CopyStatusOptions) {}
+
+  /**
+   * Counts acknowledged records that wait, and dead letters, without a copy. A pipeline whose acks wait for a
+   * copy has an entry too. Empty on a single node. Costs O(partitions + uncopied records).
+   */
+  countUncopied(pipelineId?: string): ReadonlyMap<string, number> {
+    const { holders, placement, driver, replayed } = this.options;
+    const counts = new Map<string, number>();
+    const add = (id: string, count: () => number) => {
+      if ((pipelineId ?? id) === id) counts.set(id, (counts.get(id) ?? 0) + count());
+    };
+    if (holders.all.length === 0) return counts;
+    driver.updateNodes();
+    for (const { run, from, to } of this.#uncopiedParts()) {
+      if (!run.isStored) continue;
+      run.audience.pipelineIds.forEach((id, slot) => {
+        add(id, () => run.awaitsCopy ? 0 : run.countWaiting(slot, from, to));
+      });
+    }
+    const letters = placement.isOn ? replayed.withOwn.deadLetterCounts() : [];
+    if (letters.length > 0 && !this.#areLettersCopied()) {
+      for (const it of letters) add(it.pipelineId, () => it.count);
+    }
+    return counts;
+  }
+
+  /** Costs O(partitions). */
+  reliances(): ReadonlyMap<string, readonly Reliance[]> {
+    const { plane: { localState }, buffer, pipelines, holders, driver, replayed } = this.options;
+    const found = new Map<string, Reliance[]>();
+    if (localState.featureVersion < PRESENCE_VERSION) return found;
+    driver.updateNodes();
+    const { peers } = holders;
+    const add = (id: string, places: ReadonlySet<unknown>, count: number) => {
+      const holders = peers.filter(({ nodeId }) => places.has(nodeId))
+        .map(({ nodeId, since }) => ({ nodeId, since }));
+      if (holders.length > 0 && count > 0) {
+        found.set(id, [...found.get(id) ?? [], { holders, count }]);
+      }
+    };
+    const byPipeline = new Map<string, ReadonlySet<unknown>>();
+    for (const source of this.#pushedSources()) {
+      const places = new Set<unknown>();
+      for (const { key, committedOffset, isEmpty } of source.partitions()) {
+        if (isEmpty) continue;
+        for (const { last, place } of driver.core.records.stateOf(key)?.ranges ?? []) {
+          if (last > committedOffset) places.add(place);
+        }
+      }
+      for (const id of pipelines.allPipelinesOf(localState, publicSourceOf(source.id))) {
+        byPipeline.set(id, places.union(byPipeline.get(id) ?? places));
+      }
+    }
+    for (const [id, places] of byPipeline) {
+      const { waiting, replays } = buffer.backlog(id);
+      add(id, places, waiting - replays.waiting);
+    }
+    for (const { pipelineId, count } of replayed.withOwn.deadLetterCounts()) {
+      add(pipelineId, new Set(driver.core.letters.holders), count);
+    }
+    return found;
+  }
+
+  /** The others also have to know it, or they refuse to remove this node after its loss. */
+  #areLettersCopied(): boolean {
+    const { plane: { localState }, driver: { core } } = this.options;
+    if (core.letters.holders === undefined || !core.letters.wasComplete) return false;
+    return this.#pushedSources().every(({ id }) =>
+      (localState.offsets.get(id)?.values() ?? [].values()).every(({ ownership }) =>
+        ownership?.owner !== this.options.nodeId || isOnTwoDisks(localState, ownership)
+      )
+    );
+  }
+
+  #pushedSources(): SourceState[] {
+    const { buffer, placement } = this.options;
+    return [...buffer.sources()].filter(({ id }) => placement.isPushed(publicSourceOf(id)));
+  }
+
+  /** Every status visits all partitions, so it makes no object for one that is copied. */
+  *#uncopiedParts(): Generator<RunPart> {
+    const { plane: { localState }, driver: { core }, isVerified } = this.options;
+    // Other nodes go on without this one only when they know that all is copied.
+    const isKnown = isVerified() && core.letters.wasComplete;
+    for (const source of this.#pushedSources()) {
+      const offsets = localState.offsets.get(source.id);
+      for (const { key, number, numbered, unnumbered } of source.partitions()) {
+        if (!unnumbered.isEmpty) yield* unnumbered.parts();
+        if (numbered.isEmpty) continue;
+        const [state, ownership] = [core.records.stateOf(key), offsets?.get(number)?.ownership];
+        if (!isKnown || !state || !ownership || !isOnTwoDisks(localState, ownership)) {
+          yield* numbered.parts();
+        } else if (state.phase.name !== "copied") {
+          for (const { first, last, place } of state.ranges) {
+            if (typeof place !== "number") yield* numbered.partsIn(first, last);
+          }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,326 @@
+import { COPY_LIMITS, type Millis, type NodeId, type Revision } from "../../../base/mod.ts";
+import type {
+  Holder,
+  Lane,
+  LogEpoch,
+  LogId,
+  Peer,
+  Portion,
+  ReplicationEffect,
+  ReplicationInput,
+} from "./protocol.ts";
+import {
+  ALL,
+  isCopied,
+  move,
+  type Place,
+  placesIn,
+  put,
+  type Range,
+  type Ranges,
+  type Span,
+} from "./ranges.ts";
+
+type Phase =
+  /** These nodes may have what is missing, so nothing is sent yet. */
+  | { readonly name: "comparing"; readonly pending: ReadonlySet<NodeId> }
+  /** Missing ranges are sent, lowest first. */
+  | { readonly name: "copying" }
+  /** Every entry has a copy. */
+  | { readonly name: "copied" };
+
+type LogState = { readonly epoch: Revision; readonly ranges: Ranges; readonly phase: Phase };
+
+type PeerState = {
+  peer: Peer;
+  /** Silent for so long that its copies were made again. */
+  isGone: boolean;
+  /** Logs to compare with it. */
+  readonly unasked: Set<LogId>;
+  /** The open comparison. Its answer is void if the node has started since. */
+  request: { readonly logs: readonly LogId[]; isVoid: boolean } | undefined;
+};
+
+/** The open `send`. Answers of the nodes in `voided` may be from before their start. */
+type Send = { readonly logs: readonly LogId[]; readonly voided: Set<NodeId> };
+
+type Input<T> = Extract<ReplicationInput, { readonly type: T }>;
+
+const [COPYING, COPIED]: readonly [Phase, Phase] = [{ name: "copying" }, { name: "copied" }];
+const NO_NODES: ReadonlySet<NodeId> = new Set();
+const RETRY_MS: Millis = 100;
+
+/**
+ * Knows the holder of each range of numbers. One `send` is open at a time and takes the lowest missing numbers, so
+ * no entry has a copy before the earlier ones of its log.
+ */
+export class Replication {
+  readonly #logs = new Map<LogId, LogState>();
+  /** Those in the phase `copying`, in the order of their turns. */
+  readonly #copying = new Set<LogId>();
+  readonly #peers = new Map<NodeId, PeerState>();
+  #canCompare = false;
+  #send: Send | undefined;
+  #retryAt = -Infinity;
+
+  constructor(
+    private readonly lane: Lane,
+    private readonly emit: (effect: ReplicationEffect) => void,
+    private readonly onChange: (log: LogId) => void = () => {},
+  ) {}
+
+  /** When it needs a `tick`. New entries wait for one, so that those of a write share a request. */
+  get deadline(): Millis {
+    const hasQuestions = this.#peers.values().some((it) => !it.request && it.unasked.size > 0);
+    if (hasQuestions) return -Infinity;
+    return this.#send === undefined && this.#copying.size > 0 ? this.#retryAt : Infinity;
+  }
+
+  /** Undefined unless the log is open. */
+  stateOf(log: LogId): LogState | undefined {
+    return this.#logs.get(log);
+  }
+
+  logs(): Iterable<readonly [LogId, LogState]> {
+    return this.#logs;
+  }
+
+  /** The nodes that are neither away nor gone. */
+  get reachable(): Peer[] {
+    return [...this.#peers.values()].filter(({ peer, isGone }) => !peer.isAway && !isGone)
+      .map(({ peer }) => peer);
+  }
+
+  isAsking(id: NodeId): boolean {
+    const state = this.#peers.get(id);
+    return state !== undefined && (state.request !== undefined || state.unasked.size > 0);
+  }
+
+  isPresent(id: NodeId): boolean {
+    return this.#peers.get(id)?.peer.isAway === false;
+  }
+
+  /** No entry of a new epoch counts as copied until a node has listed or stored it. */
+  open({ log, epoch }: LogEpoch, last: bigint): void {
+    const ranges: Ranges = last === 0n ? [] : [{ first: 1n, last, place: "missing" }];
+    this.#logs.set(log, { epoch, ranges, phase: COPIED });
+    const asked = [...this.#peers.values()].filter((it) => last > 0n && this.#canAsk(it));
+    for (const { unasked } of asked) unasked.add(log);
+    this.#change(log, () => ranges, () => new Set(asked.map(({ peer }) => peer.nodeId)));
+  }
+
+  /** Returns whether it was open. */
+  close(log: LogId): boolean {
+    this.#copying.delete(log);
+    return this.#logs.delete(log);
+  }
+
+  put(log: LogId, range: Range): void {
+    this.#change(log, (ranges) => put(ranges, range));
+  }
+
+  pass(log: LogId, upTo: bigint): void {
+    this.#change(log, (ranges) => move(ranges, { first: 0n, last: upTo }, () => undefined));
+  }
+
+  /** The entries that the node holds are sent again. */
+  forget(log: LogId, id: NodeId): void {
+    this.#replace(log, ALL, id, "missing");
+  }
+
+  step(now: Millis, input: ReplicationInput): void {
+    switch (input.type) {
+      case "peers":
+        return this.#onPeers(input);
+      case "silences":
+        return this.#onSilences(input.silences);
+      case "stored": {
+        const { log, span, keptBy } = input;
+        const place = keptBy !== undefined && this.#counts(keptBy) ? keptBy.nodeId : "missing";
+        return this.put(log, { ...span, place });
+      }
+      case "passed":
+        return this.pass(input.log, input.upTo);
+      case "sent":
+        return this.#onSent(now, input);
+      case "compared":
+        return this.#onCompared(input);
+      case "tick":
+        return this.#startRequests(now);
+      default: {
+        const rest: never = input;
+        return rest;
+      }
+    }
+  }
+
+  #onPeers({ peers, canCompare }: Input<"peers">): void {
+    this.#canCompare = canCompare;
+    for (const id of [...this.#peers.keys()]) {
+      if (peers.some(({ nodeId }) => nodeId === id)) continue;
+      this.#peers.delete(id);
+      this.#uncount(id);
+    }
+    for (const peer of peers) {
+      const known = this.#peers.get(peer.nodeId);
+      if (known?.peer.since === peer.since) continue;
+      const state = known ?? { peer, isGone: false, unasked: new Set<LogId>(), request: undefined };
+      state.peer = peer;
+      this.#peers.set(peer.nodeId, state);
+      // The copies of a node that is away stay on its disk; they are made again once it is gone.
+      if (peer.isAway) continue;
+      state.isGone = false;
+      this.#uncount(peer.nodeId);
+    }
+  }
+
+  #onSilences(silences: ReadonlyMap<NodeId, Millis>): void {
+    const isGone = (id: NodeId) => (silences.get(id) ?? 0) >= COPY_LIMITS.absenceMs;
+    if (this.#peers.keys().every(isGone)) return;
+    for (const [id, state] of this.#peers) {
+      if (state.isGone ? silences.has(id) : !isGone(id)) continue;
+      state.isGone = !state.isGone;
+      this.#uncount(id);
+    }
+  }
+
+  /** Nothing counts that the node has confirmed so far. If it can be asked, it is asked again. */
+  #uncount(id: NodeId): void {
+    const state = this.#peers.get(id);
+    if (state?.request !== undefined) state.request.isVoid = true;
+    this.#send?.voided.add(id);
+    const canAsk = state !== undefined && this.#canAsk(state);
+    if (!canAsk) state?.unasked.clear();
+    for (const [log, { ranges }] of this.#logs) {
+      if (ranges.length === 0) continue;
+      if (canAsk) state.unasked.add(log);
+      this.#change(
+        log,
+        () => move(ranges, ALL, (place) => place === id ? "missing" : place),
+        (pending) => canAsk ? new Set([...pending, id]) : without(pending, id),
+      );
+    }
+  }
+
+  #startRequests(now: Millis): void {
+    for (const [nodeId, state] of this.#peers) {
+      if (state.request !== undefined || state.unasked.size === 0) continue;
+      const logs = takeFirst(state.unasked);
+      state.request = { logs, isVoid: false };
+      this.emit({
+        type: "compare",
+        lane: this.lane,
+        nodeId,
+        logs: logs.flatMap((it) => this.#missingOf(it)),
+      });
+    }
+    if (this.#send !== undefined || this.#copying.size === 0 || now < this.#retryAt) return;
+    const logs = takeFirst(this.#copying);
+    this.#send = { logs, voided: new Set() };
+    const portions = logs.flatMap((it) => this.#missingOf(it));
+    for (const log of logs) this.#replace(log, ALL, "missing", "sending");
+    this.emit({ type: "send", lane: this.lane, portions });
+  }
+
+  #onSent(now: Millis, { holder, done, hasFailed }: Input<"sent">): void {
+    const { logs = [], voided = NO_NODES } = this.#send ?? {};
+    this.#send = undefined;
+    const counts = holder === undefined || (!voided.has(holder) && this.isPresent(holder));
+    if (hasFailed || !counts) this.#retryAt = now + RETRY_MS;
+    for (const { log, spans } of counts ? this.#current(done) : []) {
+      for (const span of spans) this.#replace(log, span, "sending", holder);
+    }
+    for (const log of logs) this.#replace(log, ALL, "sending", "missing");
+  }
+
+  #onCompared({ nodeId, found }: Input<"compared">): void {
+    const state = this.#peers.get(nodeId);
+    if (state?.request === undefined) return;
+    const { logs, isVoid } = state.request;
+    state.request = undefined;
+    const isElsewhere = (place: Place) =>
+      typeof place === "number" && place !== nodeId && this.isPresent(place);
+    const surplus: Portion[] = [];
+    for (const portion of isVoid || !this.isPresent(nodeId) ? [] : this.#current(found)) {
+      const { log } = portion;
+      const spans = portion.spans.filter((span) => {
+        const places = placesIn(this.#logs.get(log)?.ranges ?? [], span);
+        if (places.length > 0 && places.every(isElsewhere)) return true;
+        const count = (place: Place) => isElsewhere(place) ? place : nodeId;
+        this.#change(log, (ranges) => move(ranges, span, count));
+        return false;
+      });
+      if (spans.length > 0) surplus.push({ ...portion, spans });
+    }
+    if (surplus.length > 0) this.emit({ type: "drop", nodeId, portions: surplus });
+    for (const log of logs.filter((it) => !state.unasked.has(it))) {
+      this.#change(log, (ranges) => ranges, (pending) => without(pending, nodeId));
+    }
+  }
+
+  #replace(log: LogId, span: Span, from: Place, to?: Place): void {
+    this.#change(log, (ranges) => move(ranges, span, (place) => place === from ? to : place));
+  }
+
+  /** The only change of a log's state. */
+  #change(
+    log: LogId,
+    changeRanges: (ranges: Ranges) => Ranges,
+    changePending = (pending: ReadonlySet<NodeId>) => pending,
+  ): void {
+    const before = this.#logs.get(log);
+    if (before === undefined) return;
+    const ranges = changeRanges(before.ranges);
+    const pending = changePending(
+      before.phase.name === "comparing" ? before.phase.pending : NO_NODES,
+    );
+    const phase: Phase = ranges.every(isCopied)
+      ? COPIED
+      : pending.size > 0
+      ? { name: "comparing", pending }
+      : COPYING;
+    this.#logs.set(log, { epoch: before.epoch, ranges, phase });
+    const hasMissing = phase === COPYING && ranges.some(({ place }) => place === "missing");
+    if (hasMissing) this.#copying.add(log);
+    else this.#copying.delete(log);
+    const upTo = copiedUpTo(ranges);
+    if (upTo > copiedUpTo(before.ranges)) this.emit({ type: "copied", log, upTo });
+    this.onChange(log);
+  }
+
+  #missingOf(log: LogId): Portion[] {
+    const state = this.#logs.get(log);
+    if (state === undefined) return [];
+    const spans = state.ranges.filter(({ place }) => place === "missing")
+      .map(({ first, last }) => ({ first, last }));
+    return [{ log, epoch: state.epoch, spans }];
+  }
+
+  #current(portions: readonly Portion[]): Portion[] {
+    return portions.filter(({ log, epoch }) => this.stateOf(log)?.epoch === epoch);
+  }
+
+  #counts({ nodeId, since }: Holder): boolean {
+    return this.isPresent(nodeId) && this.#peers.get(nodeId)?.peer.since === since;
+  }
+
+  #canAsk({ peer, isGone }: PeerState): boolean {
+    return this.#canCompare && !peer.isAway && !isGone;
+  }
+}
+
+function copiedUpTo(ranges: Ranges): bigint {
+  const open = ranges.find((range) => !isCopied(range));
+  return open === undefined ? ALL.last : open.first - 1n;
+}
+
+function without(ids: ReadonlySet<NodeId>, id: NodeId): ReadonlySet<NodeId> {
+  return ids.has(id) ? ids.difference(new Set([id])) : ids;
+}
+
+/** Removes the logs that share a request. */
+function takeFirst(logs: Set<LogId>): LogId[] {
+  const taken = logs.values().take(COPY_LIMITS.requestPartitions).toArray();
+  for (const log of taken) logs.delete(log);
+  return taken;
+}

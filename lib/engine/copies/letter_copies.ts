@@ -1,0 +1,242 @@
+import { crc32 } from "node:zlib";
+import { COPY_LIMITS, NO_BYTES, type NodeId } from "../../base/mod.ts";
+import {
+  LETTERS,
+  type LogEpoch,
+  NEW_LETTERS,
+  type OwnerCore,
+  type OwnerEffect,
+  type OwnerInput,
+  type Portion,
+  type Span,
+} from "./core/mod.ts";
+import {
+  type DeadLetterCount,
+  type DeadLetterKey,
+  type NewDeadLetter,
+  originOfCopy,
+} from "../../cluster/storage/mod.ts";
+import type { NodeParts } from "../node_parts.ts";
+import { type Holders, unlessExpected } from "./holders.ts";
+import { PAGE_LETTERS, readStage } from "./letter_store.ts";
+import { encodeCopyRequest, type LetterAction, type StageKey } from "./messages.ts";
+import { FAILED, type Sent } from "./record_copies.ts";
+import type { ReplayedLetters } from "./replayed_letters.ts";
+
+export type LetterCopiesOptions = NodeParts & {
+  readonly holders: Holders;
+  readonly replayed: ReplayedLetters;
+  readonly getState: () => OwnerCore["letters"];
+  /** Whether the damaged dead letters of the start have been replaced by their copies. */
+  readonly isRepaired: () => boolean;
+  /** Whether this node has copies of a removed node's dead letters, which may be the only ones. */
+  readonly isAdopting: () => boolean;
+  /** See `LetterRecovery.takeBackLate`. */
+  readonly takeBack: (id: NodeId) => Promise<boolean>;
+};
+
+/** The first dead letters of a range of positions. There are no others up to `upTo`. */
+type Page = { readonly letters: readonly NewDeadLetter[]; readonly upTo: number };
+
+/** Above it, comparing costs less memory than the list of removed ones. */
+const REMOVALS = 100_000;
+/** Spans per comparison; the rest is sent again. */
+const FOUND_SPANS = 100;
+
+/** Carries out the effects of the core on the copies of this node's dead letters. */
+export class LetterCopies {
+  /** Dead letters between the start of their write and their copy, in the order of their positions. */
+  readonly #new = new Set<readonly NewDeadLetter[]>();
+  /** Their copies can be deleted without a comparison. */
+  #removed: DeadLetterKey[] = [];
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(private readonly options: LetterCopiesOptions) {}
+
+  /** No dead letter has a higher position; 0 if there is none. */
+  get last(): bigint {
+    const { store, replayed } = this.options;
+    return BigInt(replayed.withOwn.deadLetterCounts().length && store.nextDeadLetterPosition());
+  }
+
+  /** Whether a replay that has ended is delivered, or a dead letter with a copy. Until then it needs its old copy. */
+  get areReplaysFinished(): boolean {
+    const { buffer, isRepaired } = this.options;
+    return isRepaired() && this.#new.size === 0 &&
+      ![...buffer.backlogs()].some(({ replays }) => replays.waiting > 0);
+  }
+
+  /** Replayed or discarded dead letters that the holder would still adopt. */
+  get staleCount(): number {
+    const { replayed, getState } = this.options;
+    return replayed.count + (getState().holders?.length === 1 ? this.#removed.length : 0);
+  }
+
+  async whileNew<T>(
+    letters: readonly NewDeadLetter[],
+    work: (span: Span) => Promise<T>,
+  ): Promise<T> {
+    this.#new.add(letters);
+    const span = {
+      first: BigInt(letters[0]?.position ?? 0),
+      last: BigInt(letters.at(-1)?.position ?? 0),
+    };
+    return await work(span).finally(() => this.#new.delete(letters));
+  }
+
+  /** Returns whether any of them has a copy to delete. */
+  onRemoved(keys: readonly DeadLetterKey[]): boolean {
+    const own = keys.filter(({ pipelineId }) => !originOfCopy(pipelineId)?.nodeId);
+    for (const { pipelineId, stageId, position } of own) {
+      if (!originOfCopy(pipelineId)) this.#removed.push({ pipelineId, stageId, position });
+    }
+    if (this.#removed.length > REMOVALS) this.#removed = [];
+    return own.length > 0;
+  }
+
+  /** Sends a page of each log. */
+  send(portions: readonly Portion[]): Promise<Sent> {
+    const { nodeId: origin, holders, replayed } = this.options;
+    return this.#inTurn(async () => {
+      const [letters, done]: [NewDeadLetter[], Portion[]] = [[], []];
+      for (const { log, epoch, spans: [span] } of portions) {
+        if (span === undefined) continue;
+        const [after, last] = [Number(span.first) - 1, Number(span.last)];
+        const page = log === NEW_LETTERS
+          ? firstPage(
+            [...this.#new].flat().filter((it) => it.position > after && it.position <= last),
+            last,
+          )
+          : await this.#readPage(replayed.withOwn.deadLetterCounts(), after, last);
+        letters.push(...page.letters);
+        done.push({ log, epoch, spans: [{ first: span.first, last: BigInt(page.upTo) }] });
+      }
+      if (letters.length === 0) return { holder: undefined, done, hasFailed: false };
+      // A holder would store a dead letter of both logs twice.
+      const distinct = [...new Map(letters.map((it) => [it.position, it])).values()];
+      const request = encodeCopyRequest({
+        type: "letters",
+        origin,
+        action: "store",
+        letters: distinct,
+      });
+      return { holder: (await holders.send(request)).holder, done, hasFailed: false };
+    }).catch((error: unknown) => unlessExpected(error) ?? FAILED);
+  }
+
+  /** The spans in which the node has a copy of every dead letter. */
+  async compare(id: NodeId, logs: readonly LogEpoch[]): Promise<Portion[]> {
+    const { store, replayed, takeBack } = this.options;
+    const portion = logs.find(({ log }) => log === LETTERS);
+    try {
+      if (portion === undefined || await takeBack(id)) return [];
+      if ((await this.#call<StageKey[]>(id, { action: "stages" })).length === 0) return [];
+      // One that is being written may be in no page.
+      const [firstNew] = this.#new.values().next().value ?? [];
+      const last = (firstNew?.position ?? store.nextDeadLetterPosition()) - 1;
+      let missing: number[] = [];
+      for (const stage of replayed.withOwn.deadLetterCounts()) {
+        missing = missing.concat(await this.#compareStage(id, stage, last, () => true));
+      }
+      const ends = [0, ...missing.sort((a, b) => a - b), last + 1];
+      const spans = ends.slice(1).flatMap((end, i) => {
+        const first = (ends[i] ?? 0) + 1;
+        return first < end ? [{ first: BigInt(first), last: BigInt(end - 1) }] : [];
+      });
+      return [{ ...portion, spans: spans.slice(0, FOUND_SPANS) }];
+    } catch (error) {
+      return unlessExpected(error) ?? [];
+    }
+  }
+
+  async tidy({ nodeId, isHolder }: Extract<OwnerEffect, { type: "tidy" }>): Promise<OwnerInput> {
+    const result = await this.#tidy(nodeId, isHolder).catch(unlessExpected) ?? "failed";
+    return { type: "tidied", nodeId, result };
+  }
+
+  async #tidy(id: NodeId, isHolder: boolean): Promise<"clean" | "notified" | "failed"> {
+    const { plane, store, replayed, getState, isAdopting, takeBack } = this.options;
+    // In the turn of the effect, so these are the nodes that the core knows.
+    const removalCount = plane.localState.removedNodes.ids.size;
+    // Its copies may be the only ones.
+    if (await takeBack(id)) return "failed";
+    const isComplete = isHolder && !isAdopting();
+    await this.#call(id, { action: "complete", removalCount: isComplete ? removalCount : null });
+    if (isHolder && !isComplete) return "failed";
+    const mayDelete = () =>
+      this.areReplaysFinished && replayed.isEmpty && getState().holders !== undefined;
+    while (getState().holders?.[0] === id && this.#removed.length > 0 && mayDelete()) {
+      const [removed, keys] = [this.#removed, this.#removed.slice(0, PAGE_LETTERS)];
+      await this.#inTurn(() => this.#call(id, { action: "remove", keys }));
+      removed.splice(0, keys.length);
+    }
+    let isClean = true;
+    for (const stage of await this.#call<DeadLetterCount[]>(id, { action: "stages" })) {
+      const { pipelineId, stageId } = stage;
+      const keepsOthers = () => !(isClean &&= mayDelete() && (isHolder || getState().mayDrain(id)));
+      const own = replayed.withOwn.deadLetterCounts()
+        .find((it) => it.pipelineId === pipelineId && it.stageId === stageId);
+      if (keepsOthers() || (isHolder && own?.count === stage.count)) continue;
+      await this.#compareStage(id, stage, store.nextDeadLetterPosition(), keepsOthers, isHolder);
+    }
+    return isClean ? "clean" : "notified";
+  }
+
+  /** Returns the positions that the node lacks. Without `listsOwn`, it is to keep none. */
+  async #compareStage(
+    id: NodeId,
+    { pipelineId, stageId }: StageKey,
+    last: number,
+    keepsOthers: () => boolean,
+    listsOwn = true,
+  ): Promise<number[]> {
+    const stage = { pipelineId, stageId };
+    const missing: number[] = [];
+    for (let after = 0; after < last;) {
+      // No dead letter is copied between the reading of a page and its comparison.
+      after = await this.#inTurn(async () => {
+        const keptBefore = keepsOthers();
+        const { letters, upTo } = await this.#readPage(listsOwn ? [stage] : [], after, last);
+        const checksums = letters.map(({ position, info }) => [position, crc32(info)] as const);
+        const page = { ...stage, after, upTo, checksums, keepsOthers: keptBefore || keepsOthers() };
+        missing.push(...await this.#call<number[]>(id, { action: "compare", page }));
+        return upTo;
+      });
+    }
+    return missing;
+  }
+
+  async #readPage(stages: readonly StageKey[], after: number, last: number): Promise<Page> {
+    let page: Page = { letters: [], upTo: last };
+    for (const stage of stages) {
+      for await (const part of readStage(this.options.replayed.withOwn, stage, after)) {
+        const read = part.filter(({ position }) => position <= page.upTo)
+          .map((letter) => ({ ...letter, payload: letter.payload ?? NO_BYTES }));
+        page = firstPage([...page.letters, ...read], page.upTo);
+        if ((part.at(-1)?.position ?? Infinity) >= page.upTo) break;
+      }
+    }
+    return page;
+  }
+
+  #call<T>(id: NodeId, action: LetterAction): Promise<T> {
+    const { holders, nodeId } = this.options;
+    return holders.ask<T>(id, { type: "letters", origin: nodeId, ...action });
+  }
+
+  #inTurn<T>(task: () => Promise<T>): Promise<T> {
+    const result = this.#last.then(task);
+    this.#last = result.catch(() => {});
+    return result;
+  }
+}
+
+function firstPage(all: NewDeadLetter[], upTo: number): Page {
+  let bytes = 0;
+  const end = all.sort((a, b) => a.position - b.position).findIndex(({ payload, info }, i) =>
+    (bytes += payload.length + info.length) >= COPY_LIMITS.copyBytes || i + 1 === PAGE_LETTERS
+  );
+  return end < 0
+    ? { letters: all, upTo }
+    : { letters: all.slice(0, end + 1), upTo: all[end]?.position ?? upTo };
+}

@@ -1,0 +1,183 @@
+import { Buffer } from "node:buffer";
+import { ConveyorError, type NodeId } from "../../base/mod.ts";
+import type { FinishedReplays } from "../../cluster/state/mod.ts";
+import {
+  type DeadLetterKey,
+  type NewDeadLetter,
+  originOfCopy,
+  type RecordWrite,
+} from "../../cluster/storage/mod.ts";
+import type { NodeParts } from "../node_parts.ts";
+import { decodeDeadLetterInfo } from "../store/dead_letter_info.ts";
+import type { RecordWriter } from "../store/record_writer.ts";
+import { type Holders, unlessExpected } from "./holders.ts";
+import { readStage } from "./letter_store.ts";
+import { decodeLetters, type StageKey } from "./messages.ts";
+import type { NodeHealth } from "./node_health.ts";
+import type { CopyPlacement } from "./placement.ts";
+import { isSuperseded } from "./superseded.ts";
+
+export type LetterRecoveryOptions = NodeParts & {
+  readonly writer: RecordWriter;
+  readonly holders: Holders;
+  readonly health: NodeHealth;
+  readonly placement: CopyPlacement;
+  /** This node has more dead letters of its own. */
+  readonly onLettersChanged: () => void;
+};
+
+/** Gets the dead letters that the disk of this node has lost back from their copies. */
+export class LetterRecovery {
+  readonly #asked = new Set<NodeId>();
+  /** Nodes that were absent at the start, with the last position that the disk knew then. */
+  readonly #absent = new Map<NodeId, number>();
+  #highest = 0;
+
+  constructor(private readonly options: LetterRecoveryOptions) {}
+
+  /**
+   * A disk loses its latest writes. So a copy behind the last position that the disk knows was lost, and one
+   * before it was replayed or discarded. Fails until every node has answered or is absent.
+   */
+  async takeBack(): Promise<void> {
+    const { health, holders, writer, logger } = this.options;
+    const errors: unknown[] = [];
+    for (const id of holders.all) {
+      if (this.#asked.has(id)) continue;
+      this.#absent.set(id, writer.lastDeadLetter);
+      if (health.isGone(id)) continue;
+      try {
+        const count = await this.#takeFrom(id, writer.lastDeadLetter);
+        if (count > 0) logger.warn("took lost dead letters back", { holder: id, count });
+        this.#asked.add(id);
+        this.#absent.delete(id);
+      } catch (error) {
+        errors.push(error);
+      }
+    }
+    if (errors.length > 0) throw errors[0];
+    // Only now, so that a crash repeats it.
+    await writer.raiseLastDeadLetter(this.#highest);
+  }
+
+  /** Must precede a comparison, which would delete the only copies. Returns whether the node had any. */
+  async takeBackLate(id: NodeId): Promise<boolean> {
+    const { writer, logger } = this.options;
+    const known = this.#absent.get(id);
+    if (known === undefined) return false;
+    const count = await this.#takeFrom(id, known);
+    await writer.raiseLastDeadLetter(this.#highest);
+    this.#absent.delete(id);
+    if (count === 0) return false;
+    logger.warn("took lost dead letters back", { holder: id, count });
+    this.options.onLettersChanged();
+    return true;
+  }
+
+  /** The dead letters on an older disk whose replay has finished since. */
+  async findReplayed(): Promise<DeadLetterKey[]> {
+    const { nodeId, plane: { localState: { tombstones } }, store } = this.options;
+    const [spans, found]: [readonly FinishedReplays[], DeadLetterKey[]] = [
+      tombstones.replaysOf(nodeId),
+      [],
+    ];
+    if (spans.length > 0) store.nextDeadLetterPosition(spans.at(-1)?.last);
+    for (const stage of store.deadLetterCounts().filter((it) => !originOfCopy(it.pipelineId))) {
+      let after = 0;
+      for (const { first, last } of spans) {
+        if (after >= last) continue;
+        const start = Math.max(after, first - 1);
+        after = Infinity;
+        for await (const letters of readStage(store, stage, start)) {
+          for (const { pipelineId, stageId, position, info } of letters) {
+            const isReplayed = tombstones.isReplayed(
+              nodeId,
+              position,
+              decodeDeadLetterInfo(info).failedAt,
+            );
+            if (isReplayed) found.push({ pipelineId, stageId, position });
+          }
+          const end = letters.at(-1)?.position ?? Infinity;
+          if (end < last) continue;
+          after = end;
+          break;
+        }
+      }
+    }
+    return found;
+  }
+
+  /** Replaces the dead letters with a damaged payload of which a node has a whole copy. */
+  async repair(): Promise<void> {
+    const { store, holders, writer, logger } = this.options;
+    for (const stage of store.deadLetterCounts().filter((it) => !originOfCopy(it.pipelineId))) {
+      for await (const letters of readStage(store, stage, 0)) {
+        for (const letter of letters.filter(({ payload }) => payload === undefined)) {
+          for (const id of holders.all) {
+            const [copy] = await this.#list(id, stage, letter.position - 1).catch(unlessExpected) ??
+              [];
+            if (copy?.position !== letter.position || copy.payload.length === 0) continue;
+            const deadLetters = [{ ...copy, position: store.nextDeadLetterPosition() }];
+            await writer.write({ deadLetters, removedDeadLetters: [letter] });
+            this.options.onLettersChanged();
+            logger.warn("replaced a damaged dead letter by its copy", { holder: id });
+            break;
+          }
+        }
+      }
+    }
+  }
+
+  async #takeFrom(id: NodeId, known: number): Promise<number> {
+    const { nodeId: origin, plane, store, holders, placement } = this.options;
+    let count = 0;
+    const stages = await holders.ask<StageKey[]>(id, { type: "letters", origin, action: "stages" });
+    for (const stage of stages) {
+      for (let after = known;;) {
+        const letters = await this.#list(id, stage, after);
+        const last = letters.at(-1);
+        if (last === undefined) break;
+        this.#highest = Math.max(this.#highest, after = last.position);
+        store.nextDeadLetterPosition(last.position);
+        const deadLetters: NewDeadLetter[] = [];
+        for (const letter of letters) {
+          const info = decodeDeadLetterInfo(letter.info);
+          if (isSuperseded(plane.localState, placement, origin, letter, info)) continue;
+          const own = await this.#infoAt(letter);
+          if (own === undefined) deadLetters.push(letter);
+          // A dead letter since the start has taken its position.
+          else if (Buffer.compare(own, letter.info) !== 0) {
+            deadLetters.push({ ...letter, position: store.nextDeadLetterPosition() });
+          }
+        }
+        await this.#write({ deadLetters });
+        count += deadLetters.length;
+      }
+    }
+    return count;
+  }
+
+  async #list(
+    id: NodeId,
+    { pipelineId, stageId }: StageKey,
+    after: number,
+  ): Promise<readonly NewDeadLetter[]> {
+    const { nodeId: origin, holders } = this.options;
+    const stage = { pipelineId, stageId };
+    return decodeLetters(
+      await holders.call(id, { type: "letters", origin, action: "list", stage, after }),
+    );
+  }
+
+  async #infoAt({ pipelineId, stageId, position }: DeadLetterKey): Promise<Uint8Array | undefined> {
+    const after = { stageId, position: position - 1 };
+    const [found] = await this.options.store
+      .listDeadLetters({ pipelineId, stageId, after, limit: 1 });
+    return found?.position === position ? found.info : undefined;
+  }
+
+  async #write(write: RecordWrite): Promise<void> {
+    if (await this.options.writer.write(write, { keepsLastDeadLetter: true })) return;
+    throw new ConveyorError("unavailable", "the node is stopping");
+  }
+}

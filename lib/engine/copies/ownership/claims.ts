@@ -1,0 +1,182 @@
+import type { Millis, NodeId } from "../../../base/mod.ts";
+import type { Partition } from "../../buffer/mod.ts";
+import {
+  COPIES_VERSION,
+  getOwnership,
+  getPartitionLosses,
+  inPartitionBatches,
+  type Ownership,
+  type PartitionEpoch,
+  type PartitionId,
+  type PartitionLoss,
+  publicSourceOf,
+} from "../../../cluster/state/mod.ts";
+import type { NodeParts } from "../../node_parts.ts";
+import type { PipelineView } from "../../routing/pipeline_view.ts";
+import { partitionKey, PartitionQueue } from "./partition_queue.ts";
+
+/** What this node does with each partition. */
+export interface Roles {
+  /** Whether it may accept and deliver records of the partition now. */
+  isOwner(partition: Partition): boolean;
+  /** Resolves when their roles follow the replicated state. */
+  sync(partitions: Iterable<PartitionId>): Promise<void>;
+  /** It accepts and delivers none of their records while it proposes to end these epochs. */
+  whileFenced(partitions: readonly PartitionEpoch[], propose: () => Promise<void>): Promise<void>;
+}
+
+export type ClaimsOptions = NodeParts & {
+  readonly pipelines: PipelineView;
+  /** Until it runs, the node claims no partition. */
+  readonly start: { readonly isRunning: boolean };
+  /** Whether the records of a source are to be copied; undefined if not all nodes know copies. */
+  readonly placement: { wantsCopies(sourceId: string): boolean | undefined };
+  readonly sync: Roles["sync"];
+  /** The node that takes over from an owner, if this one has no room for what the others hand over. */
+  readonly findRoom: (partitions: readonly PartitionId[]) => Promise<NodeId | undefined>;
+};
+
+/** A node that was not removed in this time is a normal one again. */
+const RETIREMENT_MS: Millis = 30_000;
+
+/** Finds the owners of partitions, and claims those that have none. */
+export class Claims {
+  readonly #options: ClaimsOptions;
+  readonly #unclaimed = new PartitionQueue(() => this.#claim());
+  /** Partitions whose source has sent again what a removed node had. */
+  readonly #recovered = new PartitionQueue(() => this.#clearLosses());
+  /** Nodes that own what this node would claim; empty unless it retires. */
+  #successors: readonly NodeId[] = [];
+  #cancelRetirement = () => {};
+
+  constructor(options: ClaimsOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Returns who owns each partition. Those without owner, or whose owner is gone, are claimed first.
+   * `isAbsent` says whether an owner could not be reached.
+   */
+  async findOwners(
+    partitions: readonly PartitionId[],
+    isAbsent: (owner: NodeId) => boolean,
+  ): Promise<readonly Ownership[]> {
+    const { buffer, nodeId } = this.#options;
+    const owners = await this.claim(partitions, isAbsent);
+    // After a restart, the node doesn't know partitions of which it has no records.
+    const unknown = partitions.filter(({ sourceId, partition }, i) =>
+      owners[i]?.owner === nodeId &&
+      buffer.findPartition(sourceId, partition)?.epoch !== owners[i].epoch
+    );
+    if (unknown.length > 0) await this.#options.sync(unknown);
+    return owners;
+  }
+
+  /** As `findOwners`, but this node may not have its new roles yet. */
+  async claim(
+    partitions: readonly PartitionId[],
+    isAbsent: (owner: NodeId) => boolean,
+  ): Promise<readonly Ownership[]> {
+    const owners = this.#read(partitions);
+    const unowned = partitions.filter((_, i) => {
+      const owner = owners[i]?.owner;
+      return owner === undefined || isAbsent(owner);
+    });
+    if (unowned.length === 0) return owners;
+    await this.#unclaimed.add(unowned);
+    return this.#read(partitions);
+  }
+
+  /** The source has sent all that it has behind `offset`, up to `sequence`. */
+  onSent(id: PartitionId, offset: bigint, sequence: bigint): void {
+    const partition = this.#options.buffer.findPartition(id.sourceId, id.partition);
+    partition?.addSent(offset, sequence);
+    this.checkLosses(id);
+  }
+
+  /** For a while, its successors get what this node would claim. */
+  retire(successors: readonly NodeId[]): void {
+    this.#successors = successors;
+    this.#cancelRetirement();
+    this.#cancelRetirement = this.#options.timers.after(RETIREMENT_MS, () => this.#successors = []);
+  }
+
+  stop(): void {
+    this.#cancelRetirement();
+  }
+
+  #read(partitions: readonly PartitionId[]): readonly Ownership[] {
+    return partitions.map((partition) => getOwnership(this.#options.plane.localState, partition));
+  }
+
+  async #claim(): Promise<void> {
+    const { plane, nodeId, timers, pipelines, placement } = this.#options;
+    // Claims of one event-loop turn go into one command.
+    await new Promise<void>((resolve) => void timers.after(0, resolve));
+    const claims = this.#unclaimed.take();
+    if (!this.#options.start.isRunning) return;
+    // After a start the state can have an older feature version, and the claim would turn copies off.
+    if (plane.localState.featureVersion < COPIES_VERSION) {
+      await plane.read(() => {}, { consistency: "linearizable" });
+    }
+    const owners = this.#read(claims);
+    const successors = this.#successors.filter((id) => !plane.localState.removedNodes.has(id));
+    const copied = claims.filter((_, i) => owners[i]?.copies && owners[i].owner !== nodeId);
+    const roomy = copied.length === 0 ? undefined : await this.#options.findRoom(copied);
+    const passedOn = new Set(roomy === undefined ? [] : copied.map(partitionKey));
+    const sources = new Map([...new Set(claims.map(({ sourceId }) => sourceId))].map((id) => {
+      const fixed = pipelines.nodeFor(plane.localState, publicSourceOf(id));
+      return [id, { fixed, isWanted: placement.wantsCopies(id) }];
+    }));
+    const ownerOf = (id: PartitionId) =>
+      sources.get(id.sourceId)?.fixed ?? successors[id.partition % successors.length] ??
+        this.#renumberingOwner(id) ?? (roomy && passedOn.has(partitionKey(id)) ? roomy : nodeId);
+    const entries = claims.flatMap((id, i) => {
+      const { owner, epoch = 0 } = owners[i] ?? {};
+      // The only node that may own it is away.
+      const isAwaited = owner !== undefined && owner !== nodeId && owner === ownerOf(id);
+      return isAwaited ? [] : [{ ...id, epoch }];
+    });
+    for (const [nodeId, claims] of Map.groupBy(entries, ownerOf)) {
+      for (
+        const [isWanted, some] of Map.groupBy(claims, (it) => sources.get(it.sourceId)?.isWanted)
+      ) {
+        const copies = isWanted === undefined ? {} : { copies: { isWanted, members: [] } };
+        for (const partitions of inPartitionBatches(some)) {
+          await plane.propose({ type: "claim_partitions", nodeId, partitions, ...copies });
+        }
+      }
+    }
+  }
+
+  /** The first owner of an internal partition is the node that may have records for it. */
+  #renumberingOwner({ sourceId, partition }: PartitionId): NodeId | undefined {
+    const { localState: state } = this.#options.plane;
+    if (getOwnership(state, { sourceId, partition }).epoch > 0) return undefined;
+    return getOwnership(state, { sourceId: publicSourceOf(sourceId), partition }).owner;
+  }
+
+  /** Ends the listing of lost records that the source has sent again. */
+  checkLosses(id: PartitionId): void {
+    if (this.#findRecovered(id).length === 0) return;
+    // If it fails, the next records of the source repeat it.
+    this.#recovered.add([id]).catch(() => {});
+  }
+
+  /** What removed nodes had of the partition, and the source has sent again. */
+  #findRecovered(id: PartitionId): readonly PartitionLoss[] {
+    const { plane, buffer } = this.#options;
+    const losses = getPartitionLosses(plane.localState, id);
+    if (losses.length === 0) return [];
+    const partition = buffer.findPartition(id.sourceId, id.partition);
+    return losses.filter(({ afterOffset }) => partition?.hasSentFrom(afterOffset))
+      .map(({ nodeId }) => ({ ...id, nodeId }));
+  }
+
+  async #clearLosses(): Promise<void> {
+    const recovered = this.#recovered.take().flatMap((id) => this.#findRecovered(id));
+    for (const losses of inPartitionBatches(recovered)) {
+      await this.#options.plane.propose({ type: "clear_lost", losses });
+    }
+  }
+}

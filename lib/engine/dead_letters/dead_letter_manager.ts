@@ -1,0 +1,314 @@
+import { type Clock, ConveyorError, DELIVERY_LIMITS, type NodeId } from "../../base/mod.ts";
+import { type Partition, type RecordBuffer, RecordRun } from "../buffer/mod.ts";
+import type { ControlPlane } from "../../cluster/node/api.ts";
+import { findPlacement, forcedPlace, type Place } from "../../model/pipeline/mod.ts";
+import { committedOffsetsOf, getOwnership } from "../../cluster/state/mod.ts";
+import { localSteps } from "../catalog/mod.ts";
+import type {
+  DeadLetterKey,
+  ItemPosition,
+  NewDeadLetter,
+  RecordStore,
+  RecordWrite,
+  StoredDeadLetter,
+} from "../../cluster/storage/mod.ts";
+import type { PipelineView } from "../routing/pipeline_view.ts";
+import { encodeItemHead } from "../store/item_head.ts";
+import type { Audiences } from "../store/audiences.ts";
+import type { DeadLetterIndex } from "../store/dead_letter_index.ts";
+import { decodeDeadLetterInfo } from "../store/dead_letter_info.ts";
+import type { RecordWriter } from "../store/record_writer.ts";
+import { encodeRecordId } from "../../model/record/mod.ts";
+import {
+  type DeadLetterFilter,
+  DeadLetterReader,
+  keyOf,
+  READ_COUNT,
+  select,
+} from "./dead_letter_reader.ts";
+import { ReasonCounter } from "./reason_counter.ts";
+import type { RecordSelection } from "./record_selection.ts";
+
+export type { DeadLetterFilter, DeadLetterPage } from "./dead_letter_reader.ts";
+
+/** Nodes exchange this type and the next one as JSON. */
+export type ReasonCount = {
+  readonly pipelineId: string;
+  readonly stageId: string;
+  /** The error without the values of single records. */
+  readonly reason: string;
+  readonly count: number;
+};
+
+export type ReasonCounts = {
+  readonly reasons: readonly ReasonCount[];
+  /** Whether the reasons of all dead letters were read. */
+  readonly isComplete: boolean;
+};
+
+/** A part of many dead letters that are replayed or discarded. */
+export type DeadLetterRange = {
+  /** The last one that is done; null to start with the first. */
+  readonly after: DeadLetterKey | null;
+  /** Position of the first one that is too new; null for now. */
+  readonly end: number | null;
+  /** Stop after so many. */
+  readonly limit: number;
+};
+
+/** `next`: what remains. */
+export type DeadLetterChange = {
+  readonly count: number;
+  readonly next?: Pick<DeadLetterRange, "after" | "end"> | undefined;
+};
+
+export type DeadLetterManagerOptions = {
+  readonly nodeId: NodeId;
+  readonly plane: Pick<ControlPlane, "localState">;
+  readonly buffer: RecordBuffer;
+  readonly deadLetterIndex: DeadLetterIndex;
+  readonly store: RecordStore;
+  readonly writer: RecordWriter;
+  readonly audiences: Audiences;
+  readonly pipelines: PipelineView;
+  readonly clock: Clock;
+  /** What the store keeps of a dead letter during its replay, for other nodes to copy. */
+  readonly keepReplayed: (letter: NewDeadLetter) => NewDeadLetter[];
+  readonly onStored: (partition: Partition, pipelineIds: Iterable<string>) => void;
+};
+
+/** A dead letter, and the record to go on with. */
+type SelectedLetter = { readonly deadLetter: StoredDeadLetter; readonly record: Uint8Array };
+
+/** Lists and replays the dead letters that are stored on this node. */
+export class DeadLetterManager extends DeadLetterReader {
+  readonly #options: DeadLetterManagerOptions;
+  readonly #reasons: ReasonCounter;
+  #lastChange: Promise<unknown> = Promise.resolve();
+
+  constructor(options: DeadLetterManagerOptions) {
+    super(options.store);
+    this.#options = options;
+    this.#reasons = new ReasonCounter((stage) => this.read(stage, undefined), options.clock);
+  }
+
+  /** Size of all dead letters on this node. */
+  get bytes(): number {
+    return this.#options.store.deadLetterBytes;
+  }
+
+  /** From this size on, stages with new dead letters wait. */
+  limitBytes = Infinity;
+
+  get isFull(): boolean {
+    return this.bytes >= this.limitBytes;
+  }
+
+  /** Dead letters from now on have this position or a higher one. */
+  nextPosition(): number {
+    return this.#options.store.nextDeadLetterPosition();
+  }
+
+  /** Counts dead letters by stage and reason. Those beyond a limit per stage have the reason "". */
+  async reasons(pipelineId: string): Promise<ReasonCounts> {
+    const reasons: ReasonCount[] = [];
+    let isComplete = true;
+    for (const stage of this.counts()) {
+      if (pipelineId !== "" && stage.pipelineId !== pipelineId) continue;
+      const limit = Math.min(stage.count, DELIVERY_LIMITS.deadLettersWithReason);
+      for (const [reason, count] of await this.#reasons.count({ ...stage, count: limit })) {
+        reasons.push({ ...stage, reason, count });
+      }
+      if (stage.count === limit) continue;
+      reasons.push({ ...stage, reason: "", count: stage.count - limit });
+      isComplete = false;
+    }
+    return { reasons, isComplete };
+  }
+
+  /**
+   * Delivers dead letters again, starting at the stage that they failed in. `selection` selects some by
+   * their ids, and can correct their payloads. Those that fail again meanwhile aren't replayed twice.
+   * Stops when the pipeline is full. Fails with ConveyorError: `failed_precondition` (an edit has
+   * left no place for one, its stage writes files on another node, a correction is ambiguous),
+   * `resource_exhausted` (the pipeline is full already).
+   */
+  replay(
+    filter: DeadLetterFilter,
+    selection: RecordSelection,
+    range: DeadLetterRange,
+  ): Promise<DeadLetterChange> {
+    return this.#exclusively(async () => {
+      if (range.after === null) await this.#checkCorrections(filter, selection);
+      // A damaged record can't be delivered.
+      const isReadable = (record: Uint8Array, letter: StoredDeadLetter) =>
+        record.length > 0 && !this.#isHandedOver(letter);
+      const requeue = (letters: readonly SelectedLetter[]) => this.#requeue(letters, filter);
+      const change = await this.#change(filter, selection, range, requeue, isReadable);
+      if (change.count > 0 || change.next === undefined) return change;
+      const message = `pipeline ${JSON.stringify(filter.pipelineId)} is full; try again later`;
+      throw new ConveyorError("resource_exhausted", message);
+    });
+  }
+
+  /** Deletes dead letters; the ledger goes on counting them. */
+  discard(
+    filter: DeadLetterFilter,
+    selection: RecordSelection,
+    range: DeadLetterRange,
+  ): Promise<DeadLetterChange> {
+    return this.#exclusively(async () => {
+      const removedDeadLetters: DeadLetterKey[] = [];
+      const change = await this.#change(filter, selection, range, (letters) => {
+        for (const { deadLetter } of letters) removedDeadLetters.push(keyOf(deadLetter));
+        return Promise.resolve(letters.length);
+      });
+      await this.#write({ removedDeadLetters });
+      return change;
+    });
+  }
+
+  /** Whether another node has taken its record over. That one delivers it again, so a replay would count twice. */
+  #isHandedOver({ info }: StoredDeadLetter): boolean {
+    const { nodeId, plane, buffer, deadLetterIndex } = this.#options;
+    const { sourceId, partition: number, sequence } = decodeDeadLetterInfo(info);
+    const partition = buffer.findPartition(sourceId, number);
+    if (partition === undefined || !deadLetterIndex.has(partition, BigInt(sequence))) return false;
+    const id = { sourceId, partition: number };
+    const { owner = nodeId } = getOwnership(plane.localState, id);
+    const { countedUpTo } = committedOffsetsOf(plane.localState, id, nodeId);
+    return owner !== nodeId && BigInt(sequence) > countedUpTo;
+  }
+
+  /** A correction must not overwrite other outputs of the same record. */
+  async #checkCorrections(filter: DeadLetterFilter, selection: RecordSelection): Promise<void> {
+    if (!selection.mayBeAmbiguous) return;
+    for await (const deadLetter of this.read(filter, undefined)) {
+      if (select(filter, selection, deadLetter) !== undefined) selection.checkAmbiguity(deadLetter);
+    }
+  }
+
+  /** Concurrent changes would take the same dead letters twice. */
+  #exclusively<T>(change: () => Promise<T>): Promise<T> {
+    const result = this.#lastChange.then(change).finally(() => this.#reasons.clear());
+    this.#lastChange = result.catch(() => {});
+    return result;
+  }
+
+  /** Passes dead letters to `change` in groups. It stops when fewer are changed than passed. */
+  async #change(
+    filter: DeadLetterFilter,
+    selection: RecordSelection,
+    { after, end, limit }: DeadLetterRange,
+    change: (letters: readonly SelectedLetter[]) => Promise<number>,
+    isSelected: (record: Uint8Array, letter: StoredDeadLetter) => boolean = () => true,
+  ): Promise<DeadLetterChange> {
+    const firstNew = end ?? this.#options.store.nextDeadLetterPosition();
+    let [count, done] = [0, after];
+    let group: SelectedLetter[] = [];
+    const changeGroup = async (): Promise<boolean> => {
+      const changed = await change(group);
+      const last = group[changed - 1];
+      if (last !== undefined) done = keyOf(last.deadLetter);
+      count += changed;
+      const isComplete = changed === group.length;
+      group = [];
+      return isComplete;
+    };
+    for await (const deadLetter of this.read(filter, after ?? undefined)) {
+      const isLimitReached = count + group.length >= limit;
+      if (isLimitReached || group.length === READ_COUNT) {
+        const isComplete = await changeGroup();
+        if (!isComplete || isLimitReached) return { count, next: { after: done, end: firstNew } };
+      }
+      if (deadLetter.position >= firstNew) continue;
+      const record = select(filter, selection, deadLetter);
+      if (record !== undefined && isSelected(record, deadLetter)) {
+        group.push({ deadLetter, record });
+      }
+    }
+    return await changeGroup() ? { count } : { count, next: { after: done, end: firstNew } };
+  }
+
+  /** One write adds the records and deletes the dead letters. Returns how many there was room for. */
+  async #requeue(letters: readonly SelectedLetter[], filter: DeadLetterFilter): Promise<number> {
+    const { buffer, audiences, clock, onStored, keepReplayed } = this.#options;
+    const places = letters.map(({ deadLetter }) => this.#checkStage(deadLetter, filter));
+    const fitting = letters.slice(0, this.#freeCapacity(letters));
+    const requeued = fitting.map(({ deadLetter, record }, i) => {
+      const { pipelineId, stageId, info } = deadLetter;
+      const { sourceId, partition: number, isUncounted, failedAt } = decodeDeadLetterInfo(info);
+      const partition = buffer.source(sourceId).partition(number);
+      const audience = audiences.get([pipelineId], stageId, isUncounted, places[i]);
+      // Without a number: the committed offset has passed the record already.
+      const run = new RecordRun(audience, { first: 0n }, Uint32Array.of(record.length));
+      const kept = keepReplayed({ ...deadLetter, payload: record });
+      if (kept.length > 0) run.letter = { position: deadLetter.position, failedAt };
+      partition.add(run);
+      buffer.replay(audience, 1);
+      const head = encodeItemHead(encodeRecordId(sourceId, number, 0n), audience.id);
+      return { run, partition, pipelineId, kept, item: { head, state: 1, payload: record } };
+    });
+    if (requeued.length === 0) return 0;
+    const definitions = audiences.unstoredDefinitions();
+    const positions = await this.#write({
+      notes: definitions.notes,
+      items: requeued.map(({ item }) => item),
+      deadLetters: requeued.flatMap(({ kept }) => kept),
+      removedDeadLetters: letters.slice(0, requeued.length).map(({ deadLetter }) =>
+        keyOf(deadLetter)
+      ),
+    });
+    definitions.markStored();
+    for (const [i, { run, partition, pipelineId }] of requeued.entries()) {
+      run.markStored(positions.slice(i, i + 1), clock.monotonic());
+      onStored(partition, [pipelineId]);
+    }
+    return requeued.length;
+  }
+
+  async #write(write: RecordWrite): Promise<readonly ItemPosition[]> {
+    const positions = await this.#options.writer.write(write);
+    if (positions !== undefined) return positions;
+    throw new ConveyorError("unavailable", "the node is stopping");
+  }
+
+  /** Records that all pipelines of the letters have room for. */
+  #freeCapacity(letters: readonly SelectedLetter[]): number {
+    const pipelineIds = [...new Set(letters.map(({ deadLetter }) => deadLetter.pipelineId))];
+    const { buffer } = this.#options;
+    // Such a pipeline stays full until dead letters are removed.
+    return this.isFull ? letters.length : buffer.freeCapacity(pipelineIds);
+  }
+
+  /** Returns the place for the replay. */
+  #checkStage(
+    { pipelineId, stageId, info }: StoredDeadLetter,
+    { isForced }: DeadLetterFilter,
+  ): Place | undefined {
+    const { spec, identities = new Map() } = this.#options.pipelines.get(pipelineId) ?? {};
+    const { place } = decodeDeadLetterInfo(info);
+    const { kind } = findPlacement(identities, stageId, place);
+    const { nodeId } = this.#options;
+    const refuse = (problem: string) =>
+      new ConveyorError("failed_precondition", `pipeline ${JSON.stringify(pipelineId)} ${problem}`);
+    const stage = JSON.stringify(stageId);
+    if (spec === undefined || kind === "removed") {
+      throw refuse(`has no stage ${stage}; restore the stage to replay its dead letters`);
+    }
+    if (kind === "mixed" && !isForced) {
+      throw refuse(
+        `was edited both before stage ${stage} and from there on, so a dead letter could skip a step ` +
+          "or pass one twice; undo one of the edits, or replay at that stage with --force",
+      );
+    }
+    const replayed = kind === "mixed" ? forcedPlace(identities, stageId, place) : place;
+    if ([0, nodeId].includes(spec.nodeId)) return replayed;
+    const stages = spec.stages.filter(({ stageType }) => stageType !== "source");
+    if (localSteps({ ...spec, stages }).length === 0) return replayed;
+    throw refuse(
+      `writes files on node ${spec.nodeId}, but these dead letters are on node ${nodeId}; ` +
+        `set node to ${nodeId} to replay them there, or save them with dead export`,
+    );
+  }
+}

@@ -1,0 +1,281 @@
+import { assertInvariant, type DeliveryLimits, type Millis, type Rng } from "../../../base/mod.ts";
+import { backoffDelay } from "../../buffer/mod.ts";
+import { FaultSearch, type RecordList, type Result } from "../../../model/record/mod.ts";
+import type { CallFailure, Instant, Item, RetryPolicy, StageResult } from "./protocol.ts";
+import type { StageHealth } from "./stage_health.ts";
+
+/** What a delivery needs of its stage. */
+export type DeliveryStage = {
+  readonly health: StageHealth;
+  readonly retry: RetryPolicy;
+  readonly isOrdered: boolean;
+  /** Records that a call may have now. */
+  readonly callRecords: number;
+  readonly limits: DeliveryLimits;
+  readonly rng: Rng;
+};
+
+export type DeliveryState =
+  /** The records with these indexes are next. */
+  | { readonly kind: "sending"; readonly indexes: readonly number[] }
+  /** A record has broken the service alone. `probing` waits for a response, `testing` sends no records. */
+  | { readonly kind: "probing" | "testing"; readonly suspect: number; readonly error: string }
+  | { readonly kind: "backing_off"; readonly until: Millis }
+  | { readonly kind: "done" };
+
+/**
+ * Sends the records of one batch to one stage until each has a result. Only a service's answer about a
+ * record can make it a dead letter: after a call without answers the records are sent again in halves,
+ * until the record that breaks the service is alone.
+ */
+export class Delivery<R extends Item> {
+  readonly results: StageResult<R>[];
+  /** Its calls are not merged with others, since one of them broke. */
+  isAlone = false;
+  #state: DeliveryState = { kind: "done" };
+  /** The records that are being delivered, with their retries. */
+  #round: readonly number[];
+  /** The first of them that has, or may have, succeeded only at a retry. */
+  #lateSuccess = Infinity;
+  /** The records that are being sent once. */
+  #search!: FaultSearch;
+  /** Records of the pass that need another attempt. */
+  #failed: number[] = [];
+  readonly #attempts = new Map<number, number>();
+  /** Records that have broken the service alone, while it seemed to work otherwise. */
+  readonly #suspects = new Set<number>();
+  /** Records that have broken the service for the first time since its last verdict. */
+  #streak: { verdictCount: number; since: Millis; indexes: Set<number> } | undefined;
+  #verdictsAtFirstBreak: number | undefined;
+
+  constructor(
+    private readonly stage: DeliveryStage,
+    readonly records: RecordList<R>,
+    readonly isReplay: boolean,
+  ) {
+    this.results = new Array(records.length);
+    // No record waits behind it, so its first failure can count.
+    if (records.length === 1) this.#suspects.add(0);
+    this.#round = records.indexes.map((_, i) => i);
+    this.#startPass(this.#round);
+  }
+
+  get state(): DeliveryState {
+    return this.#state;
+  }
+
+  /** How many of the first records have succeeded, and do not have to come again. */
+  get doneCount(): number {
+    const open = [...this.#search.open, ...this.#failed, ...this.#overtakers()];
+    const end = open.reduce((least, i) => Math.min(least, i), this.records.length);
+    let count = 0;
+    while (count < end && this.results[count]?.kind === "done") count++;
+    return count;
+  }
+
+  /** Records that have not been sent, or have got no answer. */
+  get openIndexes(): readonly number[] {
+    return this.#search.open;
+  }
+
+  /** Records that have failed and are sent again, and those that have to follow them. */
+  get retriedIndexes(): readonly number[] {
+    const again = this.openIndexes.filter((i) =>
+      this.#attempts.has(i) || this.results[i] !== undefined
+    );
+    return [...again, ...this.#failed, ...this.#overtakers()];
+  }
+
+  /** Makes the next call as large as the stage allows. Returns whether it has all that is left to send. */
+  widen(): boolean {
+    if (this.#state.kind !== "sending" || this.isAlone) return false;
+    this.#search.widen();
+    this.#send();
+    return this.#state.indexes.length === this.#search.openCount &&
+      this.retriedIndexes.length === 0;
+  }
+
+  /** Records of the next call. */
+  get nextRecords(): RecordList<R> {
+    const state = this.#state;
+    return this.records.pick(state.kind === "sending" ? state.indexes : []);
+  }
+
+  /** `verdicts`: from `from` on, those of `nextRecords`. Returns whether there was one for each. */
+  onVerdicts(verdicts: readonly (Result<R> | undefined)[], from: number, now: Instant): boolean {
+    const state = this.#state;
+    if (state.kind !== "sending") return false;
+    const open: number[] = [];
+    for (let i = 0; i < state.indexes.length; i++) {
+      const [index, verdict] = [state.indexes[i] as number, verdicts[from + i]];
+      if (verdict === undefined) open.push(index);
+      else this.#judge(index, verdict, now);
+    }
+    this.#search.onAnswered(state.indexes.length, open);
+    if (open.length === 0) this.#goOn(now);
+    else this.#state = { kind: "sending", indexes: open };
+    return open.length === 0;
+  }
+
+  /** The outcome of a call is unknown, so its retried records can have arrived after those behind them. */
+  onUnanswered(): void {
+    const state = this.#state;
+    if (state.kind !== "sending") return;
+    const retried = state.indexes.find((index) => this.#attempts.has(index)) ?? Infinity;
+    this.#lateSuccess = Math.min(this.#lateSuccess, retried);
+  }
+
+  /** A call without records has succeeded. */
+  onResponse(now: Instant): void {
+    const state = this.#state;
+    if (state.kind === "probing") this.#test(state.suspect, state.error, now);
+    else if (state.kind === "testing") this.#blame(state.suspect, state.error, now);
+  }
+
+  /** A call with only this delivery's records has ended without answers. */
+  onBroken({ kind, error }: CallFailure, now: Instant): void {
+    const [state, { health }] = [this.#state, this.stage];
+    if (state.kind === "testing") {
+      if (error !== state.error) return this.#blame(state.suspect, state.error, now);
+      // A call without records fails in the same way, so no record is the cause.
+      health.onOutage(error, now.wall);
+      this.#suspects.clear();
+      return this.#halve(1);
+    }
+    assertInvariant(state.kind === "sending", "only records and tests break a call");
+    this.#verdictsAtFirstBreak ??= health.verdictCount;
+    const [suspect = 0] = state.indexes;
+    if (state.indexes.length > 1) this.#halve(state.indexes.length);
+    else if (kind === "refused") {
+      this.onVerdicts([{ kind: "failed", error, isRetryable: false }], 0, now);
+    } // During an outage, one more call would only delay its end.
+    else if (health.state.kind === "failing") this.#test(suspect, error, now);
+    else this.#state = { kind: "probing", suspect, error };
+  }
+
+  /** The backoff has ended. */
+  retry(): void {
+    this.#startPass(this.#failed.sort((a, b) => a - b));
+  }
+
+  /**
+   * All records that still had to be sent become dead letters, also those that had to come again behind a
+   * late success. No service has refused them.
+   */
+  giveUp(error: string): void {
+    for (const i of [...this.#search.open, ...this.#failed, ...this.#overtakers()]) {
+      this.results[i] = { kind: "dead", error, attempts: this.#attempts.get(i) ?? 0 };
+    }
+    this.#state = { kind: "done" };
+  }
+
+  #test(suspect: number, error: string, now: Instant): void {
+    const hasAnswered = this.stage.health.verdictCount !== this.#verdictsAtFirstBreak;
+    if (hasAnswered) this.#blame(suspect, error, now);
+    else this.#state = { kind: "testing", suspect, error };
+  }
+
+  /** The service works without the record. */
+  #blame(suspect: number, error: string, now: Instant): void {
+    const hasAnswered = this.stage.health.verdictCount !== this.#verdictsAtFirstBreak;
+    if (!hasAnswered && !this.#suspects.has(suspect)) {
+      // An outage may have ended just now.
+      this.#suspects.add(suspect);
+      return this.#halve(1);
+    }
+    this.#judge(suspect, { kind: "failed", error, isRetryable: true, isInconclusive: true }, now);
+    this.#search.onAnswered(1);
+    this.#goOn(now);
+  }
+
+  #halve(count: number): void {
+    this.#search.onFailed(count);
+    this.isAlone = true;
+    this.#send();
+  }
+
+  #startPass(indexes: readonly number[]): void {
+    [this.#search, this.#failed] = [new FaultSearch(indexes), []];
+    this.#send();
+  }
+
+  #send(): void {
+    const { callRecords, limits: { batchBytes } } = this.stage;
+    const indexes = this.#search.next(callRecords);
+    let bytes = 0;
+    for (let i = 0; i < indexes.length; i++) {
+      bytes += this.records.sizes[indexes[i] as number] as number;
+      if (i > 0 && bytes > batchBytes) indexes.length = i;
+    }
+    assertInvariant(indexes.length > 0, "a call has records");
+    this.#state = { kind: "sending", indexes };
+  }
+
+  /** After a call whose records all have a verdict. */
+  #goOn(now: Instant): void {
+    this.isAlone = this.#search.isNarrow;
+    if (this.#search.openCount > 0) return this.#send();
+    if (this.#failed.length > 0) return this.#backOff(now);
+    this.#round = this.#overtakers();
+    this.#lateSuccess = Infinity;
+    if (this.#round.length > 0) this.#startPass(this.#round);
+    else this.#state = { kind: "done" };
+  }
+
+  /** What came behind a late success was delivered before it, so it has to come again. */
+  #overtakers(): number[] {
+    if (!this.stage.isOrdered || this.#lateSuccess === Infinity) return [];
+    return this.#round.filter((i) => i > this.#lateSuccess && this.results[i]?.kind !== "dead");
+  }
+
+  #backOff(now: Instant): void {
+    const { health, retry, limits, rng } = this.stage;
+    const attempts = this.#failed.reduce((n, i) => Math.max(n, this.#attempts.get(i) ?? 1), 1);
+    const delay = health.state.kind === "failing"
+      ? limits.coolDownMaxMs
+      : backoffDelay(retry.backoff, attempts, rng.next());
+    this.#state = { kind: "backing_off", until: now.monotonic + delay };
+  }
+
+  #judge(index: number, verdict: Result<R>, now: Instant): void {
+    const { health, retry } = this.stage;
+    if (verdict.kind !== "failed") {
+      this.results[index] = verdict;
+      // If it has to come again behind a retried record, it has all its retries again.
+      if (this.#attempts.size > 0 && this.#attempts.delete(index)) {
+        this.#lateSuccess = Math.min(this.#lateSuccess, index);
+      }
+      return health.onSuccess();
+    }
+    const { error, isRetryable, isInconclusive } = verdict;
+    health.onError(error, now.wall);
+    if (!isInconclusive) health.onVerdict();
+    const isOutage = isInconclusive && this.#addToStreak(index, now.monotonic);
+    const attempts = (this.#attempts.get(index) ?? 0) + (isOutage ? 0 : 1);
+    this.#attempts.set(index, attempts);
+    if (isOutage) health.onOutage(error, now.wall);
+    if (isOutage || (isRetryable && attempts <= retry.maxRetries)) {
+      this.#failed.push(index);
+      return;
+    }
+    this.results[index] = { kind: "dead", error, attempts };
+    health.deadLetterCount++;
+    if (!this.isReplay) health.deadLettersInARow++;
+  }
+
+  /** Adds a record that broke the service. Returns whether so many in a row have that it is an outage. */
+  #addToStreak(index: number, now: Millis): boolean {
+    const { health: { verdictCount }, limits } = this.stage;
+    // Dead letters are expected to fail again.
+    if (this.isReplay) return false;
+    if (this.#streak?.verdictCount !== verdictCount) {
+      this.#streak = { verdictCount, since: now, indexes: new Set() };
+    }
+    const { indexes, since } = this.#streak;
+    if (!this.#attempts.has(index)) indexes.add(index);
+    // A few bad records at the end of a batch look the same, and must not block their partition for good.
+    const isOverdue = now - since >= limits.suspectedOutageMs;
+    const limit = isOverdue ? limits.brokenRecordsOfLongOutage : limits.brokenRecordsInARow;
+    return indexes.has(index) && indexes.size >= limit;
+  }
+}

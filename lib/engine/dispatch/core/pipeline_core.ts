@@ -1,0 +1,440 @@
+import {
+  assertInvariant,
+  type DeliveryLimits,
+  type Millis,
+  type Rng,
+  TransientMap,
+} from "../../../base/mod.ts";
+import { Admission } from "./admission.ts";
+import { Batch } from "./batch.ts";
+import { finishedRecords } from "./finished_records.ts";
+import { Lane, type LaneContext } from "./lane.ts";
+import { Overflow } from "./overflow.ts";
+import {
+  type BatchResult,
+  type CallOutcome,
+  DEAD_LETTER_STAGE,
+  type DeadLetter,
+  type Effect,
+  type Input,
+  type Instant,
+  type Item,
+  type LaneKey,
+  type Plan,
+} from "./protocol.ts";
+import { type Call, Stage } from "./stage.ts";
+import { type Blockage, StageHealth } from "./stage_health.ts";
+
+export type PipelineCoreOptions<R> = {
+  readonly limits: DeliveryLimits;
+  readonly rng: Rng;
+  /** Returns the record that the dead-letter sink gets. */
+  readonly describeFailure: (letter: DeadLetter<R>) => R;
+};
+
+/** A source stage has only errors. */
+export type StageStatus = {
+  readonly health: Readonly<
+    Pick<StageHealth, "processedCount" | "errorCount" | "deadLetterCount" | "lastError">
+  >;
+  readonly blockage: Blockage | undefined;
+  readonly recordCount: number;
+  readonly bytes: number;
+  readonly recordsInFlight: number;
+  readonly averageLatency: Millis;
+};
+
+type Placed<R extends Item> = { readonly lane: Lane<R>; batch: Batch<R> };
+
+/** Takes the records of one pipeline through its stages. */
+export class PipelineCore<R extends Item> {
+  #plan: Plan;
+  #stages = new Map<string, Stage<R>>();
+  /** The stage whose calls run each stage in the tail of a pass. */
+  #heads = new Map<string, Stage<R>>();
+  /** Also of sources and tails. */
+  readonly #healths = new Map<string, StageHealth>();
+  readonly #lanes = new Map<LaneKey, Lane<R>>();
+  readonly #batches = new TransientMap<number, Placed<R>>();
+  readonly #calls = new TransientMap<
+    number,
+    { readonly stage: Stage<R>; readonly call: Call<R> }
+  >();
+  /** Batches whose dead letters the node cannot store. */
+  readonly #lackingSpace = new Set<Placed<R>>();
+  readonly #admission: Admission<R>;
+  readonly #overflow: Overflow;
+  #context: LaneContext<R>;
+  #laneBatches = 0;
+  #callCount = 0;
+  #effects: Effect<R>[] = [];
+
+  constructor(now: Instant, plan: Plan, private readonly options: PipelineCoreOptions<R>) {
+    this.#admission = new Admission(options.limits);
+    this.#overflow = new Overflow(options.limits.overflowGraceMs);
+    this.#plan = plan;
+    this.#context = this.#applyPlan(now, plan);
+  }
+
+  /** When the core needs the input `tick`, on the monotonic clock. */
+  get deadline(): Millis {
+    let deadline = Math.min(this.#admission.deadline, this.#overflow.deadline);
+    for (const stage of this.#stages.values()) deadline = Math.min(deadline, stage.deadline);
+    return deadline;
+  }
+
+  /** Records of the batches in progress. */
+  get recordCount(): number {
+    return this.#admission.recordCount;
+  }
+
+  get isBlocked(): boolean {
+    return this.#lackingSpace.size > 0 || this.#stages.values().some((it) => blockageOf(it));
+  }
+
+  /** Whether a stage that is not blocked waits for an answer. */
+  get expectsAnswer(): boolean {
+    return this.#stages.values().some((it) => it.recordsInFlight > 0 && !blockageOf(it));
+  }
+
+  /** A blocked stage, or the one with the most records; "" if there is none. */
+  get bottleneck(): string {
+    let most: Stage<R> | undefined;
+    for (const [id, stage] of this.#stages) {
+      if (id === DEAD_LETTER_STAGE) continue;
+      if (blockageOf(stage) !== undefined) return stage.holderId;
+      if (stage.recordCount > (most?.recordCount ?? -1)) most = stage;
+    }
+    return most?.plan.id ?? "";
+  }
+
+  batchesOf(lane: LaneKey): readonly number[] {
+    return this.#lanes.get(lane)?.batches.map(({ id }) => id) ?? [];
+  }
+
+  /** For a stop. `byTarget`: only the order within each target of the one sink matters. */
+  finished(byTarget: boolean): (readonly [batch: number, result: BatchResult<R>])[] {
+    const order = !this.#context.isOrdered ? "any" : byTarget ? "by_target" : "none";
+    return [...this.#lanes.values()].flatMap((lane) => [...finishedRecords(lane, order)]);
+  }
+
+  statusOf(stageId: string): StageStatus {
+    const caller = this.#stages.get(stageId) ?? this.#heads.get(stageId);
+    const holder = caller?.holderId === stageId ? caller : undefined;
+    const health = this.#healths.get(stageId) ?? new StageHealth();
+    const { state } = health;
+    const pause = this.#heads.has(stageId) && state.kind === "paused" ? state : undefined;
+    const letters = this.#waitingLetters(stageId);
+    return {
+      health,
+      blockage: (holder && blockageOf(holder)) ?? pause ?? letters.blockage,
+      recordCount: (holder?.recordCount ?? 0) + letters.count,
+      bytes: holder?.bytes ?? 0,
+      recordsInFlight: holder?.recordsInFlight ?? 0,
+      averageLatency: caller?.averageLatency ?? 0,
+    };
+  }
+
+  step(now: Instant, input: Input<R>): Effect<R>[] {
+    const effects: Effect<R>[] = this.#effects = [];
+    this.#handle(now, input);
+    if (this.#overflow.takeCheck(now.monotonic)) effects.push({ type: "check_full" });
+    for (const stage of this.#stages.values()) this.#startCall(stage, now.monotonic);
+    this.#take(now.monotonic);
+    return effects;
+  }
+
+  #handle(now: Instant, input: Input<R>): void {
+    switch (input.type) {
+      case "plan":
+        this.#context = this.#applyPlan(now, input.plan);
+        this.#wake();
+        for (const lane of this.#lanes.values()) this.#advance(lane);
+        return;
+      case "records": {
+        const lane = this.#lanes.get(input.lane) ?? new Lane(input.lane);
+        this.#lanes.set(lane.key, lane);
+        return this.#admission.add(lane);
+      }
+      case "taken": {
+        const lane = this.#admission.onTaken(input.size);
+        const batch = new Batch(input.batch, input.size, this.#stages.values());
+        this.#batches.set(batch.id, { lane, batch });
+        lane.batches.push(batch);
+        return lane.load(batch, this.#context);
+      }
+      case "not_taken": {
+        const lane = this.#admission.onRefused(input.refusal, now.monotonic, this.#plan);
+        if (lane.batches.length === 0 && !lane.isQueued) this.#lanes.delete(lane.key);
+        return;
+      }
+      case "loaded": {
+        const { lane, batch } = this.#find(input.batch);
+        batch.onLoaded(input.entered, input.unreadable, input.isReplay);
+        this.#onRoutingErrors(input.entered.dead, now);
+        return this.#endWork(lane);
+      }
+      case "call_deferred": {
+        const { stage, call } = this.#takeCall(input.call);
+        stage.onDeferred(call, input.deferral, now);
+        return this.#endCallWork(call);
+      }
+      case "call_started": {
+        const open = this.#calls.get(input.call);
+        return open?.stage.onStarted(open.call);
+      }
+      case "call_ended":
+        return this.#onCallEnded(input.call, input.outcome, now);
+      case "routed": {
+        const { lane, batch } = this.#find(input.batch);
+        const visit = batch.visits.get(input.stageId);
+        assertInvariant(visit !== undefined, "a batch is routed in its own stages");
+        batch.onRouted(visit, input.routed);
+        this.#onRoutingErrors(input.routed.dead, now);
+        return this.#endWork(lane);
+      }
+      case "ended":
+        this.#overflow.onProgress(now.monotonic);
+        return this.#onEnded(this.#find(input.batch));
+      case "no_space": {
+        const placed = this.#find(input.batch);
+        placed.batch.state = { kind: "needs_space", reason: input.reason, since: now.wall };
+        return void this.#lackingSpace.add(placed);
+      }
+      case "go_back":
+        for (const lane of input.lane ? [this.#lanes.get(input.lane)] : this.#lanes.values()) {
+          lane?.goBack();
+          if (lane !== undefined) this.#advance(lane);
+        }
+        return this.#wake();
+      case "full":
+        return this.#overflow.onFull(now.monotonic);
+      case "still_full":
+        this.#overflow.onGaveUp(now.monotonic);
+        return this.#giveUpOldest(input.error);
+      case "discarded":
+        return this.#overflow.onProgress(now.monotonic);
+      case "wake":
+        return this.#wake();
+      case "tick":
+        return;
+      default: {
+        const rest: never = input;
+        return rest;
+      }
+    }
+  }
+
+  #applyPlan(now: Instant, plan: Plan): LaneContext<R> {
+    const { limits, rng, describeFailure } = this.options;
+    const [previous, previousTail] = [this.#stages, [...this.#heads.keys()]];
+    // A record passes the pipeline wholly by one version.
+    if (plan.processing !== this.#plan.processing) {
+      for (const lane of this.#lanes.values()) lane.goBack();
+    }
+    this.#plan = plan;
+    const setPause = (id: string, reason: string | undefined) => {
+      if (reason === undefined) this.#healthOf(id).resume("paused");
+      else this.#healthOf(id).block("paused", reason, now.wall);
+    };
+    this.#heads = new Map();
+    this.#stages = new Map(plan.stages.map((stagePlan) => {
+      const { id, tail, pausedBecause } = stagePlan;
+      const stage = previous.get(id) ??
+        new Stage<R>(stagePlan, plan.retry, this.#healthOf(id), limits, rng);
+      [stage.plan, stage.retry] = [stagePlan, plan.retry];
+      for (const member of tail) {
+        this.#heads.set(member.id, stage);
+        setPause(member.id, member.pausedBecause);
+      }
+      setPause(id, pausedBecause ?? tail.find((it) => it.pausedBecause)?.pausedBecause);
+      return [id, stage];
+    }));
+    for (const id of [...previous.keys(), ...previousTail]) {
+      if (!this.#stages.has(id) && !this.#heads.has(id)) this.#healths.delete(id);
+    }
+    return {
+      isOrdered: plan.stages.some(({ isOrdered }) => isOrdered),
+      keepsDeadLetters: plan.keepsDeadLetters,
+      describeFailure,
+      emit: (effect) => void this.#effects.push(effect),
+      restart: (batch) => {
+        const placed = this.#find(batch.id);
+        this.#lackingSpace.delete(placed);
+        return placed.batch = batch.restart(this.#stages.values());
+      },
+    };
+  }
+
+  #wake(): void {
+    this.#admission.wake();
+    for (const stage of this.#stages.values()) stage.wake();
+    const lacking = [...this.#lackingSpace];
+    this.#lackingSpace.clear();
+    for (const { batch } of lacking) batch.state = { kind: "complete" };
+    for (const { lane } of lacking) this.#advance(lane);
+  }
+
+  #take(now: Millis): void {
+    // One batch in every stage, one that is loaded and one that is settled. While a stage is blocked
+    // there can be more, so that branches without it go on.
+    const laneBatches = this.isBlocked
+      // A stage that looks ahead gets one more for each call, with all that has arrived since the last.
+      ? this.#stages.values().reduce(
+        (sum, it) => sum + it.lookAheadCount,
+        this.options.limits.batchesBehindBlocked,
+      )
+      : this.#plan.stages.reduce((sum, it) => sum + (it.isOrdered ? 1 : it.maxCalls), 1);
+    if (laneBatches > this.#laneBatches) {
+      for (const lane of this.#lanes.values()) this.#admission.add(lane);
+    }
+    this.#laneBatches = laneBatches;
+    const next = this.#admission.next(now, this.#plan, laneBatches);
+    if (next) this.#effects.push({ type: "take", lane: next.lane.key, request: next.request });
+  }
+
+  #startCall(stage: Stage<R>, now: Millis): void {
+    const call = stage.nextCall(now);
+    if (call === undefined) return;
+    const { kind, records, jobs } = call;
+    const batches = jobs.map(({ batch }) => batch);
+    for (const id of batches) this.#find(id).lane.openWork++;
+    this.#calls.set(++this.#callCount, { stage, call });
+    const stageId = stage.plan.id;
+    this.#effects.push({ type: "call", call: this.#callCount, stageId, kind, records, batches });
+  }
+
+  #onCallEnded(id: number, outcome: CallOutcome<R>, now: Instant): void {
+    const { stage, call } = this.#takeCall(id);
+    const { health, plan } = stage;
+    const { lastError, processedCount } = health;
+    stage.onEnded(call, outcome, now);
+    const stageId = (stage.culprit = outcome.failure?.stageId) ?? plan.id;
+    if (health.lastError !== lastError) {
+      const error = health.lastError;
+      health.lastError = lastError;
+      this.#healthOf(stageId).lastError = error;
+      this.#effects.push({ type: "warn", stageId, error: error?.message ?? "" });
+    }
+    const [own, ...ofTail] = outcome.counts ?? [];
+    // Replayed records can have entered behind it.
+    if (own !== undefined) health.processedCount = processedCount + own.processed;
+    const isReplay = call.jobs.some(({ delivery }) => delivery.isReplay);
+    ofTail.forEach(({ processed, lastFailures }, i) => {
+      const { id = "" } = plan.tail[i] ?? {};
+      this.#healthOf(id).onPass(processed, isReplay ? 0 : lastFailures);
+      if (lastFailures > 0) this.#pauseIfFailing(stage, id, lastErrorIn(outcome, id), now);
+    });
+    this.#pauseIfFailing(stage, plan.id, health.lastError?.message ?? "", now);
+    this.#endCallWork(call);
+  }
+
+  #pauseIfFailing(stage: Stage<R>, stageId: string, error: string, now: Instant): void {
+    const health = this.#healthOf(stageId);
+    const { deadLettersInARow } = this.options.limits;
+    if (health.deadLettersInARow < deadLettersInARow || stageId === DEAD_LETTER_STAGE) return;
+    const reason = `${deadLettersInARow} records in a row failed, the last one with: ${error}`;
+    health.deadLettersInARow = 0;
+    stage.culprit = stageId;
+    stage.health.block("paused", `paused: ${reason}`, now.wall);
+    this.#effects.push({ type: "pause", stageId, reason });
+  }
+
+  #healthOf(stageId: string): StageHealth {
+    const health = this.#healths.get(stageId) ?? new StageHealth();
+    this.#healths.set(stageId, health);
+    return health;
+  }
+
+  #endCallWork({ jobs }: Call<R>): void {
+    for (const { batch } of jobs) this.#endWork(this.#find(batch).lane);
+  }
+
+  #endWork(lane: Lane<R>): void {
+    lane.openWork--;
+    this.#advance(lane);
+  }
+
+  #advance(lane: Lane<R>): void {
+    const { isGoingBack } = lane;
+    lane.advance(this.#context);
+    if (isGoingBack && !lane.isGoingBack) this.#admission.add(lane);
+  }
+
+  #onEnded({ lane, batch }: Placed<R>): void {
+    const { kind } = batch.state;
+    assertInvariant(kind === "loading" || kind === "settling", "a batch in a stage does not end");
+    if (kind === "loading") lane.openWork--;
+    this.#batches.delete(batch.id);
+    lane.batches.splice(lane.batches.indexOf(batch), 1);
+    this.#admission.onEnded(lane, batch.size);
+    this.#advance(lane);
+  }
+
+  /** Records that cannot leave their stage, although no service has refused them. */
+  #onRoutingErrors(dead: readonly DeadLetter<R>[], now: Instant): void {
+    for (const { stageId, error } of dead) {
+      const health = this.#healthOf(stageId);
+      health.onError(error, now.wall);
+      health.deadLetterCount++;
+    }
+    const last = dead.at(-1);
+    if (last) this.#effects.push({ type: "warn", stageId: last.stageId, error: last.error });
+  }
+
+  /** Gives up a batch that waits for a stage, else records that no stage has got yet. */
+  #giveUpOldest(error: string): void {
+    for (const [id, stage] of this.#stages) {
+      if (id === DEAD_LETTER_STAGE) continue;
+      const reason = blockageOf(stage)?.reason;
+      const job = stage.giveUpFirst(reason === undefined ? error : `${error}; ${reason}`);
+      if (job !== undefined) return this.#advance(this.#find(job.batch).lane);
+    }
+    this.#effects.push({ type: "discard", lanes: [...this.#lanes.keys()], error });
+  }
+
+  /** Dead letters of a stage that wait for their sink or for space. */
+  #waitingLetters(stageId: string): { count: number; blockage: Blockage | undefined } {
+    const sink = this.#stages.get(DEAD_LETTER_STAGE);
+    const ofSink = sink && blockageOf(sink);
+    let [count, blockage]: [number, Blockage | undefined] = [0, undefined];
+    for (const { batch } of sink === undefined ? this.#lackingSpace : this.#batches.values()) {
+      const { state, deadLetters, visits } = batch;
+      const isSent = visits.get(DEAD_LETTER_STAGE)?.records.length;
+      if (state.kind !== "needs_space" && !isSent) continue;
+      const own = deadLetters.filter((letter) => letter.stageId === stageId).length;
+      // Unreadable records belong to no stage.
+      if (own === 0 && (deadLetters.length > 0 || stageId !== this.#plan.stages[0]?.id)) continue;
+      count += own;
+      blockage ??= state.kind === "needs_space"
+        ? state
+        : ofSink && { reason: `cannot send dead letters: ${ofSink.reason}`, since: ofSink.since };
+    }
+    return { count, blockage };
+  }
+
+  #find(batch: number): Placed<R> {
+    const placed = this.#batches.get(batch);
+    assertInvariant(placed !== undefined, "a batch has no work after its end");
+    return placed;
+  }
+
+  #takeCall(id: number): { readonly stage: Stage<R>; readonly call: Call<R> } {
+    const open = this.#calls.get(id);
+    assertInvariant(open !== undefined, "a call ends once");
+    this.#calls.delete(id);
+    return open;
+  }
+}
+
+/** Without records nothing is known of the services. */
+function blockageOf({ health: { state }, recordCount }: Stage<Item>): Blockage | undefined {
+  if (state.kind === "flowing") return undefined;
+  return state.kind === "paused" || recordCount > 0 ? state : undefined;
+}
+
+function lastErrorIn({ verdicts }: CallOutcome<Item>, tailId: string): string {
+  const last = verdicts.flatMap((verdict) => verdict?.kind === "outputs" ? verdict.inner ?? [] : [])
+    .findLast(({ stageId }) => stageId === tailId)?.result;
+  return last?.kind === "failed" ? last.error : "";
+}

@@ -1,0 +1,288 @@
+import { type DeliveryLimits, type Millis, Queue, type Rng } from "../../../base/mod.ts";
+import { RecordList } from "../../../model/record/mod.ts";
+import type { Delivery, DeliveryStage } from "./delivery.ts";
+import type {
+  CallKind,
+  CallOutcome,
+  Deferral,
+  Instant,
+  Item,
+  RetryPolicy,
+  StagePlan,
+} from "./protocol.ts";
+import type { StageHealth } from "./stage_health.ts";
+
+/** A delivery in the queue of a stage. */
+export type Job<R extends Item> = {
+  readonly batch: number;
+  readonly delivery: Delivery<R>;
+  /** True once its batch has to go back. */
+  readonly isCancelled: () => boolean;
+  /** An earlier batch of its lane is still in the stage. It is not in the queue, and is sent only behind that. */
+  isEarly: boolean;
+  /** The early jobs behind it, in order. */
+  readonly followers: () => Iterable<Job<R>>;
+};
+
+export type Call<R extends Item> = {
+  readonly kind: CallKind;
+  readonly jobs: readonly Job<R>[];
+  readonly records: RecordList<R>;
+  readonly startedAt: Millis;
+};
+
+/** Weight of the newest call in the average latency. */
+const LATENCY_WEIGHT = 0.2;
+/** By which the size of calls recovers with each success, after one was too large. */
+const GROWTH = 1.02;
+
+/**
+ * The calls of one stage. Deliveries that wait are merged into one call. While no service can be
+ * reached they wait, however long.
+ */
+export class Stage<R extends Item> implements DeliveryStage {
+  /** The stage of the tail that has last failed a call or paused itself, until a call succeeds. */
+  culprit: string | undefined;
+  /** Records that have arrived and have no result yet, and their size. */
+  recordCount = 0;
+  bytes = 0;
+  recordsInFlight = 0;
+  averageLatency: Millis | undefined;
+  /**
+   * Calls in a row that have failed for the targets of their records. Meanwhile calls include later records:
+   * only their success tells one failing target from an outage.
+   */
+  lookAheadCount = 0;
+  readonly #queue = new Queue<Job<R>>();
+  #backingOff: Job<R>[] = [];
+  #firstRetryAt = Infinity;
+  #openCalls = 0;
+  /** The last call has neither started nor been deferred yet. */
+  #isStarting = false;
+  #deferredUntil = -Infinity;
+  /** When the rate limit allows the next call. */
+  #nextCallAt = -Infinity;
+  /** Learned from calls that were too large. */
+  #sizeLimit = Infinity;
+
+  constructor(
+    public plan: StagePlan,
+    public retry: RetryPolicy,
+    readonly health: StageHealth,
+    readonly limits: DeliveryLimits,
+    readonly rng: Rng,
+  ) {}
+
+  get isOrdered(): boolean {
+    return this.plan.isOrdered;
+  }
+
+  /** The stage of the pass that its records wait for. */
+  get holderId(): string {
+    const { plan } = this;
+    const paused = [plan, ...plan.tail].find((it) => it.pausedBecause !== undefined);
+    return (paused ?? plan.tail.find(({ id }) => id === this.culprit) ?? plan).id;
+  }
+
+  get callRecords(): number {
+    if (this.lookAheadCount > 0 && this.plan.maxRecordsPerSecond === 0) {
+      return this.limits.lookAheadRecords;
+    }
+    return Math.min(this.plan.batchRecords, Math.floor(this.#sizeLimit));
+  }
+
+  /** When `nextCall` can have a new result without another input. */
+  get deadline(): Millis {
+    const callAt = this.#mayCall() ? Math.max(this.#deferredUntil, this.#nextCallAt) : Infinity;
+    return Math.min(callAt, this.#firstRetryAt);
+  }
+
+  /** Counts records that have arrived, or have left. */
+  count(records: RecordList<R>, sign: 1 | -1): void {
+    this.recordCount += sign * records.length;
+    this.bytes += sign * records.bytes;
+  }
+
+  add(job: Job<R>): void {
+    this.#schedule(job);
+  }
+
+  wake(): void {
+    this.#deferredUntil = -Infinity;
+    if (this.health.state.kind !== "no_majority") return;
+    // Otherwise the next call would end the blockage, and none is left.
+    this.#dropCancelled();
+    if (this.#queue.size === 0) this.health.resume("no_majority");
+  }
+
+  /** Must be followed by `onDeferred` or `onStarted`. */
+  nextCall(now: Millis): Call<R> | undefined {
+    if (this.#firstRetryAt <= now) this.#retry(now);
+    if (!this.#mayCall() || Math.max(this.#deferredUntil, this.#nextCallAt) > now) return undefined;
+    const jobs = this.#takeJobs();
+    const [first] = jobs;
+    if (first === undefined) return undefined;
+    this.#isStarting = true;
+    const kind = first.delivery.state.kind === "probing" ? "probe" : "records";
+    const records = RecordList.concat(jobs.map(({ delivery }) => delivery.nextRecords));
+    return { kind, jobs, records, startedAt: now };
+  }
+
+  onDeferred({ jobs }: Call<R>, deferral: Deferral, now: Instant): void {
+    const { health, plan } = this;
+    this.#isStarting = false;
+    this.#deferredUntil = deferral.until;
+    this.#requeue(jobs);
+    switch (deferral.kind) {
+      case "busy":
+        return health.resume("no_service", "no_majority");
+      case "no_service": {
+        const reason = `no healthy service ${JSON.stringify(plan.serviceName)} is registered`;
+        return health.block("no_service", reason, now.wall);
+      }
+      case "no_majority":
+        return health.block("no_majority", "this node has no contact with a majority", now.wall);
+      case "unreachable":
+        return health.block("unreachable", deferral.reason, now.wall);
+      default: {
+        const rest: never = deferral;
+        return rest;
+      }
+    }
+  }
+
+  onStarted({ records: { length }, startedAt }: Call<R>): void {
+    const { maxRecordsPerSecond } = this.plan;
+    this.#isStarting = false;
+    this.#openCalls++;
+    this.recordsInFlight += length;
+    this.health.resume("no_service", "no_majority");
+    if (maxRecordsPerSecond > 0) this.#nextCallAt = startedAt + length / maxRecordsPerSecond * 1e3;
+  }
+
+  onEnded(call: Call<R>, { verdicts, failure, warning }: CallOutcome<R>, now: Instant): void {
+    const { health } = this;
+    const { jobs, records: { length } } = call;
+    this.#openCalls--;
+    this.recordsInFlight -= length;
+    // The call may have held the last free place of its service.
+    this.wake();
+    const message = failure?.error ?? warning;
+    if (message !== undefined) health.lastError = { message, at: now.wall };
+    if (failure === undefined) this.#onAnswered(call, now.monotonic);
+    else if (failure.isTooLarge && length > 1) this.#sizeLimit = Math.ceil(length / 2);
+    // A probe without an answer says no more than that the service cannot be reached.
+    const isUnreachable = failure?.kind === "unreachable" || call.kind === "probe";
+    if (failure !== undefined && (isUnreachable || failure.isTimeout)) {
+      health.block("unreachable", failure.reason, now.wall);
+    }
+    this.lookAheadCount = failure?.isOfTargets ? this.lookAheadCount + 1 : 0;
+    let [at, isBehindRetry] = [0, false];
+    for (const [i, { delivery, isEarly }] of jobs.entries()) {
+      const { state } = delivery;
+      // What follows a record that is retried has to come again.
+      isBehindRetry = isEarly &&
+        (isBehindRetry || jobs[i - 1]?.delivery.retriedIndexes.length !== 0);
+      const isAnswered = isBehindRetry || delivery.onVerdicts(verdicts, at, now);
+      at += state.kind === "sending" ? state.indexes.length : 0;
+      if (isAnswered) continue;
+      if (failure?.kind === "unreachable" || failure?.isTimeout) delivery.onUnanswered();
+      if (failure === undefined) delivery.onResponse(now);
+      else if (isUnreachable) continue;
+      // The records of one batch must not be blamed for those of another.
+      else if (jobs.length > 1) delivery.isAlone = true;
+      else delivery.onBroken(failure, now);
+    }
+    if (failure !== undefined && isUnreachable) this.#requeue(jobs);
+    else for (const job of jobs) this.#schedule(job);
+  }
+
+  /** Gives up the delivery that has waited longest. Returns its job. */
+  giveUpFirst(error: string): Job<R> | undefined {
+    this.#dropCancelled();
+    const job = this.#queue.shift();
+    job?.delivery.giveUp(error);
+    return job;
+  }
+
+  #onAnswered({ records: { length }, startedAt }: Call<R>, now: Millis): void {
+    const latency = now - startedAt;
+    const previous = this.averageLatency ?? latency;
+    this.averageLatency = previous + (latency - previous) * LATENCY_WEIGHT;
+    if (length >= this.callRecords) this.#sizeLimit *= GROWTH;
+    this.health.resume("unreachable");
+  }
+
+  #mayCall(): boolean {
+    return this.#queue.size > 0 && !this.#isStarting && this.#openCalls < this.plan.maxCalls &&
+      this.health.state.kind !== "paused";
+  }
+
+  #schedule(job: Job<R>): void {
+    if (job.isEarly) return;
+    const { state } = job.delivery;
+    if (state.kind === "backing_off") {
+      this.#backingOff.push(job);
+      this.#firstRetryAt = Math.min(this.#firstRetryAt, state.until);
+    } else if (state.kind !== "done") this.#queue.push(job);
+  }
+
+  /** The jobs keep their places. */
+  #requeue(jobs: readonly Job<R>[]): void {
+    for (const job of jobs.toReversed()) {
+      if (isWaiting(job) && !job.isEarly) this.#queue.unshift(job);
+      else this.#schedule(job);
+    }
+  }
+
+  #retry(now: Millis): void {
+    const jobs = this.#backingOff;
+    [this.#backingOff, this.#firstRetryAt] = [[], Infinity];
+    for (const job of jobs) {
+      if (job.isCancelled()) continue;
+      const { state } = job.delivery;
+      if (state.kind === "backing_off" && state.until <= now) job.delivery.retry();
+      this.#schedule(job);
+    }
+  }
+
+  /** Jobs that fit into one call. */
+  #takeJobs(): Job<R>[] {
+    const jobs: Job<R>[] = [];
+    let [count, bytes] = [0, 0];
+    const fits = ({ delivery: { nextRecords } }: Job<R>) => {
+      count += nextRecords.length;
+      bytes += nextRecords.bytes;
+      return count <= this.callRecords && bytes <= this.limits.batchBytes;
+    };
+    for (let job; (job = this.#dropCancelled()) !== undefined;) {
+      const { delivery } = job;
+      const isAlone = delivery.isAlone || delivery.state.kind !== "sending";
+      if (isAlone && jobs.length > 0) break;
+      let isWhole = this.lookAheadCount > 0 && delivery.widen();
+      // The size of a single job does not matter.
+      const needsSize = jobs.length > 0 || this.#queue.size > 1 || isWhole;
+      if (needsSize && !fits(job) && jobs.length > 0) break;
+      this.#queue.shift();
+      jobs.push(job);
+      for (const follower of isWhole ? job.followers() : []) {
+        if (!isWhole || follower.delivery.state.kind !== "sending") break;
+        isWhole = follower.delivery.widen();
+        if (!fits(follower)) return jobs;
+        jobs.push(follower);
+      }
+      if (isAlone) break;
+    }
+    return jobs;
+  }
+
+  /** Returns the first job. */
+  #dropCancelled(): Job<R> | undefined {
+    while (this.#queue.first?.isCancelled()) this.#queue.shift();
+    return this.#queue.first;
+  }
+}
+
+function isWaiting({ delivery: { state } }: Job<Item>): boolean {
+  return state.kind !== "done" && state.kind !== "backing_off";
+}

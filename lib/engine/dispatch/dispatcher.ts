@@ -1,0 +1,329 @@
+import {
+  type Cancel,
+  type Clock,
+  ConveyorError,
+  DELIVERY_LIMITS,
+  type DeliveryLimits,
+  type Millis,
+  type NodeId,
+  type Rng,
+  type Timers,
+} from "../../base/mod.ts";
+import { sleep } from "../../base/wait.ts";
+import type { Partition } from "../buffer/mod.ts";
+import type { ServiceSecurity } from "../../base/credentials/channel.ts";
+import type { Deferral } from "./core/mod.ts";
+import type { ControlPlane } from "../../cluster/node/api.ts";
+import { type Logger, rateLimited } from "../../base/telemetry/mod.ts";
+import type { RecordRouter } from "../record_router.ts";
+import { EvaluationBudget } from "../routing/evaluation_budget.ts";
+import { ChannelPool } from "../services/channel_pool.ts";
+import { type Connect, connectByGrpc } from "../services/connection.ts";
+import { InFlightRecords } from "../services/in_flight_records.ts";
+import type { StepAccess } from "../services/step_service.ts";
+import { StageTaps } from "../taps/stage_taps.ts";
+import { discardBacklog } from "./discard_backlog.ts";
+import { HeldBatches } from "./held_batches.ts";
+import {
+  PipelineRunner,
+  type PipelineRunnerOptions,
+  type RunnerEvents,
+} from "./pipeline_runner.ts";
+
+export type DispatcherOptions = {
+  readonly records: RecordRouter;
+  readonly plane: ControlPlane;
+  readonly nodeId: NodeId;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly rng: Rng;
+  readonly logger: Logger;
+  readonly stepAccess: StepAccess;
+  /** Replaces some of `DELIVERY_LIMITS` in tests. */
+  readonly limits?: Partial<DeliveryLimits>;
+  /** How services are called over TLS. */
+  readonly serviceSecurity?: ServiceSecurity;
+  /** Replaces gRPC in the simulator. */
+  readonly connect?: Connect;
+};
+
+const LOG_INTERVAL_MS: Millis = 30_000;
+/** Registrations within this time wake the pipelines once. */
+const SERVICE_WAKE_MS: Millis = 20;
+
+/** Gives every pipeline with records a runner, and tells the runners of what they wait for. */
+export class Dispatcher implements RunnerEvents {
+  readonly taps: StageTaps;
+  readonly held: HeldBatches;
+  isStopping = false;
+  readonly #options: PipelineRunnerOptions;
+  readonly #runners = new Map<string, PipelineRunner>();
+  /** Runners with a deferred call. Those in `#waitingForCalls` wait for the end of another one. */
+  readonly #deferred = new Set<PipelineRunner>();
+  readonly #waitingForCalls = new Set<PipelineRunner>();
+  /** Deleted pipelines whose records are becoming dead letters. */
+  readonly #discarding = new Set<string>();
+  /** Runners of deleted pipelines, until their batches have ended. */
+  readonly #deleted = new Set<PipelineRunner>();
+  readonly #abort = new AbortController();
+  readonly #unwatch: Cancel;
+  #cancelWake: Cancel | undefined;
+  /** Whether a stop still waits for pipelines with a blocked stage. */
+  #waitsForBlocked = true;
+  #onStopped = () => {};
+
+  private constructor(options: DispatcherOptions) {
+    const { clock, rng, records, nodeId, logger, timers } = options;
+    const limits = { ...DELIVERY_LIMITS, ...options.limits };
+    const connect = options.connect ?? connectByGrpc({ limits, security: options.serviceSecurity });
+    const startedAt = Math.round(clock.wall()).toString(36);
+    let batchCount = 0;
+    this.taps = new StageTaps(options);
+    this.held = new HeldBatches({
+      ...{ records, timers, limits, onChange: () => this.onIdle() },
+      onRewound: (partition) => this.#add(partition, partition.pipelineIds()),
+    });
+    this.#options = {
+      held: this.held,
+      ...options,
+      limits,
+      access: options.stepAccess,
+      channels: new ChannelPool({ clock, timers, rng, limits, connect }),
+      inFlight: new InFlightRecords(),
+      nextProbes: new Map(),
+      budget: new EvaluationBudget(timers, clock),
+      taps: this.taps,
+      inProgress: { bytes: 0 },
+      logger: rateLimited(logger, {
+        ...{ clock, intervalMs: LOG_INTERVAL_MS },
+        by: ["pipeline", "stage"],
+      }),
+      nextBatchId: () => `${nodeId}-${startedAt}-${++batchCount}`,
+      signal: this.#abort.signal,
+      events: this,
+    };
+    records.deadLetters.limitBytes = limits.storedDeadLetterBytes;
+    this.#unwatch = records.watch({
+      onRecords: (partition, pipelineIds) => this.#add(partition, pipelineIds),
+      onFull: (pipelineIds) => {
+        for (const id of pipelineIds) {
+          const runner = this.#runners.get(id);
+          if (runner?.routes.spec.whenFull === "dead_letter") runner.driver.send({ type: "full" });
+        }
+      },
+      onPipelinesChanged: () => this.#updatePipelines(),
+      onServicesChanged: () => {
+        if (this.#deferred.size === 0) return;
+        this.#cancelWake ??= timers.after(SERVICE_WAKE_MS, () => {
+          this.#cancelWake = undefined;
+          wake(this.#deferred);
+        });
+      },
+      onResumed: () => wake(this.#deferred),
+      onDeadLetterSpace: () => {
+        wake(new Set(this.#runners.values()));
+        this.#updatePipelines();
+      },
+    });
+  }
+
+  static start(options: DispatcherOptions): Dispatcher {
+    const dispatcher = new Dispatcher(options);
+    dispatcher.#updatePipelines();
+    return dispatcher;
+  }
+
+  get isJob(): boolean {
+    return this.#options.access.job !== undefined;
+  }
+
+  runner(pipelineId: string): PipelineRunner | undefined {
+    return this.#runners.get(pipelineId);
+  }
+
+  /** Records that a registered service is processing for this node. */
+  recordsInFlight(serviceId: string): number {
+    return this.#options.inFlight.count(serviceId);
+  }
+
+  /**
+   * Starts no more batches, and waits for those in progress; built-in sinks end after their open write. After
+   * `graceMs` it cancels the calls, and much sooner if batches wait for a blocked stage. It stores the records
+   * that are finished by then, unless `graceMs` is 0. The next start repeats the others.
+   */
+  async stop(graceMs: Millis): Promise<void> {
+    const { timers, limits, channels } = this.#options;
+    this.isStopping = true;
+    const stopped = new Promise<void>((resolve) => this.#onStopped = resolve);
+    const cancelLong = timers.after(graceMs, this.#onStopped);
+    const cancelShort = timers.after(Math.min(graceMs, limits.blockedGraceMs), () => {
+      this.#waitsForBlocked = false;
+      this.onIdle();
+    });
+    const runners = [...this.#runners.values()];
+    const halt = () => runners.forEach((runner) => runner.halt());
+    // A record is finished only when all sinks have it.
+    for (const runner of runners) if (runner.hasOneSink) runner.halt();
+    const cancelHalt = timers.after(limits.drainSinksMs, halt);
+    // A later call could be cancelled after its write, and would then be repeated.
+    const cancelLast = timers.after(graceMs * limits.callingShareOfGrace, () => {
+      for (const runner of runners) runner.refuseCalls();
+      this.onIdle();
+    });
+    this.onIdle();
+    await stopped;
+    this.held.close();
+    for (
+      const cancel of [
+        cancelLong,
+        cancelShort,
+        cancelHalt,
+        cancelLast,
+        this.#unwatch,
+        this.#cancelWake,
+      ]
+    ) {
+      cancel?.();
+    }
+    if (graceMs > 0) {
+      halt();
+      this.#abort.abort();
+      await this.#briefly(runners.map((runner) => runner.callsEnded()));
+      await this.#briefly(runners.map((runner) => runner.closeAndKeep()));
+    }
+    this.held.close();
+    for (const runner of [...this.#runners.values(), ...this.#deleted]) runner.close();
+    this.#abort.abort();
+    this.taps.close();
+    channels.close();
+  }
+
+  /** A stop does not wait for a step or a disk that hangs. */
+  async #briefly(tasks: readonly Promise<void>[]): Promise<void> {
+    const { timers, limits } = this.#options;
+    const late = Promise.withResolvers<void>();
+    const cancel = timers.after(limits.stopStepMs, late.resolve);
+    await Promise.race([Promise.all(tasks), late.promise]).finally(cancel);
+  }
+
+  onIdle(): void {
+    if (!this.isStopping) return;
+    // A job remembers what each sink has taken, also of records that another sink lacks.
+    const isAwaited = ({ driver: { isBusy, core }, hasHalted }: PipelineRunner) =>
+      isBusy && !hasHalted &&
+      (this.#waitsForBlocked || !core.isBlocked || (this.isJob && core.expectsAnswer));
+    if (this.#runners.values().some(isAwaited)) return;
+    this.held.flushAll();
+    if (!this.held.isBusy) this.#onStopped();
+  }
+
+  onDeferred(runner: PipelineRunner, { kind, until }: Deferral): void {
+    this.#deferred.add(runner);
+    const needsService = kind === "busy" || kind === "unreachable";
+    if (needsService && until === Infinity) this.#waitingForCalls.add(runner);
+  }
+
+  onCallEnded(hasRecovered: boolean): void {
+    wake(this.#waitingForCalls);
+    if (hasRecovered) wake(this.#deferred);
+  }
+
+  /** Only a replicated pause can be resumed. */
+  async replicatePause(pipelineId: string, stageId: string, reason: string): Promise<void> {
+    const { plane, timers, limits, signal } = this.#options;
+    while (!signal.aborted) {
+      try {
+        await plane.propose({ type: "pause_pipeline", pipelineId, stageId, reason });
+        return await plane.read(() => {}, { consistency: "linearizable" });
+      } catch (error) {
+        if (error instanceof ConveyorError && error.code === "not_found") return;
+        await sleep(timers, limits.ownerRetryMs, signal).catch(() => {});
+      }
+    }
+  }
+
+  #add(partition: Partition, pipelineIds: Iterable<string>): void {
+    const { records } = this.#options;
+    this.held.check(partition);
+    for (const id of pipelineIds) {
+      const routes = records.pipelines.get(id);
+      if (!this.#runners.has(id) && routes !== undefined) this.#startRunners([id]);
+      this.#runners.get(id)?.add(partition);
+      if (routes === undefined) void this.#discardDeleted(id);
+    }
+  }
+
+  #updatePipelines(): void {
+    const { records: { buffer, pipelines } } = this.#options;
+    const started: string[] = [];
+    for (const runner of this.#deleted) {
+      if (!runner.driver.isBusy && this.#deleted.delete(runner)) runner.close();
+    }
+    for (const { pipelineId: id, waiting } of buffer.backlogs()) {
+      const runner = this.#runners.get(id);
+      if (pipelines.get(id) === undefined) {
+        if (waiting > 0 || runner !== undefined) void this.#discardDeleted(id);
+      } else if (runner !== undefined) runner.onPipelinesChanged();
+      else if (waiting > 0) started.push(id);
+    }
+    this.#startRunners(started);
+  }
+
+  /** Gives each the partitions that have records for it. */
+  #startRunners(pipelineIds: readonly string[]): void {
+    const { records: { buffer, pipelines } } = this.#options;
+    if (pipelineIds.length === 0 || this.isStopping) return;
+    const started = new Map<string, PipelineRunner>();
+    for (const id of pipelineIds) {
+      const routes = pipelines.get(id);
+      if (routes) started.set(id, new PipelineRunner(routes, buffer.backlog(id), this.#options));
+    }
+    for (const [id, runner] of started) this.#runners.set(id, runner);
+    for (const source of buffer.sources()) {
+      for (const partition of source.partitions()) {
+        for (const id of partition.pipelineIds()) started.get(id)?.add(partition);
+      }
+    }
+  }
+
+  /** Records of a deleted pipeline become dead letters, unless the pipeline comes back. */
+  async #discardDeleted(pipelineId: string): Promise<void> {
+    const { plane, records, timers, limits, logger, signal } = this.#options;
+    if (this.#discarding.has(pipelineId) || this.isStopping) return;
+    this.#discarding.add(pipelineId);
+    try {
+      // The offsets of built-in sources are deleted with their pipeline, so it cannot continue.
+      const isFinal = this.#runners.get(pipelineId)?.routes.spec.stages
+        .some(({ stageType, builtin }) => stageType === "source" && builtin !== "");
+      if (!isFinal) await sleep(timers, limits.removedStageGraceMs, signal);
+      // After a start this node can lag behind, so only a linearizable read proves the deletion.
+      const exists = await plane.read(({ pipelines }) => pipelines.get(pipelineId) !== undefined, {
+        consistency: "linearizable",
+      });
+      if (this.isStopping) return;
+      if (!exists) {
+        const runner = this.#runners.get(pipelineId);
+        this.#runners.delete(pipelineId);
+        runner?.onDeleted();
+        if (runner !== undefined) this.#deleted.add(runner);
+        await discardBacklog(pipelineId, records);
+      }
+    } catch (error) {
+      if (signal.aborted) return;
+      const fields = { pipeline: pipelineId, error: `${error}` };
+      logger.warn("cannot discard the records of a deleted pipeline; retrying", fields);
+      await sleep(timers, limits.ownerRetryMs, signal).catch(() => {});
+    } finally {
+      this.#discarding.delete(pipelineId);
+    }
+    // What is left waits for space, or goes to a new pipeline with the same id.
+    this.#updatePipelines();
+  }
+}
+
+function wake(runners: Set<PipelineRunner>): void {
+  if (runners.size === 0) return;
+  const all = [...runners];
+  runners.clear();
+  for (const { driver } of all) driver.send({ type: "wake" });
+}

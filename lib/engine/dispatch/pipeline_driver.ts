@@ -1,0 +1,270 @@
+import {
+  type Clock,
+  type DeliveryLimits,
+  Queue,
+  type Rng,
+  type Timers,
+  TransientMap,
+} from "../../base/mod.ts";
+import {
+  type BatchResult,
+  type BatchSize,
+  type CallKind,
+  type CallOutcome,
+  type Deferral,
+  type Effect,
+  type Input,
+  type Instant,
+  type LaneKey,
+  PipelineCore,
+  type Plan,
+  type Refusal,
+  type TakeRequest,
+} from "./core/mod.ts";
+import type { RecordList } from "../../model/record/mod.ts";
+import { type Hold, holdOf, StepRecord } from "../catalog/mod.ts";
+import type { BatchRouter, Entry } from "../routing/batch_router.ts";
+import { addFailureMetadata } from "../store/dead_letter_info.ts";
+
+/** Records that a pipeline has taken from a partition. */
+export interface TakenBatch {
+  readonly lane: LaneKey;
+  readonly size: BatchSize;
+  readonly isReplay: boolean;
+  /** `later` while its partition may have got another owner; `never` once it has one. */
+  permission(): "now" | "later" | "never";
+  /** Undefined if the pipeline is not to deliver it any more. */
+  load(router: BatchRouter): Promise<readonly Entry[] | undefined>;
+  /** Returns a reason instead if the node cannot store its dead letters. */
+  settle(result: BatchResult<StepRecord>, router: BatchRouter): Promise<void> | string;
+  /** A sink holds some of its records. `settle` then takes effect when they are written. */
+  addHold?(hold: Hold): void;
+  /** The last call. */
+  end(): void;
+}
+
+/** Everything outside the core of one pipeline. */
+export interface PipelinePorts {
+  /** The input `plan`, if the pipeline has changed since the last call. */
+  findChange(): PipelineVersion | undefined;
+  take(lane: LaneKey, request: TakeRequest, recordsInProgress: number): TakenBatch | Refusal;
+  call(
+    stageId: string,
+    kind: CallKind,
+    records: RecordList,
+  ): Promise<CallOutcome<StepRecord>> | Deferral;
+  /** Why sources wait for the pipeline; undefined if they do not. */
+  whyFull(): string | undefined;
+  discard(lanes: readonly LaneKey[], error: string): Promise<boolean>;
+  pause(stageId: string, reason: string): void;
+  warn(stageId: string, error: string): void;
+  /** The core has no more inputs for now. */
+  onIdle(): void;
+}
+
+export type PipelineVersion = { readonly plan: Plan; readonly router: BatchRouter };
+
+export type PipelineDriverOptions = {
+  readonly pipelineId: string;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly rng: Rng;
+  readonly limits: DeliveryLimits;
+};
+
+/** `router` is that of the version with which the batch was loaded. */
+type OpenBatch = { readonly taken: TakenBatch; router: BatchRouter };
+
+/** The only caller of the core of a pipeline. It carries out the effects, and reports their results. */
+export class PipelineDriver {
+  readonly core: PipelineCore<StepRecord>;
+  readonly #inputs = new Queue<Input<StepRecord>>();
+  readonly #batches = new TransientMap<number, OpenBatch>();
+  readonly #settling = new Set<Promise<void>>();
+  #router: BatchRouter;
+  #batchCount = 0;
+  #isRunning = false;
+  #isClosed = false;
+  #timer = { at: Infinity, cancel: () => {} };
+
+  constructor(
+    { plan, router }: PipelineVersion,
+    private readonly ports: PipelinePorts,
+    private readonly options: PipelineDriverOptions,
+  ) {
+    this.#router = router;
+    this.core = new PipelineCore<StepRecord>(this.#now(), plan, {
+      ...options,
+      describeFailure: ({ record: { bytes, index }, stageId, error, attempts }) =>
+        new StepRecord(
+          addFailureMetadata(bytes, options.pipelineId, stageId, error, attempts),
+          index,
+        ),
+    });
+  }
+
+  get isBusy(): boolean {
+    return this.#batches.size > 0;
+  }
+
+  /** Whether the lane has a batch that belongs to an earlier epoch of its partition. */
+  hasStaleBatch(lane: LaneKey): boolean {
+    const isStale = (id: number) => this.#batches.get(id)?.taken.permission() === "never";
+    return this.core.batchesOf(lane).some(isStale);
+  }
+
+  send(input: Input<StepRecord>): void {
+    if (this.#isClosed) return;
+    this.#inputs.push(input);
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    // First, so that a stage that was paused or removed gets no further call.
+    const version = this.ports.findChange();
+    if (version !== undefined) {
+      this.#router = version.router;
+      this.#inputs.unshift({ type: "plan", plan: version.plan });
+    }
+    for (let next; (next = this.#inputs.shift()) !== undefined;) {
+      for (const effect of this.core.step(this.#now(), next)) this.#execute(effect);
+    }
+    this.#isRunning = false;
+    this.#setTimer();
+    this.ports.onIdle();
+  }
+
+  /** Ignores all further inputs. The next start of the node repeats the batches in progress. */
+  close(): void {
+    this.#isClosed = true;
+    this.#timer.cancel();
+  }
+
+  /** Closes the driver, and stores the records that need no further call. See `PipelineCore.finished`. */
+  async closeAndKeep(byTarget: boolean): Promise<void> {
+    this.close();
+    for (const [batch, result] of this.core.finished(byTarget)) {
+      // Without space for its dead letters, later batches would be finished before it.
+      if (this.#settle(batch, result) !== undefined) break;
+    }
+    await Promise.all(this.#settling);
+  }
+
+  /** Returns a reason if the node cannot store its dead letters. */
+  #settle(batch: number, result: BatchResult<StepRecord>): string | undefined {
+    const { taken, router } = this.#open(batch);
+    const settled = taken.settle(result, router);
+    if (typeof settled === "string") return settled;
+    const ended: Promise<void> = settled.then(() => {
+      this.#settling.delete(ended);
+      this.#end(batch);
+    });
+    this.#settling.add(ended);
+    return undefined;
+  }
+
+  #execute(effect: Effect<StepRecord>): void {
+    const { ports } = this;
+    switch (effect.type) {
+      case "take": {
+        const taken = ports.take(effect.lane, effect.request, this.core.recordCount);
+        if (typeof taken === "string") return this.send({ type: "not_taken", refusal: taken });
+        this.#batches.set(++this.#batchCount, { taken, router: this.#router });
+        return this.send({ type: "taken", batch: this.#batchCount, size: taken.size });
+      }
+      case "load":
+        return void this.#load(effect.batch);
+      case "call":
+        return this.#call(effect);
+      case "route": {
+        const { batch, stageId, records, results } = effect;
+        const { taken, router } = this.#open(batch);
+        return void router.route(taken, stageId, records, results)
+          .then((routed) => this.send({ type: "routed", batch, stageId, routed }));
+      }
+      case "settle": {
+        const { batch } = effect;
+        const reason = this.#settle(batch, effect.result);
+        return reason === undefined ? undefined : this.send({ type: "no_space", batch, reason });
+      }
+      case "check_full": {
+        const error = ports.whyFull();
+        return error === undefined ? undefined : this.send({ type: "still_full", error });
+      }
+      case "discard":
+        return void ports.discard(effect.lanes, effect.error)
+          .then((hasDiscarded) => hasDiscarded && this.send({ type: "discarded" }));
+      case "pause":
+        return ports.pause(effect.stageId, effect.reason);
+      case "warn":
+        return ports.warn(effect.stageId, effect.error);
+      default: {
+        const rest: never = effect;
+        return rest;
+      }
+    }
+  }
+
+  async #load(batch: number): Promise<void> {
+    const open = this.#open(batch);
+    const { taken } = open;
+    const router = open.router = this.#router;
+    const entries = await taken.load(router);
+    if (entries === undefined) return this.#end(batch);
+    const { isReplay } = taken;
+    this.send({ type: "loaded", batch, isReplay, ...await router.enter(taken, entries) });
+  }
+
+  #call({ call, stageId, kind, records, batches }: Effect<StepRecord> & { type: "call" }): void {
+    const { clock, limits } = this.options;
+    let deferral: Deferral | undefined;
+    for (const id of batches) {
+      const { taken } = this.#open(id);
+      const permission = taken.permission();
+      if (permission === "now") continue;
+      if (permission === "never") this.send({ type: "go_back", lane: taken.lane });
+      const waitMs = permission === "never" ? 0 : limits.ownerRetryMs;
+      deferral = { kind: "busy", until: clock.monotonic() + waitMs };
+    }
+    const started = deferral ?? this.ports.call(stageId, kind, records);
+    if ("until" in started) return this.send({ type: "call_deferred", call, deferral: started });
+    this.send({ type: "call_started", call });
+    void started.then((outcome) => {
+      let last: Hold | undefined;
+      for (const verdict of outcome.verdicts) {
+        const hold = holdOf(verdict);
+        if (hold === undefined || hold === last) continue;
+        last = hold;
+        for (const id of batches) this.#batches.get(id)?.taken.addHold?.(hold);
+      }
+      this.send({ type: "call_ended", call, outcome });
+    });
+  }
+
+  #end(batch: number): void {
+    const { taken } = this.#open(batch);
+    this.#batches.delete(batch);
+    taken.end();
+    this.send({ type: "ended", batch });
+  }
+
+  #open(batch: number): OpenBatch {
+    return this.#batches.get(batch) as OpenBatch;
+  }
+
+  #setTimer(): void {
+    const { clock, timers } = this.options;
+    const at = this.core.deadline;
+    if (at === this.#timer.at) return;
+    this.#timer.cancel();
+    const tick = () => {
+      this.#timer = { at: Infinity, cancel: () => {} };
+      this.send({ type: "tick" });
+    };
+    const delay = Math.max(1, Math.ceil(at - clock.monotonic()));
+    this.#timer = { at, cancel: at === Infinity ? () => {} : timers.after(delay, tick) };
+  }
+
+  #now(): Instant {
+    const { clock } = this.options;
+    return { monotonic: clock.monotonic(), wall: clock.wall() };
+  }
+}

@@ -1,0 +1,312 @@
+import type { Millis, NodeId } from "../../base/mod.ts";
+import type { Partition, PipelineBacklog } from "../buffer/mod.ts";
+import {
+  type CallKind,
+  type CallOutcome,
+  DEAD_LETTER_STAGE,
+  type Deferral,
+  type LaneKey,
+  type Refusal,
+  type TakeRequest,
+} from "./core/mod.ts";
+import type { RecordList } from "../../model/record/mod.ts";
+import { isInternalSource } from "../../cluster/state/mod.ts";
+import { Slices, type StageNotices, type StepRecord } from "../catalog/mod.ts";
+import { BatchRouter, type SentCounts } from "../routing/batch_router.ts";
+import type { EvaluationBudget } from "../routing/evaluation_budget.ts";
+import type { PipelineRoutes } from "../routing/pipeline_routes.ts";
+import { entryStagesFor } from "../routing/source_route.ts";
+import { ServicePool, type ServicePoolOptions } from "../services/service_pool.ts";
+import { callStage, type StageCallOptions } from "../services/stage_call.ts";
+import type { StageTaps } from "../taps/stage_taps.ts";
+import { Deliveries } from "./deliveries.ts";
+import {
+  PipelineDriver,
+  type PipelinePorts,
+  type PipelineVersion,
+  type TakenBatch,
+} from "./pipeline_driver.ts";
+import { calledStages, planOf } from "./plan.ts";
+import { passesOf, type TransformPass } from "./transform_pass.ts";
+import { StoredBatch, type StoredBatchOptions } from "./stored_batch.ts";
+
+export type PipelineRunnerOptions =
+  & StoredBatchOptions
+  & Omit<ServicePoolOptions, "pipelineId">
+  & Omit<StageCallOptions, "signal">
+  & {
+    readonly nodeId: NodeId;
+    readonly budget: EvaluationBudget;
+    readonly taps: StageTaps;
+    /** Aborted when the node stops. */
+    readonly signal: AbortSignal;
+    readonly events: RunnerEvents;
+  };
+
+/** What runners tell their dispatcher, and ask it. */
+export interface RunnerEvents {
+  readonly isStopping: boolean;
+  /** Resolves once this node has applied the pause. */
+  replicatePause(pipelineId: string, stageId: string, reason: string): Promise<void>;
+  onDeferred(runner: PipelineRunner, deferral: Deferral): void;
+  /** `hasRecovered`: the service had failed before. */
+  onCallEnded(hasRecovered: boolean): void;
+  onIdle(): void;
+}
+
+/** In case no event ends the wait. */
+const LONGEST_WAIT_MS: Millis = 10_000;
+
+/** Connects the driver of a pipeline to the records and services of a node. */
+export class PipelineRunner implements PipelinePorts {
+  readonly driver: PipelineDriver;
+  readonly sentCounts: SentCounts = new Map();
+  #pools = new Map<string, ServicePool>();
+  #passes: ReadonlyMap<string, TransformPass> = new Map();
+  /** Reasons of pauses that the replicated state does not have yet, by stage. */
+  readonly #pendingPauses = new Map<string, string>();
+  /** The stored pipeline that the plan was made of. */
+  #planned: unknown;
+  #isDeleted = false;
+  /** `asked`: built-in sinks end their calls early. `done`: one has, or time is short; no more calls start. */
+  #halt: "no" | "asked" | "done" = "no";
+  readonly #calls = new Set<Promise<unknown>>();
+  /** Partitions whose records were left for the node of the pipeline. */
+  readonly #skipped = new Set<Partition>();
+  readonly #deliveries: Deliveries;
+  readonly #slices: Slices;
+
+  constructor(
+    public routes: PipelineRoutes,
+    private readonly backlog: PipelineBacklog,
+    private readonly options: PipelineRunnerOptions,
+  ) {
+    const { pipelineId } = backlog;
+    this.#slices = new Slices(options);
+    this.#deliveries = new Deliveries(options.plane, options.clock.wall());
+    this.driver = new PipelineDriver(this.#makeVersion(), this, { ...options, pipelineId });
+  }
+
+  /** Undefined unless the stage has a built-in step. */
+  noticesOf(stageId: string): StageNotices | undefined {
+    return this.#pools.get(stageId)?.notices;
+  }
+
+  /** The partition may have records for the pipeline, or another owner. */
+  add(lane: Partition): void {
+    if (this.driver.hasStaleBatch(lane)) this.driver.send({ type: "go_back", lane });
+    this.driver.send({ type: "records", lane });
+  }
+
+  onPipelinesChanged(): void {
+    this.driver.send({ type: "tick" });
+    if (this.#skipped.size === 0 || this.#isElsewhere) return;
+    for (const lane of this.#skipped) this.add(lane);
+    this.#skipped.clear();
+  }
+
+  /** The batches in progress become dead letters, and no others start. */
+  onDeleted(): void {
+    this.#isDeleted = true;
+    this.driver.send({ type: "go_back" });
+    this.#closePools();
+  }
+
+  close(): void {
+    this.driver.close();
+    this.#closePools();
+  }
+
+  get hasOneSink(): boolean {
+    return this.routes.stages.filter(({ stageType }) => stageType === "sink").length === 1;
+  }
+
+  /** Whether a stop has nothing left to wait for, although batches are unfinished. */
+  get hasHalted(): boolean {
+    return this.#halt === "done" && this.#calls.size === 0;
+  }
+
+  /** Built-in sinks end their calls after the open write. */
+  halt(): void {
+    if (this.#halt === "no") this.#halt = "asked";
+  }
+
+  refuseCalls(): void {
+    this.#halt = "done";
+  }
+
+  /** Resolves when the core has the outcomes of the open calls. */
+  async callsEnded(): Promise<void> {
+    await Promise.all(this.#calls);
+  }
+
+  /** As `close`, but stores what the sinks have answered. */
+  closeAndKeep(): Promise<void> {
+    // Built-in steps keep nothing for which the order of records with different targets matters.
+    const byTarget = this.hasOneSink && this.routes.stages.every(({ builtin }) => builtin !== "");
+    this.#closePools();
+    return this.driver.closeAndKeep(byTarget);
+  }
+
+  findChange(): PipelineVersion | undefined {
+    const { plane, records } = this.options;
+    const stored = plane.localState.pipelines.get(this.backlog.pipelineId);
+    if (stored === undefined || stored === this.#planned || this.#isDeleted) return undefined;
+    records.refresh();
+    this.routes = records.pipelines.get(this.backlog.pipelineId) ?? this.routes;
+    return this.#makeVersion();
+  }
+
+  take(lane: LaneKey, request: TakeRequest, recordsInProgress: number): TakenBatch | Refusal {
+    const { backlog, options } = this;
+    const { limits, records, inProgress, events } = options;
+    const partition = lane as Partition;
+    if (this.#isElsewhere) this.#skipped.add(partition);
+    const isNodeFull = !request.isFirst && inProgress.bytes >= limits.bytesInFlight;
+    if (events.isStopping || this.#isDeleted || isNodeFull) return "later";
+    options.held.check(partition);
+    const available = backlog.waiting - recordsInProgress -
+      options.held.countOf(backlog.pipelineId);
+    if (available > 0 && available < request.minRecords) return "too_few";
+    // Without a copy of its key, a repeated post would get another number from the next owner.
+    const needsCopy = this.routes.hasExactlyOnce && isInternalSource(partition.sourceId);
+    const slice = partition.take(
+      backlog.pipelineId,
+      { records: request.records, bytes: limits.batchBytes, needsCopy },
+      {
+        isOwner: !this.#isElsewhere && records.mayDeliver(partition),
+        isOrdered: request.isOrdered,
+      },
+    );
+    if (slice === undefined) return "empty";
+    return new StoredBatch(partition, slice, () => this.#isDeleted, this.#deliveries, options);
+  }
+
+  call(
+    stageId: string,
+    kind: CallKind,
+    batch: RecordList,
+  ): Promise<CallOutcome<StepRecord>> | Deferral {
+    const { records, plane, clock, events, signal } = this.options;
+    const pool = this.#pools.get(stageId);
+    const now = clock.monotonic();
+    pool?.update(plane.localState);
+    const started = !records.mayCall
+      ? { kind: "no_majority", until: Infinity } as const
+      : pool === undefined || this.#halt === "done" || signal.aborted
+      ? { kind: "busy", until: Infinity } as const
+      : this.#start(stageId, pool, kind, batch, AbortSignal.any([signal, records.callSignal]));
+    if ("until" in started) {
+      events.onDeferred(this, started);
+      return { ...started, until: Math.min(started.until, now + LONGEST_WAIT_MS) };
+    }
+    const hadFailed = pool?.hasFailed === true;
+    const ended = started.then((outcome) => {
+      const { failure, verdicts } = outcome;
+      // After the core has the outcome.
+      queueMicrotask(() => events.onCallEnded(hadFailed && failure === undefined));
+      const isHalted = this.#halt !== "no" && failure?.kind === "unreachable" && batch.length > 0;
+      if (isHalted) this.#halt = "done";
+      // A call that the stop has ended is no error of the stage.
+      return isHalted ? { verdicts } : outcome;
+    });
+    const reported: Promise<void> = ended.then(() => {}).then(() => {
+      this.#calls.delete(reported);
+      events.onIdle();
+    });
+    this.#calls.add(reported);
+    return ended;
+  }
+
+  #start(
+    stageId: string,
+    pool: ServicePool,
+    kind: CallKind,
+    batch: RecordList,
+    signal: AbortSignal,
+  ): Promise<CallOutcome<StepRecord>> | Deferral {
+    const pass = kind === "records" ? this.#passes.get(stageId) : undefined;
+    if (pass === undefined) return callStage(pool, kind, batch, { ...this.options, signal });
+    const { clock, taps } = this.options;
+    return pass.call(batch, clock.monotonic(), {
+      slices: this.#slices,
+      signal,
+      isTraced: taps.isOpen,
+    });
+  }
+
+  whyFull(): string | undefined {
+    const { backlog, options: { records: { buffer, deadLetters } } } = this;
+    const isFull = this.routes.spec.whenFull === "dead_letter" && !deadLetters.isFull &&
+      buffer.flow.freeCapacity([backlog]) === 0;
+    return isFull ? `the pipeline is full: ${backlog.capacity.used} records wait` : undefined;
+  }
+
+  async discard(lanes: readonly LaneKey[], error: string): Promise<boolean> {
+    const { records, plane, limits: { batchRecords, batchBytes: bytes } } = this.options;
+    for (const partition of lanes as readonly Partition[]) {
+      const slice = partition.take(this.backlog.pipelineId, { records: batchRecords, bytes }, {
+        isOwner: records.mayDeliver(partition),
+      });
+      if (slice === undefined) continue;
+      const [stageId = ""] = entryStagesFor(this.routes, partition.sourceId, plane.localState);
+      await records.writer.giveUp(partition, slice, { stageId, error });
+      records.onProgress(partition);
+      return true;
+    }
+    return false;
+  }
+
+  pause(stageId: string, reason: string): void {
+    const { backlog: { pipelineId }, options: { logger, events } } = this;
+    logger.error("stage paused itself", { pipeline: pipelineId, stage: stageId, reason });
+    this.#pendingPauses.set(stageId, reason);
+    void events.replicatePause(pipelineId, stageId, reason).then(() => {
+      this.#pendingPauses.delete(stageId);
+      // It may have been resumed meanwhile.
+      this.#planned = undefined;
+      this.driver.send({ type: "tick" });
+    });
+  }
+
+  warn(stageId: string, error: string): void {
+    const stage = stageId === DEAD_LETTER_STAGE ? this.#pools.get(stageId)?.stage.id : stageId;
+    this.options.logger.warn("stage failed", { pipeline: this.backlog.pipelineId, stage, error });
+  }
+
+  onIdle(): void {
+    this.backlog.bottleneck = this.driver.core.bottleneck;
+    this.options.events.onIdle();
+  }
+
+  /** Then its records wait for their hand-over. Replayed ones have none. */
+  get #isElsewhere(): boolean {
+    return ![0, this.options.nodeId].includes(this.routes.spec.nodeId);
+  }
+
+  #makeVersion(): PipelineVersion {
+    const { routes, options, backlog: { pipelineId } } = this;
+    const stored = this.#planned = options.plane.localState.pipelines.get(pipelineId);
+    const previous = this.#pools;
+    const isStopping = () => this.#halt !== "no";
+    this.#pools = new Map(Array.from(calledStages(routes), ([id, stage]) => {
+      const pool = previous.get(id) ??
+        new ServicePool(stage, { ...options, pipelineId, isStopping });
+      pool.update(options.plane.localState, stage);
+      return [id, pool];
+    }));
+    for (const [id, pool] of previous) if (!this.#pools.has(id)) pool.close();
+    this.#passes = passesOf(routes, (id) => this.#pools.get(id)?.step, this.sentCounts);
+    const plan = planOf(routes, options.limits, (id) => {
+      const reason = this.#pendingPauses.get(id) ??
+        (stored?.pauses.get("") ?? stored?.pauses.get(id))?.reason;
+      return reason === undefined ? undefined : reason === "" ? "paused" : `paused: ${reason}`;
+    });
+    return { plan, router: new BatchRouter(routes, this.sentCounts, options) };
+  }
+
+  #closePools(): void {
+    for (const pool of this.#pools.values()) pool.close();
+    this.#pools.clear();
+  }
+}

@@ -1,0 +1,212 @@
+import type { Millis } from "../../base/mod.ts";
+import type { LedgerCounts, PipelineBacklog, ReplayCounts } from "../buffer/mod.ts";
+import type { Stage } from "../../model/pipeline/mod.ts";
+import type { DeadLetterCount } from "../../cluster/storage/mod.ts";
+import type { RecordRouter } from "../record_router.ts";
+import type { Dispatcher } from "./dispatcher.ts";
+import type { PipelineRunner } from "./pipeline_runner.ts";
+import type { StageProgress } from "./stage_progress.ts";
+
+/** State of a stage on this node. */
+export type StageStats = StageProgress & {
+  readonly stageId: string;
+  readonly bytes: number;
+  /** Records that became dead letters since the start of the node. */
+  readonly deadLettered: number;
+  readonly warnings: readonly string[];
+};
+
+export type PipelineStats = {
+  readonly pipelineId: string;
+  /** Records that the pipeline may have waiting. */
+  readonly capacity: number;
+  readonly ledger: LedgerCounts;
+  readonly replays: ReplayCounts;
+  /** Waiting records that were pushed, and dead letters, that have no copy. Always 0 on a single node. */
+  readonly onOneDisk: number;
+  readonly stages: readonly StageStats[];
+};
+
+/** A pipeline that holds its sources back. */
+type Holder = { readonly pipelineId: string; readonly since: Millis };
+
+/** Reads the state of pipelines that have, or had, records on this node. */
+export class PipelineStatsReader {
+  constructor(private readonly records: RecordRouter, private readonly dispatcher: Dispatcher) {}
+
+  all(): PipelineStats[] {
+    const ages = this.records.oldestWaiting();
+    const dead = Map.groupBy(this.records.deadLetters.counts(), ({ pipelineId }) => pipelineId);
+    const heldSources = this.#findHeldSources();
+    const uncopied = this.records.copies.status.countUncopied();
+    return Array.from(this.records.buffer.backlogs(), (backlog) => {
+      const { pipelineId: id } = backlog;
+      return this.#read(backlog, dead.get(id) ?? [], heldSources, uncopied, ages.get(id));
+    });
+  }
+
+  of(pipelineId: string): PipelineStats {
+    const counts = this.records.deadLetters.counts();
+    const dead = counts.filter((count) => count.pipelineId === pipelineId);
+    const age = this.records.oldestWaiting(pipelineId).get(pipelineId);
+    const backlog = this.records.buffer.backlog(pipelineId);
+    const uncopied = this.records.copies.status.countUncopied(pipelineId);
+    return this.#read(backlog, dead, this.#findHeldSources(), uncopied, age);
+  }
+
+  /** `age`: of the oldest waiting record. */
+  #read(
+    backlog: PipelineBacklog,
+    deadLetters: readonly DeadLetterCount[],
+    heldSources: ReadonlyMap<string, Holder>,
+    uncopied: ReadonlyMap<string, number>,
+    age: Millis = 0,
+  ): PipelineStats {
+    const { pipelineId, ledger, capacity, replays } = backlog;
+    const runner = this.dispatcher.runner(pipelineId);
+    const dead = new Map(deadLetters.map(({ stageId, count }) => [stageId, count]));
+    const entry = this.#entryStageOf(pipelineId);
+    const held = this.dispatcher.held.countOf(pipelineId);
+    const unread = Math.max(0, backlog.waiting - held - (runner?.driver.core.recordCount ?? 0));
+    const routes = this.records.pipelines.get(pipelineId);
+    const ids = new Set([...routes?.spec.stages.map(({ id }) => id) ?? [], ...dead.keys()]);
+    const stages = Array.from(ids, (stageId) => {
+      const stats = statsOf(stageId, runner);
+      const isEntry = stageId === entry;
+      const stage = routes?.spec.stages.find(({ id }) => id === stageId);
+      const buffered = stats.buffered + (isEntry ? unread : 0) +
+        this.dispatcher.held.countOf(pipelineId, stageId);
+      const notices = this.#sourceNotices(stage);
+      const room = stage?.stageType === "source" ? this.#lackOfRoom(backlog) : undefined;
+      return {
+        ...stats,
+        ...(unread > 0 && runner && heldBackWarning(stats, runner)),
+        ...holderProblem(pipelineId, stage, heldSources),
+        ...notices,
+        ...(room !== undefined && { warnings: [room, ...notices.warnings ?? []] }),
+        ...(stage?.stageType === "source" && this.#diskProblem(uncopied.has(pipelineId))),
+        buffered,
+        dead: dead.get(stageId) ?? 0,
+        oldestBuffered: buffered > 0 ? age : 0,
+      };
+    });
+    const onOneDisk = uncopied.get(pipelineId) ?? 0;
+    return {
+      pipelineId,
+      capacity: capacity.limit,
+      ledger: ledger.counts,
+      replays,
+      onOneDisk,
+      stages,
+    };
+  }
+
+  /** Sources that a full pipeline with a blocked stage holds back, by their name. */
+  #findHeldSources(): ReadonlyMap<string, Holder> {
+    const holders = new Map<string, Holder>();
+    for (const { pipelineId, capacity: { level }, bottleneck } of this.records.buffer.backlogs()) {
+      const runner = this.dispatcher.runner(pipelineId);
+      if (runner === undefined || (level !== "high" && level !== "critical")) continue;
+      const { enabled, whenFull, stages } = runner.routes.spec;
+      const blockage = runner.driver.core.statusOf(bottleneck).blockage;
+      if (blockage === undefined || !enabled || whenFull !== "pause") continue;
+      for (const { stageType, selector } of stages) {
+        if (stageType === "source") {
+          holders.set(selector.serviceName, { pipelineId, since: blockage.since });
+        }
+      }
+    }
+    return holders;
+  }
+
+  /** A job reads faster than it delivers, so that is no news there. */
+  #lackOfRoom(backlog: PipelineBacklog): string | undefined {
+    const { buffer: { flow }, intake, pipelines, nodeId } = this.records;
+    const { pipelineId, capacity } = backlog;
+    if (this.dispatcher.isJob || !pipelines.get(pipelineId)?.spec.enabled) return undefined;
+    const free = flow.freeCapacity([backlog]);
+    if (free > 0 && !intake.hasWaitingPost(pipelineId)) return undefined;
+    const [full, { used, limit }, setting] = free < capacity.free
+      ? [`node ${nodeId}`, flow.capacity, "buffer.max_total_records, which all pipelines share"]
+      : ["the pipeline", capacity, "maxBufferedRecords or buffer.max_per_stage"];
+    return `waits for room: ${full} has ${used} records, and the limit is ${limit} (${setting})`;
+  }
+
+  #diskProblem(needsCopies: boolean): Partial<StageStats> {
+    const { diskProblem, nodeId, copies: { holders } } = this.records;
+    const problem = diskProblem ?? (needsCopies ? holders.problem : undefined);
+    if (problem === undefined) return {};
+    return { blockedBy: `node ${nodeId}: ${problem.reason}`, blockedSince: problem.since };
+  }
+
+  /** What a built-in source reports. */
+  #sourceNotices(stage: Stage | undefined): Partial<StageStats> {
+    if (stage?.stageType !== "source" || stage.builtin === "") return {};
+    const notices = this.records.sourceNotices.get(stage.selector.serviceName);
+    if (notices === undefined) return {};
+    const { wait, warnings, skippedCount: skipped, isFinished, lags, retainedBytes } = notices;
+    const blockage = wait && { blockedBy: wait.reason, blockedSince: wait.since };
+    return { warnings, skipped, isFinished, lags, retainedBytes, ...blockage };
+  }
+
+  /** The stage that unread records wait for. If that depends on the record, it is the source stage. */
+  #entryStageOf(pipelineId: string): string | undefined {
+    const routes = this.records.pipelines.get(pipelineId);
+    const source = routes?.spec.stages.find(({ stageType }) => stageType === "source");
+    if (routes === undefined || source === undefined) return undefined;
+    const next = routes.unconditionalNext(source.id) ?? [];
+    return next.length === 1 ? next[0] : source.id;
+  }
+}
+
+function holderProblem(
+  pipelineId: string,
+  stage: Stage | undefined,
+  holders: ReadonlyMap<string, Holder>,
+): Partial<StageStats> {
+  const holder = stage?.stageType === "source"
+    ? holders.get(stage.selector.serviceName)
+    : undefined;
+  if (holder === undefined || holder.pipelineId === pipelineId) return {};
+  const blockedBy = `pipeline ${holder.pipelineId}, which takes the same source, is full`;
+  return { blockedBy, blockedSince: holder.since };
+}
+
+/** A sink in another branch gets only so many batches ahead of a blocked stage. */
+function heldBackWarning(stats: StageStats, runner: PipelineRunner): Partial<StageStats> {
+  const { routes, driver: { core } } = runner;
+  const { stageId, buffered, blockedBy, warnings } = stats;
+  const isSink = routes.stages.some(({ id, stageType }) => id === stageId && stageType === "sink");
+  if (!isSink || buffered > 0 || blockedBy !== undefined) return {};
+  const blocked = routes.stages.find(({ id }) => core.statusOf(id).blockage !== undefined);
+  if (blocked === undefined) return {};
+  const downstream = new Set([blocked.id]);
+  for (const id of downstream) for (const next of routes.targets(id)) downstream.add(next);
+  if (downstream.has(stageId)) return {};
+  return { warnings: [...warnings, `gets no more records while stage ${blocked.id} is blocked`] };
+}
+
+function statsOf(stageId: string, runner: PipelineRunner | undefined): StageStats {
+  const status = runner?.driver.core.statusOf(stageId);
+  const notices = runner?.noticesOf(stageId);
+  const { health, blockage = notices?.wait } = status ?? {};
+  return {
+    stageId,
+    processed: health?.processedCount ?? 0,
+    buffered: status?.recordCount ?? 0,
+    bytes: status?.bytes ?? 0,
+    errors: health?.errorCount ?? 0,
+    deadLettered: health?.deadLetterCount ?? 0,
+    inFlight: status?.recordsInFlight ?? 0,
+    dead: 0,
+    oldestBuffered: 0,
+    averageLatency: status?.averageLatency ?? 0,
+    lastError: health?.lastError?.message,
+    lastErrorAt: health?.lastError?.at,
+    blockedBy: blockage?.reason,
+    blockedSince: blockage?.since,
+    warnings: notices?.warnings ?? [],
+    skipped: 0,
+    recordsSent: Object.fromEntries(runner?.sentCounts.get(stageId) ?? []),
+  };
+}

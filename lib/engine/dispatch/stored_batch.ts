@@ -1,0 +1,130 @@
+import { type Clock, type DeliveryLimits } from "../../base/mod.ts";
+import type { Partition, Slice } from "../buffer/mod.ts";
+import type { BatchResult, DeadLetter } from "./core/mod.ts";
+import type { ControlPlane } from "../../cluster/node/api.ts";
+import { RecordList, withDeliveryId } from "../../model/record/mod.ts";
+import { PLACES_VERSION } from "../../cluster/state/mod.ts";
+import { type Hold, StepRecord } from "../catalog/mod.ts";
+import type { RecordRouter } from "../record_router.ts";
+import type { BatchRouter, Entry } from "../routing/batch_router.ts";
+import { entryStagesFor } from "../routing/source_route.ts";
+import type { Deliveries } from "./deliveries.ts";
+import { deletedPipeline } from "./discard_backlog.ts";
+import type { HeldBatches } from "./held_batches.ts";
+import type { TakenBatch } from "./pipeline_driver.ts";
+
+export type StoredBatchOptions = {
+  readonly records: RecordRouter;
+  readonly plane: ControlPlane;
+  readonly clock: Clock;
+  readonly limits: DeliveryLimits;
+  readonly held: HeldBatches;
+  /** Size of the records in delivery, over all pipelines. */
+  readonly inProgress: { bytes: number };
+};
+
+const DAMAGED = "DATA_LOSS: the record is damaged on this node's disk";
+
+/** Waiting records that a pipeline delivers, from the store or from memory. */
+export class StoredBatch implements TakenBatch {
+  readonly isReplay: boolean;
+  readonly #holds: Hold[] = [];
+  #wasLoaded = false;
+
+  constructor(
+    readonly lane: Partition,
+    readonly size: Slice,
+    private readonly isDeleted: () => boolean,
+    private readonly deliveries: Deliveries,
+    private readonly options: StoredBatchOptions,
+  ) {
+    this.isReplay = size.log === lane.replayed;
+    options.inProgress.bytes += size.bytes;
+  }
+
+  permission(): "now" | "later" | "never" {
+    const { size: slice, options: { records } } = this;
+    if (!slice.log.isCurrent(slice)) return "never";
+    // Dead letters are replayed by the node that has them. Without a majority the call says so.
+    return this.isReplay || !records.mayCall || records.mayDeliver(this.lane) ? "now" : "later";
+  }
+
+  async load({ routes }: BatchRouter): Promise<readonly Entry[] | undefined> {
+    const { lane, size: slice, options: { records: { writer }, plane } } = this;
+    if (!slice.log.isCurrent(slice)) return undefined;
+    if (this.isDeleted() || lane.isOfDeletedPipeline(slice)) {
+      return void await writer.giveUp(lane, slice, deletedPipeline(slice.pipelineId));
+    }
+    const loaded = await writer.load(slice.parts);
+    if (routes.hasExactlyOnce) {
+      if (this.#wasLoaded) this.deliveries.onRepeat(lane);
+      loaded.delivery = this.deliveries.of(routes.spec, lane, slice, loaded);
+    }
+    this.#wasLoaded = true;
+    const sources = entryStagesFor(routes, lane.sourceId, plane.localState);
+    const entries: Entry[] = [];
+    for (const { run: { audience: { stageId, place } }, ...part } of loaded.parts) {
+      const stageIds = stageId === undefined ? sources : [stageId];
+      for (const [at, id] of stageIds.entries()) {
+        const records = routes.branch(part.records, stageIds, at);
+        entries.push({
+          stageId: id,
+          records,
+          place,
+          mayHaveSourceErrors: part.mayHaveSourceErrors,
+        });
+      }
+    }
+    const damaged = RecordList.of(loaded.damaged);
+    if (damaged.length > 0) entries.push({ stageId: "", records: damaged, error: DAMAGED });
+    return entries;
+  }
+
+  addHold(hold: Hold): void {
+    if (!this.#holds.includes(hold)) this.#holds.push(hold);
+  }
+
+  settle(given: BatchResult<StepRecord>, router: BatchRouter): Promise<void> | string {
+    const { lane, size: slice, options: { held } } = this;
+    const result = { ...given, deadLetters: given.deadLetters.map(keepDeliveryId) };
+    const waits = this.#holds.length > 0 || held.has(slice.pipelineId, lane);
+    if (!waits || !slice.log.isCurrent(slice)) return this.#settleNow(result, router);
+    // A record refers to all that was read with it.
+    const deadLetters = result.deadLetters.map(({ record: { bytes, index }, ...letter }) => {
+      return { ...letter, record: new StepRecord(bytes.slice(), index) };
+    });
+    const { outcomes } = result;
+    held.add({
+      ...{ lane, slice, holds: this.#holds },
+      letterBytes: deadLetters.reduce((sum, { record }) => sum + record.size, 0),
+      settle: this.#settleNow.bind(this, { outcomes, deadLetters }, router),
+    });
+    return Promise.resolve();
+  }
+
+  #settleNow(result: BatchResult<StepRecord>, router: BatchRouter): Promise<void> | string {
+    const { lane, size: slice, options: { records, plane, clock, limits } } = this;
+    const needsSpace = result.deadLetters.length > 0 && slice.log.isCurrent(slice);
+    if (needsSpace && records.deadLetters.isFull && !this.isDeleted()) {
+      return `dead letters on this node have reached the limit of ` +
+        `${limits.storedDeadLetterBytes} bytes; replay or discard some`;
+    }
+    records.buffer.backlog(slice.pipelineId).throughput.add(clock.monotonic(), slice.count);
+    const hasPlaces = plane.localState.featureVersion >= PLACES_VERSION;
+    const deadLetters = result.deadLetters.map((letter) =>
+      hasPlaces ? { ...letter, place: router.placeOf(this, letter) } : letter
+    );
+    return records.writer.settle(lane, slice, { ...result, deadLetters });
+  }
+
+  end(): void {
+    this.options.inProgress.bytes -= this.size.bytes;
+    this.options.records.onProgress(this.lane);
+  }
+}
+
+function keepDeliveryId(letter: DeadLetter<StepRecord>): DeadLetter<StepRecord> {
+  const { record } = letter;
+  const id = record.deliveryId;
+  return id ? { ...letter, record: record.withBytes(withDeliveryId(record.bytes, id)) } : letter;
+}

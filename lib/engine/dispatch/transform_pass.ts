@@ -1,0 +1,76 @@
+import type { Millis } from "../../base/mod.ts";
+import type { CallOutcome, Deferral } from "./core/mod.ts";
+import { LayoutMatcher, type RecordList, type StepRecord } from "../../model/record/mod.ts";
+import { type PassOptions, runPass } from "../catalog/mod.ts";
+import type { SentCounts } from "../routing/batch_router.ts";
+import type { PipelineRoutes } from "../routing/pipeline_routes.ts";
+import { failureOf } from "../services/stage_call.ts";
+import type { StepService } from "../services/step_service.ts";
+
+type Member = { readonly id: string; readonly step: StepService };
+type CallOptions = Omit<PassOptions, "matcher">;
+
+/** The passes of built-in transforms, by their first stage. */
+export function passesOf(
+  routes: PipelineRoutes,
+  stepOf: (stageId: string) => StepService | undefined,
+  sentCounts: SentCounts,
+): ReadonlyMap<string, TransformPass> {
+  const passes = new Map<string, TransformPass>();
+  for (const stage of routes.stages) {
+    const stages = routes.passOf(stage.id);
+    if (stage.stageType !== "transform" || stage.builtin === "" || stages[0] !== stage) continue;
+    const members = stages.flatMap(({ id }) => {
+      const step = stepOf(id);
+      return step === undefined ? [] : { id, step };
+    });
+    passes.set(stage.id, new TransformPass(members, sentCounts));
+  }
+  return passes;
+}
+
+/** Consecutive built-in transforms as one stage of the core. */
+export class TransformPass {
+  readonly #matcher = new LayoutMatcher();
+
+  constructor(
+    private readonly members: readonly Member[],
+    private readonly sentCounts: SentCounts,
+  ) {}
+
+  /** A step that has failed gets one call at a time, after its backoff. */
+  call(
+    records: RecordList,
+    now: Millis,
+    options: CallOptions,
+  ): Promise<CallOutcome<StepRecord>> | Deferral {
+    for (const { step: { backoffUntil, hasFailed, openCalls } } of this.members) {
+      if (backoffUntil > now) return { kind: "busy", until: backoffUntil };
+      if (hasFailed && openCalls > 0) return { kind: "busy", until: Infinity };
+    }
+    return this.run(records, options);
+  }
+
+  /** Never fails. */
+  async run(
+    records: RecordList,
+    options: CallOptions,
+  ): Promise<CallOutcome<StepRecord>> {
+    const { members, sentCounts } = this;
+    const joins = members.map(({ id, step: { join } }) => ({ id, join }));
+    const outcome = await runPass(joins, records, { ...options, matcher: this.#matcher });
+    if ("error" in outcome) {
+      const { failedAt, error } = outcome;
+      const { id: stageId = "" } = members[failedAt] ?? {};
+      const failure = failureOf(error, stageId, options.signal);
+      return { verdicts: [], failure: failedAt === 0 ? failure : { ...failure, stageId } };
+    }
+    const { results: verdicts, counts } = outcome;
+    members.slice(1).forEach(({ id: to }, i) => {
+      const [from, count] = [members[i]?.id ?? "", counts[i]?.outputs ?? 0];
+      const sent = sentCounts.get(from) ?? new Map<string, number>();
+      if (count > 0) sentCounts.set(from, sent.set(to, (sent.get(to) ?? 0) + count));
+    });
+    return { verdicts, counts };
+  }
+}

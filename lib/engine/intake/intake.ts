@@ -1,0 +1,425 @@
+import { type Clock, ConveyorError, type Millis, type Timers } from "../../base/mod.ts";
+import { sleep } from "../../base/wait.ts";
+import type {
+  Backpressure,
+  CreditPriority,
+  Partition,
+  RecordBuffer,
+  RecordRun,
+} from "../buffer/mod.ts";
+import type { Holder } from "../copies/core/mod.ts";
+import type { ControlPlane } from "../../cluster/node/api.ts";
+import { publicSourceOf } from "../../cluster/state/mod.ts";
+import type { DiskUse, NoteChange, RecordStore } from "../../cluster/storage/mod.ts";
+import type { PipelineView } from "../routing/pipeline_view.ts";
+import type { Audiences } from "../store/audiences.ts";
+import { type IdempotencyKeyLog, toBinaryString } from "../store/idempotency_key_log.ts";
+import { encodeWatermarks, NOTE_KEYS } from "../store/notes.ts";
+import type { RecordWriter } from "../store/record_writer.ts";
+import type { StoreRepair } from "../store/store_repair.ts";
+import { unlessAborted } from "../unless_aborted.ts";
+import type { RecordBatch } from "../wire/record_batch.ts";
+import { type PushClient, PushProgress, type PushResult } from "./push.ts";
+import {
+  type PendingWrite,
+  type Placement,
+  PushAdmitter,
+  type SourcePipelines,
+} from "./push_admitter.ts";
+
+/** Where records come from that another node, or this one, has had before. */
+export type HandedOver = {
+  /** It keeps its copy of them, so they need no other before the answer. They may use a part of the reserve. */
+  readonly keptBy?: Holder | undefined;
+  /** They replace copies on this node's disk, and may use a part of its reserve. */
+  readonly isOwnCopy?: boolean | undefined;
+};
+
+/** Copies stored records to another node. */
+export interface Copier {
+  add(partition: Partition, run: RecordRun, handedOver?: HandedOver): void;
+  /**
+   * Resolves when what the partitions have now needs no copy or has one; with false if one of them gets
+   * another epoch before. `onSlow` is called while no node takes copies.
+   */
+  whenCopied(partitions: Iterable<Partition>, onSlow: () => void): Promise<boolean> | true;
+}
+
+export type IntakeOptions = {
+  readonly buffer: RecordBuffer;
+  readonly store: RecordStore;
+  readonly plane: ControlPlane;
+  readonly pipelines: PipelineView;
+  readonly audiences: Audiences;
+  readonly keys: IdempotencyKeyLog;
+  readonly writer: RecordWriter;
+  readonly repair: StoreRepair;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly placement: Placement;
+  readonly copier: Copier;
+  /** Whether no node takes copies now. */
+  readonly lacksHolder: () => boolean;
+  /** Called when a partition has new records. */
+  readonly onStored: (partition: Partition, pipelineIds: Iterable<string>) => void;
+  /** Called when a partition has a new watermark. */
+  readonly onWatermark: (partition: Partition) => void;
+  /** Called when a push has to wait because these pipelines, or the node, are full. */
+  readonly onFull: (pipelineIds: Iterable<string>) => void;
+  /** Called when more of its records can be delivered. */
+  readonly onVouched: (partition: Partition) => void;
+};
+
+export type PushOptions = HandedOver & {
+  /** If false, the push ends when the next record has to wait. */
+  readonly canWait?: boolean;
+  /** Set for records that an earlier owner hands over: the pipelines that they enter. */
+  readonly pipelineIds?: readonly string[] | undefined;
+};
+
+/** Response to a source that requests credits. */
+export type CreditGrant = {
+  readonly credits: number;
+  /** Number of records that the buffer can admit now, from any source. */
+  readonly freeCapacity: number;
+  readonly backpressure: Backpressure;
+};
+
+/** Pushed records since the start of the node, by result. */
+export type IntakeCounts = {
+  readonly accepted: number;
+  readonly duplicate: number;
+  readonly rejected: number;
+};
+
+const HOLDER_CHECK_MS: Millis = 100;
+
+/**
+ * Accepts pushed records. One write stores all admitted records of a push; they are acknowledged once
+ * it is on disk, and in a cluster on a second one. While the buffer is full or the disk cannot be written, pushes wait.
+ */
+export class Intake {
+  readonly #options: IntakeOptions;
+  readonly #admitter: PushAdmitter;
+  /** Resumes pushes that wait for capacity in these pipelines. */
+  readonly #waiting = new Map<() => void, SourcePipelines>();
+  /** How often capacity was released. */
+  #releaseCount = 0;
+  readonly #counts = { accepted: 0, duplicate: 0, rejected: 0 };
+  #isStopped = false;
+
+  constructor(options: IntakeOptions) {
+    this.#options = options;
+    const { buffer, audiences, placement, pipelines } = options;
+    // With `dead_letter`, only a pipeline that is filled makes room.
+    const takesWhole = (id: string, sourceId: string) =>
+      this.#takesPosts(id, sourceId) && pipelines.get(id)?.spec.whenFull === "pause";
+    this.#admitter = new PushAdmitter(buffer, audiences, placement, takesWhole);
+  }
+
+  /** Whether a post waits for more room than the pipeline has. */
+  hasWaitingPost(pipelineId: string): boolean {
+    return this.#waiting.values().some((pipelines) =>
+      pipelines.keys().some((sourceId) => this.#takesPosts(pipelineId, sourceId))
+    );
+  }
+
+  get counts(): IntakeCounts {
+    return { ...this.#counts };
+  }
+
+  /**
+   * Accepts batches in order. Resolves when every record has a result and the accepted ones are on disk,
+   * or already when this node doesn't own the partition of the next record, or, without `canWait`, when
+   * there is no room for it. Fails with ConveyorError: `cancelled` (the client disconnected),
+   * `unavailable` (the node is stopping).
+   */
+  async push(
+    batches: readonly RecordBatch[],
+    client: PushClient,
+    { canWait = true, pipelineIds, ...origin }: PushOptions = {},
+  ): Promise<PushResult> {
+    const push = new PushProgress(batches);
+    for (;;) {
+      const releaseCount = this.#releaseCount;
+      const pipelines = pipelineIds === undefined
+        ? await this.findPipelines(push.sourceIds)
+        : new Map(push.sourceIds.map((id) => [id, pipelineIds]));
+      this.#throwIfEnded(client);
+      if (pipelineIds === undefined && this.#mustNotStore(pipelines, canWait)) {
+        if (!canWait) return push;
+        this.#pause(push, pipelines, client);
+        await sleep(this.#options.timers, HOLDER_CHECK_MS);
+        continue;
+      }
+      const write = await this.#store(push, pipelines, client, pipelineIds && origin);
+      if (write === undefined) continue;
+      const isFull = !push.isComplete && !write.isFenced;
+      if (isFull) this.#options.onFull(new Set([...pipelines.values()].flat()));
+      if (!isFull || !canWait) {
+        for (const { result, count } of push.results.flat()) this.#counts[result.status] += count;
+        return push;
+      }
+      await this.#waitForCapacity(push, pipelines, client, releaseCount);
+    }
+  }
+
+  /**
+   * Grants credits for records that `sourceId` may send. `pipelineId` is a pipeline that must take them,
+   * or "". Fails with ConveyorError `not_found` if no pipeline does.
+   */
+  async grant(
+    sourceId: string,
+    requested: number,
+    priority: CreditPriority,
+    pipelineId = "",
+  ): Promise<CreditGrant> {
+    const pipelineIds = (await this.findPipelines([sourceId])).get(sourceId) ?? [];
+    const takesRecords = pipelineIds.some((id) => pipelineId === "" || id === pipelineId);
+    if (!takesRecords) {
+      const pipeline = pipelineId === ""
+        ? "no enabled pipeline takes"
+        : `pipeline ${JSON.stringify(pipelineId)} does not take`;
+      const message = `${pipeline} records of source ${JSON.stringify(sourceId)}`;
+      throw new ConveyorError("not_found", message);
+    }
+    const { buffer, clock, repair, pipelines } = this.#options;
+    // The others make space when a push waits for them.
+    const limiting = pipelineIds.filter((id) => pipelines.get(id)?.spec.whenFull !== "dead_letter");
+    const backlogs = limiting.map((id) => buffer.backlog(id));
+    const backpressure = this.#backpressureOf(limiting);
+    const limit = repair.isActive ? 0 : requested;
+    const now = clock.monotonic();
+    const credits = buffer.flow.grantCredits(sourceId, backlogs, limit, priority, now);
+    const freeCapacity = repair.isActive ? 0 : buffer.flow.freeCapacity(backlogs);
+    return { credits, freeCapacity, backpressure };
+  }
+
+  /** Credits for a source that has just registered; 0 if no pipeline takes its records. */
+  async initialCredits(sourceId: string): Promise<number> {
+    try {
+      return (await this.grant(sourceId, Number.MAX_SAFE_INTEGER, "normal")).credits;
+    } catch (error) {
+      if (error instanceof ConveyorError && error.code === "not_found") return 0;
+      throw error;
+    }
+  }
+
+  /** See `Partition.vouch`. */
+  vouch(sourceId: string, number: number, offset: bigint, sequence: bigint): void {
+    const partition = this.#options.buffer.findPartition(sourceId, number);
+    if (partition === undefined || !partition.hasEarlierOwners) return;
+    partition.vouch(offset, sequence);
+    this.#options.onVouched(partition);
+  }
+
+  /** Records have left the buffer: resumes pushes that wait for capacity. */
+  onCapacityReleased(): void {
+    this.#releaseCount++;
+    const waiting = [...this.#waiting.keys()];
+    this.#waiting.clear();
+    for (const resume of waiting) resume();
+  }
+
+  /** Pushes that wait fail with `unavailable`. */
+  stop(): void {
+    this.#isStopped = true;
+    this.onCapacityReleased();
+  }
+
+  /**
+   * A post that gets status 503 must not be on the disk, or get there later. One that another node has
+   * forwarded does not notice that its client is gone, so it cannot wait here.
+   */
+  #mustNotStore(pipelines: SourcePipelines, canWait: boolean): boolean {
+    const { repair, lacksHolder } = this.#options;
+    const lacksDisk = !canWait && this.#lacksDisk();
+    if (!(lacksDisk || lacksHolder()) || !this.#isPost(pipelines)) return false;
+    if (lacksDisk) void repair.waitForDiskSpace("records");
+    return true;
+  }
+
+  #lacksDisk(use: DiskUse = "records"): boolean {
+    const { store } = this.#options;
+    return store.failed || !store.hasDiskSpace(use, 0);
+  }
+
+  #isPost(pipelines: SourcePipelines): boolean {
+    return pipelines.entries().some(([source, ids]) =>
+      ids.some((id) => this.#takesPosts(id, source))
+    );
+  }
+
+  #takesPosts(pipelineId: string, sourceId: string): boolean {
+    const stages = this.#options.pipelines.get(pipelineId)?.spec.stages ?? [];
+    return stages.some(({ stageType, builtin, selector }) =>
+      stageType === "source" && builtin === "http" && selector.serviceName === sourceId
+    );
+  }
+
+  /** Admits and stores records. Returns undefined if nothing could be stored. */
+  async #store(
+    push: PushProgress,
+    pipelines: SourcePipelines,
+    client: PushClient,
+    handedOver: HandedOver | undefined,
+  ): Promise<PendingWrite | undefined> {
+    const { repair, clock, copier } = this.#options;
+    const use = handedOver?.isOwnCopy ? "moves" : handedOver?.keptBy ? "outputs" : "records";
+    if (this.#lacksDisk(use)) {
+      await this.#waitForDisk(push, pipelines, client, repair.waitForDiskSpace(use));
+      return undefined;
+    }
+    const start = push.position();
+    const pending = this.#admitter.admit(push, pipelines, clock.wall(), handedOver !== undefined);
+    try {
+      await this.#write(pending, handedOver);
+    } catch (error) {
+      this.#withdraw(pending);
+      push.rewind(start);
+      await this.#waitForDisk(push, pipelines, client, repair.waitForRepair(error));
+      return undefined;
+    }
+    if (pending.runs.length > 0) client.onStored?.();
+    if (handedOver?.keptBy !== undefined || handedOver?.isOwnCopy) return pending;
+    const copied = copier.whenCopied(
+      pending.partitions,
+      () => this.#pause(push, pipelines, client),
+    );
+    if (copied !== true) void copied.then(() => this.#onCopied(pending));
+    if (copied === true || await unlessAborted(copied, client.signal)) return pending;
+    this.#throwIfEnded(client);
+    // The next owner answers for the records.
+    push.rewind(start);
+    pending.isFenced = true;
+    return pending;
+  }
+
+  /** A pipeline with `exactlyOnce` takes records only now. */
+  #onCopied({ runs }: PendingWrite): void {
+    const { pipelines, onStored } = this.#options;
+    for (const { partition, run: { audience } } of runs) {
+      const ids = audience.pipelineIds.filter((id) => pipelines.get(id)?.hasExactlyOnce);
+      if (ids.length > 0) onStored(partition, ids);
+    }
+  }
+
+  /** Forgets records that could not be stored. */
+  #withdraw({ runs, keys }: PendingWrite): void {
+    const { buffer } = this.#options;
+    for (const { partition, run } of runs) {
+      buffer.withdraw(partition, run);
+      for (const key of run.keys ?? []) {
+        buffer.source(publicSourceOf(partition.sourceId)).keys.delete(key);
+      }
+    }
+    for (const [sourceId, sourceKeys] of keys) {
+      for (const key of sourceKeys) buffer.source(sourceId).keys.delete(toBinaryString(key));
+    }
+  }
+
+  async #write(pending: PendingWrite, handedOver: HandedOver | undefined): Promise<void> {
+    const { buffer, keys, audiences, writer, clock, onStored, onWatermark } = this.#options;
+    const { runs, recordCounts, watermarks } = pending;
+    if (runs.length > 0 && runs.every(({ run }) => run.unstored !== undefined)) {
+      for (const { run } of runs) run.markStored([], clock.monotonic());
+      for (const { partition, run } of runs) onStored(partition, run.audience.pipelineIds);
+      return;
+    }
+    const definitions = audiences.unstoredDefinitions();
+    const keyNotes = keys.notesFor(pending.keys);
+    // Duplicates need a write too: it completes after that of the first occurrence.
+    const positions = await writer.writeOnce({
+      packed: pending.items,
+      notes: [...definitions.notes, ...keyNotes.notes, ...this.#addWatermarks(pending)],
+    });
+    definitions.markStored();
+    keyNotes.markStored();
+    const now = clock.monotonic();
+    let at = 0;
+    for (const { partition, run } of runs) {
+      run.markStored(positions.slice(at, at += run.count), now);
+      this.#options.copier.add(partition, run, handedOver);
+    }
+    for (const [sourceId, count] of recordCounts) buffer.flow.credits.spend(sourceId, count);
+    for (const { partition, run } of runs) onStored(partition, run.audience.pipelineIds);
+    for (const { sourceId, partition } of watermarks) {
+      onWatermark(buffer.source(sourceId).partition(partition));
+    }
+  }
+
+  #addWatermarks({ watermarks }: PendingWrite): NoteChange[] {
+    return watermarks.map(({ sourceId, partition: number, position, timestamp }) => {
+      const partition = this.#options.buffer.source(sourceId).partition(number);
+      partition.addWatermark(position, timestamp);
+      return {
+        key: NOTE_KEYS.watermarks(sourceId, number),
+        value: encodeWatermarks(partition.watermarks.list),
+      };
+    });
+  }
+
+  /** Resolves when capacity was released after `releaseCount`. */
+  async #waitForCapacity(
+    push: PushProgress,
+    pipelines: SourcePipelines,
+    client: PushClient,
+    releaseCount: number,
+  ): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#waiting.set(resolve, pipelines);
+    for (const backpressure of this.#backpressureOfAll(push, pipelines)) {
+      if (backpressure.pause || this.#isPost(pipelines)) client.onBackpressure(backpressure);
+    }
+    // Records may have left while the push was being stored.
+    if (releaseCount !== this.#releaseCount) resolve();
+    await unlessAborted(promise, client.signal);
+    this.#waiting.delete(resolve);
+    this.#throwIfEnded(client);
+  }
+
+  async #waitForDisk(
+    push: PushProgress,
+    pipelines: SourcePipelines,
+    client: PushClient,
+    repaired: Promise<boolean>,
+  ): Promise<void> {
+    this.#pause(push, pipelines, client);
+    const canContinue = await unlessAborted(repaired, client.signal);
+    this.#throwIfEnded(client);
+    if (!canContinue) throw new ConveyorError("unavailable", "the node is stopping");
+  }
+
+  #pause(push: PushProgress, pipelines: SourcePipelines, client: PushClient): void {
+    const [backpressure] = this.#backpressureOfAll(push, pipelines);
+    if (backpressure === undefined) return;
+    client.onBackpressure({ ...backpressure, level: "critical", pause: true });
+  }
+
+  /** One entry per source that has a pipeline. */
+  #backpressureOfAll({ sourceIds }: PushProgress, pipelines: SourcePipelines): Backpressure[] {
+    return sourceIds.map((id) => pipelines.get(id) ?? []).filter(({ length }) => length > 0)
+      .map((pipelineIds) => this.#backpressureOf(pipelineIds));
+  }
+
+  #backpressureOf(pipelineIds: readonly string[]): Backpressure {
+    const { buffer, clock, repair } = this.#options;
+    const backlogs = pipelineIds.map((id) => buffer.backlog(id));
+    const backpressure = buffer.flow.backpressure(backlogs, clock.monotonic());
+    if (!repair.isActive) return backpressure;
+    return { ...backpressure, level: "critical", pause: true, batchSize: 1, resumeAfter: 1_000 };
+  }
+
+  async findPipelines(sourceIds: readonly string[]): Promise<SourcePipelines> {
+    const { plane, pipelines } = this.#options;
+    return await plane.read((state) => {
+      pipelines.update(state);
+      return new Map(sourceIds.map((id) => [id, pipelines.pipelinesOf(state, id)]));
+    }, { consistency: "stale" });
+  }
+
+  #throwIfEnded({ signal }: PushClient): void {
+    if (signal.aborted) throw new ConveyorError("cancelled", "the source disconnected");
+    if (this.#isStopped) throw new ConveyorError("unavailable", "the node is stopping");
+  }
+}

@@ -1,0 +1,325 @@
+import { appendTo, type Millis, RECORD_LIMITS } from "../../base/mod.ts";
+import {
+  type Audience,
+  fitInRun,
+  type Partition,
+  type RecordBuffer,
+  RecordRun,
+} from "../buffer/mod.ts";
+import type { Audiences } from "../store/audiences.ts";
+import { toBinaryString } from "../store/idempotency_key_log.ts";
+import { type BatchRecords, distanceIn, type RecordRange } from "../wire/batch_records.ts";
+import { encodeIngestionTime } from "../wire/record.ts";
+import type { BatchWatermark, RecordBatch } from "../wire/record_batch.ts";
+import { encodeFullRecordId, type ReadBatch } from "../../model/record/mod.ts";
+import type { PushProgress, RecordResult, ResultRange } from "./push.ts";
+import { PushedItems } from "./pushed_items.ts";
+import { validateRange } from "./validate_range.ts";
+
+/** Admitted records of a partition, in rising order of their numbers. */
+type OpenRun = {
+  readonly partition: Partition;
+  readonly audience: Audience;
+  readonly first: bigint;
+  last: bigint;
+  /** Distance of each number from the first. */
+  readonly distances: number[];
+  readonly sizes: number[];
+  /** Only of an internal source. */
+  readonly keys: string[];
+};
+
+export type PendingRun = { readonly partition: Partition; readonly run: RecordRun };
+
+/** Admitted records and watermarks that have to be stored with one write. */
+export class PendingWrite {
+  readonly runs: PendingRun[] = [];
+  /** The records of `runs`, in the same order. */
+  readonly items: PushedItems[] = [];
+  /** New idempotency keys by source. */
+  readonly keys = new Map<string, Uint8Array[]>();
+  readonly watermarks: BatchWatermark[] = [];
+  /** Number of accepted records by source. */
+  readonly recordCounts = new Map<string, number>();
+  /** Those of accepted records and duplicates. */
+  readonly partitions = new Set<Partition>();
+  /** The next record belongs to a partition of another node. */
+  isFenced = false;
+  /** Appended to every record. */
+  readonly ingestionTime: Uint8Array;
+
+  constructor(wallMs: Millis) {
+    this.ingestionTime = encodeIngestionTime(wallMs);
+  }
+}
+
+/** Enabled pipelines that take a source's records, by source. */
+export type SourcePipelines = ReadonlyMap<string, readonly string[]>;
+
+const ACCEPTED: RecordResult = { status: "accepted" };
+const DUPLICATE: RecordResult = { status: "duplicate" };
+const NO_PIPELINE = rejected("no enabled pipeline takes records of this source");
+
+/** Where records go, and whether this node may accept them now. */
+export interface Placement {
+  /** The source under which records without a number are stored: their own, or its internal one. */
+  sourceOfUnnumbered(sourceId: string): string;
+  isOwner(partition: Partition): boolean;
+  /** Whether an internal source can give records their numbers now. */
+  mayNumber(partition: Partition): boolean;
+}
+
+/** Validates and admits the records of pushes. */
+export class PushAdmitter {
+  #open: OpenRun | undefined;
+  #lastDuplicate: RecordResult | undefined;
+  /** The memory of the runs that are not stored. Those that have left their partition are removed late. */
+  readonly #unstored = new Map<Partition, { readonly run: RecordRun; readonly bytes: number }[]>();
+
+  constructor(
+    private readonly buffer: RecordBuffer,
+    private readonly audiences: Audiences,
+    private readonly placement: Placement,
+    /** Whether the pipeline takes the batches of its source whole, or not at all. */
+    private readonly takesWhole: (pipelineId: string, sourceId: string) => boolean,
+  ) {}
+
+  /**
+   * Admits records until the push is complete, the buffer is full, or another node owns the next one.
+   * Those that an earlier owner hands over always have room: the buffer can be full of records that
+   * wait for them.
+   */
+  admit(
+    push: PushProgress,
+    pipelines: SourcePipelines,
+    wallMs: Millis,
+    isHandOver: boolean,
+  ): PendingWrite {
+    const write = new PendingWrite(wallMs);
+    admission: for (let batch = push.currentBatch; batch !== undefined; batch = push.currentBatch) {
+      const { watermark } = batch;
+      for (let range = push.currentRange; range !== undefined; range = push.currentRange) {
+        const admitted = this.#admitRange(batch, range, pipelines, write, isHandOver);
+        if (admitted === undefined) break admission;
+        push.addResult(admitted.result, admitted.count);
+      }
+      if (watermark !== undefined && hasPipeline(pipelines, watermark.sourceId)) {
+        const source = this.buffer.source(watermark.sourceId);
+        if (this.#isFenced(source.partition(watermark.partition), write)) break admission;
+        write.watermarks.push(watermark);
+      }
+      push.nextBatch();
+    }
+    this.#closeRun(write);
+    return write;
+  }
+
+  #isFenced(partition: Partition, write: PendingWrite): boolean {
+    write.isFenced = !this.placement.isOwner(partition);
+    return write.isFenced;
+  }
+
+  /** Returns the result for the first records of the range; undefined if they can't be admitted now. */
+  #admitRange(
+    { records, numbers, unstored }: RecordBatch,
+    range: RecordRange,
+    pipelines: SourcePipelines,
+    write: PendingWrite,
+    isHandOver: boolean,
+  ): ResultRange | undefined {
+    const { id } = range;
+    // A node adds fields to the records that it hands over.
+    const maxRecordBytes = isHandOver ? RECORD_LIMITS.payloadBytes : RECORD_LIMITS.recordBytes;
+    const error = validateRange(range, records, maxRecordBytes);
+    if (error !== undefined) return { result: rejected(error), count: range.count };
+    const pipelineIds = id && pipelines.get(id.sourceId);
+    if (id === undefined || pipelineIds === undefined || pipelineIds.length === 0) {
+      return { result: NO_PIPELINE, count: range.count };
+    }
+    const source = this.buffer.source(id.sourceId);
+    const sourceId = id.sequence > 0n ? source.id : this.placement.sourceOfUnnumbered(source.id);
+    const isInternal = sourceId !== source.id;
+    const partition = (isInternal ? this.buffer.source(sourceId) : source).partition(id.partition);
+    if (this.#isFenced(partition, write)) return undefined;
+    write.isFenced = isInternal ? !isHandOver && !this.placement.mayNumber(partition) : !!numbers;
+    if (write.isFenced) return undefined;
+    write.partitions.add(partition);
+    const sequence = isInternal
+      ? numbers?.[range.from] ?? this.#nextNumber(partition)
+      : id.sequence;
+    const key = id.key.length === 0 ? "" : toBinaryString(id.key);
+    const keyEpoch = key === "" ? undefined : source.keys.epochOf(key);
+    // Since an earlier epoch, this node may have handed the record over, or the offset was reset.
+    const isKeyKnown = id.sequence > 0n || isHandOver
+      ? keyEpoch === partition.epoch
+      : keyEpoch !== undefined;
+    const found = isKeyKnown
+      ? { isKnown: true, count: 1 }
+      : this.#look(partition, sequence, range, write);
+    if (found.isKnown) {
+      return { result: this.#duplicate(partition, id.sequence), count: found.count };
+    }
+    if (unstored !== undefined && !this.#hasMemoryFor(partition)) return undefined;
+    const capacity = isHandOver ? Infinity : this.buffer.freeCapacity(pipelineIds);
+    const count = Math.min(found.count, capacity);
+    if (count === 0) return undefined;
+    const rest = records.length - range.from;
+    const isBegun = write.recordCounts.has(source.id);
+    if (capacity < rest && !isBegun && this.#waitsForAll(pipelineIds, source.id, rest)) return;
+    if (key !== "") {
+      source.keys.add(key, partition.epoch);
+      if (!isInternal) appendTo(write.keys, id.sourceId, id.key);
+    }
+    const audience = this.audiences.get(pipelineIds);
+    write.recordCounts.set(source.id, (write.recordCounts.get(source.id) ?? 0) + count);
+    if (unstored !== undefined) {
+      this.#addUnstored(unstored, records, { ...range, count }, partition, audience, write);
+      return { result: ACCEPTED, count };
+    }
+    this.buffer.accept(audience, count);
+    const ownId = isInternal ? encodeFullRecordId({ ...id, sourceId, sequence }) : undefined;
+    this.#add(records, range, count, sequence, partition, audience, write, ownId);
+    if (isInternal) this.#open?.keys.push(key);
+    return { result: ACCEPTED, count };
+  }
+
+  /** A partition without records always gets one batch. */
+  #hasMemoryFor(partition: Partition): boolean {
+    const { unstoredSourceBytes, unstoredBytes } = RECORD_LIMITS;
+    let [own, all] = [0, 0];
+    for (const [holder, runs] of this.#unstored) {
+      const [first] = holder.numbered.parts();
+      const isGone = (run: RecordRun) => !first || run.last < first.run.first || run.isReleased;
+      while (runs[0] !== undefined && isGone(runs[0].run)) runs.shift();
+      if (runs.length === 0) this.#unstored.delete(holder);
+      const bytes = runs.reduce((sum, { bytes }) => sum + bytes, 0);
+      all += bytes;
+      if (holder.sourceId === partition.sourceId) own += bytes;
+    }
+    return !this.#unstored.has(partition) || (own < unstoredSourceBytes && all < unstoredBytes);
+  }
+
+  #addUnstored(
+    batch: ReadBatch,
+    records: BatchRecords,
+    range: RecordRange,
+    partition: Partition,
+    audience: Audience,
+    write: PendingWrite,
+  ): void {
+    const { from, count, id: { sequence: first = 0n } = {} } = range;
+    const sizes = new Uint32Array(count);
+    const distances = range.distances && new Float64Array(count);
+    for (let i = 0; i < count; i++) sizes[i] = records.recordBytes(from + i);
+    for (let i = 0; distances && i < count; i++) distances[i] = distanceIn(range, i);
+    const run = new RecordRun(audience, { first, distances }, sizes);
+    run.unstored = { batch, from };
+    this.buffer.acceptUnstored(audience, count);
+    partition.add(run);
+    write.runs.push({ partition, run });
+    const bytes = batch.records.bytes * count / records.length;
+    const runs = this.#unstored.get(partition) ?? [];
+    this.#unstored.set(partition, [...runs, { run, bytes }]);
+  }
+
+  /** An empty pipeline gets no more room by waiting. */
+  #waitsForAll(pipelineIds: readonly string[], sourceId: string, count: number): boolean {
+    return pipelineIds.some((id) => {
+      const { used, limit } = this.buffer.backlog(id).capacity;
+      return used > 0 && count <= limit && this.takesWhole(id, sourceId);
+    });
+  }
+
+  #nextNumber(partition: Partition): bigint {
+    const { nextNumber } = partition;
+    const last = this.#open?.partition === partition ? this.#open.last : 0n;
+    return last < nextNumber ? nextNumber : last + 1n;
+  }
+
+  /** Names the offset that makes a record a duplicate; one object for many records. */
+  #duplicate({ committedOffset }: Partition, sequence: bigint): RecordResult {
+    if (sequence === 0n || sequence > committedOffset) return DUPLICATE;
+    const reason = `the committed offset is ${committedOffset}`;
+    const last = this.#lastDuplicate;
+    if (last?.status === "duplicate" && last.reason === reason) return last;
+    return this.#lastDuplicate = { status: "duplicate", reason };
+  }
+
+  #look(
+    partition: Partition,
+    sequence: bigint,
+    { count, distances }: RecordRange,
+    write: PendingWrite,
+  ): { readonly isKnown: boolean; readonly count: number } {
+    if (sequence === 0n) return { isKnown: false, count };
+    // The partition doesn't know the numbers of an open run.
+    const open = this.#open;
+    if (open?.partition === partition && sequence <= open.last) this.#closeRun(write);
+    if (distances === undefined) return partition.look(sequence, count);
+    const isNew = sequence > partition.committedOffset && sequence > partition.numbered.lastNumber;
+    return isNew ? { isKnown: false, count } : partition.look(sequence, 1);
+  }
+
+  #add(
+    records: BatchRecords,
+    range: RecordRange,
+    count: number,
+    sequence: bigint,
+    partition: Partition,
+    audience: Audience,
+    write: PendingWrite,
+    ownId: Uint8Array | undefined,
+  ): void {
+    const [{ items, ingestionTime }, { from }] = [write, range];
+    const last = sequence + BigInt(distanceIn(range, count - 1));
+    let open = this.#open;
+    const isNext = open !== undefined && open.partition === partition &&
+      open.audience === audience && (open.first === 0n) === (sequence === 0n) &&
+      fitInRun(open.first, last + 1n);
+    if (open === undefined || !isNext) {
+      this.#closeRun(write);
+      const first = sequence;
+      this.#open = open = {
+        partition,
+        audience,
+        first,
+        last: first,
+        distances: [],
+        sizes: [],
+        keys: [],
+      };
+    }
+    if (!isNext || ownId !== undefined || items.at(-1)?.isFollowedBy(records, from) !== true) {
+      items.push(new PushedItems(records, from, audience.id, ingestionTime, ownId));
+    }
+    items.at(-1)?.extend(count);
+    const distance = Number(sequence - open.first);
+    for (let i = 0; i < count; i++) {
+      open.distances.push(distance + distanceIn(range, i));
+      open.sizes.push(records.recordBytes(from + i));
+    }
+    if (sequence > 0n) open.last = last;
+  }
+
+  /** Adds the open run to its partition, where later records are compared with it. */
+  #closeRun(write: PendingWrite): void {
+    const open = this.#open;
+    if (open === undefined) return;
+    this.#open = undefined;
+    const { partition, audience, first, last, sizes } = open;
+    const hasGaps = first > 0n && last - first !== BigInt(sizes.length - 1);
+    const distances = hasGaps ? new Float64Array(open.distances) : undefined;
+    const run = new RecordRun(audience, { first, distances }, new Uint32Array(sizes));
+    if (open.keys.length > 0) run.keys = open.keys;
+    partition.add(run);
+    write.runs.push({ partition, run });
+  }
+}
+
+function hasPipeline(pipelines: SourcePipelines, sourceId: string): boolean {
+  return (pipelines.get(sourceId)?.length ?? 0) > 0;
+}
+
+function rejected(reason: string): RecordResult {
+  return { status: "rejected", reason };
+}

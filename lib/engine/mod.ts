@@ -1,0 +1,64 @@
+/**
+ * delivery: accepts records from sources, stores them, and delivers them to the services of pipelines.
+ *
+ * In:  pushed batches, requests for credits; pipelines, services and committed offsets from the
+ *      replicated state.
+ * Out: a result for every pushed record once it is on disk, credits and backpressure; calls to services;
+ *      committed offsets and watermarks to the replicated state; dead letters.
+ * Owns: the buffer and the record store with everything in it (`store/`).
+ * Never: acknowledges records that are not on disk. Only conditions and built-in steps read payloads.
+ *
+ * `RecordRouter` has the records of a node, `Dispatcher` delivers them, `ClusterRecords` combines the
+ * statistics and dead letters of all nodes.
+ */
+export {
+  type Backpressure,
+  type BackpressureLevel,
+  CREDIT_TTL_MS,
+  type CreditPriority,
+} from "./buffer/mod.ts";
+export type { ClusterDeadLetters } from "./all_nodes/cluster_dead_letters.ts";
+export type { ClusterOffsets } from "./all_nodes/cluster_offsets.ts";
+export type {
+  PendingRecords,
+  PipelineReport,
+  SummaryReport,
+} from "./all_nodes/cluster_progress.ts";
+export { ClusterRecords } from "./all_nodes/cluster_records.ts";
+export type { ClusterSearch } from "./all_nodes/cluster_search.ts";
+export { takeReadings } from "./all_nodes/history_readings.ts";
+export type { NodeUsage } from "./all_nodes/member_requests.ts";
+export type { StageProgress } from "./all_nodes/pipeline_progress.ts";
+export {
+  findMissingRecords,
+  type MissingRecords,
+  type PipelineSummary,
+  type StageProblem,
+} from "./all_nodes/pipeline_summary.ts";
+export { encodeDeadRecord } from "./dead_letters/dead_letter_reader.ts";
+export { RecordSelection, type SelectedRecord } from "./dead_letters/record_selection.ts";
+export { Dispatcher } from "./dispatch/dispatcher.ts";
+export type {
+  PushClient,
+  PushResult,
+  RecordResult,
+  ResultRange,
+  ResumedOffsets,
+} from "./intake/push.ts";
+export type { PushRouter } from "./copies/ownership/push_router.ts";
+export {
+  type PipelineStats,
+  PipelineStatsReader,
+  type StageStats,
+} from "./dispatch/pipeline_stats.ts";
+export { checkStoredRecords } from "./store/check_records.ts";
+export { decodeDeadLetterInfo, encodeDeadLetterInfo } from "./store/dead_letter_info.ts";
+export { decodeCopyHead } from "./store/item_head.ts";
+export type { TapFilter } from "./taps/tap.ts";
+export type { Connect } from "./services/connection.ts";
+export { ServiceCallError } from "./services/service_call_error.ts";
+export { cleanUpSource } from "./sources/clean_up.ts";
+export { SourceManager } from "./sources/source_manager.ts";
+export { RecordRouter, type RecordRouterOptions } from "./record_router.ts";
+export { decodeBatch, type RecordBatch } from "./wire/record_batch.ts";
+export { decodeRecordId, encodeFullRecordId, encodeRecordId } from "../model/record/mod.ts";

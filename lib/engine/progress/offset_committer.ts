@@ -1,0 +1,206 @@
+import { type Millis, type NodeId, PARTITION_BATCH_LIMITS, type Timers } from "../../base/mod.ts";
+import { sleep } from "../../base/wait.ts";
+import type { Partition, RecordBuffer } from "../buffer/mod.ts";
+import type { ControlPlane } from "../../cluster/node/api.ts";
+import {
+  committedOffsetsOf,
+  inPartitionBatches,
+  mergeReplays,
+  type PartitionOffset,
+} from "../../cluster/state/mod.ts";
+import type { DeadLetterKey } from "../../cluster/storage/mod.ts";
+import type { Logger } from "../../base/telemetry/mod.ts";
+import { ReplicatedCounts } from "./replicated_counts.ts";
+import type { SourcePositions } from "./source_positions.ts";
+import type { RecordWriter } from "../store/record_writer.ts";
+
+export type OffsetCommitterOptions = {
+  readonly nodeId: NodeId;
+  readonly plane: ControlPlane;
+  readonly buffer: RecordBuffer;
+  readonly writer: RecordWriter;
+  readonly positions: SourcePositions;
+  readonly timers: Timers;
+  readonly logger: Logger;
+  /** Records have left the store. */
+  readonly onRemoved: () => void;
+};
+
+/** Time between two commits: each is an entry in the Raft log. */
+const COMMIT_INTERVAL_MS: Millis = 50;
+const RETRY_INTERVAL_MS: Millis = 500;
+
+/**
+ * Commits the offsets of finished records to the replicated state, those of many partitions together.
+ * Records leave the store only after that: a new owner needs everything above the committed offset.
+ */
+export class OffsetCommitter {
+  readonly #options: OffsetCommitterOptions;
+  readonly #changed = new Set<Partition>();
+  readonly #counts: ReplicatedCounts;
+  #running: Promise<void> | undefined;
+  /** After a start or a failure, the state can have offsets that this node has not applied. */
+  #mayBeBehind = true;
+  #hasFailed = false;
+  #isStopped = false;
+
+  constructor(options: OffsetCommitterOptions) {
+    this.#options = options;
+    this.#counts = new ReplicatedCounts(options);
+  }
+
+  /** The partition may have finished records. */
+  add(partition: Partition): void {
+    this.#changed.add(partition);
+    if (this.#running !== undefined || this.#isStopped) return;
+    this.#running = this.#run().finally(() => {
+      this.#running = undefined;
+      // Added after the last look at the set.
+      const [next] = this.#changed;
+      if (next !== undefined) this.add(next);
+    });
+  }
+
+  /** Commits all that has finished so far. Does not retry. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await this.#running;
+    // Records can have finished during the commit that was under way.
+    if (!this.#hasFailed) await this.#run();
+  }
+
+  /** After a start, makes the ledgers count what a disk with less than before no longer has. */
+  async restoreCounts(replayed: readonly DeadLetterKey[]): Promise<void> {
+    const { nodeId, plane, buffer, writer } = this.#options;
+    await this.#applyEarlierCommits();
+    const { pipelines, finishedCounts } = plane.localState;
+    const outdated = new Set(replayed.map(({ pipelineId }) => pipelineId));
+    for (const { spec: { id } } of pipelines.values()) {
+      const counts = finishedCounts.get(id)?.get(nodeId);
+      if (counts !== undefined) buffer.catchUp(id, counts, outdated.has(id));
+    }
+    await writer.write({ removedDeadLetters: replayed });
+  }
+
+  async #run(): Promise<void> {
+    const { timers, logger } = this.#options;
+    while (this.#changed.size > 0) {
+      const partitions = [...this.#changed];
+      this.#changed.clear();
+      try {
+        await this.#commit(partitions);
+        this.#hasFailed = false;
+        if (this.#isStopped) return;
+        await sleep(timers, COMMIT_INTERVAL_MS);
+      } catch (error) {
+        // No leader, or the response was lost: repeating a commit is harmless.
+        for (const partition of partitions) this.#changed.add(partition);
+        this.#mayBeBehind = true;
+        if (!this.#hasFailed) logger.warn("cannot commit offsets; retrying", { error: `${error}` });
+        this.#hasFailed = true;
+        if (this.#isStopped) return;
+        await sleep(timers, RETRY_INTERVAL_MS);
+      }
+    }
+  }
+
+  async #commit(partitions: readonly Partition[]): Promise<void> {
+    if (this.#mayBeBehind) await this.#applyEarlierCommits();
+    this.#mayBeBehind = false;
+    const offsets = partitions.flatMap((partition) => this.#findOffset(partition) ?? []);
+    // Records without numbers change the counts, but no offset.
+    let hasMoreCounts = true;
+    for (const batch of inPartitionBatches(offsets)) hasMoreCounts = await this.#commitBatch(batch);
+    // Bounded, since counts can change faster than they are committed.
+    const { size } = this.#options.plane.localState.pipelines;
+    for (let sent = 0; hasMoreCounts && sent < size; sent += PARTITION_BATCH_LIMITS.pipelines) {
+      hasMoreCounts = await this.#commitBatch([]);
+    }
+    for (const partition of partitions) await this.#reportWatermark(partition);
+  }
+
+  /** Otherwise the next counts would leave out the records that these offsets have passed. */
+  async #applyEarlierCommits(): Promise<void> {
+    const { plane, nodeId, buffer, writer, positions, onRemoved } = this.#options;
+    await plane.read(() => {}, { consistency: "linearizable" });
+    const writes = [...buffer.sources()].flatMap((source) => [...source.partitions()])
+      .filter(({ numbered }) => !numbered.isEmpty)
+      .map((partition) => {
+        const id = { sourceId: partition.sourceId, partition: partition.number };
+        const { offset, countedUpTo } = committedOffsetsOf(plane.localState, id, nodeId);
+        return writer.applyCommittedOffset(partition, countedUpTo < offset ? countedUpTo : offset);
+      });
+    const state = plane.localState;
+    const isRead = (sourceId: string): boolean =>
+      [...state.pipelines.values()].some(({ spec }) =>
+        spec.stages.some(({ selector }) => selector.serviceName === sourceId)
+      );
+    const resolved = writer.resolveUnconfirmed(({ sourceId, number: partition }) => {
+      const { offset, countedUpTo } = committedOffsetsOf(state, { sourceId, partition }, nodeId);
+      return !isRead(sourceId) ? undefined : countedUpTo < offset ? countedUpTo : offset;
+    });
+    for (const partition of positions.rowNumbers.partitions) {
+      const { sourceId, number } = partition;
+      const committed = state.offsets.get(sourceId)?.get(number)?.position?.sequence ?? 0n;
+      positions.rowNumbers.remove(partition, isRead(sourceId) ? committed : undefined);
+    }
+    await Promise.all([...writes, resolved]);
+    onRemoved();
+  }
+
+  /** Undefined if there is nothing to commit. */
+  #findOffset(partition: Partition): PartitionOffset | undefined {
+    const { sourceId, number, epoch, committedOffset } = partition;
+    if (epoch === 0) return undefined;
+    const { positions } = this.#options;
+    const offset = positions.offsetFor(partition, partition.finishedOffset());
+    const position = positions.at(partition, offset);
+    if (offset <= committedOffset && position === undefined) return undefined;
+    partition.onProposed(offset);
+    return { sourceId, partition: number, epoch, offset, ...(position && { position }) };
+  }
+
+  /** Returns whether counts may be left to commit. */
+  async #commitBatch(offsets: readonly PartitionOffset[]): Promise<boolean> {
+    const { plane, nodeId, buffer, writer, positions, onRemoved } = this.#options;
+    const partitionOf = ({ sourceId, partition }: PartitionOffset) =>
+      buffer.source(sourceId).partition(partition);
+    const passed = offsets.map((it) => [partitionOf(it), it.offset] as const);
+    await writer.prepareCommit(passed);
+    const counts = this.#counts.findChanged(passed);
+    const replayCount = writer.finishedReplays.length;
+    if (offsets.length + counts.length + replayCount === 0) return false;
+    const type = "commit_partition_offsets";
+    const replays = replayCount > 0 && { replays: mergeReplays(writer.finishedReplays) };
+    const { applied } = (await plane.propose({ type, nodeId, offsets, counts, ...replays })).result;
+    // In parallel, so that the removals share a write.
+    await Promise.all(offsets.map(async (entry, i) => {
+      // Else another node owns the partition now.
+      if (applied[i]) await writer.applyCommittedOffset(partitionOf(entry), entry.offset);
+      if (entry.position === undefined) return;
+      positions.remove(partitionOf(entry), entry.position);
+      if (applied[i]) positions.rowNumbers.remove(partitionOf(entry), entry.position.sequence);
+    }));
+    onRemoved();
+    if (applied.includes(false)) return true;
+    this.#counts.onCommitted(counts);
+    writer.finishedReplays.splice(0, replayCount);
+    return counts.length === PARTITION_BATCH_LIMITS.pipelines;
+  }
+
+  async #reportWatermark(partition: Partition): Promise<void> {
+    const { plane, writer } = this.#options;
+    const { sourceId, number, watermarks, committedOffset } = partition;
+    const watermark = watermarks.findReached(committedOffset);
+    if (watermark === undefined) return;
+    const { position, timestamp } = watermark;
+    await plane.propose({
+      type: "report_watermark",
+      sourceId,
+      partition: number,
+      position,
+      timestamp,
+    });
+    await writer.removeWatermark(partition, watermark);
+  }
+}

@@ -1,0 +1,323 @@
+import {
+  type Clock,
+  COPY_LIMITS,
+  type FatalError,
+  type Millis,
+  type NodeId,
+  type Timers,
+} from "../base/mod.ts";
+import { type BufferSettings, type Partition, RecordBuffer } from "./buffer/mod.ts";
+import type { ControlPlane } from "../cluster/node/api.ts";
+import { publicSourceOf } from "../cluster/state/mod.ts";
+import type { RecordStore } from "../cluster/storage/mod.ts";
+import type { Logger } from "../base/telemetry/mod.ts";
+import { Copies } from "./copies/copies.ts";
+import { leave } from "./copies/leave.ts";
+import { NodeStart } from "./copies/node_start.ts";
+import { DeadLetterManager } from "./dead_letters/dead_letter_manager.ts";
+import { DeadLetterReader } from "./dead_letters/dead_letter_reader.ts";
+import { Intake } from "./intake/intake.ts";
+import { OwnerLease } from "./copies/ownership/owner_lease.ts";
+import { PartitionControl } from "./copies/ownership/partition_control.ts";
+import { PushRouter } from "./copies/ownership/push_router.ts";
+import { callPush } from "./copies/ownership/remote_push.ts";
+import { OffsetCommitter } from "./progress/offset_committer.ts";
+import { SourcePositions } from "./progress/source_positions.ts";
+import { PipelineView } from "./routing/pipeline_view.ts";
+import { watchChanges } from "./routing/watch_changes.ts";
+import { Audiences } from "./store/audiences.ts";
+import { DeadLetterIndex } from "./store/dead_letter_index.ts";
+import { IdempotencyKeyLog } from "./store/idempotency_key_log.ts";
+import type { StageNotices } from "./catalog/mod.ts";
+import { RecordWriter } from "./store/record_writer.ts";
+import { type RecoveredRecords, recoverRecords } from "./store/recovery.ts";
+import { StoreRepair } from "./store/store_repair.ts";
+import { Unconfirmed } from "./store/unconfirmed.ts";
+
+export type RecordRouterOptions = {
+  readonly settings: BufferSettings;
+  /** False for `records.copies: 1`. */
+  readonly makesCopies?: boolean;
+  /** `records.owner_timeout_secs`. */
+  readonly ownerTimeoutMs?: Millis;
+  readonly nodeId: NodeId;
+  readonly plane: ControlPlane;
+  /** Not recovered yet. */
+  readonly store: RecordStore;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly logger: Logger;
+  /** The store has lost acknowledged records: the node must stop. */
+  readonly onFatal: (error: FatalError) => void;
+};
+
+type RecoveredParts = Omit<RecoveredRecords, "count"> & {
+  readonly buffer: RecordBuffer;
+  readonly audiences: Audiences;
+  readonly keys: IdempotencyKeyLog;
+  readonly deadLetterIndex: DeadLetterIndex;
+};
+
+/** What delivery waits for. */
+export interface RecordsListener {
+  /** The partition has new records for these pipelines, or another owner. */
+  onRecords(partition: Partition, pipelineIds: Iterable<string>): void;
+  /** Sources have to wait, because one of these pipelines or the node is full. */
+  onFull(pipelineIds: Iterable<string>): void;
+  onPipelinesChanged(): void;
+  onServicesChanged(): void;
+  /** This node may call services again. */
+  onResumed(): void;
+  onDeadLetterSpace(): void;
+}
+
+/** Composes what accepts, stores, copies and hands over the records of one node. */
+export class RecordRouter {
+  readonly buffer: RecordBuffer;
+  readonly writer: RecordWriter;
+  readonly intake: Intake;
+  /** Accepts records for partitions of any node. */
+  readonly pushes: PushRouter;
+  readonly deadLetters: DeadLetterManager;
+  readonly copies: Copies;
+  readonly nodeStart: NodeStart;
+  readonly partitions: PartitionControl;
+  readonly pipelines: PipelineView = new PipelineView(() => this.#onPipelineChange());
+  /** Of built-in sources. */
+  readonly positions: SourcePositions;
+  /** What the built-in sources that run on this node report, by source id. */
+  readonly sourceNotices = new Map<string, StageNotices>();
+  readonly #options: RecordRouterOptions;
+  readonly #repair: StoreRepair;
+  readonly #committer: OffsetCommitter;
+  readonly #lease: OwnerLease;
+  readonly #unwatchState: () => void;
+  #listener: RecordsListener | undefined;
+  #isReleasing = false;
+  #calls = new AbortController();
+
+  private constructor(options: RecordRouterOptions, recovered: RecoveredParts) {
+    const { buffer } = recovered;
+    this.#options = options;
+    this.buffer = buffer;
+    const repair = this.#repair = new StoreRepair(options);
+    const unconfirmed = new Unconfirmed(buffer, recovered.unconfirmedNotes);
+    const writer = this.writer = new RecordWriter({
+      ...{ ...options, ...recovered, repair, unconfirmed },
+      whenStarted: () => this.nodeStart.whenRunning(),
+      repairRecords: (positions) => this.copies.recordRepair.repair(positions),
+      protect: (letters, written) => this.copies.driver.protect(letters, written),
+      onDeadLettersRemoved: (keys) => {
+        this.copies.driver.onLettersRemoved(keys);
+        this.#listener?.onDeadLetterSpace();
+        // A pipeline can make dead letters of its overflow again.
+        this.#onCapacityReleased();
+      },
+    });
+    this.positions = new SourcePositions(
+      writer,
+      recovered.acceptedPositions,
+      recovered.numberedRows,
+    );
+    const onRemoved = () => this.#onCapacityReleased();
+    this.#committer = new OffsetCommitter({
+      ...{ ...options, buffer, writer, onRemoved },
+      positions: this.positions,
+    });
+    const start = this.nodeStart = new NodeStart({ ...options, ...recovered, writer });
+    const common = { ...options, ...recovered, repair, writer, start, pipelines: this.pipelines };
+    const onStored = (partition: Partition, pipelineIds: Iterable<string>) =>
+      this.#listener?.onRecords(partition, pipelineIds);
+    const { plane, nodeId } = options;
+    const pushToOther = callPush(plane);
+    const pushTo: typeof pushToOther = (owner, push) =>
+      owner === nodeId ? this.pushes.acceptForwarded(push) : pushToOther(owner, push);
+    const lease = this.#lease = new OwnerLease({
+      ...options,
+      whenStarted: () => start.whenRunning(),
+      isNeeded: () => buffer.flow.capacity.used > 0,
+      onRenewed: () => this.#resume(),
+      onExpired: () => this.#calls.abort(),
+    });
+    const copies = this.copies = new Copies({
+      ...{ ...common, pushTo, lease },
+      ownerTimeoutMs: options.ownerTimeoutMs ?? COPY_LIMITS.absenceMs,
+      onOwned: (partition) => this.#resumePartition(partition),
+      onDisowned: (partition) => onStored(partition, partition.pipelineIds()),
+      onHandedOver: (partition) => this.onProgress(partition),
+      onCopied: (partition) => this.#committer.add(partition),
+    });
+    const { placement, claims } = copies;
+    const intake = this.intake = new Intake({
+      ...{ ...common, onStored, placement },
+      copier: copies.driver,
+      lacksHolder: () => copies.holders.problem !== undefined,
+      onFull: (pipelineIds) => this.#listener?.onFull(pipelineIds),
+      onWatermark: (partition) => this.#committer.add(partition),
+      onVouched: (partition) => this.#resumePartition(partition),
+    });
+    this.pushes = new PushRouter({ ...options, intake, claims, lease, placement, pushTo });
+    this.partitions = new PartitionControl({
+      ...{ ...common, claims, lease, roles: copies.driver },
+      abortCalls: () => this.#calls.abort(),
+    });
+    this.deadLetters = new DeadLetterManager({
+      ...{ ...common, onStored },
+      keepReplayed: (letter) => copies.keepReplayed(letter),
+    });
+    this.#unwatchState = watchChanges(plane, ({ hasNewPipelines, hasNewServices }) => {
+      if (hasNewPipelines) this.refresh();
+      if (hasNewPipelines) this.#listener?.onPipelinesChanged();
+      if (hasNewServices) this.#listener?.onServicesChanged();
+    });
+  }
+
+  /** Restores the unfinished records from the store. Throws FatalError if the store is damaged. */
+  static async start(options: RecordRouterOptions): Promise<RecordRouter> {
+    const { settings, store, logger, clock } = options;
+    const buffer = new RecordBuffer(settings);
+    const parts = {
+      buffer,
+      audiences: new Audiences(),
+      keys: new IdempotencyKeyLog(),
+      deadLetterIndex: new DeadLetterIndex(),
+    };
+    const { count, ...recovered } = await recoverRecords(
+      { ...parts, store },
+      clock.monotonic(),
+    );
+    if (count > 0) logger.info("restored unfinished records", { records: count });
+    const router = new RecordRouter(options, { ...parts, ...recovered });
+    router.refresh();
+    router.copies.start();
+    // Waits for a leader, and while the disk is full; the node starts nevertheless.
+    void router.nodeStart.run(() => router.#recover(), () => router.copies.onStarted());
+    return router;
+  }
+
+  /** Gets back what a disk with less than before lacks, other than records. */
+  async #recover(): Promise<void> {
+    await this.copies.epochs.removeOutdated();
+    await this.copies.letterRecovery.takeBack();
+    await this.#committer.restoreCounts(await this.copies.letterRecovery.findReplayed());
+  }
+
+  get nodeId(): NodeId {
+    return this.#options.nodeId;
+  }
+
+  /** Reads the copies that this node has of the dead letters of another. */
+  deadLettersOf(origin: NodeId): DeadLetterReader {
+    return new DeadLetterReader(this.copies.letterStore.viewOf(origin));
+  }
+
+  /** There is one listener at a time. Returns a function that removes it. */
+  watch(listener: RecordsListener): () => void {
+    this.#listener = listener;
+    return () => this.#listener = undefined;
+  }
+
+  /** Records of the partition have an outcome. */
+  onProgress(partition: Partition): void {
+    // Before, its ledgers may have less than the replicated state.
+    if (!this.nodeStart.isStarting) this.#committer.add(partition);
+    this.#onCapacityReleased();
+  }
+
+  /**
+   * Age of the oldest record that waits for each pipeline, or for one. Records of sources that a pipeline no
+   * longer reads don't count. Costs O(sources).
+   */
+  oldestWaiting(pipelineId?: string): ReadonlyMap<string, Millis> {
+    const now = this.#options.clock.monotonic();
+    const state = this.#options.plane.localState;
+    const ages = new Map<string, Millis>();
+    for (const source of this.buffer.sources()) {
+      for (const id of this.pipelines.allPipelinesOf(state, publicSourceOf(source.id))) {
+        if (pipelineId !== undefined && id !== pipelineId) continue;
+        for (const partition of source.partitions()) {
+          const age = now - (partition.oldestWaiting(id) ?? now);
+          ages.set(id, Math.max(ages.get(id) ?? 0, age));
+        }
+      }
+    }
+    return ages;
+  }
+
+  /** Aborted when this node must not deliver records any more. */
+  get callSignal(): AbortSignal {
+    if (this.#calls.signal.aborted) this.#calls = new AbortController();
+    return this.#calls.signal;
+  }
+
+  /** Why this node can neither accept nor finish records: its own disk, or those of all others. */
+  get diskProblem(): StoreRepair["problem"] {
+    return this.#repair.problem ?? this.copies.holders.problem;
+  }
+
+  /** Whether this node may call services with its records. */
+  get mayCall(): boolean {
+    return this.#lease.isValid;
+  }
+
+  /** Whether this node owns the partition, and no other node can have taken it over. */
+  mayDeliver(partition: Partition): boolean {
+    return this.copies.driver.isOwner(partition);
+  }
+
+  /** Reads the pipelines from this node's replicated state. */
+  refresh(): void {
+    this.pipelines.update(this.#options.plane.localState);
+  }
+
+  /** Accepts no more records. Resolves when the progress so far is on disk. */
+  async stop(): Promise<void> {
+    this.#unwatchState();
+    this.pushes.stop();
+    this.intake.stop();
+    this.copies.stop();
+    this.#lease.stop();
+    this.#repair.stop();
+    await this.#committer.stop();
+    await this.nodeStart.reportStop();
+    await leave({ ...this.#options, buffer: this.buffer, copies: this.copies });
+  }
+
+  #onPipelineChange(): void {
+    const active: string[] = [];
+    for (const { spec } of this.pipelines.all()) {
+      this.buffer.setPipelineLimit(spec.id, spec.maxBufferedRecords);
+      if (spec.enabled) active.push(spec.id);
+    }
+    this.buffer.flow.setActivePipelines(active);
+    // A pipeline that pushes wait for can have a larger limit now, or take no more records.
+    this.#onCapacityReleased();
+  }
+
+  /** This node may deliver records again. */
+  #resume(): void {
+    this.#listener?.onResumed();
+    for (const source of this.buffer.sources()) {
+      for (const partition of source.partitions()) {
+        void this.copies.epochs.applyOwnCommits(partition);
+        // Records of other owners wait for their hand-over.
+        if (partition.epoch > 0 || !partition.replayed.isEmpty) this.#resumePartition(partition);
+      }
+    }
+  }
+
+  #resumePartition(partition: Partition): void {
+    this.#committer.add(partition);
+    this.#listener?.onRecords(partition, partition.pipelineIds());
+  }
+
+  /** Resumes pushes in a later event-loop turn: once for many changes. */
+  #onCapacityReleased(): void {
+    if (this.#isReleasing) return;
+    this.#isReleasing = true;
+    this.#options.timers.after(0, () => {
+      this.#isReleasing = false;
+      this.intake.onCapacityReleased();
+    });
+  }
+}

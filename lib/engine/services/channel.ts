@@ -1,0 +1,118 @@
+import type { Buffer } from "node:buffer";
+import { status as Code } from "@grpc/grpc-js";
+import { type Endpoint, messageOf, type Millis } from "../../base/mod.ts";
+import { connectionFailure } from "../../base/credentials/channel.ts";
+import { CallBackoff, type CallBackoffOptions } from "./call_backoff.ts";
+import type { Connect, ServiceConnection } from "./connection.ts";
+import { ConnectionPool } from "./connection_pool.ts";
+import { ServiceCallError } from "./service_call_error.ts";
+
+export type ChannelOptions = CallBackoffOptions & { readonly connect: Connect };
+
+/** Returns the encoded response. Fails with ServiceCallError. */
+export type Call = (path: string, request: Buffer) => Promise<Buffer>;
+
+/** Calls the service at one address. After a failure it backs off before the next call. */
+export class Channel {
+  readonly #options: ChannelOptions;
+  readonly #connections: ConnectionPool;
+  #lastUsedAt: Millis;
+  readonly #backoff: CallBackoff;
+  #consecutiveTimeouts = 0;
+  #openCalls = 0;
+  #lastError: ServiceCallError | undefined;
+
+  constructor(endpoint: Endpoint, options: ChannelOptions) {
+    this.#options = options;
+    this.#connections = new ConnectionPool(() => options.connect(endpoint), options);
+    this.#backoff = new CallBackoff(options);
+    this.#lastUsedAt = options.clock.monotonic();
+  }
+
+  get openCalls(): number {
+    return this.#openCalls;
+  }
+
+  /** On the monotonic clock. */
+  get backoffUntil(): Millis {
+    return this.#backoff.until;
+  }
+
+  /** The last call failed: only one call at a time until one succeeds. */
+  get hasFailed(): boolean {
+    return this.#backoff.hasFailed;
+  }
+
+  /** Set if the last call could not reach the service. */
+  get outage(): ServiceCallError | undefined {
+    return this.hasFailed && this.#lastError?.isUnavailable ? this.#lastError : undefined;
+  }
+
+  get isIdle(): boolean {
+    const { clock, limits } = this.#options;
+    return this.#openCalls === 0 && clock.monotonic() - this.#lastUsedAt > limits.idleConnectionMs;
+  }
+
+  /**
+   * All calls of a session use one connection. Behind a load balancer another one can lead to another
+   * server, whose flush says nothing about a batch that this one has buffered.
+   */
+  openSession(signal: AbortSignal): Call {
+    let connection: ServiceConnection | undefined;
+    return async (path, request) => {
+      this.#openCalls++;
+      try {
+        connection ??= this.#connections.choose();
+        const response = await connection.call(path, request, signal);
+        this.#backoff.reset();
+        this.#consecutiveTimeouts = 0;
+        return response;
+      } catch (error) {
+        const callError = toCallError(error);
+        if (!signal.aborted) this.#handleFailure(callError, connection);
+        throw callError;
+      } finally {
+        this.#openCalls--;
+        this.#lastUsedAt = this.#options.clock.monotonic();
+      }
+    };
+  }
+
+  /** Forgets earlier failures, and connects again for the next call. */
+  reset(): void {
+    if (!this.hasFailed) return;
+    this.#backoff.reset();
+    this.#consecutiveTimeouts = 0;
+    this.close();
+  }
+
+  close(): void {
+    this.#connections.close();
+  }
+
+  #handleFailure(error: ServiceCallError, connection: ServiceConnection | undefined): void {
+    const { code, isDeadConnection } = this.#lastError = error;
+    this.#backoff.onFailure();
+    // grpc-js has a backoff of its own before it reconnects, which would add to this one.
+    const isUnused = code === Code.UNAVAILABLE && this.#openCalls === 1 &&
+      !connection?.isConnected;
+    if (isDeadConnection || isUnused) this.close();
+    if (code !== Code.DEADLINE_EXCEEDED) return;
+    // A connection whose packets were dropped takes seconds to recover; a new one works at once.
+    if (++this.#consecutiveTimeouts < this.#options.limits.timeoutsPerConnection) return;
+    this.#consecutiveTimeouts = 0;
+    this.close();
+  }
+}
+
+function toCallError(error: unknown): ServiceCallError {
+  if (error instanceof ServiceCallError) return error;
+  if (error instanceof Error && "code" in error && typeof error.code === "number") {
+    const details = "details" in error ? String(error.details) : error.message;
+    return new ServiceCallError(error.code as Code, connectionFailure(details) ?? details);
+  }
+  return new ServiceCallError(
+    Code.INTERNAL,
+    messageOf(error),
+  );
+}

@@ -1,0 +1,55 @@
+import { Buffer } from "node:buffer";
+import { status as Code } from "@grpc/grpc-js";
+import type { Stage } from "../../model/pipeline/mod.ts";
+import type { RecordList } from "../../model/record/mod.ts";
+import { PATHS } from "../wire/service_messages.ts";
+import type { Channel } from "./channel.ts";
+import { ServiceCallError } from "./service_call_error.ts";
+import { callSink, callTransform } from "./service_calls.ts";
+import type { StageResults, StageService } from "./stage_service.ts";
+
+export type CallOptions = {
+  readonly timeoutMs: number;
+  /** Unique per call. */
+  readonly nextBatchId: () => string;
+};
+
+/** A transform or sink that is reached by gRPC. */
+export class GrpcStageService implements StageService {
+  constructor(
+    readonly serviceId: string,
+    private readonly getChannel: () => Channel,
+    private readonly stage: Stage,
+    private readonly options: CallOptions,
+  ) {}
+
+  async call(records: RecordList, signal: AbortSignal): Promise<StageResults> {
+    const { timeoutMs, nextBatchId } = this.options;
+    const call = this.getChannel().openSession(signal);
+    const context = { call, batchId: nextBatchId(), timeoutMs };
+    const { results, unmatchedCount } = this.stage.stageType === "sink"
+      ? await callSink(this.stage.id, records, context)
+      : await callTransform(this.stage, records, context);
+    return {
+      results: results.map((result, i) => {
+        if (result.kind !== "outputs") return result;
+        const outputs = result.records.map((bytes, at, { length }) =>
+          records.at(i).withBytes(bytes, length > 1 ? `/${at + 1}` : "")
+        );
+        return { kind: "outputs", records: outputs };
+      }),
+      unmatchedCount,
+    };
+  }
+
+  async probe(signal: AbortSignal): Promise<void> {
+    const path = this.stage.stageType === "sink" ? PATHS.getCapacity : PATHS.getCapabilities;
+    try {
+      await this.getChannel().openSession(signal)(path, Buffer.alloc(0));
+    } catch (error) {
+      // The method is optional; any answer of the service will do.
+      if (error instanceof ServiceCallError && error.code === Code.UNIMPLEMENTED) return;
+      throw error;
+    }
+  }
+}

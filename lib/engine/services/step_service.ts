@@ -1,0 +1,167 @@
+import { type Clock, type Timers } from "../../base/mod.ts";
+import type { ControlPlane } from "../../cluster/node/api.ts";
+import { isExactlyOnce, type Stage } from "../../model/pipeline/mod.ts";
+import type { RecordList } from "../../model/record/mod.ts";
+import {
+  findStep,
+  fromStageConfig,
+  type JoinPass,
+  openStep,
+  PermanentError,
+  StageNotices,
+  type Step,
+  type StepContext,
+  StepUnavailableError,
+} from "../catalog/mod.ts";
+import type { Logger } from "../../base/telemetry/mod.ts";
+import { SharedBackoff, type SharedBackoffOptions } from "./shared_backoff.ts";
+import { SinkWitness } from "./sink_witness.ts";
+import type { StageResults, StageService } from "./stage_service.ts";
+
+/** What built-in steps may use on this node. */
+export type StepAccess = Pick<
+  StepContext,
+  | "files"
+  | "http"
+  | "env"
+  | "endsWithInput"
+  | "standardInput"
+  | "job"
+  | "freeMemoryBytes"
+  | "mirrors"
+  | "spoolDir"
+>;
+
+export type StepServiceOptions = SharedBackoffOptions & {
+  readonly pipelineId: string;
+  readonly access: StepAccess;
+  /** For a sink with `exactlyOnce`. */
+  readonly plane?: ControlPlane;
+  readonly isStopping?: () => boolean;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly logger: Logger;
+};
+
+/** A built-in transform or sink, which runs in this process. */
+export class StepService implements StageService {
+  readonly serviceId = "";
+  readonly notices: StageNotices;
+  readonly #step: Step | undefined;
+  readonly #backoff: SharedBackoff;
+  readonly #witness: SinkWitness | undefined;
+  #openCalls = 0;
+  #isClosed = false;
+
+  constructor(private readonly stage: Stage, private readonly options: StepServiceOptions) {
+    const { access, pipelineId, clock, timers, rng, logger, plane } = options;
+    this.#witness = plane && isExactlyOnce(stage)
+      ? new SinkWitness(stage.id, { ...options, plane })
+      : undefined;
+    this.#backoff = new SharedBackoff(options);
+    const kind = findStep(stage.stageType === "sink" ? "sink" : "transform", stage.builtin);
+    const status = this.notices = new StageNotices(clock, (warning) => {
+      logger.warn(warning, { pipeline: pipelineId, stage: stage.id });
+    });
+    const context = {
+      ...access,
+      pipelineId,
+      stageId: stage.id,
+      stage,
+      isStopping: options.isStopping ?? (() => false),
+      clock,
+      timers,
+      rng,
+      logger,
+      status,
+      memory: this.#witness,
+    };
+    const step = kind && openStep(kind, fromStageConfig(stage.config), context);
+    const wrap = stage.stageType === "sink" ? access.job?.wrapSink : undefined;
+    this.#step = step && wrap ? wrap(pipelineId, stage.id, step) : step;
+  }
+
+  get openCalls(): number {
+    return this.#openCalls;
+  }
+
+  /** On the monotonic clock. */
+  get backoffUntil(): number {
+    return this.#backoff.until;
+  }
+
+  get hasFailed(): boolean {
+    return this.#backoff.hasFailed;
+  }
+
+  /** Whether the stage runs the same step with the same options. */
+  runs({ builtin, stageType, config, ordering, parallelism, batch }: Stage): boolean {
+    const { stage } = this;
+    return builtin === stage.builtin && stageType === stage.stageType &&
+      ordering === stage.ordering && parallelism === stage.parallelism &&
+      (stageType !== "sink" || batch.maxRecords === stage.batch.maxRecords) &&
+      config.size === stage.config.size &&
+      [...config].every(([name, value]) => stage.config.get(name) === value);
+  }
+
+  async call(records: RecordList, signal: AbortSignal): Promise<StageResults> {
+    const results = await this.#use(signal, (step) => step.call(records, signal));
+    if (results.length !== records.length) {
+      throw new Error(`returned ${results.length} results for ${records.length} records`);
+    }
+    return { results, unmatchedCount: 0 };
+  }
+
+  /** For a transform. Fails as `call`. */
+  readonly join: JoinPass = (count, signal, pass) =>
+    this.#use(signal, (step) => {
+      if (step.join === undefined) throw new Error(`${this.stage.builtin} is not a transform`);
+      return step.join(count, signal, pass);
+    });
+
+  async probe(signal: AbortSignal): Promise<void> {
+    await this.#use(signal, (step) => step.probe?.(signal) ?? Promise.resolve());
+  }
+
+  /** Calls in progress end first. */
+  close(): void {
+    this.#isClosed = true;
+    this.#backoff.reset();
+    this.#closeIfIdle();
+  }
+
+  async #use<T>(signal: AbortSignal, task: (step: Step) => Promise<T>): Promise<T> {
+    const step = this.#step;
+    if (step === undefined) {
+      // A newer version has created the pipeline.
+      const message = `this version has no built-in step ${JSON.stringify(this.stage.builtin)}`;
+      throw new StepUnavailableError(message);
+    }
+    this.#openCalls++;
+    this.#backoff.onCall();
+    try {
+      const result = await task(step);
+      this.#backoff.reset();
+      return result;
+    } catch (error) {
+      const unavailable = error instanceof StepUnavailableError ? error : undefined;
+      if (unavailable?.results.some((result) => result?.kind === "done")) this.#backoff.reset();
+      if (!signal.aborted) this.#backoff.onFailure(unavailable?.address);
+      if (error instanceof PermanentError) {
+        const { access, pipelineId } = this.options;
+        access.job?.onPermanentError?.(pipelineId, this.stage.id, error.message);
+      }
+      throw error;
+    } finally {
+      this.#openCalls--;
+      this.#closeIfIdle();
+    }
+  }
+
+  #closeIfIdle(): void {
+    if (!this.#isClosed || this.#openCalls > 0) return;
+    this.#witness?.close();
+    // There is nothing left to do if the system behind the step does not answer.
+    this.#step?.close().catch(() => {});
+  }
+}

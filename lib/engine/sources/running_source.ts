@@ -1,0 +1,231 @@
+import { type Clock, ConveyorError, messageOf, type Millis, type Rng } from "../../base/mod.ts";
+import type { Stage } from "../../model/pipeline/mod.ts";
+import {
+  findStep,
+  fromStageConfig,
+  openSource,
+  PermanentError,
+  type SourceKind,
+  type SourceStep,
+  StageNotices,
+  writtenOptions,
+} from "../catalog/mod.ts";
+import { rateLimited } from "../../base/telemetry/mod.ts";
+import type { StepAccess } from "../services/step_service.ts";
+import { PartitionRun, type PartitionRunOptions } from "./partition_run.ts";
+
+export type RunningSourceOptions =
+  & Omit<
+    PartitionRunOptions,
+    | "source"
+    | "sourceId"
+    | "status"
+    | "keepsAccepted"
+    | "canReadAgain"
+    | "hasNewNumbers"
+    | "countsRows"
+    | "failsForGood"
+  >
+  & {
+    readonly stepAccess: StepAccess;
+    readonly rng: Rng;
+  };
+
+const LOG_INTERVAL_MS = 10_000;
+/** Key of the notice that the partitions cannot be listed. */
+const LISTING = Symbol();
+
+/** A stage with a built-in source. */
+export type SourceStage = {
+  readonly pipelineId: string;
+  readonly stage: Stage;
+  /** The pipeline has steps that belong to one machine. */
+  readonly isLocal: boolean;
+  /** Otherwise the source only reports what the other system retains for it. */
+  readonly isEnabled: boolean;
+};
+
+/** For how long a partition exceeds this node's share before it moves: members come and go. */
+const SURPLUS_MS: Millis = 10_000;
+const MANY_PARTITIONS = 100;
+const MEASURE_INTERVAL_MS: Millis = 10_000;
+
+/** The built-in source of a pipeline: this node reads the partitions that it owns. */
+export class RunningSource {
+  readonly #source: SourceStep;
+  readonly #options: PartitionRunOptions & { readonly status: StageNotices };
+  readonly #runs = new Map<number, PartitionRun>();
+  readonly #abort = new AbortController();
+  readonly #clock: Clock;
+  #surplusSince: ReadonlyMap<number, Millis> = new Map();
+  #claimed: { readonly numbers: readonly number[]; readonly at: Millis } | undefined;
+  #update: Promise<void> | undefined;
+  #listingFailure: string | undefined;
+  #measuredAt: Millis = -Infinity;
+
+  private constructor(
+    readonly found: SourceStage,
+    private readonly kind: SourceKind,
+    options: RunningSourceOptions,
+  ) {
+    const { pipelineId, stage } = found;
+    const { stepAccess, clock, timers, rng } = options;
+    this.#clock = clock;
+    const logger = rateLimited(options.logger, { clock, intervalMs: LOG_INTERVAL_MS });
+    const sourceId = stage.selector.serviceName;
+    const status = new StageNotices(clock, (warning) => {
+      options.logger.warn(warning, { source: sourceId });
+    });
+    options.records.sourceNotices.set(sourceId, status);
+    const context = {
+      ...stepAccess,
+      pipelineId,
+      stageId: stage.id,
+      clock,
+      timers,
+      rng,
+      logger,
+      status,
+      featureVersion: () => options.plane.localState.featureVersion,
+      positions: () => {
+        const offsets = [...options.plane.localState.offsets.get(sourceId) ?? []];
+        return new Map(
+          offsets.flatMap(([n, { position }]) => position ? [[n, position.bytes]] : []),
+        );
+      },
+    };
+    const given = fromStageConfig(stage.config);
+    const source = this.#source = openSource(kind, given, context);
+    // The input of a job is often replaced before its next run, and its dead letters leave at once.
+    const canReadAgain = stepAccess.job?.keepsPositions !== true &&
+      (kind.canReadAgain?.(writtenOptions(kind, given)) ?? false);
+    const { isLocal = false, hasNewNumbers = false } = kind;
+    // A job does not wait for a file as it does for a server.
+    const failsForGood = (error: unknown) =>
+      stepAccess.endsWithInput === true &&
+      (error instanceof PermanentError || (isLocal && !(error instanceof ConveyorError)));
+    this.#options = {
+      ...options,
+      logger,
+      source,
+      sourceId,
+      status,
+      keepsAccepted: isLocal || hasNewNumbers ||
+        (stepAccess.job !== undefined && kind.canReadAgain === undefined),
+      canReadAgain,
+      hasNewNumbers,
+      countsRows: stepAccess.job === undefined ? kind.countsRows : undefined,
+      failsForGood,
+    };
+  }
+
+  /** Undefined if this version does not know the source. */
+  static open(
+    found: SourceStage,
+    options: RunningSourceOptions,
+  ): RunningSource | undefined {
+    const kind = findStep("source", found.stage.builtin);
+    return kind && new RunningSource(found, kind, options);
+  }
+
+  /** Starts partitions that are new or have lost their owner, and stops those that this node has lost. */
+  update(): void {
+    this.#update ??= this.#updateRuns().catch((error: unknown) => {
+      if (this.#abort.signal.aborted) return;
+      const { sourceId, logger, status, failsForGood } = this.#options;
+      const message = messageOf(error);
+      status.setWait(LISTING, message);
+      if (failsForGood(error)) this.#listingFailure = message;
+      logger.warn("cannot find the partitions of the source; retrying", {
+        source: sourceId,
+        error: message,
+      });
+    }).finally(() => {
+      this.#update = undefined;
+    });
+  }
+
+  /** Whether all partitions were read to their end, or have failed for good. */
+  get hasEnded(): boolean {
+    const isListed = this.#listingFailure !== undefined ||
+      this.#claimed?.numbers.every((number) => this.#runs.has(number)) === true;
+    return isListed &&
+      this.#runs.values().every(({ hasEnded, isOutdated }) => hasEnded && !isOutdated);
+  }
+
+  get failures(): string[] {
+    const failures = [this.#listingFailure, ...this.#runs.values().map(({ failure }) => failure)];
+    return failures.filter((failure) => failure !== undefined);
+  }
+
+  async stop(): Promise<void> {
+    this.#abort.abort();
+    for (const run of this.#runs.values()) run.stop();
+    await this.#update;
+    await Promise.all([...this.#runs.values()].map(({ ended }) => ended));
+    this.#options.records.sourceNotices.delete(this.#options.sourceId);
+  }
+
+  async #updateRuns(): Promise<void> {
+    const { records, sourceId, status } = this.#options;
+    if (!this.found.isEnabled) return await this.#measure();
+    const numbers = await this.#source.partitions(this.#abort.signal);
+    status.setWait(LISTING, undefined);
+    [status.partitions, this.#listingFailure] = [numbers, undefined];
+    if (this.kind.runsEverywhere) return this.#start(new Map(numbers.map((it) => [it, undefined])));
+    if (this.#isUpToDate(numbers)) return;
+    const { owned, surplus } = await records.partitions.claim(
+      sourceId,
+      numbers,
+      this.found.isLocal,
+    );
+    const leaving = this.#leaving(surplus);
+    const partitions = new Map(owned.map((partition) => [partition.number, partition]));
+    for (const [number, run] of this.#runs) {
+      const stays = partitions.has(number) ||
+        (surplus.includes(number) && !leaving.includes(number));
+      if (stays && !run.isOutdated) continue;
+      run.stop();
+      await run.ended;
+      this.#runs.delete(number);
+    }
+    this.#start(partitions);
+    this.#claimed = { numbers, at: this.#clock.monotonic() };
+    for (const partition of leaving) {
+      // Its last records may not be finished yet.
+      await records.partitions.release([{ sourceId, partition }], {}).catch(() => {});
+    }
+  }
+
+  /** A system that cannot be reached does not block a disabled pipeline. */
+  async #measure(): Promise<void> {
+    if (this.#clock.monotonic() - this.#measuredAt < MEASURE_INTERVAL_MS) return;
+    this.#measuredAt = this.#clock.monotonic();
+    await this.#source.measure?.(this.#abort.signal).catch(() => {
+      this.#options.status.setRetainedBytes(undefined);
+    });
+  }
+
+  /** Thousands of files are not claimed every second: their pipeline does not move by itself. */
+  #isUpToDate(numbers: readonly number[]): boolean {
+    const claimed = this.#claimed;
+    return this.found.isLocal && claimed?.numbers === numbers && numbers.length > MANY_PARTITIONS &&
+      numbers.length === this.#runs.size && this.#clock.monotonic() - claimed.at < SURPLUS_MS &&
+      !this.#runs.values().some(({ isOutdated }) => isOutdated);
+  }
+
+  /** Partitions that have exceeded this node's share for long enough. */
+  #leaving(surplus: readonly number[]): number[] {
+    const now = this.#clock.monotonic();
+    const previous = this.#surplusSince;
+    this.#surplusSince = new Map(surplus.map((number) => [number, previous.get(number) ?? now]));
+    return surplus.filter((number) => now - (this.#surplusSince.get(number) ?? now) >= SURPLUS_MS);
+  }
+
+  #start(partitions: ReadonlyMap<number, ConstructorParameters<typeof PartitionRun>[2]>): void {
+    for (const [number, partition] of partitions) {
+      if (this.#abort.signal.aborted || this.#runs.has(number)) continue;
+      this.#runs.set(number, new PartitionRun(this.#options, number, partition));
+    }
+  }
+}

@@ -1,0 +1,163 @@
+/** Notes are small named values that the record store keeps besides the items. */
+import { Buffer } from "node:buffer";
+import type { Revision } from "../../base/mod.ts";
+import type { LedgerTotals, PendingWatermark } from "../buffer/mod.ts";
+import type { SourcePosition } from "../../cluster/state/mod.ts";
+
+/** Ids have no control characters. */
+const SEPARATOR = "\0";
+
+export const NOTE_KEYS = {
+  audience: (id: number) => ["audience", id].join(SEPARATOR),
+  /** Revision up to which the partitions were in step with their owners. */
+  syncedRevision: "synced_revision",
+  /** The store has been used in a cluster whose nodes report their starts. */
+  joined: "joined",
+  /** The highest position that a dead letter of this node has had. */
+  lastDeadLetter: "last_dead_letter",
+  /** No record is from before a reset of its partition up to this revision. */
+  lastReset: "last_reset",
+  /** See `Unconfirmed`. */
+  unconfirmed: (sourceId: string, partition: number) => {
+    return ["unconfirmed", sourceId, partition].join(SEPARATOR);
+  },
+  ledger: (pipelineId: string) => ["ledger", pipelineId].join(SEPARATOR),
+  idempotencyKeys: (sourceId: string, number: number) => {
+    return ["keys", sourceId, number].join(SEPARATOR);
+  },
+  /** This node has copies of all dead letters of another. */
+  completeLetters: (nodeId: number) => ["letters", nodeId].join(SEPARATOR),
+  watermarks: (sourceId: string, partition: number) => {
+    return ["watermarks", sourceId, partition].join(SEPARATOR);
+  },
+  /** Of the last accepted record of a `file` source, until it is committed. */
+  position: (sourceId: string, partition: number) => {
+    return ["position", sourceId, partition].join(SEPARATOR);
+  },
+  /** See `RowNumbers`. */
+  rows: (sourceId: string, partition: number, after: bigint) => {
+    return ["rows", sourceId, partition, after].join(SEPARATOR);
+  },
+} as const;
+
+export type NoteKey =
+  | { readonly kind: "audience"; readonly id: number }
+  | { readonly kind: "synced_revision" | "joined" | "last_dead_letter" | "last_reset" }
+  | { readonly kind: "letters"; readonly nodeId: number }
+  | { readonly kind: "ledger"; readonly pipelineId: string }
+  | { readonly kind: "keys"; readonly sourceId: string; readonly number: number }
+  | {
+    readonly kind: "watermarks" | "position" | "unconfirmed" | "rows";
+    readonly sourceId: string;
+    readonly partition: number;
+  };
+
+/** Undefined for an unknown kind. */
+export function parseNoteKey(key: string): NoteKey | undefined {
+  const [kind, first = "", second] = key.split(SEPARATOR);
+  switch (kind) {
+    case "audience":
+      return { kind, id: Number(first) };
+    case "synced_revision":
+    case "joined":
+    case "last_dead_letter":
+    case "last_reset":
+      return { kind };
+    case "letters":
+      return { kind, nodeId: Number(first) };
+    case "ledger":
+      return { kind, pipelineId: first };
+    case "keys":
+      return { kind, sourceId: first, number: Number(second) };
+    case "watermarks":
+    case "position":
+    case "unconfirmed":
+    case "rows":
+      return { kind, sourceId: first, partition: Number(second) };
+    default:
+      return undefined;
+  }
+}
+
+export function encodeLedger({ accepted, delivered, filtered, dead }: LedgerTotals): Uint8Array {
+  return encodeJson([accepted, delivered, filtered, dead]);
+}
+
+export function decodeLedger(value: Uint8Array): LedgerTotals {
+  const [accepted = 0, delivered = 0, filtered = 0, dead = 0] = decodeJson<number[]>(value);
+  return { accepted, delivered, filtered, dead };
+}
+
+/** Position, committed offset that reaches it, seconds, nanoseconds. */
+const WATERMARK_BYTES = 8 + 8 + 8 + 4;
+const NO_TIMESTAMP = -1;
+
+/** Binary, since each push with a watermark writes all that are pending. */
+export function encodeWatermarks(watermarks: readonly PendingWatermark[]): Uint8Array {
+  const bytes = new Uint8Array(watermarks.length * WATERMARK_BYTES);
+  const view = new DataView(bytes.buffer);
+  watermarks.forEach(({ position, after, timestamp }, i) => {
+    const at = i * WATERMARK_BYTES;
+    view.setBigUint64(at, position);
+    view.setBigUint64(at + 8, after);
+    view.setBigInt64(at + 16, timestamp?.seconds ?? 0n);
+    view.setInt32(at + 24, timestamp?.nanos ?? NO_TIMESTAMP);
+  });
+  return bytes;
+}
+
+export function decodeWatermarks(value: Uint8Array): PendingWatermark[] {
+  const view = new DataView(value.buffer, value.byteOffset, value.byteLength);
+  return Array.from({ length: value.length / WATERMARK_BYTES }, (_, i) => {
+    const at = i * WATERMARK_BYTES;
+    const nanos = view.getInt32(at + 24);
+    return {
+      position: view.getBigUint64(at),
+      after: view.getBigUint64(at + 8),
+      timestamp: nanos === NO_TIMESTAMP ? undefined : { seconds: view.getBigInt64(at + 16), nanos },
+    };
+  });
+}
+
+/** Valid in one epoch of its partition. */
+export type AcceptedPosition = SourcePosition & { readonly epoch: Revision };
+
+export function encodePosition({ epoch, sequence, bytes }: AcceptedPosition): Uint8Array {
+  return encodeJson([epoch, String(sequence), Buffer.from(bytes).toString("base64")]);
+}
+
+export function decodePosition(value: Uint8Array): AcceptedPosition {
+  const [epoch, sequence, bytes] = decodeJson<[Revision, string, string]>(value);
+  return { epoch, sequence: BigInt(sequence), bytes: Buffer.from(bytes, "base64") };
+}
+
+/** Rows with consecutive numbers from `first` on, which were read directly after the row `after`. */
+export type NumberedRows = {
+  readonly after: bigint;
+  readonly first: bigint;
+  readonly digests: Uint32Array;
+};
+
+export function encodeNumberedRows({ after, first, digests }: NumberedRows): Uint8Array {
+  const view = new DataView(new ArrayBuffer(16 + digests.byteLength));
+  view.setBigUint64(0, after);
+  view.setBigUint64(8, first);
+  digests.forEach((digest, i) => view.setUint32(16 + 4 * i, digest));
+  return new Uint8Array(view.buffer);
+}
+
+export function decodeNumberedRows(value: Uint8Array): NumberedRows {
+  const view = new DataView(value.buffer, value.byteOffset, value.byteLength);
+  const digests = new Uint32Array((value.length - 16) / 4).map((_, i) =>
+    view.getUint32(16 + 4 * i)
+  );
+  return { after: view.getBigUint64(0), first: view.getBigUint64(8), digests };
+}
+
+export function encodeJson(value: unknown): Uint8Array {
+  return Buffer.from(JSON.stringify(value));
+}
+
+export function decodeJson<T>(bytes: Uint8Array): T {
+  return JSON.parse(Buffer.from(bytes).toString()) as T;
+}

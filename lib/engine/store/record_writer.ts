@@ -1,0 +1,396 @@
+import { type Clock, NO_BYTES, type Revision } from "../../base/mod.ts";
+import {
+  type HandOverPart,
+  type Outcome,
+  type Partition,
+  type PendingWatermark,
+  type RecordBuffer,
+  type RecordLog,
+  type RunPart,
+  type Slice,
+  type StateChange,
+  STATUS,
+  type Status,
+} from "../buffer/mod.ts";
+import { type FinishedReplays, publicSourceOf } from "../../cluster/state/mod.ts";
+import {
+  type DeadLetterKey,
+  type ItemPosition,
+  type NewDeadLetter,
+  type NoteChange,
+  originOfCopy,
+  type RecordStore,
+  type RecordWrite,
+} from "../../cluster/storage/mod.ts";
+import type { DeadLetterIndex } from "./dead_letter_index.ts";
+import { encodeDeadLetterInfo } from "./dead_letter_info.ts";
+import { fromBinaryString, type IdempotencyKeyLog } from "./idempotency_key_log.ts";
+import { LedgerWrites } from "./ledger_writes.ts";
+import { LoadedRecords } from "./loaded_records.ts";
+import { encodeJson, encodeWatermarks, NOTE_KEYS } from "./notes.ts";
+import { keysOf, locate, removalsOf } from "./run_parts.ts";
+import type { StoreRepair } from "./store_repair.ts";
+import type { Unconfirmed } from "./unconfirmed.ts";
+
+export type RecordWriterOptions = {
+  readonly buffer: RecordBuffer;
+  readonly store: RecordStore;
+  readonly repair: StoreRepair;
+  readonly deadLetterIndex: DeadLetterIndex;
+  readonly keys: IdempotencyKeyLog;
+  readonly unconfirmed: Unconfirmed;
+  readonly clock: Clock;
+  /** See `NOTE_KEYS`. */
+  readonly lastDeadLetter?: number;
+  /** Resolves when the node may make dead letters; with false if it stops before. */
+  readonly whenStarted?: () => Promise<boolean> | true;
+  /** See `RecordRepair.repair`. */
+  readonly repairRecords?: (
+    positions: readonly ItemPosition[],
+  ) => Promise<ReadonlyMap<ItemPosition, ItemPosition>>;
+  readonly onDeadLettersRemoved?: (keys: readonly DeadLetterKey[]) => void;
+  /** See `OwnerDriver.protect`. */
+  readonly protect?: (
+    letters: readonly NewDeadLetter[],
+    written: Promise<boolean>,
+  ) => Promise<boolean>;
+};
+
+/** What a write removes. */
+type Removal = {
+  readonly stateChanges: StateChange[];
+  readonly removedDeadLetters: DeadLetterKey[];
+  readonly notes: NoteChange[];
+  readonly hasRemoved: boolean;
+};
+
+/** A record that failed for good in a stage, as it arrived there. */
+export type FailedRecord = {
+  readonly record: { readonly bytes: Uint8Array; readonly index: number };
+  readonly stageId: string;
+  readonly error: string;
+  readonly attempts: number;
+  readonly place?: string | undefined;
+};
+
+/**
+ * Writes what became of records, together with the ledgers that count them. While the disk can't be
+ * written it waits and tries again.
+ */
+export class RecordWriter {
+  /** Until they are committed with the counts. */
+  readonly finishedReplays: FinishedReplays[] = [];
+  readonly #options: RecordWriterOptions;
+  readonly #writes: LedgerWrites;
+  #lastDeadLetter: number;
+
+  constructor(options: RecordWriterOptions) {
+    this.#options = options;
+    this.#writes = new LedgerWrites(options);
+    this.#lastDeadLetter = options.lastDeadLetter ?? 0;
+    if (this.#lastDeadLetter > 0) options.store.nextDeadLetterPosition(this.#lastDeadLetter);
+  }
+
+  /** The highest position that a dead letter of this node has had, as far as its disk knows. */
+  get lastDeadLetter(): number {
+    return this.#lastDeadLetter;
+  }
+
+  async raiseLastDeadLetter(position: number): Promise<void> {
+    this.#options.store.nextDeadLetterPosition(position);
+    if (position > this.#lastDeadLetter) await this.write({ notes: [this.#noteLetter(position)] });
+  }
+
+  #noteLetter(position: number): NoteChange {
+    this.#lastDeadLetter = Math.max(this.#lastDeadLetter, position);
+    return { key: NOTE_KEYS.lastDeadLetter, value: encodeJson(this.#lastDeadLetter) };
+  }
+
+  /** Records in the requested order; undefined for damaged ones without a copy. */
+  async read(positions: readonly ItemPosition[]): Promise<readonly (Uint8Array | undefined)[]> {
+    const records = await this.readItems(positions);
+    const { repairRecords } = this.#options;
+    if (repairRecords === undefined || !records.includes(undefined)) return records;
+    const moved = await repairRecords(positions.filter((_, i) => records[i] === undefined));
+    if (!positions.some((position) => moved.has(position))) return records;
+    return await this.readItems(positions.map((position) => moved.get(position) ?? position));
+  }
+
+  /** Payloads in the requested order; undefined for damaged ones. */
+  async readItems(
+    positions: readonly ItemPosition[],
+  ): Promise<readonly (Uint8Array | undefined)[]> {
+    const { store, repair } = this.#options;
+    for (;;) {
+      try {
+        return await store.read(positions);
+      } catch (error) {
+        await repair.waitForRepair(error);
+      }
+    }
+  }
+
+  /** The records in their order, from memory or from the store. */
+  async load(parts: readonly RunPart[]): Promise<LoadedRecords> {
+    const stored = parts.filter(({ run }) => run.unstored === undefined);
+    return new LoadedRecords(
+      parts,
+      stored.length === 0 ? [] : await this.read(positionsOf(stored)),
+    );
+  }
+
+  /** Stores the outcome of a batch. */
+  async settle(
+    partition: Partition,
+    slice: Slice,
+    { outcomes, deadLetters }: {
+      readonly outcomes: Outcome | readonly Status[];
+      readonly deadLetters: readonly FailedRecord[];
+    },
+  ): Promise<void> {
+    const { buffer } = this.#options;
+    // The partition has begun a new epoch: its records are delivered again.
+    if (!slice.log.isCurrent(slice)) return;
+    const counted = new Set<number>();
+    const letters = deadLetters.map((letter) => {
+      const isFirst = !counted.has(letter.record.index);
+      counted.add(letter.record.index);
+      return this.#deadLetterOf(partition, slice, letter, isFirst);
+    });
+    const settled = buffer.settle(slice, outcomes);
+    const removed = slice.log === partition.numbered ? [] : this.#removeFinished(slice.log);
+    const [letter] = slice.parts.some(({ run }) => run.unstored !== undefined) ? letters : [];
+    const notes = letter && this.#options.unconfirmed.onDeadLetter(partition, letter.position);
+    const write = {
+      stateChanges: settled.concat(removed),
+      deadLetters: letters,
+      notes: notes ?? [],
+    };
+    if (write.stateChanges.length + letters.length === 0) return slice.log.markWritten(slice);
+    const written = this.write(write).then((positions) => positions !== undefined);
+    const isSafe = letters.length > 0 ? this.#options.protect?.(letters, written) : undefined;
+    // Otherwise the offset could pass a dead letter that is not on disk, or has no copy.
+    if (!await (isSafe ?? written)) return;
+    slice.log.markWritten(slice);
+    for (const part of slice.parts) this.#noteReplay(part, true);
+  }
+
+  /** One that has failed again changes no count, and is finished only when its new dead letter has a copy. */
+  #noteReplay({ run }: RunPart, hasFailed: boolean): void {
+    if (run.letter === undefined || (run.statusOf(0, 0) === STATUS.dead) !== hasFailed) return;
+    const { position, failedAt } = run.letter;
+    this.finishedReplays.push({ first: position, last: position, failedAt });
+  }
+
+  /** Turns records that no stage has got yet into dead letters. */
+  async giveUp(
+    partition: Partition,
+    slice: Slice,
+    { stageId, error }: { readonly stageId: string; readonly error: string },
+  ): Promise<void> {
+    if (!await (this.#options.whenStarted?.() ?? true)) return;
+    const records = await this.load(slice.parts);
+    const deadLetters = records.encode().map((bytes, index) => {
+      // A replayed record has passed the stages before its own.
+      const { stageId: own = stageId, place } = locate(slice.parts, index).run.audience;
+      return {
+        record: { bytes: bytes ?? NO_BYTES, index },
+        stageId: own,
+        error,
+        attempts: 0,
+        place,
+      };
+    });
+    await this.settle(partition, slice, { outcomes: STATUS.dead, deadLetters });
+  }
+
+  /** Removes the first records of a log whose records have no numbers. */
+  #removeFinished(log: RecordLog): StateChange[] {
+    const removed: RunPart[] = [];
+    log.removeWhile(({ run, from, to }) => run.finishedUntil(from, to), (part) => {
+      this.#options.buffer.onRemoved(part);
+      this.#noteReplay(part, false);
+      removed.push(part);
+    });
+    return removed.flatMap(removalsOf);
+  }
+
+  /**
+   * Removes the records that the committed offset has passed. Those above `countedUpTo` had another owner
+   * then, which counts them and has their dead letters.
+   */
+  async applyCommittedOffset(
+    partition: Partition,
+    offset: bigint,
+    countedUpTo = offset,
+  ): Promise<void> {
+    const removal = this.#removeCommitted(partition, offset, countedUpTo);
+    if (removal.hasRemoved) await this.write(removal);
+  }
+
+  /** Resolves when a crash after the commit of these offsets would leave the ledgers exact. */
+  async prepareCommit(offsets: readonly (readonly [Partition, bigint])[]): Promise<void> {
+    const notes = offsets.flatMap((it) => this.#options.unconfirmed.onProposal(...it));
+    if (notes.length > 0) await this.writeOnce({ notes });
+  }
+
+  /** See `Unconfirmed.resolve`. */
+  async resolveUnconfirmed(
+    committedOf: (partition: Partition) => bigint | undefined,
+  ): Promise<void> {
+    const write = this.#options.unconfirmed.resolve(committedOf);
+    if (write.notes.length > 0) await this.write(write);
+  }
+
+  /**
+   * Starts an epoch of this node as the owner. If it is new to the records on disk, all above the
+   * committed offset are delivered again: another node may have delivered older ones meanwhile.
+   */
+  async beginEpoch(
+    partition: Partition,
+    epoch: Revision,
+    committedOffset: bigint,
+    { isNew, countedUpTo }: { readonly isNew: boolean; readonly countedUpTo: bigint },
+  ): Promise<void> {
+    partition.beginEpoch(epoch, committedOffset);
+    const removal = this.#removeCommitted(partition, committedOffset, countedUpTo);
+    const restarted = isNew ? this.#options.buffer.restart(partition) : [];
+    const stateChanges = removal.stateChanges.concat(restarted);
+    const notes = [...removal.notes, ...isNew ? this.#noteRemoval(partition, undefined) : []];
+    if (!removal.hasRemoved && stateChanges.length + notes.length === 0) return;
+    await this.write({ ...removal, stateChanges, notes });
+  }
+
+  #removeCommitted(partition: Partition, offset: bigint, countedUpTo: bigint): Removal {
+    const { buffer, deadLetterIndex } = this.#options;
+    const parts: RunPart[] = [];
+    const uncounted: (readonly DeadLetterKey[])[] = [];
+    const finishedKeys: string[] = [];
+    const remove = (part: RunPart, isCounted: boolean) => {
+      if (isCounted) { for (const key of keysOf(part)) if (key !== "") finishedKeys.push(key); }
+      else this.#forgetKeys(partition, part);
+      buffer.onRemoved(part, isCounted ? [] : part.run.audience.pipelineIds);
+      parts.push(part);
+      const deadLetters = deadLetterIndex.take(partition, part);
+      if (!isCounted) uncounted.push(deadLetters);
+    };
+    const counted = countedUpTo < offset ? countedUpTo : offset;
+    partition.applyCommittedOffset(counted, (part) => remove(part, true));
+    partition.applyCommittedOffset(offset, (part) => remove(part, false));
+    return {
+      stateChanges: parts.flatMap(removalsOf),
+      removedDeadLetters: uncounted.flat(),
+      notes: [
+        ...this.notesForKeys(publicSourceOf(partition.sourceId), finishedKeys),
+        ...parts.length > 0 ? this.#noteRemoval(partition, offset) : [],
+      ],
+      hasRemoved: parts.length > 0,
+    };
+  }
+
+  #noteRemoval(partition: Partition, offset: bigint | undefined): NoteChange[] {
+    const { unconfirmed, deadLetterIndex } = this.#options;
+    return unconfirmed.onRemoved(partition, offset, deadLetterIndex.has(partition));
+  }
+
+  /** Notes that keep idempotency keys. They must go into a `write`. */
+  notesForKeys(sourceId: string, keys: readonly string[]): NoteChange[] {
+    if (keys.length === 0) return [];
+    const { notes, markStored } = this.#options.keys
+      .notesFor(new Map([[sourceId, keys.map(fromBinaryString)]]));
+    markStored();
+    return notes;
+  }
+
+  /** Records that are still stored keep theirs. */
+  async forgetStoredKeys(sourceId: string): Promise<void> {
+    const notes = this.#options.keys.notesToForget(sourceId);
+    if (notes.length > 0) await this.write({ notes });
+  }
+
+  /** These records may never have been acknowledged or delivered, so a repetition is no duplicate. */
+  #forgetKeys({ sourceId }: Partition, part: RunPart): void {
+    if (part.run.keys === undefined) return;
+    const { keys } = this.#options.buffer.source(publicSourceOf(sourceId));
+    for (const key of keysOf(part)) keys.delete(key);
+  }
+
+  /** Removes records that another node has taken over. */
+  async removeHandedOver(partition: Partition, parts: readonly HandOverPart[]): Promise<void> {
+    const { buffer, deadLetterIndex } = this.#options;
+    for (const part of parts) {
+      buffer.onRemoved(part, part.pipelineIds);
+      partition.removeFirst(part);
+      this.#forgetKeys(partition, part);
+    }
+    await this.write({
+      stateChanges: parts.flatMap(removalsOf),
+      removedDeadLetters: parts.flatMap((part) => deadLetterIndex.take(partition, part)),
+      notes: this.#noteRemoval(partition, undefined),
+    });
+  }
+
+  /** Removes a watermark that was reported or handed over, and those that it includes. */
+  async removeWatermark(
+    { sourceId, number, watermarks }: Partition,
+    watermark: PendingWatermark,
+  ): Promise<void> {
+    watermarks.remove(watermark);
+    const { list } = watermarks;
+    const value = list.length === 0 ? undefined : encodeWatermarks(list);
+    await this.write({ notes: [{ key: NOTE_KEYS.watermarks(sourceId, number), value }] });
+  }
+
+  /**
+   * Writes records together with the ledgers that have changed with them. Resolves once everything is on
+   * disk; with undefined if the node stops before.
+   */
+  async write(
+    change: RecordWrite,
+    { keepsLastDeadLetter = false } = {},
+  ): Promise<readonly ItemPosition[] | undefined> {
+    const letter = change.deadLetters?.findLast(({ pipelineId }) => !originOfCopy(pipelineId));
+    const write = letter === undefined || keepsLastDeadLetter
+      ? change
+      : { ...change, notes: [...change.notes ?? [], this.#noteLetter(letter.position)] };
+    return await this.#writes.write(write);
+  }
+
+  /** As `write`, but fails if the disk can't be written. */
+  writeOnce(write: RecordWrite): Promise<readonly ItemPosition[]> {
+    return this.#writes.writeOnce(write);
+  }
+
+  #deadLetterOf(
+    partition: Partition,
+    { parts, pipelineId }: Slice,
+    { record: { bytes, index }, stageId, error, attempts, place }: FailedRecord,
+    isFirstOfRecord: boolean,
+  ): NewDeadLetter {
+    const { store, clock, deadLetterIndex } = this.#options;
+    const { run, at } = locate(parts, index);
+    const sequence = run.first === 0n ? 0n : run.numberAt(at);
+    const info = encodeDeadLetterInfo({
+      error,
+      attempts,
+      failedAt: clock.wall(),
+      sourceId: partition.sourceId,
+      partition: partition.number,
+      sequence: String(sequence),
+      epoch: sequence > 0n ? partition.epoch : undefined,
+      isUncounted: isFirstOfRecord ? run.audience.isUncounted : true,
+      place,
+    });
+    const key = { pipelineId, stageId, position: store.nextDeadLetterPosition() };
+    if (sequence > 0n) deadLetterIndex.add(partition, sequence, key);
+    return { ...key, info, payload: bytes };
+  }
+}
+
+export function positionsOf(parts: readonly RunPart[]): number[] {
+  const positions: number[] = [];
+  for (const { run, from, to } of parts) {
+    for (let i = from; i < to; i++) positions.push(run.positionOf(i));
+  }
+  return positions;
+}

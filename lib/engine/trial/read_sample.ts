@@ -1,0 +1,87 @@
+import { systemClock, systemRng, systemTimers } from "../../base/system.ts";
+import { ProtobufWriter } from "../../base/protobuf/mod.ts";
+import {
+  ReadBatch,
+  type SourceRecord,
+  type SourceRecords,
+  toSourceBatch,
+} from "../../model/record/mod.ts";
+import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
+import { findStep, fromStageConfig, openSource, StageNotices } from "../catalog/mod.ts";
+import { silentLogger } from "../../base/telemetry/mod.ts";
+import { TRIAL_ACCESS } from "./pipeline_trial.ts";
+
+/** Makes the records the same in every run. */
+export type FixedSample = {
+  readonly nowMs: number;
+  readonly metadata: ReadonlyMap<string, string>;
+};
+
+/**
+ * Reads a file as the source `file` does, with the options of the stage if it is one. Passes encoded
+ * records, numbered from 1, to `onRecords` in parts. Returns the warnings of the source.
+ */
+export async function readSample(
+  { id: pipelineId }: PipelineSpec,
+  source: Stage,
+  path: string,
+  onRecords: (records: readonly Uint8Array[]) => Promise<void>,
+  fixed?: FixedSample,
+): Promise<readonly string[]> {
+  const kind = findStep("source", "file");
+  if (kind?.role !== "source") throw new Error("there is no source `file`");
+  const options = source.builtin === "file" ? fromStageConfig(source.config) : {};
+  const status = new StageNotices(systemClock);
+  const file = openSource(kind, { ...options as object, path, follow: false }, {
+    ...TRIAL_ACCESS,
+    ...{ pipelineId, stageId: source.id },
+    ...{ clock: systemClock, timers: systemTimers, rng: systemRng, logger: silentLogger() },
+    ...{ status, endsWithInput: true },
+  });
+  const encode = sampleEncoder(source, fixed?.nowMs ?? systemClock.wall());
+  // The step replaces errors, so that they contain no secrets.
+  let failure: unknown;
+  const push = (records: SourceRecords) =>
+    onRecords(encode(Array.from(records, (it) => fixed ? fix(it, fixed) : it))).catch((error) => {
+      failure = error;
+      throw error;
+    });
+  const { signal } = new AbortController();
+  try {
+    for (const partition of await file.partitions(signal)) {
+      await file.run(partition, undefined, push, signal);
+    }
+  } catch (error) {
+    throw failure ?? error;
+  }
+  return status.warnings.map((warning) => `${source.id}: ${warning}`);
+}
+
+/** Returns a function that encodes records as those of `source`, numbered from 1. */
+export function sampleEncoder(
+  source: Stage,
+  wallMs: number,
+): (records: readonly Omit<SourceRecord, "sequence">[]) => Uint8Array[] {
+  const origin = { sourceId: source.selector.serviceName, partition: 0, wallMs };
+  let count = 0n;
+  return (records) => {
+    const numbered = records.map((record) => ({ ...record, sequence: ++count }));
+    const batch = new ReadBatch(toSourceBatch(numbered), origin);
+    return numbered.map(({ payload }, i) => {
+      const writer = new ProtobufWriter(payload.length + 1_024);
+      batch.write(writer, i);
+      return writer.finish();
+    });
+  };
+}
+
+/** Names the file without its folder, which differs between machines. */
+function fix(record: SourceRecord, { metadata }: FixedSample): SourceRecord {
+  const path = record.metadata?.get("file") ?? "";
+  const name = path.replace(/^.*[\\/]/, "");
+  return {
+    ...record,
+    metadata: new Map([...record.metadata ?? [], ["file", name], ...metadata]),
+    error: record.error?.replaceAll(path, () => name),
+  };
+}

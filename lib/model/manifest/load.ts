@@ -1,0 +1,101 @@
+import { MANIFEST_LIMITS } from "../../base/mod.ts";
+import type { PipelineSpec } from "../pipeline/mod.ts";
+import { type CompiledPipeline, compilePipelines } from "./compile.ts";
+import type { StepCatalog } from "./step_catalog.ts";
+import { formatLocation, formatManifestError, type ManifestError } from "./manifest_error.ts";
+import { manifestKey, type ParsedManifest, parseManifest } from "./parse.ts";
+import type { Kind } from "./schema.ts";
+import { ServedSteps } from "./served_steps.ts";
+import { readYaml } from "./yaml.ts";
+
+export type ManifestFile = { readonly name: string; readonly content: string };
+
+export type Manifests = {
+  /** In the order of the files. Incomplete if there are errors. */
+  readonly pipelines: readonly CompiledPipeline[];
+  /** Number of manifests of each kind. */
+  readonly counts: Readonly<Record<Kind, number>>;
+  /** In the order of files and lines. */
+  readonly errors: readonly ManifestError[];
+};
+
+/** Loads manifests. They can refer to manifests in other files, and to steps of `served` pipelines. */
+export function loadManifests(
+  files: readonly ManifestFile[],
+  steps: StepCatalog,
+  served: Iterable<PipelineSpec> = [],
+): Manifests {
+  const errors: ManifestError[] = [];
+  const parsed: ParsedManifest[] = [];
+  const invalidKeys = new Set<string>();
+  let documentCount = 0;
+  for (const { name, content } of files) {
+    const yaml = readYaml(name, content);
+    errors.push(...yaml.errors);
+    documentCount += yaml.documents.length;
+    if (documentCount > MANIFEST_LIMITS.documents) {
+      errors.push(tooManyDocuments(name));
+      break;
+    }
+    for (const document of yaml.documents) {
+      const result = parseManifest(document);
+      if (result.ok) parsed.push(result.parsed);
+      else {
+        errors.push(...result.errors);
+        if (result.key !== undefined) invalidKeys.add(result.key);
+      }
+    }
+  }
+  const byKey = new Map<string, ParsedManifest>();
+  for (const one of parsed) {
+    const { kind, metadata } = one.manifest;
+    const key = manifestKey(kind, metadata.namespace, metadata.name);
+    const first = byKey.get(key);
+    if (first === undefined) byKey.set(key, one);
+    else errors.push(duplicate(one, first));
+  }
+  const compiled = compilePipelines(
+    [...byKey.values()],
+    invalidKeys,
+    steps,
+    new ServedSteps(served),
+  );
+  errors.push(...compiled.errors);
+  return {
+    pipelines: compiled.pipelines,
+    counts: countKinds(byKey.values()),
+    errors: sortErrors(files, errors),
+  };
+}
+
+function tooManyDocuments(file: string): ManifestError {
+  const message = `exceeds the limit of ${MANIFEST_LIMITS.documents} documents in all files`;
+  return { file, line: 1, path: "", message };
+}
+
+function duplicate({ manifest, document }: ParsedManifest, first: ParsedManifest): ManifestError {
+  const { kind, metadata: { name, namespace } } = manifest;
+  const firstLocation = formatLocation(first.document.locationOf(["metadata", "name"]));
+  return {
+    ...document.locationOf(["metadata", "name"]),
+    path: "metadata.name",
+    message: `duplicate ${kind} ${name} in namespace ${namespace} (also ${firstLocation})`,
+  };
+}
+
+function countKinds(manifests: Iterable<ParsedManifest>): Record<Kind, number> {
+  const counts = { Source: 0, Transform: 0, Sink: 0, Pipeline: 0 };
+  for (const { manifest: { kind } } of manifests) counts[kind] += 1;
+  return counts;
+}
+
+function sortErrors(
+  files: readonly ManifestFile[],
+  errors: readonly ManifestError[],
+): ManifestError[] {
+  const fileIndexes = new Map(files.map(({ name }, i) => [name, i]));
+  const indexOf = ({ file }: ManifestError) => fileIndexes.get(file) ?? 0;
+  // An error of a service is found once per pipeline that uses it.
+  const unique = new Map(errors.map((error) => [formatManifestError(error), error]));
+  return [...unique.values()].sort((a, b) => indexOf(a) - indexOf(b) || a.line - b.line);
+}

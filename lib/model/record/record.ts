@@ -1,0 +1,367 @@
+import { Buffer } from "node:buffer";
+import { ConveyorError, RECORD_LIMITS, type Timestamp } from "../../base/mod.ts";
+import { type ConditionRecord, explainPayload, parseJson } from "../pipeline/mod.ts";
+import { decodeString, ProtobufWriter } from "../../base/protobuf/mod.ts";
+import type { Delivery, DeliveryId } from "./delivery_id.ts";
+import {
+  decodeEnvelope,
+  type Envelope,
+  findPayload,
+  hasMetadata,
+  PAYLOAD_FIELD,
+  ReadBatch,
+} from "./envelope.ts";
+import { JsonObject } from "./json/json_object.ts";
+import type { Layout, LayoutMatcher } from "./json/layout.ts";
+import { findPlain } from "./json/scan.ts";
+import type { Shape } from "./shape.ts";
+import { ERROR } from "./source_error.ts";
+import { writeTimestamp } from "./timestamp.ts";
+
+const SLASH = 0x2f;
+const ERROR_METADATA = Buffer.from(ERROR);
+/** Enough for the other fields of most records. */
+export const ENVELOPE_BYTES = 160;
+
+/** The record is at fault. */
+export class RecordError extends Error {
+  override readonly name = "RecordError";
+}
+
+const NOT_PARSED = Symbol();
+
+/** What few records need. */
+type Rare = {
+  bytes?: Uint8Array;
+  envelope?: Envelope;
+  /** For a part of a record, whose origin has a new payload. */
+  firstPayload?: Uint8Array;
+  entry?: string;
+  /** As in its `DeliveryId`. */
+  part?: string;
+};
+
+/**
+ * A record in a pipeline; immutable. It is a view of its origin, and keeps its payload in each form that
+ * was needed (text, fields, parsed) during a pass. It is encoded only for a service or the store.
+ */
+export class StepRecord implements ConditionRecord {
+  /** Differs from this record at most in its payload. */
+  readonly #origin: Uint8Array | ReadBatch;
+  readonly #at: number;
+  /** Then `#text` or `#object` has the payload. */
+  #isChanged = false;
+  #text: string | undefined;
+  #object: JsonObject | undefined;
+  #json: unknown = NOT_PARSED;
+  /** Of a new payload. */
+  #shape: Shape | undefined;
+  #rare: Rare | undefined;
+  #payloadSize = -1;
+  /** About that of the encoded record. With a new payload it counts characters as bytes. */
+  size: number;
+  /** Set in a pipeline with `exactlyOnce`. */
+  delivery: Delivery | undefined;
+
+  /**
+   * `origin`: an encoded `common.Record`, or the batch that has the record `at`. `index` is that of the
+   * source record in the batch that is being delivered.
+   */
+  constructor(origin: Uint8Array | ReadBatch, readonly index = 0, at = 0) {
+    this.#origin = origin;
+    this.#at = at;
+    this.size = origin instanceof ReadBatch
+      ? (this.#payloadSize = origin.records.sizeAt(at)) + ENVELOPE_BYTES
+      : origin.length;
+  }
+
+  /** The encoded `common.Record`. */
+  get bytes(): Uint8Array {
+    const origin = this.#origin;
+    if (!this.#isChanged && !(origin instanceof ReadBatch)) return origin;
+    return (this.#rare ??= {}).bytes ??= this.#encode(this.#isChanged ? this.text : undefined);
+  }
+
+  get payload(): Uint8Array {
+    return this.#isChanged ? Buffer.from(this.text) : this.#originalPayload;
+  }
+
+  get firstPayload(): Uint8Array {
+    return this.#rare?.firstPayload ?? this.#originalPayload;
+  }
+
+  get #originalPayload(): Uint8Array {
+    const origin = this.#origin;
+    if (origin instanceof ReadBatch) return origin.records.payloadAt(this.#at);
+    const { from, end } = findPayload(origin);
+    // Views of a Node Buffer are several times slower.
+    return new Uint8Array(origin.buffer, origin.byteOffset + from, end - from);
+  }
+
+  /** The payload, if it is known as text or costs nothing as that. */
+  get knownText(): string | undefined {
+    const origin = this.#origin;
+    const isCheap = origin instanceof ReadBatch && origin.records.hasTextAt(this.#at);
+    return this.#isChanged || isCheap ? this.text : this.#text;
+  }
+
+  get payloadSize(): number {
+    if (this.#payloadSize < 0) this.#payloadSize = this.#originalPayload.length;
+    return this.#payloadSize;
+  }
+
+  /** For expressions; undefined if the payload is not JSON. */
+  get json(): unknown {
+    if (this.#json === NOT_PARSED) this.#json = parseJson(this.#text ??= this.#decode());
+    return this.#json;
+  }
+
+  /** A field of `json`, or the field `inner` of that, if that costs less than all of them. */
+  findField(name: string, inner?: string): unknown {
+    let text = this.#json === NOT_PARSED ? this.#object?.findInRow(name) : undefined;
+    if (text !== undefined && inner !== undefined) {
+      const place = findPlain(text, inner);
+      text = place && text.slice(place.valueAt, place.end);
+    }
+    if (text === undefined) return undefined;
+    if (text.charCodeAt(0) === 0x22 && !text.includes("\\")) return text.slice(1, -1);
+    // Only a longer integer can lose digits.
+    const number = text.length < 16 ? Number(text) : NaN;
+    return Number.isNaN(number) ? parseJson(text) : number;
+  }
+
+  get sourceId(): string {
+    return this.#envelope.id.sourceId;
+  }
+
+  get partition(): number {
+    return this.#envelope.id.partition;
+  }
+
+  get sequenceNumber(): bigint {
+    return this.#envelope.id.sequence;
+  }
+
+  /** Tells records with the same sequence number apart; empty for none. */
+  get idempotencyKey(): Uint8Array {
+    return this.#envelope.id.key;
+  }
+
+  get recordType(): string {
+    return this.#envelope.recordType;
+  }
+
+  get key(): Uint8Array {
+    return this.#envelope.key;
+  }
+
+  get metadata(): ReadonlyMap<string, string> {
+    return this.#envelope.metadata;
+  }
+
+  get eventTime(): Timestamp | undefined {
+    return this.#envelope.eventTime;
+  }
+
+  get eventTimeMs(): number | undefined {
+    return this.#envelope.eventTimeMs;
+  }
+
+  get #envelope(): Envelope {
+    const origin = this.#origin;
+    return (this.#rare ??= {}).envelope ??= origin instanceof ReadBatch
+      ? origin.envelopeAt(this.#at)
+      : decodeEnvelope(origin);
+  }
+
+  /** False if `sourceErrorOf` finds none. Costs less than `metadata`. */
+  get mayHaveSourceError(): boolean {
+    const origin = this.#origin;
+    return origin instanceof ReadBatch
+      ? origin.records.parts.failed.has(this.#at)
+      : hasMetadata(origin, ERROR_METADATA);
+  }
+
+  /** Undefined unless the source knows its types, and the transforms have kept them. */
+  get shape(): Shape | undefined {
+    const origin = this.#origin;
+    if (this.#isChanged || !(origin instanceof ReadBatch)) return this.#shape;
+    return origin.records.parts.shapeAt?.(this.#at);
+  }
+
+  /** For the result of `withPayload`, before it is passed on. */
+  adoptShape(shape: Shape | undefined): void {
+    this.#shape = shape;
+  }
+
+  /** For a replayed record: the stage at which it enters a pass of several. */
+  get entry(): string | undefined {
+    return this.#rare?.entry;
+  }
+
+  /** Throws RecordError if the payload is not UTF-8. */
+  get text(): string {
+    const text = this.#text ??= this.#decode();
+    if (text !== undefined) return text;
+    throw new RecordError(explainPayload(this.payload) ?? "the payload is not UTF-8");
+  }
+
+  /** A new object, which the caller may change. Throws RecordError if the payload is not a JSON object. */
+  get object(): JsonObject {
+    const object = this.#object?.copy() ?? JsonObject.ofParsed(this.text, this.#json);
+    if (object !== undefined) return object;
+    throw new RecordError(explainPayload(this.payload) ?? "the payload is not a JSON object");
+  }
+
+  /** As `object`, for a caller that has kept its `layout`. */
+  objectWith(layout: Layout | undefined): JsonObject {
+    if (layout === undefined) return this.object;
+    return this.#object?.copy() ?? this.#sourceObject ??
+      JsonObject.ofFit({ layout, isCompact: false }, this.text);
+  }
+
+  get #sourceObject(): JsonObject | undefined {
+    const origin = this.#origin;
+    const isAsRead = origin instanceof ReadBatch && !this.#isChanged;
+    return isAsRead ? origin.records.objectAt(this.#at) : undefined;
+  }
+
+  /** Finds the fields of the payload if that is cheap. It changes nothing but the cost of reading them. */
+  findFields(matcher: LayoutMatcher): void {
+    if ((this.#object ??= this.#sourceObject) !== undefined) return;
+    const text = this.#text ??= this.#decode();
+    if (text === undefined) return;
+    const fit = matcher.find(text);
+    if (fit !== undefined) this.#object = JsonObject.ofFit(fit, text);
+  }
+
+  /** Of `text`, if its fields are known. */
+  get layout(): Layout | undefined {
+    return this.#object?.layout;
+  }
+
+  /** Whether it is `record` with another payload, so that `restore` can make it again. */
+  isVersionOf(record: StepRecord): boolean {
+    return this.#isChanged && this.#origin === record.#origin && this.#at === record.#at;
+  }
+
+  /** A version of this record, from its `text`, `size`, `layout` and `shape`. */
+  restore(text: string, size: number, layout?: Layout, shape?: Shape): StepRecord {
+    const record = this.#withOrigin(this.#origin, this.#rare?.firstPayload, "");
+    record.#isChanged = true;
+    record.#text = text;
+    record.#payloadSize = text.length;
+    record.size = size;
+    record.#shape = shape;
+    if (layout !== undefined) record.#object = JsonObject.ofFit({ layout, isCompact: false }, text);
+    return record;
+  }
+
+  #withOrigin(
+    origin: Uint8Array | ReadBatch,
+    firstPayload: Uint8Array | undefined,
+    part: string,
+  ): StepRecord {
+    const record = new StepRecord(origin, this.index, this.#at);
+    if (firstPayload !== undefined) record.#rare = { firstPayload };
+    return this.#passOn(record, part);
+  }
+
+  enteringAt(stageId: string): StepRecord {
+    const record = this.withBytes(this.bytes);
+    (record.#rare ??= {}).entry = stageId;
+    return record;
+  }
+
+  /** Undefined without `delivery`. */
+  get deliveryId(): DeliveryId | undefined {
+    const [id, part] = [this.delivery?.idAt(this.index), this.#rare?.part];
+    return id && part ? { ...id, part: id.part + part } : id;
+  }
+
+  /** An output of this record. `part` is added to its `deliveryId`. */
+  withBytes(bytes: Uint8Array, part = ""): StepRecord {
+    return this.#passOn(new StepRecord(bytes, this.index), part);
+  }
+
+  #passOn(output: StepRecord, part: string): StepRecord {
+    if ((output.delivery = this.delivery) === undefined) return output;
+    const whole = (this.#rare?.part ?? "") + part;
+    if (whole !== "") (output.#rare ??= {}).part = whole;
+    return output;
+  }
+
+  /**
+   * The record with another payload, and if it is one of several, with its number. The caller must not
+   * change the object any more. Throws RecordError if the record is too large.
+   */
+  withPayload(payload: string | JsonObject, part?: number): StepRecord {
+    // As if it had been encoded: half of a surrogate pair has no UTF-8.
+    const text = typeof payload === "string" ? payload.toWellFormed() : undefined;
+    const origin = part === undefined ? this.#origin : this.#encode(text ?? `${payload}`, part);
+    const record = part === undefined
+      ? this.#withOrigin(origin, this.#rare?.firstPayload, "")
+      : this.#withOrigin(origin, this.firstPayload, `/${part}`);
+    record.#payloadSize = payload.length;
+    record.#text = text;
+    if (typeof payload !== "string") record.#object = payload;
+    if (part === undefined) {
+      record.#isChanged = true;
+      record.size = this.size + payload.length - this.payloadSize;
+    }
+    // A UTF-16 unit has at most 3 bytes in UTF-8.
+    const { recordBytes } = RECORD_LIMITS;
+    if (4 * record.size <= recordBytes || record.bytes.length <= recordBytes) return record;
+    throw new RecordError(
+      `the result is ${record.bytes.length} bytes, the limit is ${recordBytes}`,
+    );
+  }
+
+  /** Undefined if the payload is not UTF-8. */
+  #decode(): string | undefined {
+    const origin = this.#origin;
+    if (this.#object !== undefined) return this.#object.toString();
+    try {
+      if (origin instanceof ReadBatch) return origin.records.textAt(this.#at);
+      const { from, end } = findPayload(origin);
+      this.#payloadSize = end - from;
+      return decodeString(origin, from, end);
+    } catch (error) {
+      if (error instanceof ConveyorError) return undefined;
+      throw error;
+    }
+  }
+
+  /** `text`: in place of the payload of the origin. */
+  #encode(text: string | undefined, part?: number): Uint8Array {
+    const origin = this.#origin;
+    const writer = new ProtobufWriter(
+      this.size - this.payloadSize + (text?.length ?? this.payloadSize) + 8,
+    );
+    if (origin instanceof ReadBatch) {
+      origin.write(writer, this.#at, text);
+      writeTimestamp(writer, 7, origin.origin.wallMs);
+    } else {
+      const { start, end } = findPayload(origin);
+      writer.append(origin, 0, start);
+      // In protobuf the last occurrence of a field counts, so there may be an earlier one.
+      if (text === "") writer.delimited(PAYLOAD_FIELD, 0);
+      writer.string(PAYLOAD_FIELD, text ?? "");
+      writer.append(origin, end, origin.length);
+    }
+    if (part !== undefined) this.#writePart(writer, part);
+    return writer.finish();
+  }
+
+  /** Writes the whole `id` again: protobufjs replaces the first one, where others merge the two. */
+  #writePart(writer: ProtobufWriter, part: number): void {
+    const prefix = this.idempotencyKey.length > 0 ? [...this.idempotencyKey, SLASH] : [];
+    const key = Uint8Array.from([...prefix, ...Buffer.from(String(part))]);
+    writer.message(1, () => {
+      writer.string(1, this.sourceId);
+      writer.number(2, this.partition);
+      writer.numberOrZero(3, this.sequenceNumber);
+      writer.bytes(4, key);
+    });
+  }
+}

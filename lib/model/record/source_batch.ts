@@ -1,0 +1,302 @@
+/** The records of one read of a built-in source, as they wait for delivery: a few arrays for all of them. */
+import { Buffer, isAscii } from "node:buffer";
+import { NO_BYTES, STEP_LIMITS } from "../../base/mod.ts";
+import { decodeString } from "../../base/protobuf/mod.ts";
+import { JsonObject } from "./json/json_object.ts";
+import type { Shape } from "./shape.ts";
+import type { Fit } from "./json/layout.ts";
+import type { Row } from "./json/row.ts";
+import { sourceErrorMetadata } from "./source_error.ts";
+
+/** A record as a source reads it. */
+export type SourceRecord = SourceDetails & {
+  /**
+   * Rises within the partition, and is never used for another record. 0 if the source cannot resume:
+   * such a record moves no offset.
+   */
+  readonly sequence: bigint;
+  /** With `sequence`, where reading resumes after this record. At most `STEP_LIMITS.positionBytes`. */
+  readonly position: Uint8Array;
+  readonly payload: Uint8Array;
+  /** Reaches the steps if the source `canReadAgain`. */
+  readonly shape?: Shape | undefined;
+};
+
+export type SourceDetails = {
+  readonly recordType?: string | undefined;
+  readonly key?: Uint8Array | undefined;
+  /** Records with the same key are duplicates. */
+  readonly idempotencyKey?: Uint8Array | undefined;
+  readonly metadata?: ReadonlyMap<string, string> | undefined;
+  readonly eventTimeMs?: number | undefined;
+  /**
+   * Why the source could not make a record of its input: the place, the cause and the remedy. The record
+   * becomes a dead letter, and `payload` is the input or its beginning.
+   */
+  readonly error?: string | undefined;
+};
+
+/** Payloads as ranges of one buffer. */
+export type Payloads = {
+  /**
+   * Text if all of it is valid UTF-8. Steps need that form, and V8 frees a string that has waited sooner than a
+   * buffer, of which it lets 64 MB gather.
+   */
+  readonly content: Uint8Array | string;
+  /** Start and end of each, in bytes. */
+  readonly ranges: Uint32Array;
+  /** The same in UTF-16 units, for text that is not ASCII. */
+  readonly textRanges?: Uint32Array | undefined;
+  /** Each range is valid UTF-8 without a line break. */
+  readonly areLines?: boolean;
+  /** Set if the ranges are rows, such as those of CSV, which the payloads are made of. */
+  readonly toRow?: ((text: string) => Row) | undefined;
+  /** Set if all ranges are JSON that fits it. */
+  readonly fit?: Fit | undefined;
+  /** By index: those that are not what their range has. */
+  readonly others?: ReadonlyMap<number, Uint8Array> | undefined;
+};
+
+export type SourceBatchParts = {
+  readonly payloads: Payloads;
+  /** Added to `numbers`. */
+  readonly base: bigint;
+  readonly numbers: Float64Array;
+  /** Indexes of the records with an `error`. */
+  readonly failed: ReadonlySet<number>;
+  /** Bytes that the details of all records take beside the payloads. */
+  readonly detailBytes: number;
+  readonly detailsAt: (index: number) => SourceDetails;
+  readonly positionAt: (index: number) => Uint8Array;
+  readonly shapeAt?: ((index: number) => Shape | undefined) | undefined;
+};
+
+const NEWLINE = 0x0a;
+const ENCODER = new TextEncoder();
+
+/** A source that has many small records makes one itself; others push a list. */
+export class SourceBatch implements Iterable<SourceRecord> {
+  readonly length: number;
+  #bytes: Uint8Array | undefined;
+
+  constructor(readonly parts: SourceBatchParts) {
+    this.length = parts.numbers.length;
+  }
+
+  /** The memory that it keeps. */
+  get bytes(): number {
+    const { payloads: { content, others }, detailBytes } = this.parts;
+    const otherBytes = others?.values().reduce((sum, { length }) => sum + length, 0) ?? 0;
+    return content.length + otherBytes + detailBytes;
+  }
+
+  /** As of an array. */
+  at(given: number): SourceRecord | undefined {
+    const index = given < 0 ? this.length + given : given;
+    if (!(index >= 0 && index < this.length)) return undefined;
+    const { detailsAt, positionAt, shapeAt } = this.parts;
+    const payloadAt = this.payloadAt.bind(this);
+    return {
+      ...detailsAt(index),
+      ...shapeAt && { shape: shapeAt(index) },
+      sequence: this.sequenceAt(index),
+      get payload() {
+        return payloadAt(index);
+      },
+      get position() {
+        return positionAt(index);
+      },
+    };
+  }
+
+  *[Symbol.iterator](): Generator<SourceRecord> {
+    for (let index = 0; index < this.length; index++) yield this.at(index) as SourceRecord;
+  }
+
+  sequenceAt(index: number): bigint {
+    return this.parts.base + BigInt(this.parts.numbers[index] as number);
+  }
+
+  /** Of the payload, or of the row that it is made of. */
+  sizeAt(index: number): number {
+    const { ranges, others } = this.parts.payloads;
+    return others?.get(index)?.length ??
+      (ranges[2 * index + 1] as number) - (ranges[2 * index] as number);
+  }
+
+  /** Whether `textAt` costs less than `payloadAt`, and does not fail. */
+  hasTextAt(index: number): boolean {
+    const { content, toRow, others } = this.parts.payloads;
+    return (typeof content === "string" || toRow !== undefined) && !others?.has(index);
+  }
+
+  /** Undefined unless the source has read the record as fields. */
+  objectAt(index: number): JsonObject | undefined {
+    const { toRow, fit, others } = this.parts.payloads;
+    if (others?.has(index)) return undefined;
+    if (fit === undefined) return toRow && JsonObject.ofRow(toRow(this.#rangeAt(index)));
+    return JsonObject.ofFit(fit, this.#rangeAt(index));
+  }
+
+  /** Throws ConveyorError if the payload is not UTF-8. */
+  textAt(index: number): string {
+    const { toRow, others } = this.parts.payloads;
+    const other = others?.get(index);
+    if (other !== undefined) return decodeString(other);
+    return toRow ? `${this.objectAt(index)}` : this.#rangeAt(index);
+  }
+
+  payloadAt(index: number): Uint8Array {
+    const { content, ranges, toRow, others } = this.parts.payloads;
+    const other = others?.get(index);
+    if (other !== undefined) return other;
+    if (toRow !== undefined) return Buffer.from(this.textAt(index));
+    this.#bytes ??= typeof content === "string" ? ENCODER.encode(content) : content;
+    return this.#bytes.subarray(ranges[2 * index], ranges[2 * index + 1]);
+  }
+
+  /** Undefined unless the source has read them as lines of text that end with LF. */
+  linesOf(from: number, to: number): string[] | undefined {
+    const { content, toRow, others, areLines, ranges, textRanges = ranges } = this.parts.payloads;
+    if (!areLines || toRow !== undefined || typeof content !== "string") return undefined;
+    const parts: string[] = [];
+    let start = textRanges[2 * from];
+    for (let i = from; i < to; i++) {
+      const end = textRanges[2 * i + 1] as number;
+      if (content.charCodeAt(end) !== NEWLINE || others?.has(i)) return undefined;
+      if (i + 1 < to && textRanges[2 * i + 2] === end + 1) continue;
+      parts.push(content.slice(start, end + 1));
+      start = textRanges[2 * i + 2];
+    }
+    return parts;
+  }
+
+  /** With the error as metadata. */
+  detailsAt(index: number, sourceId: string): SourceDetails {
+    const details = this.parts.detailsAt(index);
+    const { error, metadata = [] } = details;
+    if (error === undefined) return details;
+    const entries = sourceErrorMetadata(sourceId, this.payloadAt(index), error);
+    return { ...details, metadata: new Map([...metadata, ...entries]) };
+  }
+
+  #rangeAt(index: number): string {
+    const { content, ranges, textRanges = ranges } = this.parts.payloads;
+    return typeof content === "string"
+      ? content.slice(textRanges[2 * index], textRanges[2 * index + 1])
+      : decodeString(content, ranges[2 * index], ranges[2 * index + 1]);
+  }
+}
+
+/** What a source pushes at once. The numbers rise, and differ by less than 2^53. */
+export type SourceRecords = readonly SourceRecord[] | SourceBatch;
+
+/** Copies a list into a batch. The batch knows only the last position. */
+export function toSourceBatch(given: SourceRecords): SourceBatch {
+  if (given instanceof SourceBatch) return given;
+  const records = given.map(withinLimit);
+  const { length } = records;
+  const [ranges, keyRanges] = [new Uint32Array(2 * length), new Uint32Array(2 * length)];
+  const [numbers, times] = [new Float64Array(length), new Float64Array(length)];
+  const base = records[0]?.sequence ?? 0n;
+  const bytes = pack(records, ({ payload }) => payload, ranges);
+  const content = isAscii(bytes) ? Buffer.from(bytes.buffer).toString("latin1") : bytes;
+  const keys = pack(records, ({ key = NO_BYTES }) => key, keyRanges);
+  const metadata = records.map((it) => it.metadata);
+  const types = records.map((it) => it.recordType);
+  const rare = new Map<number, SourceDetails>();
+  let detailBytes = keys.length;
+  records.forEach(({ sequence, eventTimeMs = NaN, idempotencyKey, error }, i) => {
+    numbers[i] = Number(sequence - base);
+    times[i] = eventTimeMs;
+    if ((idempotencyKey ?? error) !== undefined) rare.set(i, { idempotencyKey, error });
+    if (metadata[i] !== metadata[i - 1]) detailBytes += sizeOf(metadata[i]);
+  });
+  const position = given.at(-1)?.position ?? NO_BYTES;
+  return new SourceBatch({
+    ...{ base, numbers, detailBytes, payloads: { content, ranges } },
+    failed: new Set(rare.keys().filter((i) => rare.get(i)?.error !== undefined)),
+    detailsAt: detailsIn({ keys, keyRanges, times, metadata, types, rare }),
+    positionAt: constant(position),
+    shapeAt: records.some(hasShape) ? itemIn(records.map((it) => it.shape)) : undefined,
+  });
+}
+
+/** A `positionAt` for a batch that has to know all positions. */
+export function packPositions(records: readonly SourceRecord[]): SourceBatchParts["positionAt"] {
+  const ranges = new Uint32Array(2 * records.length);
+  const bytes = pack(records, ({ position }) => position, ranges);
+  return (index) => bytes.slice(ranges[2 * index], ranges[2 * index + 1]);
+}
+
+/** Outside `toSourceBatch`, where a closure would keep the records. */
+function detailsIn({ keys, keyRanges, times, metadata, types, rare }: {
+  readonly keys: Uint8Array;
+  readonly keyRanges: Uint32Array;
+  readonly times: Float64Array;
+  readonly metadata: readonly SourceDetails["metadata"][];
+  readonly types: readonly SourceDetails["recordType"][];
+  readonly rare: ReadonlyMap<number, SourceDetails>;
+}): SourceBatchParts["detailsAt"] {
+  return (i) => ({
+    recordType: types[i],
+    key: keys.length === 0 ? NO_BYTES : keys.subarray(keyRanges[2 * i], keyRanges[2 * i + 1]),
+    idempotencyKey: rare.get(i)?.idempotencyKey,
+    metadata: metadata[i],
+    eventTimeMs: Number.isNaN(times[i]) ? undefined : times[i],
+    error: rare.get(i)?.error,
+  });
+}
+
+function hasShape({ shape }: SourceRecord): boolean {
+  return shape !== undefined;
+}
+
+function itemIn<T>(items: readonly T[]): (index: number) => T | undefined {
+  return (index) => items[index];
+}
+
+function constant<T>(value: T): () => T {
+  return () => value;
+}
+
+function pack(
+  records: readonly SourceRecord[],
+  bytesOf: (record: SourceRecord) => Uint8Array,
+  ranges: Uint32Array,
+): Uint8Array<ArrayBuffer> {
+  const packed = new Uint8Array(records.reduce((sum, it) => sum + bytesOf(it).length, 0));
+  let at = 0;
+  if (packed.length === 0) return packed;
+  records.forEach((record, i) => {
+    const bytes = bytesOf(record);
+    packed.set(bytes, ranges[2 * i] = at);
+    ranges[2 * i + 1] = at += bytes.length;
+  });
+  return packed;
+}
+
+/** At least its bytes in a record: a UTF-16 unit has at most 3 in UTF-8. */
+function sizeOf(metadata: SourceDetails["metadata"]): number {
+  let bytes = 0;
+  metadata?.forEach((value, name) => bytes += 3 * (name.length + value.length) + 8);
+  return bytes;
+}
+
+/** A record that cannot be stored becomes a dead letter with its beginning. */
+function withinLimit(record: SourceRecord): SourceRecord {
+  const { payload, key = NO_BYTES, metadata } = record;
+  const { sourceRecordBytes: limit, excerptBytes } = STEP_LIMITS;
+  const metadataBytes = sizeOf(metadata);
+  if (payload.length + key.length + metadataBytes <= limit) return record;
+  const bytes = payload.length + key.length + Buffer.byteLength([...metadata ?? []].join());
+  if (bytes <= limit + STEP_LIMITS.positionBytes) return record;
+  return {
+    ...{ sequence: record.sequence, position: record.position },
+    idempotencyKey: record.idempotencyKey,
+    metadata: metadataBytes <= excerptBytes ? metadata : undefined,
+    key: key.subarray(0, excerptBytes),
+    payload: payload.subarray(0, excerptBytes),
+    error: record.error ?? `the record is ${bytes} bytes; the limit is ${limit}`,
+  };
+}

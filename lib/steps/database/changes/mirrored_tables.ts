@@ -1,0 +1,154 @@
+/** The tables of one run of a source: their catalog as it was last read, their formats and their copies. */
+import type { SourceTable } from "../../../model/record/mod.ts";
+import { rereadCommand } from "../mirror/keys.ts";
+import type { Copies, Copy, MirroredTable } from "../mirror/ports.ts";
+import { PermanentError } from "../../step.ts";
+import { CatalogChanged, hasKey, type LoggedTable, type Run } from "./ports.ts";
+import type { RowFormat } from "./row_format.ts";
+
+export abstract class MirroredTables<
+  T extends LoggedTable,
+  C extends { readonly tables: readonly T[] } = { readonly tables: readonly T[] },
+> {
+  /** The pipeline has a sink that applies the changes to tables. */
+  hasCopies = false;
+  /** The catalog has changed since `refresh`. */
+  isOutdated = false;
+  /** Identifies the database. */
+  origin = 0;
+  #seen = "";
+  #merged = new Set<number>();
+  /** By the JSON of a table. */
+  #formats = new Map<string, RowFormat>();
+  #current = new WeakMap<T, RowFormat>();
+
+  /** `snapshot`: the option. */
+  constructor(public catalog: C, private readonly snapshot: boolean, protected readonly run: Run) {}
+
+  protected abstract readCatalog(): Promise<C>;
+
+  protected abstract loadFormat(table: T, described: SourceTable): Promise<RowFormat>;
+
+  /** Whether the source reads a table again when its definition has changed. */
+  get isComplete(): boolean {
+    return this.snapshot && this.hasCopies;
+  }
+
+  find(oid: number): T | undefined {
+    return this.catalog.tables.find((table) => table.oid === oid);
+  }
+
+  /** `adopt` gets the new catalog in the same turn in which others can see it. */
+  async refresh(adopt: (before: C) => void = () => {}): Promise<C> {
+    const [before, now] = [this.catalog, await this.#read()];
+    this.#merged = await this.#findMerged(now.catalog);
+    const kept = now.hasCopies === this.hasCopies
+      ? now.catalog.tables.map((it) => JSON.stringify(it))
+      : [];
+    this.#formats = new Map([...this.#formats].filter(([text]) => kept.includes(text)));
+    ({ catalog: this.catalog, hasCopies: this.hasCopies } = now);
+    [this.#seen, this.isOutdated] = [JSON.stringify(now), false];
+    adopt(before);
+    return this.catalog;
+  }
+
+  /** Sets `isOutdated`, and returns the catalog as it is now. */
+  async inspect(): Promise<C> {
+    const [seen, now] = [this.#seen, await this.#read()];
+    if (seen === this.#seen && JSON.stringify(now) !== seen) this.isOutdated = true;
+    return now.catalog;
+  }
+
+  async throwIfChanged(): Promise<void> {
+    await this.inspect();
+    if (this.isOutdated) throw new CatalogChanged();
+  }
+
+  async formatOf(table: T): Promise<RowFormat> {
+    const format = this.#current.get(table) ?? this.#formats.get(JSON.stringify(table)) ??
+      await this.loadFormat(table, this.describe(table, false));
+    if (!this.#current.has(table)) this.#formats.set(JSON.stringify(table), format);
+    this.#current.set(table, format);
+    return format;
+  }
+
+  /** Lends the tables of the sinks to `task`. A string says why one is not known. */
+  async withCopies<R>(
+    task: (copiesOf: (table: T) => Promise<readonly (Copy | string)[]>) => Promise<R>,
+  ): Promise<R> {
+    const { context: { mirrors, pipelineId }, signal } = this.run;
+    await using copies: Copies | undefined = mirrors?.openCopies(pipelineId, signal);
+    return await task(async (table) => await copies?.of(toMirrored(table)) ?? []);
+  }
+
+  /** Whether a copy has rows of other tables too, which must not be deleted. */
+  isMerged({ oid }: Pick<T, "oid">): boolean {
+    return this.#merged.has(oid);
+  }
+
+  /** Throws if two tables would overwrite each other's rows. */
+  #findMerged({ tables }: C): Promise<Set<number>> {
+    return this.withCopies(async (copiesOf) => {
+      const [sources, merged] = [new Map<string, T>(), new Set<number>()];
+      for (const table of tables) {
+        for (const copy of await copiesOf(table)) {
+          if (typeof copy === "string") continue;
+          if (copy.sharedWith !== undefined) merged.add(table.oid);
+          const other = sources.get(`${copy.stageId} ${copy.table}`);
+          sources.set(`${copy.stageId} ${copy.table}`, table);
+          if (other === undefined) continue;
+          merged.add(table.oid).add(other.oid);
+          if (!copy.isDirect) continue;
+          throw new PermanentError(
+            `tables ${other.sqlName} and ${table.sqlName} both go to table ${copy.table} of stage ` +
+              `${copy.stageId}, where they would overwrite and delete each other's rows; set its ` +
+              'table to "${record.metadata.schema}.${record.metadata.table}"',
+          );
+        }
+      }
+      return merged;
+    });
+  }
+
+  /** Says that the copies of a table can differ, until it has been read again. */
+  warn({ oid, sqlName }: T, problem: string | undefined): void {
+    const { status, pipelineId } = this.run.context;
+    const remedy = `run ${rereadCommand(pipelineId, sqlName)}`;
+    status.setWarning(`differs ${oid}`, problem && `table ${sqlName} ${problem}; ${remedy}`);
+  }
+
+  /** A sink may then skip changes, and delete rows that do not fit a new definition. */
+  protected isRefilled(table: T): boolean {
+    return this.isComplete && !this.isMerged(table);
+  }
+
+  protected describe(table: T, isOutdated: boolean): SourceTable {
+    return {
+      ...{
+        id: `${this.origin}/${table.stableId ?? table.oid}`,
+        name: table.sqlName,
+        hasKey: hasKey(table),
+      },
+      ...{
+        columns: table.columns.map(({ id }) => id),
+        isComplete: this.isRefilled(table),
+        isOutdated,
+      },
+    };
+  }
+
+  async #read(): Promise<{ readonly catalog: C; readonly hasCopies: boolean }> {
+    const { mirrors, pipelineId } = this.run.context;
+    const catalog = await this.readCatalog();
+    return { catalog, hasCopies: mirrors?.hasCopies(pipelineId) ?? false };
+  }
+}
+
+/** Its shape has only the names. */
+export function toMirrored(table: LoggedTable): MirroredTable {
+  const { sqlName, schema, name, columns } = table;
+  const fields = columns.map(({ name, id, isNullable }) => {
+    return { name, id, isNullable, type: { kind: "json" } as const };
+  });
+  return { sqlName, schema, name, shape: { fields, key: hasKey(table) ? table.key : [] } };
+}

@@ -1,0 +1,197 @@
+import { Buffer } from "node:buffer";
+import { Semaphore } from "../../../base/concurrency.ts";
+import { STEP_LIMITS } from "../../../base/mod.ts";
+import { sleep } from "../../../base/wait.ts";
+import type { Shape } from "../../../model/record/mod.ts";
+import type { SourceRecord } from "../../step.ts";
+import { ChangeMetadata } from "./metadata.ts";
+import type { LoggedTable, LogPosition, PositionFormat, Run } from "./ports.ts";
+import type { RowFormat } from "./row_format.ts";
+
+export type Change = {
+  readonly payload: string;
+  readonly key: string;
+  readonly metadata: ReadonlyMap<string, string>;
+  readonly shape: Shape | undefined;
+  readonly eventTimeMs?: number;
+  /** The position does not pass it before a later change of the same event. */
+  readonly isWithinEvent?: boolean;
+};
+
+const COMMIT_POLL_MS = 20;
+const [SHORT_CHARS, SHARED_BYTES] = [256, 65_536];
+
+/** Encodes short strings into shared buffers, for a third of the time of `Buffer.from`. */
+class Texts {
+  #bytes = new Uint8Array(0);
+  #at = 0;
+
+  encode(text: string): Uint8Array {
+    const { length } = text;
+    if (length > SHORT_CHARS) return Buffer.from(text);
+    if (this.#at + length > this.#bytes.length) {
+      [this.#bytes, this.#at] = [new Uint8Array(SHARED_BYTES), 0];
+    }
+    const bytes = this.#bytes;
+    const from = this.#at;
+    for (let i = 0; i < length; i++) {
+      const unit = text.charCodeAt(i);
+      if (unit > 0x7f) return Buffer.from(text);
+      bytes[from + i] = unit;
+    }
+    this.#at += length;
+    return new Uint8Array(bytes.buffer, from, length);
+  }
+}
+
+/** Only the last position of a push is stored, so it is encoded on demand. */
+class ChangeRecord implements SourceRecord {
+  readonly payload: Uint8Array;
+  readonly key: Uint8Array;
+  readonly metadata: ReadonlyMap<string, string>;
+  readonly shape: Shape | undefined;
+  readonly isWithinEvent: boolean;
+  declare readonly eventTimeMs?: number;
+
+  constructor(
+    readonly sequence: bigint,
+    change: Change,
+    public after: LogPosition,
+    texts: Texts,
+    private readonly encode: (position: LogPosition) => Uint8Array,
+  ) {
+    this.payload = texts.encode(change.payload);
+    this.key = texts.encode(change.key);
+    this.metadata = change.metadata;
+    this.shape = change.shape;
+    this.isWithinEvent = change.isWithinEvent ?? false;
+    if (change.eventTimeMs !== undefined) this.eventTimeMs = change.eventTimeMs;
+  }
+
+  get position(): Uint8Array {
+    return this.encode(this.after);
+  }
+}
+
+/** Numbers the records of a run, pushes them, and stores the positions between them. Calls can overlap. */
+export class Outbox<P extends LogPosition = LogPosition> {
+  #records: ChangeRecord[] = [];
+  readonly #texts = new Texts();
+  readonly #order = new Semaphore(1);
+  /** The last one that the node has got. */
+  #stored: P | undefined;
+  /** A position names its run, a dot, and how often `commit` was called before it. */
+  readonly #runId: string;
+  #commitCount = 0;
+  readonly #encode = (position: LogPosition): Uint8Array =>
+    this.format.encode(position as P, this.run.context.featureVersion?.());
+
+  /** `position` is behind all that was added. Records get numbers above `sequence`. */
+  constructor(
+    private readonly run: Run,
+    private readonly format: PositionFormat<P>,
+    public position: P,
+    private sequence: bigint,
+  ) {
+    this.#runId = position.run;
+  }
+
+  /** That of `position`, for the metadata. */
+  get lsn(): string {
+    return this.format.formatLsn(this.position.lsn);
+  }
+
+  /** Records that are not pushed yet. */
+  get size(): number {
+    return this.#records.length;
+  }
+
+  /** Call after `position` was set. */
+  add(change: Change): void {
+    const record = new ChangeRecord(
+      ++this.sequence,
+      change,
+      this.position,
+      this.#texts,
+      this.#encode,
+    );
+    this.#records.push(record);
+    if (record.payload.length <= STEP_LIMITS.sourceRecordBytes) return;
+    const [{ status, pipelineId }, table] = [this.run.context, change.metadata.get("table")];
+    status.setWarning(
+      `large ${table}`,
+      `a row of table ${table} exceeds ${STEP_LIMITS.sourceRecordBytes} bytes and is a dead letter; ` +
+        `shorten it or leave its column out, then run \`verify ${pipelineId} --repair\``,
+    );
+  }
+
+  /** One that the source's table has not had. */
+  addTruncate(table: LoggedTable, { shape }: RowFormat): void {
+    const metadata = new ChangeMetadata("truncate", table, { lsn: this.lsn });
+    this.add({ payload: "{}", key: "", metadata, shape });
+  }
+
+  /** Adds a table to the position. */
+  markRead(oid: number, mark: string, copy: P["copy"]): void {
+    const { tables, marks = [] } = this.position;
+    const added = { tables: [...tables, oid], marks: new Map([...marks, [oid, mark]]) };
+    this.position = { ...this.position, ...added, copy, isRereading: undefined };
+  }
+
+  flush(): Promise<void> {
+    return this.#order.run(() => this.#push());
+  }
+
+  /** Has `position` committed after the records before it. */
+  mark(): Promise<void> {
+    return this.#order.run(async () => {
+      const { position } = this;
+      await this.#push();
+      if (this.#stored === position) return;
+      this.#stored = position;
+      this.run.progress?.mark(this.#encode(position));
+    });
+  }
+
+  /** Resolves when `position` or a later one is committed. */
+  async commit(): Promise<void> {
+    const { progress, context, signal } = this.run;
+    const count = ++this.#commitCount;
+    this.position = { ...this.position, run: `${this.#runId}.${count}` };
+    await this.mark();
+    while (progress !== undefined && Number(this.#committed?.run.split(".")[1] ?? 0) < count) {
+      await sleep(context.timers, COMMIT_POLL_MS, signal);
+    }
+  }
+
+  /** Up to which the log can be released; 0 for nothing. */
+  get committedLsn(): bigint {
+    return this.#committed?.lsn ?? 0n;
+  }
+
+  /**
+   * The position of an earlier run does not count: this run may have started before it, and then replaces
+   * it with a lower one.
+   */
+  get #committed(): P | undefined {
+    const bytes = this.run.progress?.committed().position;
+    const committed = bytes && this.format.decode(bytes);
+    return committed?.run.split(".")[0] === this.#runId ? committed : undefined;
+  }
+
+  async #push(): Promise<void> {
+    const records = this.#records;
+    const last = records.at(-1);
+    if (last === undefined) return;
+    this.#records = [];
+    this.#stored = last.after = this.position;
+    while (records.length > 0) await this.run.push(records.splice(0, countForPush(records)));
+  }
+}
+
+/** After a push that ends within an event, a restart would read and count its first changes again. */
+function countForPush(records: readonly ChangeRecord[]): number {
+  const { pushRecords } = STEP_LIMITS;
+  if (records.length <= pushRecords) return records.length;
+  return records.slice(0, pushRecords).findLastIndex((it) => !it.isWithinEvent) + 1 || pushRecords;
+}

@@ -1,0 +1,297 @@
+/**
+ * Reads the tables that the position lacks, while the changes of all tables flow.
+ *
+ * Rows and changes take turns. Each read sees all changes before it in the stream, so at worst some are
+ * applied again. A table without a key cannot bear that: its changes are left out up to its snapshot.
+ */
+import { Semaphore } from "../../../base/concurrency.ts";
+import { STEP_LIMITS } from "../../../base/mod.ts";
+import { sleep } from "../../../base/wait.ts";
+import { fromRecordKey, toRecordKey } from "../mirror/keys.ts";
+import type { Key, ReadRequest } from "../mirror/ports.ts";
+import { canSweep, sweep } from "../mirror/sweep.ts";
+import { PermanentError } from "../../step.ts";
+import { copyIdOf, copyTable } from "./copy_table.ts";
+import { ReadProgress } from "./first_read.ts";
+import { ChangeMetadata } from "./metadata.ts";
+import { type MirroredTables, toMirrored } from "./mirrored_tables.ts";
+import type { Outbox } from "./outbox.ts";
+import type { IsVisible, LoggedDatabase, LoggedTable, Run, Scanner } from "./ports.ts";
+import { CatalogChanged, hasKey } from "./ports.ts";
+
+export type RereadPorts<T extends LoggedTable> = {
+  readonly database: LoggedDatabase<T>;
+  readonly run: Run;
+  readonly outbox: Outbox;
+  readonly tables: MirroredTables<T>;
+  /** The option `tables` has had this table's name before. */
+  readonly isListed: () => boolean;
+};
+
+type Job<T> = {
+  readonly table: T;
+  isCancelled: boolean;
+  /** Of the snapshot of a table without a key. */
+  isVisible?: IsVisible | undefined;
+};
+
+const [POLL_MS, RETRY_MS] = [50, 1_000];
+const [TURN_ROWS, LOOKUP_KEYS] = [5_000, 200];
+
+export class Rereads<T extends LoggedTable> {
+  /** Held while records are added to the outbox. */
+  readonly turn: Semaphore = new Semaphore(1);
+  /** Tables that were scheduled in this run. The others that the position lacks may be new. */
+  readonly scheduled: Set<number> = new Set();
+  #job: Job<T> | undefined;
+  /** Doubles when a table without a key has to start again. */
+  #patienceMs: number = STEP_LIMITS.snapshotStallMs;
+
+  constructor(private readonly ports: RereadPorts<T>) {}
+
+  get pending(): T[] {
+    const { outbox, tables, database } = this.ports;
+    const read = new Set(outbox.position.tables);
+    return tables.catalog.tables.filter((it) => database.isLogged(it) && !read.has(it.oid));
+  }
+
+  /** Has the table read from its beginning. */
+  schedule(table: T): void {
+    const [{ outbox, run }, { oid, sqlName }] = [this.ports, table];
+    if (!hasKey(table) && this.ports.tables.isMerged(table)) {
+      const warning =
+        `table ${sqlName} can differ from its copy, and is not read again: it has no ` +
+        "key, and other tables write to the same one; add a primary key";
+      return run.context.status.setWarning(`stays ${oid}`, warning);
+    }
+    const { tables, copy } = outbox.position;
+    if (this.#job?.table.oid === oid) this.#job.isCancelled = true;
+    this.scheduled.add(oid);
+    outbox.position = {
+      ...outbox.position,
+      tables: tables.filter((it) => it !== oid),
+      copy: copy?.table.startsWith(`${oid} `) ? undefined : copy,
+    };
+  }
+
+  /** Call when the catalog was read again. */
+  cancelIfChanged(): void {
+    const job = this.#job;
+    const now = job && this.ports.tables.find(job.table.oid);
+    if (job && (now === undefined || this.#idOf(now) !== this.#idOf(job.table))) {
+      job.isCancelled = true;
+    }
+  }
+
+  /** Whether the rows that are read have the changes of a transaction, or will. */
+  covers(table: T, transaction: number | bigint): boolean {
+    if (table.key.length > 0 || this.ports.outbox.position.tables.includes(table.oid)) return false;
+    const job = this.#job?.table.oid === table.oid && !this.#job.isCancelled
+      ? this.#job
+      : undefined;
+    return job?.isVisible?.(transaction) ?? true;
+  }
+
+  /** Call in the turn. */
+  async carryOut({ schema, name, keys }: ReadRequest): Promise<void> {
+    const table = this.ports.tables.catalog.tables
+      .find((it) => it.schema === schema && it.name === name);
+    if (table === undefined) return await this.ports.tables.throwIfChanged();
+    const found = keys?.flatMap((key) => fromRecordKey(table.key, key) ?? []);
+    if (!hasKey(table) || found === undefined || found.length !== keys?.length) {
+      this.schedule(table);
+    } else await this.#readKeys(table, found);
+  }
+
+  /**
+   * Sends one row, which carries the `added` columns to the sinks. A copy that has one already can have
+   * the values of a dropped column in it, and needs all rows.
+   */
+  async announce(table: T, added: readonly string[]): Promise<void> {
+    const hasOne = await this.ports.tables.withCopies(async (copiesOf) => {
+      for (const copy of (await copiesOf(table)).filter((it) => typeof it !== "string")) {
+        const columns = await copy.read((reader) => reader.columns(copy.table));
+        const names = new Set(columns.keys().map((name) => name.toLowerCase()));
+        if (added.some((it) => names.has((copy.names.get(it) ?? it).toLowerCase()))) return true;
+      }
+      return false;
+    });
+    if (hasOne) return this.schedule(table);
+    const view = { table: table.sqlName, key: table.key, columns: [] };
+    const [first] = hasKey(table) ? await this.ports.database.rows().list(view, {}, 1) : [];
+    if (first === undefined) return this.schedule(table);
+    await this.turn.run(() => this.#readKeys(table, [first.key]));
+  }
+
+  /** Ends only with an error. A table that cannot be read holds up no other. */
+  async run(): Promise<never> {
+    const { outbox, tables, database, run: { context, signal } } = this.ports;
+    for (let failures = 0;; await sleep(context.timers, POLL_MS, signal)) {
+      const { copy, isRereading } = outbox.position;
+      const pending = copy === undefined || isRereading ? this.pending : [];
+      const begun = failures === 0 && pending.find((it) => copy?.table === this.#idOf(it));
+      const table = begun || pending[failures % pending.length];
+      const waiting = pending.filter((it) => it !== table).map(({ sqlName }) => sqlName).join(", ");
+      context.status.setWarning(
+        "pending",
+        waiting ? `tables wait to be read: ${waiting}` : undefined,
+      );
+      if (table === undefined) [failures] = [0, context.status.setWait("reading", undefined)];
+      if (table === undefined || tables.isOutdated) continue;
+      try {
+        await this.#read(this.#job = { table, isCancelled: false });
+        context.status.setWait("reading", undefined);
+        failures = 0;
+      } catch (thrown) {
+        this.#job = undefined;
+        signal.throwIfAborted();
+        await tables.inspect();
+        if (tables.isOutdated || thrown instanceof CatalogChanged) continue;
+        const error = database.toError(thrown);
+        if (context.endsWithInput && error instanceof PermanentError) throw error;
+        context.status.setWait("reading", `cannot read table ${table.sqlName}: ${error.message}`);
+        failures++;
+        await sleep(context.timers, RETRY_MS, signal);
+      } finally {
+        this.#job = undefined;
+      }
+    }
+  }
+
+  async #read(job: Job<T>): Promise<void> {
+    const { database, run, outbox, tables } = this.ports;
+    const { table } = job;
+    using progress = new ReadProgress(run, table, await database.estimateRows(table));
+    progress.add(0);
+    await database.waitForWriters(table, (names) => progress.show(`it waits for ${names}`));
+    // Changes from before a gap must not be repeated on the rows.
+    await this.#waitForStream(job);
+    await tables.withCopies(async (copiesOf) => {
+      const [mirrored, all] = [toMirrored(table), await copiesOf(table)];
+      const copies = all.filter((it) => typeof it !== "string");
+      // Another pipeline may have come since the catalog was read.
+      const isShared = tables.isMerged(table) || copies.some((it) => it.sharedWith !== undefined);
+      const swept = copies.filter((copy) => !isShared && canSweep(mirrored, copy));
+      const isReplaced = this.ports.isListed() &&
+        (all.length === 0 || (swept.length === 0 && !isShared && !this.scheduled.has(table.oid)));
+      const replaces = isReplaced || (!hasKey(table) && !isShared);
+      await this.#readRows(job, progress, replaces);
+      if (!hasKey(table)) await this.#waitForStream(job);
+      progress.show("rows that are gone are deleted");
+      if (!replaces && swept.length > 0 && !job.isCancelled) await outbox.commit();
+      let stays = replaces ? 0 : all.length;
+      for (const copy of replaces ? [] : swept) {
+        const isSwept = await sweep(mirrored, copy, this.ports.database.rows(), {
+          isCancelled: () => job.isCancelled,
+          onGone: (keys) => this.turn.run(() => this.#readKeys(table, keys, job)),
+        });
+        if (isSwept) stays--;
+      }
+      if (job.isCancelled) return;
+      // It carries the definition to the sinks.
+      const isEmpty = progress.count === 0 && outbox.position.copy?.after.length === 0;
+      if (isEmpty && !replaces && swept.length > 0 && swept.length === all.length) {
+        await this.#announceEmpty(job);
+        stays = 0;
+      }
+      if (job.isCancelled) return;
+      tables.warn(table, undefined);
+      const cause = isShared
+        ? "other tables write to its copy"
+        : "its key or table there is not the source's";
+      const warning =
+        `rows that table ${table.sqlName} has lost can remain in the sink, since ${cause}; ` +
+        "delete them there";
+      run.context.status.setWarning(`stays ${table.oid}`, stays > 0 ? warning : undefined);
+      outbox.markRead(table.oid, database.markOf(table), undefined);
+    });
+    await outbox.mark();
+  }
+
+  async #readRows(job: Job<T>, progress: ReadProgress, replaces: boolean): Promise<void> {
+    const { database, run, outbox, tables } = this.ports;
+    const { table } = job;
+    const format = await tables.formatOf(table);
+    const readPart = async (scanner: Scanner<T>) => {
+      await database.waitUntilVisible();
+      const isVisible = await scanner.begin(table, true);
+      outbox.position = { ...outbox.position, isRereading: true };
+      const result = await copyTable({
+        ...{ database, scanner, run, outbox, table, format, replaces, maxRows: TURN_ROWS },
+        patienceMs: hasKey(table) ? STEP_LIMITS.snapshotStallMs : this.#patienceMs,
+        onRows: (count) => progress.add(count),
+        isCancelled: () => job.isCancelled,
+      });
+      if (result === "done") job.isVisible = isVisible;
+      if (result !== "closed") await scanner.commit();
+      return result;
+    };
+    for (let result = "more"; result !== "done" && !job.isCancelled;) {
+      using scanner = await database.openScanner();
+      try {
+        do result = await this.turn.run(() => readPart(scanner)); while (
+          result === "more" && !job.isCancelled
+        );
+      } catch (error) {
+        if (!database.isLocked(error)) throw error;
+        progress.show(`it waits for a lock; see ${database.locksView}`);
+        await sleep(run.context.timers, RETRY_MS, run.signal);
+      }
+      if (result !== "closed" || hasKey(table) || job.isCancelled) continue;
+      [this.#patienceMs, progress.count] = [2 * this.#patienceMs, 0];
+      await outbox.commit();
+    }
+  }
+
+  /** A row that has arrived since must stay. */
+  #announceEmpty(job: Job<T>): Promise<void> {
+    const { database, outbox, tables } = this.ports;
+    const { table } = job;
+    return this.turn.run(async () => {
+      await database.waitUntilVisible();
+      const format = await tables.formatOf(table);
+      const found = await database.rows().list(
+        { table: table.sqlName, key: table.key, columns: [] },
+        {},
+        1,
+      );
+      if (found.length === 0 && !job.isCancelled) outbox.addTruncate(table, format);
+    });
+  }
+
+  /** Adds the rows as they are now, and deletes for those that do not exist. Call in the turn. */
+  async #readKeys(table: T, keys: readonly Key[], job?: Job<T>): Promise<void> {
+    const { database, outbox, tables } = this.ports;
+    const [format, details] = [await tables.formatOf(table), { lsn: outbox.lsn }];
+    await database.waitUntilVisible();
+    for (let from = 0; from < keys.length; from += LOOKUP_KEYS) {
+      const some = keys.slice(from, from + LOOKUP_KEYS);
+      const found = await database.find(table, some)
+        .finally(() => tables.throwIfChanged());
+      if (job?.isCancelled) return;
+      for (const [i, key] of some.entries()) {
+        const row = found[i];
+        const recordKey = row ? format.keyOf(row) : toRecordKey(table.key, key);
+        outbox.add({
+          payload: row ? format.payloadOf(row) : recordKey,
+          key: recordKey,
+          metadata: new ChangeMetadata(row ? "read" : "delete", table, details),
+          shape: format.shapeOf(row ?? []),
+        });
+      }
+      await outbox.flush();
+    }
+  }
+
+  #idOf(table: T): string {
+    return copyIdOf(table, this.ports.database);
+  }
+
+  async #waitForStream(job: Job<T>): Promise<void> {
+    const { database, outbox, run: { context, signal } } = this.ports;
+    const lsn = await database.currentLsn();
+    while (outbox.position.lsn < lsn && !job.isCancelled) {
+      await sleep(context.timers, POLL_MS, signal);
+    }
+  }
+}

@@ -1,0 +1,83 @@
+import { STEP_LIMITS } from "../../../base/mod.ts";
+import { type Field, quoteString, type Shape } from "../../../model/record/mod.ts";
+import type { Tuple } from "./ports.ts";
+
+export type ToJson = (text: string) => string;
+type IsInexact = (text: string) => boolean;
+
+/** Makes the payload, the key and the shape of the rows of one table. */
+export class RowFormat {
+  readonly #prefixes: readonly string[];
+  readonly #all: readonly number[];
+  /** The columns whose JSON can stand for several values. */
+  readonly #inexact: readonly (readonly [position: number, isInexact: IsInexact])[];
+  readonly #partial: Shape;
+
+  /** `key`: positions in `columns`, which are fields of `shape`. */
+  constructor(
+    readonly columns: readonly { readonly name: string }[],
+    readonly key: readonly number[],
+    readonly shape: Shape,
+    private readonly converters: readonly ToJson[],
+  ) {
+    this.#prefixes = columns.map(({ name }) => `${quoteString(name)}:`);
+    this.#all = columns.map((_, i) => i);
+    this.#inexact = shape.fields.flatMap((field, i) => {
+      const isInexact = inexactOf(field);
+      return isInexact ? [[i, isInexact] as const] : [];
+    });
+    this.#partial = { ...shape, isPartial: shape.table?.isComplete };
+  }
+
+  /** For changes from before the other columns were added. */
+  first(count: number): RowFormat {
+    return new RowFormat(this.columns.slice(0, count), this.key, this.shape, this.converters);
+  }
+
+  /** A JSON object with the columns at `positions`, without those that the tuple leaves out. */
+  payloadOf(tuple: Tuple, positions: readonly number[] = this.#all): string {
+    let json = "";
+    for (const i of positions) {
+      const text = tuple[i];
+      if (text === undefined) continue;
+      // A longer value makes a dead letter anyway.
+      const isShort = (text?.length ?? 0) < 2 * STEP_LIMITS.sourceRecordBytes;
+      const convert = isShort ? this.converters[i] as ToJson : quoteString;
+      json += `${json === "" ? "" : ","}${this.#prefixes[i]}${
+        text === null ? text : convert(text)
+      }`;
+    }
+    return `{${json}}`;
+  }
+
+  /** Empty for a table without a key. */
+  keyOf(tuple: Tuple): string {
+    return this.key.length === 0 ? "" : this.payloadOf(tuple, this.key);
+  }
+
+  shapeOf(tuple: Tuple): Shape {
+    const shape = tuple.includes(undefined) ? this.#partial : this.shape;
+    let { fields } = shape;
+    for (const [i, isInexact] of this.#inexact) {
+      const [literal, field] = [tuple[i], fields[i]];
+      if (field && literal && isInexact(literal)) fields = fields.with(i, { ...field, literal });
+    }
+    return fields === shape.fields ? shape : { ...shape, fields };
+  }
+}
+
+function inexactOf(
+  { type, native: { name: native, dialect } = { name: "", dialect: "" } }: Field,
+): IsInexact | undefined {
+  if (type.kind === "object") return () => true;
+  if (type.kind === "list") {
+    const isNested = ["json", "list", "object"].includes(type.items.kind);
+    // Bounds, such as `[0:1]=`.
+    return (text) => isNested || text[0] === "[";
+  }
+  if (native === "jsonb" || dialect === "mysql") {
+    return type.kind === "json" ? (text) => text === "null" : undefined;
+  }
+  // `json` keeps its text: space, and escapes that are no valid characters.
+  return native === "json" ? (text) => /^[\sn"]|\s$|\\u/.test(text) : undefined;
+}

@@ -1,0 +1,31 @@
+import { itemsOf, JsonObject, quoteString } from "../../../model/record/mod.ts";
+import type { Copy, Key, MirroredTable, View } from "./ports.ts";
+
+/** As JSON. */
+export function valuesOf(list: string): string[] {
+  return itemsOf(list)?.map(({ text }) => text) ?? [];
+}
+
+/** As in a record: `{"id":7}`. */
+export function toRecordKey(names: readonly string[], key: Key): string {
+  return `{${valuesOf(key).map((value, i) => `${quoteString(names[i] ?? "")}:${value}`).join()}}`;
+}
+
+/** Undefined if it has other fields than `names`. */
+export function fromRecordKey(names: readonly string[], recordKey: string): Key | undefined {
+  const object = JsonObject.parse(recordKey);
+  const values = names.flatMap((name) => object?.get(name) ?? []);
+  const fits = values.length === names.length && object?.names.length === names.length;
+  return fits ? `[${values.join()}]` : undefined;
+}
+
+/** The keys of a copy; undefined if a transform changes them. */
+export function keyViewOf({ shape }: MirroredTable, { table, names }: Copy): View | undefined {
+  const key = shape.key.flatMap((name) => names.get(name) ?? []);
+  return key.length === shape.key.length ? { table, key, columns: [] } : undefined;
+}
+
+/** For messages. */
+export function rereadCommand(pipelineId: string, table: string): string {
+  return `\`reread ${pipelineId} ${/^[\w.]+$/.test(table) ? table : `'${table}'`}\``;
+}

@@ -1,0 +1,109 @@
+/** What a mirror needs of its source, its sinks and the node. */
+import type { Shape, StepRecord } from "../../../model/record/mod.ts";
+
+/** The values of a key as a JSON list, such as `[7,"eu"]`. */
+export type Key = string;
+
+/** The keys above `after`, up to and including `upTo`, in the order of the database. */
+export type KeyRange = { readonly after?: Key | undefined; readonly upTo?: Key | undefined };
+
+/** What is compared of a table. */
+export type View = {
+  /** As the reader names it. */
+  readonly table: string;
+  readonly key: readonly string[];
+  /** `isConverted`: the other table has another type, so the values are compared as JSON. */
+  readonly columns: readonly { readonly name: string; readonly isConverted: boolean }[];
+  /** The digest of a row is the JSON list of its values, for `digestsOf`. */
+  readonly givesValues?: boolean;
+};
+
+export type RowDigest = {
+  readonly key: Key;
+  readonly digest: string;
+  /** Changes with every write of the row. */
+  readonly version?: string;
+};
+
+/** Each call sees the table as it is then, and holds nothing afterwards. */
+export interface RowReader {
+  /** Digests and checksums are comparable within a dialect. */
+  readonly dialect: string;
+  /** Types by name; empty if there is no such table. */
+  columns(table: string): Promise<ReadonlyMap<string, string>>;
+  /** In the order of their keys. */
+  list(view: View, range: KeyRange, limit: number): Promise<readonly RowDigest[]>;
+  find(view: View, keys: readonly Key[]): Promise<readonly (RowDigest | undefined)[]>;
+  /** The key that ends a range of `count` rows; undefined if there are fewer. */
+  endOfRange?(view: View, after: Key | undefined, count: number): Promise<Key | undefined>;
+  checksum?(view: View, range: KeyRange): Promise<{ readonly count: number; readonly sum: string }>;
+  /** Passes the digests of all rows, which need no key. */
+  scan?(view: View, take: (digests: readonly string[]) => Promise<void>): Promise<void>;
+  /** The digests that rows with these values would have here. */
+  digestsOf?(view: View, values: readonly string[]): Promise<readonly string[]>;
+}
+
+/** A sink that applies changes to tables. */
+export interface Replica {
+  readonly creates: boolean;
+  /** The table for changes with this metadata; undefined if that depends on more. */
+  locate(metadata: ReadonlyMap<string, string>): string | undefined;
+  reader(signal: AbortSignal): RowReader;
+}
+
+/** A table of a source of changes. */
+export type MirroredTable = {
+  /** For messages, and for the source's reader. */
+  readonly sqlName: string;
+  readonly schema: string;
+  readonly name: string;
+  readonly shape: Shape;
+};
+
+/** Asks a source to read a table again, or only the rows with `keys`, which are as in its records. */
+export type ReadRequest = {
+  readonly schema: string;
+  readonly name: string;
+  readonly keys?: readonly string[] | undefined;
+};
+
+/** A source of changes, on any node. */
+export interface Original {
+  readonly reader: RowReader;
+  tables(): Promise<readonly MirroredTable[]>;
+  /** Resolves when the request is durable. The running source carries it out between its changes. */
+  request(request: ReadRequest): Promise<void>;
+  /** Returns a test for positions that are after all changes so far, and have all rows of `table`. */
+  barrier(table: MirroredTable): Promise<(position: Uint8Array) => boolean>;
+}
+
+/** The table of one sink for one table of the source. */
+export type Copy = {
+  readonly stageId: string;
+  readonly table: string;
+  readonly creates: boolean;
+  /** Names in the sink by those in the source, for the fields that no transform changes. */
+  readonly names: ReadonlyMap<string, string>;
+  /** Whether the sink gets the records of the source as they are. */
+  readonly isDirect: boolean;
+  /** Why its rows need not equal those of the source. */
+  readonly obstacle: string | undefined;
+  /** Another pipeline that writes to the table. */
+  readonly sharedWith: string | undefined;
+  readonly read: <T>(task: (reader: RowReader) => Promise<T>) => Promise<T>;
+};
+
+/** The sinks of a pipeline that apply changes. */
+export interface Copies extends AsyncDisposable {
+  /** A string says why the table of a sink is not known. */
+  of(table: MirroredTable): Promise<readonly (Copy | string)[]>;
+}
+
+/** What a node lends the steps of a mirror. */
+export interface MirrorAccess {
+  hasCopies(pipelineId: string): boolean;
+  openCopies(pipelineId: string, signal: AbortSignal): Copies;
+  /** Whether the record is a change that later ones may have passed. */
+  isReplayed(record: StepRecord): boolean;
+  request(sourceId: string, requests: readonly ReadRequest[], signal: AbortSignal): Promise<void>;
+}

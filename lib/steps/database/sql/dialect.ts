@@ -1,0 +1,108 @@
+/** What a database gives the SQL sink. `C` is its description of a column. */
+import type { Field } from "../../../model/record/mod.ts";
+import type { RowReader } from "../mirror/ports.ts";
+import type { StepUnavailableError } from "../../step.ts";
+import type { WriteError } from "../../write_records.ts";
+import type { ValueType } from "./column_types.ts";
+import type { NameRules, Row } from "./rows.ts";
+import type { Column, ColumnRules, Table, TableShape } from "./table_shape.ts";
+
+export type NewColumn = { readonly name: string; readonly type: string };
+
+export type Alteration =
+  | {
+    readonly kind: "create";
+    readonly columns: readonly NewColumn[];
+    readonly key: readonly string[];
+  }
+  | { readonly kind: "renameTable"; readonly to: string }
+  | { readonly kind: "add"; readonly columns: readonly NewColumn[] }
+  | { readonly kind: "rename"; readonly name: string; readonly to: string }
+  | { readonly kind: "retype"; readonly name: string; readonly type: string }
+  | { readonly kind: "clear" }
+  | { readonly kind: "allowNull"; readonly name: string }
+  | { readonly kind: "drop"; readonly name: string }
+  | { readonly kind: "rekey"; readonly key: readonly string[] };
+
+export type Dialect<C extends Column> = ColumnRules & {
+  readonly names: NameRules;
+  /** For fields whose type is guessed from a value. */
+  readonly guessedTypes: Readonly<Record<ValueType, string>>;
+  /** Whether the column would change values of the field without an error. */
+  readonly rounds: (column: C, field: Field) => boolean;
+  /** Whether a column that gets another type writes its values as that type does. */
+  readonly convertsValues: boolean;
+  /** An alteration stays if its transaction fails. */
+  readonly commitsAlterations?: boolean;
+  /** For a user to run. */
+  readonly statementOf: (name: string, table: Table<C>, alteration: Alteration) => string;
+  /** For an error of a statement that writes records, or of its commit. */
+  readonly toWriteError: (error: unknown) => WriteError | StepUnavailableError;
+  /** For an error of a statement that reads or alters a table. */
+  readonly toTableError: (error: unknown) => unknown;
+  /** Whether the error depends on other rows, as that of a unique index does. */
+  readonly isConflict: (error: unknown) => boolean;
+  /** Whether the error says that a value is none of its column's type. */
+  readonly isMisfit: (error: unknown) => boolean;
+  /** What each table beyond the limit of open ones costs, to follow "and each". */
+  readonly costOfTable: string;
+  /** Parts of the statements on `conveyor_progress`. The last two begin with a space, or are empty. */
+  readonly progress: {
+    /** For text of any length. */
+    readonly textType: string;
+    readonly tableOptions: string;
+    readonly forUpdate: string;
+  };
+};
+
+export interface Connection<C extends Column> {
+  /** Whether its sessions have `writeIfUnchanged`. */
+  readonly sendsAhead?: boolean;
+  /** Commits unless `body` throws. It can call `body` again after a rollback. */
+  transaction<T>(signal: AbortSignal, body: (session: Session<C>) => Promise<T>): Promise<T>;
+  /** Runs a call of the sink; one at a time if the database has one writer. */
+  inTurn<T>(call: () => Promise<T>): Promise<T>;
+  reader(signal: AbortSignal): RowReader;
+  probe(signal: AbortSignal): Promise<void>;
+  close(): Promise<void>;
+}
+
+/** A table in `conveyor_tables`. */
+export type Note = { readonly name: string; readonly definition: string };
+
+export type TextRow = Readonly<Record<string, string | null>>;
+
+/** One transaction. */
+export interface Session<C extends Column> {
+  /** Changes if the connection leads to another database than before. */
+  readonly databaseId: number;
+  /** Returns `known` itself if the table has not changed. `isMirror`: for changes of another database. */
+  readTable(name: string, known: Table<C> | undefined, isMirror: boolean): Promise<Table<C>>;
+  /** Keeps other sinks from altering the table until the transaction ends. */
+  lock(name: string): Promise<void>;
+  /** As `Column.type` would be for columns that hold the fields. */
+  typesOf(fields: readonly Field[]): Promise<readonly string[]>;
+  /** With `mayClear`, values and rows that do not fit the new definition are removed. */
+  alter(name: string, table: Table<C>, alteration: Alteration, mayClear: boolean): Promise<void>;
+  readNotes(owner: string): Promise<readonly Note[]>;
+  /** Replaces the notes of `note.name` and `oldName`. Does nothing if the role may not. */
+  writeNote(owner: string, note: Note, oldName: string): Promise<void>;
+  /** Runs a statement with a `?` for each value, after those that were started before it. */
+  execute(statement: string, values: readonly string[]): Promise<readonly TextRow[]>;
+  /** Has the result of writing the rows one by one. `tables`: by name. */
+  write(tables: ReadonlyMap<string, TableShape<C>>, rows: readonly Row[]): Promise<void>;
+  /**
+   * As `write`, without waiting for the check that the tables are still as known. If it returns false, they are
+   * not, and the transaction must be rolled back. `areChanges`: as `isMirror`, for all rows.
+   */
+  writeIfUnchanged?(
+    tables: ReadonlyMap<string, TableShape<C>>,
+    rows: readonly Row[],
+    areChanges: boolean,
+  ): Promise<boolean>;
+  /** Runs the statements for `rows` without them, and takes the transaction back. */
+  rehearse?(tables: ReadonlyMap<string, TableShape<C>>, rows: readonly Row[]): Promise<void>;
+}
+
+export const NOTES_TABLE = "conveyor_tables";
+export const PROGRESS_TABLE = "conveyor_progress";

@@ -1,0 +1,41 @@
+/** The options that the SQL sinks share. */
+import { z } from "zod";
+import { template, TEMPLATE_DETAILS } from "../../options/template.ts";
+
+export function tableOptions(tableDescription: string): typeof OTHERS & {
+  readonly table: ReturnType<typeof template>;
+} {
+  return { table: template().meta({ description: tableDescription }), ...OTHERS };
+}
+
+export type SqlOptions = z.output<z.ZodObject<ReturnType<typeof tableOptions>>>;
+
+const OTHERS = {
+  key: z.array(z.string().min(1)).default([]).meta({
+    description:
+      "Columns that identify a row; a record with the same key replaces its fields. They " +
+      "need a primary key or unique index",
+  }),
+  create: z.boolean().default(false).meta({
+    description: "Whether to create the table and columns that are missing",
+  }),
+  deletes: z.boolean().default(false).meta({
+    since: 3,
+    description: "Whether records can delete rows; `key` then is the primary key by default",
+  }),
+  dropColumns: z.boolean().default(false).meta({
+    since: 4,
+    description: "Whether `create` drops a column that the source's table has lost",
+  }),
+  exactlyOnce: z.boolean().default(false).meta({
+    since: 4,
+    description:
+      "Whether a record that is repeated [adds no row](../exactly-once.md), also without a key",
+  }),
+};
+
+export const CHANGE_DETAILS: string =
+  `With \`deletes\`, the sink also applies [deletes and truncates](README.md#deletes-in-sql-sinks).
+
+\`table\` can be \`\${record.metadata.table}\` or \`orders_\${record.json.year}\`; a value is part of one name.
+${TEMPLATE_DETAILS}`;

@@ -1,0 +1,216 @@
+import { type Clock, STEP_LIMITS } from "../../../base/mod.ts";
+import { EvaluationContext, EvaluationError } from "../../../model/pipeline/mod.ts";
+import type { Work } from "../../in_slices.ts";
+import {
+  InvalidJsonError,
+  JsonObject,
+  type LayoutMatcher,
+  RecordError,
+  type RecordList,
+  type StepRecord,
+} from "../../../model/record/mod.ts";
+import { isTombstone } from "../../../connectors/kafka/message_parts.ts";
+import type { OpenTargets } from "../../options/open_targets.ts";
+import type { Template, ValueRule } from "../../options/template.ts";
+import { rejected, type StepResult } from "../../step.ts";
+import { type Targets, WriteError } from "../../write_records.ts";
+import { Payloads, Row, type RowKind } from "./row.ts";
+
+export type { Row };
+
+const SHOWN_CHARS = 60;
+const NO_FIELDS = JsonObject.parse("{}") as JsonObject;
+
+export type SinkOptions = {
+  readonly table: Template;
+  readonly key: readonly string[];
+  readonly deletes: boolean;
+};
+
+/** What a database refuses as names. The functions return why. */
+export type NameRules = {
+  readonly value: ValueRule;
+  /** In place of `value` for the names of a source's tables. */
+  readonly mirrored?: ValueRule;
+  /** For a name that an expression has made. */
+  readonly checkTable: (name: string, isMirrored?: boolean) => string | undefined;
+  readonly checkNames: (names: readonly string[]) => string | undefined;
+};
+
+/** By position in the call: the row of each record, or a result for one that cannot be a row. */
+export type Rows = {
+  readonly rows: readonly (Row | undefined)[];
+  readonly results: (StepResult | undefined)[];
+};
+
+export function* toRows(
+  records: RecordList,
+  { table: template, key, deletes }: SinkOptions,
+  rules: NameRules,
+  clock: Clock,
+  matchers: OpenTargets<LayoutMatcher>,
+): Work<Rows> {
+  const results = new Array<StepResult | undefined>(records.length).fill(undefined);
+  const rows = new Array<Row | undefined>(records.length).fill(undefined);
+  const rule = valueRuleOf(template, rules);
+  const tableOf = tableFinder(template, rule, clock.wall());
+  const isMirrored = rule === rules.mirrored;
+  const payloads = new Payloads(records);
+  const tables = new Map<string, { readonly matcher: LayoutMatcher; last?: RowKind }>();
+  const toRow = (record: StepRecord, index: number): Row => {
+    const table = tableOf(record);
+    const op = deletes ? operationOf(record) : "upsert";
+    const hasFields = op === "upsert" || (op === "delete" && record.payloadSize > 0);
+    let known = tables.get(table);
+    if (known === undefined) tables.set(table, known = { matcher: matchers.get(table) });
+    if (hasFields) record.findFields(known.matcher);
+    const object = hasFields ? record.object : NO_FIELDS;
+    const { last } = known;
+    let { names } = object;
+    if (last !== undefined && isSame(last.names, names)) names = last.names;
+    else {
+      const error =
+        (template.fixed === undefined ? rules.checkTable(table, isMirrored) : undefined) ??
+          rules.checkNames(names);
+      if (error !== undefined) throw new RecordError(error);
+    }
+    const { shape } = record;
+    const { layout } = object;
+    const isChange = deletes && (shape?.table !== undefined || record.metadata.has("lsn"));
+    const isLike = last?.names === names && last.op === op && last.shape === shape &&
+      last.layout === layout && last.isChange === isChange;
+    const kind = known.last = isLike
+      ? last
+      : { payloads, table, op, names, shape, layout, isChange };
+    const hasKey = op === "upsert" && !(deletes && shape?.table?.isOutdated);
+    return new Row(
+      kind,
+      index,
+      hasKey ? keyOf(object, key) : undefined,
+      hasFields ? undefined : object,
+    );
+  };
+  for (let index = 0; index < records.length; index++) {
+    if (template.fixed === undefined) yield;
+    try {
+      rows[index] = toRow(records.at(index), index);
+    } catch (error) {
+      const kinds = [RecordError, InvalidJsonError, EvaluationError];
+      if (!kinds.some((kind) => error instanceof kind)) throw error;
+      results[index] = rejected((error as Error).message);
+    }
+  }
+  return { rows, results };
+}
+
+export function valueRuleOf({ expressions }: Template, rules: NameRules): ValueRule {
+  const isMirrored = expressions.every((it) => /^\s*record\.metadata\.(table|schema)\s*$/.test(it));
+  return (isMirrored && rules.mirrored) || rules.value;
+}
+
+/** Changes are not split by table: one that is skipped and replayed later would undo newer ones. */
+export function targetsOf({ table, deletes }: SinkOptions, { rows }: Rows): Targets | undefined {
+  return table.fixed === undefined && !deletes ? { of: (i) => rows[i]?.table ?? "" } : undefined;
+}
+
+/** Rows of one transaction. Each of its tables takes time and locks. */
+export function maxRowsOf({ rows }: Rows): number {
+  const tables = new Set<string>();
+  for (const row of rows) if (row !== undefined) tables.add(row.table);
+  return tables.size > STEP_LIMITS.openTargets ? STEP_LIMITS.openTargets : rows.length;
+}
+
+/** A name that depends on one entry of the metadata alone is rendered once for each value. */
+function tableFinder(
+  template: Template,
+  rule: ValueRule,
+  nowMs: number,
+): (record: StepRecord) => string {
+  const { fixed, expressions } = template;
+  const render = (record: StepRecord) =>
+    fixed ?? template.render(new EvaluationContext(record, nowMs), rule);
+  const [, name] = /^record\.metadata\.(\w+)$/.exec(expressions.join()) ?? [];
+  if (name === undefined) return render;
+  const tables = new Map<string | undefined, string>();
+  return (record) => {
+    const value = record.metadata.get(name);
+    if (!tables.has(value)) tables.set(value, render(record));
+    return tables.get(value) as string;
+  };
+}
+
+function operationOf(record: StepRecord): Row["op"] {
+  const op = record.metadata.get("op");
+  if (op === "delete" || op === "truncate") return op;
+  return isTombstone(record) ? "delete" : "upsert";
+}
+
+export function missingKey(name: string): string {
+  return `the record has no "${name}", which is in the key`;
+}
+
+function keyOf(object: JsonObject, key: readonly string[]): string | undefined {
+  let text: string | undefined;
+  for (const name of key) {
+    const value = object.get(name) ?? "null";
+    // Rows without a key would be added again whenever their record is repeated.
+    if (value === "null") throw new RecordError(missingKey(name));
+    text = text === undefined ? value : `${text},${value}`;
+  }
+  return text;
+}
+
+/** Consecutive rows that have the same columns. */
+export type Run<C> = { readonly columns: readonly C[]; readonly rows: readonly Row[] };
+
+/** Splits rows where their columns change or a key occurs again. The order stays. */
+export function splitIntoRuns<C>(
+  rows: readonly Row[],
+  columnsOf: (row: Row) => readonly C[],
+): Run<C>[] {
+  const runs: { readonly columns: readonly C[]; readonly rows: Row[] }[] = [];
+  const keys = new Set<string | undefined>();
+  let names: readonly string[] | undefined;
+  for (const row of rows) {
+    const run = runs.at(-1);
+    const columns = run && names && !row.literals && isSame(names, row.names)
+      ? run.columns
+      : columnsOf(row);
+    if (
+      run && isSame(run.columns, columns) && !keys.has(row.key) &&
+      isPartial(row) === isPartial(run.rows[0])
+    ) run.rows.push(row);
+    else {
+      runs.push({ columns, rows: [row] });
+      keys.clear();
+    }
+    if (row.key !== undefined) keys.add(row.key);
+    names = row.literals ? undefined : row.names;
+  }
+  return runs;
+}
+
+/** Such a change must not insert a row, which would lack values. */
+export function isPartial(row: Row | undefined): boolean {
+  return row?.isChange === true && row.shape?.isPartial === true;
+}
+
+/** The value of a JSON string. */
+export function parseString(json: string, field: string): string {
+  try {
+    const text = String(JSON.parse(json));
+    if (text.isWellFormed()) return text;
+  } catch {
+    // Reported below.
+  }
+  throw invalidValue(field, json, "is not a valid string of Unicode characters");
+}
+
+export function invalidValue(field: string, json: string, problem: string): WriteError {
+  const value = json.length > SHOWN_CHARS ? `${json.slice(0, SHOWN_CHARS).toWellFormed()}…` : json;
+  return new WriteError(`field "${field}": ${value} ${problem}`, "record");
+}
+
+export function isSame<T>(a: readonly T[], b: readonly T[]): boolean {
+  return a === b || (a.length === b.length && a.every((item, i) => item === b[i]));
+}

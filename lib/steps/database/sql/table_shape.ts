@@ -1,0 +1,149 @@
+import { TargetError, WriteError } from "../../write_records.ts";
+import { typeOfValue, type ValueType } from "./column_types.ts";
+import type { Row } from "./rows.ts";
+
+export type TableOptions = {
+  readonly table: string;
+  readonly key: readonly string[];
+  readonly create: boolean;
+  readonly deletes: boolean;
+};
+
+export type Column = {
+  readonly name: string;
+  /** As in a column definition. */
+  readonly type: string;
+  readonly isNotNull: boolean;
+  /** The database computes its value. */
+  readonly isGenerated: boolean;
+};
+
+export type Table<C> = {
+  /** Empty if there is no such table. */
+  readonly columns: readonly C[];
+  /** The fields for which `create` has made one of the columns, whatever its name is now. */
+  readonly createdFields: readonly string[];
+  readonly primaryKey: readonly string[];
+  /** Set if its rows do not share the fate of a transaction: why, and the remedy. */
+  readonly lacksTransactions?: string | null | undefined;
+};
+
+export type ColumnRules = {
+  /** As in the `native` type of a field. */
+  readonly name: string;
+  readonly maxColumns: number;
+  /** Names with the same result are the same column. */
+  readonly normalize: (name: string) => string;
+};
+
+/** The columns of a table, and those that rows need in addition. */
+export class TableShape<C extends Column> {
+  readonly columns: readonly C[];
+  /** Names of the columns that identify a row. */
+  readonly key: readonly string[];
+  /** By normalized name. */
+  readonly #positions: ReadonlyMap<string, number>;
+  /** With those that were renamed or dropped since. */
+  readonly #seenNames: ReadonlySet<string>;
+
+  constructor(
+    private readonly dialect: ColumnRules,
+    private readonly options: TableOptions,
+    readonly table: Table<C>,
+    previous?: TableShape<C>,
+  ) {
+    const { columns, createdFields, primaryKey } = table;
+    this.columns = columns;
+    this.key = options.key.length === 0 && options.deletes ? primaryKey : options.key;
+    this.#positions = new Map(columns.map(({ name }, i) => [dialect.normalize(name), i]));
+    const earlier = previous !== undefined && columns.length > 0 ? previous.#seenNames : [];
+    const created = createdFields.map(dialect.normalize);
+    this.#seenNames = new Set([...earlier, ...created, ...this.#positions.keys()]);
+  }
+
+  find(field: string): C | undefined {
+    return this.columns[this.#positions.get(this.dialect.normalize(field)) ?? -1];
+  }
+
+  /** Throws TargetError if the table lacks one. */
+  keyColumns(): readonly C[] {
+    return this.key.map((name) => {
+      const column = this.find(name);
+      if (column !== undefined) return column;
+      throw new TargetError(
+        `table ${this.options.table} has no column "${name}"; add it, or correct key`,
+      );
+    });
+  }
+
+  /** The columns for which the record has a field, in the order of the table. */
+  columnsOf({ names }: Row): readonly C[] {
+    const found = new Set(names.map((name) => this.find(name)));
+    const columns = this.columns.filter((column) => found.has(column));
+    if (columns.some(({ isGenerated }) => !isGenerated)) return columns;
+    throw new WriteError("the record has no values", "record");
+  }
+
+  /**
+   * The columns that `rows` need and the table lacks. Throws TargetError if the step may not
+   * create them.
+   */
+  missingFor(rows: readonly Row[]): ReadonlyMap<string, ValueType> {
+    const { table, create } = this.options;
+    const missing = this.missingColumns(rows);
+    if (!create && this.columns.length === 0) {
+      throw new TargetError(
+        `there is no table ${table}; create it or set \`create: true\``,
+        "missing",
+      );
+    }
+    for (const name of missing.keys()) {
+      if (!create) {
+        throw new TargetError(
+          `table ${table} has no column "${name}"; add it, set \`create: true\`, or drop the field ` +
+            `with \`remove: [${name}]\``,
+          "some",
+        );
+      }
+      if (this.#seenNames.has(this.dialect.normalize(name))) {
+        throw new TargetError(
+          `column "${name}" of table ${table} was renamed or dropped; restore it, add it again, or ` +
+            "change the field with `rename` or `remove`",
+          "some",
+        );
+      }
+    }
+    const count = this.columns.length + missing.size;
+    if (count <= this.dialect.maxColumns) return missing;
+    throw new WriteError(
+      `table ${table} would have ${count} columns; the limit is ${this.dialect.maxColumns}; ` +
+        "nest fields in an object, or drop them with `remove`",
+      "record",
+    );
+  }
+
+  /** Without the checks of `missingFor`. */
+  missingColumns(rows: readonly Row[]): Map<string, ValueType> {
+    const missing = new Map<string, ValueType>();
+    const added = new Set<string>();
+    let complete: readonly string[] | undefined;
+    for (const row of rows) {
+      const { names, op } = row;
+      if (names === complete || op !== "upsert") continue;
+      complete = names;
+      for (const name of names) {
+        const normalized = this.dialect.normalize(name);
+        if (this.#positions.has(normalized) || added.has(normalized)) continue;
+        const type = typeOfValue(row.object.get(name) ?? "null");
+        // There is nothing to store for null.
+        if (type === undefined) {
+          complete = undefined;
+          continue;
+        }
+        missing.set(name, type);
+        added.add(normalized);
+      }
+    }
+    return missing;
+  }
+}

@@ -1,0 +1,292 @@
+/** The tables of a sink: what it knows of them, and how they get the columns that rows need. */
+import type { Shape } from "../../../model/record/mod.ts";
+import { OpenTargets } from "../../options/open_targets.ts";
+import { PermanentError } from "../../step.ts";
+import { keyForNewTable } from "./changes.ts";
+import type { Alteration, Dialect, NewColumn, Session } from "./dialect.ts";
+import {
+  type Definition,
+  definitionOf,
+  parseDefinition,
+  planMigration,
+  unsettled,
+} from "./migration.ts";
+import type { SqlOptions } from "./options.ts";
+import type { Row } from "./rows.ts";
+import { type Column, TableShape } from "./table_shape.ts";
+
+export type Known<C extends Column> = {
+  readonly shape: TableShape<C>;
+  /** Of the source's table that it was last migrated to. */
+  readonly definition: string | undefined;
+  /** It has just been created again without its rows, or a column lacks the values of its field. */
+  readonly hasLostRows?: boolean;
+};
+
+export class Tables<C extends Column> {
+  /** As of the last commit. */
+  readonly known: OpenTargets<{ value?: Known<C> }> = new OpenTargets(() => ({}));
+  #databaseId = 0;
+
+  constructor(
+    private readonly dialect: Dialect<C>,
+    private readonly options: SqlOptions,
+    private readonly pipelineId: string,
+  ) {}
+
+  /** The tables of the rows as they were at the last commit; undefined if the rows would change one. */
+  expect(rows: readonly Row[]): ReadonlyMap<string, TableShape<C>> | undefined {
+    const shapes = new Map<string, TableShape<C>>();
+    for (const [name, own] of byTable(rows)) {
+      const { shape: table, definition: known } = this.known.get(name).value ?? {};
+      const definition = own[0]?.shape && definitionOf(own[0].shape);
+      if (table === undefined || table.columns.length === 0) return undefined;
+      if ((definition ?? known) !== known || table.missingColumns(own).size > 0) return undefined;
+      shapes.set(name, table);
+    }
+    return shapes;
+  }
+
+  /** The rows of a table have one definition. Adds the tables to `prepared`, which is of this transaction. */
+  async prepare(
+    session: Session<C>,
+    rows: readonly Row[],
+    prepared: Map<string, Known<C>>,
+  ): Promise<ReadonlyMap<string, TableShape<C>>> {
+    if (session.databaseId !== this.#databaseId) this.known.clear();
+    this.#databaseId = session.databaseId;
+    const groups = byTable(rows);
+    // In one order, so that calls which add columns do not deadlock.
+    const names = this.options.create ? [...groups.keys()].sort() : [...groups.keys()];
+    const preparations = names.map((name) => {
+      const known = prepared.get(name) ?? this.known.get(name).value;
+      const { dialect, options, pipelineId } = this;
+      const target = { dialect, options, pipelineId, session, name };
+      return new Preparation(target, groups.get(name) as [Row], known);
+    });
+    await Promise.all(preparations.map((it) => it.read()));
+    const shapes = new Map<string, TableShape<C>>();
+    for (const preparation of preparations) {
+      const known = await preparation.run();
+      prepared.set(preparation.target.name, known);
+      shapes.set(preparation.target.name, known.shape);
+    }
+    return shapes;
+  }
+}
+
+function byTable(rows: readonly Row[]): ReadonlyMap<string, readonly Row[]> {
+  const [{ table = "" } = {}] = rows;
+  const isOne = rows.length > 0 && rows.every((row) => row.table === table);
+  return isOne ? new Map([[table, rows]]) : Map.groupBy(rows, (row) => row.table);
+}
+
+type Target<C extends Column> = {
+  readonly dialect: Dialect<C>;
+  readonly options: SqlOptions;
+  readonly pipelineId: string;
+  readonly session: Session<C>;
+  readonly name: string;
+};
+
+class Preparation<C extends Column> {
+  #table!: TableShape<C>;
+  readonly #shape: Shape | undefined;
+
+  constructor(
+    readonly target: Target<C>,
+    private readonly rows: readonly [Row, ...Row[]],
+    private readonly known: Known<C> | undefined,
+  ) {
+    this.#shape = rows[0].shape;
+    if (known !== undefined) this.#table = known.shape;
+  }
+
+  /** `followed`: columns that are gone now were renamed or dropped by the source. */
+  async read(after?: "altered" | "followed"): Promise<void> {
+    const { session, dialect, options, name } = this.target;
+    const previous: TableShape<C> | undefined = this.#table;
+    const table = await session.readTable(
+      name,
+      after ? undefined : previous?.table,
+      this.rows[0].isChange,
+    );
+    if (table === previous?.table) return;
+    const seen = after === "followed" ? undefined : previous;
+    this.#table = new TableShape(dialect, { ...options, table: name }, table, seen);
+  }
+
+  async run(): Promise<Known<C>> {
+    const { session, options, name } = this.target;
+    const shape = this.#shape;
+    const definition = shape && definitionOf(shape);
+    const isCurrent = definition === this.known?.definition && this.#table.columns.length > 0;
+    const hasLostRows = shape !== undefined && definition !== undefined && !isCurrent &&
+      await this.#migrate(shape, definition);
+    if (!options.create) await this.#refuseMissing();
+    if (this.#table.missingFor(this.rows).size > 0) {
+      // Other connections may be adding the same columns.
+      await session.lock(name);
+      await this.read();
+      await this.#addMissing();
+    }
+    return { shape: this.#table, definition: definition ?? this.known?.definition, hasLostRows };
+  }
+
+  /** Returns whether the table has lost its rows. */
+  async #migrate(shape: Shape, definition: string): Promise<boolean> {
+    const { session, dialect, options, pipelineId, name } = this.target;
+    const owner = `${pipelineId} ${options.table.source}`;
+    if (options.create) await session.lock(name);
+    const notes = options.create ? await session.readNotes(owner) : [];
+    await this.read();
+    let note = notes.find((it) => it.name === name);
+    const [{ record, op }] = this.rows;
+    const wasFilled = note !== undefined || record.metadata.get("op") !== "read";
+    if (this.#table.columns.length === 0) {
+      note = notes.find((it) =>
+        it.name !== name && isRenamed(parseDefinition(it.definition), shape)
+      );
+      const old = note && await session.readTable(note.name, undefined, false);
+      if (note !== undefined && old?.columns.length) {
+        await session.alter(note.name, old, { kind: "renameTable", to: name }, false);
+        await this.read("followed");
+      }
+    }
+    let hasLostRows = this.#table.columns.length === 0 && wasFilled && op !== "truncate" &&
+      shape.table?.isComplete === true;
+    if (this.#table.columns.length > 0) {
+      this.#checkKey(shape);
+      const before = parseDefinition(note?.definition ?? this.known?.definition);
+      const types = await session.typesOf(shape.fields);
+      const { table } = this.#table;
+      const plan = planMigration({ dialect, table, shape, types, before, options });
+      const meanwhile = dialect.commitsAlterations && before && unsettled(before, shape, plan);
+      if (meanwhile && note !== undefined) {
+        await session.writeNote(owner, { name, definition: meanwhile }, note.name);
+        note = { name, definition: meanwhile };
+      }
+      // Without a note, the source may not know either that the column is new.
+      const lacksValues = before === undefined && wasFilled &&
+        this.#table.missingColumns(this.rows).size > 0;
+      await this.#alter(plan, true);
+      const isNew = (field: string) => {
+        const id = shape.fields.find(({ name }) => name === field)?.id;
+        return before?.fields.every((it) => it.name !== field && it.id !== id);
+      };
+      // A note without fields is left by renames that were interrupted.
+      hasLostRows = shape.table?.isComplete === true &&
+        (lacksValues || before?.fields.length === 0 ||
+          plan.some((it) => it.kind === "retype" && isNew(it.name)));
+    } else if (options.create) {
+      // After a crash, a table without a note would pass for the user's, and keep its types.
+      if (dialect.commitsAlterations) {
+        await session.writeNote(owner, { name, definition }, note?.name ?? name);
+        note = { name, definition };
+      }
+      await this.#addMissing();
+    }
+    if (options.create && this.#table.columns.length > 0 && note?.definition !== definition) {
+      await session.writeNote(owner, { name, definition }, note?.name ?? name);
+    }
+    return hasLostRows;
+  }
+
+  #checkKey({ key, table }: Shape): void {
+    const { options, name } = this.target;
+    const isPart = options.key.length > 0 && options.key.length < key.length &&
+      options.key.every((it) => key.includes(it));
+    if (!options.deletes || !isPart) return;
+    throw new PermanentError(
+      `table ${table?.name} has the key (${key.join(", ")}), so its rows would overwrite each ` +
+        `other in ${name}; remove the option key, or add the other columns to it`,
+    );
+  }
+
+  /** For a mirror, the error has the statement. */
+  async #refuseMissing(): Promise<void> {
+    const [shape, table] = [this.#shape, this.#table];
+    if (shape?.table === undefined) return;
+    const needed = table.missingColumns(this.rows);
+    if (needed.size === 0 && table.columns.length > 0) return;
+    await this.#addMissing();
+  }
+
+  async #addMissing(): Promise<void> {
+    const { session, dialect, options } = this.target;
+    const [shape, table, { rows }] = [this.#shape, this.#table, this];
+    const isNew = table.columns.length === 0;
+    const needed = options.create ? table.missingFor(rows) : table.missingColumns(rows);
+    const fields = new Map(isNew ? shape?.fields.map((it) => [it.name, it]) : []);
+    for (const some of needed.size === 0 ? [] : new Set(rows.map((row) => row.shape))) {
+      for (const it of some?.fields ?? []) if (needed.has(it.name)) fields.set(it.name, it);
+    }
+    const types = await session.typesOf([...fields.values()]);
+    const columns: NewColumn[] = [
+      ...[...fields.keys()].map((name, i) => ({ name, type: types[i] as string })),
+      ...[...needed].filter(([name]) => !fields.has(name))
+        .map(([name, type]) => ({ name, type: dialect.guessedTypes[type] })),
+    ];
+    if (columns.length === 0) return;
+    if (!isNew) return await this.#alter([{ kind: "add", columns }]);
+    const isKnown = shape !== undefined && (shape.key.length > 0 || shape.table?.hasKey === false);
+    const key = options.key.length > 0 || !options.deletes
+      ? options.key
+      : isKnown
+      ? shape.key
+      : keyForNewTable(rows);
+    // A delete or truncate lacks the fields that a transform adds to the key.
+    const isComplete = key.every((name) => columns.some((it) => it.name === name)) &&
+      (isKnown || key.length > 0);
+    if (needed.size > 0 || isComplete) await this.#alter([{ kind: "create", columns, key }]);
+  }
+
+  async #alter(alterations: readonly Alteration[], follows = false): Promise<void> {
+    const { session, dialect, options, name } = this.target;
+    const source = this.#shape?.table;
+    if (alterations.length > 0 && !options.create) {
+      const statements = alterations.map((it) => dialect.statementOf(name, this.#table.table, it));
+      const problem = this.#table.columns.length === 0
+        ? `there is no table ${name}`
+        : `table ${name} does not fit the source's table ${source?.name}`;
+      throw new PermanentError(
+        `${problem}; run \`${statements.join("; ")}\`, or set \`create: true\``,
+      );
+    }
+    for (const alteration of alterations) {
+      await session.alter(name, this.#table.table, alteration, source?.isComplete === true);
+      await this.read(follows ? "followed" : "altered");
+    }
+  }
+}
+
+function isRenamed(before: Definition | undefined, { table }: Shape): boolean {
+  return before !== undefined && before.id === table?.id && before.name !== table.name;
+}
+
+/** Splits rows where a table of the source gets another definition or target, or a target another table. */
+export function splitByDefinition(rows: readonly Row[]): readonly (readonly Row[])[] {
+  const parts: (readonly Row[])[] = [];
+  const definitions = new Map<string, string | undefined>();
+  const targets = new Map<string, string>();
+  let start = 0;
+  let last: Row | undefined;
+  for (let i = 0; i < rows.length; i++) {
+    const row = rows[i] as Row;
+    const { shape, table } = row;
+    if (shape?.table === undefined || (shape === last?.shape && table === last.table)) continue;
+    last = row;
+    const definition = definitionOf(shape);
+    if (
+      (definitions.get(table) ?? definition) !== definition ||
+      (targets.get(shape.table.id) ?? shape.table.name) !== shape.table.name
+    ) {
+      parts.push(rows.slice(start, start = i));
+      definitions.clear();
+      targets.clear();
+    }
+    definitions.set(table, definition);
+    targets.set(shape.table.id, shape.table.name);
+  }
+  return start === 0 ? [rows] : [...parts, rows.slice(start)];
+}

@@ -1,0 +1,183 @@
+/** Turns JSON text into Avro's binary encoding. A value is written exactly, or refused. */
+import { Buffer } from "node:buffer";
+import { jsonText } from "../../../model/pipeline/mod.ts";
+import {
+  type AvroDecimal,
+  type AvroField,
+  type AvroRecord,
+  type AvroType,
+  isNullable,
+} from "./avro_schema.ts";
+import { type State, unionWriter, type Write } from "./avro_union.ts";
+import { ByteWriter } from "./bytes.ts";
+import { checkDepth, ValueError, within } from "./codec.ts";
+import { toCount, toTimeOfDay } from "./times.ts";
+import {
+  bytesOf,
+  fail,
+  itemsIn,
+  membersIn,
+  scaleOf,
+  toBoolean,
+  toBytes,
+  toFloat,
+  toInteger,
+  toString,
+  toUnscaled,
+  valueOf,
+} from "./values.ts";
+
+type Known = Map<AvroType, Write>;
+
+/** The function throws RecordError. */
+export function avroWriter(type: AvroType): (json: string, output: ByteWriter) => void {
+  const write = compile(type, new Map());
+  return (json, output) => write(json, output, { depth: 0, misses: 0 });
+}
+
+function compile(type: AvroType, known: Known): Write {
+  switch (type.kind) {
+    case "null":
+      return (json) => json === "null" || fail(json, "null");
+    case "boolean":
+      return (json, output) => output.byte(Number(toBoolean(json)));
+    case "integer": {
+      const { bits, time } = type;
+      const count = type.isTimeOfDay ? toTimeOfDay : toCount;
+      return (json, output) => output.zigzag(toInteger(time ? `${count(json, time)}` : json, bits));
+    }
+    case "float":
+      return (json, output) => output.float(toFloat(json, type.bits), type.bits);
+    case "string":
+      return (json, output) => {
+        if (type.holds?.kind === "uuid") toUuid(json);
+        writeString(toString(json), output);
+      };
+    case "json":
+      return writeString;
+    case "bytes":
+      return (json, output) => {
+        const bytes = type.isUuid ? toUuid(json) : toBytes(json);
+        if (bytes.length !== (type.size ?? bytes.length)) fail(json, `${type.size} bytes`);
+        writeBytes(bytes, type.size, output);
+      };
+    case "decimal":
+      return (json, output) => writeDecimal(json, type, output);
+    case "variable_decimal":
+      return (json, output) => {
+        output.zigzag(scaleOf(json));
+        writeUnscaled(json, output);
+      };
+    case "big_decimal":
+      return (json, output) => {
+        const inner = new ByteWriter(32);
+        writeUnscaled(json, inner);
+        inner.zigzag(scaleOf(json));
+        writeBytes(inner.view(), undefined, output);
+      };
+    case "enum": {
+      const indexes = new Map(type.symbols.map((symbol, i) => [symbol, i]));
+      const expected = `one of ${type.symbols.slice(0, 10).join(", ")}`;
+      return (json, output) =>
+        output.zigzag(indexes.get(toString(json, expected)) ?? fail(json, expected));
+    }
+    case "array":
+    case "map":
+      return collectionWriter(type.kind, compile(type.items, known));
+    case "union":
+      return unionWriter(type.branches, (branch) => compile(branch, known));
+    case "record":
+      return known.get(type) ?? recordWriter(type, known);
+    default: {
+      const rest: never = type;
+      return rest;
+    }
+  }
+}
+
+function writeString(text: string, output: ByteWriter): void {
+  const byteCount = Buffer.byteLength(text);
+  output.zigzag(byteCount);
+  output.text(text, byteCount);
+}
+
+function writeBytes(bytes: Uint8Array, size: number | undefined, output: ByteWriter): void {
+  if (size === undefined) output.zigzag(bytes.length);
+  output.append(bytes);
+}
+
+function writeDecimal(json: string, type: AvroDecimal, output: ByteWriter): void {
+  const bytes = bytesOf(toUnscaled(json, type.scale, type.precision), type.size);
+  writeBytes(bytes ?? fail(json, `a decimal of ${type.size} bytes`), type.size, output);
+}
+
+function writeUnscaled(json: string, output: ByteWriter): void {
+  writeBytes(bytesOf(toUnscaled(json, scaleOf(json))) as Uint8Array, undefined, output);
+}
+
+function toUuid(json: string): Uint8Array {
+  if (!/^"[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}"$/i.test(json)) fail(json, "a UUID");
+  return Uint8Array.fromHex(json.replaceAll(/["-]/g, ""));
+}
+
+function collectionWriter(kind: "array" | "map", write: Write): Write {
+  return (json, output, state) => {
+    const members = kind === "map" ? membersIn(json, "a map") : undefined;
+    const items = members?.map(valueOf) ?? itemsIn(json, "a list");
+    if (items.length > 0) output.zigzag(items.length);
+    items.forEach((item, i) => {
+      const key = members?.[i]?.key;
+      if (key !== undefined) writeString(key, output);
+      try {
+        write(item, output, state);
+      } catch (error) {
+        throw within(key ?? i, error);
+      }
+    });
+    output.byte(0);
+  };
+}
+
+function recordWriter(type: AvroRecord, known: Known): Write {
+  const { fields } = type;
+  const indexes = new Map(fields.map(({ name }, i) => [name, i]));
+  const writers: Write[] = [];
+  const write: Write = (json, output, state) => {
+    checkDepth(++state.depth);
+    const values = new Array<string | undefined>(fields.length);
+    const members = membersIn(json, "an object");
+    for (let i = 0; i < members.length; i++) {
+      const member = members[i] as typeof members[number];
+      const index = fields[i]?.name === member.key ? i : indexes.get(member.key);
+      if (index !== undefined) values[index] = valueOf(member);
+      else if (valueOf(member) !== "null") {
+        throw new ValueError("is not in the schema", [member.key]);
+      }
+    }
+    for (let i = 0; i < fields.length; i++) {
+      const [field, value] = [fields[i] as AvroField, values[i]];
+      try {
+        if (value === undefined) writeDefault(field, writers[i] as Write, output, state);
+        else (writers[i] as Write)(value, output, state);
+      } catch (error) {
+        throw within(field.name, error);
+      }
+    }
+    state.depth--;
+  };
+  known.set(type, write);
+  for (const field of fields) writers.push(compile(field.type, known));
+  return write;
+}
+
+function writeDefault(field: AvroField, write: Write, output: ByteWriter, state: State): void {
+  const { type, default: value = isNullable(type) ? null : undefined } = field;
+  if (value === undefined) throw new ValueError("is missing, and the schema has no default for it");
+  const first = type.kind === "union" ? type.branches[0] : type;
+  // The default of bytes has one character per byte.
+  if (typeof value !== "string" || (first?.kind !== "bytes" && first?.kind !== "decimal")) {
+    return write(jsonText(value), output, state);
+  }
+  if (first !== type) output.zigzag(0);
+  writeBytes(Buffer.from(value, "latin1"), first.size, output);
+}

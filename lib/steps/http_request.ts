@@ -1,0 +1,144 @@
+import { Buffer } from "node:buffer";
+import { messageOf, type Millis, STEP_LIMITS } from "../base/mod.ts";
+import { type StepContext, StepUnavailableError } from "./step.ts";
+import { TimeLimitError, withTimeLimit } from "./time_limit.ts";
+
+/** A request may have reached the service, which has closed the connection or run out of time. */
+export class NoResponseError extends StepUnavailableError {}
+
+/** Deno has no error codes for these. */
+const NO_CONNECTION = /client error \(Connect\)|^Fetch failed/;
+/** Time for the body of an error. */
+const ERROR_BODY_MS = 1_000;
+/** Time for the body of a success. It is read only so that the connection can be used again. */
+const SUCCESS_BODY_MS = 100;
+
+export type Answer = {
+  readonly status: number;
+  /** For the case that it is an error. */
+  readonly message: string;
+  /** What `Retry-After` asks for, up to the limit; 0 without it. */
+  readonly retryAfterMs: Millis;
+};
+
+export type Limit = { readonly signal: AbortSignal; readonly limitMs: Millis };
+
+/** Fails with StepUnavailableError. */
+export async function request(
+  url: string,
+  init: RequestInit,
+  context: StepContext,
+  limit: Limit,
+): Promise<Answer> {
+  const response = await exchange(url, init, context, limit, (it) => Promise.resolve(it));
+  return await answerOf(response, url, context);
+}
+
+/** Sends a request and reads the response within the time limit. Fails with StepUnavailableError. */
+export async function exchange<T>(
+  url: string,
+  init: RequestInit,
+  context: StepContext,
+  limit: Limit,
+  read: (response: Response) => Promise<T>,
+): Promise<T> {
+  const { host, origin } = new URL(url);
+  try {
+    return await withTimeLimit(
+      context,
+      { waitsFor: host, ...limit },
+      (signal) => fetch(url, { ...init, redirect: "manual", signal }).then(read),
+    );
+  } catch (error) {
+    if (error instanceof TimeLimitError) throw new NoResponseError(error.message);
+    if (error instanceof StepUnavailableError) throw error;
+    const message = messageOf(error);
+    // Deno names all layers, from the request to the system call; the last one is the cause.
+    const cause = message.split(": ").at(-1)?.replace(/ \(os error \d+\)$/, "");
+    const reason = `${host} does not answer: ${cause}`;
+    if (NO_CONNECTION.test(message)) throw new StepUnavailableError(reason, [], origin);
+    throw new NoResponseError(reason);
+  }
+}
+
+/** Discards the body, but for the beginning of an error. */
+export async function answerOf(
+  response: Response,
+  url: string,
+  context: StepContext,
+): Promise<Answer> {
+  const { host } = new URL(url);
+  const { status, headers, ok } = response;
+  const reading = readStart(response, context, ok ? SUCCESS_BODY_MS : ERROR_BODY_MS);
+  if (ok) return { status, message: "", retryAfterMs: 0 };
+  const text = redirection(response, url) ?? await reading;
+  return {
+    status,
+    message: `${host} responded with ${status}${text && `: ${text}`}`,
+    retryAfterMs: retryAfterMs(headers, context.clock.wall()),
+  };
+}
+
+function redirection({ status, headers }: Response, url: string): string | undefined {
+  const target = status < 400 ? URL.parse(headers.get("location") ?? "//", url) : null;
+  // The query can repeat a secret of the URL.
+  return target === null
+    ? undefined
+    : `it redirects to ${target.origin}${target.pathname}; if that is right, set url to it`;
+}
+
+/** Seconds or a date (RFC 9110, 10.2.3). A date counts from the service's own clock. */
+export function retryAfterMs(headers: Headers, now: Millis): Millis {
+  const value = headers.get("retry-after") ?? "";
+  const ms = /^\d+(\.\d+)?$/.test(value)
+    ? Number(value) * 1_000
+    : parseDate(value) - (parseDate(headers.get("date") ?? "") || now);
+  return ms > 0 ? Math.min(ms, STEP_LIMITS.httpRetryAfterMs) : 0;
+}
+
+/**
+ * Time until the reset of a rate limit that is used up. APIs give it as seconds to wait, as a Unix time in
+ * seconds or milliseconds, or as a date.
+ */
+export function rateLimitMs(status: number, headers: Headers, now: Millis): Millis {
+  const find = (name: string) =>
+    ["x-ratelimit-", "x-rate-limit-", "ratelimit-"].map((prefix) => headers.get(prefix + name))
+      .find((value) => value !== null);
+  const [remaining, reset = ""] = [find("remaining"), find("reset")];
+  const isUsedUp = remaining === undefined ? status === 403 : Number(remaining) === 0;
+  if (!isUsedUp && status !== 429) return 0;
+  const number = /^\d+(\.\d+)?$/.test(reset) ? Number(reset) : NaN;
+  const at = Number.isNaN(number) ? parseDate(reset) : number < 1e11 ? number * 1_000 : number;
+  const ms = number < 1e9 ? at : at - (parseDate(headers.get("date") ?? "") || now);
+  return ms > 0 ? Math.min(ms, STEP_LIMITS.pollRateLimitMs) : 0;
+}
+
+/** One of the formats of HTTP has no zone. */
+function parseDate(text: string): number {
+  return Date.parse(/ \d{4}$/.test(text) ? `${text} GMT` : text);
+}
+
+/** The beginning of the body, as far as it comes in time. Never fails. */
+async function readStart(
+  { body }: Response,
+  { timers }: StepContext,
+  limitMs: Millis,
+): Promise<string> {
+  if (body === null) return "";
+  const reader = body.getReader();
+  const stop = () => void reader.cancel().catch(() => {});
+  const cancelTimer = timers.after(limitMs, stop);
+  const { httpResponseBytes } = STEP_LIMITS;
+  const parts: Uint8Array[] = [];
+  for (let length = 0; length < httpResponseBytes;) {
+    // The status is known, so that the rest does not matter.
+    const part = (await reader.read().catch(() => undefined))?.value;
+    if (part === undefined) break;
+    parts.push(part);
+    length += part.length;
+  }
+  cancelTimer();
+  stop();
+  const text = Buffer.concat(parts).subarray(0, httpResponseBytes).toString();
+  return text.trim().replaceAll(/\s+/g, " ");
+}

@@ -1,0 +1,51 @@
+import { Buffer } from "node:buffer";
+import type { Lines, RecordList } from "../model/record/mod.ts";
+import { DONE, rejected, type StepResult } from "./step.ts";
+
+const MAX_PARTS = 100;
+const NEWLINE = 0x0a;
+const NEWLINE_BYTES = Uint8Array.of(NEWLINE);
+
+export const NO_LINE = rejected("the payload has several lines and is not JSON");
+
+/** The payloads as lines. What cannot be a line gets its result at once. */
+export function toLines(records: RecordList): {
+  readonly lines: Buffer;
+  readonly results: StepResult[];
+} {
+  const known = records.lines();
+  if (known !== undefined) {
+    return {
+      lines: encode(known),
+      results: records.indexes.map(() => DONE),
+    };
+  }
+  const parts: Uint8Array[] = [];
+  const results = Array.from(records, (record) => {
+    const line = toLine(record.payload);
+    if (line !== undefined) parts.push(line, NEWLINE_BYTES);
+    return line === undefined ? NO_LINE : DONE;
+  });
+  return { lines: Buffer.concat(parts), results };
+}
+
+function encode(parts: Lines): Buffer {
+  // Each part costs two calls of the runtime.
+  if (parts.length > MAX_PARTS) return Buffer.from(parts.join(""));
+  const bytes = Buffer.allocUnsafe(parts.reduce((sum, part) => sum + Buffer.byteLength(part), 0));
+  let at = 0;
+  for (const part of parts) at += bytes.write(part, at);
+  return bytes;
+}
+
+/** The payload without newlines. JSON has them only between values, where they can be removed. */
+export function toLine(payload: Uint8Array): Uint8Array | undefined {
+  if (!payload.includes(NEWLINE)) return payload;
+  const text = Buffer.from(payload).toString();
+  try {
+    JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+  return Buffer.from(text.replaceAll(/\s*[\r\n]\s*/g, ""));
+}
