@@ -1,140 +1,120 @@
-/** The suites of `deno task test` and `deno task test:full`. */
+/** Which test file belongs to which tier and suite. */
 import { filesBelow } from "../files.ts";
 
-/** `quick` suites run in `deno task test`, `long` ones in `deno task test:full`. */
-export type Scope = "quick" | "long";
+/** A tier has the name of its task. */
+export const TIERS = ["test", "test:full", "test:release"] as const;
+export type Tier = typeof TIERS[number];
+
+/** A phase starts when the one before it has ended. */
+export const PHASES = ["main", "package", "alone"] as const;
+export type Phase = typeof PHASES[number];
 
 export type Suite = {
   readonly name: string;
   /** One line for `--help`. */
   readonly purpose: string;
-  /** Arguments of its `deno` processes, which can run at the same time. */
-  readonly processes: readonly (readonly string[])[];
-  /** Its tests start the program many times. They get its bundle, which starts in half the time. */
-  readonly startsProgram?: boolean;
-  /** It mostly computes, so it runs beside the others while they wait for their timeouts. */
-  readonly isBackground?: boolean;
+  readonly files: readonly string[];
+  readonly phase: Phase;
+  /** What its tests start. The bundle starts in half the time of the source. */
+  readonly program: "source" | "bundle" | "binary";
 };
 
-/** A suite with the tests of some folders. */
-type TestSuite = Omit<Suite, "processes"> & {
+type SuiteRule = Pick<Suite, "name" | "purpose" | "program"> & {
+  /** A file belongs to the suite with the innermost folder. */
   readonly folders: readonly string[];
-  /** Number of processes that share the test files. */
-  readonly processCount: number;
-  /** Whether its tests need all permissions. */
-  readonly needsAll?: boolean;
+  /** In the tiers with long tests; `main` by default. */
+  readonly phase?: Phase;
+  /** Files of other suites that it runs too. */
+  readonly repeats?: readonly string[];
 };
 
-/** Slow suites come first, so that all cores are busy until the end. */
-const TEST_SUITES: readonly TestSuite[] = [
+const RULES: readonly SuiteRule[] = [
   {
-    name: "cluster",
-    purpose: "Clusters of node processes under load and faults",
-    folders: ["tests/cluster"],
-    processCount: 1,
-    startsProgram: true,
+    name: "unit",
+    purpose: "Tests next to the code",
+    folders: ["lib", "scripts"],
+    program: "source",
+  },
+  {
+    name: "contract",
+    purpose: "Wire format, storage, transport, connectors and deployment files",
+    folders: ["tests/contract", "tests/faults", "tests/fuzz", "tests/support"],
+    program: "source",
   },
   {
     name: "e2e",
     purpose: "Single node processes, used through their public interfaces",
     folders: ["tests/e2e", "tests/conformance", "tests/releases"],
-    processCount: 2,
-    startsProgram: true,
+    program: "bundle",
   },
   {
-    name: "unit",
-    purpose: "Tests next to the code",
-    folders: ["lib", "scripts"],
-    processCount: 2,
-  },
-  {
-    name: "simulator",
-    purpose: "Raft scenarios and simulated clusters",
-    folders: ["tests/scenarios", "tests/copies", "tests/simulation", "tests/linearizability"],
-    processCount: 3,
-    isBackground: true,
-  },
-  {
-    name: "contract",
-    purpose: "Wire format, storage, transport and deployment files",
-    folders: ["tests/contract", "tests/faults", "tests/fuzz", "tests/support"],
-    processCount: 1,
+    name: "docs",
+    purpose: "Commands, links and guarantees in the documentation",
+    folders: ["tests/docs"],
+    program: "bundle",
   },
   {
     name: "browser",
     purpose: "The web page in a real browser",
     folders: ["tests/browser"],
-    processCount: 1,
-    startsProgram: true,
-    // Playwright reads files in /proc.
-    needsAll: true,
+    program: "bundle",
   },
   {
-    name: "docs",
-    purpose: "Commands and links in the documentation",
-    folders: ["tests/docs"],
-    processCount: 1,
-    startsProgram: true,
+    name: "simulator",
+    purpose: "Raft scenarios and simulated clusters",
+    folders: ["tests/scenarios", "tests/copies", "tests/simulation", "tests/linearizability"],
+    program: "source",
+    // The suite `binary` uses only one core.
+    phase: "package",
   },
   {
-    name: "tools",
-    purpose: "The simulator finds planted bugs, and the benchmarks run",
-    folders: ["tests/simulation/mutants", "tests/bench"],
-    processCount: 3,
-    startsProgram: true,
+    name: "mutants",
+    purpose: "The simulators find planted bugs",
+    folders: ["tests/simulation/mutants"],
+    program: "source",
+  },
+  {
+    name: "bench",
+    purpose: "The benchmarks run and print their tables",
+    folders: ["tests/bench"],
+    program: "bundle",
+  },
+  {
+    name: "binary",
+    purpose: "The npm package, the single file and the container image",
+    folders: ["tests/packaging"],
+    program: "binary",
+    // Its builds replace files of the web page, which the nodes of other suites read.
+    phase: "package",
+    repeats: ["tests/e2e/command_line_test.ts", "tests/e2e/registry_long_test.ts"],
+  },
+  {
+    name: "cluster",
+    purpose: "Clusters of node processes under load and faults",
+    folders: ["tests/cluster"],
+    program: "bundle",
+    phase: "alone",
   },
 ];
 
-const TYPES: Suite = { name: "types", purpose: "Type check", processes: [["check", "--quiet"]] };
-
-const CHECKS: readonly Suite[] = [
-  { name: "lint", purpose: "Lint rules", processes: [["lint", "--quiet"]] },
-  { name: "format", purpose: "Code format", processes: [["fmt", "--quiet", "--check"]] },
-  {
-    name: "layers",
-    purpose: "Import rules between folders",
-    processes: [["task", "--quiet", "layers"]],
-  },
-];
-
-const BINARY: Suite = {
-  name: "binary",
-  purpose: "The npm package, the single file and the container image",
-  processes: [["task", "--quiet", "test:binary"]],
-};
-
-/** Returns all suites in the order in which they start. */
-export function suitesOf(scope: Scope): Suite[] {
-  const tests: Suite[] = TEST_SUITES.map(
-    ({ folders, processCount, needsAll = false, ...suite }) => {
-      const files = folders.flatMap((folder) => testFiles(folder, scope));
-      const parts = split(files, processCount);
-      return { ...suite, processes: parts.map((part) => testArguments(part, needsAll)) };
-    },
-  ).filter(({ processes }) => processes.length > 0);
-  return scope === "quick" ? [...tests, ...CHECKS] : [...tests.toSpliced(2, 0, BINARY), TYPES];
+export function tierOf(file: string): Tier {
+  if (file.endsWith("_release_test.ts")) return "test:release";
+  return file.endsWith("_long_test.ts") ? "test:full" : "test";
 }
 
-/** Test files with this ending are long, all others are quick. */
-const LONG_TEST = "_long_test.ts";
+/** The suites that have files in a tier. */
+export function suitesOf(tier: Tier): Suite[] {
+  return RULES.flatMap(({ folders, phase = "main", repeats = [], ...suite }) => {
+    const files = folders.flatMap(testFiles).filter((file) => tierOf(file) === tier);
+    if (files.length === 0) return [];
+    return [{ ...suite, files: [...files, ...repeats], phase: tier === "test" ? "main" : phase }];
+  });
+}
 
-/** Without those in a folder that another suite names. */
-function testFiles(folder: string, scope: Scope): string[] {
-  const inner = TEST_SUITES.flatMap(({ folders }) => folders)
+function testFiles(folder: string): string[] {
+  const inner = RULES.flatMap(({ folders }) => folders)
     .filter((other) => other.startsWith(`${folder}/`));
   return filesBelow(folder).map((file) => `${folder}/${file}`)
     .filter((file) => !inner.some((other) => file.startsWith(`${other}/`)))
-    .filter((file) => file.endsWith("_test.ts") && file.endsWith(LONG_TEST) === (scope === "long"));
-}
-
-function split(files: readonly string[], count: number): string[][] {
-  return Array.from({ length: count }, (_, part) => files.filter((_, i) => i % count === part))
-    .filter((part) => part.length > 0);
-}
-
-function testArguments(files: readonly string[], needsAll: boolean): string[] {
-  const permissions = needsAll
-    ? ["--allow-all"]
-    : ["net", "read", "write", "env", "sys", "run"].map((name) => `--allow-${name}`);
-  return ["test", "--no-check", ...permissions, "scripts/test/load.ts", "--", ...files];
+    .filter((file) => file.endsWith("_test.ts"));
 }

@@ -1,14 +1,45 @@
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
 import { filesBelow } from "../files.ts";
-import { suitesOf } from "./suites.ts";
+import { parseCommandLine } from "./command_line.ts";
+import { readDurations } from "./durations.ts";
+import { planJobs } from "./schedule.ts";
+import { suitesOf, TIERS } from "./suites.ts";
 
 Deno.test("every test file belongs to exactly one suite", () => {
-  const isTest = (file: string) => file.endsWith("_test.ts");
   const all = ["lib", "scripts", "tests"]
     .flatMap((folder) => filesBelow(folder).map((file) => `${folder}/${file}`))
-    // `deno task test:binary` runs these.
-    .filter((file) => isTest(file) && !file.startsWith("tests/packaging/"));
-  const inSuites = [...suitesOf("quick"), ...suitesOf("long")]
-    .flatMap(({ processes }) => processes.flat()).filter(isTest);
-  assert.deepEqual(inSuites.sort(), all.sort());
+    .filter((file) => /_test\.tsx?$/.test(file));
+  const planned = planJobs(TIERS.flatMap(suitesOf), readDurations())
+    // The binary runs some tests of other suites again.
+    .flatMap(({ suite, files }) =>
+      files.filter((file) => suite.name !== "binary" || file.startsWith("tests/packaging/"))
+    );
+  assert.deepEqual(planned.sort(), all.sort());
+  assert.deepEqual(
+    suitesOf("test:full").flatMap(({ files }) => files).filter((it) => !existsSync(it)),
+    [],
+  );
+});
+
+Deno.test("short neighbours share a process, and the longest job starts first", () => {
+  const durations = { a: 10, b: 15, c: 10, d: 200, e: 1 };
+  const suite = { ...suitesOf("test")[0]!, files: Object.keys(durations) };
+  assert.deepEqual(planJobs([suite], durations).map(({ files }) => files.join("")), [
+    "d",
+    "ab",
+    "c",
+    "e",
+  ]);
+});
+
+Deno.test("a command line selects by suite and path, and refuses what matches nothing", () => {
+  const filesOf = (...args: string[]) =>
+    parseCommandLine(args).suites.flatMap(({ files }) => files);
+  const own = "scripts/test/suites_test.ts";
+  assert.deepEqual(filesOf("test", "unit", `./${own}`), [own]);
+  assert.deepEqual(filesOf("test:release", "bench"), ["tests/bench/bench_release_test.ts"]);
+  assert.throws(() => filesOf("test:full", own), /no test file of test:full; use task test$/);
+  assert.throws(() => filesOf("test", "bench"), /no such suite/);
+  assert.throws(() => filesOf("test", "--repeat=0"), /positive integer/);
 });

@@ -5,14 +5,15 @@ import assert from "node:assert/strict";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { launchChromium } from "../../scripts/chromium.ts";
 import { bundleEditor } from "../../scripts/web.ts";
-import { reportSkip } from "../support/nodes.ts";
+import { needs } from "../support/needs/mod.ts";
 import { TIMEOUT_MS } from "../support/until.ts";
 
-/** Registers a test with a browser, or reports why this machine can't run one. */
+/** Registers a test with a browser. */
 export function testInBrowser(name: string, body: (browser: Browser) => Promise<void>): void {
   const run = async () => {
+    await needs("chromium");
     const browser = await launchChromium();
-    if (browser === undefined) return reportSkip(name, "requires Chromium");
+    assert.ok(browser);
     try {
       // A bundle or binary has been built with it.
       if (!Deno.env.get("NODE_BUNDLE") && !Deno.env.get("NODE_BINARY")) await bundleEditor();

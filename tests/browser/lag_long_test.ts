@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import postgres from "postgres";
-import { reportSkip, runProgram, withNode, withTempDir } from "../support/nodes.ts";
-import { TestPostgres, whyNoPostgres } from "../support/postgres/start.ts";
+import { runProgram, withNode, withTempDir } from "../support/nodes.ts";
+import { TestPostgres } from "../support/postgres/start.ts";
 import { checkAccessibility, openPage, testInBrowser } from "./browser.ts";
 
 const TEST = "the page shows retained WAL, and says how to drop a slot that stays";
@@ -18,8 +18,6 @@ spec:
 `;
 
 testInBrowser(TEST, async (browser) => {
-  const reason = await whyNoPostgres();
-  if (reason !== undefined) return reportSkip(TEST, reason);
   await using server = await TestPostgres.start("server", { settings: ["wal_level = logical"] });
   const sql = postgres(server.url);
   await sql`create table orders (id int primary key)`.finally(() => sql.end());

@@ -13,7 +13,7 @@ import {
   type TestCluster,
   withCluster,
 } from "../support/cluster.ts";
-import { reportSkip, runProgram } from "../support/nodes.ts";
+import { runProgram } from "../support/nodes.ts";
 import { copyDir } from "../support/storage/data_dirs.ts";
 import { withSmallDisk } from "../support/storage/small_disk.ts";
 import { retry, until } from "../support/until.ts";
@@ -172,7 +172,7 @@ Deno.test("a damaged record is read from its copy, and a damaged copy is made ag
     await expectOnce(other, owner, receiver, 100);
   }, LONG_TIMEOUT));
 
-Deno.test("a takeover on disks that are 90 % full delivers everything", async (t) => {
+Deno.test("a takeover on disks that are 90 % full delivers everything", async () => {
   const note = "x".repeat(100_000);
   const run = (dirs: readonly string[]) =>
     withHooks(async ([owner, holder], receiver) => {
@@ -193,11 +193,10 @@ Deno.test("a takeover on disks that are 90 % full delivers everything", async (t
       await destroy(owner);
       await expectOnce(holder, owner, receiver, 300);
     }, { dataDir: (id) => id === 1 ? undefined : `${dirs[id - 2]}/data` });
-  const isMounted = await withSmallDisk(
+  await withSmallDisk(
     64 * MIB,
-    async (two) => void await withSmallDisk(64 * MIB, (three) => run([two, three])),
+    (two) => withSmallDisk(64 * MIB, (three) => run([two, three])),
   );
-  if (!isMounted) reportSkip(t.name, "requires root to mount a small disk");
 });
 
 Deno.test("waiting replays get a new holder, and are dead letters again after a loss", () =>

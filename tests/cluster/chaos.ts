@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { integerBetween, type Rng, seededRng } from "../../lib/base/mod.ts";
 import { type TestCluster, withCluster } from "../support/cluster.ts";
-import { NetLab } from "../support/network/net_lab.ts";
+import { withNetLab } from "../support/network/net_lab.ts";
 import { sleep } from "../support/until.ts";
 import { type EndFault, type Fault, type FaultContext, FAULTS } from "./faults.ts";
 import { Load } from "./load/load.ts";
@@ -21,35 +21,31 @@ const SECOND_FAULT = 0.3;
 /** Per second. A run with less activity proves nothing and fails. */
 const MINIMUM = { writes: 2, faults: 0.05 };
 
+/** Rounds that a run may add to its time to get enough faults. */
+const EXTRA_ROUNDS = 20;
+
 /** Runs a cluster under faults. Throws if its clients have observed an inconsistency. */
 export async function chaos({ seconds, seed, log }: ChaosOptions): Promise<void> {
   const rng = seededRng(seed);
   const size = rng.next() < 0.3 ? 5 : 3;
   const env = { CONVEYOR_CLUSTER__SNAPSHOT_INTERVAL: String(integerBetween(rng, 100, 1_000)) };
-  const reason = await NetLab.whyUnavailable();
-  if (reason !== undefined) log(`no network faults: ${reason}`);
-  const lab = reason === undefined ? await NetLab.make(size) : undefined;
-  try {
-    await lab?.startProxies();
-    const addresses = lab === undefined ? {} : { addresses: lab.addresses };
-    await withCluster({ size, env, ...addresses }, async (cluster) => {
+  await withNetLab(size, async (lab) => {
+    await lab.startProxies();
+    await withCluster({ size, env, addresses: lab.addresses }, async (cluster) => {
       const load = await Load.start(cluster, { seed });
       try {
         const faults = await injectFaults(seconds, { cluster, lab, rng }, load, log);
         await cluster.leader();
         await load.check(Math.ceil(MINIMUM.writes * seconds));
         log(`${size} nodes, ${faults} faults, ${load.describe()}`);
-        assert.ok(faults >= MINIMUM.faults * seconds, `only ${faults} faults`);
       } finally {
         await load.stop();
       }
     });
-  } finally {
-    await lab?.close();
-  }
+  });
 }
 
-/** Returns the number of faults. */
+/** Returns the number of faults. A slow machine takes longer than `seconds` for the minimum. */
 async function injectFaults(
   seconds: number,
   context: FaultContext,
@@ -57,17 +53,23 @@ async function injectFaults(
   log: (line: string) => void,
 ): Promise<number> {
   const began = performance.now();
-  const faults = FAULTS.filter(({ requiresLab }) => !requiresLab || context.lab !== undefined);
   let count = 0;
-  while (performance.now() - began < seconds * 1_000) {
-    const chosen = choose(context.rng, faults);
+  let hasHitProcess = false;
+  let extraRounds = 0;
+  for (;;) {
+    if (performance.now() - began >= seconds * 1_000) {
+      const dropped = await context.lab.countDroppedPackets();
+      if (count >= MINIMUM.faults * seconds && hasHitProcess && dropped > 0) return count;
+      assert.ok(extraRounds++ < EXTRA_ROUNDS, `only ${count} faults, ${dropped} dropped packets`);
+    }
+    const chosen = choose(context.rng, FAULTS);
+    hasHitProcess ||= chosen[0]?.target === "process";
     const at = ((performance.now() - began) / 1_000).toFixed(1);
     count += await runFaults(chosen, context);
     const recoveryMs = await load.waitForWrites();
     log(`${at} s: ${chosen.map(({ name }) => name).join(", then ")}: ${Math.round(recoveryMs)} ms`);
     await sleep(1_500 * context.rng.next());
   }
-  return count;
 }
 
 function choose(rng: Rng, faults: readonly Fault[]): Fault[] {

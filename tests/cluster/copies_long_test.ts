@@ -3,14 +3,12 @@
 import assert from "node:assert/strict";
 import { statfs } from "node:fs/promises";
 import { join } from "@std/path";
-import { Admin } from "@platformatic/kafka";
 import { COPIES_VERSION } from "../../lib/cluster/state/mod.ts";
 import { ROOT } from "../../scripts/program.ts";
 import { type ClusterNode, PROTOS, type TestCluster, withCluster } from "../support/cluster.ts";
 import { GrpcClient } from "../support/grpc_client.ts";
-import { TestKafka, whyNoKafka } from "../support/kafka/start.ts";
-import { reportSkip } from "../support/nodes.ts";
 import { pushRecords } from "../support/push_source.ts";
+import { createTopic } from "../support/shared_servers.ts";
 import { withSmallDisk } from "../support/storage/small_disk.ts";
 import { retry, until } from "../support/until.ts";
 import {
@@ -236,8 +234,8 @@ Deno.test("the loss of a node and the holder of its copies is reported", () =>
 
 const MIB = 1 << 20;
 
-Deno.test("while the other nodes are full, a post gets 503 with the reason", async (t) => {
-  const isMounted = await withSmallDisk(
+Deno.test("while the other nodes are full, a post gets 503 with the reason", async () => {
+  await withSmallDisk(
     64 * MIB,
     (dir) =>
       withCluster({ dataDir: (id) => id === 1 ? undefined : `${dir}/${id}` }, async (cluster) => {
@@ -267,20 +265,19 @@ Deno.test("while the other nodes are full, a post gets 503 with the reason", asy
         assert.equal(receiver.numbers("hooks").length, n);
       }),
   );
-  if (!isMounted) reportSkip(t.name, "requires root to mount a small disk");
 });
 
 async function passThroughKafka(cluster: TestCluster): Promise<void> {
-  await using kafka = await TestKafka.start();
+  await using topic = await createTopic();
   await using receiver = new Receiver();
-  const admin = new Admin({ clientId: "test", bootstrapBrokers: [kafka.address] });
-  await admin.createTopics({ topics: ["orders"], partitions: 1, replicas: 1 });
-  await admin.close();
   const page = await Deno.readTextFile(join(ROOT, "docs/records.md"));
   const [, manifest = ""] = /```yaml\n([^`]*kafka:[^`]*)```/.exec(page) ?? [];
   await applyManifest(
     cluster,
-    manifest.replaceAll("kafka:9092", kafka.address)
+    manifest.replaceAll("kafka:9092", topic.broker).replaceAll(
+      "topic: orders",
+      `topic: ${topic.name}`,
+    )
       .replace("https://erp.example.com/orders", receiver.url("orders")),
   );
   const lost = await ownerOf(cluster, "orders-out/source");
@@ -292,7 +289,5 @@ async function passThroughKafka(cluster: TestCluster): Promise<void> {
   await receiver.expect("orders", 100);
 }
 
-const KAFKA_TEST = "with Kafka in between, the backlog leaves the nodes";
-const reason = await whyNoKafka();
-if (reason !== undefined) reportSkip(KAFKA_TEST, reason);
-else Deno.test(KAFKA_TEST, () => withCluster({ env: SHORT_TIMEOUT }, passThroughKafka));
+Deno.test("with Kafka in between, the backlog leaves the nodes", () =>
+  withCluster({ env: SHORT_TIMEOUT }, passThroughKafka));

@@ -3,8 +3,7 @@
 
 import assert from "node:assert/strict";
 import { type ClusterNode, PROTOS, type TestCluster, withCluster } from "../support/cluster.ts";
-import { succeeds } from "../support/commands.ts";
-import { reportSkip } from "../support/nodes.ts";
+import { needs } from "../support/needs/mod.ts";
 import { registerRequest } from "../support/requests.ts";
 import { fillDisk, withSmallDisk } from "../support/storage/small_disk.ts";
 import { withTimeout } from "../support/until.ts";
@@ -50,7 +49,7 @@ async function forEachRole(
   await body(await cluster.leader(), "leader");
 }
 
-Deno.test("a follower and the leader survive a full disk", async (t) => {
+Deno.test("a follower and the leader survive a full disk", async () => {
   const dirs: string[] = [];
   const body = () =>
     withCluster(
@@ -67,19 +66,17 @@ Deno.test("a follower and the leader survive a full disk", async (t) => {
           });
         }),
     );
-  const nested = (left: number): Promise<boolean> =>
+  const nested = (left: number): Promise<void> =>
     withSmallDisk(DISK_BYTES, async (dir) => {
       dirs.push(dir);
       if (left === 1) await body();
       else await nested(left - 1);
     });
-  if (!await nested(3)) {
-    reportSkip(t.name, "requires root to mount a small disk");
-  }
+  await nested(3);
 });
 
-Deno.test("a node that starts with a full disk fails, and starts once there is space", async (t) => {
-  const isMounted = await withSmallDisk(DISK_BYTES, async (dir) => {
+Deno.test("a node that starts with a full disk fails, and starts once there is space", async () => {
+  await withSmallDisk(DISK_BYTES, async (dir) => {
     await withCluster(
       { dataDir: (id) => id === 3 ? `${dir}/data` : undefined },
       async (cluster) => {
@@ -102,7 +99,6 @@ Deno.test("a node that starts with a full disk fails, and starts once there is s
       },
     );
   });
-  if (!isMounted) reportSkip(t.name, "requires root to mount a small disk");
 });
 
 /** Makes every fsync of the node fail or hang. Call the result after the node has stopped. */
@@ -134,11 +130,8 @@ async function injectSyncs(
   };
 }
 
-Deno.test("a leader whose disk hangs hands over", async (t) => {
-  const probe = ["-f", "-o", "/dev/null", "-e", "inject=fsync:delay_enter=1", "true"];
-  if (!await succeeds("strace", ...probe)) {
-    return reportSkip(t.name, "requires strace and permission to trace processes");
-  }
+Deno.test("a leader whose disk hangs hands over", async () => {
+  await needs("strace");
   await withCluster({}, (cluster) =>
     withLoad(cluster, async (load) => {
       const leader = await cluster.leader();
@@ -149,11 +142,8 @@ Deno.test("a leader whose disk hangs hands over", async (t) => {
     }));
 });
 
-Deno.test("a follower and the leader survive failing fsync calls", async (t) => {
-  const probe = ["-f", "-o", "/dev/null", "-e", "inject=fsync:error=EIO", "true"];
-  if (!await succeeds("strace", ...probe)) {
-    return reportSkip(t.name, "requires strace and permission to trace processes");
-  }
+Deno.test("a follower and the leader survive failing fsync calls", async () => {
+  await needs("strace");
   await withCluster({}, (cluster) =>
     withLoad(cluster, async (load) => {
       await forEachRole(cluster, async (node, role) => {

@@ -7,8 +7,7 @@ import { NO_FAULT } from "../support/network/tcp_proxy.ts";
 
 export type FaultContext = {
   readonly cluster: TestCluster;
-  /** Undefined on machines that cannot create such a network. */
-  readonly lab: NetLab | undefined;
+  readonly lab: NetLab;
   readonly rng: Rng;
 };
 
@@ -16,7 +15,7 @@ export type EndFault = () => Promise<void>;
 
 export type Fault = {
   readonly name: string;
-  readonly requiresLab: boolean;
+  readonly target: "process" | "network";
   start(context: FaultContext): Promise<EndFault>;
 };
 
@@ -62,7 +61,7 @@ async function all(
 function kill(name: string, choose: Choice): Fault {
   return {
     name: `kill ${name}`,
-    requiresLab: false,
+    target: "process",
     async start(context) {
       const nodes = await choose(context);
       await all(nodes, (node) => node.kill());
@@ -74,7 +73,7 @@ function kill(name: string, choose: Choice): Fault {
 function stop(name: string, choose: Choice): Fault {
   return {
     name: `stop ${name}`,
-    requiresLab: false,
+    target: "process",
     async start(context) {
       const nodes = await choose(context);
       await all(nodes, (node) => node.stop());
@@ -86,7 +85,7 @@ function stop(name: string, choose: Choice): Fault {
 function pause(name: string, choose: Choice): Fault {
   return {
     name: `pause ${name}`,
-    requiresLab: false,
+    target: "process",
     async start(context) {
       const nodes = await choose(context);
       await all(nodes, (node) => node.pause());
@@ -101,10 +100,9 @@ function network(
 ): Fault {
   return {
     name,
-    requiresLab: true,
+    target: "network",
     async start(context) {
       const { lab } = context;
-      if (lab === undefined) throw new Error(`fault "${name}" requires a network lab`);
       await start(lab, context);
       return async () => {
         await lab.heal();

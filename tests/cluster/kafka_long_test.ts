@@ -3,20 +3,20 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { join } from "@std/path";
-import { Admin, Producer } from "@platformatic/kafka";
+import { Producer } from "@platformatic/kafka";
 import { PROTOS, type TestCluster, withCluster } from "../support/cluster.ts";
-import { TestKafka, whyNoKafka } from "../support/kafka/start.ts";
-import { reportSkip, runProgram, withTempDir } from "../support/nodes.ts";
+import { runProgram, withTempDir } from "../support/nodes.ts";
+import { createTopic, type TestTopic } from "../support/shared_servers.ts";
 import { until } from "../support/until.ts";
 
 const [PARTITIONS, PER_ROUND] = [12, 100];
 
-const manifest = (broker: string, url: string) => `
+const manifest = ({ broker, name }: TestTopic, url: string) => `
 apiVersion: conveyor.etl/v1
 kind: Pipeline
 metadata: { name: topic }
 spec:
-  source: { kafka: { brokers: ["${broker}"], topic: orders } }
+  source: { kafka: { brokers: ["${broker}"], topic: ${name} } }
   sink: { http: { url: "${url}", batch: json } }
 `;
 
@@ -66,12 +66,8 @@ async function evenShares(cluster: TestCluster): Promise<void> {
 }
 
 async function run(folder: string): Promise<void> {
-  await using kafka = await TestKafka.start();
-  const client = { clientId: "test", bootstrapBrokers: [kafka.address] };
-  const admin = new Admin(client);
-  await admin.createTopics({ topics: ["orders"], partitions: PARTITIONS, replicas: 1 });
-  await admin.close();
-  const producer = new Producer(client);
+  await using topic = await createTopic(PARTITIONS);
+  const producer = new Producer({ clientId: "test", bootstrapBrokers: [topic.broker] });
   let last = 0;
   const produce = async () => {
     const numbers = Array.from({ length: PER_ROUND }, () => ++last);
@@ -79,7 +75,7 @@ async function run(folder: string): Promise<void> {
       messages: numbers.flatMap((n) =>
         Array.from({ length: PARTITIONS }, (_, partition) => {
           return {
-            topic: "orders",
+            topic: topic.name,
             partition,
             value: Buffer.from(JSON.stringify({ partition, n })),
           };
@@ -95,7 +91,7 @@ async function run(folder: string): Promise<void> {
   await withCluster({}, async (cluster) => {
     await produce();
     const path = join(folder, "topic.yaml");
-    await Deno.writeTextFile(path, manifest(kafka.address, receiver.url));
+    await Deno.writeTextFile(path, manifest(topic, receiver.url));
     const args = ["apply", "-f", path, "--server", cluster.node(1).addresses.grpc];
     await until("the pipeline is applied", async () => {
       return (await runProgram(args)).code === 0 || undefined;
@@ -115,7 +111,8 @@ async function run(folder: string): Promise<void> {
     const inOrder = Array.from({ length: last }, (_, i) => i + 1);
     await until("no lag in any partition", async () => {
       const { stdout } = await runProgram(["describe", "pipeline", "topic", ...args.slice(-2)]);
-      return stdout.match(/^source +(\d+) +orders\/\1 +0$/gm)?.length === PARTITIONS || undefined;
+      const withoutLag = new RegExp(`^source +(\\d+) +${topic.name}/\\1 +0$`, "gm");
+      return stdout.match(withoutLag)?.length === PARTITIONS || undefined;
     });
     assert.deepEqual(receiver.partitions, Array(PARTITIONS).fill(inOrder));
   });
@@ -123,7 +120,4 @@ async function run(folder: string): Promise<void> {
   await receiver.close();
 }
 
-const TEST = "three nodes share a Kafka topic, and two go on with it";
-const reason = await whyNoKafka();
-if (reason !== undefined) reportSkip(TEST, reason);
-else Deno.test(TEST, () => withTempDir(run));
+Deno.test("three nodes share a Kafka topic, and two go on with it", () => withTempDir(run));

@@ -7,7 +7,7 @@ import postgres from "postgres";
 import { PROTOS, type TestCluster, withCluster } from "../support/cluster.ts";
 import { runProgram, withTempDir } from "../support/nodes.ts";
 import { runTool } from "../support/postgres/programs.ts";
-import { TestPostgres, testWithPostgres } from "../support/postgres/start.ts";
+import { TestPostgres } from "../support/postgres/start.ts";
 import { until } from "../support/until.ts";
 
 const TABLES = {
@@ -42,7 +42,7 @@ spec:
   sink: { ${sink}, table: "\${record.metadata.table}", deletes: true } }
 `;
 
-testWithPostgres(
+Deno.test(
   "a mirror is equal after killed nodes and a restarted server",
   () => withTempDir(run),
 );

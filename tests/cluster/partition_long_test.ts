@@ -27,7 +27,6 @@ function testNetwork(
     name,
     () =>
       withNetLab(
-        name,
         size,
         (lab) => withCluster({ addresses: lab.addresses, env }, (cluster) => body(cluster, lab)),
       ),

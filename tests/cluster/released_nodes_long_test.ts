@@ -6,8 +6,9 @@ import manifest from "../../deno.json" with { type: "json" };
 import { COPIES_VERSION, PRESENCE_VERSION } from "../../lib/cluster/state/mod.ts";
 import { PROGRAM, type Program, ROOT, sourceProgram } from "../../scripts/program.ts";
 import { type ClusterNode, withNodes } from "../support/cluster.ts";
-import { run, succeeds } from "../support/commands.ts";
-import { reportSkip, runProgram } from "../support/nodes.ts";
+import { run } from "../support/commands.ts";
+import { needs } from "../support/needs/mod.ts";
+import { runProgram } from "../support/nodes.ts";
 import { retry, until } from "../support/until.ts";
 import {
   applyPipelines,
@@ -25,6 +26,7 @@ const NAME = "records that released nodes have accepted get copies after the upg
 
 /** With today's packages and one more: its own would include a browser. */
 async function checkOut(dir: string, release = RELEASE): Promise<Program> {
+  await needs("git-history");
   await Deno.mkdir(dir);
   const archive = join(dir, "source.tar");
   await run(
@@ -43,110 +45,102 @@ async function checkOut(dir: string, release = RELEASE): Promise<Program> {
   await run("tar", "-xf", archive, "-C", dir);
   await run("cp", "-r", ...["deno.lock", "scripts"].map((it) => join(ROOT, it)), dir);
   const imports = { ...manifest.imports, "d3-time-format": "npm:d3-time-format@4.1.0" };
-  const config = { ...manifest, imports, lock: { frozen: false } };
+  const config = { ...manifest, imports, workspace: [], lock: { frozen: false } };
   await Deno.writeTextFile(join(dir, "deno.json"), JSON.stringify(config));
   return sourceProgram(dir);
 }
 
-if (!await succeeds("git", "-C", ROOT, "cat-file", "-e", RELEASE)) {
-  reportSkip(NAME, "requires the history of the repository");
-} else {
-  Deno.test(
-    NAME,
-    () =>
-      withNodes({ env: { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "6" } }, async (cluster) => {
-        await using receiver = new Receiver();
-        const released = await checkOut(join(cluster.dir, "released"));
-        await Promise.all(cluster.nodes.map((node) => node.start({ program: released })));
-        await applyPipelines(cluster, receiver, { hooks: "{ http: {} }" });
-        const [one, two, three] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
-        let count = 0;
-        const postToAll = async () => {
-          for (const node of [one, two, three]) {
-            for (const n of range(count + 1, count += 5)) {
-              await retry("a post is accepted", () => post(node, n));
-            }
+Deno.test(
+  NAME,
+  () =>
+    withNodes({ env: { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "6" } }, async (cluster) => {
+      await using receiver = new Receiver();
+      const released = await checkOut(join(cluster.dir, "released"));
+      await Promise.all(cluster.nodes.map((node) => node.start({ program: released })));
+      await applyPipelines(cluster, receiver, { hooks: "{ http: {} }" });
+      const [one, two, three] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
+      let count = 0;
+      const postToAll = async () => {
+        for (const node of [one, two, three]) {
+          for (const n of range(count + 1, count += 5)) {
+            await retry("a post is accepted", () => post(node, n));
           }
-        };
-        const featureVersion = async () => (await one.status())?.feature_version;
-        await postToAll();
-        const steps = [[one, PROGRAM], [two, PROGRAM], [one, released], [one, PROGRAM]] as const;
-        for (const [node, program] of steps) {
-          await node.stop();
-          await node.start({ program, peers: null });
-          await cluster.leader();
-          await postToAll();
-          assert.equal(await featureVersion(), 1);
         }
-        await pipelineWhen(one, "hooks", (it) => it.backlog === count && it.on_one_disk === count);
-
-        await three.stop();
-        await three.start({ peers: null });
-        await until("copies", async () => (await featureVersion())! >= COPIES_VERSION || undefined);
+      };
+      const featureVersion = async () => (await one.status())?.feature_version;
+      await postToAll();
+      const steps = [[one, PROGRAM], [two, PROGRAM], [one, released], [one, PROGRAM]] as const;
+      for (const [node, program] of steps) {
+        await node.stop();
+        await node.start({ program, peers: null });
+        await cluster.leader();
         await postToAll();
-        await pipelineWhen(two, "hooks", (it) => it.backlog === count && it.on_one_disk === 0);
-        await destroy(one);
-        await cluster.leader([two, three]);
-        receiver.status = 200;
-        await receiver.expect("hooks", count);
-        await remove(two, one);
-        const { ledger, lost } = await whenFinished(two, "hooks");
-        assert.deepEqual([ledger.accepted, ledger.delivered, lost], [count, count, []]);
-      }),
-  );
-}
+        assert.equal(await featureVersion(), 1);
+      }
+      await pipelineWhen(one, "hooks", (it) => it.backlog === count && it.on_one_disk === count);
+
+      await three.stop();
+      await three.start({ peers: null });
+      await until("copies", async () => (await featureVersion())! >= COPIES_VERSION || undefined);
+      await postToAll();
+      await pipelineWhen(two, "hooks", (it) => it.backlog === count && it.on_one_disk === 0);
+      await destroy(one);
+      await cluster.leader([two, three]);
+      receiver.status = 200;
+      await receiver.expect("hooks", count);
+      await remove(two, one);
+      const { ledger, lost } = await whenFinished(two, "hooks");
+      assert.deepEqual([ledger.accepted, ledger.delivered, lost], [count, count, []]);
+    }),
+);
 
 const WITH_COPIES = "ea53e51";
 const BACKLOG_NAME =
   "a backlog with copies survives the upgrade, and then the loss of record files";
 
-if (!await succeeds("git", "-C", ROOT, "cat-file", "-e", WITH_COPIES)) {
-  reportSkip(BACKLOG_NAME, "requires the history of the repository");
-} else {
-  Deno.test(
-    BACKLOG_NAME,
-    () =>
-      withNodes({ env: { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "6" } }, async (cluster) => {
-        await using receiver = new Receiver();
-        const released = await checkOut(join(cluster.dir, "released"), WITH_COPIES);
-        await Promise.all(cluster.nodes.map((node) => node.start({ program: released })));
-        await applyPipelines(cluster, receiver, { hooks: "{ http: {} }" });
-        const hasVersion = (version: number) =>
-          until(`feature version ${version}`, async () => {
-            return (await cluster.node(1).status())?.feature_version === version || undefined;
-          });
-        await hasVersion(COPIES_VERSION);
-        let count = 0;
-        const postAndWait = async () => {
-          for (const node of cluster.nodes) {
-            for (const n of range(count + 1, count += 20)) {
-              await retry("a post is accepted", () => post(node, n, { note: "x".repeat(200) }));
-            }
+Deno.test(
+  BACKLOG_NAME,
+  () =>
+    withNodes({ env: { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "6" } }, async (cluster) => {
+      await using receiver = new Receiver();
+      const released = await checkOut(join(cluster.dir, "released"), WITH_COPIES);
+      await Promise.all(cluster.nodes.map((node) => node.start({ program: released })));
+      await applyPipelines(cluster, receiver, { hooks: "{ http: {} }" });
+      const hasVersion = (version: number) =>
+        until(`feature version ${version}`, async () => {
+          return (await cluster.node(1).status())?.feature_version === version || undefined;
+        });
+      await hasVersion(COPIES_VERSION);
+      let count = 0;
+      const postAndWait = async () => {
+        for (const node of cluster.nodes) {
+          for (const n of range(count + 1, count += 20)) {
+            await retry("a post is accepted", () => post(node, n, { note: "x".repeat(200) }));
           }
-          await pipelineWhen(
-            cluster.node(1),
-            "hooks",
-            (it) => it.backlog === count && it.on_one_disk === 0 && it.held_by.length === 0,
-          );
-        };
+        }
+        await pipelineWhen(
+          cluster.node(1),
+          "hooks",
+          (it) => it.backlog === count && it.on_one_disk === 0 && it.held_by.length === 0,
+        );
+      };
+      await postAndWait();
+      for (const node of cluster.nodes) {
+        await node.stop();
+        await node.start({ peers: null });
         await postAndWait();
-        for (const node of cluster.nodes) {
-          await node.stop();
-          await node.start({ peers: null });
-          await postAndWait();
-        }
-        await hasVersion(PRESENCE_VERSION);
-        for (const node of cluster.nodes) {
-          await node.kill();
-          const { code, stderr } = await runProgram(["refill", "--data-dir", node.dataDir]);
-          assert.equal(code, 0, stderr);
-          await node.restart();
-          await postAndWait();
-        }
-        receiver.status = 200;
-        await receiver.expect("hooks", count);
-        const { ledger, lost } = await whenFinished(cluster.node(1), "hooks");
-        assert.deepEqual([ledger.accepted, ledger.delivered, lost], [count, count, []]);
-      }),
-  );
-}
+      }
+      await hasVersion(PRESENCE_VERSION);
+      for (const node of cluster.nodes) {
+        await node.kill();
+        const { code, stderr } = await runProgram(["refill", "--data-dir", node.dataDir]);
+        assert.equal(code, 0, stderr);
+        await node.restart();
+        await postAndWait();
+      }
+      receiver.status = 200;
+      await receiver.expect("hooks", count);
+      const { ledger, lost } = await whenFinished(cluster.node(1), "hooks");
+      assert.deepEqual([ledger.accepted, ledger.delivered, lost], [count, count, []]);
+    }),
+);

@@ -13,7 +13,7 @@ function testLinks(
   body: (load: Load, cluster: TestCluster, lab: NetLab) => Promise<void>,
 ): void {
   Deno.test(name, () =>
-    withNetLab(name, 3, async (lab) => {
+    withNetLab(3, async (lab) => {
       await lab.startProxies();
       await withCluster(
         { addresses: lab.addresses },

@@ -1,16 +1,12 @@
 // Clients in several languages run one scenario against a node.
 
 import assert from "node:assert/strict";
-import { reportSkip, runCommand, withNode, withTempDir } from "../support/nodes.ts";
+import { runCommand, withNode, withTempDir } from "../support/nodes.ts";
 import { LANGUAGES, SCENARIO } from "./languages.ts";
 
-for (const { name, install, prepare } of LANGUAGES) {
-  Deno.test(`a generated ${name} client runs the conformance scenario`, (t) =>
+for (const { name, prepare } of LANGUAGES) {
+  Deno.test(`a generated ${name} client runs the conformance scenario`, () =>
     withTempDir(async (dir) => {
-      const problem = await install(dir).then(() => undefined, String);
-      if (problem !== undefined) {
-        return reportSkip(t.name, `requires ${name} and its package registry: ${problem}`);
-      }
       const { command, env } = await prepare(dir);
       await withNode(async ({ address }) => {
         const result = await runCommand([...command, address, SCENARIO, name], { env });

@@ -7,8 +7,8 @@ import { Service } from "kubernetes-models/v1";
 import { StatefulSet } from "kubernetes-models/apps/v1";
 import { parseAllDocuments, parseDocument } from "yaml";
 import { type Config, resolveConfig } from "../../lib/base/config/mod.ts";
-import { reportSkip, ROOT, runCommand, withTempDir } from "../support/nodes.ts";
-import { succeeds } from "../support/commands.ts";
+import { needs } from "../support/needs/mod.ts";
+import { ROOT, runCommand, withTempDir } from "../support/nodes.ts";
 
 const DEPLOY = join(ROOT, "config", "deploy");
 const IDS = [1, 2, 3];
@@ -170,10 +170,8 @@ Deno.test("the example settings of the systemd unit are valid and use its state 
   assert.equal(node.dataDir, "/var/lib/conveyor");
 });
 
-Deno.test("systemd accepts the unit and rates its security as good", async (t) => {
-  if (!await succeeds("systemd-analyze", "--version")) {
-    return reportSkip(t.name, "requires systemd-analyze");
-  }
+Deno.test("systemd accepts the unit and rates its security as good", async () => {
+  await needs("systemd");
   await withTempDir(async (dir) => {
     const path = join(dir, UNIT);
     // systemd-analyze checks that the program exists.

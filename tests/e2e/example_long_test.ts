@@ -3,11 +3,10 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { orderLine } from "../../scripts/example/log.ts";
-import { hasPython } from "../../scripts/example/programs.ts";
+import { needs, toolPath } from "../support/needs/mod.ts";
 import {
   type CommandResult,
   PROTOS,
-  reportSkip,
   ROOT,
   runDeno,
   type TestNode,
@@ -41,12 +40,14 @@ async function runExample(
   dir: string,
   flags: readonly string[],
 ): Promise<CommandResult> {
+  await needs("python-grpc");
+  const env = { PATH: `${toolPath("python-grpc/bin")}:${Deno.env.get("PATH")}` };
   const manifests = join(dir, "manifests");
   const ran = await runDeno([
     ...["run", "--quiet", "-A", "scripts/example.ts"],
     ...[`--server=${node.address}`, `--dir=${dir}`, `--manifests=${manifests}`],
     ...flags,
-  ]);
+  ], { env });
   assert.equal(ran.code, 0, ran.stdout + ran.stderr);
   return ran;
 }
@@ -112,7 +113,7 @@ async function committed(node: TestNode): Promise<Record<number, string>> {
   return (await node.call(PROTOS.checkpoint.GetSourceOffset, request)).offsets;
 }
 
-Deno.test("all records of the example arrive although a sidecar crashes", (t) =>
+Deno.test("all records of the example arrive although a sidecar crashes", () =>
   withTempDir((dir) =>
     withNode(async (node) => {
       await copyManifests(join(dir, "manifests"));
@@ -123,8 +124,7 @@ Deno.test("all records of the example arrive although a sidecar crashes", (t) =>
       assert.match(before ?? "", /^sidecar-a .* mask at sidecar-c, warehouse at sidecar-b$/m);
       assert.match(after ?? "", /^sidecar-a .* mask at sidecar-b, warehouse at sidecar-b$/m);
       assert.match(first.stdout, /^mask \(2\) +masked +[1-9]/m);
-      if (await hasPython()) assert.match(first.stdout, /^mask \(python\) +masked +[1-9]/m);
-      else reportSkip(`${t.name}: in Python`, "requires python3 with grpcio and grpcio-tools");
+      assert.match(first.stdout, /^mask \(python\) +masked +[1-9]/m);
 
       // Only sidecar-b has the sink, so nothing arrives until it is restarted.
       const second = await runExample(node, dir, ["--records=390", "--restart=sidecar-b"]);

@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { status as Code } from "@grpc/grpc-js";
 import { GrpcClient } from "../support/grpc_client.ts";
-import { succeeds } from "../support/commands.ts";
 import { MemoryCgroup, underCgroup2 } from "../support/memory_cgroup.ts";
-import { PROTOS, reportSkip, TestNode, withNode, withTempDir } from "../support/nodes.ts";
+import { needs } from "../support/needs/mod.ts";
+import { PROTOS, TestNode, withNode, withTempDir } from "../support/nodes.ts";
 import { registerRequest } from "../support/requests.ts";
 
 const { Register, Deregister, Heartbeat, GetServiceEndpoints, ListServices, WatchServices } =
@@ -82,11 +82,9 @@ Deno.test("a node without free memory rejects writes, but accepts heartbeats and
     });
   }));
 
-Deno.test("a node in a cgroup rejects writes before the kernel kills it", async (t) => {
+Deno.test("a node in a cgroup rejects writes before the kernel kills it", async () => {
+  await needs("cgroups");
   const group = await MemoryCgroup.make(220_000_000);
-  if (typeof group === "string") {
-    return reportSkip(t.name, group);
-  }
   try {
     await withNode(async (node) => {
       const heartbeat_interval = { seconds: 600 };
@@ -114,11 +112,8 @@ Deno.test("a node in a cgroup rejects writes before the kernel kills it", async 
   }
 });
 
-Deno.test("reads the memory limit of a version 2 cgroup", async (t) => {
-  const [program = "", ...args] = underCgroup2("max");
-  if (!await succeeds(program, ...args, "true")) {
-    return reportSkip(t.name, "requires unshare and permission to mount");
-  }
+Deno.test("reads the memory limit of a version 2 cgroup", async () => {
+  await needs("mount");
   const limitUnder = async (max: string) => {
     let limit = NaN;
     await withNode(async (node) => {

@@ -3,15 +3,8 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { PROGRAM } from "../../scripts/program.ts";
-import { installPython, pythonIn } from "../conformance/languages.ts";
-import {
-  reportSkip,
-  ROOT,
-  runCommand,
-  runProgram,
-  TestNode,
-  withTempDir,
-} from "../support/nodes.ts";
+import { needs, toolPath } from "../support/needs/mod.ts";
+import { ROOT, runCommand, runProgram, TestNode, withTempDir } from "../support/nodes.ts";
 import { until } from "../support/until.ts";
 
 /** An expression in the function of each project, which is replaced by "changed". */
@@ -81,26 +74,25 @@ async function tryProject(folder: string, trial: Trial): Promise<void> {
   await runService(trial, output, (text) => text.includes("changed"));
 }
 
-Deno.test("a new project of each kind and language runs in a pipeline, before and after a change", (t) =>
+Deno.test("a new project of each kind and language runs in a pipeline, before and after a change", () =>
   withTempDir(async (folder) => {
-    const problem = await installPython(folder, "grpcio", "protobuf").then(() => undefined, String);
-    if (problem !== undefined) reportSkip(`${t.name}: Python`, problem);
+    await needs("python-project");
     const node = await TestNode.start({
       dataDir: join(folder, "data"),
       env: { CONVEYOR_STEPS__PATHS: folder },
     });
     try {
-      const commands = { python: pythonIn(folder), typescript: `${Deno.execPath()} run -A` };
+      const commands = {
+        python: toolPath("python-project/bin/python"),
+        typescript: `${Deno.execPath()} run -A`,
+      };
       const trials = Object.keys(EXPRESSIONS).map((name): Trial => {
         const file = name as keyof typeof EXPRESSIONS;
         const language = file.endsWith(".py") ? "python" : "typescript";
         const dir = join(folder, `${file.split(".")[0]}-${language}`);
         return { dir, file, language, command: commands[language], server: node.address };
       });
-      await Promise.all(
-        trials.filter(({ language }) => problem === undefined || language !== "python")
-          .map((trial) => tryProject(folder, trial)),
-      );
+      await Promise.all(trials.map((trial) => tryProject(folder, trial)));
     } finally {
       await node.crash();
     }

@@ -3,19 +3,15 @@
 import assert from "node:assert/strict";
 import { fromFileUrl, join } from "@std/path";
 import { PROTO_DIR } from "../../lib/base/mod.ts";
-import { reportSkip, runCommand } from "../support/nodes.ts";
+import { linkNodePackages } from "../conformance/languages.ts";
+import { runCommand } from "../support/nodes.ts";
 import { withSecureNode } from "../support/secure_node.ts";
 
 const SCRIPT = fromFileUrl(new URL("./node_client.cjs", import.meta.url));
 
-Deno.test("a Node.js client registers and lists services with TLS and a token", (t) =>
+Deno.test("a Node.js client registers and lists services with TLS and a token", () =>
   withSecureNode(async (node) => {
-    const packages = ["@grpc/grpc-js", "@grpc/proto-loader"];
-    const installed = await runCommand(["npm", "install", "--silent", ...packages], {
-      cwd: node.dir,
-    })
-      .catch((error) => ({ code: 1, stderr: String(error) }));
-    if (installed.code !== 0) return reportSkip(t.name, `requires npm: ${installed.stderr}`);
+    await linkNodePackages(node.dir);
     const script = join(node.dir, "client.cjs");
     await Deno.copyFile(SCRIPT, script);
     const token = await node.createToken({ name: "node", role: "ROLE_WORKER", only: ["node*"] });

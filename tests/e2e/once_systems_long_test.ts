@@ -5,7 +5,7 @@ import { join } from "@std/path";
 import postgres from "postgres";
 import { once, read, rows, writeManifest } from "../support/jobs.ts";
 import { withTempDir } from "../support/nodes.ts";
-import { TestPostgres, testWithPostgres } from "../support/postgres/start.ts";
+import { TestPostgres } from "../support/postgres/start.ts";
 import { retry } from "../support/until.ts";
 
 const STATE = ["--data-dir", "state", "--timeout", "20s"];
@@ -72,7 +72,7 @@ Deno.test("poll starts again after an expired cursor, and dedupe drops what earl
     }
   }));
 
-testWithPostgres("once with PostgreSQL", async (t) => {
+Deno.test("once with PostgreSQL", async (t) => {
   await using server = await TestPostgres.start("server", {
     settings: ["wal_level = logical"],
     hba: "host all guest all scram-sha-256\nhost all all all trust\nlocal all all trust\n",

@@ -6,7 +6,7 @@ import { checkDataDir } from "../../lib/app/doctor/mod.ts";
 import { hasOldRecords } from "../../lib/app/migration/old_records.ts";
 import { NodeProcess } from "../../scripts/node_process.ts";
 import { run } from "../support/commands.ts";
-import { reportSkip, TestNode, withTempDir } from "../support/nodes.ts";
+import { TestNode, withTempDir } from "../support/nodes.ts";
 import { fillDisk, withSmallDisk } from "../support/storage/small_disk.ts";
 import { programIn, runIn, unpack } from "./release.ts";
 import { checkRecordsAreDelivered } from "./released_records.ts";
@@ -58,8 +58,8 @@ Deno.test("a migration that is killed before any of its writes is repeated", asy
   assert.deepEqual(seen, new Set([true, false]), "crashes before and after the switch");
 });
 
-Deno.test("a migration on a full disk says so, changes nothing, and works once there is space", async (t) => {
-  const isMounted = await withSmallDisk(64 * 2 ** 20, async (dir) => {
+Deno.test("a migration on a full disk says so, changes nothing, and works once there is space", async () => {
+  await withSmallDisk(64 * 2 ** 20, async (dir) => {
     await unpack("0.1.0", dir);
     // Checkpoints the write-ahead log, which would free space.
     assert.ok(await hasOldRecords(join(dir, "data", "records.kv")));
@@ -75,7 +75,6 @@ Deno.test("a migration on a full disk says so, changes nothing, and works once t
     assert.ok(await hasOldRecords(join(dir, "data", "records.kv")));
     await checkDelivery(dir);
   });
-  if (!isMounted) reportSkip(t.name, "requires root to mount a small disk");
 });
 
 Deno.test("restore converts the records of a data directory of 0.1.0", () =>

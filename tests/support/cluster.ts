@@ -6,7 +6,7 @@ import { PROGRAM, type Program } from "../../scripts/program.ts";
 import type { GetClusterStatusResponse__Output } from "../../proto/gen/conveyor_etl/router/GetClusterStatusResponse.ts";
 import { NodeClient } from "./node_client.ts";
 import { freeAddress } from "../../scripts/ports.ts";
-import { until, withTestTimeout, withTimeout } from "./until.ts";
+import { until, withTimeout } from "./until.ts";
 
 export const PROTOS = loadProtos();
 
@@ -130,8 +130,6 @@ export type ClusterOptions = {
   readonly addresses?: readonly NodeAddresses[];
   /** Data directory of node `id`. Default: a temporary directory. */
   readonly dataDir?: (id: number) => string | undefined;
-  /** Limit of the test. */
-  readonly timeoutMs?: number;
 };
 
 export class TestCluster {
@@ -252,7 +250,7 @@ export async function withNodes<T>(
 ): Promise<T> {
   const cluster = await TestCluster.prepare(options);
   try {
-    return await withTestTimeout(body(cluster), options.timeoutMs);
+    return await body(cluster);
   } catch (error) {
     const what = error instanceof Error ? error.stack ?? error.message : String(error);
     throw new Error(`${what}\n\nThe nodes' logs:\n${cluster.describe()}`, { cause: error });

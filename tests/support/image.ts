@@ -2,18 +2,10 @@
 
 import { join } from "@std/path";
 import { runDeno } from "./nodes.ts";
-import { run, succeeds } from "./commands.ts";
+import { run } from "./commands.ts";
 
 /** Storage driver and isolation that work without kernel support. */
 const BUILDAH = { STORAGE_DRIVER: "vfs", BUILDAH_ISOLATION: "chroot" } as const;
-
-/** Returns why this machine cannot test images, or undefined if it can. */
-export async function whyImagesUnavailable(): Promise<string | undefined> {
-  for (const program of ["buildah", "crun"]) {
-    if (!await succeeds(program, "--version")) return `${program} is not installed`;
-  }
-  return Deno.uid() === 0 ? undefined : "requires root";
-}
 
 export type ImageConfig = {
   readonly User: string;

@@ -12,8 +12,8 @@ const VERSIONS = [
 export class MemoryCgroup {
   private constructor(readonly path: string) {}
 
-  /** Returns a reason if this machine has no usable cgroups. */
-  static async make(bytes: number): Promise<MemoryCgroup | string> {
+  /** Throws if this machine has no usable cgroups. */
+  static async make(bytes: number): Promise<MemoryCgroup> {
     const reasons: string[] = [];
     for (const { root, limit } of VERSIONS) {
       const path = join(root, `conveyor-${crypto.randomUUID()}`);
@@ -21,7 +21,7 @@ export class MemoryCgroup {
       if (error === undefined) return new MemoryCgroup(path);
       reasons.push(error);
     }
-    return reasons.join("; ");
+    throw new Error(reasons.join("; "));
   }
 
   /** Prefix of a command that is to run in the group. */

@@ -8,7 +8,8 @@ import type { RegisterRequest } from "../../proto/gen/conveyor_etl/registry/Regi
 import type { RegisterResponse__Output } from "../../proto/gen/conveyor_etl/registry/RegisterResponse.ts";
 import type { VersionInfo } from "../../lib/app/cli/mod.ts";
 import { GrpcClient } from "./grpc_client.ts";
-import { withTestTimeout, withTimeout } from "./until.ts";
+import { UnmetNeed } from "./needs/mod.ts";
+import { withTimeout } from "./until.ts";
 
 export { ROOT };
 export const PROTOS = loadProtos();
@@ -17,7 +18,7 @@ export const PROTOS = loadProtos();
 export async function withTempDir<T>(body: (dir: string) => Promise<T>): Promise<T> {
   const dir = await Deno.makeTempDir({ prefix: "conveyor-e2e-" });
   try {
-    return await withTestTimeout(body(dir));
+    return await body(dir);
   } finally {
     await Deno.remove(dir, { recursive: true });
   }
@@ -84,7 +85,7 @@ export function withNode(
 
 async function runWithLog(node: TestNode, test: Promise<void>): Promise<void> {
   try {
-    await withTestTimeout(test);
+    await test;
   } catch (error) {
     throw new Error(`${error}\n\nThe node's log:\n${node.process.describe()}`, { cause: error });
   }
@@ -170,15 +171,10 @@ export async function binaryInfo(): Promise<VersionInfo | undefined> {
   return JSON.parse(stdout) as VersionInfo;
 }
 
-/** Reports a test that this machine cannot run. The summary counts it as skipped. */
-export function reportSkip(name: string, reason: string): void {
-  console.error(`SKIPPED: ${name}: ${reason}`);
-}
-
 /** Registers a test of traces, which a binary supports only if it was built with `--traces`. */
 export function testTraces(name: string, body: () => Promise<void>): void {
   Deno.test(name, async () => {
     if ((await binaryInfo())?.traces ?? true) return await body();
-    reportSkip(name, "the binary was built without --traces");
+    throw new UnmetNeed("a binary built with --traces");
   });
 }

@@ -21,7 +21,7 @@ export async function until<T>(
 ): Promise<T> {
   let [lastProgress, since] = [progress(), performance.now()];
   for (;;) {
-    const value = await poll();
+    const value = await withTimeout(what, Promise.resolve(poll()), { state });
     if (value !== undefined) return value;
     if (progress() !== lastProgress) [lastProgress, since] = [progress(), performance.now()];
     else if (performance.now() - since > TIMEOUT_MS) throw timeoutError(what, TIMEOUT_MS, state());
@@ -57,13 +57,6 @@ export async function withTimeout<T>(
   } finally {
     clearTimeout(timer);
   }
-}
-
-const TEST_TIMEOUT_MS = 600_000;
-
-/** Fails a test that hangs, so that its output shows where. */
-export function withTestTimeout<T>(test: Promise<T>, timeoutMs = TEST_TIMEOUT_MS): Promise<T> {
-  return withTimeout("the test", test, { timeoutMs });
 }
 
 function timeoutError(what: string, timeoutMs: number, state: string): Error {

@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { Admin, Producer } from "@platformatic/kafka";
-import { TestKafka, whyNoKafka } from "../../../tests/support/kafka/start.ts";
+import { TestKafka } from "../../../tests/support/kafka/start.ts";
 import { TestAuthority } from "../../../tests/support/certificates.ts";
-import { reportSkip } from "../../../tests/support/nodes.ts";
 import { until } from "../../../tests/support/until.ts";
 import {
   call,
@@ -22,11 +21,7 @@ import { testProgress } from "./progress_steps_test.ts";
 import { testRegistry } from "./registry_steps_test.ts";
 import { createTopics } from "../../../tests/support/kafka/topics.ts";
 
-const TEST = "the kafka source and sink";
-const reason = await whyNoKafka();
-
-if (reason !== undefined) reportSkip(TEST, reason);
-else Deno.test(TEST, (test) => withFolder((folder) => runSteps(test, folder)));
+Deno.test("the kafka source and sink", (test) => withFolder((folder) => runSteps(test, folder)));
 
 async function runSteps(test: Deno.TestContext, folder: string): Promise<void> {
   const certificates = await (await TestAuthority.create(folder)).node("127.0.0.1");

@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import postgres from "postgres";
-import { reportSkip } from "../../../tests/support/nodes.ts";
-import { startPgBouncer, whyNoPgBouncer } from "../../../tests/support/postgres/pgbouncer.ts";
-import { TestPostgres, testWithPostgres } from "../../../tests/support/postgres/start.ts";
+import { startPgBouncer } from "../../../tests/support/postgres/pgbouncer.ts";
+import { TestPostgres } from "../../../tests/support/postgres/start.ts";
 import { until } from "../../../tests/support/until.ts";
 import { readAll, testContext } from "../../steps/fixtures_test.ts";
 import { TestChanges } from "./replication/fixtures_test.ts";
@@ -25,7 +24,7 @@ function testChanges(
   name: string,
   body: (t: Deno.TestContext, it: Setting) => Promise<void>,
 ): void {
-  testWithPostgres(name, async (t) => {
+  Deno.test(name, async (t) => {
     await using server = await TestPostgres.start("server", { settings: SETTINGS });
     const sql = postgres(server.url, { onnotice() {}, max: 1 });
     await body(t, {
@@ -351,8 +350,6 @@ testChanges("postgres_changes is blocked with a remedy", async (t, { server, run
   });
 
   await t.step("by PgBouncer", async () => {
-    const reason = await whyNoPgBouncer();
-    if (reason !== undefined) return reportSkip(t.name, reason);
     await using pooler = await startPgBouncer(server);
     await assert.rejects(
       changesOf("b", { url: pooler.url, tables: ["t"] }).read(),

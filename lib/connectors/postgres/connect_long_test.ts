@@ -5,9 +5,9 @@ import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import postgres from "postgres";
 import { freeAddress } from "../../../scripts/ports.ts";
 import { TestAuthority } from "../../../tests/support/certificates.ts";
-import { reportSkip } from "../../../tests/support/nodes.ts";
-import { startPgBouncer, whyNoPgBouncer } from "../../../tests/support/postgres/pgbouncer.ts";
-import { TestPostgres, testWithPostgres } from "../../../tests/support/postgres/start.ts";
+import { needs } from "../../../tests/support/needs/mod.ts";
+import { startPgBouncer } from "../../../tests/support/postgres/pgbouncer.ts";
+import { TestPostgres } from "../../../tests/support/postgres/start.ts";
 import { until } from "../../../tests/support/until.ts";
 import { systemTimers } from "../../base/system.ts";
 import {
@@ -75,7 +75,7 @@ async function describeSession(url: string, context: StepContext): Promise<strin
   return row?.text;
 }
 
-testWithPostgres("connections to PostgreSQL", (test) =>
+Deno.test("connections to PostgreSQL", (test) =>
   withFolder(async (folder) => {
     const authority = await TestAuthority.create(folder);
     const client = await authority.client("certified");
@@ -182,9 +182,8 @@ testWithPostgres("connections to PostgreSQL", (test) =>
       await assert.rejects(describeSession(`${mock.url}?sslmode=disable`, context), /Unknown auth/);
     });
 
-    await test.step("both steps work behind PgBouncer", async ({ name }) => {
-      const reason = await whyNoPgBouncer();
-      if (reason !== undefined) return reportSkip(name, reason);
+    await test.step("both steps work behind PgBouncer", async () => {
+      await needs("pgbouncer");
       await sql`alter database postgres set extra_float_digits = 0`;
       await using pooler = await startPgBouncer(server);
       const options = { url: pooler.url, table: "t" };

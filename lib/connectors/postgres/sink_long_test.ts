@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import postgres from "postgres";
-import { TestPostgres, testWithPostgres } from "../../../tests/support/postgres/start.ts";
+import { createDatabase, uniqueName } from "../../../tests/support/shared_servers.ts";
 import { until } from "../../../tests/support/until.ts";
 import { call, readAll, record, testContext, withSink } from "../../steps/fixtures_test.ts";
 import { openStep } from "../../engine/catalog/open_step.ts";
@@ -9,8 +9,8 @@ import { POSTGRES_SOURCE } from "./source.ts";
 import { testChanges } from "../../steps/database/sql/changes_steps_test.ts";
 import { POSTGRES_SINK } from "./sink.ts";
 
-testWithPostgres("the postgres sink on a server", async (test) => {
-  await using server = await TestPostgres.start("server");
+Deno.test("the postgres sink on a server", async (test) => {
+  await using server = await createDatabase();
   const sql = postgres(server.url, { onnotice: () => {} });
   await using _end = { [Symbol.asyncDispose]: () => sql.end() };
   await sql.unsafe("create extension ltree; create extension hstore");
@@ -64,7 +64,9 @@ testWithPostgres("the postgres sink on a server", async (test) => {
         written = send().catch(send);
         await until(
           "the write waits",
-          async () => (await sql`select 1 from pg_locks where not granted`)[0],
+          async () =>
+            (await sql`select 1 from pg_locks join pg_stat_activity using (pid)
+              where not granted and datname = current_database()`)[0],
         );
       });
       assert.deepEqual([await written, await rows()], [["done"], ["(1,1.234)"]]);
@@ -137,8 +139,9 @@ testWithPostgres("the postgres sink on a server", async (test) => {
   });
 
   await test.step("a call that blocks writes nothing", async () => {
-    await reset("id int, a text", "create role few login; grant insert (id) on t to few");
-    const url = server.url.replace("postgres@", "few@");
+    const role = uniqueName();
+    await reset("id int, a text", `create role ${role} login; grant insert (id) on t to ${role}`);
+    const url = server.url.replace("postgres@", `${role}@`);
     await assert.rejects(write([{ a: "x" }, { id: 1 }], { url, key: [] }), /permission denied/);
     await assert.rejects(write([{ a: "once" }, { b: 1 }], { key: [] }), /has no column "b"/);
     assert.deepEqual(await rows(), []);
@@ -222,8 +225,8 @@ testWithPostgres("the postgres sink on a server", async (test) => {
   });
 });
 
-testWithPostgres("the postgres sink applies changes", async (t) => {
-  await using server = await TestPostgres.start("server");
+Deno.test("the postgres sink applies changes", async (t) => {
+  await using server = await createDatabase();
   const sql = postgres(server.url, { onnotice() {} });
   await testChanges(t, {
     run: async (statement) => (await sql.unsafe(statement).values()).map(String),

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import postgres from "postgres";
-import { TestPostgres, testWithPostgres } from "../../../tests/support/postgres/start.ts";
+import { TestPostgres } from "../../../tests/support/postgres/start.ts";
 import { until } from "../../../tests/support/until.ts";
 import { systemClock } from "../../base/system.ts";
 import { readAll, SourceRun, testContext } from "../../steps/fixtures_test.ts";
@@ -9,7 +9,7 @@ import { StageNotices } from "../../steps/stage_notices.ts";
 import type { ResumePoint } from "../../steps/step.ts";
 import { POSTGRES_SOURCE } from "./source.ts";
 
-testWithPostgres("the postgres source", runSteps);
+Deno.test("the postgres source", runSteps);
 
 async function runSteps(test: Deno.TestContext): Promise<void> {
   await using server = await TestPostgres.start("server");

@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { join } from "@std/path";
 import pg from "pg";
+import { isMet } from "../../../tests/support/needs/mod.ts";
 import { runTool } from "../../../tests/support/postgres/programs.ts";
-import { TestPostgres, whyNoPostgres } from "../../../tests/support/postgres/start.ts";
+import { TestPostgres } from "../../../tests/support/postgres/start.ts";
 import { NodeProcess } from "../../node_process.ts";
 import { expectCount } from "../pipelines/job.ts";
 import { MissingTool } from "../tools.ts";
@@ -33,7 +34,7 @@ export class Databases implements AsyncDisposable {
   #startNode!: () => Promise<void>;
 
   static async start(): Promise<Databases> {
-    if (await whyNoPostgres()) throw new MissingTool("on Debian: apt-get install postgresql");
+    if (!await isMet("postgres")) throw new MissingTool("on Debian: apt-get install postgresql");
     const databases = new Databases();
     await databases.#start().catch(async (error: unknown) => {
       await databases[Symbol.asyncDispose]();

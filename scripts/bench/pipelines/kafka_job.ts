@@ -3,7 +3,8 @@ import { Admin, Consumer, Producer } from "@platformatic/kafka";
 import { avroCodec } from "../../../lib/steps/formats/schemas/avro.ts";
 import { ByteWriter } from "../../../lib/steps/formats/schemas/bytes.ts";
 import { MockRegistry } from "../../../tests/support/kafka/mock_registry.ts";
-import { TestKafka, whyNoKafka } from "../../../tests/support/kafka/start.ts";
+import { TestKafka } from "../../../tests/support/kafka/start.ts";
+import { isMet } from "../../../tests/support/needs/mod.ts";
 import { MissingTool } from "../tools.ts";
 import {
   BENTO_MAPPING,
@@ -40,8 +41,9 @@ async function prepare(
   count: number,
   registry: MockRegistry | undefined,
 ): ReturnType<Job["prepare"]> {
-  const reason = await whyNoKafka();
-  if (reason !== undefined) throw new MissingTool(`Kafka ${reason}`);
+  if (!await isMet("kafka")) {
+    throw new MissingTool("Kafka is not installed; run `deno task test:install kafka`");
+  }
   const kafka = await TestKafka.start();
   const brokers = [kafka.address];
   const options = { clientId: "bench", bootstrapBrokers: brokers, retries: 20 };

@@ -1,5 +1,6 @@
 import { join } from "@std/path";
-import { TestMysql, whyNoMysql } from "../../../tests/support/mysql/start.ts";
+import { TestMysql } from "../../../tests/support/mysql/start.ts";
+import { isMet } from "../../../tests/support/needs/mod.ts";
 import { MissingTool } from "../tools.ts";
 import { bentoOf, COLUMNS, specOf, writeCsv } from "./csv_to_sql.ts";
 import { expectCount, ifBento, type Job, keptOf, type Run, runBento, runNode } from "./job.ts";
@@ -13,8 +14,8 @@ export const DURABLE: readonly string[] = [
 ];
 
 export async function requireMysql(): Promise<void> {
-  const reason = await whyNoMysql("MySQL");
-  if (reason !== undefined) throw new MissingTool(reason);
+  if (Deno.env.has("MYSQLD") || await isMet("mysql")) return;
+  throw new MissingTool("MySQL is not installed; run `deno task test:install mysql`");
 }
 
 export const mysqlJob: Job = {

@@ -1,6 +1,7 @@
 import { join } from "@std/path";
 import pg from "pg";
-import { TestPostgres, whyNoPostgres } from "../../../tests/support/postgres/start.ts";
+import { isMet } from "../../../tests/support/needs/mod.ts";
+import { TestPostgres } from "../../../tests/support/postgres/start.ts";
 import { MissingTool, requireTools } from "../tools.ts";
 import { bentoOf, COLUMNS, FIELDS, specOf, writeCsv } from "./csv_to_sql.ts";
 import {
@@ -22,7 +23,7 @@ export const postgresJob: Job = {
   title: "CSV, parse, filter, set, upsert into PostgreSQL",
   records: 400_000,
   async prepare(dir, count) {
-    if (await whyNoPostgres()) throw new MissingTool("on Debian: apt-get install postgresql");
+    if (!await isMet("postgres")) throw new MissingTool("on Debian: apt-get install postgresql");
     requireTools("psql");
     const input = await writeCsv(join(dir, "in.csv"), count);
     const server = await TestPostgres.start("server");

@@ -3,9 +3,8 @@
 import { seededRng } from "../../../lib/base/mod.ts";
 import type { PipelineConfig } from "../../../proto/gen/conveyor_etl/router/PipelineConfig.ts";
 import { PROTOS, type TestCluster, withCluster } from "../../support/cluster.ts";
-import { NetLab } from "../../support/network/net_lab.ts";
+import { type NetLab, withNetLab } from "../../support/network/net_lab.ts";
 import { TcpProxy } from "../../support/network/tcp_proxy.ts";
-import { whyNoPostgres } from "../../support/postgres/start.ts";
 import { retry, sleep, until } from "../../support/until.ts";
 import { checkRecords } from "./check_records.ts";
 import { CONSECUTIVE, type Numbering, WITH_GAPS } from "./record_numbers.ts";
@@ -45,8 +44,6 @@ const ENV = { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "4" };
 /** Probability that a connection is closed in an interval. */
 const MOVES = { intervalMs: 1_000, share: 0.1 };
 
-const TIMEOUT_MS = 20 * 60_000;
-
 /** Throws if a record is not accounted for. */
 export async function storm({ log, ...rest }: StormOptions): Promise<void> {
   const startedAt = performance.now();
@@ -54,24 +51,20 @@ export async function storm({ log, ...rest }: StormOptions): Promise<void> {
     ...rest,
     log: (line: string) => log(`${((performance.now() - startedAt) / 1_000).toFixed()} s: ${line}`),
   };
-  const reason = await NetLab.whyUnavailable();
-  if (reason !== undefined) options.log(`no node is cut off from the others: ${reason}`);
   // One more for the node that replaces another one.
-  const lab = reason === undefined ? await NetLab.make(NODES + 1) : undefined;
-  const network = lab === undefined ? {} : { addresses: lab.addresses.slice(0, NODES) };
-  try {
-    await withCluster(
-      { env: ENV, timeoutMs: TIMEOUT_MS, ...network },
-      (cluster) => run(cluster, lab, options),
-    );
-  } finally {
-    await lab?.close();
-  }
+  await withNetLab(
+    NODES + 1,
+    (lab) =>
+      withCluster(
+        { env: ENV, addresses: lab.addresses.slice(0, NODES) },
+        (cluster) => run(cluster, lab, options),
+      ),
+  );
 }
 
 async function run(
   cluster: TestCluster,
-  lab: NetLab | undefined,
+  lab: NetLab,
   { records, scale, seed, log }: StormOptions,
 ): Promise<void> {
   const rng = seededRng(seed);
@@ -82,12 +75,10 @@ async function run(
     const [host = "", port] = node.addresses.grpc.split(":");
     return { host, port: Number(port) };
   });
-  const host = lab?.hostIp ?? "127.0.0.1";
-  const noTable = await whyNoPostgres();
-  if (noTable !== undefined) log(`no table gets the records exactly once: ${noTable}`);
-  await using table = noTable === undefined ? await StormTable.start(host) : undefined;
+  const host = lab.hostIp;
+  await using table = await StormTable.start(host);
   const moving = setInterval(() => {
-    for (const proxy of [balancer, table?.proxy]) {
+    for (const proxy of [balancer, table.proxy]) {
       proxy?.closeConnections(() => rng.next() < MOVES.share);
     }
   }, MOVES.intervalMs);
@@ -130,7 +121,7 @@ async function run(
         `${late} late batches`,
     );
     log(await checkRecords(context));
-    if (table !== undefined) log(await table.check(recordCount * sources.length));
+    log(await table.check(recordCount * sources.length));
   } finally {
     clearInterval(moving);
     for (const sink of sinks) sink.stop();
@@ -176,7 +167,7 @@ async function waitForSources(
 async function createPipelines(
   cluster: TestCluster,
   sinks: readonly StormSink[],
-  table: StormTable | undefined,
+  table: StormTable,
 ): Promise<void> {
   const create = (id: string, sources: readonly string[], rest: PipelineConfig["stages"] = []) => {
     const stages = sources.map((source) => ({
@@ -202,7 +193,6 @@ async function createPipelines(
       { id: "out", stage_type: "STAGE_TYPE_SINK", endpoint: sinks[i]?.endpoint ?? null },
     ]);
   }
-  if (table === undefined) return;
   // The option is refused until the leader has learned that all nodes know it.
   await retry("the table's pipeline", () => create("table", Object.keys(NUMBERINGS), table.stages));
 }

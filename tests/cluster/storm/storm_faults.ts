@@ -19,8 +19,7 @@ export type StormPipeline = {
 
 export type StormContext = {
   readonly cluster: TestCluster;
-  /** Undefined if this machine can't create one: nodes are not cut off then. */
-  readonly lab: NetLab | undefined;
+  readonly lab: NetLab;
   readonly pipelines: readonly StormPipeline[];
   readonly sources: readonly StormSource[];
   readonly rng: Rng;
@@ -81,9 +80,9 @@ export function cutOff(seconds: number): StormFault {
     run: (context) =>
       disturb(context, async (node) => {
         const { cluster, lab } = context;
-        await lab?.partition([node.id], cluster.others(node).map(({ id }) => id));
+        await lab.partition([node.id], cluster.others(node).map(({ id }) => id));
         await sleep(seconds * 1_000);
-        await lab?.heal();
+        await lab.heal();
       }),
   };
 }
@@ -115,7 +114,7 @@ export const loseDisk: StormFault = {
         disturbed.add(node);
         await Deno.remove(node.dataDir, { recursive: true });
         await remove(cluster, node);
-        await cluster.add(lab?.addresses[cluster.nodes.length]);
+        await cluster.add(lab.addresses[cluster.nodes.length]);
         break;
       }
       await node.restart();

@@ -5,17 +5,16 @@ import postgres from "postgres";
 import { SourceRun, testContext } from "../../../lib/steps/fixtures_test.ts";
 import { findStep, openSource } from "../../../lib/engine/catalog/mod.ts";
 import { freeAddress } from "../../../scripts/ports.ts";
-import { TestKafka, whyNoKafka } from "../../support/kafka/start.ts";
+import { TestKafka } from "../../support/kafka/start.ts";
 import { NO_FAULT, TcpProxy } from "../../support/network/tcp_proxy.ts";
-import { reportSkip } from "../../support/nodes.ts";
-import { TestPostgres, testWithPostgres } from "../../support/postgres/start.ts";
+import { TestPostgres } from "../../support/postgres/start.ts";
 import { until } from "../../support/until.ts";
 import { AMOUNT, type Fault, payloadOf, testSink, testSource, TEXT } from "./contract.ts";
 import { createTopics } from "../../support/kafka/topics.ts";
 
 const TOO_LARGE = "x".repeat(9 << 20);
 
-testWithPostgres("the contract of the postgres steps", async (t) => {
+Deno.test("the contract of the postgres steps", async (t) => {
   await using server = await TestPostgres.start("server", { settings: ["wal_level = logical"] });
   const sql = postgres(server.url, { onnotice() {} });
   let tableCount = 0;
@@ -76,8 +75,6 @@ testWithPostgres("the contract of the postgres steps", async (t) => {
 });
 
 Deno.test("the contract of the kafka steps", async (t) => {
-  const reason = await whyNoKafka();
-  if (reason !== undefined) return reportSkip(t.name, reason);
   await using kafka = await TestKafka.start();
   const client = { clientId: "test", bootstrapBrokers: [kafka.address] };
   let topicCount = 0;

@@ -6,9 +6,9 @@ import { compressors } from "hyparquet-compressors";
 import { forEachAtOnce } from "../../../lib/base/concurrency.ts";
 import { MysqlMirror, type Side } from "../../support/mysql/mirror.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
-import { reportSkip, runProgram, withTempDir } from "../../support/nodes.ts";
+import { runProgram, withTempDir } from "../../support/nodes.ts";
 import { ROUTED, TestMirrors } from "../../support/postgres/mirror.ts";
-import { TestPostgres, whyNoPostgres } from "../../support/postgres/start.ts";
+import { TestPostgres } from "../../support/postgres/start.ts";
 import { until } from "../../support/until.ts";
 import { waitForEndOfRead } from "../mirror/cases.ts";
 import { openChanges } from "./changes_steps.ts";
@@ -309,8 +309,6 @@ const CASES: Record<string, Case> = {
 
 /** The cases mostly wait, so several run at once. CASE=TEXT selects some. */
 export async function testMirrors(t: Deno.TestContext, server: TestMysql): Promise<void> {
-  const reason = await whyNoPostgres();
-  if (reason !== undefined) return reportSkip(t.name, reason);
   const isChosen = (name: string) => new RegExp(Deno.env.get("CASE") ?? "").test(name);
   await using postgres = await TestPostgres.start("server", {
     settings: ["wal_level = logical", "timezone = UTC"],

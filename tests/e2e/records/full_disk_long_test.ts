@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { fillDisk, withSmallDisk } from "../../support/storage/small_disk.ts";
-import { reportSkip, TestNode } from "../../support/nodes.ts";
+import { TestNode } from "../../support/nodes.ts";
 import { recordsOf, SourceStream } from "../../support/source_stream.ts";
 import { until } from "../../support/until.ts";
 import { createPipeline } from "../../support/user_pipelines.ts";
@@ -62,11 +62,10 @@ function sizesIn(dir: string): string {
 
 /** Runs `body` with a node on a small disk. Errors include the node's log. */
 async function withNodeOnSmallDisk(
-  name: string,
   body: (node: TestNode, dir: string, services: Services) => Promise<void>,
   transform = CHANGE_TEXT,
 ): Promise<void> {
-  const isMounted = await withSmallDisk(DISK_BYTES, async (dir) => {
+  await withSmallDisk(DISK_BYTES, async (dir) => {
     const services = await Services.start(transform);
     const env = { CONVEYOR_BUFFER__MAX_PER_STAGE: "100000" };
     const node = await TestNode.start({ dataDir: `${dir}/data`, env });
@@ -86,7 +85,6 @@ async function withNodeOnSmallDisk(
       services.sink.crash();
     }
   });
-  if (!isMounted) reportSkip(name, "requires root to mount a small disk");
 }
 
 function send(source: SourceStream, from: number, to: number): void {
@@ -106,7 +104,7 @@ async function waitForPause(source: SourceStream): Promise<void> {
 Deno.test(
   "records fill the disk: the source pauses and no acknowledged record is lost",
   () =>
-    withNodeOnSmallDisk("records fill the disk", async (node, _dir, services) => {
+    withNodeOnSmallDisk(async (node, _dir, services) => {
       const records = 2_000;
       services.sink.crash();
       const source = new SourceStream(node);
@@ -128,7 +126,7 @@ Deno.test(
 Deno.test(
   "another program fills the disk: delivery continues once there is space",
   () =>
-    withNodeOnSmallDisk("others fill the disk", async (node, dir, services) => {
+    withNodeOnSmallDisk(async (node, dir, services) => {
       const source = new SourceStream(node);
       send(source, 1, 200);
       await source.waitForAcks(2);

@@ -1,7 +1,6 @@
 // What a node does with posts and healthy pipelines when it has no room.
 
 import assert from "node:assert/strict";
-import { reportSkip } from "../../support/nodes.ts";
 import { PostingNode, webService } from "../../support/posting_node.ts";
 import { fillDisk, withSmallDisk } from "../../support/storage/small_disk.ts";
 import { until } from "../../support/until.ts";
@@ -58,7 +57,7 @@ Deno.test("new pipelines on a full node do not stall a healthy one", async () =>
 
 Deno.test("a post to a node with a full disk gets 503 and is not accepted later", async () => {
   await using service = webService(() => 200);
-  const isMounted = await withSmallDisk(
+  await withSmallDisk(
     64 << 20,
     (dir) =>
       PostingNode.run({ dataDir: `${dir}/data` }, async (node) => {
@@ -77,7 +76,4 @@ Deno.test("a post to a node with a full disk gets 503 and is not accepted later"
         assert.equal(service.received.length, n);
       }),
   );
-  if (!isMounted) {
-    reportSkip("a post to a node with a full disk", "requires root to mount a small disk");
-  }
 });

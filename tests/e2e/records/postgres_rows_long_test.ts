@@ -5,7 +5,7 @@ import { Buffer } from "node:buffer";
 import { join } from "@std/path";
 import postgres from "postgres";
 import { runProgram, TestNode, withTempDir } from "../../support/nodes.ts";
-import { TestPostgres, testWithPostgres } from "../../support/postgres/start.ts";
+import { createDatabase } from "../../support/shared_servers.ts";
 import { until } from "../../support/until.ts";
 
 /** ROWS=1000000 for a longer run. */
@@ -42,7 +42,7 @@ async function writeOrders(path: string, first: number, last: number): Promise<v
 }
 
 async function run(folder: string): Promise<void> {
-  await using server = await TestPostgres.start("server");
+  await using server = await createDatabase();
   const sql = postgres(server.url, { onnotice: () => {} });
   await writeOrders(join(folder, "orders.jsonl"), 1, FIRST_ROWS);
   await Deno.writeTextFile(join(folder, "orders.yaml"), manifest(folder));
@@ -97,4 +97,4 @@ async function run(folder: string): Promise<void> {
   assert.deepEqual({ ...sums }, { count: expected.length, ids, right: expected.length });
 }
 
-testWithPostgres(TEST, () => withTempDir(run));
+Deno.test(TEST, () => withTempDir(run));

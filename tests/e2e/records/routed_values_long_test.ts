@@ -5,7 +5,7 @@ import { DatabaseSync } from "node:sqlite";
 import pg from "pg";
 import { DELIVERY_LIMITS } from "../../../lib/base/mod.ts";
 import { PostingNode, webService } from "../../support/posting_node.ts";
-import { TestPostgres, testWithPostgres } from "../../support/postgres/start.ts";
+import { createDatabase, uniqueName } from "../../support/shared_servers.ts";
 import { sleep, until } from "../../support/until.ts";
 
 const VALUE = "${record.json.v}";
@@ -50,13 +50,14 @@ Deno.test("a value whose target refuses costs only its record", async () => {
   });
 });
 
-testWithPostgres("a table that PostgreSQL lacks or protects costs only its record", async () => {
-  await using postgres = await TestPostgres.start("server");
+Deno.test("a table that PostgreSQL lacks or protects costs only its record", async () => {
+  await using postgres = await createDatabase();
   const client = new pg.Client(postgres.url);
   await client.connect();
-  await client.query(`create user writer; create table a_eu (v text); create table b_eu (v text);
-    create table b_xx (v text); grant all on a_eu, b_eu to writer`).finally(() => client.end());
-  const url = postgres.url.replace("postgres@", "writer@");
+  const writer = uniqueName();
+  await client.query(`create user ${writer}; create table a_eu (v text); create table b_eu (v text);
+    create table b_xx (v text); grant all on a_eu, b_eu to ${writer}`).finally(() => client.end());
+  const url = postgres.url.replace("postgres@", `${writer}@`);
   await PostingNode.run({}, async (node) => {
     const to = (prefix: string) => ({ sink: { postgres: { url, table: prefix + VALUE } } });
     await node.apply({ missing: to("a_"), protected: to("b_") });

@@ -5,10 +5,10 @@ import { join } from "@std/path";
 import postgres from "postgres";
 import { HttpApiClient } from "../../support/http_api.ts";
 import { withNode, withTempDir } from "../../support/nodes.ts";
-import { TestPostgres, testWithPostgres } from "../../support/postgres/start.ts";
+import { TestPostgres } from "../../support/postgres/start.ts";
 import { until } from "../../support/until.ts";
 
-testWithPostgres(
+Deno.test(
   "running steps take a replaced secret, and every record arrives once",
   () =>
     withTempDir(async (dir) => {

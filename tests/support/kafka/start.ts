@@ -1,39 +1,9 @@
-import { fromFileUrl, join } from "@std/path";
+import { join } from "@std/path";
 import { freeAddress } from "../../../scripts/ports.ts";
-import { ROOT } from "../../../scripts/program.ts";
 import type { CertificatePaths } from "../certificates.ts";
-import { run, succeeds } from "../commands.ts";
+import { run } from "../commands.ts";
+import { needs, toolPath } from "../needs/mod.ts";
 import { until } from "../until.ts";
-
-/** One copy for all tests of this clone. */
-const LIBRARIES = join(ROOT, "dist", "kafka-4.4.0");
-
-/** Why this machine cannot run Kafka, or undefined if it can. */
-export async function whyNoKafka(): Promise<string | undefined> {
-  if (!await succeeds("java", "-version")) return "requires Java";
-  if (await exists(LIBRARIES)) return undefined;
-  if (!await succeeds("mvn", "-version")) return "requires Maven";
-  const project = fromFileUrl(new URL("pom.xml", import.meta.url));
-  const target = await Deno.makeTempDir({ prefix: "conveyor-kafka-", dir: await distDir() });
-  const args = ["-q", "-f", project, "dependency:copy-dependencies", `-DoutputDirectory=${target}`];
-  if (!await succeeds("mvn", ...args)) {
-    await Deno.remove(target, { recursive: true });
-    return "requires Kafka from Maven Central, which cannot be reached";
-  }
-  // Another process may have been faster.
-  await Deno.rename(target, LIBRARIES).catch(() => Deno.remove(target, { recursive: true }));
-  return undefined;
-}
-
-async function distDir(): Promise<string> {
-  const dir = join(ROOT, "dist");
-  await Deno.mkdir(dir, { recursive: true });
-  return dir;
-}
-
-async function exists(path: string): Promise<boolean> {
-  return await Deno.stat(path).then(() => true, () => false);
-}
 
 /** A real broker. */
 export class TestKafka {
@@ -49,6 +19,7 @@ export class TestKafka {
   ) {}
 
   static async start(certificates?: CertificatePaths): Promise<TestKafka> {
+    await needs("kafka");
     const dir = await Deno.makeTempDir({ prefix: "conveyor-kafka-" });
     const kafka = new TestKafka(freeAddress(), freeAddress(), freeAddress(), dir);
     const tls = certificates ? await tlsSettings(dir, certificates) : "";
@@ -105,7 +76,7 @@ export class TestKafka {
 const JAVA_FLAGS = ["-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
 
 function java(...args: string[]): [command: string, ...args: string[]] {
-  return ["java", ...JAVA_FLAGS, "-cp", join(LIBRARIES, "*"), ...args];
+  return ["java", ...JAVA_FLAGS, "-cp", toolPath("kafka/*"), ...args];
 }
 
 async function tlsSettings(dir: string, { cert, key, ca }: CertificatePaths): Promise<string> {

@@ -1,18 +1,16 @@
-// Real servers for tests: MySQL from conda-forge and Debian's MariaDB, where .ci/run puts them.
+// Real servers for tests: MySQL from conda-forge and Debian's MariaDB.
 
 import { join } from "@std/path";
 import mysql from "mysql2/promise";
 import { freeAddress } from "../../../scripts/ports.ts";
-import { reportSkip } from "../nodes.ts";
+import { needs, toolPath } from "../needs/mod.ts";
 import { withTimeout } from "../until.ts";
 
 export type Flavor = "MySQL" | "MariaDB";
 export const FLAVORS: readonly Flavor[] = ["MySQL", "MariaDB"];
 
-const TEMP = Deno.env.get("TMPDIR") ?? "/tmp";
-const MYSQLD = Deno.env.get("MYSQLD") ?? join(TEMP, "conveyor-mysql/bin/mysqld");
-const MARIADB = join(TEMP, "conveyor-mariadb/usr");
-const ENV = { LD_LIBRARY_PATH: `${MARIADB}/lib/${Deno.build.arch}-linux-gnu` };
+const MYSQLD = Deno.env.get("MYSQLD") ?? toolPath("mysql/bin/mysqld");
+const MARIADB = toolPath("mariadb/usr");
 const START_MS = 180_000;
 /** The data need not survive the machine. */
 const FAST = {
@@ -33,15 +31,7 @@ function programOf(flavor: Flavor): string {
   return flavor === "MySQL" ? MYSQLD : join(MARIADB, "sbin/mariadbd");
 }
 
-/** Why this machine cannot run the server, or undefined if it can. */
-export function whyNoMysql(flavor: Flavor): Promise<string | undefined> {
-  return Deno.stat(programOf(flavor)).then(
-    () => undefined,
-    () => `${flavor} is not installed; .ci/run does that`,
-  );
-}
-
-/** Registers a test for each server, or reports why this machine cannot run it. */
+/** Registers a test for each server. */
 export function testWithMysql(
   name: string,
   body: (t: Deno.TestContext, server: TestMysql) => Promise<void>,
@@ -50,8 +40,6 @@ export function testWithMysql(
   for (const flavor of flavors) {
     const title = `${name} (${flavor})`;
     Deno.test(title, async (t) => {
-      const reason = await whyNoMysql(flavor);
-      if (reason !== undefined) return reportSkip(title, reason);
       await using server = await TestMysql.start(flavor);
       await body(t, server);
     });
@@ -76,6 +64,8 @@ export class TestMysql {
 
   /** It has the empty database `test`. */
   static async start(flavor: Flavor, args: readonly string[] = []): Promise<TestMysql> {
+    if (flavor === "MariaDB") await needs("mariadb");
+    else if (!Deno.env.has("MYSQLD")) await needs("mysql");
     const server = new TestMysql(
       flavor,
       await Deno.makeTempDir({ prefix: "conveyor-mysql-" }),
@@ -156,7 +146,6 @@ export class TestMysql {
     ];
     const process = new Deno.Command(programOf(this.flavor), {
       args,
-      env: ENV,
       stdout: "null",
       stderr: "piped",
     })
@@ -212,6 +201,6 @@ export class TestMysql {
 }
 
 async function run(program: string, args: string[]): Promise<void> {
-  const output = await new Deno.Command(program, { args, env: ENV }).output();
+  const output = await new Deno.Command(program, { args }).output();
   if (!output.success) throw new Error(`${program}: ${new TextDecoder().decode(output.stderr)}`);
 }

@@ -1,11 +1,12 @@
 // A network for the nodes of a test: one network namespace per node, and a router between them that
 // can drop packets. The test process always reaches every node.
 
+import assert from "node:assert/strict";
 import { fromFileUrl } from "@std/path";
 import { TextLineStream } from "../../../scripts/cluster/lines.ts";
 import type { NodeAddresses } from "../cluster.ts";
 import { run, succeeds } from "../commands.ts";
-import { reportSkip } from "../nodes.ts";
+import { needs } from "../needs/mod.ts";
 import type { ProxyCommand } from "./tcp_proxy_main.ts";
 
 /** Reserved for network tests by RFC 2544. */
@@ -27,6 +28,9 @@ export class NetLab {
   /** Commands that remove the current iptables rules. */
   readonly #undo: string[][] = [];
   #proxies: ProxyProcess | undefined;
+  #hasHadDropRules = false;
+  /** By the rules that `heal` has removed. */
+  #droppedPackets = 0;
 
   private constructor(prefix: string, network: string, size: number) {
     this.#prefix = prefix;
@@ -38,31 +42,6 @@ export class NetLab {
       raft: `${address}:${RAFT_PORT}`,
       under: ["ip", "netns", "exec", this.#namespace(i + 1)],
     }));
-  }
-
-  /** Returns why this machine cannot create such a network, or undefined if it can. */
-  static async whyUnavailable(): Promise<string | undefined> {
-    const probe = `conveyor-${crypto.randomUUID().slice(0, 8)}`;
-    if (!await succeeds("ip", "netns", "add", probe)) return "requires root and iproute2";
-    const iptables = ["netns", "exec", probe, "iptables", "-w"];
-    const redirect = ["PREROUTING", "-p", "tcp", "--dport", "1", ...redirectTo(2)];
-    const canDo = await succeeds(
-      "ip",
-      "-n",
-      probe,
-      "link",
-      "add",
-      "one",
-      "type",
-      "veth",
-      "peer",
-      "name",
-      "two",
-    ) &&
-      await succeeds("ip", ...iptables, "-A", "FORWARD", ...atRandom(0.5), "-j", "DROP") &&
-      await succeeds("ip", ...iptables, "-t", "nat", "-A", ...redirect);
-    await run("ip", "netns", "del", probe);
-    return canDo ? undefined : "requires iptables with the nat table and the statistic module";
   }
 
   static async make(size: number): Promise<NetLab> {
@@ -166,6 +145,7 @@ export class NetLab {
   }
 
   async #filter(from: number, to: number, match: readonly string[]): Promise<void> {
+    this.#hasHadDropRules = true;
     const pair = ["-s", this.#address(from), "-d", this.#address(to)];
     await this.#iptables("filter", ["FORWARD", ...pair, ...match, "-j", "DROP"]);
   }
@@ -201,8 +181,28 @@ export class NetLab {
     this.#undo.push([...base, "-D", ...rule]);
   }
 
+  async countDroppedPackets(): Promise<number> {
+    return this.#droppedPackets + await this.#countMatches("filter");
+  }
+
+  /** Throws unless the kernel has dropped packets, or passed connections to the proxies, as it was asked to. */
+  async assertFaultsStruck(): Promise<void> {
+    if (this.#proxies !== undefined) {
+      assert.ok(await this.#countMatches("nat") > 0, "no connection has passed a proxy");
+    }
+    if (this.#proxies === undefined || this.#hasHadDropRules) {
+      assert.ok(await this.countDroppedPackets() > 0, "no packet was dropped");
+    }
+  }
+
+  async #countMatches(table: string): Promise<number> {
+    const rules = await run("ip", "netns", "exec", this.router, "iptables-save", "-c", "-t", table);
+    return rules.matchAll(/^\[(\d+):/gm).reduce((sum, [, packets]) => sum + Number(packets), 0);
+  }
+
   /** Removes all packet loss. */
   async heal(): Promise<void> {
+    this.#droppedPackets = await this.countDroppedPackets();
     for (const command of this.#undo.splice(0).reverse()) await run("ip", ...command);
   }
 
@@ -276,17 +276,16 @@ class ProxyProcess {
   }
 }
 
-/** Runs `body` with a network for `size` nodes, or reports a skip if this machine cannot create one. */
+/** Runs `body` with a network for `size` nodes. Throws if no fault has struck. */
 export async function withNetLab(
-  test: string,
   size: number,
   body: (lab: NetLab) => Promise<void>,
 ): Promise<void> {
-  const reason = await NetLab.whyUnavailable();
-  if (reason !== undefined) return reportSkip(test, reason);
+  await needs("network-faults");
   const lab = await NetLab.make(size);
   try {
     await body(lab);
+    await lab.assertFaultsStruck();
   } finally {
     await lab.close();
   }

@@ -2,12 +2,11 @@
 
 import { join } from "@std/path";
 import pg from "pg";
-import { type CommandResult, reportSkip, runProgram, TestNode, withTempDir } from "../nodes.ts";
+import { needs, toolPath } from "../needs/mod.ts";
+import { type CommandResult, runProgram, TestNode, withTempDir } from "../nodes.ts";
 import { until } from "../until.ts";
-import { TestPostgres, testWithPostgres } from "./start.ts";
+import { TestPostgres } from "./start.ts";
 
-/** The folder with the programs of PostgreSQL 18. */
-const PROGRAMS_OF_18 = Deno.env.get("POSTGRES_18");
 const SETTINGS = [
   "wal_level = logical",
   "max_wal_senders = 50",
@@ -22,9 +21,9 @@ export function testMirrors(
   body: (t: Deno.TestContext, mirrors: TestMirrors) => Promise<void>,
 ): void {
   const title = `${name} (PostgreSQL ${version})`;
-  testWithPostgres(title, async (t) => {
-    const programs = version === "18" ? PROGRAMS_OF_18 : "";
-    if (programs === undefined) return reportSkip(title, "POSTGRES_18 is not set");
+  Deno.test(title, async (t) => {
+    if (version === "18") await needs("postgres-18");
+    const programs = version === "18" ? toolPath("postgres-18/bin") : "";
     await using server = await TestPostgres.start("server", { settings: SETTINGS, programs });
     await withTempDir(async (folder) => {
       const mirrors = new TestMirrors(server, folder);

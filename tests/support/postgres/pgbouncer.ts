@@ -1,17 +1,14 @@
 import { join } from "@std/path";
 import { freeAddress } from "../../../scripts/ports.ts";
-import { findProgram, handOver, startServer } from "./programs.ts";
+import { needs } from "../needs/mod.ts";
+import { handOver, startServer } from "./programs.ts";
 import type { TestPostgres } from "./start.ts";
-
-/** Why this machine cannot run PgBouncer, or undefined if it can. .ci/run knows the text. */
-export async function whyNoPgBouncer(): Promise<string | undefined> {
-  return await findProgram("pgbouncer") === undefined ? "requires PgBouncer" : undefined;
-}
 
 /** Starts PgBouncer in front of `server`. Each transaction can get another session. */
 export async function startPgBouncer(
   server: TestPostgres,
 ): Promise<AsyncDisposable & { readonly url: string }> {
+  await needs("pgbouncer");
   const address = freeAddress();
   const path = join(server.dir, "pgbouncer.ini");
   await Deno.writeTextFile(

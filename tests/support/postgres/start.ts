@@ -1,12 +1,12 @@
 import { fromFileUrl, join } from "@std/path";
 import { freeAddress } from "../../../scripts/ports.ts";
-import { reportSkip } from "../nodes.ts";
+import { needs } from "../needs/mod.ts";
 import { withTimeout } from "../until.ts";
-import { findProgram, handOver, runTool, startServer, type Stop } from "./programs.ts";
+import { handOver, runTool, startServer, type Stop } from "./programs.ts";
 
 /**
  * `pglite` comes from npm and has one session for all connections. `server` is the installed
- * PostgreSQL, for tests that `testWithPostgres` registers in a `*_long_test.ts`.
+ * PostgreSQL, for long tests that stop or configure it; others use `createDatabase`.
  */
 export type PostgresKind = "pglite" | "server";
 
@@ -25,22 +25,6 @@ export type ServerOptions = {
   readonly settings?: readonly string[];
 };
 
-/** Why this machine cannot run a server, or undefined if it can. .ci/run knows the text. */
-export async function whyNoPostgres(): Promise<string | undefined> {
-  return await findProgram("initdb") === undefined ? "requires PostgreSQL" : undefined;
-}
-
-/** Registers a test that starts a `server`, or reports why this machine cannot run it. */
-export function testWithPostgres(
-  name: string,
-  body: (t: Deno.TestContext) => Promise<void>,
-): void {
-  Deno.test(name, async (t) => {
-    const reason = await whyNoPostgres();
-    return reason === undefined ? await body(t) : reportSkip(name, reason);
-  });
-}
-
 /** A real PostgreSQL for tests. */
 export class TestPostgres {
   readonly port = Number(freeAddress().split(":")[1]);
@@ -57,6 +41,7 @@ export class TestPostgres {
     kind: PostgresKind,
     options: ServerOptions = {},
   ): Promise<TestPostgres> {
+    if (kind === "server") await needs("postgres");
     const postgres = new TestPostgres(kind, await makeDir(), options.programs);
     if (kind === "server") await postgres.#initialize(options);
     await postgres.start();

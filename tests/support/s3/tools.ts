@@ -1,13 +1,11 @@
-/** MinIO, and Python with pyarrow, DuckDB and fastavro. `.ci/run` installs them into `dist/lake`. */
+/** MinIO, and Python with pyarrow, DuckDB and fastavro. */
 import { join } from "@std/path";
 import { freeAddress } from "../../../scripts/ports.ts";
-import { ROOT } from "../../../scripts/program.ts";
-import { succeeds } from "../commands.ts";
-import { reportSkip } from "../nodes.ts";
+import { needs, toolPath } from "../needs/mod.ts";
 import { until } from "../until.ts";
 import { AWS_TEST_ENV } from "./mock.ts";
 
-const TOOLS = join(ROOT, "dist", "lake", "bin");
+const TOOLS = toolPath("lake/bin");
 export const MINIO: string = join(TOOLS, "minio");
 
 export function testWithLakeTools(
@@ -15,8 +13,8 @@ export function testWithLakeTools(
   body: (t: Deno.TestContext) => Promise<void>,
 ): void {
   Deno.test(name, async (t) => {
-    if (await succeeds(MINIO, "--version")) return await body(t);
-    reportSkip(name, "requires MinIO and pyarrow; .ci/run installs them with micromamba");
+    await needs("lake");
+    await body(t);
   });
 }
 

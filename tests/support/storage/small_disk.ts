@@ -1,21 +1,22 @@
 // Disks with little space.
 
-import { run, succeeds } from "../commands.ts";
+import { run } from "../commands.ts";
+import { needs } from "../needs/mod.ts";
 
-/** Runs `body` with the directory of a small disk. Returns false if this machine cannot mount one. */
+/** Runs `body` with the directory of a small disk. */
 export async function withSmallDisk(
   bytes: number,
   body: (dir: string) => Promise<void>,
-): Promise<boolean> {
+): Promise<void> {
+  await needs("mount");
   const dir = await Deno.makeTempDir({ prefix: "conveyor-disk-" });
-  const mounted = await succeeds("mount", "-t", "tmpfs", "-o", `size=${bytes}`, "tmpfs", dir);
+  await run("mount", "-t", "tmpfs", "-o", `size=${bytes}`, "tmpfs", dir);
   try {
-    if (mounted) await body(dir);
+    await body(dir);
   } finally {
-    if (mounted) await run("umount", dir);
+    await run("umount", dir);
     await Deno.remove(dir);
   }
-  return mounted;
 }
 
 /** Fills a disk up to `freeBytes`. Returns the file that takes the space. */

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { connect, type Socket } from "node:net";
+import { needs } from "../../../../../tests/support/needs/mod.ts";
 import { systemTimers } from "../../../../base/system.ts";
 import { ConveyorError } from "../../../../base/mod.ts";
-import { reportSkip } from "../../../../../tests/support/nodes.ts";
 import { withTimeout } from "../../../../../tests/support/until.ts";
 import { ConnectionListener } from "./listener.ts";
 
@@ -87,12 +87,8 @@ Deno.test("a listen error names the address", async () => {
   await assert.rejects(listen("192.0.2.1:0"), /cannot listen on 192\.0\.2\.1:0: /);
 });
 
-Deno.test("the listener accepts IPv6 addresses", async (t) => {
-  try {
-    Deno.listen({ hostname: "::1", port: 0 }).close();
-  } catch (error) {
-    return reportSkip(t.name, `IPv6 is not available: ${error}`);
-  }
+Deno.test("the listener accepts IPv6 addresses", async () => {
+  await needs("ipv6");
   const ipv6 = await ConnectionListener.listen("[::1]:0", systemTimers, () => {}, () => {});
   assert.ok(ipv6.port > 0);
   await ipv6.close();

@@ -4,8 +4,9 @@ import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { bundle } from "../../scripts/compile/bundle.ts";
 import { writeSelfExtracting } from "../../scripts/compile/self_extracting.ts";
-import { run, succeeds } from "../support/commands.ts";
-import { reportSkip, ROOT, runCommand, withTempDir } from "../support/nodes.ts";
+import { run } from "../support/commands.ts";
+import { needs } from "../support/needs/mod.ts";
+import { ROOT, runCommand, withTempDir } from "../support/nodes.ts";
 import { checkUsage } from "./usage.ts";
 
 Deno.test("the self-extracting file", (t) =>
@@ -37,13 +38,12 @@ Deno.test("the self-extracting file", (t) =>
 
     const name = "uses TMPDIR if the cache is unusable, and names the cause if that is too";
     await t.step(name, async () => {
+      await needs("mount");
       const disk = join(dir, "disk");
       await Deno.mkdir(disk);
       const causes = { ro: /Read-only/, noexec: /noexec/, "size=1m": /No space|Wrote only/ };
       for (const [option, cause] of Object.entries(causes)) {
-        if (!await succeeds("mount", "-t", "tmpfs", "-o", option, "tmpfs", disk)) {
-          return reportSkip(name, "requires root to mount a disk");
-        }
+        await run("mount", "-t", "tmpfs", "-o", option, "tmpfs", disk);
         try {
           await assertRuns({ XDG_CACHE_HOME: disk, TMPDIR: dir });
           const { code, stderr } = await version({

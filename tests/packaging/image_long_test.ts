@@ -3,19 +3,12 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { filesBelow } from "../../scripts/files.ts";
-import { BINARY } from "../../scripts/program.ts";
 import { TextLineStream } from "../../scripts/cluster/lines.ts";
-import { succeeds } from "../support/commands.ts";
 import { GrpcClient } from "../support/grpc_client.ts";
-import {
-  crun,
-  type Image,
-  whyImagesUnavailable,
-  withImage,
-  writeBundle,
-} from "../support/image.ts";
+import { crun, type Image, withImage, writeBundle } from "../support/image.ts";
+import { needs } from "../support/needs/mod.ts";
 import { binaryInfo, type CommandResult, PROTOS, runCommand } from "../support/nodes.ts";
-import { reportSkip, withTempDir } from "../support/nodes.ts";
+import { withTempDir } from "../support/nodes.ts";
 import { freeAddress } from "../../scripts/ports.ts";
 import { registerRequest } from "../support/requests.ts";
 
@@ -82,11 +75,8 @@ async function testContainer(image: Image): Promise<void> {
   });
 }
 
-Deno.test("the image has only the program and its libraries, and runs unprivileged with a read-only root", async (t) => {
-  const reason = BINARY === undefined
-    ? "NODE_BINARY names no binary"
-    : await whyImagesUnavailable();
-  if (reason !== undefined) return reportSkip(t.name, reason);
+Deno.test("the image has only the program and its libraries, and runs unprivileged with a read-only root", async () => {
+  await needs("containers", "mount");
   await withImage(async (image) => {
     const { config, root } = image;
     assert.match(config.User, /^[1-9]\d*:[1-9]\d*$/);
@@ -101,9 +91,6 @@ Deno.test("the image has only the program and its libraries, and runs unprivileg
     assert.ok(libraries.every((path) => /^(usr\/)?lib(64)?\/.*\.so/.test(path)), libraries.join());
     assert.ok(libraries.length <= 8, libraries.join());
     assert.equal((await Deno.stat(join(root, "data"))).uid, 65_532);
-    if (!await succeeds("unshare", "--mount", "true")) {
-      return reportSkip(t.name, "running the image requires unshare; it was only built");
-    }
     await testContainer(image);
   });
 });

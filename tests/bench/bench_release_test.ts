@@ -1,9 +1,11 @@
 // Benchmarks run and print their tables. Figures are not checked: they depend on the machine.
 
 import assert from "node:assert/strict";
-import { reportSkip, runDeno } from "../support/nodes.ts";
+import { needs } from "../support/needs/mod.ts";
+import { runDeno } from "../support/nodes.ts";
 
-Deno.test("task bench writes shows throughput and latency through leader and follower", async (t) => {
+Deno.test("task bench writes shows throughput and latency through leader and follower", async () => {
+  await needs("h2load");
   const { code, stdout, stderr } = await runDeno([
     "task",
     "--quiet",
@@ -12,8 +14,6 @@ Deno.test("task bench writes shows throughput and latency through leader and fol
     "--scale=0.01",
   ]);
   assert.equal(code, 0, stderr);
-  const [, reason] = /^SKIPPED: (h2load .*)/m.exec(stdout) ?? [];
-  if (reason !== undefined) return reportSkip(t.name, reason);
   assert.match(stdout, /^write +calls\/s +p50 ms +p99 ms +CPU µs\/call/m);
   for (const write of ["registration", "offset commit"]) {
     for (const role of ["leader", "follower"]) {
@@ -74,7 +74,8 @@ Deno.test("task bench compares a whole job with its peers, and two copies with o
   assert.match(stdout, /^one copy +[1-9]\d* +\d+\.\d+ x +\d+\.\d+ +[1-9]\d*$/m);
 });
 
-Deno.test("task bench compares a mirror with a subscription", async (t) => {
+Deno.test("task bench compares a mirror with a subscription", async () => {
+  await needs("postgres");
   const { code, stdout, stderr } = await runDeno([
     "task",
     "--quiet",
@@ -85,7 +86,6 @@ Deno.test("task bench compares a mirror with a subscription", async (t) => {
     "--rounds=1",
   ]);
   assert.equal(code, 0, stderr);
-  if (/^SKIPPED/m.test(stdout)) return reportSkip(t.name, "requires PostgreSQL");
   assert.match(stdout, /^conveyor +[1-9]\d* +1\.00 x +\d+\.\d +\d+\.\d +[1-9]\d*$/m);
   assert.match(stdout, /^subscription +[1-9]\d* +\d+\.\d+ x /m);
   assert.match(stdout, /^2000( +\d+\.\d+){3} +[1-9]\d*$/m);

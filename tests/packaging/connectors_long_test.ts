@@ -3,18 +3,16 @@
 import assert from "node:assert/strict";
 import { cp } from "node:fs/promises";
 import { DatabaseSync } from "node:sqlite";
-import { Admin } from "@platformatic/kafka";
 import { join } from "@std/path";
 import { ASSETS, BUNDLE, bundle } from "../../scripts/compile/bundle.ts";
 import { filesBelow } from "../../scripts/files.ts";
 import { NodeProcess } from "../../scripts/node_process.ts";
 import { RUN_FLAGS } from "../../scripts/package/deno_flags.ts";
-import { BINARY } from "../../scripts/program.ts";
 import { rows, writeManifest } from "../support/jobs.ts";
-import { TestKafka, whyNoKafka } from "../support/kafka/start.ts";
-import { reportSkip, ROOT, runCommand, withTempDir } from "../support/nodes.ts";
-import { TestPostgres, whyNoPostgres } from "../support/postgres/start.ts";
+import { ROOT, runCommand, withTempDir } from "../support/nodes.ts";
+import { createDatabase, createTopic } from "../support/shared_servers.ts";
 import { until } from "../support/until.ts";
+import { binaryUnderTest } from "./binary.ts";
 
 /** Text that is only in files of the bundle that have, or import, the library. */
 const LIBRARIES = {
@@ -77,17 +75,11 @@ Deno.test("a node loads the library of a connector with its first pipeline", () 
     }
   }));
 
-Deno.test("the binary moves records through Kafka, PostgreSQL and SQLite", async (t) => {
-  const binary = BINARY;
-  if (binary === undefined) return reportSkip(t.name, "NODE_BINARY names no binary");
-  const reason = await whyNoPostgres() ?? await whyNoKafka();
-  if (reason !== undefined) return reportSkip(t.name, reason);
-  await using broker = await TestKafka.start();
-  await using server = await TestPostgres.start("server");
-  const admin = new Admin({ clientId: "test", bootstrapBrokers: [broker.address] });
-  await admin.createTopics({ topics: ["t"], partitions: 1, replicas: 1 });
-  await admin.close();
-  const kafka = `brokers: ["${broker.address}"], topic: t`;
+Deno.test("the binary moves records through Kafka, PostgreSQL and SQLite", async () => {
+  const binary = binaryUnderTest();
+  await using topic = await createTopic();
+  await using server = await createDatabase();
+  const kafka = `brokers: ["${topic.broker}"], topic: ${topic.name}`;
   const postgres = `url: "${server.url}", table: t`;
   const table = "key: [id], create: true";
   await withTempDir(async (cwd) => {

@@ -7,14 +7,15 @@ import { isSelfExtracting } from "../../scripts/compile/self_extracting.ts";
 import { NodeProcess } from "../../scripts/node_process.ts";
 import { BINARY } from "../../scripts/program.ts";
 import { GrpcClient } from "../support/grpc_client.ts";
-import { PROTOS, reportSkip, runCommand, runDeno, withTempDir } from "../support/nodes.ts";
+import { UnmetNeed } from "../support/needs/mod.ts";
+import { PROTOS, runCommand, runDeno, withTempDir } from "../support/nodes.ts";
 import { registerRequest } from "../support/requests.ts";
 import { fetchStandIn, STAND_IN_TARGET } from "./stand_in.ts";
 
 /** The binary under test if `deno compile` made it, or else one on the stand-in runtime. */
-async function compiledBinary(dir: string): Promise<string | undefined> {
+async function compiledBinary(dir: string): Promise<string> {
   if (BINARY !== undefined && !await isSelfExtracting(BINARY)) return BINARY;
-  if (Deno.build.target !== STAND_IN_TARGET) return undefined;
+  if (Deno.build.target !== STAND_IN_TARGET) throw new UnmetNeed("Deno's release host");
   const output = join(dir, "router");
   const env = { DENORT_BIN: await fetchStandIn(join(dir, "denort")) };
   const { code, stderr } = await runDeno(["task", "compile", `--output=${output}`], { env });
@@ -23,10 +24,9 @@ async function compiledBinary(dir: string): Promise<string | undefined> {
   return output;
 }
 
-Deno.test("a binary of deno compile has the templates, the page and the protobuf files", (t) =>
+Deno.test("a binary of deno compile has the templates, the page and the protobuf files", () =>
   withTempDir(async (dir) => {
     const binary = await compiledBinary(dir);
-    if (binary === undefined) return reportSkip(t.name, "requires Deno's release host");
     const created = await runCommand([binary, "new", "sink", "store"], { cwd: dir });
     assert.ok(created.stdout.includes(`${binary} apply -f`), created.stdout + created.stderr);
     const program = { command: [binary], cwd: dir };

@@ -3,13 +3,14 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { NodeProcess } from "../../scripts/node_process.ts";
-import { BINARY } from "../../scripts/program.ts";
 import { prepareContext } from "../../scripts/image/context.ts";
 import { filesBelow } from "../../scripts/files.ts";
 import { GrpcClient } from "../support/grpc_client.ts";
-import { run, succeeds } from "../support/commands.ts";
-import { PROTOS, reportSkip, runCommand, withTempDir } from "../support/nodes.ts";
+import { run } from "../support/commands.ts";
+import { needs } from "../support/needs/mod.ts";
+import { PROTOS, runCommand, withTempDir } from "../support/nodes.ts";
 import { registerRequest } from "../support/requests.ts";
+import { binaryUnderTest } from "./binary.ts";
 
 const UNPRIVILEGED_ID = 65_534;
 
@@ -26,16 +27,9 @@ const jail = (root: string, data: string) => [
   ...["unshare", "--mount", "sh", "-c", JAIL, "--", root, data],
 ];
 
-async function whyJailUnavailable(): Promise<string | undefined> {
-  if (BINARY === undefined) return "NODE_BINARY names no binary";
-  if (Deno.build.os !== "linux" || Deno.uid() !== 0) return "requires root on Linux";
-  return await succeeds("unshare", "--mount", "true") ? undefined : "requires unshare";
-}
-
-Deno.test("the binary runs unprivileged with only a libc and a read-only root, and survives a crash", async (t) => {
-  const reason = await whyJailUnavailable();
-  const binary = BINARY;
-  if (reason !== undefined || binary === undefined) return reportSkip(t.name, reason ?? "");
+Deno.test("the binary runs unprivileged with only a libc and a read-only root, and survives a crash", async () => {
+  await needs("mount");
+  const binary = binaryUnderTest();
   await withTempDir(async (dir) => {
     await prepareContext(dir, binary);
     const [root, data] = [join(dir, "root"), join(dir, "data")];
@@ -71,9 +65,8 @@ Deno.test("the binary runs unprivileged with only a libc and a read-only root, a
   });
 });
 
-Deno.test("the binary runs in any directory without creating files", async (t) => {
-  const binary = BINARY;
-  if (binary === undefined) return reportSkip(t.name, "NODE_BINARY names no binary");
+Deno.test("the binary runs in any directory without creating files", async () => {
+  const binary = binaryUnderTest();
   await withTempDir(async (dir) => {
     const { code, stdout, stderr } = await runCommand([binary, "version", "-o", "json"], {
       cwd: dir,

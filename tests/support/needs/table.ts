@@ -1,0 +1,187 @@
+/** All that a test can need: how to detect it, and how to install it. */
+import { existsSync } from "node:fs";
+import { join } from "@std/path";
+import manifest from "../../../deno.json" with { type: "json" };
+import { ROOT } from "../../../scripts/program.ts";
+import { succeeds } from "../commands.ts";
+import { MemoryCgroup } from "../memory_cgroup.ts";
+import { findProgram } from "../postgres/programs.ts";
+import { toolPath } from "./tool_path.ts";
+
+export type Need = {
+  readonly description: string;
+  readonly isMet: () => Promise<boolean>;
+  /** Packages of Debian, which are installed first. */
+  readonly debian?: readonly string[];
+  /** A shell script that fills a new folder, in which it runs. */
+  readonly download?: { readonly folder: string; readonly script: string };
+};
+
+/** Has the script that has filled the folder. A changed script thus installs again. */
+export const INSTALLED_FILE = ".installed";
+
+const APICURIO = "io.apicurio:apicurio-registry-app:2.3.1.Final:tar.gz:all";
+const JAVA = ["default-jre-headless", "maven"];
+const KAFKA_PROJECT = Deno.readTextFileSync(join(ROOT, "tests/support/kafka/pom.xml"));
+const GRPC_PACKAGES = [manifest.imports["@grpc/grpc-js"], manifest.imports["@grpc/proto-loader"]]
+  .map((specifier) => specifier.replace(/^npm:/, ""));
+
+const NETWORK_PROBE = `ip link add one type veth peer name two
+iptables -w -A FORWARD -m statistic --mode random --probability 0.5 -j DROP
+iptables -w -t nat -A PREROUTING -p tcp --dport 1 -j REDIRECT --to-ports 2`;
+
+function downloaded(name: string, script: string): Pick<Need, "isMet" | "download"> {
+  const folder = toolPath(name);
+  const mark = join(folder, INSTALLED_FILE);
+  return {
+    download: { folder, script },
+    isMet: async () => existsSync(mark) && await Deno.readTextFile(mark) === script,
+  };
+}
+
+/** micromamba refuses an existing folder that does not look like an environment. */
+function fromCondaForge(packages: string): string {
+  return `mkdir conda-meta && touch conda-meta/history
+micromamba install -y -q -p "$PWD" --override-channels -c conda-forge ${packages}`;
+}
+
+function hasPrograms(...names: readonly string[]): Need["isMet"] {
+  return async () => (await Promise.all(names.map(findProgram))).every(Boolean);
+}
+
+async function canLimitMemory(): Promise<boolean> {
+  const group = await MemoryCgroup.make(2 ** 30).catch(() => undefined);
+  await group?.remove();
+  return group !== undefined;
+}
+
+function hasIpv6(): Promise<boolean> {
+  const listening = Promise.try(() => Deno.listen({ hostname: "::1", port: 0 }).close());
+  return listening.then(() => true, () => false);
+}
+
+export const NEEDS = {
+  postgres: {
+    description: "PostgreSQL",
+    debian: ["postgresql"],
+    isMet: hasPrograms("initdb"),
+  },
+  "postgres-18": {
+    description: "PostgreSQL 18",
+    ...downloaded("postgres-18", fromCondaForge("postgresql=18")),
+  },
+  pgbouncer: {
+    description: "PgBouncer",
+    debian: ["pgbouncer"],
+    isMet: hasPrograms("pgbouncer"),
+  },
+  mysql: {
+    description: "MySQL",
+    ...downloaded("mysql", fromCondaForge("mysql-server")),
+  },
+  mariadb: {
+    description: "MariaDB",
+    debian: ["libaio1", "liburing2", "libnuma1"],
+    // It is only unpacked, which starts no service.
+    ...downloaded(
+      "mariadb",
+      `apt-get download mariadb-server-core mariadb-server mariadb-client-core
+for package in *.deb; do dpkg -x "$package" .; done`,
+    ),
+  },
+  kafka: {
+    description: "Kafka",
+    debian: JAVA,
+    ...downloaded(
+      "kafka",
+      `cat > pom.xml <<'END'
+${KAFKA_PROJECT}END
+mvn -q dependency:copy-dependencies -DoutputDirectory=.`,
+    ),
+  },
+  apicurio: {
+    description: "Apicurio, a schema registry",
+    debian: JAVA,
+    ...downloaded(
+      "apicurio",
+      `mvn -q dependency:copy -Dartifact=${APICURIO} -DoutputDirectory="$PWD"
+tar xzf ./*-all.tar.gz
+mv ./*-runner.jar runner.jar`,
+    ),
+  },
+  lake: {
+    description: "MinIO, and Python with pyarrow, DuckDB and fastavro",
+    ...downloaded("lake", fromCondaForge("minio-server pyarrow python-duckdb fastavro")),
+  },
+  "python-grpc": {
+    description: "Python with gRPC",
+    debian: ["python3-venv"],
+    ...downloaded(
+      "python-grpc",
+      `python3 -m venv .
+bin/pip install --quiet --only-binary=:all: grpcio grpcio-tools grpcio-reflection`,
+    ),
+  },
+  "python-project": {
+    description: "Python with only the packages of a new project",
+    debian: ["python3-venv"],
+    ...downloaded(
+      "python-project",
+      `python3 -m venv .
+bin/pip install --quiet --only-binary=:all: grpcio protobuf`,
+    ),
+  },
+  "node-grpc": {
+    description: "gRPC for Node.js",
+    ...downloaded("node-grpc", `npm install --no-audit --prefix . ${GRPC_PACKAGES.join(" ")}`),
+  },
+  chromium: {
+    description: "Chromium",
+    debian: ["chromium"],
+    isMet: hasPrograms("chromium"),
+  },
+  h2load: {
+    description: "h2load, the load generator of the benchmarks",
+    debian: ["nghttp2-client"],
+    isMet: hasPrograms("h2load"),
+  },
+  systemd: {
+    description: "systemd-analyze",
+    debian: ["systemd"],
+    isMet: hasPrograms("systemd-analyze"),
+  },
+  containers: {
+    description: "buildah and crun",
+    debian: ["buildah", "crun"],
+    isMet: hasPrograms("buildah", "crun"),
+  },
+  strace: {
+    description: "strace, and permission to trace processes",
+    debian: ["strace"],
+    isMet: () =>
+      succeeds("strace", "-f", "-o", "/dev/null", "-e", "inject=fsync:error=EIO", "true"),
+  },
+  "network-faults": {
+    description: "network namespaces and iptables, as root",
+    debian: ["iproute2", "iptables"],
+    isMet: () => succeeds("unshare", "--net", "sh", "-ec", NETWORK_PROBE),
+  },
+  mount: {
+    description: "permission to mount, as root",
+    isMet: () => succeeds("unshare", "--mount", "mount", "-t", "tmpfs", "tmpfs", "/tmp"),
+  },
+  cgroups: {
+    description: "control groups with a memory limit, as root",
+    isMet: canLimitMemory,
+  },
+  ipv6: {
+    description: "IPv6 on the loopback interface",
+    isMet: hasIpv6,
+  },
+  "git-history": {
+    description: "the commits of the releases; `git fetch --unshallow` gets them",
+    isMet: () => succeeds("git", "-C", ROOT, "cat-file", "-e", "75e3a02"),
+  },
+} as const satisfies Readonly<Record<string, Need>>;
+
+export type NeedName = keyof typeof NEEDS;
