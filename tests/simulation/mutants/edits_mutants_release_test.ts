@@ -1,19 +1,11 @@
-// `deno task sim --edits --seeds=FROM..TO` runs other seeds.
-
 import assert from "node:assert/strict";
 import { BatchRouter } from "../../../lib/engine/routing/batch_router.ts";
 import { Lane } from "../../../lib/engine/dispatch/core/lane.ts";
 import { Written } from "../../../lib/engine/dispatch/core/written.ts";
-import { explain, simulateEdits, sweepEdits } from "../mod.ts";
-import { findSeed } from "../mutants/find_seed.ts";
-import { patch } from "../mutants/mutant.ts";
-import { EDIT_CHECKS } from "./oracle.ts";
-
-Deno.test("edits of a manifest agree with the oracle", async () => {
-  const { failures, missing } = await sweepEdits({ from: 1, to: 40 });
-  assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
-  assert.deepEqual(missing, []);
-});
+import { simulateEdits } from "../mod.ts";
+import { findSeed } from "./find_seed.ts";
+import { patch } from "./mutant.ts";
+import { EDIT_CHECKS } from "../edits/oracle.ts";
 
 const BUGS = [{
   name: "batches keep their old edges while no stage is removed",

@@ -1,4 +1,4 @@
-// Runs as many seeds as CI has time for; `deno task sim --records --seeds=FROM..TO` runs others.
+// `deno task sim --records --seeds=FROM..TO` runs other seeds.
 
 import assert from "node:assert/strict";
 import { explain, sweepRecords } from "../mod.ts";

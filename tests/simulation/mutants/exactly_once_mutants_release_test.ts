@@ -1,18 +1,10 @@
-// `deno task sim --exactly-once --seeds=FROM..TO` runs other seeds.
-
 import assert from "node:assert/strict";
 import { PipelineRoutes } from "../../../lib/engine/routing/pipeline_routes.ts";
 import { WrittenIds } from "../../../lib/steps/database/sql/exactly_once/id_list.ts";
-import { explain, simulateExactlyOnce, sweepExactlyOnce } from "../mod.ts";
-import { findSeed } from "../mutants/find_seed.ts";
-import { patch } from "../mutants/mutant.ts";
-import { TABLE_CHECKS } from "./table_check.ts";
-
-Deno.test("a sink with exactlyOnce has each row once", async () => {
-  const { failures, missing } = await sweepExactlyOnce({ from: 1, to: 20 });
-  assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
-  assert.deepEqual(missing, []);
-});
+import { simulateExactlyOnce } from "../mod.ts";
+import { findSeed } from "./find_seed.ts";
+import { patch } from "./mutant.ts";
+import { TABLE_CHECKS } from "../exactly_once/table_check.ts";
 
 const BUGS = [{
   name: "written ids are not looked up",
