@@ -10,11 +10,7 @@ permissions:
 
 jobs:
   check:
-    runs-on: ubuntu-latest
-    timeout-minutes: 50
-    steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
-        with:
-          node-version: 22
-      - run: bash .ci/run
+    uses: ./.github/workflows/tests.yml
+    with:
+      command: bash .ci/run
+      timeout-minutes: 30

@@ -8,9 +8,9 @@ permissions:
   contents: read
 
 jobs:
-  test:
+  version:
     runs-on: ubuntu-latest
-    timeout-minutes: 50
+    timeout-minutes: 5
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
@@ -18,7 +18,18 @@ jobs:
           node-version: 22
       - name: Compare the tag with the version
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./package.json").version')"
-      - run: bash .ci/run
+
+  test:
+    uses: ./.github/workflows/tests.yml
+    with:
+      command: bash .ci/run
+      timeout-minutes: 30
+
+  release-tests:
+    uses: ./.github/workflows/tests.yml
+    with:
+      command: npx -y deno@2.8.3 task test:install && npx -y deno@2.8.3 task test:release
+      timeout-minutes: 90
 
   build:
     runs-on: ubuntu-latest
@@ -71,7 +82,7 @@ jobs:
           exit 1
 
   publish:
-    needs: [test, start]
+    needs: [version, test, release-tests, start]
     runs-on: ubuntu-latest
     timeout-minutes: 20
     permissions:

@@ -9,6 +9,12 @@ permissions:
   contents: read
 
 jobs:
+  release-tests:
+    uses: ./.github/workflows/tests.yml
+    with:
+      command: npx -y deno@2.8.3 task test:install && npx -y deno@2.8.3 task test:release
+      timeout-minutes: 90
+
   simulate:
     strategy:
       fail-fast: false

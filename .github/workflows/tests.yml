@@ -1,0 +1,36 @@
+name: tests
+
+on:
+  workflow_call:
+    inputs:
+      command:
+        required: true
+        type: string
+      timeout-minutes:
+        required: true
+        type: number
+
+permissions:
+  contents: read
+
+jobs:
+  run:
+    runs-on: ubuntu-latest
+    timeout-minutes: ${{ inputs.timeout-minutes }}
+    # Tests of faults need root, network namespaces, mounts and control groups.
+    container:
+      image: node:22-bookworm
+      options: --init --privileged --cgroupns=host --sysctl net.ipv6.conf.all.disable_ipv6=0
+    env:
+      FAIL_ON_SKIP: "1"
+      AWS_EC2_METADATA_DISABLED: "true"
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # Tests of upgrades run the released commits.
+          fetch-depth: 0
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: ${{ inputs.command }}
