@@ -1,12 +1,9 @@
 // Crashes of nodes under load.
 
 import { withCluster } from "../support/cluster.ts";
-import { assertLeaderStays } from "./stable_leader.ts";
+import { assertLeaderStays, LONG_ELECTION_TIMEOUT } from "./stable_leader.ts";
 import { withLoad } from "./load/load.ts";
 import { logRecovery } from "./load/report.ts";
-
-/** Avoids elections on slow machines. */
-const LONG_ELECTION_TIMEOUT = { CONVEYOR_CLUSTER__ELECTION_TIMEOUT_MS: "1500" };
 
 Deno.test("no acknowledged write is lost when three leaders crash in a row", () =>
   withCluster({}, (cluster) =>

@@ -10,7 +10,7 @@ import {
 } from "../support/cluster.ts";
 import { NetLab, withNetLab } from "../support/network/net_lab.ts";
 import { sleep, until } from "../support/until.ts";
-import { assertLeaderStays } from "./stable_leader.ts";
+import { assertLeaderStays, LONG_ELECTION_TIMEOUT } from "./stable_leader.ts";
 import { logRecovery } from "./load/report.ts";
 import { type Load, withLoad } from "./load/load.ts";
 
@@ -86,7 +86,7 @@ testUnderLoad("an isolated follower does not cause an election when it returns",
     await lab.partition([follower!.id], idsOf(cluster.others(follower!)));
     logRecovery("follower isolated", await load.waitForWrites(40));
     // Several election timeouts.
-    await sleep(3_500);
+    await sleep(5_250);
     await lab.heal();
     await until("the follower has caught up", async () => {
       const [own, leads] = await Promise.all([follower!.status(), leader.status()]);
@@ -95,7 +95,7 @@ testUnderLoad("an isolated follower does not cause an election when it returns",
       return isCurrent ? true : undefined;
     });
   });
-}, { env: { CONVEYOR_CLUSTER__ELECTION_TIMEOUT_MS: "1000" } });
+}, { env: LONG_ELECTION_TIMEOUT });
 
 testNetwork("an isolated leader serves no stale reads and acknowledges no writes", async (
   cluster,

@@ -7,11 +7,8 @@ import { type ClusterNode, type TestCluster, withCluster } from "../support/clus
 import { allowedConnections } from "../support/commands.ts";
 import { encode, frameOf, RawPeer } from "../support/network/raw_peer.ts";
 import { withTimeout } from "../support/until.ts";
-import { assertLeaderStays } from "./stable_leader.ts";
+import { assertLeaderStays, LONG_ELECTION_TIMEOUT } from "./stable_leader.ts";
 import { type Load, withLoad } from "./load/load.ts";
-
-/** Avoids elections on slow machines. */
-const LONG_ELECTION_TIMEOUT = { CONVEYOR_CLUSTER__ELECTION_TIMEOUT_MS: "1500" };
 
 const CONNECTIONS = 1_000;
 

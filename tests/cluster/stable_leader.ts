@@ -1,26 +1,18 @@
 import assert from "node:assert/strict";
 import { type ClusterNode, PROTOS, type TestCluster } from "../support/cluster.ts";
 
-const ATTEMPTS = 5;
+/** A busy machine has elections without a cause at the default timeout. */
+export const LONG_ELECTION_TIMEOUT = { CONVEYOR_CLUSTER__ELECTION_TIMEOUT_MS: "1500" };
 
-/**
- * Checks that `body` does not cause an election. Slow machines have elections without a cause, so only
- * an election in every attempt is an error.
- */
+/** Checks that `body` does not cause an election. The cluster needs `LONG_ELECTION_TIMEOUT`. */
 export async function assertLeaderStays(
   cluster: TestCluster,
   body: (leader: ClusterNode) => Promise<void>,
 ): Promise<void> {
-  const elections: string[] = [];
-  for (let i = 0; i < ATTEMPTS; i++) {
-    const leader = await cluster.leader();
-    const before = await leadership(leader);
-    await body(leader);
-    const after = await leadership(leader);
-    if (before === after) return;
-    elections.push(`${before}, then ${after}`);
-  }
-  assert.fail(`an election in every attempt: ${elections.join("; ")}`);
+  const leader = await cluster.leader();
+  const before = await leadership(leader);
+  await body(leader);
+  assert.equal(await leadership(leader), before);
 }
 
 async function leadership(node: ClusterNode): Promise<string> {
