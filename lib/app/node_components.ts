@@ -38,7 +38,8 @@ import { type Node, startNode } from "../cluster/node/mod.ts";
 import { type NodeAccess, openNodeAccess } from "./node_access.ts";
 import { PipelineFiles } from "./pipeline_files/mod.ts";
 import { findRestoredBackup } from "./restore/mod.ts";
-import { AllowedFiles, Mirrors } from "../engine/catalog/mod.ts";
+import { AllowedFiles } from "../steps/mod.ts";
+import { Mirrors } from "../engine/catalog/mod.ts";
 import { type DataDir, FILE_NAMES } from "../cluster/storage/mod.ts";
 import {
   LineBuffer,

@@ -28,7 +28,7 @@ import { watchChanges } from "./routing/watch_changes.ts";
 import { Audiences } from "./store/audiences.ts";
 import { DeadLetterIndex } from "./store/dead_letter_index.ts";
 import { IdempotencyKeyLog } from "./store/idempotency_key_log.ts";
-import type { StageNotices } from "./catalog/mod.ts";
+import type { StageNotices } from "../steps/mod.ts";
 import { RecordWriter } from "./store/record_writer.ts";
 import { type RecoveredRecords, recoverRecords } from "./store/recovery.ts";
 import { StoreRepair } from "./store/store_repair.ts";

@@ -1,6 +1,7 @@
 import { RecordList } from "../../lib/model/record/mod.ts";
 import { record, testContext, withFolder } from "../../lib/steps/fixtures_test.ts";
-import { findStep, openStep, type Step } from "../../lib/engine/catalog/mod.ts";
+import { findStep, openStep } from "../../lib/engine/catalog/mod.ts";
+import type { Step } from "../../lib/steps/mod.ts";
 import { type Bench, format, percentile } from "./bench.ts";
 
 const [ROUNDS, BATCH] = [2_000, 100];

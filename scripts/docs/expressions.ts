@@ -1,7 +1,7 @@
 // Writes the tables of functions into docs/expressions.md. `deno task fix` runs it.
 
 import { fromFileUrl } from "@std/path";
-import { EXAMPLE_PAYLOAD, FUNCTION_GROUPS } from "../../lib/model/pipeline/mod.ts";
+import { EXAMPLE_PAYLOAD, FUNCTION_GROUPS } from "../../lib/model/expressions/mod.ts";
 import { markdownTable, replaceSection } from "./markdown.ts";
 
 export const EXPRESSIONS_PAGE = "docs/expressions.md";

@@ -2,12 +2,8 @@
 // `deno task fix` runs it. The descriptions are in lib/steps/.
 
 import { fromFileUrl, join } from "@std/path";
-import {
-  annotatedSchema,
-  type JsonSchema,
-  type StepKind,
-  STEPS,
-} from "../../lib/engine/catalog/mod.ts";
+import { annotatedSchema, type JsonSchema, type StepKind } from "../../lib/steps/mod.ts";
+import { STEPS } from "../../lib/engine/catalog/mod.ts";
 import { markdownTable } from "./markdown.ts";
 
 export const FOLDER = "docs/steps";

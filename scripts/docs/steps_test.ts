@@ -3,7 +3,8 @@ import { parse } from "@std/yaml";
 import { fromFileUrl } from "@std/path";
 import { Ajv } from "ajv";
 import { manifestSchema } from "../../lib/api/operations/manifest_schema.ts";
-import { STEPS, validateOptions } from "../../lib/engine/catalog/mod.ts";
+import { STEPS } from "../../lib/engine/catalog/mod.ts";
+import { validateOptions } from "../../lib/steps/mod.ts";
 import { FOLDER, stepFiles } from "./steps.ts";
 
 Deno.test(`${FOLDER} has the current pages`, () => {

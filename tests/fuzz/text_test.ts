@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Buffer, isUtf8 } from "node:buffer";
-import { compilePattern, patternError, readIso } from "../../lib/model/pipeline/mod.ts";
+import { compilePattern, patternError, readIso } from "../../lib/model/expressions/mod.ts";
 import {
   describeJsonError,
   InvalidJsonError,

@@ -1,7 +1,8 @@
 // The steps, options, values and functions of this version, each with the feature version that it declares.
 
-import { FUNCTION_GROUPS } from "../../lib/model/pipeline/mod.ts";
-import { type JsonSchema, STEPS } from "../../lib/engine/catalog/mod.ts";
+import { FUNCTION_GROUPS } from "../../lib/model/expressions/mod.ts";
+import type { JsonSchema } from "../../lib/steps/mod.ts";
+import { STEPS } from "../../lib/engine/catalog/mod.ts";
 import { annotatedSchema } from "../../lib/steps/options/json_schema.ts";
 
 export function declaredFeatures(): Map<string, number> {

@@ -5,7 +5,7 @@ import { NO_BYTES } from "../../lib/base/mod.ts";
 import { type Outcome, type Partition, type Slice, STATUS } from "../../lib/engine/buffer/mod.ts";
 import type { RecordRouter } from "../../lib/engine/mod.ts";
 import { positionsOf } from "../../lib/engine/store/record_writer.ts";
-import { StepRecord } from "../../lib/engine/catalog/mod.ts";
+import { StepRecord } from "../../lib/model/record/mod.ts";
 
 /** The sequence number and the payload of a record. */
 export type DeliveredRecord = { readonly sequence: number; readonly payload: string };

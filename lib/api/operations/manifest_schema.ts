@@ -1,5 +1,6 @@
 import { toManifestSchema } from "../../model/manifest/mod.ts";
-import { DEFINITIONS, STEPS, stepSchema } from "../../engine/catalog/mod.ts";
+import { DEFINITIONS, stepSchema } from "../../steps/mod.ts";
+import { STEPS } from "../../engine/catalog/mod.ts";
 
 /** Its name in the package, and beside the manifests of `init`. */
 export const SCHEMA_FILE = "manifest.schema.json";

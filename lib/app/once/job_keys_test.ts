@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { join } from "@std/path";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { record, withFolder } from "../../steps/fixtures_test.ts";
-import { KEY_BYTES, PermanentError } from "../../engine/catalog/mod.ts";
+import { KEY_BYTES, PermanentError } from "../../steps/mod.ts";
 import { JobKeys } from "./job_keys.ts";
 
 const keyOf = (number: number) => new Uint8Array(KEY_BYTES).fill(number);

@@ -18,15 +18,13 @@ import {
 } from "../../cluster/state/mod.ts";
 import {
   AllowedFiles,
-  findStep,
   fromStageConfig,
   type JobContext,
-  Mirrors,
-  openStep,
-  RecordList,
   StageNotices,
   StandardInput,
-} from "../../engine/catalog/mod.ts";
+} from "../../steps/mod.ts";
+import { findStep, Mirrors, openStep } from "../../engine/catalog/mod.ts";
+import { RecordList } from "../../model/record/mod.ts";
 import { FILE_NAMES, type RecordStore } from "../../cluster/storage/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
 import { portWithoutPeers } from "../../cluster/transport/mod.ts";

@@ -7,7 +7,7 @@ import { Buffer } from "node:buffer";
 import { type FileHandle, open } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import type { Millis } from "../../base/mod.ts";
-import { KEY_BYTES, PermanentError } from "../../engine/catalog/mod.ts";
+import { KEY_BYTES, PermanentError } from "../../steps/mod.ts";
 import { saveFile } from "../../cluster/storage/mod.ts";
 
 const FORMAT = 1;

@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import type { StepRecord } from "../../engine/catalog/mod.ts";
+import type { StepRecord } from "../../model/record/mod.ts";
 
 /** The id of a record. `part` tells the outputs of a `split` apart, such as `2/0`. */
 export type Origin = {

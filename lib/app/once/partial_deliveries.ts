@@ -6,15 +6,9 @@ import { hash } from "node:crypto";
 import { join } from "@std/path";
 import { FatalError } from "../../base/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
-import {
-  DONE,
-  holdOf,
-  identitiesOf,
-  type Step,
-  type StepRecord,
-  type StepResult,
-  StepUnavailableError,
-} from "../../engine/catalog/mod.ts";
+import { DONE, holdOf, type Step, type StepResult, StepUnavailableError } from "../../steps/mod.ts";
+import { identitiesOf } from "../../engine/catalog/mod.ts";
+import type { StepRecord } from "../../model/record/mod.ts";
 import { decodeChecksummed, encodeChecksummed, saveFile } from "../../cluster/storage/mod.ts";
 import { idOf, type Origin, originOf } from "./origin.ts";
 

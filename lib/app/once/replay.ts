@@ -5,7 +5,8 @@
 import { ConveyorError, FatalError } from "../../base/mod.ts";
 import { type Partition, type Slice, STATUS } from "../../engine/buffer/mod.ts";
 import { encodeDeadLetterInfo, RecordSelection } from "../../engine/mod.ts";
-import { identitiesOf, StepRecord } from "../../engine/catalog/mod.ts";
+import { identitiesOf } from "../../engine/catalog/mod.ts";
+import { StepRecord } from "../../model/record/mod.ts";
 import { drop, takeWaiting } from "./from_start.ts";
 import type { JobNode } from "./job_node.ts";
 import { findEntry, type RejectPlace } from "./reject_place.ts";

@@ -1,6 +1,7 @@
 import type { Clock, Millis, Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import { type JobContext, StepRecord } from "../../engine/catalog/mod.ts";
+import type { JobContext } from "../../steps/mod.ts";
+import { StepRecord } from "../../model/record/mod.ts";
 import { findChangeWarnings } from "./change_warnings.ts";
 import { standardInputOf } from "./check_pipelines.ts";
 import { drainDeadLetters, type JobDeadLetter } from "./dead_letters.ts";

@@ -1,7 +1,8 @@
 /** Files that a job both writes and reads, or writes for two purposes. */
 import { resolve } from "@std/path";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
-import { filesOf, wouldRead } from "../../engine/catalog/mod.ts";
+import { filesOf } from "../../engine/catalog/mod.ts";
+import { wouldRead } from "../../steps/mod.ts";
 
 /** Why dead letters cannot be appended to `path`; undefined if no step uses that file. */
 export function findRejectsConflict(

@@ -1,21 +1,14 @@
-import { join, resolve } from "@std/path";
+import { join } from "@std/path";
 import { Minimatch } from "minimatch";
 import type { Clock, Millis } from "../../base/mod.ts";
 import { type FileState, isMissing, isSameState, readState } from "../../steps/files/open_file.ts";
+import { PATTERN_OPTIONS } from "../../steps/files/would_read.ts";
 
 /** A folder that has changed within this time may change again without a new time. */
 const SETTLE_MS: Millis = 2_000;
 
-const OPTIONS = { nonegate: true, nocomment: true, windowsPathsNoEscape: true } as const;
-
 export function isPattern(path: string): boolean {
   return /[*?[{]/.test(path);
-}
-
-/** Whether the source with `pattern` would read the file `path`, if both are on the same machine. */
-export function wouldRead(pattern: string, path: string): boolean {
-  return resolve(pattern) === resolve(path) ||
-    new Minimatch(resolve(pattern), OPTIONS).match(resolve(path));
 }
 
 /** Finds the files that match a pattern. It lists folders again only when they have changed. */
@@ -30,7 +23,7 @@ export class FilePattern {
     private readonly clock: Clock,
     private readonly checkFolder: (path: string) => Promise<unknown>,
   ) {
-    this.#pattern = new Minimatch(pattern, OPTIONS);
+    this.#pattern = new Minimatch(pattern, PATTERN_OPTIONS);
   }
 
   /** Returns the same array while no folder has changed. */

@@ -2,12 +2,8 @@ import assert from "node:assert/strict";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { systemClock } from "../../base/system.ts";
 import { call, record, testContext, withFolder } from "../../steps/fixtures_test.ts";
-import {
-  openStep,
-  StageNotices,
-  type StepContext,
-  StepUnavailableError,
-} from "../../engine/catalog/mod.ts";
+import { openStep } from "../../engine/catalog/mod.ts";
+import { StageNotices, type StepContext, StepUnavailableError } from "../../steps/mod.ts";
 import { checkOptions } from "../../steps/options/parse_options.ts";
 import { FILE_SINK } from "./sink.ts";
 

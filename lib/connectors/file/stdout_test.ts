@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { VirtualTime } from "../../../tests/support/virtual_time.ts";
 import { call, record, testContext } from "../../steps/fixtures_test.ts";
-import { openStep, StageNotices } from "../../engine/catalog/mod.ts";
+import { openStep } from "../../engine/catalog/mod.ts";
+import { StageNotices } from "../../steps/mod.ts";
 import { STDOUT } from "./stdout.ts";
 
 Deno.test("stdout waits for a slow reader however long it takes, and says so", async () => {

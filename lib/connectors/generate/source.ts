@@ -2,7 +2,7 @@ import { z } from "zod";
 import { type Clock, NO_BYTES, STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { formatName } from "../../base/config/mod.ts";
-import { type ConditionRecord, EvaluationContext } from "../../model/pipeline/mod.ts";
+import { type ConditionRecord, EvaluationContext } from "../../model/expressions/mod.ts";
 import { source } from "../../steps/define_step.ts";
 import { JsonObject } from "../../model/record/mod.ts";
 import { checkExpression } from "../../steps/options/check_expression.ts";

@@ -3,7 +3,7 @@ import { hash } from "node:crypto";
 import { z } from "zod";
 import { Semaphore } from "../../base/concurrency.ts";
 import { DELIVERY_LIMITS, type Millis, STEP_LIMITS } from "../../base/mod.ts";
-import { explainPayload } from "../../model/pipeline/mod.ts";
+import { explainPayload } from "../../model/expressions/mod.ts";
 import { sink } from "../../steps/define_step.ts";
 import { checkHeaders, mergeHeaders, REQUEST_OPTIONS, SECRET_HEADERS } from "./headers.ts";
 import { type Answer, NoResponseError, request } from "../../steps/http_request.ts";

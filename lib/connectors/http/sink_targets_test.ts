@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { call, record, testContext } from "../../steps/fixtures_test.ts";
-import { openStep, validateOptions } from "../../engine/catalog/mod.ts";
+import { openStep } from "../../engine/catalog/mod.ts";
+import { validateOptions } from "../../steps/mod.ts";
 import { HTTP_SINK } from "./sink.ts";
 
 function serve(respond: (path: string, body: string) => number | Promise<number>) {

@@ -5,9 +5,8 @@
 import { Buffer, isUtf8 } from "node:buffer";
 import { z } from "zod";
 import { RecordError, type StepRecord } from "../../model/record/mod.ts";
+import { EMPTY_PARTS } from "../../steps/tombstone.ts";
 
-/** Which of `key` and `value` are empty instead of null. */
-export const EMPTY_PARTS = "conveyor.kafka.empty";
 /** All headers as a JSON list of names and values in base64, if the other entries are not exact. */
 export const EXACT_HEADERS = "conveyor.kafka.headers";
 
@@ -31,12 +30,6 @@ export function toMetadata(message: MessageParts): Map<string, string> {
   const empty = (["key", "value"] as const).filter((part) => message[part]?.length === 0);
   if (empty.length > 0) metadata.set(EMPTY_PARTS, empty.join());
   return metadata;
-}
-
-/** Whether the record represents a message with a key and no value. */
-export function isTombstone(record: StepRecord): boolean {
-  return record.payloadSize === 0 && record.key.length > 0 &&
-    !record.metadata.get(EMPTY_PARTS)?.includes("value");
 }
 
 /** The value is text where that costs less. Throws RecordError if a reserved entry is invalid. */

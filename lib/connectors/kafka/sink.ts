@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import type { Producer } from "@platformatic/kafka";
 import { z } from "zod";
-import { EvaluationContext, EvaluationError } from "../../model/pipeline/mod.ts";
+import { EvaluationContext, EvaluationError } from "../../model/expressions/mod.ts";
 import { formatValue } from "../../base/config/mod.ts";
 import { sink } from "../../steps/define_step.ts";
 import { inSlices, type Work } from "../../steps/in_slices.ts";

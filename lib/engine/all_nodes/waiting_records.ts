@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { type Clock, type Millis, type NodeId, SEARCH_LIMITS } from "../../base/mod.ts";
 import { type RecordLog, type RunPart, STATUS } from "../buffer/mod.ts";
-import { StepRecord } from "../catalog/mod.ts";
+import { StepRecord } from "../../model/record/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { positionsOf } from "../store/record_writer.ts";
 import { isLarge, truncate } from "../taps/tap_event.ts";

@@ -1,22 +1,24 @@
 /** What a sink evaluates for each record, without opening it. */
 import { PIPELINE_LIMITS } from "../../base/mod.ts";
-import {
-  compileJson,
-  EvaluationContext,
-  EvaluationError,
-  type Stage,
-} from "../../model/pipeline/mod.ts";
+import { compileJson, EvaluationContext, EvaluationError } from "../../model/expressions/mod.ts";
+import type { Stage } from "../../model/pipeline/mod.ts";
 import { URL_SEGMENT } from "../../connectors/http/url_template.ts";
-import { annotatedSchema } from "../../steps/options/json_schema.ts";
-import { writtenOptions } from "../../steps/options/parse_options.ts";
-import { fromStageConfig } from "../../steps/options/stage_config.ts";
-import { FILE_NAME, parseTemplate, type ValueRule } from "../../steps/options/template.ts";
+import {
+  annotatedSchema,
+  DONE,
+  FILE_NAME,
+  fromStageConfig,
+  parseTemplate,
+  rejected,
+  type StepResult,
+  type ValueRule,
+  writtenOptions,
+} from "../../steps/mod.ts";
 import { NAME_RULES as MYSQL } from "../../connectors/mysql/table.ts";
 import { NAME_RULES as POSTGRES } from "../../connectors/postgres/table.ts";
 import type { StepRecord } from "../../model/record/mod.ts";
 import { PART_OF_NAME } from "../../connectors/kafka/sink.ts";
 import { NAME_RULES as SQLITE } from "../../connectors/sqlite/table.ts";
-import { DONE, rejected, type StepResult } from "../../steps/step.ts";
 import { findStep } from "./steps.ts";
 
 type TargetRules = {

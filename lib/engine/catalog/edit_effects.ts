@@ -8,8 +8,7 @@ import {
   type StageIdentity,
 } from "../../model/pipeline/mod.ts";
 import { identitiesOf, targetOptions } from "./identify_stages.ts";
-import { writtenOptions } from "../../steps/options/parse_options.ts";
-import { fromStageConfig } from "../../steps/options/stage_config.ts";
+import { fromStageConfig, writtenOptions } from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
 
 type Identities = ReadonlyMap<string, StageIdentity>;

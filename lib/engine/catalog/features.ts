@@ -2,18 +2,17 @@
  * What a pipeline needs of the nodes of its cluster. An older node takes `${…}` for text, cannot load a
  * condition with a function that it lacks, and retries a step that it cannot open without end.
  */
+import type { Condition, PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
+import { featureVersionOf } from "../../model/expressions/mod.ts";
 import {
-  type Condition,
-  featureVersionOf,
-  type PipelineSpec,
-  type Stage,
-} from "../../model/pipeline/mod.ts";
-import { annotatedSchema, type JsonSchema } from "../../steps/options/json_schema.ts";
-import { writtenOptions } from "../../steps/options/parse_options.ts";
-import { asReference } from "../../steps/options/reference.ts";
-import { fromStageConfig } from "../../steps/options/stage_config.ts";
-import { parseTemplate } from "../../steps/options/template.ts";
-import type { Feature } from "../../steps/step.ts";
+  annotatedSchema,
+  asReference,
+  type Feature,
+  fromStageConfig,
+  type JsonSchema,
+  parseTemplate,
+  writtenOptions,
+} from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
 
 type StepUse = Pick<Stage, "stageType" | "builtin" | "config">;

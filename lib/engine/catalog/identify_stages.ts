@@ -4,8 +4,7 @@ import {
   type Stage,
   type StageIdentity,
 } from "../../model/pipeline/mod.ts";
-import { optionsSchema } from "../../steps/options/json_schema.ts";
-import type { StepKind } from "../../steps/step.ts";
+import { optionsSchema, type StepKind } from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
 
 const REQUIRED = new Map<StepKind, readonly string[]>();

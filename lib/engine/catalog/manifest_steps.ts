@@ -1,6 +1,5 @@
 import type { StageType } from "../../model/pipeline/mod.ts";
-import { withShorthand } from "../../steps/options/parse_options.ts";
-import { toStageConfig } from "../../steps/options/stage_config.ts";
+import { toStageConfig, withShorthand } from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
 import { checkSteps, sourceIdOf } from "./validate_steps.ts";
 

@@ -2,12 +2,17 @@
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import type { Shape } from "../../model/record/mod.ts";
 import { openStep } from "./open_step.ts";
-import { resolveOptions, writtenOptions } from "../../steps/options/parse_options.ts";
-import { fromStageConfig } from "../../steps/options/stage_config.ts";
-import type { StepContext } from "../../steps/step.ts";
+import {
+  type Copies,
+  type Copy,
+  fromStageConfig,
+  type MirroredTable,
+  resolveOptions,
+  sharesTarget,
+  type StepContext,
+  writtenOptions,
+} from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
-import type { Copies, Copy, MirroredTable } from "../../steps/database/mirror/ports.ts";
-import { sharesTarget } from "../../steps/database/mirror/shared_target.ts";
 
 export function sourceOfChanges({ stages }: PipelineSpec): Stage | undefined {
   return stages.find(({ stageType, builtin }) =>

@@ -4,21 +4,25 @@ import { sleep } from "../../base/wait.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import type { StepRecord } from "../../model/record/mod.ts";
 import { openSource } from "./open_step.ts";
-import { fromStageConfig } from "../../steps/options/stage_config.ts";
-import { StageNotices } from "../../steps/stage_notices.ts";
-import { type SourceKind, type StepContext, StepUnavailableError } from "../../steps/step.ts";
+import {
+  type Copies,
+  type Copy,
+  fromStageConfig,
+  type MirrorAccess,
+  type MirroredTable,
+  newVerdict,
+  type Original,
+  type ReadRequest,
+  sendRequests,
+  type SourceKind,
+  StageNotices,
+  type StepContext,
+  StepUnavailableError,
+  type Verdict,
+  Verification,
+} from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
 import { PipelineCopies, replicasOf, sourceOfChanges } from "./mirror_copies.ts";
-import type {
-  Copies,
-  Copy,
-  MirrorAccess,
-  MirroredTable,
-  Original,
-  ReadRequest,
-} from "../../steps/database/mirror/ports.ts";
-import { sendRequests } from "../../steps/database/mirror/requests.ts";
-import { newVerdict, type Verdict, Verification } from "../../steps/database/mirror/verify.ts";
 
 type Committed = {
   readonly offset: bigint;

@@ -11,13 +11,14 @@ import {
 } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { SourceBatch } from "../../model/record/mod.ts";
-import { OptionsError, resolveOptions } from "../../steps/options/parse_options.ts";
-import { Redactor } from "../../steps/options/redactor.ts";
-import { ReferencedValues } from "../../steps/options/referenced_values.ts";
 import {
+  OptionsError,
   PermanentError,
   type Progress,
   type Push,
+  Redactor,
+  ReferencedValues,
+  resolveOptions,
   type SinkKind,
   type SourceKind,
   type SourceRecord,
@@ -28,7 +29,7 @@ import {
   type StepResult,
   StepUnavailableError,
   type TransformKind,
-} from "../../steps/step.ts";
+} from "../../steps/mod.ts";
 
 /** `options` are valid, with references in place of secrets. Their values never leave the step. */
 export function openStep(

@@ -1,5 +1,5 @@
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
-import { parseTemplate } from "../../steps/options/template.ts";
+import { parseTemplate } from "../../steps/mod.ts";
 
 export type PipelineFiles = {
   /** Paths and patterns of `file` sources, and the tables of `lookup`. */

@@ -1,6 +1,6 @@
 import type { FieldError } from "../../base/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
-import { fromStageConfig } from "../../steps/options/stage_config.ts";
+import { fromStageConfig } from "../../steps/mod.ts";
 import { pushPath } from "../../connectors/http/source.ts";
 
 /**

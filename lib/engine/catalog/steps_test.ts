@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { DatabaseSync } from "node:sqlite";
 import { deliver, encode, SourceRun, testContext, withFolder } from "../../steps/fixtures_test.ts";
-import { findStep, openSource, openStep, type StepKind, STEPS } from "./mod.ts";
+import { findStep, openSource, openStep, STEPS } from "./mod.ts";
+import type { StepKind } from "../../steps/mod.ts";
 
 function find<Role extends StepKind["role"]>(role: Role, name: string) {
   const kind = findStep(role, name);

@@ -1,13 +1,16 @@
 import type { FieldError } from "../../base/mod.ts";
 import { closestMatch, didYouMean } from "../../base/config/mod.ts";
 import { isExactlyOnce, type PipelineSpec, type Stage } from "../../model/pipeline/mod.ts";
-import { wouldRead } from "../../connectors/file/file_pattern.ts";
-import { checkOptions, validateOptions } from "../../steps/options/parse_options.ts";
-import { fromStageConfig } from "../../steps/options/stage_config.ts";
-import { parseTemplate } from "../../steps/options/template.ts";
+import {
+  checkOptions,
+  type Finding,
+  fromStageConfig,
+  parseTemplate,
+  validateOptions,
+  whyNotExactlyOnce,
+  wouldRead,
+} from "../../steps/mod.ts";
 import { checkBucketLoop } from "../../connectors/s3/loop.ts";
-import { whyNotExactlyOnce } from "../../steps/database/sql/exactly_once/check.ts";
-import type { Finding } from "../../steps/step.ts";
 import { findStep, STEPS } from "./steps.ts";
 
 /** Errors of the built-in steps of a pipeline, with paths as those of `validatePipeline`. */

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { NO_BYTES } from "../../base/mod.ts";
-import { StepRecord } from "../catalog/mod.ts";
+import { StepRecord } from "../../model/record/mod.ts";
 import type { StoredDeadLetter } from "../../cluster/storage/mod.ts";
 import { type DeadLetterInfo, decodeDeadLetterInfo } from "../store/dead_letter_info.ts";
 

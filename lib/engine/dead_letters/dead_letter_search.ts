@@ -6,7 +6,7 @@ import {
   type Timers,
 } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import { StepRecord } from "../catalog/mod.ts";
+import { StepRecord } from "../../model/record/mod.ts";
 import type { DeadLetterKey, StoredDeadLetter } from "../../cluster/storage/mod.ts";
 import type { DeadLetterManager, DeadLetterRange } from "./dead_letter_manager.ts";
 import {

@@ -2,8 +2,7 @@ import { crc32 } from "node:zlib";
 import { ConveyorError, NO_BYTES } from "../../base/mod.ts";
 import type { StoredDeadLetter } from "../../cluster/storage/mod.ts";
 import { decodeDeadLetterInfo, recordIdOf } from "../store/dead_letter_info.ts";
-import { decodeRecordId, type RecordId } from "../../model/record/mod.ts";
-import { StepRecord } from "../catalog/mod.ts";
+import { decodeRecordId, type RecordId, StepRecord } from "../../model/record/mod.ts";
 import { changeRecord, encodedIdOf } from "../wire/record.ts";
 
 /** `id` is an encoded `common.RecordId` by default. */

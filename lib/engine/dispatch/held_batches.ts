@@ -4,7 +4,7 @@
  */
 import type { DeliveryLimits, Timers } from "../../base/mod.ts";
 import type { Partition, Slice } from "../buffer/mod.ts";
-import type { Hold } from "../catalog/mod.ts";
+import type { Hold } from "../../steps/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
 
 export type HeldBatch = {

@@ -21,8 +21,8 @@ import {
   type Refusal,
   type TakeRequest,
 } from "./core/mod.ts";
-import type { RecordList } from "../../model/record/mod.ts";
-import { type Hold, holdOf, StepRecord } from "../catalog/mod.ts";
+import { type RecordList, StepRecord } from "../../model/record/mod.ts";
+import { type Hold, holdOf } from "../../steps/mod.ts";
 import type { BatchRouter, Entry } from "../routing/batch_router.ts";
 import { addFailureMetadata } from "../store/dead_letter_info.ts";
 

@@ -9,9 +9,9 @@ import {
   type Refusal,
   type TakeRequest,
 } from "./core/mod.ts";
-import type { RecordList } from "../../model/record/mod.ts";
+import type { RecordList, StepRecord } from "../../model/record/mod.ts";
 import { isInternalSource } from "../../cluster/state/mod.ts";
-import { Slices, type StageNotices, type StepRecord } from "../catalog/mod.ts";
+import { Slices, type StageNotices } from "../../steps/mod.ts";
 import { BatchRouter, type SentCounts } from "../routing/batch_router.ts";
 import type { EvaluationBudget } from "../routing/evaluation_budget.ts";
 import type { PipelineRoutes } from "../routing/pipeline_routes.ts";

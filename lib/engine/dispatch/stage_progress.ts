@@ -1,5 +1,5 @@
 import { mergeFigures, type Millis, type StageFigures } from "../../base/mod.ts";
-import type { PartitionLag } from "../catalog/mod.ts";
+import type { PartitionLag } from "../../steps/mod.ts";
 
 /** State of a stage on one node. Nodes exchange this type as JSON. */
 export type StageProgress = StageFigures & {

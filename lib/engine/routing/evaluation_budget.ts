@@ -1,6 +1,6 @@
 import { type Clock, PIPELINE_LIMITS, type Timers } from "../../base/mod.ts";
 import { yieldToIo } from "../../base/wait.ts";
-import { type ConditionRecord, EvaluationContext } from "../../model/pipeline/mod.ts";
+import { type ConditionRecord, EvaluationContext } from "../../model/expressions/mod.ts";
 
 /** Keeps conditions on many records from blocking the event loop. */
 export class EvaluationBudget {

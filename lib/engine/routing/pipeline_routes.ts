@@ -2,15 +2,15 @@ import { NO_BYTES } from "../../base/mod.ts";
 import {
   compileCondition,
   type Condition,
-  EvaluationContext,
   isExactlyOnce,
   type PipelineSpec,
   type RoutingRule,
   type Stage,
   type StageIdentity,
 } from "../../model/pipeline/mod.ts";
-import type { RecordList } from "../../model/record/mod.ts";
-import { identitiesOf, sourceErrorOf, StepRecord } from "../catalog/mod.ts";
+import { EvaluationContext } from "../../model/expressions/mod.ts";
+import { type RecordList, sourceErrorOf, StepRecord } from "../../model/record/mod.ts";
+import { identitiesOf } from "../catalog/mod.ts";
 
 /** A pass recurses through its stages. */
 const MAX_PASS_STAGES = 50;

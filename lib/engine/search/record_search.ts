@@ -5,7 +5,7 @@ import {
   EvaluationContext,
   type Evaluator,
   findMistake,
-} from "../../model/pipeline/mod.ts";
+} from "../../model/expressions/mod.ts";
 import type { ProtobufWriter } from "../../base/protobuf/mod.ts";
 import { truncateError } from "../store/dead_letter_info.ts";
 

@@ -2,7 +2,7 @@ import type { Endpoint, Millis } from "../../base/mod.ts";
 import type { Deferral } from "../dispatch/core/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
 import { findEndpoints, type ReplicatedState } from "../../cluster/state/mod.ts";
-import type { StageNotices } from "../catalog/mod.ts";
+import type { StageNotices } from "../../steps/mod.ts";
 import { ChangeDetector } from "../routing/watch_changes.ts";
 import type { ChannelPool } from "./channel_pool.ts";
 import { type CallOptions, GrpcStageService } from "./grpc_stage_service.ts";

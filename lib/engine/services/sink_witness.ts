@@ -1,7 +1,7 @@
 import type { Millis, Timers } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { witnessIdOf } from "../../cluster/state/mod.ts";
-import type { ClusterMemory } from "../catalog/mod.ts";
+import type { ClusterMemory } from "../../steps/mod.ts";
 
 export type SinkWitnessOptions = {
   readonly plane: ControlPlane;

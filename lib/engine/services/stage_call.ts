@@ -1,13 +1,8 @@
 import { status as Code } from "@grpc/grpc-js";
 import { type Clock, messageOf, NO_BYTES } from "../../base/mod.ts";
 import type { CallFailure, CallKind, CallOutcome, Deferral } from "../dispatch/core/mod.ts";
-import type { RecordList } from "../../model/record/mod.ts";
-import {
-  type JobContext,
-  type StepRecord,
-  type StepResult,
-  StepUnavailableError,
-} from "../catalog/mod.ts";
+import type { RecordList, StepRecord } from "../../model/record/mod.ts";
+import { type JobContext, type StepResult, StepUnavailableError } from "../../steps/mod.ts";
 import type { InFlightRecords } from "./in_flight_records.ts";
 import { ServiceCallError } from "./service_call_error.ts";
 import type { StageService, StageServices } from "./stage_service.ts";

@@ -1,7 +1,7 @@
 import type { Millis } from "../../base/mod.ts";
 import type { Deferral } from "../dispatch/core/mod.ts";
 import type { RecordList } from "../../model/record/mod.ts";
-import type { StepResult } from "../catalog/mod.ts";
+import type { StepResult } from "../../steps/mod.ts";
 
 export type StageResults = {
   /** In the order of the call. */

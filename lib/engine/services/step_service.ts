@@ -2,17 +2,16 @@ import { type Clock, type Timers } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { isExactlyOnce, type Stage } from "../../model/pipeline/mod.ts";
 import type { RecordList } from "../../model/record/mod.ts";
+import { findStep, openStep } from "../catalog/mod.ts";
 import {
-  findStep,
   fromStageConfig,
   type JoinPass,
-  openStep,
   PermanentError,
   StageNotices,
   type Step,
   type StepContext,
   StepUnavailableError,
-} from "../catalog/mod.ts";
+} from "../../steps/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
 import { SharedBackoff, type SharedBackoffOptions } from "./shared_backoff.ts";
 import { SinkWitness } from "./sink_witness.ts";

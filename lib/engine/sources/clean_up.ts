@@ -1,5 +1,6 @@
 import type { Stage } from "../../model/pipeline/mod.ts";
-import { findStep, fromStageConfig, openSource, StageNotices } from "../catalog/mod.ts";
+import { findStep, openSource } from "../catalog/mod.ts";
+import { fromStageConfig, StageNotices } from "../../steps/mod.ts";
 import type { RunningSourceOptions } from "./running_source.ts";
 
 type Options = Pick<RunningSourceOptions, "stepAccess" | "clock" | "timers" | "rng" | "logger">;

@@ -16,7 +16,7 @@ import {
   toSourceBatch,
 } from "../../model/record/mod.ts";
 import { COPIES_VERSION, UNSTORED_VERSION } from "../../cluster/state/mod.ts";
-import type { Progress, SourceStep, StepStatus } from "../catalog/mod.ts";
+import type { Progress, SourceStep, StepStatus } from "../../steps/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
 import type { PushClient } from "../intake/push.ts";
 import type { InnerPositions } from "../progress/source_positions.ts";

@@ -1,15 +1,14 @@
 import { type Clock, ConveyorError, messageOf, type Millis, type Rng } from "../../base/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
+import { findStep, openSource } from "../catalog/mod.ts";
 import {
-  findStep,
   fromStageConfig,
-  openSource,
   PermanentError,
   type SourceKind,
   type SourceStep,
   StageNotices,
   writtenOptions,
-} from "../catalog/mod.ts";
+} from "../../steps/mod.ts";
 import { rateLimited } from "../../base/telemetry/mod.ts";
 import type { StepAccess } from "../services/step_service.ts";
 import { PartitionRun, type PartitionRunOptions } from "./partition_run.ts";

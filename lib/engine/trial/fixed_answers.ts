@@ -4,7 +4,7 @@ import {
   EvaluationContext,
   EvaluationError,
   type Evaluator,
-} from "../../model/pipeline/mod.ts";
+} from "../../model/expressions/mod.ts";
 import {
   DONE,
   RecordError,

@@ -1,7 +1,7 @@
 import { API_LIMITS, ConveyorError, NO_BYTES } from "../../base/mod.ts";
 import { systemClock } from "../../base/system.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
-import { StepRecord } from "../catalog/mod.ts";
+import { StepRecord } from "../../model/record/mod.ts";
 import type { StepAccess } from "../services/step_service.ts";
 import { PipelineTrial } from "./pipeline_trial.ts";
 import { sampleEncoder } from "./read_sample.ts";

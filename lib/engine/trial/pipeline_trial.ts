@@ -2,16 +2,9 @@ import { DELIVERY_LIMITS } from "../../base/mod.ts";
 import { systemClock, systemRng, systemTimers } from "../../base/system.ts";
 import type { CallOutcome } from "../dispatch/core/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
-import { RecordList } from "../../model/record/mod.ts";
-import {
-  AllowedFiles,
-  recordChecker,
-  Slices,
-  sourceErrorOf,
-  StepRecord,
-  type StepResult,
-  targetFinder,
-} from "../catalog/mod.ts";
+import { RecordList, sourceErrorOf, StepRecord } from "../../model/record/mod.ts";
+import { AllowedFiles, Slices, type StepResult } from "../../steps/mod.ts";
+import { recordChecker, targetFinder } from "../catalog/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
 import { PipelineDriver, type TakenBatch } from "../dispatch/pipeline_driver.ts";
 import { planOf } from "../dispatch/plan.ts";

@@ -7,7 +7,8 @@ import {
   toSourceBatch,
 } from "../../model/record/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
-import { findStep, fromStageConfig, openSource, StageNotices } from "../catalog/mod.ts";
+import { findStep, openSource } from "../catalog/mod.ts";
+import { fromStageConfig, StageNotices } from "../../steps/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
 import { TRIAL_ACCESS } from "./pipeline_trial.ts";
 

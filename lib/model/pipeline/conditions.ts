@@ -1,17 +1,18 @@
 import { ConveyorError, messageOf, PIPELINE_LIMITS } from "../../base/mod.ts";
-import { compileExpression } from "../expressions/cel.ts";
-import { findMistake } from "../expressions/cel_mistakes.ts";
-import { EvaluationError } from "../expressions/evaluation_error.ts";
-import { PipelineErrors, quote } from "./pipeline_errors.ts";
-import { type ConditionRecord, EvaluationContext } from "../expressions/record.ts";
 import {
   type Compiled,
+  compileExpression,
   compileRegex,
+  type ConditionRecord,
   COST_LIMIT,
   CostLimitError,
+  EvaluationContext,
+  EvaluationError,
+  findMistake,
   type PatternBudget,
   type Regex,
-} from "../expressions/regex.ts";
+} from "../expressions/mod.ts";
+import { PipelineErrors, quote } from "./pipeline_errors.ts";
 import type { Condition } from "./spec.ts";
 
 /** Whether a record matches. Throws EvaluationError if that cannot be determined. */

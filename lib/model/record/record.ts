@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { ConveyorError, RECORD_LIMITS, type Timestamp } from "../../base/mod.ts";
-import { type ConditionRecord, explainPayload, parseJson } from "../pipeline/mod.ts";
+import { type ConditionRecord, explainPayload, parseJson } from "../expressions/mod.ts";
 import { decodeString, ProtobufWriter } from "../../base/protobuf/mod.ts";
 import type { Delivery, DeliveryId } from "./delivery_id.ts";
 import {

@@ -1,6 +1,6 @@
 /** Finds wrong arguments of functions, text that CEL takes for arithmetic, and expressions that it takes for text. */
 import { PIPELINE_LIMITS } from "../../base/mod.ts";
-import { compileJson, findMistake, parseJson } from "../../model/pipeline/mod.ts";
+import { compileJson, findMistake, parseJson } from "../../model/expressions/mod.ts";
 import type { Finding } from "../step.ts";
 
 const STRINGS = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/g;

@@ -6,7 +6,7 @@ import {
   type ConditionRecord,
   EvaluationContext,
   type Evaluator,
-} from "../../model/pipeline/mod.ts";
+} from "../../model/expressions/mod.ts";
 import type { Feature, Finding } from "../step.ts";
 import { checkExpression } from "./check_expression.ts";
 import { jsonExpression } from "./schema.ts";

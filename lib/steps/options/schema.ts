@@ -1,7 +1,7 @@
 /** Common types of options. */
 import { z } from "zod";
 import { PIPELINE_LIMITS } from "../../base/mod.ts";
-import { compileExpression, compileJson, type Evaluator } from "../../model/pipeline/mod.ts";
+import { compileExpression, compileJson, type Evaluator } from "../../model/expressions/mod.ts";
 
 const EXPRESSION = "a CEL expression on the variable `record`";
 

@@ -17,7 +17,7 @@ import {
   EvaluationContext,
   EvaluationError,
   type Evaluator,
-} from "../../model/pipeline/mod.ts";
+} from "../../model/expressions/mod.ts";
 import type { Work } from "../in_slices.ts";
 import type { RecordList } from "../../model/record/mod.ts";
 import { type Finding, rejected, type StepResult } from "../step.ts";

@@ -2,12 +2,8 @@ import assert from "node:assert/strict";
 import { systemClock } from "../../base/system.ts";
 import { RecordList } from "../../model/record/mod.ts";
 import { call, record, testContext, transform, withFolder } from "../fixtures_test.ts";
-import {
-  openStep,
-  StageNotices,
-  StepUnavailableError,
-  validateOptions,
-} from "../../engine/catalog/mod.ts";
+import { openStep } from "../../engine/catalog/mod.ts";
+import { StageNotices, StepUnavailableError, validateOptions } from "../mod.ts";
 import { checkOptions } from "../options/parse_options.ts";
 import { DEDUPE } from "./dedupe.ts";
 import { FLATTEN } from "./flatten.ts";

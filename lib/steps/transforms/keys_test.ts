@@ -5,13 +5,8 @@ import { seededRng } from "../../base/mod.ts";
 import { systemClock } from "../../base/system.ts";
 import { RecordList } from "../../model/record/mod.ts";
 import { call, record, testContext, withFolder } from "../fixtures_test.ts";
-import {
-  openStep,
-  PermanentError,
-  StageNotices,
-  toStageConfig,
-  validateOptions,
-} from "../../engine/catalog/mod.ts";
+import { openStep } from "../../engine/catalog/mod.ts";
+import { PermanentError, StageNotices, toStageConfig, validateOptions } from "../mod.ts";
 import { checkOptions } from "../options/parse_options.ts";
 import { fromStageConfig } from "../options/stage_config.ts";
 import type { StepContext } from "../step.ts";

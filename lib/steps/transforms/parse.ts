@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { formatName } from "../../base/config/mod.ts";
-import { EvaluationError, isTimeZone, patternError } from "../../model/pipeline/mod.ts";
+import { EvaluationError, isTimeZone, patternError } from "../../model/expressions/mod.ts";
 import { csvObject, parseCsvRow } from "../csv.ts";
 import { transform } from "../define_step.ts";
 import {

@@ -2,7 +2,7 @@
 import { Buffer, isUtf8 } from "node:buffer";
 import { PIPELINE_LIMITS, STEP_LIMITS } from "../../base/mod.ts";
 import { formatValue } from "../../base/config/mod.ts";
-import { type Compiled, compileRegex } from "../../model/pipeline/mod.ts";
+import { type Compiled, compileRegex } from "../../model/expressions/mod.ts";
 import { quoteString, RecordError } from "../../model/record/mod.ts";
 import { notA } from "./parse_values.ts";
 

@@ -1,6 +1,6 @@
 /** What `set` and the option `set` of `split` share. */
 import { formatName } from "../../base/config/mod.ts";
-import type { Evaluator } from "../../model/pipeline/mod.ts";
+import type { Evaluator } from "../../model/expressions/mod.ts";
 import { JsonObject, RecordError } from "../../model/record/mod.ts";
 import { checkExpression, checkLiteral } from "../options/check_expression.ts";
 import type { Finding } from "../step.ts";

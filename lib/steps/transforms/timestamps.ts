@@ -5,7 +5,7 @@ import {
   type TimeParts,
   toEpochMs,
   toPlainDate,
-} from "../../model/pipeline/mod.ts";
+} from "../../model/expressions/mod.ts";
 import { notA } from "./parse_values.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { EvaluationContext, EvaluationError } from "../../model/pipeline/mod.ts";
+import { EvaluationContext, EvaluationError } from "../../model/expressions/mod.ts";
 import {
   cachedByShape,
   DONE,

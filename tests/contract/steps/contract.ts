@@ -10,17 +10,15 @@ import {
   testContext,
   withFolder,
 } from "../../../lib/steps/fixtures_test.ts";
+import { findStep, openSource, openStep } from "../../../lib/engine/catalog/mod.ts";
 import {
-  findStep,
-  openSource,
-  openStep,
   type ResumePoint,
   StageNotices,
   type Step,
   type StepContext,
   type StepResult,
   StepUnavailableError,
-} from "../../../lib/engine/catalog/mod.ts";
+} from "../../../lib/steps/mod.ts";
 import { until } from "../../support/until.ts";
 
 export const TEXT = "Zoë 😀 'a' \"b\" \\ \n\t; -- %s $1";

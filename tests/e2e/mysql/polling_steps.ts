@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { systemClock } from "../../../lib/base/system.ts";
 import { readAll, SourceRun, testContext } from "../../../lib/steps/fixtures_test.ts";
-import { openSource, type ResumePoint, StageNotices } from "../../../lib/engine/catalog/mod.ts";
+import { openSource } from "../../../lib/engine/catalog/mod.ts";
+import { type ResumePoint, StageNotices } from "../../../lib/steps/mod.ts";
 import { MYSQL_SOURCE } from "../../../lib/connectors/mysql/source.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
 import { until } from "../../support/until.ts";

@@ -11,9 +11,9 @@ import {
   type JsonSchema,
   optionsSchema,
   type StepKind,
-  STEPS,
   withShorthand,
-} from "../../../lib/engine/catalog/mod.ts";
+} from "../../../lib/steps/mod.ts";
+import { STEPS } from "../../../lib/engine/catalog/mod.ts";
 import { withValueAt } from "../../../lib/steps/options/with_value_at.ts";
 import { HttpApiClient } from "../../support/http_api.ts";
 import { runProgram, withNode, withTempDir } from "../../support/nodes.ts";

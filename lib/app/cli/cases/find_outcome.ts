@@ -3,7 +3,7 @@ import { appendTo } from "../../../base/mod.ts";
 import { closestMatch, didYouMean } from "../../../base/config/mod.ts";
 import { type Answer, PipelineTrial, readSample } from "../../../engine/trial/mod.ts";
 import type { PipelineSpec, Stage, StageType } from "../../../model/pipeline/mod.ts";
-import { StepRecord } from "../../../engine/catalog/mod.ts";
+import { StepRecord } from "../../../model/record/mod.ts";
 import { CommandError } from "../errors.ts";
 import { DEFAULT_NOW, type Given, type Outcome } from "./expected_file.ts";
 import { payloadValue } from "./json_values.ts";

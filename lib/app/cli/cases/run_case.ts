@@ -1,7 +1,7 @@
 import { dirname } from "@std/path";
 import { TrialError } from "../../../engine/trial/mod.ts";
 import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
-import { StepUnavailableError } from "../../../engine/catalog/mod.ts";
+import { StepUnavailableError } from "../../../steps/mod.ts";
 import { CommandError } from "../errors.ts";
 import { findDifferences } from "./differences.ts";
 import { formatExpected, parseExpected } from "./expected_file.ts";

@@ -5,7 +5,7 @@ import type { DeadRecord__Output } from "../../../../proto/gen/conveyor_etl/rout
 import type { JobDeadLetter, RejectedRecord } from "../../once/mod.ts";
 import { ID_FORMAT, parseDeadLetterId } from "../../../api/operations/mod.ts";
 import { ProtobufWriter } from "../../../base/protobuf/mod.ts";
-import { JsonObject } from "../../../engine/catalog/mod.ts";
+import { JsonObject } from "../../../model/record/mod.ts";
 import { deadLetterData } from "../dead_letters/dead_letter_data.ts";
 import { EXPORTED_RECORD, toBytes } from "../dead_letters/exported_record.ts";
 import { CommandError } from "../errors.ts";

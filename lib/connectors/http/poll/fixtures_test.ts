@@ -3,13 +3,13 @@ import { systemClock, systemTimers } from "../../../base/system.ts";
 import { SourceRun, testContext } from "../../../steps/fixtures_test.ts";
 import {
   fromStageConfig,
-  openSource,
   PermanentError,
   type ResumePoint,
   StageNotices,
   type StepContext,
   toStageConfig,
-} from "../../../engine/catalog/mod.ts";
+} from "../../../steps/mod.ts";
+import { openSource } from "../../../engine/catalog/mod.ts";
 import { POLL } from "./source.ts";
 
 type Respond = (query: URLSearchParams, request: Request) => unknown;

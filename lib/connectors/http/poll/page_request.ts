@@ -1,6 +1,6 @@
 /** The request for a page. */
 import type { FormatName } from "../../../steps/formats/formats.ts";
-import { EvaluationError } from "../../../model/pipeline/mod.ts";
+import { EvaluationError } from "../../../model/expressions/mod.ts";
 import { JsonObject, stringOf } from "../../../model/record/mod.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import { mergeHeaders } from "../headers.ts";

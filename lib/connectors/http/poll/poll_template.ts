@@ -5,7 +5,7 @@ import {
   EvaluationContext,
   EvaluationError,
   parseJson,
-} from "../../../model/pipeline/mod.ts";
+} from "../../../model/expressions/mod.ts";
 import { parseTemplateWith, Template, type ValueRule } from "../../../steps/options/template.ts";
 
 export type Variables = { readonly since: string | undefined; readonly nowMs: Millis };

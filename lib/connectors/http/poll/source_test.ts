@@ -5,12 +5,8 @@ import { until } from "../../../../tests/support/until.ts";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import { systemClock, systemTimers } from "../../../base/system.ts";
 import { readAll, SourceRun, testContext } from "../../../steps/fixtures_test.ts";
-import {
-  openSource,
-  type ResumePoint,
-  StageNotices,
-  type StepContext,
-} from "../../../engine/catalog/mod.ts";
+import { openSource } from "../../../engine/catalog/mod.ts";
+import { type ResumePoint, StageNotices, type StepContext } from "../../../steps/mod.ts";
 import { serve } from "./fixtures_test.ts";
 import { POLL } from "./source.ts";
 

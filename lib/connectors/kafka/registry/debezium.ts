@@ -1,6 +1,6 @@
 /** Unwraps the change events of Debezium into records as `postgres_changes` makes them. */
 import { Buffer } from "node:buffer";
-import { parseJson } from "../../../model/pipeline/mod.ts";
+import { parseJson } from "../../../model/expressions/mod.ts";
 import {
   type FieldType,
   itemsOf,

@@ -1,7 +1,7 @@
 /** Encodes the keys and values that a sink writes. */
 import { type Buffer, isUtf8 } from "node:buffer";
 import { STEP_LIMITS } from "../../../base/mod.ts";
-import { parseJson } from "../../../model/pipeline/mod.ts";
+import { parseJson } from "../../../model/expressions/mod.ts";
 import {
   type FieldType,
   membersOf,

@@ -1,7 +1,7 @@
 /** Encodes values by the schema of one subject, and registers schemas where it may. */
 import type { Buffer } from "node:buffer";
 import { type Millis, STEP_LIMITS } from "../../../base/mod.ts";
-import { parseJson } from "../../../model/pipeline/mod.ts";
+import { parseJson } from "../../../model/expressions/mod.ts";
 import { type FieldType, InvalidJsonError, RecordError } from "../../../model/record/mod.ts";
 import { inSlices, type Work } from "../../../steps/in_slices.ts";
 import { avroCodec } from "../../../steps/formats/schemas/avro.ts";

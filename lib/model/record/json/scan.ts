@@ -1,5 +1,5 @@
 /** Finds the boundaries of JSON values in text without parsing them. */
-export { quoteString } from "../../pipeline/mod.ts";
+export { quoteString } from "../../expressions/mod.ts";
 
 /** The text ends within a value, or has no value where one must be. */
 export class InvalidJsonError extends Error {

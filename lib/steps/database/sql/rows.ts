@@ -1,5 +1,5 @@
 import { type Clock, STEP_LIMITS } from "../../../base/mod.ts";
-import { EvaluationContext, EvaluationError } from "../../../model/pipeline/mod.ts";
+import { EvaluationContext, EvaluationError } from "../../../model/expressions/mod.ts";
 import type { Work } from "../../in_slices.ts";
 import {
   InvalidJsonError,
@@ -9,7 +9,7 @@ import {
   type RecordList,
   type StepRecord,
 } from "../../../model/record/mod.ts";
-import { isTombstone } from "../../../connectors/kafka/message_parts.ts";
+import { isTombstone } from "../../tombstone.ts";
 import type { OpenTargets } from "../../options/open_targets.ts";
 import type { Template, ValueRule } from "../../options/template.ts";
 import { rejected, type StepResult } from "../../step.ts";

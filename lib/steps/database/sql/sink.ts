@@ -1,7 +1,7 @@
 /** The sink for every SQL database. */
 import { Buffer } from "node:buffer";
 import { NO_BYTES } from "../../../base/mod.ts";
-import { EvaluationContext, EvaluationError } from "../../../model/pipeline/mod.ts";
+import { EvaluationContext, EvaluationError } from "../../../model/expressions/mod.ts";
 import {
   LayoutMatcher,
   ReadBatch,

@@ -1,5 +1,5 @@
 /** Turns Avro's binary encoding into JSON text, without objects in between. */
-import { parseJson } from "../../../model/pipeline/mod.ts";
+import { parseJson } from "../../../model/expressions/mod.ts";
 import { quoteString, RecordError } from "../../../model/record/mod.ts";
 import { type AvroRecord, type AvroType, twinsIn } from "./avro_schema.ts";
 import { ByteReader, type Integer } from "./bytes.ts";

@@ -1,5 +1,5 @@
 /** Reads Avro schemas: https://avro.apache.org/docs/1.12.0/specification. */
-import { parseJson } from "../../../model/pipeline/mod.ts";
+import { parseJson } from "../../../model/expressions/mod.ts";
 import type { Field, FieldType } from "../../../model/record/mod.ts";
 import { SchemaError } from "./codec.ts";
 import { JSON_STRING, TIME_TYPES, VARIABLE_DECIMAL, ZONED_TIMESTAMP } from "./logical_types.ts";

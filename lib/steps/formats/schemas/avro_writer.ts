@@ -1,6 +1,6 @@
 /** Turns JSON text into Avro's binary encoding. A value is written exactly, or refused. */
 import { Buffer } from "node:buffer";
-import { jsonText } from "../../../model/pipeline/mod.ts";
+import { jsonText } from "../../../model/expressions/mod.ts";
 import {
   type AvroDecimal,
   type AvroField,

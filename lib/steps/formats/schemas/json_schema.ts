@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import { Ajv, type ErrorObject, type ValidateFunction } from "ajv";
 import { Ajv2019 } from "ajv/dist/2019.js";
 import { Ajv2020 } from "ajv/dist/2020.js";
-import { parseJson } from "../../../model/pipeline/mod.ts";
+import { parseJson } from "../../../model/expressions/mod.ts";
 import { type Field, type FieldType, RecordError } from "../../../model/record/mod.ts";
 import { type Codec, type Decoder, SchemaError, type SchemaText, ValueError } from "./codec.ts";
 

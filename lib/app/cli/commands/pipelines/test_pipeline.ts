@@ -8,7 +8,8 @@ import {
 } from "../../../../engine/trial/mod.ts";
 import type { CompiledPipeline } from "../../../../model/manifest/mod.ts";
 import type { PipelineSpec } from "../../../../model/pipeline/mod.ts";
-import { StepRecord, StepUnavailableError } from "../../../../engine/catalog/mod.ts";
+import { StepRecord } from "../../../../model/record/mod.ts";
+import { StepUnavailableError } from "../../../../steps/mod.ts";
 import { findCases } from "../../cases/find_cases.ts";
 import { reportEarlyEnd, runCases } from "../../cases/run_cases.ts";
 import type { Invocation } from "../../command.ts";

@@ -1,0 +1,48 @@
+/**
+ * connectors: the built-in sources and sinks, one folder per system.
+ *
+ * Out: the declarations of their steps. No other file of this folder is imported from outside.
+ * Owns: connections to other systems. Packages for them are loaded when a step needs them.
+ * Never: keeps progress; a source gets it with `run`.
+ */
+import type { SinkKind, SourceKind } from "../steps/mod.ts";
+import { FILE_SINK } from "./file/sink.ts";
+import { FILE_SOURCE } from "./file/source.ts";
+import { STDOUT } from "./file/stdout.ts";
+import { GENERATE } from "./generate/source.ts";
+import { POLL } from "./http/poll/source.ts";
+import { HTTP_SINK } from "./http/sink.ts";
+import { HTTP_SOURCE } from "./http/source.ts";
+import { KAFKA_SINK } from "./kafka/sink.ts";
+import { KAFKA_SOURCE } from "./kafka/source.ts";
+import { MYSQL_CHANGES } from "./mysql/changes_source.ts";
+import { MYSQL_SINK } from "./mysql/sink.ts";
+import { MYSQL_SOURCE } from "./mysql/source.ts";
+import { POSTGRES_CHANGES } from "./postgres/changes_source.ts";
+import { POSTGRES_SINK } from "./postgres/sink.ts";
+import { POSTGRES_SOURCE } from "./postgres/source.ts";
+import { S3_SINK } from "./s3/sink.ts";
+import { S3_SOURCE } from "./s3/source.ts";
+import { SQLITE_SINK } from "./sqlite/sink.ts";
+
+/** Sources, then sinks, in the order of the manual. */
+export const CONNECTOR_STEPS: readonly (SourceKind | SinkKind)[] = [
+  GENERATE,
+  FILE_SOURCE,
+  HTTP_SOURCE,
+  POLL,
+  KAFKA_SOURCE,
+  POSTGRES_SOURCE,
+  POSTGRES_CHANGES,
+  MYSQL_SOURCE,
+  MYSQL_CHANGES,
+  S3_SOURCE,
+  STDOUT,
+  FILE_SINK,
+  SQLITE_SINK,
+  POSTGRES_SINK,
+  MYSQL_SINK,
+  HTTP_SINK,
+  KAFKA_SINK,
+  S3_SINK,
+];

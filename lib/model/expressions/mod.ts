@@ -1,0 +1,27 @@
+/**
+ * expressions: CEL expressions on records, their functions, regular expressions and time patterns.
+ *
+ * Compilation never throws on user input. Evaluation throws only EvaluationError. PIPELINE_LIMITS
+ * bound the cost of both.
+ */
+export { compileExpression, type Evaluator, featureVersionOf } from "./cel.ts";
+export { compileJson } from "./cel_json.ts";
+export { findMistake } from "./cel_mistakes.ts";
+export { EvaluationError } from "./evaluation_error.ts";
+export { explainPayload } from "./explain_payload.ts";
+export { EXAMPLE_PAYLOAD, FUNCTION_GROUPS } from "./functions/table.ts";
+export { parseJson } from "./json.ts";
+export { jsonText, quoteString } from "./json_text.ts";
+export { type ConditionRecord, EvaluationContext } from "./record.ts";
+export {
+  type Compiled,
+  compileRegex,
+  COST_LIMIT,
+  CostLimitError,
+  type PatternBudget,
+  type Regex,
+} from "./regex.ts";
+export type { TimeParts } from "./time/directives.ts";
+export { readIso } from "./time/iso.ts";
+export { isTimeZone, toEpochMs, toPlainDate } from "./time/parts.ts";
+export { compilePattern, patternError } from "./time/pattern.ts";

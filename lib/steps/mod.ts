@@ -1,0 +1,52 @@
+/**
+ * steps: the interface of built-in steps, the transforms, and the parts that connectors share.
+ *
+ * In:  options as in a manifest or in a stage's config; records; what the node lends a step
+ *      (`StepContext`).
+ * Out: `StepKind` with its traits; `TRANSFORMS`; validation and JSON Schema of options.
+ * Never: knows a connector, or lets the value of a reference out.
+ *
+ * Connectors import the parts that they need directly, so that large ones are loaded on first use.
+ */
+export * from "./step.ts";
+export type {
+  Copies,
+  Copy,
+  MirrorAccess,
+  MirroredTable,
+  Original,
+  ReadRequest,
+} from "./database/mirror/ports.ts";
+export { sendRequests } from "./database/mirror/requests.ts";
+export { sharesTarget } from "./database/mirror/shared_target.ts";
+export { newVerdict, type Verdict, Verification } from "./database/mirror/verify.ts";
+export { whyNotExactlyOnce } from "./database/sql/exactly_once/check.ts";
+export { AllowedFiles, type AllowedFolders } from "./files/allowed_files.ts";
+export { isStandardInput, StandardInput } from "./files/standard_input.ts";
+export { wouldRead } from "./files/would_read.ts";
+export { type Hold, holdOf } from "./hold.ts";
+export { Slices } from "./in_slices.ts";
+export { KEY_BYTES } from "./job.ts";
+export {
+  annotatedSchema,
+  DEFINITIONS,
+  type JsonSchema,
+  optionsSchema,
+  stepSchema,
+} from "./options/json_schema.ts";
+export {
+  checkOptions,
+  OptionsError,
+  resolveOptions,
+  validateOptions,
+  withShorthand,
+  writtenOptions,
+} from "./options/parse_options.ts";
+export { Redactor } from "./options/redactor.ts";
+export { asReference } from "./options/reference.ts";
+export { ReferencedValues } from "./options/referenced_values.ts";
+export { fromStageConfig, toStageConfig } from "./options/stage_config.ts";
+export { FILE_NAME, parseTemplate, type ValueRule } from "./options/template.ts";
+export { StageNotices, type Wait } from "./stage_notices.ts";
+export { type PassCounts, type PassOptions, runPass } from "./transforms/pass.ts";
+export { TRANSFORMS } from "./transforms/transforms.ts";
