@@ -13,6 +13,7 @@ import type {
   StepRecord,
   StepResult,
 } from "../model/record/mod.ts";
+import type { TargetRules } from "./options/value_rule.ts";
 
 export { DONE, rejected, type SourceRecord, type StepResult } from "../model/record/mod.ts";
 
@@ -271,6 +272,10 @@ export type HttpResponse = {
   readonly headers?: Readonly<Record<string, string>>;
 };
 
+/** A built-in step as a stage or a dead-letter sink uses it. */
+export type ConfiguredStep = Pick<Stage, "builtin" | "config">;
+
+/** Shared code knows no step by name: it reads the optional fields, the step's traits. */
 type Kind<Role, Created, Options> = {
   /** As in manifests. */
   readonly name: string;
@@ -300,6 +305,8 @@ type Kind<Role, Created, Options> = {
   readonly fromReference?: (text: string) => unknown;
   /** Belongs to one machine: in a cluster the pipeline names the node. */
   readonly isLocal?: boolean;
+  /** The path or pattern of the files that it reads. That of a source is part of its delivery ids. */
+  readonly inputPath?: (config: Stage["config"]) => string | undefined;
   /** `previous`: the instance that this one replaces after a failure, or for a new secret. */
   create(options: Options, context: StepContext, previous?: Created): Created;
 };
@@ -312,6 +319,8 @@ export type SourceKind<Options = unknown> = Kind<"source", SourceStep, Options> 
   readonly canReadAgain?: (written: Readonly<Record<string, unknown>>) => boolean;
   /** Whether a record has the same number in every attempt. It gets the options as `check` does. */
   readonly keepsIds?: (written: Readonly<Record<string, unknown>>) => boolean;
+  /** For messages: the inputs for which `keepsIds` is false, if it is true for others. */
+  readonly inputsWithNewIds?: string;
   /** A record that is read again gets a new number, so it would not be known as a duplicate. */
   readonly hasNewNumbers?: boolean;
   /**
@@ -319,10 +328,24 @@ export type SourceKind<Options = unknown> = Kind<"source", SourceStep, Options> 
    * `of_table` has a position of its own, and can be gone when it is read again.
    */
   readonly countsRows?: "of_table" | "of_log";
-  /** Reads the changes of tables, and so has `withOriginal`. */
+  /** Reads the changes of tables, and so has `withOriginal`. Its name ends with `_changes`. */
   readonly hasChanges?: boolean;
   /** Runs on all nodes, not only on the owner of a partition. */
   readonly runsEverywhere?: boolean;
+  /**
+   * Set if clients post records to it. Returns its path on the HTTP port; undefined for a reference,
+   * whose value only a running source knows.
+   */
+  readonly pushPath?: (config: Stage["config"], pipelineId: string) => string | undefined;
+  /** Finds the sinks of its pipeline whose output it would read. */
+  readonly checkLoop?: (
+    source: ConfiguredStep,
+    sinks: readonly ConfiguredStep[],
+  ) => readonly Finding[];
+  /** A record that it could not read counts as corrected only if its payload is JSON. */
+  readonly needsJsonCorrection?: boolean;
+  /** Set for the one source that reads the samples of `test`. Returns the options for a sample file. */
+  readonly sampleOptions?: (path: string) => Readonly<Record<string, unknown>>;
   /**
    * Set if the source keeps something in the other system, and so has `measure` and `cleanUp`. Returns
    * how to remove that by hand. It gets the options as `check` does.
@@ -332,10 +355,28 @@ export type SourceKind<Options = unknown> = Kind<"source", SourceStep, Options> 
 export type TransformKind<Options = unknown> = Kind<"transform", Step, Options> & {
   /** Set if each record gives one output, whose fields in the returned shape have their old values. */
   reshape?(shape: Shape, options: Options): Shape | undefined;
+  /** Can make several records of one. */
+  readonly splitsRecords?: boolean;
+  /** Whether a condition on the payload decides which records pass. */
+  readonly filtersByPayload?: (config: Stage["config"]) => boolean;
+  /** Remembers the values of its option `key`. A job keeps them for its next run (`KeptKeys`). */
+  readonly keepsKeys?: boolean;
 };
 export type SinkKind<Options = unknown> = Kind<"sink", Step, Options> & {
   /** Gets `bulkFactor` times as many records per call by default. */
   readonly isBulk?: boolean;
+  /** For the `${…}` in its options; any value by default. */
+  readonly targetRules?: TargetRules;
+  /** Has the options `key` and `deletes`, and so `withReplica`. */
+  readonly appliesDeletes?: boolean;
+  /** Gives all spellings of a table the same name. By default it removes the schema `public`. */
+  readonly normalizeTable?: (name: string) => string;
+  /** The path of the file that it writes, with a sample for each `${…}`. */
+  readonly outputPath?: (config: Stage["config"]) => string | undefined;
+  /** Whether it replaces the file of its option `path` at the end of a job. */
+  readonly replacesFile?: (config: Stage["config"]) => boolean;
+  /** A job then prints its own result to standard error. */
+  readonly writesStandardOutput?: boolean;
 };
 
 /** An entry of the step table. */

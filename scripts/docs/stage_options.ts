@@ -3,10 +3,12 @@
 import { fromFileUrl } from "@std/path";
 import {
   defaultOf,
+  describeBatch,
   type OptionField,
   STAGE_OPTIONS,
   type StageOption,
 } from "../../lib/model/pipeline/mod.ts";
+import { STEPS } from "../../lib/engine/catalog/mod.ts";
 import { markdownTable, replaceSection } from "./markdown.ts";
 
 export const PIPELINES_PAGE = "docs/pipelines.md";
@@ -25,7 +27,8 @@ const GRAPH_ROWS = [
 /** Returns the page with the current table. */
 export function updatePipelinesPage(page: string): string {
   const rows = Object.entries<StageOption>(STAGE_OPTIONS).map(([name, option]) => {
-    const meaning = `${option.description}${option.isForSources ? "" : "; not for sources"}`;
+    const description = name === "batch" ? describeBatch(STEPS) : option.description;
+    const meaning = `${description}${option.isForSources ? "" : "; not for sources"}`;
     if (option.kind !== "group") return [`\`${name}\``, formatDefault(option), meaning];
     const defaults = Object.values(option.fields).map(formatDefault).join(", ");
     return [`\`${name}: { ${Object.keys(option.fields).join(", ")} }\``, defaults, meaning];

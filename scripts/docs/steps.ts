@@ -1,5 +1,5 @@
 // Writes the pages of the built-in steps, docs/steps/*.md.
-// `deno task fix` runs it. The descriptions are in lib/steps/.
+// `deno task fix` runs it. The descriptions are in the declarations of the steps.
 
 import { fromFileUrl, join } from "@std/path";
 import { annotatedSchema, type JsonSchema, type StepKind } from "../../lib/steps/mod.ts";
@@ -35,6 +35,15 @@ const INTRODUCTION = `# Built-in steps
 A node runs these steps itself: a pipeline needs no service for them. [Expressions](../expressions.md) are written in
 CEL: \`record.json\` is the payload, \`record.metadata\` its metadata.`;
 
+const LOCAL_STEPS = listNames(STEPS.filter(({ isLocal }) => isLocal), "disjunction");
+
+/** Servers first. */
+const SQL_SINKS = listNames(
+  STEPS.filter((step) => step.role === "sink" && step.appliesDeletes)
+    .toSorted((a, b) => Number(a.isLocal ?? false) - Number(b.isLocal ?? false)),
+  "conjunction",
+);
+
 const REFERENCES = `## Errors and warnings
 
 | Situation                                                 | Result                                                        |
@@ -67,7 +76,7 @@ A password that is written into a manifest is refused, and what looks like a key
 
 Steps read and write files below the working directory of the node, or below the folders in the setting
 \`steps.paths\`, but [never those of the node itself](../security.md#what-a-pipeline-can-reach), or private keys.
-In a cluster, a [pipeline](../pipelines.md#fields-of-a-pipeline) with \`file\` or \`sqlite\` says on which \`node\` it runs.
+In a cluster, a [pipeline](../pipelines.md#fields-of-a-pipeline) with ${LOCAL_STEPS} says on which \`node\` it runs.
 
 ## A target per record
 
@@ -80,7 +89,7 @@ the refused record becomes a dead letter. While all targets refuse, the stage is
 
 ## Deletes in SQL sinks
 
-With \`deletes: true\`, the \`postgres\`, \`mysql\` and \`sqlite\` sinks apply [changes](../mirror.md) in their order:
+With \`deletes: true\`, the ${SQL_SINKS} sinks apply [changes](../mirror.md) in their order:
 
 | Record                                | Effect                                                                   |
 | ------------------------------------- | ------------------------------------------------------------------------ |
@@ -150,6 +159,11 @@ function valueOf(schema: JsonSchema): string {
     default:
       return [type ?? "any"].flat().join(" or ");
   }
+}
+
+function listNames(steps: readonly StepKind[], type: Intl.ListFormatType): string {
+  const names = new Set(steps.map(({ name }) => `\`${name}\``));
+  return new Intl.ListFormat("en-GB", { type }).format(names);
 }
 
 function hasTwoRoles(name: string): boolean {

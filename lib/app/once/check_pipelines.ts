@@ -35,6 +35,6 @@ function findStageNeed({ stageType, builtin, endpoint }: Stage): string | undefi
 }
 
 function isReader({ stageType, builtin, config }: Stage): boolean {
-  if (stageType !== "source" || builtin !== "file") return false;
-  return isStandardInput(config.get("path"));
+  if (stageType !== "source") return false;
+  return isStandardInput(findStep("source", builtin)?.inputPath?.(config));
 }

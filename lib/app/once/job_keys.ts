@@ -12,6 +12,7 @@ import type { StepRecord } from "../../model/record/mod.ts";
 import { syncDirectory } from "../../cluster/storage/mod.ts";
 import { encodeEntry, KeyFile } from "./key_file.ts";
 import { idOf, type Origin, originOf } from "./origin.ts";
+import { findStep } from "../../engine/catalog/mod.ts";
 
 type StageKeys = {
   readonly file: KeyFile;
@@ -97,7 +98,7 @@ export class JobKeys {
   }
 
   async #open(folder: string, { id: pipelineId, stages }: PipelineSpec): Promise<void> {
-    const dedupes = stages.filter(({ builtin }) => builtin === "dedupe");
+    const dedupes = stages.filter(({ builtin }) => findStep("transform", builtin)?.keepsKeys);
     const unused = new Set(await listKeyFiles(folder));
     if (dedupes.length > 0) await Deno.mkdir(folder, { recursive: true });
     for (const { id, config } of dedupes) {

@@ -1,11 +1,11 @@
 /** Files that a job replaces: all are written before the first is renamed, and only after a success. */
 import { resolve } from "@std/path";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
-import { filesOf } from "../../engine/catalog/mod.ts";
+import { filesOf, findStep } from "../../engine/catalog/mod.ts";
 import type { JobOutput } from "../../steps/mod.ts";
 
 function replacesFile({ builtin, config }: Pick<Stage, "builtin" | "config">): boolean {
-  return builtin === "file" && config.get("replace") === "true";
+  return findStep("sink", builtin)?.replacesFile?.(config) ?? false;
 }
 
 /** Why the job cannot replace its files; undefined if it can, or has none. */

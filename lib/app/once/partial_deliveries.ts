@@ -7,7 +7,7 @@ import { join } from "@std/path";
 import { FatalError } from "../../base/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { DONE, holdOf, type Step, type StepResult, StepUnavailableError } from "../../steps/mod.ts";
-import { identitiesOf } from "../../engine/catalog/mod.ts";
+import { findStep, identitiesOf } from "../../engine/catalog/mod.ts";
 import type { StepRecord } from "../../model/record/mod.ts";
 import { decodeChecksummed, encodeChecksummed, saveFile } from "../../cluster/storage/mod.ts";
 import { idOf, type Origin, originOf } from "./origin.ts";
@@ -119,7 +119,7 @@ export class PartialDeliveries {
       previous.filter((it) => it.stage.stageType !== "source").length > 0 && previous.length > 1
     );
     const hasParts = stages.filter(({ stageType }) => stageType === "sink").length > 1 ||
-      stages.some(({ builtin }) => builtin === "split");
+      stages.some(({ builtin }) => findStep("transform", builtin)?.splitsRecords);
     if (own === undefined || !(hasParts || mayShareIds || this.#earlier.size > 0)) return undefined;
     // After an edit of the steps, a part with the same number can be another one.
     return (record) =>

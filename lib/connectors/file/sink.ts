@@ -44,6 +44,7 @@ import {
 } from "../../steps/step.ts";
 import { WriteError, writeRecords } from "../../steps/write_records.ts";
 import { toLine, toLines } from "../../steps/lines.ts";
+import { samplePath } from "./sample_path.ts";
 
 const PERIODS = { hour: 3_600_000, day: 86_400_000 } as const satisfies Record<string, Millis>;
 
@@ -140,6 +141,9 @@ ${TEMPLATE_DETAILS}`,
       : [],
   ],
   isBulk: true,
+  targetRules: { value: FILE_NAME },
+  outputPath: samplePath,
+  replacesFile: (config) => config.get("replace") === "true",
   create: createSink,
 });
 

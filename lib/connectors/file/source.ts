@@ -14,6 +14,7 @@ import { checkCsvOptions, formatOptions, newerFormat } from "../../steps/options
 import { readStandardInput } from "./read_standard_input.ts";
 import { isStandardInput } from "../../steps/files/standard_input.ts";
 import { PermanentError, type SourceStep, type StepContext } from "../../steps/step.ts";
+import { checkFileLoop } from "./loop.ts";
 
 const OPTIONS = z.strictObject({
   path: z.string().min(1).meta({
@@ -72,6 +73,12 @@ must not match the names that rotated files get.`,
   check: checkCsvOptions,
   canReadAgain: isAtRest,
   keepsIds: isAtRest,
+  inputsWithNewIds: "a followed file, standard input or a path by reference",
+  inputPath: (config) => config.get("path"),
+  checkLoop: checkFileLoop,
+  // The errors of records that 0.2.0 has stored have no checksum.
+  needsJsonCorrection: true,
+  sampleOptions: (path) => ({ path, follow: false }),
   create: (options, context, previous) => new FileSource(options, context, previous),
 });
 

@@ -47,6 +47,7 @@ a dead letter. Parquet and compression are for [\`once\`](../once.md); Parquet i
   example: "stdout: {}",
   options: OPTIONS,
   check: (written) => checkOutput(written, written.format ?? "jsonl"),
+  writesStandardOutput: true,
   create(options, context, previous) {
     const output = outputOf(options.format);
     if (context.job === undefined && (output.isBinary || outerCompression(options))) {

@@ -93,6 +93,7 @@ A status that makes the stage wait counts as a refusal by its URL; 408, 425 and 
     ...checkOutput(written, written.batch ?? "none", "batch"),
   ],
   newerValues: ({ batch }) => isFile(batch) ? [{ name: `batch: ${batch}`, since: 4 }] : [],
+  targetRules: { value: URL_SEGMENT },
   create: (options, context, previous) => new HttpSink(options, context, previous),
 });
 

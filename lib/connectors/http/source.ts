@@ -14,6 +14,7 @@ import { decompress, isCompressed, readAsFile, RequestError, splitBody } from ".
 import { HEADER_NAME } from "./headers.ts";
 import { expectSignature, metadataOf, readForm } from "./webhooks.ts";
 import { checkCsvOptions, formatOptions } from "../../steps/options/format_options.ts";
+import { fromStageConfig } from "../../steps/options/stage_config.ts";
 
 const FORMAT = formatOptions({ encoding: 4, skipRows: 4, delimiter: 4, columns: 4, header: 4 });
 const PREFIX = "/push/";
@@ -108,6 +109,10 @@ A request waits until there is room for all its records. Only one that could nev
   runsEverywhere: true,
   keepsIds: () => true,
   options: OPTIONS,
+  pushPath: (config, pipelineId) => {
+    const { path = pipelineId } = fromStageConfig(config);
+    return typeof path === "string" ? pushPath(path) : undefined;
+  },
   create: (options, { http, pipelineId }) => ({
     partitions: () => Promise.resolve([0]),
     async run(_partition, _from, push, signal) {
@@ -142,7 +147,7 @@ function checkMetadata({ headers, query }: Readonly<Record<string, unknown>>): F
 }
 
 /** The path in the URL for the option `path`. */
-export function pushPath(path: string): string {
+function pushPath(path: string): string {
   return PREFIX + path.replace(/^\/+/, "");
 }
 

@@ -1,7 +1,8 @@
 /** The option `url` of the sink, whose path and query can have expressions. */
 import { z } from "zod";
 import { STEP_LIMITS } from "../../base/mod.ts";
-import { parseTemplate, type Template, type ValueRule } from "../../steps/options/template.ts";
+import { parseTemplate, type Template } from "../../steps/options/template.ts";
+import type { ValueRule } from "../../steps/options/value_rule.ts";
 
 export const HTTP_URL: z.ZodURL = z.url({
   protocol: /^https?$/,

@@ -20,8 +20,8 @@ import {
   parseTemplate,
   type Targeted,
   TEMPLATE_DETAILS,
-  type ValueRule,
 } from "../../steps/options/template.ts";
+import type { ValueRule } from "../../steps/options/value_rule.ts";
 import { MessageEncoder, type Unencoded } from "./registry/message_encoder.ts";
 import { REGISTRY_META, WRITING } from "./registry/options.ts";
 import { RecordError, type RecordList, type StepRecord } from "../../model/record/mod.ts";
@@ -32,7 +32,7 @@ import { TargetError, WriteError, writeRecords } from "../../steps/write_records
 const ALL_REPLICAS = -1;
 const NO_KEY = -1;
 
-export const PART_OF_NAME: ValueRule = {
+const PART_OF_NAME: ValueRule = {
   refuse: (value) =>
     /^[\w.-]+$/.test(value) ? undefined : "has other characters than a-z, A-Z, 0-9, _, . and -",
 };
@@ -100,6 +100,7 @@ ${TEMPLATE_DETAILS}`,
     ...checkExpression("key", written.key),
   ],
   isBulk: true,
+  targetRules: { value: PART_OF_NAME },
   create: (options, context) => new KafkaSink(options, context),
 });
 

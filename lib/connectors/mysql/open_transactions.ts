@@ -23,7 +23,7 @@ export async function waitForTransactions(client: Client, context: StepContext):
   const { status } = context;
   try {
     await waitUntilEnded(
-      "MySQL",
+      { product: "MySQL", step: "mysql" },
       [() => listWriters(client, context)],
       context,
       client.wait.signal,

@@ -20,7 +20,7 @@ import { DENIED, errorNumber } from "./errors.ts";
 import { compareKey } from "./key_order.ts";
 import { waitForTransactions } from "./open_transactions.ts";
 import { partsOf, quoteTable, quoteText } from "./quote.ts";
-import { converterOf } from "./read_values.ts";
+import { converterOf, ROW_TRAITS } from "./read_values.ts";
 import { type NamedColumn, toColumn } from "./result_columns.ts";
 import { columnOf, listOf } from "./row_reader.ts";
 import { isTable, type MysqlTable, readTable } from "./table.ts";
@@ -195,6 +195,7 @@ export class MysqlPolled implements Polled {
       [],
       { fields, key: this.#table?.primaryKey ?? [] },
       columns.map(converterOf),
+      ROW_TRAITS,
     );
   }
 

@@ -1,7 +1,9 @@
 /** From a column to JSON. The text of a value is the same in a `select` and in the binary log. */
 import { isJson, quoteString } from "../../model/record/mod.ts";
-import type { ToJson } from "../../steps/database/changes/row_format.ts";
+import type { DatabaseTraits, ToJson } from "../../steps/database/changes/row_format.ts";
 import type { MysqlType } from "./types.ts";
+
+export const ROW_TRAITS: DatabaseTraits = { normalizesJson: true };
 
 /** An expression for the text of a value, with all its digits. Bytes are in hex. */
 export function textOf(column: string, { family }: MysqlType): string {

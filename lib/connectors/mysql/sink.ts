@@ -6,6 +6,7 @@ import { integer } from "../../steps/options/schema.ts";
 import { checkTemplate, parseTemplate } from "../../steps/options/template.ts";
 import { CHANGE_DETAILS, tableOptions } from "../../steps/database/sql/options.ts";
 import { SqlSink } from "../../steps/database/sql/sink.ts";
+import { NAME_RULES } from "./table.ts";
 
 const OPTIONS = z.strictObject({
   url: URL_OPTION,
@@ -58,6 +59,8 @@ ${CHANGE_DETAILS}
     ...checkTemplate("table", table),
   ],
   isBulk: true,
+  targetRules: NAME_RULES,
+  appliesDeletes: true,
   create: (options, context, previous) =>
     new SqlSink(MYSQL, new MysqlConnection(options, context), options, context, previous),
 });

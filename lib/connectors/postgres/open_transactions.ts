@@ -29,5 +29,5 @@ export function waitForTransactions(
 ): Promise<void> {
   // In this order: a running transaction can end by being prepared.
   const lists = [RUNNING, PREPARED].map((statement) => () => query<Transaction>(statement));
-  return waitUntilEnded("PostgreSQL", lists, context, signal);
+  return waitUntilEnded({ product: "PostgreSQL", step: "postgres" }, lists, context, signal);
 }

@@ -6,6 +6,7 @@ import { checkOptions } from "./checks.ts";
 import { POSTGRES, PostgresConnection } from "./dialect.ts";
 import { CHANGE_DETAILS, tableOptions } from "../../steps/database/sql/options.ts";
 import { SqlSink } from "../../steps/database/sql/sink.ts";
+import { NAME_RULES } from "./table.ts";
 
 const OPTIONS = z.strictObject({
   url: z.string().regex(/^postgres(ql)?:\/\//, {
@@ -57,6 +58,8 @@ ${CHANGE_DETAILS}
     ...checkTemplate("table", table),
   ],
   isBulk: true,
+  targetRules: NAME_RULES,
+  appliesDeletes: true,
   create: (options, context, previous) =>
     new SqlSink(POSTGRES, new PostgresConnection(options, context), options, context, previous),
 });

@@ -1,32 +1,32 @@
 /** A pipeline that reads its own objects would write new ones without end. */
-import type { Stage } from "../../model/pipeline/mod.ts";
 import { COMPRESSIONS } from "../../steps/formats/compression.ts";
 import { OUTPUT_NAMES, outputOf } from "../../steps/formats/formats.ts";
 import { fromStageConfig } from "../../steps/options/stage_config.ts";
 import { parseTemplate } from "../../steps/options/template.ts";
-import type { Finding } from "../../steps/step.ts";
+import type { ConfiguredStep, Finding } from "../../steps/step.ts";
 import { keyFilter } from "./options.ts";
 
-type Use = Pick<Stage, "builtin" | "config">;
-
-export function checkBucketLoop(source: Use, sinks: readonly (Use | undefined)[]): Finding[] {
+export function checkBucketLoop(
+  source: ConfiguredStep,
+  sinks: readonly ConfiguredStep[],
+): Finding[] {
   const { prefix = "", match } = fromStageConfig(source.config);
   // The value of a reference is not known here.
   if (typeof prefix !== "string" || (match !== undefined && typeof match !== "string")) return [];
   const isWanted = keyFilter(prefix, match);
-  const key = sinks.map((sink) => sink && isSameBucket(source, sink) ? sampleKey(sink) : undefined)
+  const key = sinks.map((sink) => isSameBucket(source, sink) ? sampleKey(sink) : undefined)
     .find((key) => key?.startsWith(prefix) && isWanted(key));
   const message = `includes keys such as ${key}, which a sink of this pipeline writes; ` +
     "write to another prefix, or set match";
   return key === undefined ? [] : [{ severity: "error", path: "config.prefix", message }];
 }
 
-function isSameBucket(a: Use, b: Use): boolean {
+function isSameBucket(a: ConfiguredStep, b: ConfiguredStep): boolean {
   return a.builtin === b.builtin &&
     ["bucket", "endpoint"].every((name) => a.config.get(name) === b.config.get(name));
 }
 
-function sampleKey({ config }: Use): string | undefined {
+function sampleKey({ config }: ConfiguredStep): string | undefined {
   const { prefix = "", format = "jsonl", compression } = fromStageConfig(config);
   const name = OUTPUT_NAMES.find((it) => it === format);
   if (typeof prefix !== "string" || name === undefined) return undefined;

@@ -79,6 +79,7 @@ control character or a leading dot. Slashes that are written in the expression m
     ...checkOutput(written, written.format ?? "jsonl"),
   ],
   isBulk: true,
+  targetRules: { value: FILE_NAME },
   create(options, context, previous) {
     const { prefix: target = parseTemplate(""), format, maxBytes, every: everyMs } = options;
     const output = outputOf(format);

@@ -9,6 +9,7 @@ import { BUCKET_OPTIONS, checkPrefix, keyFilter, SECRETS } from "./options.ts";
 import { decodePosition } from "./position.ts";
 import { PrefixReader } from "./prefix_reader.ts";
 import { PermanentError } from "../../steps/step.ts";
+import { checkBucketLoop } from "./loop.ts";
 
 const { bucket, ...CONNECTION } = BUCKET_OPTIONS;
 
@@ -80,6 +81,7 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
   // What is followed gets overwritten or moved away, also while its records wait.
   canReadAgain: ({ follow = false }) => follow === false,
   hasNewNumbers: true,
+  checkLoop: checkBucketLoop,
   create: (options, context) => ({
     partitions: () => Promise.resolve([0]),
     async run(_partition, from, push, signal, progress) {

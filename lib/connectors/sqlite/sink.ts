@@ -4,6 +4,7 @@ import { checkTemplate } from "../../steps/options/template.ts";
 import { CHANGE_DETAILS, tableOptions } from "../../steps/database/sql/options.ts";
 import { SqlSink } from "../../steps/database/sql/sink.ts";
 import { SQLITE, SqliteConnection } from "./dialect.ts";
+import { NAME_RULES } from "./table.ts";
 
 const OPTIONS = z.strictObject({
   path: z.string().min(1).meta({ description: "Path of the database file, which is created" }),
@@ -37,6 +38,10 @@ ${CHANGE_DETAILS}`,
   isLocal: true,
   options: OPTIONS,
   check: ({ table }) => checkTemplate("table", table),
+  targetRules: NAME_RULES,
+  appliesDeletes: true,
+  normalizeTable: (name) => name.toLowerCase(),
+  outputPath: (config) => config.get("path"),
   create: (options, context, previous) =>
     new SqlSink(SQLITE, new SqliteConnection(options, context), options, context, previous),
 });

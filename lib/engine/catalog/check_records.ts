@@ -2,39 +2,19 @@
 import { PIPELINE_LIMITS } from "../../base/mod.ts";
 import { compileJson, EvaluationContext, EvaluationError } from "../../model/expressions/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
-import { URL_SEGMENT } from "../../connectors/http/url_template.ts";
 import {
   annotatedSchema,
   DONE,
-  FILE_NAME,
   fromStageConfig,
   parseTemplate,
   rejected,
+  type StepKind,
   type StepResult,
-  type ValueRule,
+  type TargetRules,
   writtenOptions,
 } from "../../steps/mod.ts";
-import { NAME_RULES as MYSQL } from "../../connectors/mysql/table.ts";
-import { NAME_RULES as POSTGRES } from "../../connectors/postgres/table.ts";
 import type { StepRecord } from "../../model/record/mod.ts";
-import { PART_OF_NAME } from "../../connectors/kafka/sink.ts";
-import { NAME_RULES as SQLITE } from "../../connectors/sqlite/table.ts";
 import { findStep } from "./steps.ts";
-
-type TargetRules = {
-  readonly value: ValueRule;
-  readonly checkTable?: (name: string) => string | undefined;
-};
-
-const TARGET_RULES: Readonly<Record<string, TargetRules>> = {
-  file: { value: FILE_NAME },
-  http: { value: URL_SEGMENT },
-  kafka: { value: PART_OF_NAME },
-  mysql: MYSQL,
-  postgres: POSTGRES,
-  s3: { value: FILE_NAME },
-  sqlite: SQLITE,
-};
 
 const ANY_TARGET: TargetRules = { value: { refuse: () => undefined } };
 
@@ -55,7 +35,7 @@ export function recordChecker(
     .flatMap(([name, text]) => {
       if (typeof text !== "string") return [];
       const holds = properties[name]?.holds;
-      if (holds === "template") return checkOfTarget(text, TARGET_RULES[builtin] ?? ANY_TARGET);
+      if (holds === "template") return checkOfTarget(text, targetRulesOf(kind));
       return holds === "expression" ? checkOfExpression(text) : [];
     });
   return (record, nowMs) => {
@@ -84,9 +64,13 @@ export function targetFinder(
     .map(([, text]) => parseTemplate(String(text)))
     .filter(({ fixed }) => fixed === undefined);
   if (templates.length === 0) return undefined;
-  const { value } = TARGET_RULES[builtin] ?? ANY_TARGET;
+  const { value } = targetRulesOf(kind);
   return (record, nowMs) =>
     templates.map((it) => it.render(new EvaluationContext(record, nowMs), value)).join(" ");
+}
+
+function targetRulesOf(kind: StepKind): TargetRules {
+  return kind.role === "sink" ? kind.targetRules ?? ANY_TARGET : ANY_TARGET;
 }
 
 function checkOfTarget(text: string, { value, checkTable }: TargetRules): Check[] {

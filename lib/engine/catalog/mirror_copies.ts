@@ -65,7 +65,7 @@ export class PipelineCopies implements Copies {
       const field = shape?.fields.find((it) => it.id === id);
       return field === undefined ? [] : [[name, field.name]];
     }));
-    const own = { sink: stage, table, target: target.table };
+    const own = { sink: stage, table, target: target.table, normalize: kind.normalizeTable };
     const sharedWith = Array.from(this.others()).find((other) =>
       other.stages.some((it) => sharesTarget(own, it, sourceOfChanges(other)))
     )?.id;

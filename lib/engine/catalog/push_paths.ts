@@ -1,7 +1,6 @@
 import type { FieldError } from "../../base/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
-import { fromStageConfig } from "../../steps/mod.ts";
-import { pushPath } from "../../connectors/http/source.ts";
+import { findStep } from "./steps.ts";
 
 /**
  * Errors of HTTP sources whose path another of the `stored` pipelines has, enabled or not. A pipeline
@@ -30,7 +29,5 @@ export function hasPushPath(spec: PipelineSpec): boolean {
 
 /** Undefined for other stages, and for a reference, whose value only a running source knows. */
 function pathOf({ id }: PipelineSpec, { stageType, builtin, config }: Stage): string | undefined {
-  if (stageType !== "source" || builtin !== "http") return undefined;
-  const { path = id } = fromStageConfig(config);
-  return typeof path === "string" ? pushPath(path) : undefined;
+  return stageType === "source" ? findStep("source", builtin)?.pushPath?.(config, id) : undefined;
 }

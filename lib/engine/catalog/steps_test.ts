@@ -16,6 +16,17 @@ Deno.test("a name is unique within a role", () => {
   assert.equal(findStep("sink", "filter"), undefined);
 });
 
+Deno.test("exactly the sources of changes end with _changes, by which the web page knows them", () => {
+  for (const step of STEPS) {
+    const hasChanges = step.role === "source" && step.hasChanges === true;
+    assert.equal(step.name.endsWith("_changes"), hasChanges, step.name);
+  }
+});
+
+Deno.test("exactly one source reads samples", () => {
+  assert.equal(STEPS.filter((step) => "sampleOptions" in step).length, 1);
+});
+
 Deno.test("orders from a file get their tax, and are in a database without the cancelled ones", () =>
   withFolder(async (folder) => {
     const context = testContext({ folder });

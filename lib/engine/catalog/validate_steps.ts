@@ -5,13 +5,11 @@ import {
   checkOptions,
   type Finding,
   fromStageConfig,
-  parseTemplate,
   validateOptions,
   whyNotExactlyOnce,
-  wouldRead,
 } from "../../steps/mod.ts";
-import { checkBucketLoop } from "../../connectors/s3/loop.ts";
 import { findStep, STEPS } from "./steps.ts";
+import { sinksOf } from "./sinks.ts";
 
 /** Errors of the built-in steps of a pipeline, with paths as those of `validatePipeline`. */
 export function validateSteps(spec: PipelineSpec): FieldError[] {
@@ -106,24 +104,15 @@ function checkStep({ stageType, builtin, config }: StepUse): Finding[] {
 }
 
 /** A pipeline that reads its own output would never end. */
-function checkLoop({ stages, deadLetter }: PipelineSpec, source: Stage): Finding[] {
-  const pattern = source.builtin === "file" ? source.config.get("path") : undefined;
-  const sinks = [...stages.filter(({ stageType }) => stageType === "sink"), deadLetter?.builtIn];
-  if (source.builtin === "s3") return checkBucketLoop(source, sinks);
-  const path = sinks.map((sink) => sink?.builtin === "file" ? sink.config.get("path") : undefined)
-    .find((path) =>
-      path !== undefined && pattern !== undefined &&
-      wouldRead(pattern, parseTemplate(path).sample("x"))
-    );
-  const message = `matches ${path}, which a sink of this pipeline writes; write to another folder`;
-  return path === undefined ? [] : [asError({ path: "config.path", message })];
+function checkLoop(spec: PipelineSpec, source: Stage): readonly Finding[] {
+  return findStep("source", source.builtin)?.checkLoop?.(source, sinksOf(spec)) ?? [];
 }
 
 /** Options with which a SQL sink cannot become equal to a source of changes. */
 function checkDeletes({ stages }: PipelineSpec, stage: Stage): Finding[] {
   const { builtin, config } = stage;
   const hasChanges = stages.some((it) => findStep("source", it.builtin)?.hasChanges);
-  if (!hasChanges || !["postgres", "mysql", "sqlite"].includes(builtin)) return [];
+  if (!hasChanges || !findStep("sink", builtin)?.appliesDeletes) return [];
   const warn = (
     message: string,
   ): Finding[] => [{ severity: "warning", path: "config.deletes", message }];
@@ -137,7 +126,7 @@ function checkDeletes({ stages }: PipelineSpec, stage: Stage): Finding[] {
     it.ordering === "none" && (it === stage || it.stageType === "transform")
   );
   const filter = stages.find((it) =>
-    it.builtin === "filter" && /record\.json/.test([...it.config.values()].join())
+    findStep("transform", it.builtin)?.filtersByPayload?.(it.config)
   );
   return [
     ...unordered

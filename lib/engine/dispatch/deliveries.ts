@@ -12,6 +12,7 @@ import {
   StepRecord,
 } from "../../model/record/mod.ts";
 import type { LoadedRecords } from "../store/loaded_records.ts";
+import { findStep } from "../catalog/mod.ts";
 
 /** Of one pipeline on one node. */
 export class Deliveries {
@@ -41,11 +42,12 @@ export class Deliveries {
     const { sourceId, number: partition } = lane;
     const { resetRevision: generation = 0 } =
       this.plane.localState.offsets.get(sourceId)?.get(partition) ?? {};
-    const file = spec.stages.find(({ builtin, stageType, selector }) =>
-      stageType === "source" && builtin === "file" && selector.serviceName === sourceId
+    const source = spec.stages.find(({ builtin, stageType, selector }) =>
+      stageType === "source" && builtin !== "" && selector.serviceName === sourceId
     );
+    const path = source && findStep("source", source.builtin)?.inputPath?.(source.config);
     // The partition of a pattern's match is derived from its path.
-    const input = partition === 0 ? file?.config.get("path") ?? "" : "";
+    const input = partition === 0 ? path ?? "" : "";
     const numbering = { sourceId, partition, input, generation };
     const numbers = new BigUint64Array(records.length);
     let index = 0;

@@ -26,6 +26,7 @@ import {
   PushAdmitter,
   type SourcePipelines,
 } from "./push_admitter.ts";
+import { findStep } from "../catalog/mod.ts";
 
 /** Where records come from that another node, or this one, has had before. */
 export type HandedOver = {
@@ -253,7 +254,8 @@ export class Intake {
   #takesPosts(pipelineId: string, sourceId: string): boolean {
     const stages = this.#options.pipelines.get(pipelineId)?.spec.stages ?? [];
     return stages.some(({ stageType, builtin, selector }) =>
-      stageType === "source" && builtin === "http" && selector.serviceName === sourceId
+      stageType === "source" && selector.serviceName === sourceId &&
+      findStep("source", builtin)?.pushPath !== undefined
     );
   }
 

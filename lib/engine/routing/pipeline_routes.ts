@@ -10,7 +10,7 @@ import {
 } from "../../model/pipeline/mod.ts";
 import { EvaluationContext } from "../../model/expressions/mod.ts";
 import { type RecordList, sourceErrorOf, StepRecord } from "../../model/record/mod.ts";
-import { identitiesOf } from "../catalog/mod.ts";
+import { findStep, identitiesOf } from "../catalog/mod.ts";
 
 /** A pass recurses through its stages. */
 const MAX_PASS_STAGES = 50;
@@ -96,7 +96,9 @@ export class PipelineRoutes {
   /** For a built-in source, a function that says why it could not decode a record. */
   parseErrors(stageId: string): ((record: StepRecord) => string | undefined) | undefined {
     const { builtin = "" } = this.spec.stages.find(({ id }) => id === stageId) ?? {};
-    return builtin === "" ? undefined : (record) => sourceErrorOf(builtin, record);
+    if (builtin === "") return undefined;
+    const kind = findStep("source", builtin) ?? {};
+    return (record) => sourceErrorOf(kind, record);
   }
 
   /** Stages that every record enters after `stageId`; undefined if they depend on the record. */

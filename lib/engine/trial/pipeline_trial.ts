@@ -22,6 +22,7 @@ import type { TappedCall } from "../taps/tap.ts";
 import type { TappedResult } from "../taps/tap_event.ts";
 import { type Answer, FixedAnswers } from "./fixed_answers.ts";
 import { TrialError } from "./trial_error.ts";
+import { findSampleSource } from "./sample_source.ts";
 
 /** What a stage has made of a record, or of one of its outputs. */
 export type TrialStep = {
@@ -119,8 +120,9 @@ export class PipelineTrial {
   /** `encoded` enter behind the source stage. Throws TrialError. */
   async run(stageId: string, encoded: readonly Uint8Array[]): Promise<RecordTrial[]> {
     const steps: TrialStep[][] = encoded.map(() => []);
+    const source = findSampleSource();
     const records = encoded.map((bytes, index) => new StepRecord(bytes, index)).filter((record) => {
-      const error = sourceErrorOf("file", record);
+      const error = sourceErrorOf(source, record);
       if (error === undefined) return true;
       steps[record.index]?.push({ stageId, input: record.bytes, result: { kind: "dead", error } });
       return false;

@@ -7,10 +7,11 @@ import {
   toSourceBatch,
 } from "../../model/record/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
-import { findStep, openSource } from "../catalog/mod.ts";
+import { openSource } from "../catalog/mod.ts";
 import { fromStageConfig, StageNotices } from "../../steps/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
 import { TRIAL_ACCESS } from "./pipeline_trial.ts";
+import { findSampleSource } from "./sample_source.ts";
 
 /** Makes the records the same in every run. */
 export type FixedSample = {
@@ -29,11 +30,10 @@ export async function readSample(
   onRecords: (records: readonly Uint8Array[]) => Promise<void>,
   fixed?: FixedSample,
 ): Promise<readonly string[]> {
-  const kind = findStep("source", "file");
-  if (kind?.role !== "source") throw new Error("there is no source `file`");
-  const options = source.builtin === "file" ? fromStageConfig(source.config) : {};
+  const kind = findSampleSource();
+  const options = source.builtin === kind.name ? fromStageConfig(source.config) : {};
   const status = new StageNotices(systemClock);
-  const file = openSource(kind, { ...options as object, path, follow: false }, {
+  const file = openSource(kind, { ...options as object, ...kind.sampleOptions(path) }, {
     ...TRIAL_ACCESS,
     ...{ pipelineId, stageId: source.id },
     ...{ clock: systemClock, timers: systemTimers, rng: systemRng, logger: silentLogger() },

@@ -1,7 +1,7 @@
 /** The JSON Schema of manifests, from the schemas that validate them. */
 import { parse } from "yaml";
 import { z } from "zod";
-import type { StageType } from "../pipeline/mod.ts";
+import { describeBatch, type StageType } from "../pipeline/mod.ts";
 import { API_VERSIONS, KINDS, SCHEMAS } from "./schema.ts";
 import { PROCESSORS, STEP_SHAPES } from "./step_schema.ts";
 
@@ -12,6 +12,7 @@ export type DescribedStep = {
   readonly role: StageType;
   readonly name: string;
   readonly summary: string;
+  readonly isBulk?: boolean;
   /** YAML of the step as in a manifest. */
   readonly example: string;
   /** Of the value of the step. */
@@ -117,6 +118,7 @@ function stepSchema(
     properties: {
       ...Object.fromEntries(names.map((name) => [name, refTo(`${role}.${name}`)])),
       ...options,
+      ...options.batch && { batch: { ...options.batch, description: describeBatch(steps) } },
     },
     ...exactlyOne(keys, `must name one built-in ${role}, service or ref`, canBeEmpty),
   };

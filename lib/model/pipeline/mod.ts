@@ -6,6 +6,7 @@
  */
 
 export { compileCondition } from "./conditions.ts";
+export { describeBatch } from "./describe_batch.ts";
 export { type Graph, reachableFrom, reversed, topologicalPositions } from "./graph.ts";
 export * from "./spec.ts";
 export { findPlacement, forcedPlace, type Place, type Placement, placeOf } from "./replay_place.ts";

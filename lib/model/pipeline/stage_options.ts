@@ -42,8 +42,7 @@ export const STAGE_OPTIONS = {
       maxWaitMs: { kind: "integer", max: PIPELINE_LIMITS.batchWaitMs },
     },
     isForSources: false,
-    description: "records per batch, and how long they wait for a fuller one; 0: 500 records, " +
-      "for `file`, `postgres`, `mysql`, `kafka` and `s3` 2,000",
+    description: "records per batch, and how long they wait for a fuller one; 0: 500 records",
   },
   maxRecordsPerSecond: {
     kind: "integer",

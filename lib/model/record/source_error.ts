@@ -5,6 +5,8 @@ export const ERROR = "parse_error";
 /** Ties the error to one payload: a corrected one passes, and so does a copy in another pipeline. */
 const CHECKSUM = "parse_error_checksum";
 
+type SourceTraits = { readonly needsJsonCorrection?: boolean };
+
 type ReadRecord = {
   readonly mayHaveSourceError: boolean;
   readonly sourceId: string;
@@ -21,15 +23,14 @@ export function sourceErrorMetadata(
 }
 
 /**
- * Why the built-in source `builtin` could not read a record; undefined if it could, or if the
+ * Why a built-in source could not read a record; undefined if it could, or if the
  * record was corrected.
  */
-export function sourceErrorOf(builtin: string, record: ReadRecord): string | undefined {
+export function sourceErrorOf(source: SourceTraits, record: ReadRecord): string | undefined {
   if (!record.mayHaveSourceError) return undefined;
   const { sourceId, payload, metadata } = record;
   const isUnchanged = metadata.get(CHECKSUM) === checksumOf(sourceId, payload);
-  // Records of files that 0.2.0 has stored have no checksum.
-  return isUnchanged || (builtin === "file" && !isJson(payload, metadata.has(CHECKSUM)))
+  return isUnchanged || (source.needsJsonCorrection && !isJson(payload, metadata.has(CHECKSUM)))
     ? metadata.get(ERROR)
     : undefined;
 }

@@ -3,7 +3,8 @@ import { Semaphore } from "../../base/concurrency.ts";
 import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import type { RecordList, StepRecord } from "../../model/record/mod.ts";
 import { inSlices } from "../in_slices.ts";
-import { findTargets, type Targeted, type Template, type ValueRule } from "../options/template.ts";
+import { findTargets, type Targeted, type Template } from "../options/template.ts";
+import type { ValueRule } from "../options/value_rule.ts";
 import {
   DONE,
   type JobOutput,

@@ -22,13 +22,7 @@ import type { Work } from "../in_slices.ts";
 import type { RecordList } from "../../model/record/mod.ts";
 import { type Finding, rejected, type StepResult } from "../step.ts";
 import { checkExpression } from "./check_expression.ts";
-
-export type ValueRule = {
-  /** Why `value` is refused, to follow "which": `contains a slash`. It is never empty. `literals`: the strings in its expression. */
-  readonly refuse: (value: string, literals: string) => string | undefined;
-  /** The value as it is written into the target; unchanged by default. */
-  readonly encode?: (value: string) => string;
-};
+import type { ValueRule } from "./value_rule.ts";
 
 /** For a path or a key. */
 export const FILE_NAME: ValueRule = {

@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { RecordList } from "../../model/record/mod.ts";
 import { record } from "../fixtures_test.ts";
 import { OpenTargets } from "./open_targets.ts";
-import { checkTemplate, findTargets, parseTemplate, type ValueRule } from "./template.ts";
+import { checkTemplate, findTargets, parseTemplate } from "./template.ts";
+import type { ValueRule } from "./value_rule.ts";
 
 const RULE: ValueRule = { refuse: (value) => value.includes("/") ? "contains a slash" : undefined };
 const CLOCK = { wall: () => 0, monotonic: () => 0 };

@@ -44,6 +44,7 @@ these cases a duplicate passes, and no record is lost. Where that must never hap
   options: OPTIONS,
   newerValues: ({ key }) => newerKeyValues(key),
   check: ({ key }) => checkRecordKey(key),
+  keepsKeys: true,
   create: (options, context) => {
     if (!options.key.isConstant) return new Dedupe(options, context).step;
     throw new PermanentError(`all records but one would be dropped: the key ${CONSTANT_KEY}`);

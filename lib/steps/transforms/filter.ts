@@ -20,6 +20,7 @@ export const FILTER = transform({
     }),
   }),
   check: ({ where }) => checkExpression("where", where),
+  filtersByPayload: (config) => /record\.json/.test([...config.values()].join()),
   create: ({ where }, context, previous) =>
     transformEach(context, previous, (record, _, values) => where(values) ? [record] : []),
 });

@@ -75,6 +75,7 @@ pipeline needs the file.`,
     ...checkPath("into", written.into),
     ...checkCsvOptions(written),
   ],
+  inputPath: (config) => config.get("file"),
   create: (options, context, previous) => {
     const { file, column: columns, key: { evaluate, itemCount }, missing } = options;
     const table = new CurrentTable(options, context, previous && TABLES.get(previous));

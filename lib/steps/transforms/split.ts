@@ -31,6 +31,7 @@ A path goes through lists: \`orders.items\` gives the items of all orders. An em
     ...(field === PAYLOAD ? [] : checkPath("field", field)),
     ...checkAssignments(set as object, "set."),
   ],
+  splitsRecords: true,
   create: ({ field, set }, context, previous) => {
     const path = fieldPath(field);
     const { payload, fields } = toAssignments(set);

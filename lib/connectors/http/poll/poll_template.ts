@@ -6,7 +6,8 @@ import {
   EvaluationError,
   parseJson,
 } from "../../../model/expressions/mod.ts";
-import { parseTemplateWith, Template, type ValueRule } from "../../../steps/options/template.ts";
+import { parseTemplateWith, Template } from "../../../steps/options/template.ts";
+import type { ValueRule } from "../../../steps/options/value_rule.ts";
 
 export type Variables = { readonly since: string | undefined; readonly nowMs: Millis };
 

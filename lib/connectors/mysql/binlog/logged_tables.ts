@@ -6,7 +6,7 @@ import type { Run } from "../../../steps/database/changes/ports.ts";
 import { RowFormat } from "../../../steps/database/changes/row_format.ts";
 import type { Database } from "../database.ts";
 import type { Server } from "../link.ts";
-import { converterOf } from "../read_values.ts";
+import { converterOf, ROW_TRAITS } from "../read_values.ts";
 import type { NamedColumn } from "../result_columns.ts";
 import { toField } from "../types.ts";
 import { type Catalog, readCatalog, type Table } from "./catalog.ts";
@@ -93,7 +93,13 @@ export class LoggedTables extends MirroredTables<Table, Catalog> {
     const outdated = this.isRefilled(table) ? this.describe(table, true) : undefined;
     const own = formatOf(shown, isKeyCurrent ? table.key : loggedKey, outdated);
     const format = fits
-      ? new RowFormat(shown, own.key, (await this.formatOf(table)).shape, shown.map(converterOf))
+      ? new RowFormat(
+        shown,
+        own.key,
+        (await this.formatOf(table)).shape,
+        shown.map(converterOf),
+        ROW_TRAITS,
+      )
       : own;
     return {
       table,
@@ -124,5 +130,11 @@ function formatOf(
 ): RowFormat {
   const fields = columns.map((it) => toField(it.name, it, !it.isNotNull, it.id));
   const places = columns.flatMap(({ name }, i) => key.includes(name) ? [i] : []);
-  return new RowFormat(columns, places, { fields, key, table }, columns.map(converterOf));
+  return new RowFormat(
+    columns,
+    places,
+    { fields, key, table },
+    columns.map(converterOf),
+    ROW_TRAITS,
+  );
 }

@@ -5,6 +5,11 @@ import type { Tuple } from "./ports.ts";
 export type ToJson = (text: string) => string;
 type IsInexact = (text: string) => boolean;
 
+export type DatabaseTraits = {
+  /** Its type `json` stands for a value, not for the text that was written. */
+  readonly normalizesJson?: boolean;
+};
+
 /** Makes the payload, the key and the shape of the rows of one table. */
 export class RowFormat {
   readonly #prefixes: readonly string[];
@@ -19,11 +24,12 @@ export class RowFormat {
     readonly key: readonly number[],
     readonly shape: Shape,
     private readonly converters: readonly ToJson[],
+    private readonly traits: DatabaseTraits = {},
   ) {
     this.#prefixes = columns.map(({ name }) => `${quoteString(name)}:`);
     this.#all = columns.map((_, i) => i);
     this.#inexact = shape.fields.flatMap((field, i) => {
-      const isInexact = inexactOf(field);
+      const isInexact = inexactOf(field, traits);
       return isInexact ? [[i, isInexact] as const] : [];
     });
     this.#partial = { ...shape, isPartial: shape.table?.isComplete };
@@ -31,7 +37,13 @@ export class RowFormat {
 
   /** For changes from before the other columns were added. */
   first(count: number): RowFormat {
-    return new RowFormat(this.columns.slice(0, count), this.key, this.shape, this.converters);
+    return new RowFormat(
+      this.columns.slice(0, count),
+      this.key,
+      this.shape,
+      this.converters,
+      this.traits,
+    );
   }
 
   /** A JSON object with the columns at `positions`, without those that the tuple leaves out. */
@@ -67,7 +79,8 @@ export class RowFormat {
 }
 
 function inexactOf(
-  { type, native: { name: native, dialect } = { name: "", dialect: "" } }: Field,
+  { type, native }: Field,
+  { normalizesJson }: DatabaseTraits,
 ): IsInexact | undefined {
   if (type.kind === "object") return () => true;
   if (type.kind === "list") {
@@ -75,9 +88,9 @@ function inexactOf(
     // Bounds, such as `[0:1]=`.
     return (text) => isNested || text[0] === "[";
   }
-  if (native === "jsonb" || dialect === "mysql") {
+  if (native?.name === "jsonb" || normalizesJson) {
     return type.kind === "json" ? (text) => text === "null" : undefined;
   }
   // `json` keeps its text: space, and escapes that are no valid characters.
-  return native === "json" ? (text) => /^[\sn"]|\s$|\\u/.test(text) : undefined;
+  return native?.name === "json" ? (text) => /^[\sn"]|\s$|\\u/.test(text) : undefined;
 }

@@ -6,25 +6,32 @@ import type { MirroredTable } from "./ports.ts";
 type Name = Pick<MirroredTable, "schema" | "name">;
 
 /** `target`: the table to which `sink` writes the rows of `table`. */
-type Own = { readonly sink: Stage; readonly table: Name; readonly target: string };
+type Own = {
+  readonly sink: Stage;
+  readonly table: Name;
+  readonly target: string;
+  readonly normalize: ((name: string) => string) | undefined;
+};
 
 const PART_OF_NAME = /\$\{\s*record\.metadata\.(table|schema)\s*\}/g;
 
 /** `source`: the source of changes in the pipeline of `other`. */
 export function sharesTarget(own: Own, other: Stage, source: Stage | undefined): boolean {
-  const { sink, table, target } = own;
+  const { sink, table, target, normalize = withoutDefaultSchema } = own;
   const isSameDatabase = other.stageType === "sink" && other.builtin === sink.builtin &&
     ["url", "path"].every((it) => other.config.get(it) === sink.config.get(it));
   if (!isSameDatabase) return false;
   const [ownTemplate = "", template = ""] = [sink, other].map((it) => it.config.get("table"));
-  const normalize = (name: string) =>
-    sink.builtin === "sqlite" ? name.toLowerCase() : name.replace(/^public\./, "");
   const wanted = normalize(render(ownTemplate, table) ?? target);
   return namesOf(source, table).some((it) => {
     const rendered = render(template, it);
     if (rendered !== undefined) return normalize(rendered) === wanted;
     return template === ownTemplate && it.name === table.name;
   });
+}
+
+function withoutDefaultSchema(name: string): string {
+  return name.replace(/^public\./, "");
 }
 
 /** Undefined if it has other expressions. */

@@ -11,9 +11,11 @@ const WARN_AFTER_MS = 60_000;
 
 export type Transaction = { readonly id: string; readonly name: string };
 
+type SystemNames = { readonly product: string; readonly step: string };
+
 /** Waits for the transactions that each of `lists` has at first. `system` is for messages. */
 export async function waitUntilEnded(
-  system: "PostgreSQL" | "MySQL",
+  system: SystemNames,
   lists: readonly (() => Promise<readonly Transaction[]>)[],
   { clock, timers, logger, status, pipelineId, stageId }: StepContext,
   signal: AbortSignal,
@@ -23,13 +25,14 @@ export async function waitUntilEnded(
   const report = (open: readonly Transaction[]) => {
     const waitedMs = clock.monotonic() - startMs;
     if (waitedMs < STEP_LIMITS.slowCallMs) return;
-    const reason = `new rows wait for open transactions in ${system}, which may add rows before ` +
+    const reason =
+      `new rows wait for open transactions in ${system.product}, which may add rows before ` +
       `them; commit or end ${open.map(({ name }) => name).join(", ")}`;
     status.setWait("transactions", reason);
     if (hasWarned || waitedMs < WARN_AFTER_MS) return;
     hasWarned = true;
     logger.warn(
-      `${system === "MySQL" ? "mysql" : "postgres"}: source ${pipelineId}/${stageId}: ${reason}`,
+      `${system.step}: source ${pipelineId}/${stageId}: ${reason}`,
     );
   };
   try {

@@ -11,7 +11,8 @@ import {
 } from "../../../model/record/mod.ts";
 import { isTombstone } from "../../tombstone.ts";
 import type { OpenTargets } from "../../options/open_targets.ts";
-import type { Template, ValueRule } from "../../options/template.ts";
+import type { Template } from "../../options/template.ts";
+import type { ValueRule } from "../../options/value_rule.ts";
 import { rejected, type StepResult } from "../../step.ts";
 import { type Targets, WriteError } from "../../write_records.ts";
 import { Payloads, Row, type RowKind } from "./row.ts";

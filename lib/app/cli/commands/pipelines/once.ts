@@ -22,6 +22,7 @@ import { RejectsFile } from "../../jobs/rejects_file.ts";
 import { printResult } from "../../output.ts";
 import { parseSeconds } from "../../parse_seconds.ts";
 import { printWarnings, readPipelines } from "../../pipelines/manifests.ts";
+import { findStep, sinksOf } from "../../../../engine/catalog/mod.ts";
 
 const DEFAULT_TIMEOUT = "1m";
 /** As a shell reports a program that the signal has ended. */
@@ -177,8 +178,8 @@ function printOutcome(
     io.err(`stopped before the end, with ${formatCount(waiting, "record")} waiting; ${next}\n`);
   }
   const pipelines = Array.from(result.ledgers, ([id, ledger]) => ({ id, ...ledger }));
-  const printsRecords = specs.some(({ stages, deadLetter }) =>
-    [...stages, deadLetter?.builtIn].some((stage) => stage?.builtin === "stdout")
+  const printsRecords = specs.flatMap(sinksOf).some(({ builtin }) =>
+    findStep("sink", builtin)?.writesStandardOutput
   );
   printResult(
     printsRecords ? { ...io, out: io.err } : io,

@@ -24,9 +24,7 @@ export function whyNotExactlyOnce(
     if (kind === undefined || kind.keepsIds?.(writtenOptions(kind, fromStageConfig(config)))) {
       continue;
     }
-    const what = builtin === "file"
-      ? "a followed file, standard input or a path by reference"
-      : `the source ${builtin}`;
+    const what = kind.inputsWithNewIds ?? `the source ${builtin}`;
     return `records of ${what} get new ids when they are read again, so a repeat cannot be ` +
       "recognized; use key instead";
   }

@@ -1,0 +1,17 @@
+/** A pipeline that reads its own files would never end. */
+import { wouldRead } from "../../steps/files/would_read.ts";
+import type { ConfiguredStep, Finding } from "../../steps/step.ts";
+import { samplePath } from "./sample_path.ts";
+
+export function checkFileLoop(source: ConfiguredStep, sinks: readonly ConfiguredStep[]): Finding[] {
+  const pattern = source.config.get("path");
+  if (pattern === undefined) return [];
+  const sink = sinks.find(({ builtin, config }) => {
+    const sample = builtin === source.builtin ? samplePath(config) : undefined;
+    return sample !== undefined && wouldRead(pattern, sample);
+  });
+  if (sink === undefined) return [];
+  const path = sink.config.get("path");
+  const message = `matches ${path}, which a sink of this pipeline writes; write to another folder`;
+  return [{ severity: "error", path: "config.path", message }];
+}
