@@ -14,3 +14,4 @@ export * from "./requests.ts";
 export * from "./state.ts";
 export * from "./steps.ts";
 export * from "./tls.ts";
+export * from "./units.ts";

@@ -1,6 +1,6 @@
 import { KIB, MIB } from "./units.ts";
 
-/** Limits of the built-in steps. */
+/** Limits of the transforms and of what steps share. A connector has its own in its `limits.ts`. */
 export const STEP_LIMITS = {
   /** Bytes at the beginning of a file that are searched for a private key. */
   keySearchBytes: 64 * 1024,
@@ -47,16 +47,6 @@ export const STEP_LIMITS = {
   pushRecords: 4_000,
   /** Bytes that a source pushes at once, unless a single record is larger. */
   pushBytes: 1 * MIB,
-  /** Files of one source. Each is a partition. */
-  files: 10_000,
-  /** Files of a source up to which followed ones stay open while they do not grow. */
-  openFiles: 500,
-  /** Time without a change after which a file counts as complete. */
-  fileRestMs: 5_000,
-  /** Files of a source that are checked for changes in a second. */
-  filePollsPerSecond: 50,
-  /** Rate at which a growing file is read again, to notice that it was overwritten. */
-  fileCheckBytesPerSecond: 1 * MIB,
   /** How many times its size a compressed file may unpack to, beyond `gzipFreeBytes`. */
   gzipRatio: 500,
   gzipFreeBytes: 1_024 * MIB,
@@ -82,105 +72,22 @@ export const STEP_LIMITS = {
   openObjects: 1_000,
   /** Bytes of them that stay in memory. */
   spoolMemoryBytes: 8 * MIB,
-  /** Finished objects that the position of an `s3` source knows one by one. */
-  s3KnownObjects: 2_000,
-  /** Age from which an object needs no place among those. */
-  s3SettleMs: 10_000,
-  /** New objects that it keeps of a listing. For more, it lists again while it reads. */
-  s3ListedObjects: 10_000,
   /** Files, tables or topics for which a sink keeps state. Others are opened again when they are needed. */
   openTargets: 256,
   /** Targets in a row that refuse their records, after which a sink tries no others. */
   failingTargets: 1_000,
-  /** The same for URLs, since every attempt is a request. */
-  failingUrls: 32,
-  /** Time for which one URL answers with 501 to 599 or 408, before others are tried. */
-  failingUrlMs: 10_000,
   /** Columns of a CSV file without `columns`: as many as a spreadsheet has. */
   csvColumns: 16_384,
-  /** Bytes of a CSV file that is rewritten for a new column. A larger one is rotated. */
-  csvRewriteBytes: 64 * MIB,
-  /** Time for which a sink does not check again that it may write a file. */
-  fileCheckMs: 1_000,
-  /** Files that a sink writes at the same time. */
-  filesWrittenAtOnce: 8,
-  /** UTF-8 bytes of a name in a path with expressions. File systems take 255, and rotation adds 20. */
-  fileNameBytes: 235,
-  /** UTF-16 units of a value in a URL. */
-  urlValueChars: 2_048,
-  /** Requests of an `http` sink with `ordering: none` and without `parallelism`. */
-  httpRequestsAtOnce: 32,
-  /** Limit of the option `timeoutMs`. */
-  httpTimeoutMs: 3_600_000,
-  /** Files that a source reads at the same time. */
-  filesAtOnce: 8,
-  /** Bytes of one HTTP request, in memory until its records are on disk. */
-  httpSourceRequestBytes: 16 * MIB,
-  /** Bytes of all HTTP requests to one source. Above it requests are refused with status 503. */
-  httpBytesInFlight: 64 * MIB,
-  /** Bytes of the headers and parameters of a request that each of its records gets. */
-  httpMetadataBytes: 4 * KIB,
-  /** Fields of a form. */
-  httpFormFields: 10_000,
-  /** Bytes of a response to the `poll` source, unpacked. */
-  pollPageBytes: 32 * MIB,
-  /** Default and limit of the pages of one poll. */
-  pollPages: 10_000,
-  pollPagesMax: 1_000_000,
-  /** Empty pages in a row that name a next one. */
-  pollEmptyPages: 100,
-  /** Items that a position of `poll` recognizes. It has 6 bytes for each, in up to three lists. */
-  pollKnownItems: 5_000,
-  /** Bytes of the URL or cursor of a page in a position. */
-  pollPlaceBytes: 8 * KIB,
   /** Time that `poll` waits for the reset of a rate limit. */
   pollRateLimitMs: 65 * 60_000,
-  /** Redirections for one page. */
-  pollRedirects: 5,
   /** Bytes of an HTTP response that are read for an error message. */
   httpResponseBytes: 4 * KIB,
-  /** HTTP requests with a record that get no response, after which the record may be the cause. */
-  httpUnansweredRequests: 2,
-  /** Partitions of each of the `topics` of a Kafka source. Stored offsets depend on it. */
-  kafkaPartitions: 10_000,
   /** Bytes of a response of a schema registry. */
   schemaBytes: 8 * MIB,
   /** Records or messages within each other in a value with a schema. */
   schemaDepth: 200,
-  /** Schemas that a step keeps; it asks the registry again for others. */
-  cachedSchemas: 1_000,
-  /** Time after which a sink asks for the latest schema again. */
-  latestSchemaMs: 60_000,
-  /** Time that a source waits for a schema that the registry does not have. */
-  unknownSchemaMs: 30_000,
-  /** Bytes of the name of a table or column in PostgreSQL. */
-  postgresNameBytes: 63,
-  /** Columns of a table in PostgreSQL. */
-  postgresColumns: 1_600,
-  /** Columns of a table in SQLite. */
-  sqliteColumns: 2_000,
-  /** Time that a statement waits for a lock in PostgreSQL. */
-  postgresLockWaitMs: 20_000,
-  /** Time for a statement of the PostgreSQL source, up to which `callTimeoutMs` is doubled. */
-  postgresReadMs: 3_600_000,
-  /** Time that `postgres_changes` waits for a slot that is in use, before it says so. */
-  postgresSlotWaitMs: 3_000,
-  /** Time after which either side ends a replication connection on which the node reads nothing. */
-  postgresSenderMs: 20_000,
-  /** Time without a message on a replication connection. The server is silent while it decodes. */
-  postgresSilenceMs: 120_000,
   /** Time for which a source of changes keeps the lock and snapshot of a table while no row is taken. */
   snapshotStallMs: 3_000,
-  /** Characters of the name of a table or column in MySQL. */
-  mysqlNameChars: 64,
-  /** Columns of an InnoDB table. */
-  mysqlColumns: 1_017,
-  /** Time that a statement waits for a lock in MySQL. */
-  mysqlLockWaitMs: 20_000,
-  /** Time for a statement that reads or alters a whole table in MySQL. */
-  mysqlReadMs: 3_600_000,
-  /** Bytes of the binary log that `mysql_changes` holds: prepared XA transactions, or an unpacked one. */
-  binlogHeldBytes: 128 * MIB,
   /** Time that `verify` waits for a mirror that delivers nothing. */
   verifyStallMs: 20_000,
   /** Time that `verify` waits for a mirror that is behind. */

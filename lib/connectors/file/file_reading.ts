@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { type Clock, type Millis, STEP_LIMITS } from "../../base/mod.ts";
+import type { Clock, Millis } from "../../base/mod.ts";
 import type { SourceRecords } from "../../model/record/mod.ts";
 import {
   encodeFilePosition,
@@ -12,6 +12,7 @@ import { advance, FileRecords } from "../../steps/formats/file_records.ts";
 import type { FileEnding, RecordReader, Records } from "../../steps/formats/input.ts";
 import { openReader, type ReadOptions } from "../../steps/formats/record_reader.ts";
 import { FileChangedError } from "../../steps/formats/text_stream.ts";
+import { FILE_LIMITS } from "./limits.ts";
 
 export type ReadingOptions = ReadOptions & {
   /** Checksum of the options that decide which lines are dead letters. */
@@ -83,7 +84,7 @@ export class FileReading {
   get untilRestMs(): Millis {
     const { clock } = this.options;
     const age = Math.max(clock.wall() - this.state.modifiedMs, clock.monotonic() - this.#seenAt);
-    return Math.max(0, STEP_LIMITS.fileRestMs - age);
+    return Math.max(0, FILE_LIMITS.restMs - age);
   }
 
   /** Time until `update` has work to do even if the file does not change. */
@@ -134,7 +135,7 @@ export class FileReading {
     const again = await openReader(this.file, this.options);
     const isSame = await again.skipTo(mark.offset) && again.mark.checksum === mark.checksum;
     if (!isSame) throw new FileChangedError();
-    const pauseMs = mark.offset / STEP_LIMITS.fileCheckBytesPerSecond * 1_000;
+    const pauseMs = mark.offset / FILE_LIMITS.checkBytesPerSecond * 1_000;
     [this.#needsCheck, this.#nextCheckAt] = [false, this.options.clock.monotonic() + pauseMs];
   }
 

@@ -1,7 +1,8 @@
 import { dirname, resolve } from "@std/path";
-import { type Millis, STEP_LIMITS, type Timers } from "../../base/mod.ts";
+import type { Millis, Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { type FileState, isSameState, readState } from "../../steps/files/open_file.ts";
+import { FILE_LIMITS } from "./limits.ts";
 
 const [FIRST_POLL_MS, POLL_MS] = [50, 1_000];
 
@@ -64,13 +65,13 @@ export class FileWatcher {
   }
 
   get #isCrowded(): boolean {
-    return this.#waiters.size > STEP_LIMITS.filePollsPerSecond;
+    return this.#waiters.size > FILE_LIMITS.pollsPerSecond;
   }
 
   async #poll(): Promise<void> {
     const cancelTimer = this.#cancelTimer;
     for (
-      const [path, waiter] of [...this.#waiters.entries().take(STEP_LIMITS.filePollsPerSecond)]
+      const [path, waiter] of [...this.#waiters.entries().take(FILE_LIMITS.pollsPerSecond)]
     ) {
       if (this.#waiters.get(path) !== waiter) continue;
       this.#waiters.delete(path);

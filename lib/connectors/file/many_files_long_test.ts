@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
-import { STEP_LIMITS } from "../../base/mod.ts";
 import { systemClock } from "../../base/system.ts";
 import { SourceRun, testContext, withFolder } from "../../steps/fixtures_test.ts";
 import { openSource } from "../../engine/catalog/open_step.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
 import { FILE_SOURCE } from "./source.ts";
+import { FILE_LIMITS } from "./limits.ts";
 
 Deno.test("thousands of files are followed, and those beyond the limit are reported", () =>
   withFolder(async (folder) => {
     const { signal } = new AbortController();
-    const { files } = STEP_LIMITS;
+    const { files } = FILE_LIMITS;
     for (let i = 0; i <= files; i++) await Deno.writeTextFile(`${folder}/${i}.jsonl`, `${i}\n`);
     const status = new StageNotices(systemClock);
     const options = { path: `${folder}/*.jsonl`, follow: true };

@@ -45,6 +45,7 @@ import {
 import { WriteError, writeRecords } from "../../steps/write_records.ts";
 import { toLine, toLines } from "../../steps/lines.ts";
 import { samplePath } from "./sample_path.ts";
+import { FILE_LIMITS } from "./limits.ts";
 
 const PERIODS = { hour: 3_600_000, day: 86_400_000 } as const satisfies Record<string, Millis>;
 
@@ -263,7 +264,7 @@ class FileSink implements Step {
           group.forEach((position, i) => results[position] = written[i]);
         },
         targets: path.fixed === undefined ? { of: targetAt, areSeparate: true } : undefined,
-        concurrency: STEP_LIMITS.filesWrittenAtOnce,
+        concurrency: FILE_LIMITS.filesWrittenAtOnce,
         isStopping: context.isStopping,
       });
     } finally {
@@ -287,7 +288,7 @@ class FileSink implements Step {
   /** The check takes a dozen system calls, so it counts for a while if `name` still leads to the same file. */
   async #resolve(name: string): Promise<string> {
     const [checked, now] = [this.#checked, this.context.clock.monotonic()];
-    const isRecent = checked?.name === name && now - checked.at < STEP_LIMITS.fileCheckMs;
+    const isRecent = checked?.name === name && now - checked.at < FILE_LIMITS.checkMs;
     if (isRecent && await Deno.realPath(name).catch(() => "") === checked.path) return checked.path;
     const path = await resolveTarget(this.options.path, name, this.context);
     this.#checked = { name, path, at: now };
@@ -334,7 +335,7 @@ class FileSink implements Step {
       if (written !== undefined && !isDue(written.lines.length)) {
         const { lines, results, added } = written;
         if (added === undefined) return await appendDurably(file, lines, size).then(() => results);
-        if (size <= STEP_LIMITS.csvRewriteBytes) {
+        if (size <= FILE_LIMITS.csvRewriteBytes) {
           if (this.#csv) await addColumns(path, this.#csv, added.columns, added.oldCount);
           using wider = await openForAppending(path);
           await appendDurably(wider, lines, (await wider.stat()).size);
@@ -403,12 +404,12 @@ async function resolveTarget(
   { files }: StepContext,
 ): Promise<string> {
   if (path.fixed !== undefined) return await files.resolve(name, "write");
-  const { fileNameBytes } = STEP_LIMITS;
+  const { nameBytes } = FILE_LIMITS;
   const bytes = Math.max(...name.split("/").map((part) => Buffer.byteLength(part)));
   try {
-    if (bytes <= fileNameBytes) return await files.resolve(name, "write");
+    if (bytes <= nameBytes) return await files.resolve(name, "write");
     throw new WriteError(
-      `a name in the path is ${bytes} bytes; the limit is ${fileNameBytes}`,
+      `a name in the path is ${bytes} bytes; the limit is ${nameBytes}`,
       "record",
     );
   } catch (error) {

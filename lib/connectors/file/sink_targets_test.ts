@@ -6,6 +6,7 @@ import { openStep } from "../../engine/catalog/mod.ts";
 import { StageNotices, type StepContext, StepUnavailableError } from "../../steps/mod.ts";
 import { checkOptions } from "../../steps/options/parse_options.ts";
 import { FILE_SINK } from "./sink.ts";
+import { FILE_LIMITS } from "./limits.ts";
 
 /** With a new sink, as after a restart. */
 async function write(
@@ -144,7 +145,7 @@ Deno.test("a file that is too large to get a new column is rotated, and stays", 
   withFolder(async (folder) => {
     const [path, status] = [`${folder}/a.csv`, new StageNotices(systemClock)];
     await Deno.writeTextFile(path, "a,b\n");
-    await Deno.truncate(path, STEP_LIMITS.csvRewriteBytes);
+    await Deno.truncate(path, FILE_LIMITS.csvRewriteBytes);
     await Deno.writeTextFile(path, "\n", { append: true });
     await write(testContext({ folder, status }), { path, format: "csv", keep: 0 }, { c: 1, b: 2 });
     assert.equal(await Deno.readTextFile(path), "a,b,c\n,2,1\n");

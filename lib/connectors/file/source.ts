@@ -3,7 +3,6 @@ import { crc32 } from "node:zlib";
 import { resolve } from "@std/path";
 import { z } from "zod";
 import { Semaphore } from "../../base/concurrency.ts";
-import { STEP_LIMITS } from "../../base/mod.ts";
 import { source } from "../../steps/define_step.ts";
 import { FilePattern, isPattern } from "./file_pattern.ts";
 import { describeFormats } from "../../steps/formats/formats.ts";
@@ -15,6 +14,7 @@ import { readStandardInput } from "./read_standard_input.ts";
 import { isStandardInput } from "../../steps/files/standard_input.ts";
 import { PermanentError, type SourceStep, type StepContext } from "../../steps/step.ts";
 import { checkFileLoop } from "./loop.ts";
+import { FILE_LIMITS } from "./limits.ts";
 
 const OPTIONS = z.strictObject({
   path: z.string().min(1).meta({
@@ -116,7 +116,7 @@ class FileSource implements SourceStep {
   ) {
     const { path } = options;
     this.#shared = previous instanceof FileSource ? previous.#shared : {
-      slots: new Semaphore(STEP_LIMITS.filesAtOnce),
+      slots: new Semaphore(FILE_LIMITS.filesAtOnce),
       watcher: new FileWatcher(context.timers),
       running: new Map(),
     };
@@ -177,7 +177,7 @@ class FileSource implements SourceStep {
         optionsChecksum: crc32(JSON.stringify(format)),
         isOther: (path) => this.#matched.some((one) => resolve(one) === path),
         ...{ isUnstored, mark: isUnstored ? progress?.mark : undefined },
-        mayStayOpen: () => running.size <= STEP_LIMITS.openFiles,
+        mayStayOpen: () => running.size <= FILE_LIMITS.openFiles,
       },
       this.context,
       push,
@@ -212,10 +212,10 @@ class FileSource implements SourceStep {
       const partition = partitionOf(path);
       const other = paths.get(partition) ?? path;
       if (other !== path) problem = `${path} gets the same partition as ${other}; rename it`;
-      else if (paths.size < STEP_LIMITS.files) paths.set(partition, path);
+      else if (paths.size < FILE_LIMITS.files) paths.set(partition, path);
       else if (!paths.has(partition)) {
         problem = `${this.options.path} matches ${matched.length} files; the limit is ` +
-          `${STEP_LIMITS.files}; move away those that were read`;
+          `${FILE_LIMITS.files}; move away those that were read`;
       }
     }
     this.context.status.setWait("pattern", problem);

@@ -2,12 +2,12 @@
 import { Buffer, isUtf8 } from "node:buffer";
 import type { Transform } from "node:stream";
 import { createBrotliDecompress, createGunzip, createInflate } from "node:zlib";
-import { STEP_LIMITS } from "../../base/mod.ts";
 import { readBodyRecords } from "../../steps/formats/body.ts";
 import { unpackBytes } from "../../steps/formats/compression.ts";
 import { FileError } from "../../steps/formats/file_text.ts";
 import type { ReadOptions } from "../../steps/formats/record_reader.ts";
 import { describeJsonError, isJson, itemsOf } from "../../model/record/mod.ts";
+import { HTTP_STEP_LIMITS } from "./limits.ts";
 
 /** A request that is not accepted. */
 export class RequestError extends Error {
@@ -66,7 +66,7 @@ export async function readAsFile(
   options: Omit<ReadOptions, "name">,
 ): Promise<Uint8Array[]> {
   const bytes = Buffer.from(buffer, byteOffset, length);
-  const records = await readBodyRecords(bytes, options, STEP_LIMITS.httpSourceRequestBytes)
+  const records = await readBodyRecords(bytes, options, HTTP_STEP_LIMITS.sourceRequestBytes)
     .catch((error: unknown) => {
       if (!(error instanceof FileError)) throw error;
       throw new RequestError(/^unpacks/.test(error.message) ? 413 : 400, error.about("the body"));

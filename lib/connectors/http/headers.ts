@@ -4,6 +4,7 @@ import { STEP_LIMITS } from "../../base/mod.ts";
 import { formatName } from "../../base/config/mod.ts";
 import { integer } from "../../steps/options/schema.ts";
 import { type Finding, StepUnavailableError } from "../../steps/step.ts";
+import { HTTP_STEP_LIMITS } from "./limits.ts";
 
 /** These headers carry credentials. */
 export const SECRET_HEADERS =
@@ -15,7 +16,7 @@ export const REQUEST_OPTIONS = {
       description:
         "Further headers, which replace the defaults; those with credentials must be references",
     }),
-  timeoutMs: integer(1, STEP_LIMITS.httpTimeoutMs).default(STEP_LIMITS.callTimeoutMs).meta({
+  timeoutMs: integer(1, HTTP_STEP_LIMITS.timeoutMs).default(STEP_LIMITS.callTimeoutMs).meta({
     since: 3,
     description: "Time for the service to answer a request",
   }),

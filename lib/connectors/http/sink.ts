@@ -2,7 +2,7 @@ import { Buffer, isUtf8 } from "node:buffer";
 import { hash } from "node:crypto";
 import { z } from "zod";
 import { Semaphore } from "../../base/concurrency.ts";
-import { DELIVERY_LIMITS, type Millis, STEP_LIMITS } from "../../base/mod.ts";
+import { DELIVERY_LIMITS, type Millis } from "../../base/mod.ts";
 import { explainPayload } from "../../model/expressions/mod.ts";
 import { sink } from "../../steps/define_step.ts";
 import { checkHeaders, mergeHeaders, REQUEST_OPTIONS, SECRET_HEADERS } from "./headers.ts";
@@ -26,6 +26,7 @@ import {
 } from "../../steps/step.ts";
 import { TargetError, WriteError, writeRecords } from "../../steps/write_records.ts";
 import { NO_LINE, toLine } from "../../steps/lines.ts";
+import { HTTP_STEP_LIMITS } from "./limits.ts";
 
 const OPTIONS = z.strictObject({
   url: urlTemplate().meta({
@@ -72,13 +73,13 @@ If the same record gets no response twice (a closed connection, or \`timeoutMs\`
 each further attempt. If the service answers that but not the record, it counts as status 500.
 
 Requests for the records of a partition are sent one after the other. With \`ordering: none\` on the
-[step](../pipelines.md), a node sends ${STEP_LIMITS.httpRequestsAtOnce} concurrently, or as many as \`parallelism\` allows.
+[step](../pipelines.md), a node sends ${HTTP_STEP_LIMITS.requestsAtOnce} concurrently, or as many as \`parallelism\` allows.
 
 With \`url: https://example.com/customers/\${record.json.id}\`, each value is percent-encoded, so it stays one segment;
 one such as \`../x\` is a dead letter. Status 404 then counts like 410, and a batch has the records of one URL.
 ${TEMPLATE_DETAILS}
 A status that makes the stage wait counts as a refusal by its URL; 408, 425 and 501 to 599 only after ${
-      STEP_LIMITS.failingUrlMs / 1_000
+      HTTP_STEP_LIMITS.failingUrlMs / 1_000
     } s. Status 429 and \`Retry-After\` stop all URLs.`,
   example: `http:
   url: https://example.com/orders
@@ -142,7 +143,7 @@ class HttpSink implements Step {
     previous: Step | undefined,
   ) {
     const { ordering, parallelism } = context.stage ?? {};
-    const limit = ordering === "none" ? parallelism || STEP_LIMITS.httpRequestsAtOnce : undefined;
+    const limit = ordering === "none" ? parallelism || HTTP_STEP_LIMITS.requestsAtOnce : undefined;
     this.#concurrency = limit ?? 1;
     this.#history = previous instanceof HttpSink ? previous.#history : {
       encoders: isFile(options.batch)
@@ -188,7 +189,7 @@ class HttpSink implements Step {
         ? {
           of: targetAt,
           areSeparate: batch !== "none",
-          maxFailing: STEP_LIMITS.failingUrls,
+          maxFailing: HTTP_STEP_LIMITS.failingUrls,
         }
         : undefined,
       isStopping: context.isStopping,
@@ -214,7 +215,7 @@ class HttpSink implements Step {
     const { unanswered } = this.#history;
     const known = unanswered.size === 0 ? [] : parts.map(digestOf);
     const isSuspect = known.some((it) =>
-      (unanswered.get(it) ?? 0) >= STEP_LIMITS.httpUnansweredRequests
+      (unanswered.get(it) ?? 0) >= HTTP_STEP_LIMITS.unansweredRequests
     );
     const url = parts[0]?.url ?? "";
     if (isSuspect) await this.#probe(url, signal);
@@ -263,7 +264,7 @@ class HttpSink implements Step {
     if (status < 500 && status !== 408 && status !== 425) return true;
     if (this.options.url.fixed !== undefined) return false;
     const since = this.#history.failing.get(url);
-    return this.context.clock.monotonic() - since >= STEP_LIMITS.failingUrlMs;
+    return this.context.clock.monotonic() - since >= HTTP_STEP_LIMITS.failingUrlMs;
   }
 
   /** The service need not support the method: any response of its own will do. */

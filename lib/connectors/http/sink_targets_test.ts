@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { STEP_LIMITS } from "../../base/mod.ts";
 import { call, record, testContext } from "../../steps/fixtures_test.ts";
 import { openStep } from "../../engine/catalog/mod.ts";
 import { validateOptions } from "../../steps/mod.ts";
 import { HTTP_SINK } from "./sink.ts";
+import { HTTP_STEP_LIMITS } from "./limits.ts";
 
 function serve(respond: (path: string, body: string) => number | Promise<number>) {
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
@@ -50,7 +50,7 @@ Deno.test("a batch has the records of one URL", async () => {
 });
 
 Deno.test("without ordering, requests of all calls run side by side up to a limit", async () => {
-  const cases = [["none", 0, STEP_LIMITS.httpRequestsAtOnce], ["none", 3, 3], [
+  const cases = [["none", 0, HTTP_STEP_LIMITS.requestsAtOnce], ["none", 3, 3], [
     "partition",
     0,
     2,
@@ -94,7 +94,7 @@ Deno.test("a URL that refuses costs only its records, and a passing error none",
   await assert.rejects(send(403, 301), /403/);
   await assert.rejects(send(429, 200), /429/);
   await assert.rejects(send(503, 200), /503/);
-  now += STEP_LIMITS.failingUrlMs - 1;
+  now += HTTP_STEP_LIMITS.failingUrlMs - 1;
   await assert.rejects(send(503, 200), /503/);
   now++;
   assert.equal(await send(503, 200), "503 done");

@@ -1,13 +1,7 @@
 import { Buffer } from "node:buffer";
 import { createHash, hash, randomUUID, timingSafeEqual } from "node:crypto";
 import { z } from "zod";
-import {
-  concatBytes,
-  ConveyorError,
-  NO_BYTES,
-  RECORD_LIMITS,
-  STEP_LIMITS,
-} from "../../base/mod.ts";
+import { concatBytes, ConveyorError, NO_BYTES, RECORD_LIMITS } from "../../base/mod.ts";
 import { source } from "../../steps/define_step.ts";
 import type { Finding, HttpRequest, HttpResponse, Push, SourceRecord } from "../../steps/step.ts";
 import { decompress, isCompressed, readAsFile, RequestError, splitBody } from "./body.ts";
@@ -15,6 +9,7 @@ import { HEADER_NAME } from "./headers.ts";
 import { expectSignature, metadataOf, readForm } from "./webhooks.ts";
 import { checkCsvOptions, formatOptions } from "../../steps/options/format_options.ts";
 import { fromStageConfig } from "../../steps/options/stage_config.ts";
+import { HTTP_STEP_LIMITS } from "./limits.ts";
 
 const FORMAT = formatOptions({ encoding: 4, skipRows: 4, delimiter: 4, columns: 4, header: 4 });
 const PREFIX = "/push/";
@@ -238,11 +233,11 @@ class Receiver {
   }
 
   #checkRoom(requestBytes: number, name: string): void {
-    const { httpSourceRequestBytes, httpBytesInFlight } = STEP_LIMITS;
-    if (requestBytes > httpSourceRequestBytes) {
-      throw new RequestError(413, `the ${name} is larger than ${httpSourceRequestBytes} bytes`);
+    const { sourceRequestBytes, bytesInFlight } = HTTP_STEP_LIMITS;
+    if (requestBytes > sourceRequestBytes) {
+      throw new RequestError(413, `the ${name} is larger than ${sourceRequestBytes} bytes`);
     }
-    if (this.#bytesInFlight > httpBytesInFlight) throw noRoom();
+    if (this.#bytesInFlight > bytesInFlight) throw noRoom();
   }
 }
 

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { createHmac } from "node:crypto";
 import { brotliCompressSync, deflateSync, gzipSync } from "node:zlib";
-import { STEP_LIMITS } from "../../base/mod.ts";
 import { PostRoutes, startHttpServer } from "../../api/http/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
 import { until } from "../../../tests/support/until.ts";
@@ -10,6 +9,7 @@ import { SourceRun, testContext, TestRoutes } from "../../steps/fixtures_test.ts
 import { openSource } from "../../engine/catalog/open_step.ts";
 import { validateOptions } from "../../steps/options/parse_options.ts";
 import { HTTP_SOURCE } from "./source.ts";
+import { HTTP_STEP_LIMITS } from "./limits.ts";
 
 type Post = (body: BodyInit, headers?: HeadersInit) => Promise<[status: number, body: unknown]>;
 
@@ -147,7 +147,7 @@ Deno.test("a compressed body is unpacked, up to the limit", () =>
     assert.equal((await send(gzipSync(lines).subarray(0, -10), "gzip"))[0], 400);
     const gibibytes = Buffer.concat(Array(4_000).fill(gzipSync(new Uint8Array(1024 ** 2))));
     assert.deepEqual(await send(gibibytes, "gzip"), [413, {
-      error: `the unpacked request is larger than ${STEP_LIMITS.httpSourceRequestBytes} bytes`,
+      error: `the unpacked request is larger than ${HTTP_STEP_LIMITS.sourceRequestBytes} bytes`,
     }]);
     assert.deepEqual(run.payloads, Array(3).fill(['{"a":1}', '{"a":2}']).flat());
   }));
@@ -217,15 +217,15 @@ Deno.test("invalid requests are refused with the reason", () =>
     assert.deepEqual(await post(zeros), [413, {
       error: "the request has more than 100000 records",
     }]);
-    const { httpSourceRequestBytes } = STEP_LIMITS;
+    const { sourceRequestBytes } = HTTP_STEP_LIMITS;
     assert.equal((await post(`"${"x".repeat(8 * 1024 ** 2)}"`))[0], 413);
     assert.equal((await fetch(url)).status, 405);
     assert.deepEqual(run.records, []);
-    const large = new Uint8Array(httpSourceRequestBytes + 1);
+    const large = new Uint8Array(sourceRequestBytes + 1);
     const [status, answer] = await post(large);
     assert.deepEqual(
       [status, answer],
-      [413, { error: `the request is larger than ${httpSourceRequestBytes} bytes` }],
+      [413, { error: `the request is larger than ${sourceRequestBytes} bytes` }],
     );
   }));
 
@@ -257,12 +257,12 @@ Deno.test("requests beyond the room of the source are refused until others are f
     return written;
   };
   await withSource({}, async (run, post) => {
-    const { httpBytesInFlight } = STEP_LIMITS;
+    const { bytesInFlight } = HTTP_STEP_LIMITS;
     const body = new Uint8Array(8 * 1024 ** 2 - 8 * 1024).fill(0x61);
-    const accepted = Math.floor(httpBytesInFlight / body.length);
+    const accepted = Math.floor(bytesInFlight / body.length);
     const waiting = Array.from({ length: accepted }, () => post(body));
     await until("all requests wait for the disk", () => waitingForDisk === accepted || undefined);
-    const rest = httpBytesInFlight - accepted * body.length;
+    const rest = bytesInFlight - accepted * body.length;
     assert.equal((await post(body.subarray(0, rest + 1)))[0], 503);
     const last = post(body.subarray(0, rest));
     await until("the last one fits", () => waitingForDisk > accepted || undefined);

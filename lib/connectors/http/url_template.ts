@@ -1,8 +1,8 @@
 /** The option `url` of the sink, whose path and query can have expressions. */
 import { z } from "zod";
-import { STEP_LIMITS } from "../../base/mod.ts";
 import { parseTemplate, type Template } from "../../steps/options/template.ts";
 import type { ValueRule } from "../../steps/options/value_rule.ts";
+import { HTTP_STEP_LIMITS } from "./limits.ts";
 
 export const HTTP_URL: z.ZodURL = z.url({
   protocol: /^https?$/,
@@ -27,7 +27,7 @@ export function urlTemplate(): z.ZodType<Template, string> {
 /** Proxies decode `%2F` before they resolve `..`, so encoding alone would not keep a value in its segment. */
 export const URL_SEGMENT: ValueRule = {
   refuse(value) {
-    const { urlValueChars } = STEP_LIMITS;
+    const { urlValueChars } = HTTP_STEP_LIMITS;
     if (value.length > urlValueChars) return `is longer than ${urlValueChars} characters`;
     return /(^|[/\\])\.\.?($|[/\\;])/.test(value) ? "would lead to another path" : undefined;
   },

@@ -1,9 +1,9 @@
 /** What the `http` source reads of a request besides JSON: signatures, forms, headers and parameters. */
 import { Buffer } from "node:buffer";
 import { createHmac, timingSafeEqual } from "node:crypto";
-import { STEP_LIMITS } from "../../base/mod.ts";
 import type { HttpRequest } from "../../steps/step.ts";
 import { RequestError } from "./body.ts";
+import { HTTP_STEP_LIMITS } from "./limits.ts";
 
 export type Signature = { readonly header: string; readonly secret: string };
 
@@ -43,7 +43,7 @@ export function metadataOf(
   }
   const [bytes, limit] = [
     Buffer.byteLength([...metadata.values()].join("")),
-    STEP_LIMITS.httpMetadataBytes,
+    HTTP_STEP_LIMITS.metadataBytes,
   ];
   if (bytes <= limit) return metadata;
   throw new RequestError(
@@ -80,8 +80,8 @@ export async function readForm(
 /** `URLSearchParams` would replace what is not UTF-8. */
 function decodePairs(text: string, contentType: string): [string, string][] {
   const charset = /;\s*charset="?([^\s";]+)/i.exec(contentType)?.[1] ?? "utf-8";
-  const pairs = text.trim().split("&", STEP_LIMITS.httpFormFields + 1);
-  if (pairs.length > STEP_LIMITS.httpFormFields) throw tooManyFields();
+  const pairs = text.trim().split("&", HTTP_STEP_LIMITS.formFields + 1);
+  if (pairs.length > HTTP_STEP_LIMITS.formFields) throw tooManyFields();
   try {
     const decoder = new TextDecoder(charset, { fatal: true });
     const decode = (part: string) => {
@@ -114,7 +114,7 @@ async function readParts(body: Uint8Array, contentType: string): Promise<[string
       "the body is not a multipart form with the boundary of its Content-Type",
     );
   }
-  if (parts.length > STEP_LIMITS.httpFormFields) throw tooManyFields();
+  if (parts.length > HTTP_STEP_LIMITS.formFields) throw tooManyFields();
   return parts.map(([name, value]) => {
     if (typeof value === "string") return [name, value];
     throw new RequestError(
@@ -125,5 +125,5 @@ async function readParts(body: Uint8Array, contentType: string): Promise<[string
 }
 
 function tooManyFields(): RequestError {
-  return new RequestError(413, `the form has more than ${STEP_LIMITS.httpFormFields} fields`);
+  return new RequestError(413, `the form has more than ${HTTP_STEP_LIMITS.formFields} fields`);
 }

@@ -1,6 +1,5 @@
 import type { Consumer } from "@platformatic/kafka";
 import { z } from "zod";
-import { STEP_LIMITS } from "../../base/mod.ts";
 import { source } from "../../steps/define_step.ts";
 import { callBrokers, clientOptions, closeClient, findTopic, loadKafka } from "./client.ts";
 import { GroupInUseError, unavailable } from "./errors.ts";
@@ -12,6 +11,7 @@ import { PartitionReader } from "./partition_reader.ts";
 import { blockOf, firstNumbers, locate } from "./topics.ts";
 import { READING, REGISTRY_META } from "./registry/options.ts";
 import { PermanentError, type SourceStep, type StepContext } from "../../steps/step.ts";
+import { KAFKA_LIMITS } from "./limits.ts";
 
 const OPTIONS = z.strictObject({
   ...CONNECTION,
@@ -63,7 +63,7 @@ partition's end when the source first starts.
 The cluster stores the offsets. \`describe\`, the web page and \`conveyor_source_lag_records\` show the lag of each
 partition. With \`group\`, \`kafka-consumer-groups.sh\` shows it too. The source neither joins that group nor reads its offsets.
 
-With \`topics\`, \`record.type\` is the name of the topic, and \`record.partition % ${STEP_LIMITS.kafkaPartitions}u\` its partition. Topics keep
+With \`topics\`, \`record.type\` is the name of the topic, and \`record.partition % ${KAFKA_LIMITS.partitions}u\` its partition. Topics keep
 their offsets when the list changes, or when \`topic\` becomes a list.
 
 | Situation                                       | Effect                                                                         |
@@ -102,10 +102,10 @@ class KafkaSource implements SourceStep {
         const { partitions } = await callBrokers(options, context, signal, find).catch((error) => {
           throw unavailable(error, { ...options, topic });
         });
-        if (options.topics && partitions.length > STEP_LIMITS.kafkaPartitions) {
+        if (options.topics && partitions.length > KAFKA_LIMITS.partitions) {
           throw new PermanentError(
             `${topic} has ${partitions.length} partitions; the limit in topics is ` +
-              `${STEP_LIMITS.kafkaPartitions}: read it with topic`,
+              `${KAFKA_LIMITS.partitions}: read it with topic`,
           );
         }
         numbers.push(...partitions.map((_, i) => first + i));

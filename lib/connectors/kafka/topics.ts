@@ -1,11 +1,11 @@
 /** The partitions of a source are numbered through all its topics. Each topic has a block of numbers. */
 import { crc32 } from "node:zlib";
-import { STEP_LIMITS } from "../../base/mod.ts";
 import { decodePosition } from "./position.ts";
+import { KAFKA_LIMITS } from "./limits.ts";
 
 export type TopicPartition = { readonly topic: string; readonly partition: number };
 
-const SIZE = STEP_LIMITS.kafkaPartitions;
+const SIZE = KAFKA_LIMITS.partitions;
 /** All numbers fit into 31 bits. */
 const BLOCKS = Math.floor(2 ** 31 / SIZE) - 1;
 

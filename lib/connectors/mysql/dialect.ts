@@ -25,10 +25,11 @@ import { MysqlRows } from "./row_reader.ts";
 import { type MysqlColumn, type MysqlTable, NAME_RULES, readTable } from "./table.ts";
 import { columnTypeOf } from "./types.ts";
 import { Misfit, RowWriter } from "./write_rows.ts";
+import { MYSQL_LIMITS } from "./limits.ts";
 
 export const MYSQL: Dialect<MysqlColumn> = {
   name: "mysql",
-  maxColumns: STEP_LIMITS.mysqlColumns,
+  maxColumns: MYSQL_LIMITS.columns,
   normalize: (name) => name.toLowerCase(),
   names: NAME_RULES,
   guessedTypes: {
@@ -156,7 +157,7 @@ class MysqlSession implements Session<MysqlColumn> {
     const id = createHash("sha256").update(`${server.database} ${name}`).digest("hex").slice(0, 32);
     this.#hasLocks = true;
     const [[result] = []] = await rows(
-      `select get_lock('conveyor ${id}', ${STEP_LIMITS.mysqlLockWaitMs / 1_000})`,
+      `select get_lock('conveyor ${id}', ${MYSQL_LIMITS.lockWaitMs / 1_000})`,
     );
     if (String(result) !== "1") {
       throw new StepUnavailableError(`MySQL: another sink is altering table ${name}`);
@@ -175,7 +176,7 @@ class MysqlSession implements Session<MysqlColumn> {
   ): Promise<void> {
     const { link, wait } = this.client;
     // It can copy the whole table.
-    const patient = new Client(link, { ...wait, limitMs: STEP_LIMITS.mysqlReadMs });
+    const patient = new Client(link, { ...wait, limitMs: MYSQL_LIMITS.readMs });
     const { owner = "", all = [] } = this.#notes ?? {};
     const note = alteration.kind === "rename" ? all.find((it) => it.name === name) : undefined;
     const isFirst = !this.hasAltered;

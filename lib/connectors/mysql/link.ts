@@ -3,10 +3,10 @@ import { Buffer } from "node:buffer";
 import { EventEmitter } from "node:events";
 import type { Socket } from "node:net";
 import type { Connection, FieldPacket, ResultSetHeader } from "mysql2";
-import { STEP_LIMITS } from "../../base/mod.ts";
 import type { StepContext } from "../../steps/step.ts";
 import { withTimeLimit } from "../../steps/time_limit.ts";
 import { errorNumber } from "./errors.ts";
+import { MYSQL_LIMITS } from "./limits.ts";
 
 export type Server = {
   readonly isMariaDb: boolean;
@@ -42,7 +42,7 @@ type Internals = {
 };
 type Feed<T> = { add(item: T, bytes: number): void; end(error?: Error): void };
 
-const LOCK_WAIT_S = STEP_LIMITS.mysqlLockWaitMs / 1_000;
+const LOCK_WAIT_S = MYSQL_LIMITS.lockWaitMs / 1_000;
 const QUEUED_BYTES = 256 * 1_024;
 /** These change how a query of the user is parsed. */
 const KEPT_MODES = ["ANSI_QUOTES", "PIPES_AS_CONCAT", "NO_BACKSLASH_ESCAPES"]

@@ -1,8 +1,8 @@
 /** What the steps for MySQL share of their options. */
 import { z } from "zod";
-import { STEP_LIMITS } from "../../base/mod.ts";
 import { type Finding, StepUnavailableError } from "../../steps/step.ts";
 import { parseUrl } from "./url.ts";
+import { MYSQL_LIMITS } from "./limits.ts";
 
 export const URL_OPTION: z.ZodString = z.string().regex(/^(mysql|mariadb):\/\//, {
   error: "must be a URL such as mysql://user@host:3306/database",
@@ -16,7 +16,7 @@ export function checkOptions({ url, table }: Readonly<Record<string, unknown>>):
     if (!(error instanceof StepUnavailableError)) throw error;
     findings.push({ severity: "error", path: "url", message: error.message });
   }
-  const limit = STEP_LIMITS.mysqlNameChars;
+  const limit = MYSQL_LIMITS.nameChars;
   const name = typeof table === "string" && table.split(".").find((it) => it.length > limit);
   if (!name) return findings;
   const message = `has a name of ${name.length} characters; the limit is ${limit}`;

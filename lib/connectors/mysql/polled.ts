@@ -25,6 +25,7 @@ import { type NamedColumn, toColumn } from "./result_columns.ts";
 import { columnOf, listOf } from "./row_reader.ts";
 import { isTable, type MysqlTable, readTable } from "./table.ts";
 import { toField } from "./types.ts";
+import { MYSQL_LIMITS } from "./limits.ts";
 
 const CLOCKS: Readonly<Record<string, Relation["clock"]>> = {
   timestamp: "instant",
@@ -229,12 +230,12 @@ export class MysqlPolled implements Polled {
 
   /** A server that works but is too slow gets more time. */
   async #use<T>(task: (client: Client) => Promise<T>): Promise<T> {
-    const { mysqlReadMs } = STEP_LIMITS;
-    for (;; this.#limitMs = Math.min(2 * this.#limitMs, mysqlReadMs)) {
+    const { readMs } = MYSQL_LIMITS;
+    for (;; this.#limitMs = Math.min(2 * this.#limitMs, readMs)) {
       try {
         return await this.database.use({ signal: this.signal, limitMs: this.#limitMs }, task);
       } catch (error) {
-        if (!(error instanceof TimeLimitError) || this.#limitMs === mysqlReadMs) throw error;
+        if (!(error instanceof TimeLimitError) || this.#limitMs === readMs) throw error;
       }
     }
   }

@@ -1,6 +1,5 @@
 /** The rows of a table, for comparing it with another. */
 import { createHash } from "node:crypto";
-import { STEP_LIMITS } from "../../base/mod.ts";
 import { isJson, itemsOf, membersOf } from "../../model/record/mod.ts";
 import { valuesOf } from "../../steps/database/mirror/keys.ts";
 import type {
@@ -22,6 +21,7 @@ import { converterOf, textOf } from "./read_values.ts";
 import type { NamedColumn } from "./result_columns.ts";
 import { type MysqlColumn, readTable } from "./table.ts";
 import { matches, toLiteral, toText } from "./write_values.ts";
+import { MYSQL_LIMITS } from "./limits.ts";
 
 const FOUND_KEYS = 500;
 /** Longer digests are hashed. */
@@ -120,7 +120,7 @@ export class MysqlRows implements RowReader {
       digester(view, [], compared),
     ];
     await this.database.use(
-      { signal: this.signal, limitMs: STEP_LIMITS.mysqlReadMs },
+      { signal: this.signal, limitMs: MYSQL_LIMITS.readMs },
       async ({ link, wait }) => {
         for await (const rows of link.stream(select, wait)) {
           await take(
@@ -160,7 +160,7 @@ export class MysqlRows implements RowReader {
   }
 
   #run(select: string): Promise<readonly TextRow[]> {
-    const wait = { signal: this.signal, limitMs: STEP_LIMITS.mysqlReadMs };
+    const wait = { signal: this.signal, limitMs: MYSQL_LIMITS.readMs };
     return this.database.use(wait, ({ rows }) => rows(select));
   }
 }

@@ -1,5 +1,4 @@
 /** What the catalog says about a table. */
-import { STEP_LIMITS } from "../../base/mod.ts";
 import { formatValue } from "../../base/config/mod.ts";
 import { DOT_IN_NAME } from "../../steps/database/sql/column_types.ts";
 import type { NameRules } from "../../steps/database/sql/rows.ts";
@@ -8,6 +7,7 @@ import type { Client } from "./database.ts";
 import { errorNumber, NO_TABLE } from "./errors.ts";
 import { partsOf, quoteName, quoteTable, quoteText } from "./quote.ts";
 import { type MysqlType, parseType } from "./types.ts";
+import { MYSQL_LIMITS } from "./limits.ts";
 
 export type MysqlColumn = Column & MysqlType & {
   readonly collation: string | null;
@@ -170,8 +170,8 @@ export const NAME_RULES: NameRules = {
 };
 
 const NAME_RULE =
-  `a name has 1 to ${STEP_LIMITS.mysqlNameChars} characters, no emoji and no space at its end`;
+  `a name has 1 to ${MYSQL_LIMITS.nameChars} characters, no emoji and no space at its end`;
 
 function isName(name: string): boolean {
-  return name.length <= STEP_LIMITS.mysqlNameChars && !/^$|[\0\ud800-\udfff]|\s$/.test(name);
+  return name.length <= MYSQL_LIMITS.nameChars && !/^$|[\0\ud800-\udfff]|\s$/.test(name);
 }

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { ConveyorError, STEP_LIMITS } from "../../base/mod.ts";
+import { ConveyorError } from "../../base/mod.ts";
 import { runTasks } from "../../steps/database/changes/run_tasks.ts";
 import { source } from "../../steps/define_step.ts";
 import type { Original } from "../../steps/database/mirror/ports.ts";
@@ -13,6 +13,7 @@ import { PostgresOriginal, rowsOf } from "./replication/original.ts";
 import { readFreeSlot, readSlot } from "./replication/slot.ts";
 import type { Table } from "./replication/tables.ts";
 import { type SourceStep, type StepContext } from "../../steps/step.ts";
+import { POSTGRES_LIMITS } from "./limits.ts";
 
 const OPTIONS = z.strictObject({
   url: z.string().regex(/^postgres(ql)?:\/\//, {
@@ -22,7 +23,7 @@ const OPTIONS = z.strictObject({
     description: "Names of the tables, or `schema.table`; all of `publication` by default",
   }),
   publication: z.string().min(1).refine((name) => !isTooLong(name), {
-    error: `must be a name of at most ${STEP_LIMITS.postgresNameBytes} bytes`,
+    error: `must be a name of at most ${POSTGRES_LIMITS.nameBytes} bytes`,
   }).optional().meta({ description: "Name of a publication that you manage" }),
   slot: z.string().regex(/^[a-z0-9_]{1,63}$/, {
     error: "must be 1 to 63 lower-case letters, digits and underscores",

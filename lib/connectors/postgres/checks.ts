@@ -1,12 +1,12 @@
 /** What `validate` finds in the options of the source and the sink. */
 import { Buffer } from "node:buffer";
-import { STEP_LIMITS } from "../../base/mod.ts";
 import { type Finding, StepUnavailableError } from "../../steps/step.ts";
 import { parseUrl } from "./url.ts";
+import { POSTGRES_LIMITS } from "./limits.ts";
 
 /** PostgreSQL cuts longer names off without an error. */
 export function isTooLong(name: string): boolean {
-  const limit = STEP_LIMITS.postgresNameBytes;
+  const limit = POSTGRES_LIMITS.nameBytes;
   // A UTF-16 unit has at most 3 bytes.
   return 3 * name.length > limit && Buffer.byteLength(name) > limit;
 }
@@ -34,6 +34,6 @@ function checkTable(path: string, table: unknown): Finding[] {
   const name = typeof table === "string" ? table.split(".").find(isTooLong) : undefined;
   if (name === undefined) return [];
   const message = `has a name of ${Buffer.byteLength(name)} bytes, and PostgreSQL cuts names off ` +
-    `after ${STEP_LIMITS.postgresNameBytes}; use a shorter one`;
+    `after ${POSTGRES_LIMITS.nameBytes}; use a shorter one`;
   return [{ severity: "error", path, message }];
 }

@@ -5,6 +5,7 @@ import { withTimeLimit } from "../../steps/time_limit.ts";
 import { connect, type Connection, destroy } from "./connect.ts";
 import { sqlState, unavailable } from "./errors.ts";
 import { parseUrl, type Target } from "./url.ts";
+import { POSTGRES_LIMITS } from "./limits.ts";
 
 const IDLE_MS = 60_000;
 const CLOSE_MS = 1_000;
@@ -168,7 +169,7 @@ function isOpen({ client }: Connection): boolean {
  */
 function beginStatement(target: Target, limitMs: number): string {
   const limits = Object.entries({
-    lock_timeout: STEP_LIMITS.postgresLockWaitMs,
+    lock_timeout: POSTGRES_LIMITS.lockWaitMs,
     statement_timeout: limitMs - STEP_LIMITS.slowCallMs,
     idle_in_transaction_session_timeout: limitMs,
   }).map(([name, ms]) =>

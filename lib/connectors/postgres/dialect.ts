@@ -1,4 +1,3 @@
-import { STEP_LIMITS } from "../../base/mod.ts";
 import type { Field } from "../../model/record/mod.ts";
 import type { RowReader } from "../../steps/database/mirror/ports.ts";
 import { Database, type Query } from "./database.ts";
@@ -30,10 +29,11 @@ import {
   type PostgresTable,
   readTable,
 } from "./table.ts";
+import { POSTGRES_LIMITS } from "./limits.ts";
 
 export const POSTGRES: Dialect<PostgresColumn> = {
   name: "postgres",
-  maxColumns: STEP_LIMITS.postgresColumns,
+  maxColumns: POSTGRES_LIMITS.columns,
   normalize: (name) => name,
   names: NAME_RULES,
   guessedTypes: {

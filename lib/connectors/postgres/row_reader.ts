@@ -1,5 +1,4 @@
 /** Checksums and digests of the rows of a table, for comparing it with another. */
-import { STEP_LIMITS } from "../../base/mod.ts";
 import type {
   Key,
   KeyRange,
@@ -10,6 +9,7 @@ import type {
 import { quoteName } from "../../steps/database/sql/column_types.ts";
 import { type Database, quoteText } from "./database.ts";
 import { sqlState, unavailable } from "./errors.ts";
+import { POSTGRES_LIMITS } from "./limits.ts";
 
 /** `filter`: a condition for the rows that count. */
 export type RowSet = { readonly sqlName: string; readonly filter?: string | null | undefined };
@@ -109,7 +109,7 @@ export class PostgresRows implements RowReader {
         if (rows.length === 0) return;
         await take(rows.map(({ digest }) => digest));
       }
-    }, STEP_LIMITS.postgresReadMs).catch((error: unknown) => {
+    }, POSTGRES_LIMITS.readMs).catch((error: unknown) => {
       throw unavailable(error);
     });
   }
@@ -178,7 +178,7 @@ export class PostgresRows implements RowReader {
       // A policy then is an error, instead of hiding rows.
       query("set local row_security = off").catch(() => {});
       return query<Row>(statement, parameters);
-    }, STEP_LIMITS.postgresReadMs);
+    }, POSTGRES_LIMITS.readMs);
   }
 }
 

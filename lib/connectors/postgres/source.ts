@@ -10,6 +10,7 @@ import { READER_NAME } from "./open_transactions.ts";
 import { PostgresPolled } from "./polled.ts";
 import { readRelation } from "./relation.ts";
 import { URL_DETAILS } from "./url_details.ts";
+import { POSTGRES_LIMITS } from "./limits.ts";
 
 const OPTIONS = pollingOptions(
   z.string().regex(/^postgres(ql)?:\/\//, {
@@ -82,9 +83,9 @@ function createQuery(database: Database, signal: AbortSignal): Query {
           limitMs,
         );
       } catch (error) {
-        const { postgresReadMs } = STEP_LIMITS;
-        if (sqlState(error) !== STATEMENT_TIMEOUT || limitMs === postgresReadMs) throw error;
-        limitMs = Math.min(2 * limitMs, postgresReadMs);
+        const { readMs } = POSTGRES_LIMITS;
+        if (sqlState(error) !== STATEMENT_TIMEOUT || limitMs === readMs) throw error;
+        limitMs = Math.min(2 * limitMs, readMs);
       }
     }
   };

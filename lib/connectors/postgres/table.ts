@@ -1,5 +1,4 @@
 /** The table of a sink: what the catalog says about it. */
-import { STEP_LIMITS } from "../../base/mod.ts";
 import { formatValue } from "../../base/config/mod.ts";
 import { DOT_IN_NAME, quoteTable } from "../../steps/database/sql/column_types.ts";
 import type { NameRules } from "../../steps/database/sql/rows.ts";
@@ -7,6 +6,7 @@ import type { Column, Table } from "../../steps/database/sql/table_shape.ts";
 import { PermanentError, StepUnavailableError } from "../../steps/step.ts";
 import { isTooLong } from "./checks.ts";
 import type { Query } from "./database.ts";
+import { POSTGRES_LIMITS } from "./limits.ts";
 
 export type PostgresColumn = Column & {
   /** As in a column definition, with its collation. */
@@ -184,7 +184,7 @@ export const NAME_RULES: NameRules = {
       (!isMirrored || names.length > 1);
     if (!isSystem && !names.some(isTooLong)) return undefined;
     return `${formatValue(table)} cannot be a table: a name has at most ` +
-      `${STEP_LIMITS.postgresNameBytes} bytes and is not that of a system table; change the expression`;
+      `${POSTGRES_LIMITS.nameBytes} bytes and is not that of a system table; change the expression`;
   },
   checkNames,
 };
@@ -194,5 +194,5 @@ function checkNames(names: readonly string[]): string | undefined {
   const invalid = names.find((name) => INVALID_NAME.test(name) || isTooLong(name));
   if (invalid === undefined) return undefined;
   return `${formatValue(invalid)} cannot be a column: a name has 1 to ` +
-    `${STEP_LIMITS.postgresNameBytes} bytes and is not that of a system column; rename the field`;
+    `${POSTGRES_LIMITS.nameBytes} bytes and is not that of a system column; rename the field`;
 }

@@ -6,8 +6,9 @@
  * shows one that has appeared since.
  */
 import { hash } from "node:crypto";
-import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
+import type { Millis } from "../../base/mod.ts";
 import type { Listed } from "./bucket.ts";
+import { S3_LIMITS } from "./limits.ts";
 
 /** 48 bits. */
 export type Digest = number;
@@ -80,11 +81,11 @@ export class Survey {
     if (timeMs > this.settledMs) this.#freshCount++;
     else {
       add(this.#settled, digest, 1);
-      if (this.#newest.push({ digest, timeMs }) > 4 * STEP_LIMITS.s3KnownObjects) this.#trim();
+      if (this.#newest.push({ digest, timeMs }) > 4 * S3_LIMITS.knownObjects) this.#trim();
     }
     if (this.#known.has(digest)) return void this.#listedKnown.set(digest, timeMs);
     this.dueBytes += object.size;
-    if (++this.dueCount > STEP_LIMITS.s3ListedObjects) this.due = undefined;
+    if (++this.dueCount > S3_LIMITS.listedObjects) this.due = undefined;
     this.due?.push(object);
   }
 
@@ -93,8 +94,8 @@ export class Survey {
     const { from } = this;
     this.#trim();
     // Half of the room stays free for new objects, which need not wait until they have settled.
-    const room = Math.max(0, STEP_LIMITS.s3KnownObjects - this.#freshCount);
-    const kept = this.#newest.length > room ? Math.min(room, STEP_LIMITS.s3KnownObjects / 2) : room;
+    const room = Math.max(0, S3_LIMITS.knownObjects - this.#freshCount);
+    const kept = this.#newest.length > room ? Math.min(room, S3_LIMITS.knownObjects / 2) : room;
     const upToMs = this.#newest[kept]?.timeMs ?? from.upToMs;
     for (const { digest, timeMs } of this.#newest) {
       if (timeMs > upToMs) add(this.#settled, digest, -1);
@@ -114,7 +115,7 @@ export class Survey {
 
   #trim(): void {
     this.#newest = this.#newest.sort((a, b) => b.timeMs - a.timeMs)
-      .slice(0, STEP_LIMITS.s3KnownObjects + 1);
+      .slice(0, S3_LIMITS.knownObjects + 1);
   }
 }
 

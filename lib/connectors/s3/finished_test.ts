@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { STEP_LIMITS } from "../../base/mod.ts";
 import type { Listed } from "./bucket.ts";
 import { digestOf, type Finished, needOf, NOTHING_FINISHED, Survey } from "./finished.ts";
 import { decodePosition, encodePosition } from "./position.ts";
+import { S3_LIMITS } from "./limits.ts";
 
 /** Reads what is due, and goes through a stored position. */
 function poll(from: Finished, objects: readonly Listed[]) {
@@ -11,7 +11,7 @@ function poll(from: Finished, objects: readonly Listed[]) {
   const { pass, missedCount } = survey.plan();
   const read = objects.filter((it) => needOf(pass, it) !== "nothing");
   for (const it of read) if (it.timeMs > pass.upToMs) pass.known.add(digestOf(it));
-  assert(pass.known.size <= STEP_LIMITS.s3KnownObjects);
+  assert(pass.known.size <= S3_LIMITS.knownObjects);
   const bytes = encodePosition({ scope: "", pass }, pass.known.size);
   const { upToMs, sketch, known } = decodePosition(bytes)!.pass;
   return {

@@ -19,6 +19,7 @@ import {
 } from "./finished.ts";
 import { ObjectFile } from "./object_file.ts";
 import { encodePosition, type Place, type Position } from "./position.ts";
+import { S3_LIMITS } from "./limits.ts";
 
 export type PrefixOptions = Omit<ReadOptions, "name"> & {
   readonly bucket: string;
@@ -99,7 +100,7 @@ export class PrefixReader {
     let survey: Survey | undefined;
     let [nowMs, pageCount, count] = [0, 0, 0];
     for await (const page of this.bucket.list(prefix, undefined, signal)) {
-      survey ??= new Survey(finished, (nowMs = page.nowMs) - STEP_LIMITS.s3SettleMs);
+      survey ??= new Survey(finished, (nowMs = page.nowMs) - S3_LIMITS.settleMs);
       const wanted = page.objects.filter((it) => this.#isWanted(it));
       for (const object of wanted) survey.add(object);
       [pageCount, count] = [pageCount + 1, count + wanted.length];
@@ -123,7 +124,7 @@ export class PrefixReader {
     }
     const pages = listed ? [{ objects: listed }] : bucket.list(prefix, from?.object.key, signal);
     const queue: ObjectFile[] = [];
-    let [room, waitingMs] = [STEP_LIMITS.s3KnownObjects - pass.known.size, Infinity];
+    let [room, waitingMs] = [S3_LIMITS.knownObjects - pass.known.size, Infinity];
     for await (const { objects } of pages) {
       for (const object of objects) {
         const need = this.#isWanted(object) ? needOf(pass, object) : "nothing";

@@ -1,6 +1,5 @@
 import { hash } from "node:crypto";
 import { z } from "zod";
-import { STEP_LIMITS } from "../../base/mod.ts";
 import { source } from "../../steps/define_step.ts";
 import { restartRemedy } from "../../steps/job.ts";
 import { checkCsvOptions, formatOptions } from "../../steps/options/format_options.ts";
@@ -10,6 +9,7 @@ import { decodePosition } from "./position.ts";
 import { PrefixReader } from "./prefix_reader.ts";
 import { PermanentError } from "../../steps/step.ts";
 import { checkBucketLoop } from "./loop.ts";
+import { S3_LIMITS } from "./limits.ts";
 
 const { bucket, ...CONNECTION } = BUCKET_OPTIONS;
 
@@ -64,12 +64,12 @@ supported, since a node starts no programs. See [security](../security.md#cloud-
 ### Many objects
 
 The position is at most 40 KB, however many objects are finished. It knows the newest ${
-      STEP_LIMITS.s3KnownObjects / 2
-    } to ${STEP_LIMITS.s3KnownObjects} objects one by
+      S3_LIMITS.knownObjects / 2
+    } to ${S3_LIMITS.knownObjects} objects one by
 one, and the others by their time. A slow upload can appear with an older time, and is still found. If many
 appear that late at once, a warning counts those that are missed. One can be **missed without a warning** if many old
 objects are removed between the same two listings. If a burst has more objects than the position holds, the rest waits for ${
-      STEP_LIMITS.s3SettleMs / 1_000
+      S3_LIMITS.settleMs / 1_000
     } s.
 
 A listing costs one request per 1,000 objects below the prefix, finished or not. The source waits a second per request

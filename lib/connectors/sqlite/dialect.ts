@@ -1,5 +1,4 @@
 import { Semaphore } from "../../base/concurrency.ts";
-import { STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { RowReader } from "../../steps/database/mirror/ports.ts";
 import type { Connection, Dialect, Session } from "../../steps/database/sql/dialect.ts";
@@ -11,13 +10,14 @@ import { isBusy, isConflict, toWriteError, unavailable } from "./errors.ts";
 import { SqliteRows } from "./row_reader.ts";
 import { sessionOf } from "./session.ts";
 import { foldCase, NAME_RULES, type SqliteColumn } from "./table.ts";
+import { SQLITE_LIMITS } from "./limits.ts";
 
 /** How often another process is waited for, which may hold the lock for a moment. */
 const [BUSY_TRIES, BUSY_PAUSE_MS] = [50, 20];
 
 export const SQLITE: Dialect<SqliteColumn> = {
   name: "sqlite",
-  maxColumns: STEP_LIMITS.sqliteColumns,
+  maxColumns: SQLITE_LIMITS.columns,
   normalize: foldCase,
   names: NAME_RULES,
   // Without a type, SQLite does not round numbers that are stored as text.

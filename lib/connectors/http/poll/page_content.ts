@@ -18,6 +18,7 @@ import {
   leavesOf,
 } from "./page_signs.ts";
 import type { PollOptions } from "./poll_options.ts";
+import { HTTP_STEP_LIMITS } from "../limits.ts";
 
 export type Item = {
   /** As it is written. */
@@ -47,7 +48,7 @@ const EMPTY: Content = { rows: [], items: [], leaves: [] };
 
 /** Removes gzip or zstd from a file that is served as it is, and reads formats without fields for pages. */
 export async function unpackPage(response: PageResponse, options: Options): Promise<PageResponse> {
-  const { pollPageBytes } = STEP_LIMITS;
+  const { pollPageBytes } = HTTP_STEP_LIMITS;
   try {
     const bytes = await unpackBody(response.bytes, pollPageBytes);
     const format = options.format ?? blockFormatOf(bytes) ?? "json";

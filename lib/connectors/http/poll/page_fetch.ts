@@ -1,6 +1,6 @@
 /** Sends the request for a page, and follows its redirections. */
 import { Buffer } from "node:buffer";
-import { type Millis, STEP_LIMITS } from "../../../base/mod.ts";
+import type { Millis } from "../../../base/mod.ts";
 import type { FileRecord } from "../../../steps/formats/input.ts";
 import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { type PageRequest, withoutUser } from "./page_request.ts";
@@ -11,6 +11,7 @@ import {
   rateLimitMs,
   retryAfterMs,
 } from "../../../steps/http_request.ts";
+import { HTTP_STEP_LIMITS } from "../limits.ts";
 
 export type PageResponse = {
   /** After redirections. */
@@ -53,7 +54,7 @@ export async function fetchPage(
   limit: Limit,
 ): Promise<PageResponse> {
   let { url, method, body } = request;
-  for (let count = 0; count <= STEP_LIMITS.pollRedirects; count++) {
+  for (let count = 0; count <= HTTP_STEP_LIMITS.pollRedirects; count++) {
     const isOwn = url.origin === origin;
     const headers = new Headers(
       isOwn ? request.headers : { accept: "application/json, */*;q=0.5" },
@@ -79,7 +80,7 @@ export async function fetchPage(
     url = result;
   }
   throw new PageError(
-    `${request.url.host} redirects more than ${STEP_LIMITS.pollRedirects} times; check url`,
+    `${request.url.host} redirects more than ${HTTP_STEP_LIMITS.pollRedirects} times; check url`,
     "none",
   );
 }
@@ -92,7 +93,7 @@ export function resolveLink(target: string, base: URL): URL {
 
 /** Counts the bytes after they are unpacked. */
 async function readBody({ body }: Response, { host }: URL): Promise<Buffer> {
-  const { pollPageBytes } = STEP_LIMITS;
+  const { pollPageBytes } = HTTP_STEP_LIMITS;
   const parts: Uint8Array[] = [];
   // Without a buffer of ours, each part of 4 KiB would get one of 64 KiB.
   const reader = body?.getReader({ mode: "byob" });

@@ -1,6 +1,5 @@
 /** The options of the `poll` source. */
 import { z } from "zod";
-import { STEP_LIMITS } from "../../../base/mod.ts";
 import { FORMAT_NAMES } from "../../../steps/formats/formats.ts";
 import { fieldPath, PAYLOAD } from "../../../steps/options/field_paths.ts";
 import { formatOptions } from "../../../steps/options/format_options.ts";
@@ -9,6 +8,7 @@ import { duration, encoding, field, integer } from "../../../steps/options/schem
 import { HEADER_NAME, REQUEST_OPTIONS } from "../headers.ts";
 import { isStart } from "./since.ts";
 import { HTTP_URL } from "../url_template.ts";
+import { HTTP_STEP_LIMITS } from "../limits.ts";
 
 const path = () => field().transform(fieldPath);
 
@@ -114,7 +114,7 @@ export const POLL_OPTIONS = z.strictObject({
   resume: z.boolean().default(true).meta({
     description: "Whether a poll resumes where the previous one ended",
   }),
-  maxPages: integer(1, STEP_LIMITS.pollPagesMax).default(STEP_LIMITS.pollPages).meta({
+  maxPages: integer(1, HTTP_STEP_LIMITS.pollPagesMax).default(HTTP_STEP_LIMITS.pollPages).meta({
     description: "Pages of one poll",
   }),
   ...REQUEST_OPTIONS,

@@ -1,6 +1,7 @@
 /** Polls that start at the first page, and leave out the items that the previous poll had. */
-import { type Millis, STEP_LIMITS } from "../../../base/mod.ts";
+import type { Millis } from "../../../base/mod.ts";
 import { formatLevel, type Level, levelOf, nextLevel, type SinceOptions } from "./since.ts";
+import { HTTP_STEP_LIMITS } from "../limits.ts";
 
 /** `level` is that of the field in `since`. */
 export type Trace = { readonly digest: string; readonly level?: Level | undefined };
@@ -109,7 +110,7 @@ function add(found: Known, added: readonly Trace[], scan: Scan, rule: ScanRule):
   // The newest items must have no gap.
   if (stopsEarly && found.forgotten !== undefined) return found;
   const all = [...found.items, ...added];
-  const limit = stopsEarly ? NEWEST_ITEMS : STEP_LIMITS.pollKnownItems;
+  const limit = stopsEarly ? NEWEST_ITEMS : HTTP_STEP_LIMITS.pollKnownItems;
   if (since?.field === undefined) {
     if (all.length <= limit) return { ...found, items: all };
     return { ...found, items: all.slice(0, limit), forgotten: "any" };

@@ -16,6 +16,7 @@ import {
 } from "./poll_position.ts";
 import type { Known, Scan } from "./poll_scan.ts";
 import { parsePollTemplate } from "./poll_template.ts";
+import { HTTP_STEP_LIMITS } from "../limits.ts";
 
 export type PollState = {
   readonly place: Place;
@@ -101,7 +102,7 @@ export class PollStates {
       if (!writer1.fits(url)) return `exceeds the ${STEP_LIMITS.positionBytes} bytes of a position`;
       return writer1.textsOf(url).some((it) => this.#redact(it) !== it) ? secret : undefined;
     }
-    const { pollPlaceBytes } = STEP_LIMITS;
+    const { pollPlaceBytes } = HTTP_STEP_LIMITS;
     if (Buffer.byteLength(place.text) > pollPlaceBytes) return `exceeds ${pollPlaceBytes} bytes`;
     return this.#words.hide(place.text) === undefined ? secret : undefined;
   }
@@ -118,7 +119,7 @@ export class PollStates {
     // Items that new ones have pushed to a later page.
     const moved = scan && progress ? without(state.seen.digests, progress.digests) : [];
     const lists = [
-      [...seen.digests, ...moved].slice(0, STEP_LIMITS.pollKnownItems),
+      [...seen.digests, ...moved].slice(0, HTTP_STEP_LIMITS.pollKnownItems),
       head ?? [],
       ...(scan ? [scan.known, scan.found] : [])
         .flatMap(({ items, pages }) => [items.map(({ digest }) => digest), pages]),

@@ -1,5 +1,4 @@
 /** Goes through the pages of an API, again and again. */
-import { STEP_LIMITS } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import { JsonObject } from "../../../model/record/mod.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
@@ -15,6 +14,7 @@ import type { PollRun } from "./poll_run.ts";
 import { endScan, scanPage, type ScanRule, type Trace } from "./poll_scan.ts";
 import { seenOf, START } from "./poll_state.ts";
 import { formatLevel, levelOf } from "./since.ts";
+import { HTTP_STEP_LIMITS } from "../limits.ts";
 
 type Page = Content & {
   readonly digests: readonly string[];
@@ -145,7 +145,7 @@ export class Poller {
       if (!isCounted || run.state.scan) run.state = { ...run.state, place, read, seen };
       if (sequel.kind === "end") return undefined;
       emptyCount = rows.length === 0 ? emptyCount + 1 : 0;
-      if (emptyCount >= STEP_LIMITS.pollEmptyPages) {
+      if (emptyCount >= HTTP_STEP_LIMITS.pollEmptyPages) {
         const remedy = more === undefined
           ? "set more to the field that is false on the last page"
           : "check more";
@@ -309,5 +309,5 @@ function headOf({ items }: Content): string[] {
 
 function repeatWarning(of: string, remedy: string): string {
   return `items can be delivered again: not all of ${of} are remembered, the limit is ` +
-    `${STEP_LIMITS.pollKnownItems}; ${remedy}drop repeats with dedupe or the key of a database`;
+    `${HTTP_STEP_LIMITS.pollKnownItems}; ${remedy}drop repeats with dedupe or the key of a database`;
 }

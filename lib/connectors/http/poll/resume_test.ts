@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import fc from "fast-check";
 import { until } from "../../../../tests/support/until.ts";
-import { STEP_LIMITS } from "../../../base/mod.ts";
 import { systemClock, systemTimers } from "../../../base/system.ts";
 import { SourceRun, testContext, withFolder } from "../../../steps/fixtures_test.ts";
 import { formatLevel, levelOf, nextLevel } from "./since.ts";
 import { openSource } from "../../../engine/catalog/mod.ts";
 import { Job, rows, serve } from "./fixtures_test.ts";
 import { POLL } from "./source.ts";
+import { HTTP_STEP_LIMITS } from "../limits.ts";
 
 const ids = (from: number, to: number) => rows(from, to).map(({ id }) => id);
 const PAGE = { page: { parameter: "p", start: 0 } };
@@ -89,7 +89,7 @@ Deno.test("since finds late and changed items, and says when it can repeat some"
   assert.deepEqual([await job.ids(), await job.ids()], [[1, 3], []]);
   assert.deepEqual(asked, [0, 1_900, 1_900, 1_901]);
 
-  const { pollKnownItems } = STEP_LIMITS;
+  const { pollKnownItems } = HTTP_STEP_LIMITS;
   all = ids(1, pollKnownItems + 1).map((id) => ({ id, at: 3_000 }));
   assert.deepEqual([(await job.ids()).length, await job.ids()], [all.length, []]);
   all.unshift({ id: 0, at: 3_000 });

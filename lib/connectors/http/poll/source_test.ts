@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { gzipSync } from "node:zlib";
 import { until } from "../../../../tests/support/until.ts";
-import { STEP_LIMITS } from "../../../base/mod.ts";
 import { systemClock, systemTimers } from "../../../base/system.ts";
 import { readAll, SourceRun, testContext } from "../../../steps/fixtures_test.ts";
 import { openSource } from "../../../engine/catalog/mod.ts";
 import { type ResumePoint, StageNotices, type StepContext } from "../../../steps/mod.ts";
 import { serve } from "./fixtures_test.ts";
 import { POLL } from "./source.ts";
+import { HTTP_STEP_LIMITS } from "../limits.ts";
 
 /** One poll, as with `once`. */
 async function poll(
@@ -85,7 +85,7 @@ Deno.test("of one page, only new and changed items are delivered, also after a r
 
   items = [...Array(10_000).keys()];
   const large = await poll(options);
-  assert.ok(large.resumeAfter(-1).position.length <= 6 * STEP_LIMITS.pollKnownItems + 1_024);
+  assert.ok(large.resumeAfter(-1).position.length <= 6 * HTTP_STEP_LIMITS.pollKnownItems + 1_024);
   items.push("new");
   assert.deepEqual((await poll(options, large.resumeAfter(-1))).payloads, ['"new"']);
 });

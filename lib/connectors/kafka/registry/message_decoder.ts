@@ -1,5 +1,5 @@
 /** Decodes the keys and values of one topic by the schemas whose ids they start with. */
-import { type Millis, STEP_LIMITS } from "../../../base/mod.ts";
+import type { Millis } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import { type FieldType, RecordError } from "../../../model/record/mod.ts";
 import { ByteReader } from "../../../steps/formats/schemas/bytes.ts";
@@ -8,6 +8,7 @@ import { PermanentError, type StepContext } from "../../../steps/step.ts";
 import { RegistryClient } from "./client.ts";
 import { codecOf, HEADER_BYTES } from "./codecs.ts";
 import type { ReadingOptions } from "./options.ts";
+import { KAFKA_LIMITS } from "../limits.ts";
 
 export type Decoded = { readonly json: string; readonly type: FieldType | undefined };
 export type Message = { readonly key: Uint8Array | null; readonly value: Uint8Array | null };
@@ -34,7 +35,7 @@ export class MessageDecoder {
 
   /** Gets the schemas of `messages`, which can then be decoded. Throws StepUnavailableError. */
   async prepare(messages: readonly Message[], signal: AbortSignal): Promise<void> {
-    const isFull = this.#codecs.size > STEP_LIMITS.cachedSchemas;
+    const isFull = this.#codecs.size > KAFKA_LIMITS.cachedSchemas;
     for (const [id, codec] of this.#codecs) if (isFull || codec === null) this.#codecs.delete(id);
     if (this.#hasKeySchema === undefined) await this.#findKeySchema(messages, signal);
     for (const { key, value } of messages) {
@@ -76,7 +77,7 @@ export class MessageDecoder {
     const ids = messages.map(({ key }) => idOf(key)).filter((id) => id >= 0 && !known.has(id));
     if (ids.length === 0) return;
     if (await this.#hasSubject("key", signal)) this.#hasKeySchema = true;
-    if (known.size > STEP_LIMITS.cachedSchemas) known.clear();
+    if (known.size > KAFKA_LIMITS.cachedSchemas) known.clear();
     for (const id of ids) known.add(id);
   }
 
@@ -97,7 +98,7 @@ export class MessageDecoder {
           return void this.#codecs.set(id, await codecOf(client, schema, `schema ${id}`, signal));
         }
         // A replica of the registry can be behind.
-        this.#waitsUntil ??= clock.monotonic() + STEP_LIMITS.unknownSchemaMs;
+        this.#waitsUntil ??= clock.monotonic() + KAFKA_LIMITS.unknownSchemaMs;
         if (clock.monotonic() >= this.#waitsUntil) break;
         status.setWait(key, problem);
         await sleep(timers, RETRY_MS, signal);

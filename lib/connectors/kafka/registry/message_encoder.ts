@@ -1,6 +1,5 @@
 /** Encodes the keys and values that a sink writes. */
 import { type Buffer, isUtf8 } from "node:buffer";
-import { STEP_LIMITS } from "../../../base/mod.ts";
 import { parseJson } from "../../../model/expressions/mod.ts";
 import {
   type FieldType,
@@ -15,6 +14,7 @@ import type { StepContext } from "../../../steps/step.ts";
 import { RegistryClient } from "./client.ts";
 import type { WritingOptions } from "./options.ts";
 import { SubjectWriter, type Value } from "./subject_writer.ts";
+import { KAFKA_LIMITS } from "../limits.ts";
 
 export type Unencoded = {
   readonly record: StepRecord;
@@ -73,7 +73,7 @@ export class MessageEncoder {
     const { schema, keySchema, message, register: mayRegister } = this.options;
     const known = this.#writers.get(`${part} ${name}`);
     if (known !== undefined) return known;
-    if (this.#writers.size >= STEP_LIMITS.cachedSchemas) this.#writers.clear();
+    if (this.#writers.size >= KAFKA_LIMITS.cachedSchemas) this.#writers.clear();
     const own = part === "Key" ? { schema: keySchema, message: undefined } : { schema, message };
     const writer = new SubjectWriter(
       this.#client,

@@ -1,6 +1,6 @@
 /** Encodes values by the schema of one subject, and registers schemas where it may. */
 import type { Buffer } from "node:buffer";
-import { type Millis, STEP_LIMITS } from "../../../base/mod.ts";
+import type { Millis } from "../../../base/mod.ts";
 import { parseJson } from "../../../model/expressions/mod.ts";
 import { type FieldType, InvalidJsonError, RecordError } from "../../../model/record/mod.ts";
 import { inSlices, type Work } from "../../../steps/in_slices.ts";
@@ -12,6 +12,7 @@ import { PermanentError, type StepContext, StepUnavailableError } from "../../..
 import { TargetError } from "../../../steps/write_records.ts";
 import type { RegistryClient, Schema } from "./client.ts";
 import { codecOf, explaining, formatOf, HEADER_BYTES, referencesOf } from "./codecs.ts";
+import { KAFKA_LIMITS } from "../limits.ts";
 
 export type Subject = {
   readonly name: string;
@@ -46,7 +47,7 @@ export class SubjectWriter {
   /** Throws StepUnavailableError. */
   async exists(signal: AbortSignal): Promise<boolean> {
     const age = this.context.clock.monotonic() - this.#checkedAt;
-    if (age < STEP_LIMITS.latestSchemaMs) return this.#current !== undefined;
+    if (age < KAFKA_LIMITS.latestSchemaMs) return this.#current !== undefined;
     try {
       await this.#refresh(signal);
     } catch (error) {

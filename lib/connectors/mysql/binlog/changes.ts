@@ -24,6 +24,7 @@ import { readSettings, type Settings } from "./server.ts";
 import { effectsOf } from "./statements.ts";
 import { readName } from "./table_map.ts";
 import type { Meaning, Transactions } from "./transactions.ts";
+import { MYSQL_LIMITS } from "../limits.ts";
 
 export type ChangePorts = MigrationPorts & {
   readonly run: Run;
@@ -47,7 +48,7 @@ const CONVERTED_VALUES = 200;
 function lostXa(): Undecodable {
   return new Undecodable(
     "commits an XA transaction whose rows are unknown: it was prepared before the source started " +
-      `on this server, its part of the log is purged, or open ones exceed ${STEP_LIMITS.binlogHeldBytes} bytes`,
+      `on this server, its part of the log is purged, or open ones exceed ${MYSQL_LIMITS.binlogHeldBytes} bytes`,
     "let open XA transactions end (`xa recover` lists them)",
   );
 }

@@ -1,9 +1,9 @@
 /** The events of a binary log, and where each is. */
 import { Buffer, isUtf8 } from "node:buffer";
 import { crc32, inflateSync, zstdDecompressSync } from "node:zlib";
-import { STEP_LIMITS } from "../../../base/mod.ts";
 import { Bytes, Undecodable } from "./bytes.ts";
 import { type Gtid, GtidSet } from "./gtids.ts";
+import { MYSQL_LIMITS } from "../limits.ts";
 
 export type RowsEvent = {
   readonly type: "rows";
@@ -223,7 +223,7 @@ function unpack(
   bytes: Buffer,
   setting: string,
 ): Buffer {
-  const limit = STEP_LIMITS.binlogHeldBytes;
+  const limit = MYSQL_LIMITS.binlogHeldBytes;
   try {
     return method(bytes, { maxOutputLength: limit });
   } catch {

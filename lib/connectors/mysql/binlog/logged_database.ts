@@ -1,6 +1,5 @@
 /** Reads the rows of tables beside the log. No read locks a row or stops a writer, except as `begin` says. */
 import { crc32 } from "node:zlib";
-import { STEP_LIMITS } from "../../../base/mod.ts";
 import { CatalogChanged, hasKey } from "../../../steps/database/changes/ports.ts";
 import type {
   IsVisible,
@@ -20,6 +19,7 @@ import { PermanentError } from "../../../steps/step.ts";
 import { explainUnreadable, type Table } from "./catalog.ts";
 import type { GtidSet } from "./gtids.ts";
 import { readEnd, startSnapshot, takeSnapshot, waitUntilCommitted } from "./server.ts";
+import { MYSQL_LIMITS } from "../limits.ts";
 
 const DEFINITION_CHANGED = 1412;
 
@@ -76,7 +76,7 @@ export class MysqlDatabase implements LoggedDatabase<Table> {
     const { signal } = this.run;
     const link = await this.database.connect(signal);
     return new MysqlScanner(
-      new Client(link, { signal, limitMs: STEP_LIMITS.mysqlReadMs }),
+      new Client(link, { signal, limitMs: MYSQL_LIMITS.readMs }),
       this.database,
     );
   }

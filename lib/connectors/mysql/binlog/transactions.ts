@@ -1,6 +1,6 @@
 /** Finds the transactions in a sequence of events. Those of XA are held back from their prepare to their outcome. */
-import { STEP_LIMITS } from "../../../base/mod.ts";
 import { type Begin, type Event, retain } from "./events.ts";
+import { MYSQL_LIMITS } from "../limits.ts";
 
 /** What an event means for its transaction. */
 export type Meaning = {
@@ -108,7 +108,7 @@ export class Transactions {
       : 0;
     held.events.push(retain(event));
     held.bytes += bytes;
-    if ((this.#heldBytes += bytes) <= STEP_LIMITS.binlogHeldBytes) return NOTHING;
+    if ((this.#heldBytes += bytes) <= MYSQL_LIMITS.binlogHeldBytes) return NOTHING;
     this.#heldBytes -= held.bytes;
     [held.events, held.bytes] = ["lost", 0];
     return NOTHING;

@@ -7,7 +7,6 @@
  * read before the first one is pushed, and the slot stays where it is.
  */
 import { crc32 } from "node:zlib";
-import { STEP_LIMITS } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import {
   type FirstRead,
@@ -46,6 +45,7 @@ import type { Table } from "./tables.ts";
 import { waitForWriters } from "./visibility.ts";
 import { checkTables, warnOfCatalog } from "./warnings.ts";
 import { Witness } from "./witness.ts";
+import { POSTGRES_LIMITS } from "../limits.ts";
 
 const INSPECT_MS = 2_000;
 
@@ -319,7 +319,7 @@ export class ChangeReader {
         fromOf(table)
       } t`;
       using link = await this.#connect();
-      await link.query(check, { limitMs: STEP_LIMITS.postgresReadMs }).catch((error: unknown) => {
+      await link.query(check, { limitMs: POSTGRES_LIMITS.readMs }).catch((error: unknown) => {
         throw isEncodingError(error) ? encodingError(table, error) : error;
       });
     }

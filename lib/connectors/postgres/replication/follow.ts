@@ -1,5 +1,4 @@
 /** Reads the changes of a slot, and confirms those that are committed. */
-import { STEP_LIMITS } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import type { Outbox } from "../../../steps/database/changes/outbox.ts";
 import type { Run } from "../../../steps/database/changes/ports.ts";
@@ -14,6 +13,7 @@ import { dropSlotStatement, type Names, startAgain } from "./names.ts";
 import { decodeMessage } from "./pgoutput.ts";
 import { formatLsn, parseLsn, type Position } from "./position.ts";
 import { readSlot } from "./slot.ts";
+import { POSTGRES_LIMITS } from "../limits.ts";
 
 export type Following = {
   readonly link: Link;
@@ -44,12 +44,12 @@ export async function follow(following: Following): Promise<"done" | "interrupte
     cancelStatus = timers.after(STATUS_MS, sendStatus);
   });
   try {
-    const wait = { limitMs: STEP_LIMITS.postgresSilenceMs };
+    const wait = { limitMs: POSTGRES_LIMITS.silenceMs };
     for await (
       const messages of link.stream(startCommand(following), wait)
     ) {
       // PostgreSQL cannot shut down while it has changes for a reader that does not read.
-      const cancel = timers.after(STEP_LIMITS.postgresSenderMs, () => {
+      const cancel = timers.after(POSTGRES_LIMITS.senderMs, () => {
         isStalled = true;
         link[Symbol.dispose]();
       });

@@ -9,6 +9,7 @@ import { PermanentError, type StepContext, StepUnavailableError } from "../../..
 import { type TimeLimit, withTimeLimit } from "../../../steps/time_limit.ts";
 import { Inbox } from "./inbox.ts";
 import { isKeepalive } from "./pgoutput.ts";
+import { POSTGRES_LIMITS } from "../limits.ts";
 
 type Wait = Partial<Pick<TimeLimit, "waitsFor" | "limitMs">>;
 
@@ -19,7 +20,7 @@ const SETTINGS = {
   idle_session_timeout: 0,
   transaction_timeout: 0,
   // Frees the slot of a node that has stopped responding.
-  wal_sender_timeout: STEP_LIMITS.postgresSenderMs,
+  wal_sender_timeout: POSTGRES_LIMITS.senderMs,
   // A policy then is an error, instead of hiding rows.
   row_security: "off",
 };

@@ -1,5 +1,4 @@
 /** The replication slot of a source, and the server that has it. */
-import { STEP_LIMITS } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import type { Query } from "../database.ts";
 import { messageOf, sqlState } from "../errors.ts";
@@ -7,6 +6,7 @@ import { PermanentError, type StepContext, StepUnavailableError } from "../../..
 import type { Link } from "./link.ts";
 import { dropSlotStatement, type Names, startAgain } from "./names.ts";
 import { formatLsn, parseLsn } from "./position.ts";
+import { POSTGRES_LIMITS } from "../limits.ts";
 
 export type Slot = {
   /** It is a slot of `pgoutput` in the database of the connection. */
@@ -76,7 +76,7 @@ export async function readFreeSlot(
   for (let waitedMs = 0;; waitedMs += POLL_MS) {
     const slot = await readSlot(query, names);
     if (slot === undefined || slot.pid === null || !slot.fits) return slot;
-    if (waitedMs >= STEP_LIMITS.postgresSlotWaitMs) {
+    if (waitedMs >= POSTGRES_LIMITS.slotWaitMs) {
       throw new StepUnavailableError(
         `slot ${names.slot} is in use by process ${slot.pid}; stop its reader, end it with ` +
           `\`select pg_terminate_backend(${slot.pid})\`, or set slot to another name`,
@@ -145,7 +145,7 @@ export async function createSlot(link: Link, { slot }: Names, server: Server): P
       }`,
       {
         waitsFor: "open transactions in PostgreSQL, which hold up a new slot; see pg_stat_activity",
-        limitMs: STEP_LIMITS.postgresReadMs,
+        limitMs: POSTGRES_LIMITS.readMs,
       },
     );
     return parseLsn(created?.consistent_point ?? "");

@@ -1,5 +1,4 @@
 /** Reads the existing rows of a table. */
-import { STEP_LIMITS } from "../../../base/mod.ts";
 import {
   CatalogChanged,
   hasKey,
@@ -15,8 +14,9 @@ import type { Link } from "./link.ts";
 import { decodeCopyRow } from "./pgoutput.ts";
 import type { Table } from "./tables.ts";
 import { parseSnapshot, SNAPSHOT } from "./visibility.ts";
+import { POSTGRES_LIMITS } from "../limits.ts";
 
-const LONG_WAIT = { limitMs: STEP_LIMITS.postgresReadMs };
+const LONG_WAIT = { limitMs: POSTGRES_LIMITS.readMs };
 
 export class PostgresScanner implements Scanner<Table> {
   constructor(private readonly link: Link) {}

@@ -1,0 +1,38 @@
+import { KIB, MIB } from "../../base/mod.ts";
+
+/** Limits of the `http` source and sink, and of `poll`. */
+export const HTTP_STEP_LIMITS = {
+  /** URLs in a row that refuse their records, after which a sink tries no others. Each costs a request. */
+  failingUrls: 32,
+  /** Time for which one URL answers with 501 to 599 or 408, before others are tried. */
+  failingUrlMs: 10_000,
+  /** UTF-16 units of a value in a URL. */
+  urlValueChars: 2_048,
+  /** Requests of an `http` sink with `ordering: none` and without `parallelism`. */
+  requestsAtOnce: 32,
+  /** Limit of the option `timeoutMs`. */
+  timeoutMs: 3_600_000,
+  /** Bytes of one HTTP request, in memory until its records are on disk. */
+  sourceRequestBytes: 16 * MIB,
+  /** Bytes of all HTTP requests to one source. Above it requests are refused with status 503. */
+  bytesInFlight: 64 * MIB,
+  /** Bytes of the headers and parameters of a request that each of its records gets. */
+  metadataBytes: 4 * KIB,
+  /** Fields of a form. */
+  formFields: 10_000,
+  /** Bytes of a response to the `poll` source, unpacked. */
+  pollPageBytes: 32 * MIB,
+  /** Default and limit of the pages of one poll. */
+  pollPages: 10_000,
+  pollPagesMax: 1_000_000,
+  /** Empty pages in a row that name a next one. */
+  pollEmptyPages: 100,
+  /** Items that a position of `poll` recognizes. It has 6 bytes for each, in up to three lists. */
+  pollKnownItems: 5_000,
+  /** Bytes of the URL or cursor of a page in a position. */
+  pollPlaceBytes: 8 * KIB,
+  /** Redirections for one page. */
+  pollRedirects: 5,
+  /** HTTP requests with a record that get no response, after which the record may be the cause. */
+  unansweredRequests: 2,
+} as const;

@@ -1,0 +1,9 @@
+/** Limits of the `s3` source. */
+export const S3_LIMITS = {
+  /** Finished objects that the position of an `s3` source knows one by one. */
+  knownObjects: 2_000,
+  /** Age from which an object needs no place among those. */
+  settleMs: 10_000,
+  /** New objects that it keeps of a listing. For more, it lists again while it reads. */
+  listedObjects: 10_000,
+} as const;

@@ -1,0 +1,5 @@
+/** Limits of the `sqlite` sink. */
+export const SQLITE_LIMITS = {
+  /** Columns of a table in SQLite. */
+  columns: 2_000,
+} as const;
