@@ -1,17 +1,33 @@
-/** Writes the layer table into docs/folders.md. */
+/** Writes the layer table of a top folder into its README. */
 import { markdownTable, replaceSection } from "../docs/markdown.ts";
-import { type Layer, LAYERS } from "./table.ts";
+import type { Connectors } from "./connector_rules.ts";
+import type { Layer } from "./layer.ts";
+import { topFolderOf } from "./place.ts";
+import { LAYERS } from "./table/mod.ts";
 
 /** Returns the document with the current table. */
-export function updateDocument(document: string): string {
-  const rows = Object.entries(LAYERS).flatMap(([name, layer]) => rowsOf(name, layer));
-  const head = ["Folder of `lib/`", "Purpose", "Pure", "May import"];
-  return replaceSection(document, "layers", markdownTable(head, rows));
+export function updateDocument(document: string, top: string, connectors: Connectors): string {
+  const table = top === "connectors" ? connectorTable(connectors) : layerTable(top);
+  return replaceSection(document, "layers", table);
+}
+
+function connectorTable(connectors: Connectors): string {
+  const rows = Array.from(
+    connectors,
+    ([name, { purpose, packages }]) => [`\`${name}\``, purpose, packages.join(", ")],
+  );
+  return markdownTable(["Folder of `lib/`", "Purpose", "Own packages"], rows);
+}
+
+function layerTable(top: string): string {
+  const rows = Object.entries(LAYERS).filter(([name]) => topFolderOf(name) === top)
+    .flatMap(([name, layer]) => rowsOf(name, layer));
+  return markdownTable(["Folder of `lib/`", "Purpose", "Pure", "May import"], rows);
 }
 
 function rowsOf(name: string, layer: Layer): string[][] {
   const row = [
-    `\`${name}\``,
+    `**\`${name}\`**`,
     layer.purpose,
     layer.pure ? "yes" : "",
     layer.folders.join(", "),
@@ -20,7 +36,7 @@ function rowsOf(name: string, layer: Layer): string[][] {
     `\`${name}/${subfolder}\``,
     purpose,
     "",
-    folders.map((other) => `${name}/${other}`).join(", "),
+    folders.join(", "),
   ]);
   return [row, ...subfolders];
 }

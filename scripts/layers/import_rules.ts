@@ -1,0 +1,71 @@
+/** Decides whether a file of lib/ may have an import. */
+import { type ConnectorRules, partProblem } from "./connector_rules.ts";
+import { COMPUTED, importedFile } from "./imports.ts";
+import { connectorOf, type Place, placeOf, topFolderOf } from "./place.ts";
+import { ENTRIES } from "./table/exceptions.ts";
+import { TOP_FOLDERS } from "./table/mod.ts";
+
+/** `connector`: set if the importing file belongs to one. */
+export function importProblem(
+  specifier: string,
+  from: Place,
+  connector: ConnectorRules | undefined,
+): string | undefined {
+  if (specifier === COMPUTED) return "import() needs a string literal";
+  const { folder, layer } = from;
+  const file = `lib/${folder}/${from.path}`;
+  const target = importedFile(file, specifier);
+  if (target === undefined) {
+    const isAllowed = isListed(specifier, [...layer.packages, ...connector?.packages ?? []]);
+    return isAllowed ? undefined : `${folder} may not import ${specifier}`;
+  }
+  if (target.startsWith("proto/gen/")) {
+    return layer.generatedTypes ? undefined : `${folder} may not import generated types`;
+  }
+  if (!target.startsWith("lib/")) return `${folder} may not import ${target}: it is outside lib/`;
+  const to = placeOf(target);
+  if (to === undefined) return `${folder} may not import ${target}: it is in no component`;
+  if (connector !== undefined && (to.folder === folder || to.folder === "steps")) {
+    return partProblem(from, to, connector);
+  }
+  if (connectorOf(target) !== undefined) return connectorImportProblem(file, specifier);
+  return to.folder === folder ? subfolderProblem(from, to) : componentProblem(from, to);
+}
+
+/** For a file outside the imported connector. */
+export function connectorImportProblem(file: string, specifier: string): string | undefined {
+  const connector = connectorOf(importedFile(file, specifier) ?? "");
+  if (connector === undefined || file === "lib/connectors/mod.ts") return undefined;
+  return `only connectors/mod.ts may import ${connector}`;
+}
+
+function componentProblem({ folder, layer }: Place, to: Place): string | undefined {
+  const isAllowed = isInOrder(folder, to.folder) && layer.folders.includes(to.folder);
+  if (!isAllowed) return `${folder} may not import ${to.folder}`;
+  if (to.path === "mod.ts") return undefined;
+  const entry = `${to.folder}/${to.path}`;
+  // The extra entries lead to impure code.
+  if (ENTRIES.includes(entry) && !layer.pure) return undefined;
+  return `${folder} may import ${to.folder}/mod.ts, not ${entry}`;
+}
+
+function subfolderProblem(from: Place, to: Place): string | undefined {
+  const { layer } = from;
+  if (from.subfolder === undefined || from.subfolder === to.subfolder) return undefined;
+  const allowed = to.subfolder === undefined
+    ? layer.shared === "all" || layer.shared.includes(to.path)
+    : layer.subfolders[from.subfolder]?.folders.includes(to.subfolder);
+  if (allowed) return undefined;
+  return `${from.folder}/${from.subfolder} may not import ${to.folder}/${to.subfolder ?? to.path}`;
+}
+
+function isListed(specifier: string, packages: readonly string[]): boolean {
+  return packages.some((name) =>
+    name.endsWith(":") ? specifier.startsWith(name) : specifier === name
+  );
+}
+
+/** The order of the top folders holds whatever a component lists. */
+function isInOrder(from: string, to: string): boolean {
+  return TOP_FOLDERS.indexOf(topFolderOf(to)) <= TOP_FOLDERS.indexOf(topFolderOf(from));
+}

@@ -1,0 +1,47 @@
+import { DEFAULTS, impure, type Layers, pure } from "../layer.ts";
+
+export const BASE: Layers = {
+  base: pure({
+    purpose: "Ids, clock and timer types, error codes, limits",
+    folders: [],
+    packages: ["node:timers"],
+    subfolders: {
+      limits: {
+        purpose: "Every limit and default, by name; those of settings are in `config/schema.ts`",
+        folders: [],
+      },
+    },
+  }),
+  "base/config": pure({
+    purpose: "Flags, environment and settings file to one validated `Config`",
+    folders: ["base"],
+    packages: ["@std/cli", "@std/yaml", "fastest-levenshtein", "zod"],
+  }),
+  "base/protobuf": pure({
+    purpose: "Reads and writes protobuf messages without generated types",
+    folders: ["base"],
+    packages: ["node:buffer"],
+  }),
+  "base/telemetry": {
+    ...DEFAULTS,
+    purpose: "Logger and traces",
+    folders: ["base"],
+    packages: ["@opentelemetry/api"],
+  },
+  "base/auth": pure({
+    purpose: "Identities, roles and the permission of every method and path",
+    folders: ["base"],
+    packages: ["node:crypto"],
+    generatedTypes: true,
+  }),
+  "base/audit": impure({
+    purpose: "Log of changes and refused calls of a node",
+    folders: ["base"],
+    packages: ["@std/path"],
+  }),
+  "base/credentials": impure({
+    purpose: "Certificates and the admin token, from files that may change",
+    folders: ["base", "base/auth"],
+    packages: ["@grpc/grpc-js"],
+  }),
+};

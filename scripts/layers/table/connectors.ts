@@ -1,0 +1,36 @@
+import { impure, type Layer, type Layers } from "../layer.ts";
+
+/** What every connector may import. Its `layer.json` adds packages and sub-folders of `steps`. */
+export const EVERY_CONNECTOR: Layer = impure({
+  purpose: "The source, sink, limits and unit tests for one system",
+  folders: [
+    "base",
+    "base/config",
+    "base/credentials",
+    "base/protobuf",
+    "model/expressions",
+    "model/pipeline",
+    "model/record",
+  ],
+  packages: ["@std/path", "zod"],
+});
+
+/** Files directly in `steps` that every connector may import. */
+export const STEP_HELPERS: readonly string[] = [
+  "csv.ts",
+  "define_step.ts",
+  "hold.ts",
+  "http_request.ts",
+  "in_slices.ts",
+  "job.ts",
+  "lines.ts",
+  "missing_fields.ts",
+  "step.ts",
+  "time_limit.ts",
+  "tombstone.ts",
+  "write_records.ts",
+];
+
+export const CONNECTORS: Layers = {
+  connectors: impure({ purpose: "`mod.ts` lists the steps of all connectors", folders: ["steps"] }),
+};

@@ -1,0 +1,74 @@
+/** Files that other folders may import, besides each folder's `mod.ts`. */
+export const ENTRIES: readonly string[] = [
+  // Apart from base/credentials/mod.ts, so that a health check does not load grpc-js.
+  "base/credentials/channel.ts",
+  // Apart from base/mod.ts, so that pure folders cannot reach the real clock.
+  "base/system.ts",
+  // Apart from base/mod.ts, so that pure folders cannot wait.
+  "base/concurrency.ts",
+  "base/wait.ts",
+  // Apart from engine/mod.ts, which loads the whole engine.
+  "engine/trial/mod.ts",
+  // Apart from api/metrics/mod.ts, so that a job does not load prom-client.
+  "api/metrics/memory_guard.ts",
+  // The types of a node without its implementation.
+  "cluster/node/api.ts",
+  // The gRPC method definitions without the server, for clients.
+  "api/grpc/rpc/protos.ts",
+  "api/grpc/standard/descriptor_set.ts",
+  "api/grpc/pipelines/requests.ts",
+  "api/grpc/pipelines/pipeline_config.ts",
+  "api/grpc/pipelines/stage_options.ts",
+  // Apart from api/operations/mod.ts, so that most commands do not load the built-in steps.
+  "api/operations/load_pipelines.ts",
+  "api/operations/manifest_schema.ts",
+  "api/operations/format_manifest.ts",
+  "api/operations/verification.ts",
+  // What the web page needs of the HTTP API, without the server.
+  "api/http/api/contract.ts",
+  "api/http/api/commands.ts",
+  "api/http/api/request.ts",
+  "api/http/api/verification.ts",
+];
+
+/** Files that may read the real clock and the system's randomness. */
+export const CLOCK_FILES: readonly string[] = [
+  "lib/base/system.ts",
+  "lib/api/web/page/state/clock.ts",
+];
+
+/** Files of a pure folder that may use promises. */
+export const ASYNC_FILES: readonly string[] = ["lib/base/concurrency.ts", "lib/base/wait.ts"];
+
+/** They compose a node from all parts, so they may import everything but a connector. */
+export const ROOT_FILES: readonly string[] = [
+  "lib/app/node_access.ts",
+  "lib/app/node_components.ts",
+  "lib/app/serve.ts",
+];
+
+/**
+ * Names of steps that also name flags, fields or operations. They are refused only where the code
+ * uses them as the name of a step.
+ */
+export const ORDINARY_WORDS: readonly string[] = [
+  "file",
+  "filter",
+  "flatten",
+  "http",
+  "keep",
+  "lookup",
+  "parse",
+  "remove",
+  "rename",
+  "set",
+  "split",
+];
+
+/** Shared files that may contain the name of a step, or a part of it. */
+export const NAMED_STEPS: Readonly<Record<string, string>> = {
+  // The name of a folder in existing data directories.
+  "lib/app/once/job_keys.ts": "dedupe",
+  // The HTTP API has no traits. A test of the catalog ties this suffix to `hasChanges`.
+  "lib/api/web/page/pages/pipeline/mirror.tsx": "_changes",
+};

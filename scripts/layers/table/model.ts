@@ -1,0 +1,32 @@
+import { type Layers, pure } from "../layer.ts";
+
+export const MODEL: Layers = {
+  "model/expressions": pure({
+    purpose: "CEL expressions on records, regular expressions, time patterns",
+    folders: ["base"],
+    packages: ["@marcbachmann/cel-js", "@marcbachmann/cel-js/evaluator", "re2js", "node:crypto"],
+    subfolders: {
+      time: { purpose: "Reading and writing times by patterns", folders: [] },
+      functions: { purpose: "Table of the functions of expressions", folders: ["time"] },
+    },
+    shared: "all",
+  }),
+  "model/pipeline": pure({
+    purpose: "Pipeline specifications, their validation, conditions on records",
+    folders: ["base", "model/expressions"],
+    packages: ["node:crypto"],
+  }),
+  "model/manifest": pure({
+    purpose: "Pipelines as YAML files",
+    folders: ["base", "base/config", "model/pipeline"],
+    packages: ["yaml", "zod"],
+  }),
+  "model/record": pure({
+    purpose: "A record and a batch of them in all their forms, and the result of a step",
+    folders: ["base", "base/protobuf", "model/expressions", "model/pipeline"],
+    packages: ["node:buffer", "node:zlib"],
+    subfolders: {
+      json: { purpose: "Changes JSON text without touching the rest", folders: [] },
+    },
+  }),
+};

@@ -1,0 +1,81 @@
+import { impure, type Layers } from "../layer.ts";
+
+export const STEPS: Layers = {
+  steps: impure({
+    purpose: "The interface of steps, and helpers for all of them",
+    folders: [
+      "base",
+      "base/config",
+      "base/protobuf",
+      "model/expressions",
+      "model/pipeline",
+      "model/record",
+    ],
+    packages: [
+      "@std/path",
+      "ajv",
+      "ajv/dist/2019.js",
+      "ajv/dist/2020.js",
+      "minimatch",
+      "protobufjs",
+      "protobufjs/ext/descriptor/index.js",
+      "zod",
+      "hyparquet",
+      "seek-bzip",
+      "xz-decompress",
+      "hyparquet/src/column.js",
+      "hyparquet/src/datapage.js",
+      "hyparquet/src/plain.js",
+      "hyparquet-compressors",
+      "hyparquet-writer",
+    ],
+    subfolders: {
+      transforms: { purpose: "One file per transform", folders: ["options", "formats", "files"] },
+      options: { purpose: "Validation of options, references to secrets", folders: ["formats"] },
+      formats: {
+        purpose: "Formats and compression, whatever the transport",
+        folders: ["formats/schemas"],
+      },
+      files: {
+        purpose: "Which files a step may use; opening and appending; standard input",
+        folders: ["formats"],
+      },
+      objects: {
+        purpose: "Sinks that collect records for whole objects or files",
+        folders: ["options", "formats", "files"],
+      },
+      "database/sql": {
+        purpose: "Records as rows, columns as they are needed",
+        folders: ["options", "database/mirror"],
+      },
+      "database/polling": {
+        purpose: "Reading a table in the order of a cursor",
+        folders: ["options"],
+      },
+      "database/changes": {
+        purpose: "What the sources of changes share: records, first reads, rereads",
+        folders: ["database/mirror"],
+      },
+      "database/mirror": {
+        purpose: "Comparing the tables of a source with their copies",
+        folders: [],
+      },
+      "formats/schemas": {
+        purpose: "Avro, Protobuf and JSON Schema to JSON text and back",
+        folders: [],
+      },
+    },
+    shared: [
+      "csv.ts",
+      "define_step.ts",
+      "hold.ts",
+      "in_slices.ts",
+      "job.ts",
+      "missing_fields.ts",
+      "step.ts",
+      "time_limit.ts",
+      "tombstone.ts",
+      "write_records.ts",
+    ],
+  }),
+};
