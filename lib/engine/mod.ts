@@ -1,5 +1,5 @@
 /**
- * delivery: accepts records from sources, stores them, and delivers them to the services of pipelines.
+ * engine: accepts records from sources, stores them, and delivers them to the services of pipelines.
  *
  * In:  pushed batches, requests for credits; pipelines, services and committed offsets from the
  *      replicated state.

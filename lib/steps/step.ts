@@ -1,4 +1,4 @@
-/** The interface of built-in steps. Delivery calls them in the same way as gRPC services. */
+/** The interface of built-in steps. The engine calls them in the same way as gRPC services. */
 import type { z } from "zod";
 import type { Clock, FieldError, Millis, Rng, Timers } from "../base/mod.ts";
 import type { Stage } from "../model/pipeline/mod.ts";
@@ -160,7 +160,7 @@ export interface ClusterMemory {
   noteWrite(text: string): void;
 }
 
-/** What steps and delivery get from `once`. */
+/** What steps and the engine get from `once`. */
 export type JobContext = {
   /** Without a data directory, positions end with the job. */
   readonly keepsPositions: boolean;

@@ -3,7 +3,7 @@ import manifest from "../../deno.json" with { type: "json" };
 
 const START = manifest.tasks.start.command.split(" ");
 
-/** ARCHITECTURE.md explains them. */
+/** lib/app/README.md explains them. */
 export const V8_FLAGS: string = START.find((arg) => arg.startsWith("--v8-flags="))!.split(
   /=(.*)/,
 )[1]!;

@@ -1,6 +1,6 @@
 /**
  * The heads and notes of version 0.2.0, which every later version reads. They are encoded here, so that
- * later changes of `delivery/store` do not change what the migration writes.
+ * later changes of `engine/store` do not change what the migration writes.
  */
 import { Buffer } from "node:buffer";
 import { RECORD_LIMITS } from "../../base/mod.ts";

@@ -1,5 +1,5 @@
 /**
- * copies: decides what a node does with each partition, and which records and dead letters need a copy.
+ * copies/core: decides what a node does with each partition, and which records and dead letters need a copy.
  *
  * In:  `OwnerCore.step(now, input)`: the other nodes, views of partitions, new entries, and the results of effects.
  * Out: effects: own, disown, run, send, compare, drop, tidy, copied. `deadline` says when the core needs a `tick`.

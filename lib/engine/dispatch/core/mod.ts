@@ -1,5 +1,5 @@
 /**
- * dispatch: decides which records of a pipeline go to which stage, and when.
+ * dispatch/core: decides which records of a pipeline go to which stage, and when.
  *
  * In:  `PipelineCore.step(now, input)`: the plan of the pipeline, new records, and the results of effects.
  * Out: effects: take, load, call, route, settle. `deadline` says when the core needs the input `tick`.
