@@ -56,8 +56,9 @@ export async function testReadAgain(mirrors: TestMirrors): Promise<void> {
   await ledgersOnce("the first rows", ({ delivered }) => delivered >= 400);
 
   for (const m of pipelines) {
-    await m.from(`select pg_terminate_backend(pid, 60000) from pg_stat_activity
+    const results = await m.from(`select pg_terminate_backend(pid, 60000) from pg_stat_activity
       where datname = current_database() and pid <> pg_backend_pid()`);
+    assert.ok(results.includes("true"), `${m.name}: no connection was cut`);
     await m.from(`insert into t values (${COUNT + 1})`);
   }
   for (const { accepted } of await ledgersOnce("the new row", (it) => it.accepted > COUNT)) {

@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { seededRng } from "../../../lib/base/mod.ts";
 import { testMirrors } from "../../support/postgres/mirror.ts";
 import { sleep } from "../../support/until.ts";
+import { RequiredFaults } from "../../support/required_faults.ts";
 import { Workload } from "./workload.ts";
 
 const STEPS = Number(Deno.env.get("STEPS") ?? 240);
@@ -20,17 +21,21 @@ for (const [version, defaultSeed] of [["installed", 1], ["18", 2]] as const) {
     await using holder = await mirrors.connect("seeded_to");
     await source.run(workload.setUp());
     await m.apply({ publication: "p" });
+    const required = new RequiredFaults();
     const faults = [
-      async () => {
+      required.add("a crash", async () => {
         await mirrors.node.crash();
         await source.run(workload.change());
         for (const statement of workload.migration()) await source.run(statement);
         await mirrors.startNode();
-      },
-      () =>
-        source.run(
+        return true;
+      }),
+      required.add("a cut connection", async () => {
+        const results = await source.run(
           "select pg_terminate_backend(pid) from pg_stat_activity where application_name like 'conveyor%'",
-        ),
+        );
+        return results.includes("true");
+      }),
       async () => {
         const lock = `lock table ${workload.pick(workload.tables).name}`;
         await holder.run(`rollback; begin; set local lock_timeout = 100; ${lock}`).catch(() => {});
@@ -44,6 +49,7 @@ for (const [version, defaultSeed] of [["installed", 1], ["18", 2]] as const) {
       else if (kind < 0.18) {
         for (const statement of workload.migration()) await source.run(statement);
       } else await source.run(workload.change());
+      if (step === STEPS) await required.injectMissing(() => source.run(workload.change()));
       // It spreads the steps over the phases of the mirror.
       await sleep(rng.next() * 100);
       if (step % CHECK_STEPS !== 0) continue;

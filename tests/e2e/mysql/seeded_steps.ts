@@ -8,6 +8,7 @@ import { MysqlMirror } from "../../support/mysql/mirror.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
 import type { TestMirrors } from "../../support/postgres/mirror.ts";
 import { sleep } from "../../support/until.ts";
+import { RequiredFaults } from "../../support/required_faults.ts";
 import { Workload } from "./workload.ts";
 
 const STEPS = Number(Deno.env.get("STEPS") ?? 160);
@@ -24,18 +25,23 @@ export async function runSeeded(mirrors: TestMirrors, server: TestMysql): Promis
   await source.run(workload.setUp());
   await m.apply({ tables: undefined });
   await twin.apply({ tables: undefined, url: server.urlOf("seeded_from") });
+  const required = new RequiredFaults();
   const faults = [
-    async () => {
+    required.add("a crash", async () => {
       await mirrors.node.crash();
       await source.run(`${workload.change()}; ${workload.migration()}`);
       await mirrors.startNode();
-    },
-    async () => {
+      return true;
+    }),
+    required.add("a cut connection", async () => {
+      let cutCount = 0;
       const [own] = await source.run("select connection_id()");
       for (const [id, user] of (await source.run("show processlist")).map((it) => it.split(","))) {
-        if (id !== own && user === "root") await source.run(`kill ${id}`).catch(() => {});
+        if (id === own || user !== "root") continue;
+        await source.run(`kill ${id}`).then(() => cutCount++, () => {});
       }
-    },
+      return cutCount > 0;
+    }),
     async () => {
       const lock = `lock table ${workload.pick(workload.tables).name}`;
       await holder.run(`rollback; begin; set local lock_timeout = 100; ${lock}`).catch(() => {});
@@ -47,6 +53,7 @@ export async function runSeeded(mirrors: TestMirrors, server: TestMysql): Promis
     const kind = rng.next();
     if (kind < 0.06) await workload.pick<() => Promise<unknown>>(faults)();
     else await source.run(kind < 0.18 ? workload.migration() : workload.change());
+    if (step === STEPS) await required.injectMissing(() => source.run(workload.change()));
     // It spreads the steps over the phases of the mirror.
     await sleep(rng.next() * 60);
     if (step % CHECK_STEPS !== 0) continue;

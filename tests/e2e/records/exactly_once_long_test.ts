@@ -43,10 +43,17 @@ Deno.test("exactlyOnce over crashes, resets, a new pipeline and a restored datab
 
     await t.step("the parts of a file arrive once, although the node is killed", async () => {
       await writeInput(ROWS);
+      // The sink cannot finish before a kill: all rows after the gate fail with an integer overflow,
+      // which blocks the stage. `raise` would make them dead letters.
+      database.exec(`create table gate as select ${ROWS / 4} as id;
+        create trigger outage before insert on items when new.id >= (select id from gate)
+        begin select abs(-9223372036854775807 - sign(new.id)); end`);
       await posting.apply({ items });
       for (const rows of [1, ROWS / 2, ROWS]) {
         await until(`${rows} rows`, () => countOf("items") >= rows || undefined, { everyMs: 5 });
         await posting.node.crash();
+        assert.ok(countOf("items") < 2 * ROWS, "the kill came after the last row");
+        database.exec(`update gate set id = id + ${ROWS / 4}`);
         await posting.start();
       }
       await finish("items", 2 * ROWS);
