@@ -18,7 +18,9 @@ import {
 import { withTimeout } from "../support/until.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 
-const LIMITS = { pingMs: 20, idleMs: 300, welcomeMs: 60_000, lingerMs: 50 };
+const LIMITS = { pingMs: 20, idleMs: 600_000, welcomeMs: 60_000, lingerMs: 50 };
+/** Only for tests of this timeout. In others, it would close the connection of a slow test. */
+const SHORT_IDLE = { idleMs: 300 };
 /** The identity of the peer that the test plays. */
 const PEER = { id: nodeId(3), incarnation: "inc-3" as Incarnation };
 
@@ -147,12 +149,12 @@ Deno.test("the delay before a reconnection is short after a longer connection", 
 Deno.test("idle nodes stay connected", async () => {
   await withPeer(async (one, two) => {
     await two.ask(one.id, text("x"));
-    await sleep(3 * LIMITS.idleMs);
+    await sleep(3 * SHORT_IDLE.idleMs);
     for (const node of [one, two]) {
       const lost = node.connections.items.filter(({ connected }) => !connected);
       assert.deepEqual(lost, []);
     }
-  });
+  }, SHORT_IDLE);
 });
 
 Deno.test("a peer with a wrong identity gets no messages", async () => {
@@ -198,13 +200,13 @@ Deno.test("a peer that breaks the protocol is disconnected, with an unknown outc
 Deno.test("a peer that sends nothing is disconnected, with an unknown outcome of its requests", async () => {
   await withPeer(async (one, _two, listener) => {
     const code = codeOf(one.transport.request(PEER.id, text("x")));
-    const peer = await acceptConnection(listener);
     const began = performance.now();
+    const peer = await acceptConnection(listener);
     assert.equal((await peer.read()).type, "request");
     assert.equal(await code, "outcome_unknown");
-    assert.ok(performance.now() - began >= LIMITS.idleMs - LIMITS.pingMs);
+    assert.ok(performance.now() - began >= SHORT_IDLE.idleMs - LIMITS.pingMs);
     await peer.closed();
-  });
+  }, SHORT_IDLE);
 });
 
 Deno.test("a peer that sends only pings stays connected", async () => {
@@ -213,7 +215,7 @@ Deno.test("a peer that sends only pings stays connected", async () => {
     const peer = await acceptConnection(listener);
     const request = await peer.read();
     assert.ok(request.type === "request");
-    const until = performance.now() + 2 * LIMITS.idleMs;
+    const until = performance.now() + 2 * SHORT_IDLE.idleMs;
     while (performance.now() < until) {
       await peer.send({ type: "ping" });
       await sleep(LIMITS.pingMs);
@@ -221,7 +223,7 @@ Deno.test("a peer that sends only pings stays connected", async () => {
     await peer.send({ type: "answer", id: request.id, data: text("at last"), more: false });
     assert.deepEqual(await answer, text("at last"));
     assert.equal(listener.connectionCount, 1);
-  });
+  }, SHORT_IDLE);
 });
 
 Deno.test("a peer that stops reading uses at most its queue and does not delay others", async () => {
@@ -261,5 +263,5 @@ Deno.test("a peer that stops reading uses at most its queue and does not delay o
     await pings;
     assert.ok(code === "unavailable" || code === "outcome_unknown", String(code));
     await listener.peers.next();
-  }, { queueBytes: 1_000_000 });
+  }, { ...SHORT_IDLE, queueBytes: 1_000_000 });
 });

@@ -89,9 +89,16 @@ Deno.test("while all URLs refuse, nothing dies; afterwards each has its records 
 Deno.test("a stop ends after the open request, and the next start repeats no answered one", async () => {
   let delayMs = 20;
   const posted = Promise.withResolvers<void>();
-  await using service = webService((path) =>
-    posted.promise.then(() => sleep(delayMs)).then(() => path.endsWith("/7") ? 422 : 200)
-  );
+  const stopping = Promise.withResolvers<void>();
+  const heldAfter = 110;
+  let requestCount = 0;
+  await using service = webService(async (path) => {
+    await posted.promise;
+    // Keeps a request open at the stop, and the count independent of when the signal arrives.
+    if (++requestCount > heldAfter) await stopping.promise;
+    await sleep(delayMs);
+    return path.endsWith("/7") ? 422 : 200;
+  });
   await PostingNode.run({}, async (node) => {
     const http = { url: `${service.url}/\${record.json.n}` };
     const specs = {
@@ -106,8 +113,12 @@ Deno.test("a stop ends after the open request, and the next start repeats no ans
     } finally {
       posted.resolve();
     }
-    await until("some have arrived", () => service.received.length > 100 || undefined);
-    await node.node.stop();
+    await until("a request is held", () => requestCount > heldAfter || undefined);
+    await Promise.all([
+      node.node.stop(),
+      node.node.process.event("stopping").finally(stopping.resolve),
+    ]);
+    assert.ok(service.received.length > 100, `${service.received.length} before the exit`);
     assert.ok(service.received.length < 400, `${service.received.length} before the exit`);
     delayMs = 0;
     await node.start();

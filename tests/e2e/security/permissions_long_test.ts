@@ -21,9 +21,18 @@ import { PROTOS } from "../../support/nodes.ts";
 import { ADMIN_TOKEN, bearer, type SecureNode, withSecureNode } from "../../support/secure_node.ts";
 
 /** A watch that is allowed does not end by itself. */
-const ALLOWED_DEADLINE_MS = 500;
-/** A refused call ends by itself, however slow the machine is. */
-const REFUSED_DEADLINE_MS = 30_000;
+const STREAM_DEADLINE_MS = 500;
+/** A refused or unary call ends by itself, however slow the machine is. */
+const DEADLINE_MS = 30_000;
+
+type Method = { readonly path: string; readonly responseStream: boolean };
+
+const UNARY_PATHS = new Set(
+  Object.values(PROTOS)
+    .flatMap((service) => Object.values(service) as Method[])
+    .filter((method) => method.responseStream === false)
+    .map((method) => method.path),
+);
 
 type Caller = { readonly name: string; readonly metadata: Metadata | undefined };
 
@@ -46,7 +55,7 @@ function statusOf(
   isAllowed: boolean,
 ): Promise<Code> {
   const bytes = (value: Buffer) => value;
-  const deadlineMs = isAllowed ? ALLOWED_DEADLINE_MS : REFUSED_DEADLINE_MS;
+  const deadlineMs = isAllowed && !UNARY_PATHS.has(path) ? STREAM_DEADLINE_MS : DEADLINE_MS;
   const options = { deadline: Date.now() + deadlineMs };
   const call = metadata === undefined
     ? client.channel.makeBidiStreamRequest(path, bytes, bytes, options)

@@ -52,9 +52,9 @@ Deno.test("data written before the end is sent", () =>
 
 Deno.test("a client that does not close its side is disconnected", () =>
   withConnection(async (listener, accepted) => {
+    const startedAt = performance.now();
     const closed = listener.close();
     accepted.end();
-    const startedAt = performance.now();
     await withTimeout("the close", closed);
     const seconds = (performance.now() - startedAt) / 1_000;
     assert.ok(seconds > 0.5, `it took ${seconds} s`);
