@@ -78,7 +78,9 @@ Deno.test("an offset that was not committed before a crash is committed after th
   const node = await TestNode.start(["src", "sink"]);
   await node.push(sequences(1, 3), 3);
   node.plane.failure = new Error("no leader");
+  const proposalCount = node.plane.signals.length;
   assert.equal((await node.deliver()).length, 3);
+  await eventually("the commit fails", () => node.plane.signals.length > proposalCount);
   await sleep(20);
   assert.equal(node.disk.items.size, 3, "another owner may need them");
   node.plane.failure = undefined;

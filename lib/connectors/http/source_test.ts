@@ -78,17 +78,24 @@ Deno.test("an object is a record, a list a record per item, JSON lines a record 
 
 Deno.test("a response comes when the records are on disk", async () => {
   const { promise: written, resolve } = Promise.withResolvers<void>();
-  await withSource({}, async (_run, post) => {
+  let isWriting = false;
+  const write = () => {
+    isWriting = true;
+    return written;
+  };
+  await withSource({}, async (_run, post, url) => {
     let isAnswered = false;
     const answer = post("{}").then((result) => {
       isAnswered = true;
       return result;
     });
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    await until("the write starts", () => isWriting || undefined);
+    // A response that did not wait for the write would arrive before that of a later request.
+    await (await fetch(url)).text();
     assert.equal(isAnswered, false);
     resolve();
     assert.deepEqual(await answer, [200, { accepted: 1 }]);
-  }, () => written);
+  }, write);
 });
 
 Deno.test("every record has a key, since it has no number", () =>

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import postgres from "postgres";
 import { TestPostgres } from "../../../tests/support/postgres/start.ts";
 import { until } from "../../../tests/support/until.ts";
+import { CountingTimers } from "../../../tests/support/counting_timers.ts";
 import { systemClock } from "../../base/system.ts";
 import { readAll, SourceRun, testContext } from "../../steps/fixtures_test.ts";
 import { openSource } from "../../engine/catalog/open_step.ts";
@@ -14,7 +15,8 @@ Deno.test("the postgres source", runSteps);
 async function runSteps(test: Deno.TestContext): Promise<void> {
   await using server = await TestPostgres.start("server");
   const sql = postgres(server.url, { onnotice: () => {} });
-  const context = testContext({ env: { DATABASE_URL: server.url }, endsWithInput: false });
+  const timers = new CountingTimers();
+  const context = testContext({ env: { DATABASE_URL: server.url }, endsWithInput: false, timers });
   const url = { env: "DATABASE_URL" };
   const follow = (options: object, from?: SourceRun) =>
     new SourceRun(
@@ -54,8 +56,8 @@ async function runSteps(test: Deno.TestContext): Promise<void> {
     await other`begin`;
     await other`insert into orders default values`;
     await sql`insert into orders default values`;
-    // Longer than several looks for new rows.
-    await new Promise((resolve) => setTimeout(resolve, 500));
+    // The source sleeps between two polls.
+    await timers.waitFor(4);
     assert.deepEqual(run.payloads, ['{"id":1}']);
     await other`commit`;
     assert.deepEqual(await run.waitFor(3), ['{"id":1}', '{"id":2}', '{"id":3}']);

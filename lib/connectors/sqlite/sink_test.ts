@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { CountingTimers } from "../../../tests/support/counting_timers.ts";
 import { DatabaseSync } from "node:sqlite";
 import { call, record, testContext, withFolder, withSink } from "../../steps/fixtures_test.ts";
 import type { Step } from "../../steps/step.ts";
@@ -8,7 +9,7 @@ import { SQLITE_SINK } from "./sink.ts";
 /** A sink for the table `orders`, and a second connection to its database. */
 function withDatabase(
   options: object,
-  body: (sink: Step, database: DatabaseSync) => Promise<void>,
+  body: (sink: Step, database: DatabaseSync, timers: CountingTimers) => Promise<void>,
 ): Promise<void> {
   return withFolder(async (folder) => {
     const path = `${folder}/out/orders.db`;
@@ -16,7 +17,9 @@ function withDatabase(
     const database = new DatabaseSync(path);
     try {
       const all = { path, table: "orders", ...options };
-      await withSink(SQLITE_SINK, all, testContext({ folder }), (sink) => body(sink, database));
+      const timers = new CountingTimers();
+      const context = testContext({ folder, timers });
+      await withSink(SQLITE_SINK, all, context, (sink) => body(sink, database, timers));
     } finally {
       database.close();
     }
@@ -78,11 +81,12 @@ Deno.test("a missing table or column blocks the stage", () =>
   }));
 
 Deno.test("a lock of another process is waited for without stopping the node", () =>
-  withDatabase({ create: true }, async (sink, database) => {
+  withDatabase({ create: true }, async (sink, database, timers) => {
     await call(sink, [record({ id: 1 })]);
     database.exec("begin immediate");
     const writing = call(sink, [record({ id: 2 })]);
-    await new Promise((resolve) => setTimeout(resolve, 100));
+    // The sink sleeps each time it finds the database locked.
+    await timers.waitFor(3);
     database.exec("commit");
     assert.deepEqual(await writing, ["done"]);
   }));

@@ -268,6 +268,7 @@ Deno.test("a replay waits while the disk is full, and does not hold back waterma
     let hasReplayed = false;
     const replaying = clusterRecords(pipeline).deadLetters.replayDeadLetters(ALL, undefined, {})
       .finally(() => hasReplayed = true);
+    await eventually("a write fails", () => node.disk.failedWriteCount > 0);
     await sleep(20);
     assert.deepEqual([hasReplayed, sink.received], [false, []]);
     node.disk.isFull = false;

@@ -10,6 +10,7 @@ import {
   never,
   UserService,
 } from "../../../tests/support/user_services.ts";
+import { freePort } from "../../../tests/support/free_port.ts";
 import { RecordSelection } from "../dead_letters/record_selection.ts";
 import { sequences } from "../fixtures_test.ts";
 import { TestPipeline } from "./fixtures_test.ts";
@@ -31,6 +32,7 @@ Deno.test("while the disk is full a stage delivers only the batches in flight", 
     node.disk.isFull = true;
     pipeline.start();
     await eventually("batches are delivered", () => received.length >= MAX_IN_FLIGHT);
+    await eventually("a write fails", () => node.disk.failedWriteCount > 0);
     await sleep(100);
     assert.equal(received.length, MAX_IN_FLIGHT);
     await pipeline.dispatcher.stop(0);
@@ -189,7 +191,7 @@ for (const ordering of ["partition", "none"] as const) {
 Deno.test("a record that is replayed in two branches counts once, also after a crash", async () => {
   const refusing = await UserService.sink(() => {
     throw new GrpcError(Code.INVALID_ARGUMENT);
-  });
+  }, freePort());
   const services = { a: refusing, b: refusing };
   await TestPipeline.run([["src", "a"], ["src", "b"]], { services }, async (pipeline) => {
     const { node } = pipeline;

@@ -33,6 +33,7 @@ export class MemoryRecordDisk {
   nextDeadLetter = 1;
   /** If true, writes and repairs fail. */
   isFull = false;
+  failedWriteCount = 0;
   /** The result of `hasDiskSpace`. */
   readonly hasSpace: Record<DiskUse, boolean> = { records: true, outputs: true, moves: true };
   /** The last one: the node of an earlier one has crashed, and writes nothing more. */
@@ -81,6 +82,7 @@ export class MemoryRecordStore implements RecordStore {
   #apply(write: RecordWrite): readonly ItemPosition[] {
     if (this.disk.isFull) this.#failed = true;
     if (this.#failed) {
+      this.disk.failedWriteCount++;
       throw new ConveyorError("unavailable", "cannot write records: the disk is full");
     }
     const positions = allItems(write).flatMap((items) => this.#put(items));
