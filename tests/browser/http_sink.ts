@@ -1,11 +1,12 @@
 // The service behind an `http` sink, as it goes down, refuses records and comes back.
 
 import { withTimeout } from "../support/until.ts";
+import { freePort } from "../support/free_port.ts";
 
 export class HttpSink {
   readonly received: string[] = [];
   #server: Deno.HttpServer<Deno.NetAddr> | undefined;
-  #port = 0;
+  readonly #port = freePort();
 
   /** `problemOf` returns why it refuses a record. */
   constructor(private readonly problemOf: (payload: string) => string | undefined) {}
@@ -23,7 +24,6 @@ export class HttpSink {
       this.received.push(payload);
       return new Response();
     });
-    this.#port = this.#server.addr.port;
   }
 
   async stop(): Promise<void> {

@@ -20,6 +20,7 @@ import {
   TransportNodes,
 } from "../support/network/transports.ts";
 import { withTimeout } from "../support/until.ts";
+import { freeAddress } from "../../scripts/ports.ts";
 
 type Run = (lab: TransportNodes) => Promise<void>;
 type Test = (name: string, run: Run, limits?: Partial<TransportLimits>) => void;
@@ -425,7 +426,9 @@ function testMembership(test: Test): void {
   });
 
   test("a restarted member is reachable again at its old address", async (lab) => {
-    const [one, two] = await pair(lab);
+    const one = await lab.node({ id: 1 });
+    const two = await lab.node({ id: 2, address: freeAddress() });
+    for (const node of [one, two]) node.join([one.member, two.member]);
     await one.ask(two.id, text("x"));
     const { address } = two.port;
     await two.port.close();
@@ -440,7 +443,7 @@ function testMembership(test: Test): void {
     "an incoming connection from a member ends the backoff for it",
     async (lab) => {
       const one = await lab.node({ id: 1 });
-      const before = await lab.node({ id: 2 });
+      const before = await lab.node({ id: 2, address: freeAddress() });
       const members = [one.member, before.member];
       const { address } = before.port;
       await before.port.close();

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { NodeProcess } from "../../scripts/node_process.ts";
+import { freeAddress } from "../../scripts/ports.ts";
 import { eventually } from "../support/eventually.ts";
 import { isForcedClose, PROTOS, TestNode, withNode, withTempDir } from "../support/nodes.ts";
 import { sleep } from "../support/until.ts";
@@ -58,4 +59,4 @@ Deno.test("a node can listen on the same port again after a shutdown", () =>
     assert.equal(restarted.address, address);
     await restarted.list();
     await restarted.stop();
-  }));
+  }, { flags: ["--listen-addr", freeAddress()] }));

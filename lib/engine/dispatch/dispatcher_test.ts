@@ -14,6 +14,7 @@ import {
   never,
   UserService,
 } from "../../../tests/support/user_services.ts";
+import { freePort } from "../../../tests/support/free_port.ts";
 import { sequences } from "../fixtures_test.ts";
 import { TestPipeline } from "./fixtures_test.ts";
 
@@ -240,7 +241,7 @@ Deno.test("an invalid record does not affect the others of its batch", async () 
 Deno.test("a service that was unavailable gets all records when it is back", async () => {
   const received: string[] = [];
   const collect = collectPayloads((payloads) => void received.push(...payloads));
-  const first = await UserService.sink(collect);
+  const first = await UserService.sink(collect, freePort());
   const { port } = first;
   first.crash();
   await TestPipeline.run([["src", "sink"]], { services: { sink: first } }, async ({ node }) => {

@@ -8,6 +8,7 @@ import {
   UserService,
   type Writer,
 } from "../../../tests/support/user_services.ts";
+import { freePort } from "../../../tests/support/free_port.ts";
 import { sequences } from "../fixtures_test.ts";
 import { TestPipeline } from "./fixtures_test.ts";
 
@@ -20,8 +21,8 @@ Deno.test("no record dies while a transform restarts and a database is away", as
   const map = mapPayloads((payload) => payload);
   const write = collectPayloads((all) => all.forEach((payload) => received.add(payload)));
   const services = {
-    mask: await UserService.transform(map),
-    database: await UserService.sink(write),
+    mask: await UserService.transform(map, freePort()),
+    database: await UserService.sink(write, freePort()),
     dead: await UserService.sink(collectPayloads((all) => void rejects.push(...all))),
   };
   const { mask, database, dead } = services;

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { eventually } from "../../../tests/support/eventually.ts";
 import { pipelineOf } from "../../../tests/support/pipelines.ts";
 import { collectPayloads, UserService, type Writer } from "../../../tests/support/user_services.ts";
+import { freePort } from "../../../tests/support/free_port.ts";
 import { RecordSelection } from "../dead_letters/record_selection.ts";
 import { sequences } from "../fixtures_test.ts";
 import { TestPipeline } from "./fixtures_test.ts";
@@ -12,8 +13,8 @@ const ALL_LETTERS = { after: null, end: null, limit: 100 };
 
 Deno.test("a pipeline whose sink is absent doesn't stop another one with the same source", async () => {
   const received: string[] = [];
-  let sink = await UserService.sink(collectPayloads((all) => void received.push(...all)));
-  const { port } = sink;
+  const port = freePort();
+  let sink = await UserService.sink(collectPayloads((all) => void received.push(...all)), port);
   const services = { sink };
   sink.crash();
   const limits = { overflowGraceMs: 10, batchRecords: 20 };

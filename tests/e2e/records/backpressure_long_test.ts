@@ -9,10 +9,11 @@ import { recordsOf, SourceStream } from "../../support/source_stream.ts";
 import { until } from "../../support/until.ts";
 import { createPipeline } from "../../support/user_pipelines.ts";
 import { collectPayloads, UserService } from "../../support/user_services.ts";
+import { freePort } from "../../support/free_port.ts";
 
 /** Returns a sink that is not running. */
 async function stoppedSink(): Promise<UserService> {
-  const service = await UserService.sink(collectPayloads(() => {}));
+  const service = await UserService.sink(collectPayloads(() => {}), freePort());
   service.crash();
   return service;
 }

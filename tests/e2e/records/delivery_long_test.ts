@@ -8,6 +8,7 @@ import { pushRecords } from "../../support/push_source.ts";
 import { sleep, until } from "../../support/until.ts";
 import { createPipeline } from "../../support/user_pipelines.ts";
 import { collectPayloads, mapPayloads, UserService } from "../../support/user_services.ts";
+import { freePort } from "../../support/free_port.ts";
 
 const RECORDS = 6_000;
 const CRASHES = 3;
@@ -53,7 +54,7 @@ Deno.test(
         mapPayloads((text) => text.replace("secret", "masked")),
       );
       const one = await UserService.sink(first.writer);
-      let two = await UserService.sink(second.writer);
+      let two = await UserService.sink(second.writer, freePort());
       let node = await TestNode.start({ dataDir });
       try {
         const edges = [

@@ -18,6 +18,7 @@ import {
   UserService,
   type Writer,
 } from "../../support/user_services.ts";
+import { freePort } from "../../support/free_port.ts";
 
 const text = (sequence: number) => new TextEncoder().encode(`${sequence}`);
 const record = (id: RecordId | null, payload = 1): Record => {
@@ -108,7 +109,8 @@ async function testInvalidRecords(node: TestNode): Promise<void> {
 
 /** Creates a pipeline with this transform. The pipeline and its source have the same name. */
 async function createWithTransform(node: TestNode, name: string, process: Processor) {
-  const [map, sink] = [await UserService.transform(process), await Sink.start()];
+  const map = await UserService.transform(process, freePort());
+  const sink = await Sink.start();
   const edges = [[name, "map"], ["map", "sink"]] as const;
   const services = { map, sink: sink.service };
   await createPipeline(node, { id: name, edges, services });

@@ -8,6 +8,7 @@ import { recordsOf, SourceStream } from "../../support/source_stream.ts";
 import { until } from "../../support/until.ts";
 import { createPipeline } from "../../support/user_pipelines.ts";
 import { collectPayloads, mapPayloads, UserService } from "../../support/user_services.ts";
+import { freePort } from "../../support/free_port.ts";
 
 const DISK_BYTES = 64 << 20;
 const BATCH = 20;
@@ -36,7 +37,7 @@ class Services {
   static async start(transform: Transform): Promise<Services> {
     const map = await UserService.transform(mapPayloads(transform));
     const services = new Services(map, map);
-    services.sink = await UserService.sink(services.#write);
+    services.sink = await UserService.sink(services.#write, freePort());
     return services;
   }
 
