@@ -1,0 +1,68 @@
+import assert from "node:assert/strict";
+import { join } from "@std/path";
+import { read } from "../../support/jobs.ts";
+import { testMirrors } from "../../support/postgres/mirror.ts";
+import { until } from "../../support/until.ts";
+import { type Cases, runCases, T, waitForEndOfRead } from "./cases.ts";
+
+const CASES: Cases = {
+  async "a dropped table stays in the sink, and blocks until it leaves tables"(m) {
+    await m.from(`${T}; create table u (id int primary key); insert into u values (1)`);
+    await m.apply({ tables: ["t", "u"] });
+    await m.equal("table u");
+    await waitForEndOfRead(m);
+    await m.from("drop table u");
+    await m.says(/there is no table u/);
+    await m.apply();
+    await m.from("insert into t values (4, 'd')");
+    await m.equal();
+    assert.deepEqual(await m.to("table u"), ["1"]);
+  },
+
+  async "the rows of a detached partition are deleted"(m) {
+    await m.from(`create table t (id int primary key) partition by list (id);
+      create table t1 partition of t for values in (1);
+      create table t2 partition of t for values in (2);
+      insert into t values (1), (2)`);
+    await m.apply();
+    await m.equal();
+    await m.from("alter table t detach partition t1");
+    await m.equal();
+  },
+
+  async "rows that are gone stay if a transform changes the key"(m) {
+    await m.from(T);
+    await m.apply({}, {}, { steps: [{ set: { id: "record.json.id + 10" } }] });
+    await m.equal("select count(*) from t");
+    await waitForEndOfRead(m);
+    await m.to("insert into t (id, v) values (99, 'gone')");
+    await m.post("reread", { table: "t" });
+    await m.says(/can remain in the sink, since its key/);
+    await waitForEndOfRead(m);
+    assert.deepEqual(await m.to("select v from t where id = 99"), ["gone"]);
+  },
+
+  async "a file gets a truncate before the rows that are read again"(m) {
+    const { folder } = m.mirrors;
+    const waitForOps = (count: number) =>
+      until(`${count} lines`, async () => {
+        const lines = (await read(folder, "ops.jsonl")).split("\n").slice(0, -1);
+        return lines.length >= count ? lines.map((line) => JSON.parse(line).op) : undefined;
+      });
+    await m.from(T);
+    await m.apply({}, {}, {
+      steps: [{ set: { op: "record.metadata.op" } }],
+      sink: { file: join(folder, "ops.jsonl") },
+    });
+    await waitForOps(3);
+    await waitForEndOfRead(m);
+    await m.post("reread", { table: "t" });
+    assert.deepEqual((await waitForOps(7)).slice(3), ["truncate", "read", "read", "read"]);
+  },
+};
+
+testMirrors(
+  "rows that the source has lost",
+  "installed",
+  (t, mirrors) => runCases(t, mirrors, CASES),
+);

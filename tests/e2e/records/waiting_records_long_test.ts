@@ -1,0 +1,96 @@
+// What a restart of a single node does to waiting records. The pipelines share one restart.
+
+import assert from "node:assert/strict";
+import { gzipSync } from "node:zlib";
+import { join } from "@std/path";
+import { rows } from "../../support/jobs.ts";
+import { PROTOS } from "../../support/nodes.ts";
+import { PostingNode, webService } from "../../support/posting_node.ts";
+import { until } from "../../support/until.ts";
+
+const PACKED_COUNT = 30_000;
+
+Deno.test("a single node crashes while records wait", (t) =>
+  PostingNode.run({}, async (posting) => {
+    let status = 503;
+    await using service = webService(() => status);
+    const sink = { http: { url: service.url } };
+    const pathOf = (name: string) => join(posting.folder, name);
+    const waitFor = (id: number) =>
+      until(`record ${id}`, () => service.received.find((it) => it === `{"id":${id}}`));
+    await Deno.writeTextFile(pathOf("edited.jsonl"), rows(2, 2));
+    await Deno.writeTextFile(pathOf("disabled.jsonl"), rows(4, 4));
+    await Deno.writeFile(pathOf("a.jsonl.gz"), gzipSync(rows(1, PACKED_COUNT)));
+    // A file in place of a folder blocks the later records.
+    await Deno.writeTextFile(pathOf("blocked"), "");
+    await posting.apply({
+      posts: { sink },
+      edited: { source: { file: pathOf("edited.jsonl") }, sink },
+      disabled: { source: { file: pathOf("disabled.jsonl") }, sink },
+      packed: {
+        source: { file: pathOf("*.jsonl.gz") },
+        sink: { file: pathOf('${record.json.id < 5000 ? "out" : "blocked"}/out.txt') },
+      },
+    });
+    await posting.post("posts", { id: 1 });
+    for (const name of ["edited", "disabled"]) {
+      await posting.when(name, ({ ledger }) => ledger.waiting === 1);
+    }
+    await until("a part of the compressed file is committed", async () => {
+      const request = { source_id: "packed/source" };
+      const { offsets } = await posting.node.call(PROTOS.checkpoint.GetSourceOffset, request);
+      return Object.values(offsets).find((offset) => offset !== "0");
+    });
+    await posting.node.call(PROTOS.admin.DisablePipeline, { pipeline_id: "disabled" });
+
+    await posting.node.crash();
+    await Deno.writeTextFile(pathOf("edited.jsonl"), rows(3, 3));
+    await Deno.remove(pathOf("a.jsonl.gz"));
+    await Deno.remove(pathOf("blocked"));
+    await Deno.writeFile(pathOf("b.jsonl.gz"), gzipSync(rows(0, 0)));
+    await posting.start();
+    status = 200;
+
+    await t.step("a post is delivered from the disk", async () => {
+      await waitFor(1);
+    });
+
+    await t.step("a line that was edited in place is delivered as edited", async () => {
+      await waitFor(3);
+      assert.ok(!service.received.includes('{"id":2}'));
+    });
+
+    await t.step("the rest of a removed compressed file is lost without a warning", async () => {
+      await until("the next file is delivered", async () => {
+        return (await Deno.readTextFile(pathOf("out/out.txt"))).includes(rows(0, 0)) || undefined;
+      });
+      const { ledger, stages } = await posting.when("packed", (it) => it.ledger.waiting === 0);
+      assert.ok(ledger.accepted < PACKED_COUNT);
+      assert.deepEqual(stages.flatMap(({ warnings }) => warnings), []);
+    });
+
+    await t.step(
+      "records of a disabled pipeline leave the counts until it is enabled",
+      async () => {
+        await posting.when("disabled", ({ ledger }) => ledger.accepted === 0);
+        const request = { pipeline_id: "disabled", drain: true };
+        assert.equal((await posting.node.call(PROTOS.admin.DisablePipeline, request)).error, "");
+        assert.ok(!service.received.includes('{"id":4}'));
+        await posting.node.call(PROTOS.admin.EnablePipeline, { pipeline_id: "disabled" });
+        await waitFor(4);
+      },
+    );
+
+    await t.step(
+      "without its disk, the node starts empty and takes the manifest again",
+      async () => {
+        await posting.node.crash();
+        await Deno.remove(pathOf("data"), { recursive: true });
+        await posting.start();
+        assert.equal((await posting.request("/api/pipelines/posts")).status, 404);
+        await posting.apply({ posts: { sink } });
+        await posting.post("posts", { id: 5 });
+        await waitFor(5);
+      },
+    );
+  }));
