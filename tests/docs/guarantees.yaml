@@ -1,0 +1,541 @@
+# The tests of the manual's guarantees: page, heading, first cell of the row. guarantees_test.ts checks this file.
+#
+# name: a test, step or case, exactly as it is written in the file.
+# runBy: the test file that runs it, if the file is a helper.
+
+docs/records.md:
+  What survives:
+    A node is stopped:
+      - file: tests/cluster/copies_long_test.ts
+        name: a cluster that grows makes copies, goes on after a planned stop, and needs two disks
+      - file: lib/engine/copies/copies_test.ts
+        name: after a planned stop, ${kind} records go on at once
+      - file: tests/cluster/moved_sources_long_test.ts
+        name: waiting rows of postgres and items of poll arrive after their node is stopped
+      - file: lib/engine/copies/letters_test.ts
+        name: the dead letters of an absent node can be listed, and replayed once it is removed
+    A node crashes, or loses its disk:
+      - file: tests/cluster/copies_long_test.ts
+        name: what a destroyed node has acknowledged arrives in order, and counts once
+      - file: lib/engine/copies/copies_test.ts
+        name: "${kind} records are delivered in order without their owner, and counted once"
+      - file: lib/engine/copies/letters_test.ts
+        name: the dead letters of an absent node can be listed, and replayed once it is removed
+    The record files come back older:
+      # Not asserted: a built-in source.
+      - file: tests/cluster/bad_disks_long_test.ts
+        name: owner and holder come back with an older disk, and then the owner is lost
+      - file: lib/engine/copies/bad_disks_test.ts
+        name: the gap of an owner with an older disk waits for a holder that is slow
+      - file: lib/engine/copies/bad_disks_test.ts
+        name: lost dead letters come back from a holder that was absent at the start
+    The record files are cut, or do not open:
+      # Not asserted: numbered records, a built-in source, and files that do not open.
+      - file: tests/cluster/bad_disks_long_test.ts
+        name: a node with a cut database is refilled with records, dead letters, keys and counts
+    A record or its copy is damaged:
+      # Not asserted: numbered records, and a damaged dead letter.
+      - file: tests/cluster/bad_disks_long_test.ts
+        name: a damaged record is read from its copy, and a damaged copy is made again
+      - file: lib/engine/dispatch/dispatcher_test.ts
+        name: a record that is damaged on disk becomes a dead letter
+    A node is lost while the other disks are full:
+      # Not asserted: the last three columns with full disks.
+      - file: tests/cluster/bad_disks_long_test.ts
+        name: a takeover on disks that are 90 % full delivers everything
+      - file: lib/engine/copies/bad_disks_test.ts
+        name: copies that are spread over two full disks are delivered piece by piece
+    Most nodes are down:
+      # Not asserted: a built-in source, and dead letters.
+      - file: tests/cluster/copies_long_test.ts
+        name: a cluster that grows makes copies, goes on after a planned stop, and needs two disks
+      - file: tests/cluster/losses_long_test.ts
+        name: the failure of one node, of most nodes and of one disk cost what the page says
+    "Two disks at once, or one with `records.copies: 1`":
+      - file: tests/cluster/copies_long_test.ts
+        name: without copies, records on one disk and their loss are reported
+      - file: lib/engine/copies/copies_test.ts
+        name: the loss of owner and holder of ${kind} records is reported
+      - file: lib/engine/all_nodes/node_removal_test.ts
+        name: a node with dead letters, or without response, is removed only by force
+    A single node crashes:
+      - file: tests/e2e/records/waiting_records_long_test.ts
+        name: a post is delivered from the disk
+      - file: lib/engine/record_router_test.ts
+        name: a restarted node continues with the records on its disk
+      - file: tests/e2e/records/read_again_long_test.ts
+        name: crashes in the middle of a file leave ids, ledger and dead letters exact
+      - file: lib/engine/dispatch/crash_test.ts
+        name: a crash neither loses nor duplicates stored dead letters
+
+  Order and failures:
+    "1 or 2":
+      - file: lib/engine/dispatch/failing_batch_test.ts
+        name: "1 or 2 failing records become dead letters after their retries"
+    "3 to 9":
+      - file: lib/engine/dispatch/failing_batch_test.ts
+        name: "3 to 9 failing records become dead letters after 5 minutes"
+    "10 or more":
+      - file: lib/engine/dispatch/failing_batch_test.ts
+        name: "10 failing records block the stage and wait"
+
+  Backpressure:
+    "`file` and `s3` without `follow`; `kafka`, `generate`, SQL databases":
+      # Not asserted: the two limits, s3, kafka and generate.
+      - file: tests/e2e/records/read_again_long_test.ts
+        name: crashes in the middle of a file leave ids, ledger and dead letters exact
+      - file: tests/e2e/mirror/cases_long_test.ts
+        name: rows that are read again count once
+    all other sources, and `once --data-dir`:
+      - file: tests/e2e/records/waiting_records_long_test.ts
+        name: a post is delivered from the disk
+      - file: tests/e2e/records/read_again_long_test.ts
+        name: a job delivers what its last run has read, also after the file was replaced
+      - file: tests/e2e/records/read_again_long_test.ts
+        name: a restart does not add the waiting items of an API again
+
+  Rare cases:
+    A file is replaced, truncated or removed while its records wait in memory, and the node restarts:
+      - file: tests/e2e/records/read_again_long_test.ts
+        name: a file that is replaced while its records wait is reported after a restart
+      - file: tests/e2e/records/read_again_long_test.ts
+        name: a match of a pattern that is removed before its end is delivered is reported
+      - file: lib/connectors/file/source_changes_test.ts
+        name: a file that has lost its undelivered end is a warning
+    That file matches a pattern, is compressed or binary, and was partly delivered:
+      # Not asserted: a binary file.
+      - file: tests/e2e/records/waiting_records_long_test.ts
+        name: the rest of a removed compressed file is lost without a warning
+    Lines that wait in memory are edited in place, and the node restarts:
+      - file: tests/e2e/records/waiting_records_long_test.ts
+        name: a line that was edited in place is delivered as edited
+    Rows of PostgreSQL or MySQL have changed when a restart reads them again:
+      - file: lib/engine/sources/row_numbering_test.ts
+        name: from the first row that differs, rows get new numbers, and keep those
+    Waiting rows of `postgres` or `mysql` are deleted, and the node restarts:
+      # Not asserted: mysql, and the cases without a warning.
+      - file: tests/e2e/mirror/cases_long_test.ts
+        name: deleted rows keep their dead letters, and lost ones are reported
+    Such rows are read again by another node, or while a node is absent:
+      - file: lib/engine/sources/row_numbering_test.ts
+        name: no number is given again where a higher one can pass it
+    Such a source moves to another node while rows wait, or its first read is interrupted:
+      # Not asserted: the repeats, which the row only allows.
+      - file: tests/cluster/moved_sources_long_test.ts
+        name: waiting rows of postgres and items of poll arrive after their node is stopped
+    A node restarts while records of a disabled pipeline wait in memory:
+      - file: tests/e2e/records/waiting_records_long_test.ts
+        name: records of a disabled pipeline leave the counts until it is enabled
+    A node is suspended during a call for longer than `records.owner_timeout_secs`:
+      - file: lib/engine/copies/rare_cases_test.ts
+        name: an owner that is suspended during a call repeats only that batch
+    A node comes back with an older disk:
+      - file: lib/engine/copies/rare_cases_test.ts
+        name: discarded dead letters come back with an older disk
+    A node is lost while replays wait on it:
+      # Not asserted: the return of discarded ones, which the row only allows.
+      - file: lib/engine/copies/bad_disks_test.ts
+        name: "a finished replay does not come back as a dead letter: ${loss}"
+    A node of a cluster stops while items of `poll` wait:
+      # Not asserted: the repeats, which the row only allows.
+      - file: tests/cluster/moved_sources_long_test.ts
+        name: waiting rows of postgres and items of poll arrive after their node is stopped
+    A node restarts, or a partition moves, during a replay:
+      # Not asserted: the repeats, which the row only allows.
+      - file: lib/engine/all_nodes/cluster_records_test.ts
+        name: replayed records survive a crash, and do not change the committed offset
+      - file: lib/engine/copies/lost_node_test.ts
+        name: the replicated ledger counts a replay as dead until it is finished
+    Two of five nodes become absent at about the same time:
+      # Not asserted: a removal.
+      - file: lib/engine/copies/rare_cases_test.ts
+        name: with two of five nodes absent, delivery waits until one is back
+    Two of five nodes are lost:
+      # Not asserted: --force, and nodes that are lost at the same time.
+      - file: lib/engine/copies/bad_disks_test.ts
+        name: two of five nodes that are lost one after the other lose nothing
+    A copy is damaged, and its owner is lost before the holder's next start:
+      # Not asserted: a damaged header.
+      - file: lib/engine/copies/copies_test.ts
+        name: a damaged copy waits for its owner, whose removal loses only the damaged record
+    A record is damaged before its ack, when it has no copy yet:
+      # Not asserted: a repeat before the ack.
+      - file: lib/engine/dispatch/dispatcher_test.ts
+        name: a record that is damaged on disk becomes a dead letter
+
+docs/exactly-once.md:
+  What is guaranteed:
+    a node crashes, or another one takes over:
+      - file: tests/e2e/records/exactly_once_long_test.ts
+        name: the parts of a file arrive once, although the node is killed
+      - file: tests/e2e/mysql/exactly_once_steps.ts
+        name: a repeated record adds no row, also from two nodes at once
+        runBy: tests/e2e/mysql/servers_long_test.ts
+      - file: tests/simulation/first_seeds_long_test.ts
+        name: ten runs with exactlyOnce have each row once
+    a suspended node wakes up and completes its write:
+      - file: tests/e2e/mysql/exactly_once_steps.ts
+        name: an earlier owner, and a table without transactions, are refused
+        runBy: tests/e2e/mysql/servers_long_test.ts
+    the answer to a commit is lost:
+      - file: tests/e2e/mysql/exactly_once_steps.ts
+        name: a repeated record adds no row, also from two nodes at once
+        runBy: tests/e2e/mysql/servers_long_test.ts
+      - file: tests/simulation/first_seeds_long_test.ts
+        name: ten runs with exactlyOnce have each row once
+    "`split`, a service with several outputs, `${…}`":
+      # Not asserted: a service with several outputs.
+      - file: tests/e2e/records/exactly_once_long_test.ts
+        name: the parts of a file arrive once, although the node is killed
+      - file: tests/simulation/first_seeds_long_test.ts
+        name: ten runs with exactlyOnce have each row once
+    a record reaches the sink on two branches:
+      - file: tests/e2e/records/exactly_once_limits_long_test.ts
+        name: a repeated post is written once for each branch
+      - file: tests/simulation/first_seeds_long_test.ts
+        name: ten runs with exactlyOnce have each row once
+    the pipeline is edited, or a dead letter is replayed:
+      - file: tests/simulation/first_seeds_long_test.ts
+        name: ten runs with exactlyOnce have each row once
+    "`offsets reset`, `offsets delete`":
+      - file: tests/e2e/records/exactly_once_long_test.ts
+        name: a new pipeline of the same name writes again, and so does a reset
+      - file: tests/e2e/records/exactly_once_limits_long_test.ts
+        name: offsets delete writes the rows again
+    the pipeline is deleted and applied again:
+      - file: tests/e2e/records/exactly_once_long_test.ts
+        name: a new pipeline of the same name writes again, and so does a reset
+    "`once` runs again":
+      - file: tests/e2e/records/exactly_once_limits_long_test.ts
+        name: a job writes generated rows again only without --data-dir
+    "`conveyor_progress` is emptied":
+      - file: tests/e2e/records/exactly_once_long_test.ts
+        name: posts arrive once, and a database that goes back is reported
+    the database is restored, or loses commits:
+      - file: tests/e2e/records/exactly_once_long_test.ts
+        name: posts arrive once, and a database that goes back is reported
+      - file: lib/connectors/postgres/exactly_once_long_test.ts
+        name: a lost commit names its offsets reset, unless the checkpoint lags
+
+  Sources:
+    "`kafka`, `generate`":
+      # Not asserted: rows from kafka; only the manifest is validated.
+      - file: lib/steps/database/sql/exactly_once/check_test.ts
+        name: exactlyOnce takes the sources whose records keep their ids
+      - file: tests/e2e/records/exactly_once_limits_long_test.ts
+        name: a job writes generated rows again only without --data-dir
+    "`file` without `follow`":
+      - file: tests/e2e/records/exactly_once_long_test.ts
+        name: the parts of a file arrive once, although the node is killed
+    "`http`":
+      - file: tests/e2e/records/exactly_once_limits_long_test.ts
+        name: a repeated post is written once for each branch
+    a service that pushes:
+      - file: lib/steps/database/sql/exactly_once/check_test.ts
+        name: exactlyOnce takes the sources whose records keep their ids
+      - file: tests/simulation/first_seeds_long_test.ts
+        name: ten runs with exactlyOnce have each row once
+    a followed file, a `path` by reference, standard input, `s3`, `poll`:
+      - file: lib/steps/database/sql/exactly_once/check_test.ts
+        name: exactlyOnce is refused with the reason
+      - file: lib/steps/database/sql/exactly_once/sources_test.ts
+        name: exactlyOnce refuses a path by reference and s3
+    "`postgres`, `postgres_changes`, `mysql`, `mysql_changes`":
+      - file: lib/steps/database/sql/exactly_once/sources_test.ts
+        name: exactlyOnce refuses every SQL source
+
+  Limits:
+    "The table has no transactions: unlogged, foreign or MyISAM":
+      - file: lib/connectors/postgres/exactly_once_long_test.ts
+        name: unlogged and foreign tables are refused
+      - file: tests/e2e/mysql/exactly_once_steps.ts
+        name: an earlier owner, and a table without transactions, are refused
+        runBy: tests/e2e/mysql/servers_long_test.ts
+    An edit changes `table` or removes a `split`:
+      - file: tests/e2e/records/exactly_once_limits_long_test.ts
+        name: a waiting record is written again after an edit of table, split or the option
+    The option is added while records wait:
+      - file: tests/e2e/records/exactly_once_limits_long_test.ts
+        name: a waiting record is written again after an edit of table, split or the option
+    The sink has taken the id of another sink:
+      - file: tests/e2e/records/exactly_once_limits_long_test.ts
+        name: dead letters of another sink with the same id need --force
+    The [cluster is restored](backup.md):
+      - file: lib/connectors/postgres/exactly_once_long_test.ts
+        name: a restored cluster writes a waiting post again
+    A node is suspended during a write:
+      # Not asserted: the wait itself, and MySQL.
+      - file: lib/connectors/postgres/exactly_once_long_test.ts
+        name: the transaction of a write may be idle for at most 30 seconds
+    A node crashes, and the database loses only the 2 seconds before that:
+      # Not asserted: the 2 seconds.
+      - file: lib/connectors/postgres/exactly_once_long_test.ts
+        name: a lost commit names its offsets reset, unless the checkpoint lags
+
+docs/mirror.md:
+  Schema changes:
+    a column is added:
+      - file: tests/e2e/mirror/schema_cases.ts
+        name: columns are added, renamed, swapped, retyped and dropped
+        runBy: tests/e2e/mirror/cases_long_test.ts
+    a column is renamed, or gets another type:
+      - file: tests/e2e/mirror/schema_cases.ts
+        name: columns are added, renamed, swapped, retyped and dropped
+        runBy: tests/e2e/mirror/cases_long_test.ts
+    a column is dropped:
+      - file: tests/e2e/mirror/schema_cases.ts
+        name: columns are added, renamed, swapped, retyped and dropped
+        runBy: tests/e2e/mirror/cases_long_test.ts
+      - file: tests/e2e/mirror/schema_cases.ts
+        name: a key and a name change while the source is stopped, and nothing is dropped
+        runBy: tests/e2e/mirror/cases_long_test.ts
+    the primary key changes:
+      - file: tests/e2e/mirror/schema_cases.ts
+        name: a key and a name change while the source is stopped, and nothing is dropped
+        runBy: tests/e2e/mirror/cases_long_test.ts
+      - file: tests/e2e/mirror/schema_cases.ts
+        name: a key gets another type in two sinks
+        runBy: tests/e2e/mirror/cases_long_test.ts
+    a table is renamed:
+      - file: tests/e2e/mirror/schema_cases.ts
+        name: a key and a name change while the source is stopped, and nothing is dropped
+        runBy: tests/e2e/mirror/cases_long_test.ts
+    a table is added to `tables` or the publication:
+      - file: tests/e2e/mirror/reading_cases.ts
+        name: an added table without a key has its rows once, and an idle transaction stops nothing
+        runBy: tests/e2e/mirror/cases_long_test.ts
+      - file: tests/e2e/mirror/reading_cases.ts
+        name: edits of the publication lose no change
+        runBy: tests/e2e/mirror/cases_long_test.ts
+    a table is dropped:
+      - file: tests/e2e/mirror/rare_cases_long_test.ts
+        name: a dropped table stays in the sink, and blocks until it leaves tables
+    a partition is attached, detached or truncated:
+      - file: tests/e2e/mirror/reading_cases.ts
+        name: partitions are attached, truncated and dropped
+        runBy: tests/e2e/mirror/cases_long_test.ts
+      - file: tests/e2e/mirror/rare_cases_long_test.ts
+        name: the rows of a detached partition are deleted
+
+  Rare cases:
+    A table loses its key:
+      - file: tests/e2e/mirror/reading_cases.ts
+        name: a table that loses its key leaves the publication
+        runBy: tests/e2e/mirror/cases_long_test.ts
+    Two tables have the same target:
+      - file: tests/e2e/mirror/schema_cases.ts
+        name: two tables with one target are refused
+        runBy: tests/e2e/mirror/cases_long_test.ts
+      - file: tests/e2e/mirror/schema_cases.ts
+        name: tables that share a target through a transform keep each other's rows
+        runBy: tests/e2e/mirror/cases_long_test.ts
+    A new column has the name of a dropped one:
+      - file: tests/e2e/mirror/schema_cases.ts
+        name: a column takes the name of one that was dropped or renamed
+        runBy: tests/e2e/mirror/cases_long_test.ts
+    A table is read again, and a transform changes its key:
+      - file: tests/e2e/mirror/rare_cases_long_test.ts
+        name: rows that are gone stay if a transform changes the key
+    A table is read again, and another table or pipeline of the cluster has the same target:
+      # Not asserted: a disabled pipeline, and one with a publication.
+      - file: tests/e2e/mirror/schema_cases.ts
+        name: tables that share a target through a transform keep each other's rows
+        runBy: tests/e2e/mirror/cases_long_test.ts
+      - file: tests/e2e/mirror/schema_cases.ts
+        name: pipelines share a table if their targets are equal, however they are written
+        runBy: tests/e2e/mirror/cases_long_test.ts
+    A table is read again, and the pipeline has no SQL sink with `deletes`:
+      - file: tests/e2e/mirror/rare_cases_long_test.ts
+        name: a file gets a truncate before the rows that are read again
+
+docs/backup.md:
+  What a failure costs:
+    One node stops or crashes:
+      - file: tests/cluster/leader_crash_test.ts
+        name: a new leader takes over after a crash, and no acknowledged write is lost
+    The disk of one node:
+      - file: tests/cluster/losses_long_test.ts
+        name: the failure of one node, of most nodes and of one disk cost what the page says
+    The record files of one node:
+      - file: tests/cluster/bad_disks_long_test.ts
+        name: a node with a cut database is refilled with records, dead letters, keys and counts
+    Most nodes stop or crash:
+      - file: tests/cluster/losses_long_test.ts
+        name: the failure of one node, of most nodes and of one disk cost what the page says
+    The disks of most nodes:
+      - file: lib/app/restore/restore_test.ts
+        name: a stopped node is restored with entries that only it may have
+      - file: tests/cluster/bad_disks_long_test.ts
+        name: a cluster that is restored from a holder delivers the copies
+    All disks, with a backup:
+      - file: tests/cluster/backup_long_test.ts
+        name: a backup under load has every write from before it, and clients go on
+    All disks, without a backup:
+      - file: tests/e2e/records/waiting_records_long_test.ts
+        name: without its disk, the node starts empty and takes the manifest again
+
+docs/pipelines.md:
+  Editing a pipeline:
+    its stage or later ones have changed:
+      - file: tests/e2e/once_cron_long_test.ts
+        name: "--replay delivers each dead letter once from its stage, also after a failed replay"
+    steps were added right before its stage:
+      - file: tests/e2e/edits_test.ts
+        name: a dead letter is replayed to its own sink, through a step that was added before it
+    earlier steps have changed:
+      - file: tests/e2e/edits_test.ts
+        name: a replay that would pass parts of two versions needs force
+      - file: tests/e2e/records/replay_after_edit_long_test.ts
+        name: a replay skips a change of an earlier step
+    earlier steps have changed, and so has its stage or a later one:
+      - file: tests/e2e/edits_test.ts
+        name: a replay that would pass parts of two versions needs force
+    its stage was removed:
+      - file: lib/engine/all_nodes/cluster_records_test.ts
+        name: dead letters of a removed stage are kept, and can't be replayed
+
+docs/once.md:
+  Continuing:
+    One of several sinks has failed:
+      # Not asserted: the two exceptions.
+      - file: tests/e2e/once_cron_long_test.ts
+        name: a sink does not get its records again because another one has failed
+      - file: tests/e2e/once_cron_long_test.ts
+        name: a job that fails waits for the answer of a slow sink, and does not repeat its record
+    The last run ended by `kill -9`:
+      # Not asserted: the repeats, which the row only allows.
+      - file: tests/e2e/once_long_test.ts
+        name: records survive a blocked sink, kill -9 and Ctrl-C
+    An edit repeats or skips records:
+      - file: tests/e2e/once_shared_long_test.ts
+        name: waiting records stay while another job runs, and an edit that affects them warns
+    The directory has pipelines of other jobs:
+      - file: tests/e2e/once_long_test.ts
+        name: jobs that share a data directory run only their own pipelines
+    The directory is in use, or is that of a node:
+      - file: tests/e2e/once_lock_long_test.ts
+        name: a job is refused while another one uses its data directory
+      - file: tests/e2e/once_long_test.ts
+        name: what needs a node is refused, and so is the data directory of one
+    A corrected row has the `dedupe` key of a dead letter:
+      - file: tests/e2e/once_cron_long_test.ts
+        name: dedupe remembers the rows of earlier runs, but not those that were dead letters
+
+docs/mysql.md:
+  The binary log:
+    the log is off, or lacks rows or metadata; a privilege is missing:
+      - file: tests/e2e/mysql/changes_steps.ts
+        name: a wrong setting and a missing privilege name their statement
+        runBy: tests/e2e/mysql/servers_long_test.ts
+      - file: tests/e2e/mysql/mirror_steps.ts
+        name: a log that is off or filtered
+        runBy: tests/e2e/mysql/servers_long_test.ts
+    the log was purged before it was read:
+      # Not asserted: the remedy.
+      - file: tests/e2e/mysql/changes_steps.ts
+        name: the position moves on while the tables are quiet; a purged change blocks
+        runBy: tests/e2e/mysql/servers_long_test.ts
+    a restored server, a replica that is behind, another server without GTIDs:
+      # Not asserted: another server without GTIDs.
+      - file: tests/e2e/mysql/changes_steps.ts
+        name: a log that was replaced blocks, also before the first change
+        runBy: tests/e2e/mysql/servers_long_test.ts
+      - file: tests/e2e/mysql/servers_long_test.ts
+        name: changes continue on a replica that takes over
+    the log was off or excluded the database, and the source noticed:
+      # Not asserted: an excluded database.
+      - file: tests/e2e/mysql/mirror_steps.ts
+        name: a log that is off or filtered
+        runBy: tests/e2e/mysql/servers_long_test.ts
+    the log was off or excluded the database only while the pipeline did not run:
+      # Not asserted: an excluded database.
+      - file: tests/e2e/mysql/unlogged_long_test.ts
+        name: only verify finds writes with sql_log_bin = 0, or with the log off during a stop
+    "`binlog_do_db` or `binlog_ignore_db` excludes other databases":
+      # Not asserted: binlog_ignore_db.
+      - file: tests/e2e/mysql/mirror_steps.ts
+        name: a log that is off or filtered
+        runBy: tests/e2e/mysql/servers_long_test.ts
+    a replica without `log_slave_updates`:
+      - file: tests/e2e/mysql/unlogged_long_test.ts
+        name: a replica without log_slave_updates blocks, or warns if it is writable
+    a session logs statements, or parts of rows or of JSON values:
+      - file: tests/e2e/mysql/changes_steps.ts
+        name: an event that cannot be decoded blocks the source before it
+        runBy: tests/e2e/mysql/servers_long_test.ts
+      - file: tests/e2e/mysql/mirror_steps.ts
+        name: a mirror reads a table again in place of an event that it cannot decode
+        runBy: tests/e2e/mysql/servers_long_test.ts
+    a foreign key with `cascade` or `set null`, before MySQL 9.6 and on MariaDB:
+      # Not asserted: set null.
+      - file: tests/e2e/mysql/mirror_steps.ts
+        name: cascades arrive, or a warning says that they do not
+        runBy: tests/e2e/mysql/servers_long_test.ts
+    an XA transaction:
+      - file: tests/e2e/mysql/changes_steps.ts
+        name: an XA transaction arrives with its commit, also after a restart
+        runBy: tests/e2e/mysql/servers_long_test.ts
+    one that was prepared before the first start or a failover, in any database:
+      # Not asserted: a failover.
+      - file: tests/e2e/mysql/changes_steps.ts
+        name: an XA transaction arrives with its commit, also after a restart
+        runBy: tests/e2e/mysql/servers_long_test.ts
+      - file: tests/e2e/mysql/mirror_steps.ts
+        name: an XA transaction that was prepared before the start
+        runBy: tests/e2e/mysql/servers_long_test.ts
+    a write with `sql_log_bin = 0`; a logged statement that writes by a trigger or view:
+      # Not asserted: a trigger or view.
+      - file: tests/e2e/mysql/unlogged_long_test.ts
+        name: only verify finds writes with sql_log_bin = 0, or with the log off during a stop
+
+docs/schema-registry.md:
+  Writing:
+    lacks a field:
+      - file: lib/steps/formats/schemas/schemas_test.ts
+        name: Avro fills in defaults, follows references, and reads lax schemas
+      - file: lib/steps/formats/schemas/schemas_test.ts
+        name: an extended Avro schema takes the new value and the old ones
+    has a field that the schema lacks:
+      - file: lib/connectors/kafka/registry_test.ts
+        name: a sink asks for a newer schema before it refuses a record
+    has a value that the type would change:
+      - file: lib/steps/formats/schemas/schemas_test.ts
+        name: a value that an Avro type would change is refused with its field
+      - file: lib/steps/formats/schemas/schemas_test.ts
+        name: a value that a Protobuf type would change is refused with its field
+      - file: lib/steps/formats/schemas/lenient_values_test.ts
+        name: a fraction is rounded to the nearest float
+    has a value for a union:
+      - file: lib/steps/formats/schemas/schemas_test.ts
+        name: Avro values are exact in both directions
+    violates a `format` of JSON Schema:
+      - file: lib/steps/formats/schemas/lenient_values_test.ts
+        name: a value that violates a format of JSON Schema is written
+    is an update that lacks a column of its table:
+      # Not asserted: Protobuf.
+      - file: lib/connectors/kafka/registry_test.ts
+        name: an update is not written with null for a value that it lacks
+
+  Errors:
+    The registry is unreachable, or refuses the login or a schema:
+      - file: lib/connectors/kafka/registry_test.ts
+        name: a message is at fault only if the registry is not
+      - file: lib/connectors/kafka/registry_test.ts
+        name: a registry is reached with its CA and credentials
+      - file: lib/connectors/kafka/registry_test.ts
+        name: a sink registers one schema for the records that can fit, if the registry lets it
+    A message lacks the registry's header, or does not fit its schema:
+      - file: lib/connectors/kafka/registry_test.ts
+        name: a message is at fault only if the registry is not
+      - file: lib/connectors/kafka/registry_steps_test.ts
+        name: Avro with derived schemas passes through a real registry
+        runBy: lib/connectors/kafka/kafka_long_test.ts
+    A message names a schema that the registry lacks:
+      - file: lib/connectors/kafka/missing_schema_test.ts
+        name: a message with an unknown schema is refused after 30 seconds
+    The same, and the registry has no subject of the topic either:
+      - file: lib/connectors/kafka/registry_test.ts
+        name: a message is at fault only if the registry is not
+    The sink's subject does not exist:
+      - file: lib/connectors/kafka/registry_test.ts
+        name: a sink asks for a newer schema before it refuses a record
