@@ -3,7 +3,7 @@ import postgres from "postgres";
 import { createDatabase } from "../../../tests/support/shared_servers.ts";
 import { systemClock } from "../../base/system.ts";
 import { internalSourceOf } from "../../cluster/state/mod.ts";
-import { StageNotices } from "../../engine/catalog/mod.ts";
+import { StageNotices } from "../../steps/mod.ts";
 import { call, record, testContext, withSink } from "../../steps/fixtures_test.ts";
 import { POSTGRES_SINK } from "./sink.ts";
 
