@@ -23,7 +23,6 @@ jobs:
       options: --init --privileged --cgroupns=host --sysctl net.ipv6.conf.all.disable_ipv6=0
     env:
       FAIL_ON_SKIP: "1"
-      AWS_EC2_METADATA_DISABLED: "true"
     steps:
       - uses: actions/checkout@v4
         with:

@@ -63,6 +63,9 @@ function observe(
 // A run must be repeatable, so other values are tried only on request.
 fc.configureGlobal({ seed: Number(Deno.env.get("PROPERTY_SEED") ?? 1) });
 
+// Without credentials, the client of S3 would ask the metadata service of a cloud.
+Deno.env.set("AWS_EC2_METADATA_DISABLED", "true");
+
 const earlierResults = readResults(eventsPath);
 for (const file of flags._.map(String)) {
   const earlier = earlierResults.filter((result) => result.file === file);
