@@ -9,10 +9,8 @@ type Env = Readonly<Record<string, string>>;
 const BUILDERS: Readonly<Record<Suite["program"], () => Promise<Env>>> = {
   source: () => Promise.resolve({}),
   async bundle() {
-    // Of this run alone, so that another run in the same clone does not replace it.
-    const folder = join(ROOT, "dist", `tested-${Deno.pid}`);
+    const folder = claimFolder();
     const { bundleInto } = await import("../compile/bundle.ts");
-    addEventListener("unload", () => Deno.removeSync(folder, { recursive: true }));
     const problem = await bundleInto(ROOT, folder);
     if (problem !== undefined) throw new Error(`cannot bundle the program: ${problem}`);
     return { NODE_BUNDLE: folder };
@@ -23,6 +21,20 @@ const BUILDERS: Readonly<Record<Suite["program"], () => Promise<Env>>> = {
     return { NODE_BINARY: "dist/conveyor-etl-router" };
   },
 };
+
+/**
+ * Another run in the same clone must not replace the bundle, so the lock is held until this process ends.
+ * A new name for each run would fill the code cache of Deno.
+ */
+function claimFolder(): string {
+  Deno.mkdirSync(join(ROOT, "dist"), { recursive: true });
+  for (let index = 0;; index++) {
+    const folder = join(ROOT, "dist", `tested-${index}`);
+    const lock = Deno.openSync(`${folder}.lock`, { create: true, write: true });
+    if (lock.tryLockSync(true)) return folder;
+    lock.close();
+  }
+}
 
 const builds: Partial<Record<Suite["program"], Promise<Env>>> = {};
 
