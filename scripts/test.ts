@@ -15,7 +15,7 @@ import {
 } from "./test/report.ts";
 import { runFiles } from "./test/run_files.ts";
 import { type Job, planJobs } from "./test/schedule.ts";
-import { type Phase, PHASES } from "./test/suites.ts";
+import type { Suite } from "./test/suites.ts";
 import { runProgram, UsageError } from "./usage_error.ts";
 
 type Run = TestOptions & {
@@ -51,8 +51,11 @@ async function runJob({ suite, files }: Job, run: Run): Promise<Verdict[]> {
   return verdicts;
 }
 
-async function runPhase(phase: Phase, run: Run): Promise<Verdict[]> {
-  const suites = run.suites.filter((suite) => suite.phase === phase);
+async function runSuites(
+  suites: readonly Suite[],
+  parallelJobs: number,
+  run: Run,
+): Promise<Verdict[]> {
   if (suites.length === 0) return [];
   console.log(`== ${suites.map(({ name }) => name).join(", ")}`);
   const queue = planJobs(suites, DURATIONS);
@@ -62,7 +65,7 @@ async function runPhase(phase: Phase, run: Run): Promise<Verdict[]> {
       verdicts.push(...await runJob(job, run));
     }
   };
-  await Promise.all(Array.from({ length: phase === "alone" ? 1 : PARALLEL_JOBS }, work));
+  await Promise.all(Array.from({ length: parallelJobs }, work));
   return verdicts;
 }
 
@@ -80,17 +83,23 @@ async function main(args: readonly string[]): Promise<number> {
   }
   const options = parseCommandLine(args);
   await using servers = new AsyncDisposableStack();
-  addEventListener("unload", killAll);
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
-    Deno.addSignalListener(signal, () => servers.disposeAsync().finally(() => Deno.exit(130)));
+    Deno.addSignalListener(signal, () =>
+      servers.disposeAsync().finally(() => {
+        killAll();
+        Deno.exit(130);
+      }));
   }
   if (options.isBusy) startBusyLoops();
-  const sharesServers = options.tier === "test:full" && options.isWholeTier;
+  const sharesServers = options.tier === "test:full" && !options.hasPaths;
+  const together = options.suites.filter(({ runsAlone }) => !runsAlone);
+  const alone = options.suites.filter(({ runsAlone }) => runsAlone);
   const verdicts: Verdict[] = [];
   try {
     const run = { ...options, env: sharesServers ? await startSharedServers(servers) : {} };
     for (let round = 0; round < options.repeatCount; round++) {
-      for (const phase of PHASES) verdicts.push(...await runPhase(phase, run));
+      verdicts.push(...await runSuites(together, PARALLEL_JOBS, run));
+      verdicts.push(...await runSuites(alone, 1, run));
     }
   } finally {
     killAll();

@@ -17,8 +17,11 @@ export async function bundlePage(folder: string): Promise<void> {
 }
 
 /** The editor is mostly its library, so it is built with the program and not checked in. */
-export function bundleEditor(): Promise<void> {
-  return bundleFile("editor/main.ts", join(FILES, "editor.js"));
+export async function bundleEditor(): Promise<void> {
+  // A node or another build can read the file meanwhile, so it is replaced in one step.
+  const unfinished = join(ROOT, "dist", `editor-${Deno.pid}.js`);
+  await bundleFile("editor/main.ts", unfinished);
+  await Deno.rename(unfinished, join(FILES, "editor.js"));
 }
 
 async function bundleFile(entry: string, output: string): Promise<void> {

@@ -7,7 +7,7 @@ export type TestOptions = {
   readonly tier: Tier;
   /** With the selected files. */
   readonly suites: readonly Suite[];
-  readonly isWholeTier: boolean;
+  readonly hasPaths: boolean;
   readonly only: string | undefined;
   readonly repeatCount: number;
   readonly isBusy: boolean;
@@ -51,7 +51,7 @@ export function parseCommandLine([task, ...args]: readonly string[]): TestOption
   return {
     tier,
     suites: selectSuites(tier, selectors.map(String)),
-    isWholeTier: selectors.length === 0,
+    hasPaths: selectors.map(String).some(isPath),
     only: only === undefined ? undefined : String(only),
     repeatCount: Number(repeat),
     isBusy: busy === true,
@@ -60,8 +60,8 @@ export function parseCommandLine([task, ...args]: readonly string[]): TestOption
 }
 
 function selectSuites(tier: Tier, selectors: readonly string[]): Suite[] {
-  const names = selectors.filter((selector) => !selector.includes("/"));
-  const paths = selectors.filter((selector) => selector.includes("/"))
+  const names = selectors.filter((selector) => !isPath(selector));
+  const paths = selectors.filter(isPath)
     .map((path) => relative(".", path));
   const all = suitesOf(tier);
   const known = all.map(({ name }) => name);
@@ -81,6 +81,10 @@ function selectSuites(tier: Tier, selectors: readonly string[]): Suite[] {
   const isSelected = (file: string): boolean => paths.some((path) => isWithin(file, path));
   return suites.map((suite) => ({ ...suite, files: suite.files.filter(isSelected) }))
     .filter(({ files }) => files.length > 0);
+}
+
+function isPath(selector: string): boolean {
+  return selector.includes("/");
 }
 
 function isWithin(file: string, path: string): boolean {

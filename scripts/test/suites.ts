@@ -5,16 +5,13 @@ import { filesBelow } from "../files.ts";
 export const TIERS = ["test", "test:full", "test:release"] as const;
 export type Tier = typeof TIERS[number];
 
-/** A phase starts when the one before it has ended. */
-export const PHASES = ["main", "package", "alone"] as const;
-export type Phase = typeof PHASES[number];
-
 export type Suite = {
   readonly name: string;
   /** One line for `--help`. */
   readonly purpose: string;
   readonly files: readonly string[];
-  readonly phase: Phase;
+  /** Its tests run last, one at a time. */
+  readonly runsAlone: boolean;
   /** What its tests start. The bundle starts in half the time of the source. */
   readonly program: "source" | "bundle" | "binary";
 };
@@ -22,8 +19,8 @@ export type Suite = {
 type SuiteRule = Pick<Suite, "name" | "purpose" | "program"> & {
   /** A file belongs to the suite with the innermost folder. */
   readonly folders: readonly string[];
-  /** In the tiers with long tests; `main` by default. */
-  readonly phase?: Phase;
+  /** Applies to the tiers with long tests. */
+  readonly runsAlone?: boolean;
   /** Files of other suites that it runs too. */
   readonly repeats?: readonly string[];
 };
@@ -64,8 +61,6 @@ const RULES: readonly SuiteRule[] = [
     purpose: "Raft scenarios and simulated clusters",
     folders: ["tests/scenarios", "tests/copies", "tests/simulation", "tests/linearizability"],
     program: "source",
-    // The suite `binary` uses only one core.
-    phase: "package",
   },
   {
     name: "mutants",
@@ -84,8 +79,6 @@ const RULES: readonly SuiteRule[] = [
     purpose: "The npm package, the single file and the container image",
     folders: ["tests/packaging"],
     program: "binary",
-    // Its builds replace files of the web page, which the nodes of other suites read.
-    phase: "package",
     repeats: ["tests/e2e/command_line_test.ts", "tests/e2e/registry_long_test.ts"],
   },
   {
@@ -93,7 +86,7 @@ const RULES: readonly SuiteRule[] = [
     purpose: "Clusters of node processes under load and faults",
     folders: ["tests/cluster"],
     program: "bundle",
-    phase: "alone",
+    runsAlone: true,
   },
 ];
 
@@ -104,10 +97,10 @@ export function tierOf(file: string): Tier {
 
 /** The suites that have files in a tier. */
 export function suitesOf(tier: Tier): Suite[] {
-  return RULES.flatMap(({ folders, phase = "main", repeats = [], ...suite }) => {
+  return RULES.flatMap(({ folders, runsAlone = false, repeats = [], ...suite }) => {
     const files = folders.flatMap(testFiles).filter((file) => tierOf(file) === tier);
     if (files.length === 0) return [];
-    return [{ ...suite, files: [...files, ...repeats], phase: tier === "test" ? "main" : phase }];
+    return [{ ...suite, files: [...files, ...repeats], runsAlone: runsAlone && tier !== "test" }];
   });
 }
 

@@ -1,5 +1,5 @@
-// One server of each kind for the tests that neither stop nor configure it. The runner starts them for a
-// whole tier; in a smaller run, each test starts its own.
+// One server of each kind for the tests that neither stop nor configure it. The runner starts them for
+// whole suites of `task test:full`; otherwise each test starts its own.
 
 import postgres from "postgres";
 import { TestKafka } from "./kafka/start.ts";
