@@ -3,10 +3,12 @@
 
 import assert from "node:assert/strict";
 import { nodeId, type TransportLimits } from "../../lib/base/mod.ts";
-import type { ClusterId, Incarnation, Timers } from "../../lib/base/mod.ts";
-import { systemTimers } from "../../lib/base/system.ts";
+import type { Clock, ClusterId, Incarnation, Timers } from "../../lib/base/mod.ts";
+import { systemClock, systemTimers } from "../../lib/base/system.ts";
+import { yieldToIo } from "../../lib/base/wait.ts";
 import type { Member, Message } from "../../lib/cluster/raft/mod.ts";
 import type { Frame, MemberIdentity } from "../../lib/cluster/transport/frames/frame.ts";
+import { plainSockets } from "../../lib/cluster/transport/mod.ts";
 import { eventually } from "../support/eventually.ts";
 import { RawListener, type RawPeer } from "../support/network/raw_peer.ts";
 import {
@@ -20,7 +22,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 const LIMITS = { pingMs: 20, idleMs: 600_000, welcomeMs: 60_000, lingerMs: 50 };
 /** Only for tests of this timeout. In others, it would close the connection of a slow test. */
-const SHORT_IDLE = { idleMs: 300 };
+const IDLE_MS = 300;
 /** The identity of the peer that the test plays. */
 const PEER = { id: nodeId(3), incarnation: "inc-3" as Incarnation };
 
@@ -32,8 +34,11 @@ async function withPeer(
   run: (one: TransportNode, two: TransportNode, listener: RawListener) => Promise<void>,
   limits: Partial<TransportLimits> = {},
   timers: Timers = systemTimers,
+  clock: Clock = systemClock,
 ): Promise<void> {
-  const lab = new TransportNodes(tcpTransports({ ...LIMITS, ...limits }, timers));
+  const lab = new TransportNodes(
+    tcpTransports({ ...LIMITS, ...limits }, timers, plainSockets, clock),
+  );
   const listener = new RawListener();
   try {
     const one = await lab.node({ id: 1 });
@@ -49,6 +54,28 @@ async function withPeer(
     await listener.close();
     await lab.close();
   }
+}
+
+/** Stands still between steps, so that a slow machine does not make a connection look idle. */
+class SteppedClock implements Clock {
+  #nowMs = 0;
+  readonly monotonic = () => this.#nowMs;
+  readonly wall = () => this.#nowMs;
+
+  /** Lets the nodes send and read one ping. */
+  async step(): Promise<void> {
+    this.#nowMs += LIMITS.pingMs;
+    await sleep(LIMITS.pingMs);
+    await yieldToIo(systemTimers);
+  }
+}
+
+function withIdleTimeout(
+  clock: Clock,
+  run: Parameters<typeof withPeer>[0],
+  limits: Partial<TransportLimits> = {},
+): Promise<void> {
+  return withPeer(run, { ...limits, idleMs: IDLE_MS }, systemTimers, clock);
 }
 
 /** Accepts the next connection of node 1 as a correct peer. */
@@ -147,14 +174,15 @@ Deno.test("the delay before a reconnection is short after a longer connection", 
 });
 
 Deno.test("idle nodes stay connected", async () => {
-  await withPeer(async (one, two) => {
+  const clock = new SteppedClock();
+  await withIdleTimeout(clock, async (one, two) => {
     await two.ask(one.id, text("x"));
-    await sleep(3 * SHORT_IDLE.idleMs);
+    while (clock.monotonic() < 3 * IDLE_MS) await clock.step();
     for (const node of [one, two]) {
       const lost = node.connections.items.filter(({ connected }) => !connected);
       assert.deepEqual(lost, []);
     }
-  }, SHORT_IDLE);
+  });
 });
 
 Deno.test("a peer with a wrong identity gets no messages", async () => {
@@ -198,32 +226,34 @@ Deno.test("a peer that breaks the protocol is disconnected, with an unknown outc
 });
 
 Deno.test("a peer that sends nothing is disconnected, with an unknown outcome of its requests", async () => {
-  await withPeer(async (one, _two, listener) => {
+  const clock = new SteppedClock();
+  await withIdleTimeout(clock, async (one, _two, listener) => {
     const code = codeOf(one.transport.request(PEER.id, text("x")));
-    const began = performance.now();
     const peer = await acceptConnection(listener);
     assert.equal((await peer.read()).type, "request");
+    while (await Promise.race([code, clock.step()]) === undefined);
     assert.equal(await code, "outcome_unknown");
-    assert.ok(performance.now() - began >= SHORT_IDLE.idleMs - LIMITS.pingMs);
+    assert.ok(clock.monotonic() >= IDLE_MS - LIMITS.pingMs);
     await peer.closed();
-  }, SHORT_IDLE);
+  });
 });
 
 Deno.test("a peer that sends only pings stays connected", async () => {
-  await withPeer(async (one, _two, listener) => {
+  const clock = new SteppedClock();
+  await withIdleTimeout(clock, async (one, _two, listener) => {
     const answer = one.transport.request(PEER.id, text("x"));
     const peer = await acceptConnection(listener);
     const request = await peer.read();
     assert.ok(request.type === "request");
-    const until = performance.now() + 2 * SHORT_IDLE.idleMs;
-    while (performance.now() < until) {
+    const until = clock.monotonic() + 2 * IDLE_MS;
+    while (clock.monotonic() < until) {
       await peer.send({ type: "ping" });
-      await sleep(LIMITS.pingMs);
+      await clock.step();
     }
     await peer.send({ type: "answer", id: request.id, data: text("at last"), more: false });
     assert.deepEqual(await answer, text("at last"));
     assert.equal(listener.connectionCount, 1);
-  }, SHORT_IDLE);
+  });
 });
 
 Deno.test("a peer that stops reading uses at most its queue and does not delay others", async () => {
@@ -236,7 +266,8 @@ Deno.test("a peer that stops reading uses at most its queue and does not delay o
     commit: 0,
     round: 0,
   };
-  await withPeer(async (one, two, listener) => {
+  const clock = new SteppedClock();
+  await withIdleTimeout(clock, async (one, two, listener) => {
     const peer = await acceptConnection(listener);
     await one.ask(two.id, text("x"));
     // More than the buffers of the operating system plus the queue of 1 MB.
@@ -255,7 +286,7 @@ Deno.test("a peer that stops reading uses at most its queue and does not delay o
     const pings = (async () => {
       while (!isOver) {
         await peer.send({ type: "ping" });
-        await sleep(LIMITS.pingMs);
+        await clock.step();
       }
     })();
     const code = await waiting;
@@ -263,5 +294,5 @@ Deno.test("a peer that stops reading uses at most its queue and does not delay o
     await pings;
     assert.ok(code === "unavailable" || code === "outcome_unknown", String(code));
     await listener.peers.next();
-  }, { ...SHORT_IDLE, queueBytes: 1_000_000 });
+  }, { queueBytes: 1_000_000 });
 });

@@ -8,7 +8,7 @@ import {
   seededRng,
   type TransportLimits,
 } from "../../../lib/base/mod.ts";
-import type { NodeId, Timers } from "../../../lib/base/mod.ts";
+import type { Clock, NodeId, Timers } from "../../../lib/base/mod.ts";
 import { systemClock, systemTimers } from "../../../lib/base/system.ts";
 import type { Member, Message } from "../../../lib/cluster/raft/mod.ts";
 import {
@@ -55,6 +55,7 @@ export function tcpTransports(
   limits: Partial<TransportLimits> = {},
   timers: Timers = systemTimers,
   sockets: Sockets = plainSockets,
+  clock: Clock = systemClock,
 ): TransportKind {
   return {
     open: ({ id, incarnation = `inc-${id}`, address = "127.0.0.1:0" }, events) =>
@@ -62,7 +63,7 @@ export function tcpTransports(
         listen: address,
         nodeId: nodeId(id),
         incarnation: incarnation as Incarnation,
-        clock: systemClock,
+        clock,
         timers,
         rng: seededRng(id),
         log: SILENT,
