@@ -146,8 +146,14 @@ export class NetLab {
 
   async #filter(from: number, to: number, match: readonly string[]): Promise<void> {
     this.#hasHadDropRules = true;
-    const pair = ["-s", this.#address(from), "-d", this.#address(to)];
-    await this.#iptables("filter", ["FORWARD", ...pair, ...match, "-j", "DROP"]);
+    const source = ["-s", this.#address(from)];
+    const target = ["-d", this.#address(to)];
+    // The router does not forward a connection with a proxy: it ends there, whichever node has dialled.
+    const paths = this.#proxies === undefined ? [["FORWARD", ...source, ...target]] : [
+      ["INPUT", ...source, "-p", "tcp", "--dport", String(PROXY_PORT + to)],
+      ["OUTPUT", ...target, "-p", "tcp", "--sport", String(PROXY_PORT + from)],
+    ];
+    for (const path of paths) await this.#iptables("filter", [...path, ...match, "-j", "DROP"]);
   }
 
   /**
