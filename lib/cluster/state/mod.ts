@@ -26,6 +26,7 @@ export * from "./event.ts";
 export type * from "./features/commands.ts";
 export {
   checkFeature,
+  ANNOTATIONS_VERSION,
   COPIES_VERSION,
   FEATURE_VERSION,
   PLACES_VERSION,

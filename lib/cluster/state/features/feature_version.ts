@@ -15,8 +15,9 @@ import type { Command, CommandType } from "../command.ts";
  * 2: the positions of the `kafka` source have the id of their topic; data directories have format 2.
  * 3: copies of records and dead letters; positions of files beside their waiting records.
  * 4: steps, options and functions with `since: 4`; starts and stops of nodes, and the comparison of copies.
+ * 5: records of built-in sources are stored with their types and positions, and are copied.
  */
-export const FEATURE_VERSION = 4;
+export const FEATURE_VERSION = 5;
 
 export const COPIES_VERSION = 3;
 
@@ -31,6 +32,9 @@ export const UNSTORED_VERSION = 4;
 
 /** A partition keeps the revision of its first claim or last reset. */
 export const RESETS_VERSION = 4;
+
+/** Records of built-in sources are stored with their types and positions, and are copied. */
+export const ANNOTATIONS_VERSION = 5;
 
 /** The feature version of a new cluster until its leader raises it. */
 export const FIRST_FEATURE_VERSION = 1;
