@@ -67,10 +67,10 @@ export type JoinPass = <T>(
   pass: (each: EachRecord) => Promise<T>,
 ) => Promise<T>;
 
-/** The committed offset of a partition and the position that was stored with it. */
+/** The last record that the node has of a partition, or has committed, and the position after it. */
 export type ResumePoint = Pick<SourceRecord, "sequence" | "position">;
 
-/** Resolves when the records are on disk, which applies backpressure. `sender` drops those that still wait. */
+/** Resolves when the node has room for the records, and posts are on disk. `sender` drops those that still wait. */
 export type Push = (
   records: SourceRecords,
   sender?: AbortSignal,
@@ -81,12 +81,19 @@ export type PushOutcome = {
   readonly duplicateCount: number;
 };
 
-/** What a node lends a source that reports its progress to another system. */
+/** What a node lends the run of a partition. */
 export interface Progress {
   /** The committed offset and position, as far as this node knows them. */
   committed(): { readonly offset: bigint; readonly position: Uint8Array | undefined };
   /** Sets a position without a record. It is committed when all records before it are finished. */
   mark(position: Uint8Array): void;
+  /** The highest number that the partition had at the start of the run. */
+  readonly usedUpTo: bigint;
+  /**
+   * The numbers of the next push have a new base, which only its position knows. A sink with `exactlyOnce`
+   * gets these records once that position is stored.
+   */
+  rebase(): void;
 }
 
 export interface SourceStep {
@@ -311,23 +318,18 @@ type Kind<Role, Created, Options> = {
   create(options: Options, context: StepContext, previous?: Created): Created;
 };
 
+/**
+ * What a source gets when it reads again from a position.
+ *
+ * - `stable`: the same records with the same numbers, as long as the input has them.
+ * - `rereadable`: what the input has by then, with new numbers from `baseNumber`.
+ * - `transient`: nothing, so its records are stored before they are delivered.
+ */
+export type InputKind = "stable" | "rereadable" | "transient";
+
 export type SourceKind<Options = unknown> = Kind<"source", SourceStep, Options> & {
-  /**
-   * Whether the source can read its records again from the committed position, so that they need not be
-   * stored. It gets the options as `check` does.
-   */
-  readonly canReadAgain?: (written: Readonly<Record<string, unknown>>) => boolean;
-  /** Whether a record has the same number in every attempt. It gets the options as `check` does. */
-  readonly keepsIds?: (written: Readonly<Record<string, unknown>>) => boolean;
-  /** For messages: the inputs for which `keepsIds` is false, if it is true for others. */
-  readonly inputsWithNewIds?: string;
-  /** A record that is read again gets a new number, so it would not be known as a duplicate. */
-  readonly hasNewNumbers?: boolean;
-  /**
-   * Its new numbers are consecutive. The node then gives a row that comes again its earlier one. A row
-   * `of_table` has a position of its own, and can be gone when it is read again.
-   */
-  readonly countsRows?: "of_table" | "of_log";
+  /** It gets the options as `check` does. */
+  readonly input: (written: Readonly<Record<string, unknown>>) => InputKind;
   /** Reads the changes of tables, and so has `withOriginal`. Its name ends with `_changes`. */
   readonly hasChanges?: boolean;
   /** Runs on all nodes, not only on the owner of a partition. */

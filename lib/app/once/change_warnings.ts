@@ -10,7 +10,7 @@ export function findChangeWarnings({ specs, earlierSpecs, records }: JobNode): s
       return waitingCount === 0 ? [] : `${id} is not part of this job, so its waiting records ` +
         `(${waitingCount}) stay; run it to deliver them`;
     }
-    return findEditEffects(before, after, { waitingCount, deadCounts: new Map(), isStored: true })
+    return findEditEffects(before, after, { waitingCount, deadCounts: new Map() })
       .filter(({ severity }) => severity === "warning")
       // A job has no command for offsets; its other messages speak of positions.
       .map(({ message }) => `${id}: ${message.replaceAll("its offsets", "its positions")}`);

@@ -4,6 +4,7 @@ import { FileError } from "../../steps/formats/file_text.ts";
 import type { RecordReader } from "../../steps/formats/input.ts";
 import { openReader, type ReadOptions } from "../../steps/formats/record_reader.ts";
 import type { StandardInput } from "../../steps/files/standard_input.ts";
+import { baseNumber } from "../../steps/numbering.ts";
 
 const NAME = "stdin";
 
@@ -16,9 +17,7 @@ export async function readStandardInput(
   push: Push,
 ): Promise<void> {
   if (input.isForwardOnly) throw new PermanentError(`${NAME} was read in part already`);
-  // Above the numbers of earlier runs, also those that were not committed.
-  const now = BigInt(Math.floor(clock.wall())) * 1_000_000n;
-  const base = now > (from?.sequence ?? 0n) ? now : from?.sequence ?? 0n;
+  const base = baseNumber("bytes", clock.wall(), from);
   let reader: RecordReader | undefined;
   try {
     for (let size = 0;; await input.waitForMore(size)) {

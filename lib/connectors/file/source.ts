@@ -71,9 +71,7 @@ must not match the names that rotated files get.`,
   options: OPTIONS,
   newerValues: newerFormat,
   check: checkCsvOptions,
-  canReadAgain: isAtRest,
-  keepsIds: isAtRest,
-  inputsWithNewIds: "a followed file, standard input or a path by reference",
+  input: ({ path }) => typeof path === "string" && isStandardInput(path) ? "transient" : "stable",
   inputPath: (config) => config.get("path"),
   checkLoop: checkFileLoop,
   // The errors of records that 0.2.0 has stored have no checksum.
@@ -81,10 +79,6 @@ must not match the names that rotated files get.`,
   sampleOptions: (path) => ({ path, follow: false }),
   create: (options, context, previous) => new FileSource(options, context, previous),
 });
-
-function isAtRest({ path, follow = false }: Readonly<Record<string, unknown>>): boolean {
-  return follow === false && typeof path === "string" && !isStandardInput(path);
-}
 
 /** The feature version from which a node does not store the records of a file at rest. */
 const UNSTORED_SINCE = 4;

@@ -46,8 +46,7 @@ with the next number.`,
     Object.entries(template as object).flatMap(([key, expression]) =>
       checkExpression(`template.${formatName(key)}`, expression)
     ),
-  canReadAgain: () => true,
-  keepsIds: () => true,
+  input: () => "stable",
   create: (options, context) => ({
     partitions: () => Promise.resolve([0]),
     async run(_partition, from, push, signal) {

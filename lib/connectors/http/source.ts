@@ -102,7 +102,7 @@ A request waits until there is room for all its records. Only one that could nev
   secrets: /^(token|signature\.secret)$/,
   check: (written) => [...checkMetadata(written), ...checkFormat(written)],
   runsEverywhere: true,
-  keepsIds: () => true,
+  input: () => "transient",
   options: OPTIONS,
   pushPath: (config, pipelineId) => {
     const { path = pipelineId } = fromStageConfig(config);

@@ -85,8 +85,7 @@ is empty instead of null. With these two, the sink makes an exact copy.`,
   options: OPTIONS,
   newerValues: ({ since }) => since === "latest" ? [{ name: "since: latest", since: 3 }] : [],
   check: checkConnection,
-  canReadAgain: () => true,
-  keepsIds: () => true,
+  input: () => "stable",
   create: (options, context) => new KafkaSource(options, context),
 });
 

@@ -50,9 +50,7 @@ A changed key is a \`delete\` and an \`insert\`, and so is every update of a tab
   tables: [orders, customers]`,
   options: OPTIONS,
   check: checkOptions,
-  canReadAgain: () => true,
-  hasNewNumbers: true,
-  countsRows: "of_log",
+  input: () => "rereadable",
   hasChanges: true,
   create(options, context) {
     const names = namesOf(`${context.pipelineId}/${context.stageId}`, context.job !== undefined);

@@ -26,16 +26,14 @@ ${URL_DETAILS}`,
   cursor: [updated_at]`,
   options: pollingOptions(URL_OPTION, "Name of the table, or `database.table`"),
   check: checkOptions,
-  canReadAgain: () => true,
-  hasNewNumbers: true,
-  countsRows: "of_table",
+  input: () => "rereadable",
   create: (options, context) => ({
     partitions: () => Promise.resolve([0]),
-    async run(_partition, from, push, signal) {
+    async run(_partition, from, push, signal, progress) {
       using database = new Database(options.url, 1, context);
       try {
         const polled = await MysqlPolled.open(options, database, context, signal);
-        await new Reader(options, polled, context, { push, signal, from }).poll();
+        await new Reader(options, polled, context, { push, signal, from, progress }).poll();
       } catch (error) {
         throw signal.aborted ? error : unavailable(error);
       }

@@ -79,9 +79,7 @@ dropped. The column lists and row filters of a publication apply to the existing
     const drop = names.ownsPublication ? `; drop publication ${names.publication}` : "";
     return `its slot retains WAL until you run \`${dropSlotStatement(names)}${drop}\``;
   },
-  canReadAgain: () => true,
-  hasNewNumbers: true,
-  countsRows: "of_log",
+  input: () => "rereadable",
   hasChanges: true,
   create: (options, context) => new ChangesSource(options, context),
 });

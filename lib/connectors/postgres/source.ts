@@ -49,19 +49,17 @@ ${URL_DETAILS}`,
   cursor: [updated_at]`,
   options: OPTIONS,
   check: checkOptions,
-  canReadAgain: () => true,
-  hasNewNumbers: true,
-  countsRows: "of_table",
+  input: () => "rereadable",
   create: (options, context) => ({
     partitions: () => Promise.resolve([0]),
-    async run(_partition, from, push, signal) {
+    async run(_partition, from, push, signal, progress) {
       const { url } = options;
       const database = new Database({ url, connections: 1, applicationName: READER_NAME }, context);
       try {
         const query = createQuery(database, signal);
         const relation = await readRelation(query, options);
         const polled = new PostgresPolled(options, relation, query, context, signal);
-        await new Reader(options, polled, context, { push, signal, from }).poll();
+        await new Reader(options, polled, context, { push, signal, from, progress }).poll();
       } catch (error) {
         throw signal.aborted ? error : unavailable(error);
       } finally {

@@ -10,6 +10,7 @@ import { PrefixReader } from "./prefix_reader.ts";
 import { PermanentError } from "../../steps/step.ts";
 import { checkBucketLoop } from "./loop.ts";
 import { S3_LIMITS } from "./limits.ts";
+import { baseNumber } from "../../steps/numbering.ts";
 
 const { bucket, ...CONNECTION } = BUCKET_OPTIONS;
 
@@ -78,9 +79,7 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
   secrets: SECRETS,
   options: OPTIONS,
   check: (written) => [...checkPrefix(written), ...checkCsvOptions(written)],
-  // What is followed gets overwritten or moved away, also while its records wait.
-  canReadAgain: ({ follow = false }) => follow === false,
-  hasNewNumbers: true,
+  input: () => "rereadable",
   checkLoop: checkBucketLoop,
   create: (options, context) => ({
     partitions: () => Promise.resolve([0]),
@@ -95,9 +94,7 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
         );
       }
       const isWanted = keyFilter(prefix, match);
-      // A time and not a counter: after a crash, the same number could name another record.
-      const firstNumber = [from?.sequence ?? 0n, progress?.committed().offset ?? 0n]
-        .reduce((a, b) => a > b ? a : b, BigInt(Math.floor(context.clock.wall())) * 1_000_000n);
+      const firstNumber = baseNumber("bytes", context.clock.wall(), from, progress);
       const intervalMs = follow && !context.endsWithInput ? interval : undefined;
       const bucket = new (await import("./bucket.ts")).Bucket(options, context);
       const ended = new AbortController();

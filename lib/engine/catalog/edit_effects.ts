@@ -8,8 +8,6 @@ import {
   type StageIdentity,
 } from "../../model/pipeline/mod.ts";
 import { identitiesOf, targetOptions } from "./identify_stages.ts";
-import { fromStageConfig, writtenOptions } from "../../steps/mod.ts";
-import { findStep } from "./steps.ts";
 
 type Identities = ReadonlyMap<string, StageIdentity>;
 
@@ -18,8 +16,6 @@ export type EditEffect = { readonly severity: "note" | "warning"; readonly messa
 
 export type Backlog = {
   readonly waitingCount: number;
-  /** No waiting record is only in memory. */
-  readonly isStored?: boolean;
   /** By stage id. */
   readonly deadCounts: ReadonlyMap<string, number>;
 };
@@ -36,7 +32,6 @@ export function findEditEffects(
   const [old, current] = [identitiesOf(before), identitiesOf(after)];
   return [
     ...effectsOnWaiting(backlog.waitingCount, old, current),
-    ...backlog.waitingCount > 0 && !backlog.isStored ? effectsOnUnstored(before, after) : [],
     ...[...backlog.deadCounts].flatMap(([id, count]) => {
       const failedIn = count > 0 ? old.get(id) : undefined;
       return (failedIn && effectOnDeadLetters(count, failedIn, current)) ?? [];
@@ -76,18 +71,6 @@ function effectOnOffsets(
   return own === undefined ? note(`source ${id} is new, and starts without offsets`) : warning(
     `source ${id} has another input, but keeps its offsets; give it a new id to start without them`,
   );
-}
-
-function effectsOnUnstored(before: PipelineSpec, after: PipelineSpec): EditEffect[] {
-  const inputs = new Set(after.stages.filter(isBuiltInSource).map(targetOf));
-  return before.stages.filter(isBuiltInSource).flatMap((source) => {
-    const kind = findStep("source", source.builtin);
-    const isUnstored = kind?.canReadAgain?.(writtenOptions(kind, fromStageConfig(source.config)));
-    return !isUnstored || inputs.has(targetOf(source)) ? [] : warning(
-      `the old input of source ${source.id} is no longer read; what waits of it is only in memory, ` +
-        "and is lost if its node stops before it is delivered",
-    );
-  });
 }
 
 function effectsOnWaiting(count: number, old: Identities, current: Identities): EditEffect[] {

@@ -83,7 +83,7 @@ export function openSource(
         return outcome;
       };
       const markAndNote: Progress | undefined = progress && {
-        committed: () => progress.committed(),
+        ...progress,
         mark(position) {
           progress.mark(position);
           point = { sequence: point?.sequence ?? 0n, position };

@@ -165,6 +165,8 @@ export class PartitionRun {
       return { duplicateCount };
     };
     const progress: Progress | undefined = partition && {
+      usedUpTo: partition.nextNumber - 1n,
+      rebase: () => {},
       committed: () => {
         const current = plane.localState.offsets.get(sourceId)?.get(number);
         return { offset: current?.offset ?? 0n, position: current?.position?.bytes };

@@ -96,9 +96,10 @@ export class RunningSource {
     const given = fromStageConfig(stage.config);
     const source = this.#source = openSource(kind, given, context);
     // The input of a job is often replaced before its next run, and its dead letters leave at once.
-    const canReadAgain = stepAccess.job?.keepsPositions !== true &&
-      (kind.canReadAgain?.(writtenOptions(kind, given)) ?? false);
-    const { isLocal = false, hasNewNumbers = false } = kind;
+    const input = kind.input(writtenOptions(kind, given));
+    const canReadAgain = stepAccess.job?.keepsPositions !== true && input !== "transient";
+    const hasNewNumbers = input === "rereadable";
+    const { isLocal = false } = kind;
     // A job does not wait for a file as it does for a server.
     const failsForGood = (error: unknown) =>
       stepAccess.endsWithInput === true &&
@@ -109,11 +110,10 @@ export class RunningSource {
       source,
       sourceId,
       status,
-      keepsAccepted: isLocal || hasNewNumbers ||
-        (stepAccess.job !== undefined && kind.canReadAgain === undefined),
+      keepsAccepted: isLocal || hasNewNumbers,
       canReadAgain,
       hasNewNumbers,
-      countsRows: stepAccess.job === undefined ? kind.countsRows : undefined,
+      countsRows: undefined,
       failsForGood,
     };
   }

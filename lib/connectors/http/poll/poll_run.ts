@@ -12,6 +12,7 @@ import type { Item } from "./page_content.ts";
 import type { PollOptions } from "./poll_options.ts";
 import { NO_SCAN, NOTHING_KNOWN } from "./poll_scan.ts";
 import { type PollState, PollStates, resumesAtPage, START } from "./poll_state.ts";
+import { baseNumber } from "../../../steps/numbering.ts";
 
 export type Output = { readonly push: Push; readonly progress: Progress | undefined };
 
@@ -41,9 +42,7 @@ export class PollRun {
     if (continues && stored !== undefined) this.dueAt = previous?.dueAt ?? 0;
     this.state = this.#adopt(stored);
     this.#point = from;
-    // Numbers of an earlier run may belong to other items, since pages change. A clock is beyond them.
-    const now = BigInt(Math.floor(context.clock.wall())) * 1_000n;
-    this.#sequence = from === undefined || now > from.sequence ? now : from.sequence;
+    this.#sequence = baseNumber("records", context.clock.wall(), from, output.progress);
   }
 
   /** Forgets what was read. */

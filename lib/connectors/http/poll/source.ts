@@ -36,7 +36,7 @@ export const POLL = source({
     [checkHeaders, checkEncoding, checkCsvOptions, checkPaths, checkPaging, checkTemplates].flatMap(
       (check) => check(written),
     ),
-  hasNewNumbers: true,
+  input: () => "rereadable",
   create: (options, context, previous) => new PollSource(options, context, previous),
 });
 

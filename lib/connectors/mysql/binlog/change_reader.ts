@@ -38,6 +38,7 @@ import {
 } from "./server.ts";
 import { Transactions } from "./transactions.ts";
 import { checkCatalog, warnOfLostGtids } from "./warnings.ts";
+import { baseNumber } from "../../../steps/numbering.ts";
 
 /** Between two positions without a record: each is an entry in the Raft log. */
 const MARK_MS = 1_000;
@@ -128,12 +129,8 @@ export class ChangeReader {
       start: start && await this.#resumption.startAt(start.lsn),
       ...{ tables: [], listed: 0, aliases: [], copy: options.snapshot ? NOT_STARTED : undefined },
     };
-    // Numbers of an earlier run may belong to other rows. The clock of the server is beyond them, on
-    // any node, as long as there is less than a record per microsecond.
-    const sequence = [from?.sequence ?? 0n, run.progress?.committed().offset ?? 0n].reduce(
-      (a, b) => a > b ? a : b,
-      micros,
-    );
+    // The clock of the server is the same for all nodes.
+    const sequence = baseNumber("records", Number(micros / 1_000n), from, run.progress);
     const outbox = this.#outbox = new Outbox<Position>(run, POSITION_FORMAT, {
       ...position,
       run: micros.toString(36),

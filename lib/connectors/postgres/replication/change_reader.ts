@@ -46,6 +46,7 @@ import { waitForWriters } from "./visibility.ts";
 import { checkTables, warnOfCatalog } from "./warnings.ts";
 import { Witness } from "./witness.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
+import { baseNumber } from "../../../steps/numbering.ts";
 
 const INSPECT_MS = 2_000;
 
@@ -131,10 +132,8 @@ export class ChangeReader {
     const origin = this.#tables.origin = crc32(
       JSON.stringify([system?.systemid, server.database, names.slot, names.publication]),
     );
-    // Numbers of an earlier run may belong to other rows. The clock of the server is beyond them, on
-    // any node, as long as there is less than a record per microsecond.
-    const used = [from?.sequence ?? 0n, run.progress?.committed().offset ?? 0n];
-    const sequence = used.reduce((a, b) => a > b ? a : b, micros);
+    // The clock of the server is the same for all nodes.
+    const sequence = baseNumber("records", Number(micros / 1_000n), from, run.progress);
     const stored = from === undefined
       ? { origin, lsn: 0n, tables: [], listed: 0, copy: NOT_STARTED }
       : decodePosition(from.position);

@@ -1,9 +1,16 @@
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
-import { PermanentError, type Push, type ResumePoint, type StepContext } from "../../step.ts";
+import {
+  PermanentError,
+  type Progress,
+  type Push,
+  type ResumePoint,
+  type StepContext,
+} from "../../step.ts";
 import { type Cursor, decodePosition, type Origin, positionEncoder } from "./cursor.ts";
 import { CursorWatch } from "./cursor_watch.ts";
 import type { Polled, PolledRow, ReadOptions, Relation } from "./polled.ts";
+import { baseNumber } from "../../numbering.ts";
 
 /** Until the size of the rows is known. */
 const FIRST_BATCH_ROWS = 50;
@@ -13,6 +20,7 @@ export type ReaderRun = {
   readonly push: Push;
   readonly signal: AbortSignal;
   readonly from: ResumePoint | undefined;
+  readonly progress: Progress | undefined;
 };
 
 /** Reads the rows of a table or query in the order of their cursor. */
@@ -36,10 +44,7 @@ export class Reader {
     this.#watch = new CursorWatch(options, polled, context, stored);
     this.#last = stored?.cursor;
     this.#position = from?.position;
-    // Numbers of an earlier run may belong to other rows, since rows can move. A clock is beyond them
-    // as long as there is less than a row per microsecond.
-    const now = BigInt(Math.floor(context.clock.wall())) * 1_000n;
-    this.#sequence = from === undefined || now > from.sequence ? now : from.sequence;
+    this.#sequence = baseNumber("records", context.clock.wall(), from, run.progress);
   }
 
   /** Ends only if the source does not follow. */

@@ -21,11 +21,9 @@ export function whyNotExactlyOnce(
     .map((i) => stages[i] as Stage);
   for (const { stageType, builtin, config } of upstream) {
     const kind = stageType === "source" ? kindOf(builtin) : undefined;
-    if (kind === undefined || kind.keepsIds?.(writtenOptions(kind, fromStageConfig(config)))) {
-      continue;
-    }
-    const what = kind.inputsWithNewIds ?? `the source ${builtin}`;
-    return `records of ${what} get new ids when they are read again, so a repeat cannot be ` +
+    if (kind === undefined || kind.runsEverywhere) continue;
+    if (kind.input(writtenOptions(kind, fromStageConfig(config))) === "stable") continue;
+    return `records of the source ${builtin} get new ids when they are read again, so a repeat cannot be ` +
       "recognized; use key instead";
   }
   if (whenFull === "dead_letter") {
