@@ -8,7 +8,7 @@ import {
 } from "../base/mod.ts";
 import { type BufferSettings, type Partition, RecordBuffer } from "./buffer/mod.ts";
 import type { ControlPlane } from "../cluster/node/api.ts";
-import { publicSourceOf } from "../cluster/state/mod.ts";
+import { ANNOTATIONS_VERSION, publicSourceOf, type ReplicatedState } from "../cluster/state/mod.ts";
 import type { RecordStore } from "../cluster/storage/mod.ts";
 import type { Logger } from "../base/telemetry/mod.ts";
 import { Copies } from "./copies/copies.ts";
@@ -33,6 +33,8 @@ import { RecordWriter } from "./store/record_writer.ts";
 import { type RecoveredRecords, recoverRecords } from "./store/recovery.ts";
 import { StoreRepair } from "./store/store_repair.ts";
 import { Unconfirmed } from "./store/unconfirmed.ts";
+import { LateWrites } from "./sources/late_writes.ts";
+import { ReadIntake } from "./sources/read_intake.ts";
 
 export type RecordRouterOptions = {
   readonly settings: BufferSettings;
@@ -83,7 +85,9 @@ export class RecordRouter {
   readonly nodeStart: NodeStart;
   readonly partitions: PartitionControl;
   readonly pipelines: PipelineView = new PipelineView(() => this.#onPipelineChange());
-  /** Of built-in sources. */
+  /** These three serve built-in sources. */
+  readonly reads: ReadIntake;
+  readonly lateWrites: LateWrites;
   readonly positions: SourcePositions;
   /** What the built-in sources that run on this node report, by source id. */
   readonly sourceNotices = new Map<string, StageNotices>();
@@ -102,8 +106,12 @@ export class RecordRouter {
     this.buffer = buffer;
     const repair = this.#repair = new StoreRepair(options);
     const unconfirmed = new Unconfirmed(buffer, recovered.unconfirmedNotes);
+    const { plane, nodeId } = options;
+    const mayAnnotate = (): boolean => plane.localState.featureVersion >= ANNOTATIONS_VERSION;
     const writer = this.writer = new RecordWriter({
       ...{ ...options, ...recovered, repair, unconfirmed },
+      mayAnnotate,
+      secure: (run) => this.lateWrites.secure(run),
       whenStarted: () => this.nodeStart.whenRunning(),
       repairRecords: (positions) => this.copies.recordRepair.repair(positions),
       protect: (letters, written) => this.copies.driver.protect(letters, written),
@@ -114,12 +122,16 @@ export class RecordRouter {
         this.#onCapacityReleased();
       },
     });
-    this.positions = new SourcePositions(
+    const positions = this.positions = new SourcePositions({
+      plane,
       writer,
-      recovered.acceptedPositions,
-      recovered.numberedRows,
-    );
-    const onRemoved = () => this.#onCapacityReleased();
+      acceptedPositions: recovered.acceptedPositions,
+      mayHavePositions: (sourceId) => this.copies.placement.mayBeRead(sourceId),
+    });
+    const onRemoved = (): void => {
+      this.lateWrites.check();
+      this.#onCapacityReleased();
+    };
     this.#committer = new OffsetCommitter({
       ...{ ...options, buffer, writer, onRemoved },
       positions: this.positions,
@@ -128,7 +140,6 @@ export class RecordRouter {
     const common = { ...options, ...recovered, repair, writer, start, pipelines: this.pipelines };
     const onStored = (partition: Partition, pipelineIds: Iterable<string>) =>
       this.#listener?.onRecords(partition, pipelineIds);
-    const { plane, nodeId } = options;
     const pushToOther = callPush(plane);
     const pushTo: typeof pushToOther = (owner, push) =>
       owner === nodeId ? this.pushes.acceptForwarded(push) : pushToOther(owner, push);
@@ -156,9 +167,30 @@ export class RecordRouter {
       onWatermark: (partition) => this.#committer.add(partition),
       onVouched: (partition) => this.#resumePartition(partition),
     });
+    const lateWrites = this.lateWrites = new LateWrites({
+      ...common,
+      positions,
+      mayAnnotate,
+      copier: copies.driver,
+      onAccepted: (count) => intake.addCount("accepted", count),
+      onChange: (partition, pipelineIds) => {
+        onStored(partition, pipelineIds);
+        this.onProgress(partition);
+      },
+    });
+    this.reads = new ReadIntake({
+      ...common,
+      intake,
+      lateWrites,
+      positions,
+      lease,
+      onRecords: onStored,
+      onFull: (pipelineIds) => this.#listener?.onFull(pipelineIds),
+    });
     this.pushes = new PushRouter({ ...options, intake, claims, lease, placement, pushTo });
     this.partitions = new PartitionControl({
       ...{ ...common, claims, lease, roles: copies.driver },
+      storeRead: () => lateWrites.flush(),
       abortCalls: () => this.#calls.abort(),
     });
     this.deadLetters = new DeadLetterManager({
@@ -204,6 +236,10 @@ export class RecordRouter {
 
   get nodeId(): NodeId {
     return this.#options.nodeId;
+  }
+
+  get state(): ReplicatedState {
+    return this.#options.plane.localState;
   }
 
   /** Reads the copies that this node has of the dead letters of another. */
@@ -272,6 +308,8 @@ export class RecordRouter {
 
   /** Accepts no more records. Resolves when the progress so far is on disk. */
   async stop(): Promise<void> {
+    if (this.buffer.provisional.bytes > 0) await this.lateWrites.flush();
+    this.lateWrites.stop();
     this.#unwatchState();
     this.pushes.stop();
     this.intake.stop();

@@ -158,10 +158,11 @@ test("apply warns of a source that loses its offsets, or keeps those of another 
   );
 });
 
-test("apply warns of waiting records that are not stored, and whose input it removes", async (node) => {
+test("apply does not warn of a removed input, since its waiting records are stored", async (node) => {
   await using p = await start(node, "unstored");
   p.statuses.erp = 503;
   await p.apply([], ["erp"], { source: { generate: { count: 3 } } });
   await p.waits(3);
-  assert.match((await p.apply([], ["erp"])).join(), /old input of source source is no longer read/);
+  assert.doesNotMatch((await p.apply([], ["erp"])).join(), /no longer read/);
+  await p.waits(3);
 });

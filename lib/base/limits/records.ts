@@ -16,7 +16,11 @@ export const RECORD_LIMITS = {
   shrinkMinFreeBytes: 16 * MIB,
   /** A database with more data is not shrunk, since copying it would delay the start. */
   shrinkMaxUsedBytes: 256 * MIB,
-  /** Memory for the waiting records of one source that can read them again, and of all on a node. */
+  /** Time after which unfinished records of a built-in source are stored. */
+  unstoredMs: 1_000,
+  /** How long a stop or a hand-over waits for that write and its copy. */
+  lateWriteMs: 3_000,
+  /** Memory for the records of one source until then, and of all on a node. */
   unstoredSourceBytes: 16 * MIB,
   unstoredBytes: 64 * MIB,
   /** Records per pushed batch. */

@@ -25,14 +25,13 @@ export { decodeOutcome, encodeOutcome } from "./outcome_codec.ts";
 export * from "./event.ts";
 export type * from "./features/commands.ts";
 export {
-  checkFeature,
   ANNOTATIONS_VERSION,
+  checkFeature,
   COPIES_VERSION,
   FEATURE_VERSION,
   PLACES_VERSION,
   PRESENCE_VERSION,
   requireFeatureVersion,
-  UNSTORED_VERSION,
 } from "./features/feature_version.ts";
 export type * from "./groups/commands.ts";
 export type { ConsumerGroup, ConsumerGroupMember } from "./groups/group.ts";

@@ -41,7 +41,12 @@ export async function testProgress(
       await produce("lag", ["1", "2", "3"]);
       const status = new StageNotices(systemClock);
       let offset = 0n;
-      const progress: Progress = { committed: () => ({ offset, position: undefined }), mark() {} };
+      const progress: Progress = {
+        usedUpTo: 0n,
+        rebase: () => {},
+        committed: () => ({ offset, position: undefined }),
+        mark() {},
+      };
       const room = Promise.withResolvers<void>();
       const source = open({ topic: "lag", group: "tools" }, { status, endsWithInput: false });
       const run = new SourceRun(source, { progress, onPush: () => room.promise });
@@ -81,6 +86,8 @@ export async function testProgress(
       await produce("latest", ["old"]);
       const positions = new Map<number, Uint8Array>();
       const progress: Progress = {
+        usedUpTo: 0n,
+        rebase: () => {},
         committed: () => ({ offset: 0n, position: undefined }),
         mark: (position) => positions.set(0, position),
       };

@@ -25,6 +25,8 @@ const { signal } = new AbortController();
 async function read(s3: MockS3, from?: ResumePoint, options = {}) {
   let position = from?.position;
   const progress = {
+    usedUpTo: 0n,
+    rebase: () => {},
     committed: () => ({ offset: 0n, position }),
     mark: (it: Uint8Array) => position = it,
   };

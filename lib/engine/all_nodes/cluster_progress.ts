@@ -52,7 +52,7 @@ export type SummaryReport = {
 
 export type LedgerReport = LedgerCounts & {
   readonly replays: ReplayCounts;
-  /** Waiting records that were pushed and have no copy. */
+  /** Waiting records that have no copy. */
   readonly onOneDisk: number;
   /** Partitions with records that wait for an absent node. */
   readonly held: readonly HeldPartition[];
@@ -117,13 +117,14 @@ export class ClusterProgress {
       (state, stranded) =>
         [...findHeldPartitions(state), ...stranded].filter(({ sourceId }) =>
           records.pipelines.allPipelinesOf(state, sourceId).includes(pipelineId) &&
-          records.copies.placement.isPushed(sourceId)
+          records.copies.placement.needsCopies(sourceId)
         ),
     );
-    const { ledger, replays } = this.#sumProgress(pipelineId, answers);
+    const { ledger, replays, nodes } = this.#sumProgress(pipelineId, answers);
+    const unacceptedCount = nodes.reduce((sum, it) => sum + (it.unacceptedCount ?? 0), 0);
     const heldBy = [...new Set(held.map(({ nodeId }) => nodeId))];
     return {
-      records: Math.max(ledger.waiting, replays.waiting),
+      records: Math.max(ledger.waiting + unacceptedCount, replays.waiting),
       unreachable: answers.unreachable,
       ...(heldBy.length > 0 && { heldBy }),
     };

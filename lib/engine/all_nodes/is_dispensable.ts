@@ -31,7 +31,7 @@ export async function isDispensable(
   return await plane.read((state) => {
     const hasCopies = (partition: PartitionId) => {
       if (
-        !placement.isPushed(partition.sourceId) &&
+        !placement.needsCopies(partition.sourceId) &&
         pipelines.nodeFor(state, partition.sourceId) !== id
       ) return true;
       const ownership = getOwnership(state, partition);

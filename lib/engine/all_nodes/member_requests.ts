@@ -313,9 +313,10 @@ export class MemberRequestHandler {
   }
 
   #progress(pipelineId: string): PipelineProgress {
-    const { ledger, replays, onOneDisk, stages } = this.stats.of(pipelineId);
+    const { ledger, replays, onOneDisk, stages, unacceptedCount } = this.stats.of(pipelineId);
     return {
       ledger,
+      ...unacceptedCount > 0 && { unacceptedCount },
       replays,
       onOneDisk,
       ...this.#readCopies()(pipelineId),

@@ -19,6 +19,8 @@ export type NodeCopies = {
 export type PipelineProgress = NodeCopies & {
   readonly stages: Readonly<Record<string, StageProgress>>;
   readonly ledger: LedgerCounts;
+  /** As in `PipelineStats`; omitted if there are none. */
+  readonly unacceptedCount?: number | undefined;
   readonly replays: ReplayCounts;
   /** Waiting records without a copy. Nodes that make no copies yet omit it. */
   readonly onOneDisk?: number | undefined;

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { type Clock, type Millis, type NodeId, SEARCH_LIMITS } from "../../base/mod.ts";
 import { type RecordLog, type RunPart, STATUS } from "../buffer/mod.ts";
-import { StepRecord } from "../../model/record/mod.ts";
+import { splitAnnotation } from "../../model/record/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { positionsOf } from "../store/record_writer.ts";
 import { isLarge, truncate } from "../taps/tap_event.ts";
@@ -42,10 +42,9 @@ export async function listWaitingRecords(
     const { run, from } = part;
     // It can have been delivered while the previous one was read.
     if (run.statusOf(from, run.slotOf(pipelineId)) !== STATUS.waiting) continue;
-    const [whole] = run.unstored === undefined ? await writer.readItems(positionsOf([part])) : [
-      run.unstored.batch && new StepRecord(run.unstored.batch, 0, run.unstored.from + from).bytes,
-    ];
-    if (whole === undefined) continue;
+    const [stored] = await writer.readItems(positionsOf([part]));
+    if (stored === undefined) continue;
+    const whole = splitAnnotation(stored).record;
     const record = isLarge(whole) ? truncate(withWholeId(whole)) : withWholeId(whole);
     if ((bytes += record.length) > SEARCH_LIMITS.waitingBytes) break;
     found.push({
@@ -63,7 +62,7 @@ export async function listWaitingRecords(
 function* waitingIn(log: RecordLog, pipelineId: string): Generator<RunPart> {
   for (const { run, from, to } of log.parts()) {
     const slot = run.slotOf(pipelineId);
-    if (slot < 0 || !run.isStored || run.isReleased) continue;
+    if (slot < 0 || !run.isStored || run.provisional) continue;
     for (let i = from; i < to; i++) {
       if (run.statusOf(i, slot) === STATUS.waiting) yield { run, from: i, to: i + 1 };
     }

@@ -32,6 +32,8 @@ export class Partition {
   holdsOffset = false;
   /** Ends the run of its built-in source at once, which then starts again at its position. */
   stopSource: (() => void) | undefined;
+  /** The last epoch in which its built-in source has started. That reads all records that the log lacks. */
+  readEpoch: Revision | undefined;
   #committedOffset = 0n;
   /** The highest offset that this node has proposed in its epoch. */
   #proposedOffset = 0n;
@@ -52,7 +54,11 @@ export class Partition {
     return this.#committedOffset;
   }
 
-  /** For an internal source, the number of the next new record. */
+  get proposedOffset(): bigint {
+    return this.#proposedOffset;
+  }
+
+  /** The lowest number that a new record can have. */
   get nextNumber(): bigint {
     const { lastNumber } = this.numbered;
     const last = lastNumber > this.#committedOffset ? lastNumber : this.#committedOffset;
@@ -234,6 +240,7 @@ export class Partition {
   /** Another node is the owner now. Batches in progress have no effect any more. */
   endEpoch(): void {
     this.epoch = 0;
+    this.stopSource?.();
     this.hasEarlierOwners = false;
     this.numbered.invalidate();
     this.unnumbered.invalidate();

@@ -20,6 +20,8 @@ export class PipelineBacklog {
   replays: ReplayCounts = { waiting: 0, failed: 0 };
   /** The stage that holds up the others; "" if unknown. */
   bottleneck = "";
+  /** How often this node has lost a partition with uncommitted records of the pipeline. */
+  rewindCount = 0;
   #capacity: CapacityTracker;
 
   constructor(

@@ -14,6 +14,7 @@ import {
   type StatusRange,
 } from "./record_run.ts";
 import { SourceState } from "./source.ts";
+import { ProvisionalRuns } from "./provisional_runs.ts";
 
 export type BufferSettings = {
   /** Stored records of all pipelines. */
@@ -27,6 +28,7 @@ export type BufferSettings = {
 /** The unfinished records of a node, as references: payloads stay in the record store. */
 export class RecordBuffer {
   readonly flow: FlowControl;
+  readonly provisional = new ProvisionalRuns();
   readonly #sources = new Map<string, SourceState>();
   readonly #backlogs = new Map<string, PipelineBacklog>();
   /** Ledgers that the next write has to store. */
@@ -84,10 +86,29 @@ export class RecordBuffer {
     for (const id of audience.pipelineIds) this.#changedLedger(id, audience).accept(count);
   }
 
-  /** Counts records that stay in memory. */
-  acceptUnstored(audience: Audience, count: number): void {
+  /** Adds a run that is only in memory, where it takes `bytes`. */
+  addProvisional(partition: Partition, run: RecordRun, bytes: number): void {
+    const { audience, count } = run;
+    partition.add(run);
+    this.provisional.add(partition, run, bytes);
     this.#count(audience, count);
     for (const id of audience.pipelineIds) this.#ledger(id, audience).acceptUnstored(count);
+  }
+
+  /** The next write stores `count` records of such a run, or removes them again if it is negative. */
+  keep({ audience }: RecordRun, count: number): void {
+    for (const id of audience.pipelineIds) this.#changedLedger(id, audience).keep(count);
+  }
+
+  /** Removes the provisional runs of ended epochs. Returns what has to change in the store. */
+  dropProvisional(partition: Partition): StateChange[] {
+    const outdated = partition.numbered.parts()
+      .filter(({ run: { provisional } }) => provisional && provisional.epoch !== partition.epoch);
+    return outdated.toArray().flatMap((part) => {
+      partition.withdraw(part.run);
+      this.onRemoved(part, part.run.audience.pipelineIds);
+      return part.run.stateChanges(part.from, part.to, 0);
+    });
   }
 
   /** Counts records that were finished before the start, and never stored. */
@@ -153,7 +174,7 @@ export class RecordBuffer {
     return slice.log.settle(slice, outcomes);
   }
 
-  /** Takes records that a sink holds out of the limits, and out of memory. With -1 they count again. */
+  /** Takes records that a sink holds out of the limits. With -1 they count again. */
   hold({ pipelineId, parts, count }: Slice, sign: 1 | -1): void {
     this.flow.add(this.backlog(pipelineId), -sign * count);
     for (const { run, from, to } of parts) {
@@ -163,9 +184,9 @@ export class RecordBuffer {
       counts[slot]! += sign * (to - from);
       // The node counts a record once, however many pipelines it enters.
       this.flow.capacity.add(before - Math.max(...counts));
-      const isIdle = sign > 0 && run.unstored !== undefined &&
+      const isIdle = sign > 0 && run.provisional?.phase === "memory" &&
         counts.every((held, i) => held === run.countWaiting(i, 0, run.count));
-      if (isIdle) run.unstored = { batch: undefined, from: 0 };
+      if (isIdle && run.provisional) run.provisional.phase = "held";
     }
   }
 
@@ -175,8 +196,9 @@ export class RecordBuffer {
    */
   onRemoved({ run, from, to }: RunPart, handedOverTo: readonly string[] = []): void {
     this.flow.capacity.add(from - to);
+    if (run.isOnlyInMemory) this.keep(run, to - from);
+    if (to === run.count) this.provisional.end(run, handedOverTo.length === 0);
     run.audience.pipelineIds.forEach((id, slot) => {
-      if (run.unstored !== undefined) this.#changedLedger(id, run.audience).keep(to - from);
       const backlog = this.backlog(id);
       const ledger = this.#changedLedger(id, run.audience);
       const isHandedOver = handedOverTo.includes(id);

@@ -68,9 +68,13 @@ export class RecordLog {
     return this.#parts[this.#start];
   }
 
+  get last(): RunPart | undefined {
+    return this.isEmpty ? undefined : this.#parts[this.#parts.length - 1];
+  }
+
   /** 0 for an empty log. */
   get lastNumber(): bigint {
-    const last = this.isEmpty ? undefined : this.#parts[this.#parts.length - 1];
+    const { last } = this;
     return last === undefined ? 0n : lastNumberOf(last);
   }
 
@@ -113,7 +117,7 @@ export class RecordLog {
     }
   }
 
-  /** Removes a run that could not be stored. */
+  /** Removes a run that was not accepted. */
   withdraw(run: RecordRun): void {
     for (let at = this.#parts.length - 1; at >= this.#start; at--) {
       if (this.#parts[at]?.run !== run) continue;
@@ -144,8 +148,11 @@ export class RecordLog {
     let finished = sequence;
     const unwritten = this.#firstUnwritten();
     for (const { run, from, to } of this.parts()) {
-      let end = run.isStored && !run.awaitsCopy ? run.finishedUntil(from, to) : from;
+      const isBusy = run.awaitsCopy || run.provisional?.phase === "writing";
+      let end = run.isAvailable && !isBusy ? run.finishedUntil(from, to) : from;
       if (unwritten !== undefined) end = Math.min(end, run.countUpTo(unwritten - 1n));
+      // Only its end has a position, so a crash would count the first records twice.
+      if (end < to && run.provisional !== undefined) break;
       if (end > from) finished = run.numberAt(end - 1);
       if (end < to) break;
     }
@@ -158,7 +165,7 @@ export class RecordLog {
     for (let i = this.#start; i < this.#parts.length; i++) {
       const { run, from, to } = this.#parts[i] as RunPart;
       const slot = run.slotOf(pipelineId);
-      if (slot >= 0 && run.isStored && run.countWaiting(slot, from, to) > 0) return run.storedAt;
+      if (slot >= 0 && run.isAvailable && run.countWaiting(slot, from, to) > 0) return run.storedAt;
     }
     return undefined;
   }
@@ -329,7 +336,7 @@ function takeFrom(
   slice: NewSlice,
 ): number {
   const slot = run.slotOf(pipelineId);
-  if (!run.isStored || (limits.needsCopy && run.awaitsCopy)) return from;
+  if (!run.isAvailable || (limits.needsCopy && run.awaitsCopy)) return from;
   if (slot < 0) return to;
   const { upTo } = limits;
   const end = upTo === undefined || run.first === 0n ? to : Math.min(to, run.countUpTo(upTo));

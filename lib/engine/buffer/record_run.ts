@@ -1,4 +1,4 @@
-import type { Millis } from "../../base/mod.ts";
+import type { Millis, Revision } from "../../base/mod.ts";
 import type { ReadBatch } from "../../model/record/mod.ts";
 
 /** What became of a record in one pipeline. */
@@ -44,6 +44,16 @@ export type StateChange = {
   readonly state: number;
 };
 
+/** The state of a run that is neither committed nor stored with its copy. */
+export type Provisional = {
+  /** It is dropped when this epoch has ended. */
+  readonly epoch: Revision;
+  /** It is delivered only once it is accepted. */
+  readonly storesFirst: boolean;
+  /** `held`: in memory, and sinks hold all its records. */
+  phase: "memory" | "held" | "writing" | "copying";
+};
+
 /** Whether one run can have both numbers: distances are exact up to 2^53. */
 export function fitInRun(first: bigint, last: bigint): boolean {
   return last - first <= BigInt(Number.MAX_SAFE_INTEGER);
@@ -62,8 +72,12 @@ export class RecordRun {
   keys: readonly string[] | undefined;
   /** Of a replay since the start of the node: its dead letter, if that has a copy. */
   letter: { readonly position: number; readonly failedAt: Millis } | undefined;
-  /** Set if the records are not in the store: they are those of this batch, from `from` on. */
-  unstored: { readonly batch: ReadBatch | undefined; readonly from: number } | undefined;
+  /** Set until records that a built-in source has read count as accepted. */
+  provisional: Provisional | undefined;
+  /** Set while the records are in memory: they are those of this batch, from `from` on. */
+  memory: { readonly batch: ReadBatch; readonly from: number } | undefined;
+  /** Where its built-in source continues after it. Undefined unless this process has read it. */
+  sourcePosition: (() => Uint8Array) | undefined;
   /** Position of the first record in the store, or all positions if they aren't consecutive. */
   #positions: number | Float64Array | undefined;
   /** Two bits per record and pipeline; a number while all records are alike. */
@@ -76,11 +90,6 @@ export class RecordRun {
   ) {
     const { length } = audience.pipelineIds;
     this.#words = new Array(Math.max(1, Math.ceil(length / PIPELINES_PER_WORD))).fill(0);
-  }
-
-  /** The records are neither in the store nor in memory: a sink holds them, and their source can read them again. */
-  get isReleased(): boolean {
-    return this.unstored !== undefined && this.unstored.batch === undefined;
   }
 
   get count(): number {
@@ -133,7 +142,16 @@ export class RecordRun {
     return sequence + BigInt(this.countConsecutive(from, this.count));
   }
 
-  /** Whether the records can be delivered. Those that need no disk count as stored once they are admitted. */
+  /** Whether the records can be delivered. */
+  get isAvailable(): boolean {
+    return this.provisional === undefined ? this.isStored : !this.provisional.storesFirst;
+  }
+
+  /** Whether a crash would leave no trace of records that may have been delivered. */
+  get isOnlyInMemory(): boolean {
+    return this.memory !== undefined && !this.isStored;
+  }
+
   get isStored(): boolean {
     return this.#positions !== undefined;
   }
@@ -269,7 +287,7 @@ export class RecordRun {
   /** Changes that store the current status of the records, or `newState` for all of them. */
   stateChanges(from: number, to: number, newState?: number): StateChange[] {
     const changes: StateChange[] = [];
-    if (this.unstored !== undefined) return changes;
+    if (this.isOnlyInMemory) return changes;
     let last: { position: number; count: number; state: number } | undefined;
     for (let i = from; i < to; i++) {
       const position = this.positionOf(i);

@@ -44,7 +44,7 @@ export class CopyStatus {
     for (const { run, from, to } of this.#uncopiedParts()) {
       if (!run.isStored) continue;
       run.audience.pipelineIds.forEach((id, slot) => {
-        add(id, () => run.awaitsCopy ? 0 : run.countWaiting(slot, from, to));
+        add(id, () => run.awaitsCopy || run.provisional ? 0 : run.countWaiting(slot, from, to));
       });
     }
     const letters = placement.isOn ? replayed.withOwn.deadLetterCounts() : [];
@@ -69,7 +69,7 @@ export class CopyStatus {
       }
     };
     const byPipeline = new Map<string, ReadonlySet<unknown>>();
-    for (const source of this.#pushedSources()) {
+    for (const source of this.#copiedSources()) {
       const places = new Set<unknown>();
       for (const { key, committedOffset, isEmpty } of source.partitions()) {
         if (isEmpty) continue;
@@ -95,16 +95,16 @@ export class CopyStatus {
   #areLettersCopied(): boolean {
     const { plane: { localState }, driver: { core } } = this.options;
     if (core.letters.holders === undefined || !core.letters.wasComplete) return false;
-    return this.#pushedSources().every(({ id }) =>
+    return this.#copiedSources().every(({ id }) =>
       (localState.offsets.get(id)?.values() ?? [].values()).every(({ ownership }) =>
         ownership?.owner !== this.options.nodeId || isOnTwoDisks(localState, ownership)
       )
     );
   }
 
-  #pushedSources(): SourceState[] {
+  #copiedSources(): SourceState[] {
     const { buffer, placement } = this.options;
-    return [...buffer.sources()].filter(({ id }) => placement.isPushed(publicSourceOf(id)));
+    return [...buffer.sources()].filter(({ id }) => placement.needsCopies(publicSourceOf(id)));
   }
 
   /** Every status visits all partitions, so it makes no object for one that is copied. */
@@ -112,7 +112,7 @@ export class CopyStatus {
     const { plane: { localState }, driver: { core }, isVerified } = this.options;
     // Other nodes go on without this one only when they know that all is copied.
     const isKnown = isVerified() && core.letters.wasComplete;
-    for (const source of this.#pushedSources()) {
+    for (const source of this.#copiedSources()) {
       const offsets = localState.offsets.get(source.id);
       for (const { key, number, numbered, unnumbered } of source.partitions()) {
         if (!unnumbered.isEmpty) yield* unnumbered.parts();

@@ -119,6 +119,7 @@ export class Epochs {
   disown(log: LogId): void {
     const partition = findLog(this.options.buffer, log);
     this.#hasChanges = true;
+    for (const id of partition?.pipelineIds() ?? []) this.options.buffer.backlog(id).rewindCount++;
     partition?.endEpoch();
     // After the step, which may begin another epoch.
     if (partition?.isHandedOver === false) queueMicrotask(() => this.options.onDisowned(partition));

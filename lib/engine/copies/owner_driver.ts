@@ -19,7 +19,7 @@ import {
   PRESENCE_VERSION,
 } from "../../cluster/state/mod.ts";
 import type { DeadLetterKey, NewDeadLetter } from "../../cluster/storage/mod.ts";
-import type { Copier, HandedOver } from "../intake/intake.ts";
+import type { Copier, CopyOrigin } from "../intake/intake.ts";
 import type { NodeParts } from "../node_parts.ts";
 import type { Roles } from "./ownership/claims.ts";
 import type { OwnerLease } from "./ownership/owner_lease.ts";
@@ -98,7 +98,7 @@ export class OwnerDriver implements Copier, Roles {
     }
   }
 
-  add(partition: Partition, run: RecordRun, handedOver?: HandedOver): void {
+  add(partition: Partition, run: RecordRun, { keptBy, needsAck }: CopyOrigin): void {
     if (run.first === 0n) return;
     const log = partition.key;
     if (!this.#isCopying(partition)) {
@@ -107,9 +107,8 @@ export class OwnerDriver implements Copier, Roles {
       return;
     }
     const span = { first: run.first, last: run.last };
-    this.#step({ type: "stored", lane: "records", log, span, keptBy: handedOver?.keptBy });
-    // Records that are handed over have had their ack, and must drain while no holder has room.
-    if (handedOver !== undefined) return;
+    this.#step({ type: "stored", lane: "records", log, span, keptBy });
+    if (!needsAck) return;
     run.awaitsCopy = true;
     this.#waiters.add(log, { upTo: span.last, done: () => run.awaitsCopy = false });
   }

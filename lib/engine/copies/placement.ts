@@ -1,12 +1,13 @@
 import { COPY_LIMITS, type Millis, type Revision } from "../../base/mod.ts";
 import type { Partition } from "../buffer/mod.ts";
 import {
+  ANNOTATIONS_VERSION,
   COPIES_VERSION,
   internalSourceOf,
   isInternalSource,
   publicSourceOf,
 } from "../../cluster/state/mod.ts";
-import { findStep } from "../catalog/mod.ts";
+import { findStep, localSteps } from "../catalog/mod.ts";
 import type { Placement } from "../intake/push_admitter.ts";
 import type { NodeParts } from "../node_parts.ts";
 import type { PipelineView } from "../routing/pipeline_view.ts";
@@ -39,10 +40,30 @@ export class CopyPlacement implements Placement {
   /** Undefined if not all nodes know copies. */
   wantsCopies(sourceId: string): boolean | undefined {
     if (this.options.plane.localState.featureVersion < COPIES_VERSION) return undefined;
-    return this.isOn && this.isPushed(sourceId);
+    // Copies cost a built-in source nothing while its records flow, and without them it could not move.
+    return this.isPushed(sourceId) ? this.isOn : this.isPossible && this.needsCopies(sourceId);
   }
 
-  /** False for a built-in source that can read its records again. */
+  /** False for a built-in source that the next owner reads again from its committed position. */
+  needsCopies(sourceId: string): boolean {
+    if (this.isPushed(sourceId)) return true;
+    const { pipelines, plane: { localState } } = this.options;
+    const specs = pipelines.allPipelinesOf(localState, sourceId)
+      .flatMap((id) => pipelines.get(id)?.spec ?? []);
+    // Such a pipeline stays with its first owner, which a holder would replace.
+    const staysHere = specs.some((spec) => spec.nodeId === 0 && localSteps(spec).length > 0);
+    return localState.featureVersion >= ANNOTATIONS_VERSION && !staysHere;
+  }
+
+  /** Whether a built-in source can have read its records, also one that an edit has removed. */
+  mayBeRead(sourceId: string): boolean {
+    const { pipelines, plane } = this.options;
+    if (isInternalSource(sourceId)) return false;
+    return !this.isPushed(sourceId) ||
+      pipelines.allPipelinesOf(plane.localState, sourceId).length === 0;
+  }
+
+  /** False for a built-in source that runs on the owner of each partition. */
   isPushed(sourceId: string): boolean {
     // No pipeline names it, and records without numbers cannot be read again.
     if (isInternalSource(sourceId)) return true;

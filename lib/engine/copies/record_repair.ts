@@ -49,7 +49,7 @@ export class RecordRepair {
   async verify(): Promise<void> {
     const { buffer, writer, placement, isStopped } = this.options;
     const parts = [...buffer.sources()].flatMap((source) => {
-      const isCopied = placement.isPushed(publicSourceOf(source.id));
+      const isCopied = placement.needsCopies(publicSourceOf(source.id));
       return [...source.partitions()].flatMap((partition) =>
         [...isCopied ? partition.numbered.parts() : [], ...partition.replayed.parts()]
           .map((part) => ({ ...part, partition }))
@@ -57,7 +57,7 @@ export class RecordRepair {
     });
     let [positions, bytes]: [ItemPosition[], number] = [[], 0];
     for (
-      const { partition, run, from, to } of parts.filter(({ run }) => run.isStored && !run.unstored)
+      const { partition, run, from, to } of parts.filter(({ run }) => run.isStored)
     ) {
       for (let i = from; i < to && !isStopped(); i++) {
         // Delivery continues during the check.
@@ -96,7 +96,7 @@ export class RecordRepair {
       for (const partition of source.partitions()) {
         for (const part of [...partition.numbered.parts(), ...partition.replayed.parts()]) {
           const { run, from } = part;
-          if (!run.isStored || run.unstored || !run.mayBeBetween(lowest, highest)) continue;
+          if (!run.isStored || !run.mayBeBetween(lowest, highest)) continue;
           positionsOf([part]).forEach((position, i) => {
             if (wanted.has(position)) found.push({ partition, run, index: from + i, position });
           });

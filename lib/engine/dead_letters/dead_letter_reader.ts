@@ -11,7 +11,7 @@ import {
 } from "../../cluster/storage/mod.ts";
 import { decodeDeadLetterInfo, recordIdOf } from "../store/dead_letter_info.ts";
 import { withWholeId } from "../wire/record.ts";
-import { encodeFullRecordId, writeTimestamp } from "../../model/record/mod.ts";
+import { encodeFullRecordId, splitAnnotation, writeTimestamp } from "../../model/record/mod.ts";
 import { reasonOf } from "./reason.ts";
 import { RecordSelection } from "./record_selection.ts";
 
@@ -125,7 +125,7 @@ export function encodeDeadRecord(
   const { error, attempts, failedAt } = decoded;
   const writer = new ProtobufWriter((payload?.length ?? 0) + 1_024);
   if (payload !== undefined && payload.length > 0) {
-    writer.bytes(1, withWholeId(payload));
+    writer.bytes(1, withWholeId(splitAnnotation(payload).record));
   } else {
     const id = encodeFullRecordId(recordIdOf(decoded));
     writer.message(1, () => writer.bytes(1, id));

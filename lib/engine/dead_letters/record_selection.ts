@@ -2,7 +2,14 @@ import { crc32 } from "node:zlib";
 import { ConveyorError, NO_BYTES } from "../../base/mod.ts";
 import type { StoredDeadLetter } from "../../cluster/storage/mod.ts";
 import { decodeDeadLetterInfo, recordIdOf } from "../store/dead_letter_info.ts";
-import { decodeRecordId, type RecordId, StepRecord } from "../../model/record/mod.ts";
+import {
+  decodeRecordId,
+  type RecordId,
+  splitAnnotation,
+  StepRecord,
+  withoutLiterals,
+  withShape,
+} from "../../model/record/mod.ts";
 import { changeRecord, encodedIdOf } from "../wire/record.ts";
 
 /** `id` is an encoded `common.RecordId` by default. */
@@ -45,7 +52,9 @@ export class RecordSelection {
     if (this.#selectsAll) return payload;
     const found = this.#find(letter);
     if (found?.record === undefined) return found && payload;
-    return payload.length > 0 ? changeRecord(payload, found.record) : found.record;
+    const { record, shape } = splitAnnotation(payload);
+    const corrected = record.length > 0 ? changeRecord(record, found.record) : found.record;
+    return withShape(corrected, shape && withoutLiterals(shape));
   }
 
   /** Throws `failed_precondition` if its correction has matched another payload in an earlier call. */

@@ -9,7 +9,7 @@ import {
   type DeliveryId,
   findDeliveryId,
   type Owner,
-  StepRecord,
+  type StepRecord,
 } from "../../model/record/mod.ts";
 import type { LoadedRecords } from "../store/loaded_records.ts";
 import { findStep } from "../catalog/mod.ts";
@@ -36,7 +36,7 @@ export class Deliveries {
     records: LoadedRecords,
   ): Delivery {
     if (slice.log !== lane.numbered) {
-      const ids = records.encode().map((it) => it && idWithoutNumber(lane, new StepRecord(it)));
+      const ids = records.toArray().map((it) => idWithoutNumber(lane, it));
       return { idAt: (index) => ids[index] as DeliveryId, owner: undefined };
     }
     const { sourceId, number: partition } = lane;

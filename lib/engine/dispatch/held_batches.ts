@@ -1,6 +1,6 @@
 /**
  * Batches that have passed all stages, while a sink holds their records for an object. They are outside the
- * core and the limits of the buffer, and wait on disk or in their source until the object is written.
+ * core and the limits of the buffer, and wait on disk until the object is written.
  */
 import type { DeliveryLimits, Timers } from "../../base/mod.ts";
 import type { Partition, Slice } from "../buffer/mod.ts";
@@ -163,9 +163,7 @@ export class HeldBatches {
     entries.splice(0, count);
     if (entries.length === 0) pipeline.lanes.delete(lane);
     if (pipeline.lanes.size === 0) this.#pipelines.delete(pipelineId);
-    if (!isRewound) return;
-    this.#returnToSource(lane);
-    queueMicrotask(() => onRewound(lane));
+    if (isRewound) queueMicrotask(() => onRewound(lane));
   }
 
   #settle({ lane, settle }: Entry): boolean {
@@ -178,19 +176,6 @@ export class HeldBatches {
     });
     this.#settling.add(ended);
     return true;
-  }
-
-  /** Records that have left the memory are read again from the committed position, as after a crash. */
-  #returnToSource(lane: Partition): void {
-    const { records } = this.options;
-    const parts = [...lane.numbered.parts()];
-    if (!parts.some(({ run }) => run.isReleased)) return;
-    // First, so that no later record arrives: the offset would pass the missing ones.
-    lane.stopSource?.();
-    records.positions.remove(lane, { sequence: 2n ** 64n, bytes: new Uint8Array() });
-    lane.numbered.invalidate();
-    const all = parts.map((part) => ({ ...part, pipelineIds: part.run.audience.pipelineIds }));
-    void records.writer.removeHandedOver(lane, all).then(() => records.onProgress(lane));
   }
 }
 

@@ -6,6 +6,7 @@ import type { RecordRouter } from "../record_router.ts";
 import type { Dispatcher } from "./dispatcher.ts";
 import type { PipelineRunner } from "./pipeline_runner.ts";
 import type { StageProgress } from "./stage_progress.ts";
+import { countUnaccepted, type Unaccepted, withoutUnaccepted } from "./unaccepted.ts";
 
 /** State of a stage on this node. */
 export type StageStats = StageProgress & {
@@ -21,8 +22,10 @@ export type PipelineStats = {
   /** Records that the pipeline may have waiting. */
   readonly capacity: number;
   readonly ledger: LedgerCounts;
+  /** Records that a built-in source has read, and that the ledger does not count yet. */
+  readonly unacceptedCount: number;
   readonly replays: ReplayCounts;
-  /** Waiting records that were pushed, and dead letters, that have no copy. Always 0 on a single node. */
+  /** Waiting records and dead letters that have no copy. Always 0 on a single node. */
   readonly onOneDisk: number;
   readonly stages: readonly StageStats[];
 };
@@ -39,9 +42,17 @@ export class PipelineStatsReader {
     const dead = Map.groupBy(this.records.deadLetters.counts(), ({ pipelineId }) => pipelineId);
     const heldSources = this.#findHeldSources();
     const uncopied = this.records.copies.status.countUncopied();
+    const unaccepted = countUnaccepted(this.records);
     return Array.from(this.records.buffer.backlogs(), (backlog) => {
       const { pipelineId: id } = backlog;
-      return this.#read(backlog, dead.get(id) ?? [], heldSources, uncopied, ages.get(id));
+      return this.#read(
+        backlog,
+        dead.get(id) ?? [],
+        heldSources,
+        uncopied,
+        unaccepted,
+        ages.get(id),
+      );
     });
   }
 
@@ -51,7 +62,8 @@ export class PipelineStatsReader {
     const age = this.records.oldestWaiting(pipelineId).get(pipelineId);
     const backlog = this.records.buffer.backlog(pipelineId);
     const uncopied = this.records.copies.status.countUncopied(pipelineId);
-    return this.#read(backlog, dead, this.#findHeldSources(), uncopied, age);
+    const unaccepted = countUnaccepted(this.records);
+    return this.#read(backlog, dead, this.#findHeldSources(), uncopied, unaccepted, age);
   }
 
   /** `age`: of the oldest waiting record. */
@@ -60,9 +72,12 @@ export class PipelineStatsReader {
     deadLetters: readonly DeadLetterCount[],
     heldSources: ReadonlyMap<string, Holder>,
     uncopied: ReadonlyMap<string, number>,
+    unaccepted: Unaccepted,
     age: Millis = 0,
   ): PipelineStats {
     const { pipelineId, ledger, capacity, replays } = backlog;
+    const counts = withoutUnaccepted(ledger.counts, unaccepted.get(pipelineId));
+    const unacceptedCount = ledger.counts.accepted - counts.accepted;
     const runner = this.dispatcher.runner(pipelineId);
     const dead = new Map(deadLetters.map(({ stageId, count }) => [stageId, count]));
     const entry = this.#entryStageOf(pipelineId);
@@ -83,6 +98,7 @@ export class PipelineStatsReader {
         ...(unread > 0 && runner && heldBackWarning(stats, runner)),
         ...holderProblem(pipelineId, stage, heldSources),
         ...notices,
+        ...(notices.isFinished && { isFinished: unacceptedCount === 0 }),
         ...(room !== undefined && { warnings: [room, ...notices.warnings ?? []] }),
         ...(stage?.stageType === "source" && this.#diskProblem(uncopied.has(pipelineId))),
         buffered,
@@ -94,7 +110,8 @@ export class PipelineStatsReader {
     return {
       pipelineId,
       capacity: capacity.limit,
-      ledger: ledger.counts,
+      ledger: counts,
+      unacceptedCount,
       replays,
       onOneDisk,
       stages,

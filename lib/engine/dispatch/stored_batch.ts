@@ -90,8 +90,10 @@ export class StoredBatch implements TakenBatch {
     const waits = this.#holds.length > 0 || held.has(slice.pipelineId, lane);
     if (!waits || !slice.log.isCurrent(slice)) return this.#settleNow(result, router);
     // A record refers to all that was read with it.
-    const deadLetters = result.deadLetters.map(({ record: { bytes, index }, ...letter }) => {
-      return { ...letter, record: new StepRecord(bytes.slice(), index) };
+    const deadLetters = result.deadLetters.map(({ record: { bytes, index, shape }, ...letter }) => {
+      const record = new StepRecord(bytes.slice(), index);
+      record.adoptShape(shape);
+      return { ...letter, record };
     });
     const { outcomes } = result;
     held.add({
@@ -126,5 +128,5 @@ export class StoredBatch implements TakenBatch {
 function keepDeliveryId(letter: DeadLetter<StepRecord>): DeadLetter<StepRecord> {
   const { record } = letter;
   const id = record.deliveryId;
-  return id ? { ...letter, record: record.withBytes(withDeliveryId(record.bytes, id)) } : letter;
+  return id ? { ...letter, record: record.withEnvelope(withDeliveryId(record.bytes, id)) } : letter;
 }

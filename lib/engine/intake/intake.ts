@@ -36,9 +36,12 @@ export type HandedOver = {
   readonly isOwnCopy?: boolean | undefined;
 };
 
+export type CopyOrigin = Pick<HandedOver, "keptBy"> & { readonly needsAck: boolean };
+
 /** Copies stored records to another node. */
 export interface Copier {
-  add(partition: Partition, run: RecordRun, handedOver?: HandedOver): void;
+  /** `needsAck`: the offset must not pass the run before it has a copy. */
+  add(partition: Partition, run: RecordRun, origin: CopyOrigin): void;
   /**
    * Resolves when what the partitions have now needs no copy or has one; with false if one of them gets
    * another epoch before. `onSlow` is called while no node takes copies.
@@ -206,6 +209,19 @@ export class Intake {
     }
   }
 
+  /** For records that a built-in source has read. */
+  addCount(result: keyof IntakeCounts, count: number): void {
+    this.#counts[result] += count;
+  }
+
+  /** Resolves when records have left the buffer, or `signal` is aborted. */
+  async whenReleased(signal: AbortSignal): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#waiting.set(resolve, new Map());
+    await unlessAborted(promise, signal);
+    this.#waiting.delete(resolve);
+  }
+
   /** See `Partition.vouch`. */
   vouch(sourceId: string, number: number, offset: bigint, sequence: bigint): void {
     const partition = this.#options.buffer.findPartition(sourceId, number);
@@ -323,11 +339,6 @@ export class Intake {
   async #write(pending: PendingWrite, handedOver: HandedOver | undefined): Promise<void> {
     const { buffer, keys, audiences, writer, clock, onStored, onWatermark } = this.#options;
     const { runs, recordCounts, watermarks } = pending;
-    if (runs.length > 0 && runs.every(({ run }) => run.unstored !== undefined)) {
-      for (const { run } of runs) run.markStored([], clock.monotonic());
-      for (const { partition, run } of runs) onStored(partition, run.audience.pipelineIds);
-      return;
-    }
     const definitions = audiences.unstoredDefinitions();
     const keyNotes = keys.notesFor(pending.keys);
     // Duplicates need a write too: it completes after that of the first occurrence.
@@ -341,7 +352,8 @@ export class Intake {
     let at = 0;
     for (const { partition, run } of runs) {
       run.markStored(positions.slice(at, at += run.count), now);
-      this.#options.copier.add(partition, run, handedOver);
+      // Records that are handed over have had their ack, and must drain while no holder has room.
+      this.#options.copier.add(partition, run, { ...handedOver, needsAck: !handedOver });
     }
     for (const [sourceId, count] of recordCounts) buffer.flow.credits.spend(sourceId, count);
     for (const { partition, run } of runs) onStored(partition, run.audience.pipelineIds);

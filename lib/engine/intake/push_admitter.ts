@@ -11,7 +11,7 @@ import { toBinaryString } from "../store/idempotency_key_log.ts";
 import { type BatchRecords, distanceIn, type RecordRange } from "../wire/batch_records.ts";
 import { encodeIngestionTime } from "../wire/record.ts";
 import type { BatchWatermark, RecordBatch } from "../wire/record_batch.ts";
-import { encodeFullRecordId, type ReadBatch } from "../../model/record/mod.ts";
+import { ANNOTATION_FIELD, encodeFullRecordId } from "../../model/record/mod.ts";
 import type { PushProgress, RecordResult, ResultRange } from "./push.ts";
 import { PushedItems } from "./pushed_items.ts";
 import { validateRange } from "./validate_range.ts";
@@ -59,6 +59,7 @@ export type SourcePipelines = ReadonlyMap<string, readonly string[]>;
 const ACCEPTED: RecordResult = { status: "accepted" };
 const DUPLICATE: RecordResult = { status: "duplicate" };
 const NO_PIPELINE = rejected("no enabled pipeline takes records of this source");
+const RESERVED = rejected(`starts with field ${ANNOTATION_FIELD}, which is reserved`);
 
 /** Where records go, and whether this node may accept them now. */
 export interface Placement {
@@ -73,8 +74,6 @@ export interface Placement {
 export class PushAdmitter {
   #open: OpenRun | undefined;
   #lastDuplicate: RecordResult | undefined;
-  /** The memory of the runs that are not stored. Those that have left their partition are removed late. */
-  readonly #unstored = new Map<Partition, { readonly run: RecordRun; readonly bytes: number }[]>();
 
   constructor(
     private readonly buffer: RecordBuffer,
@@ -121,7 +120,7 @@ export class PushAdmitter {
 
   /** Returns the result for the first records of the range; undefined if they can't be admitted now. */
   #admitRange(
-    { records, numbers, unstored }: RecordBatch,
+    { records, numbers }: RecordBatch,
     range: RecordRange,
     pipelines: SourcePipelines,
     write: PendingWrite,
@@ -132,6 +131,9 @@ export class PushAdmitter {
     const maxRecordBytes = isHandOver ? RECORD_LIMITS.payloadBytes : RECORD_LIMITS.recordBytes;
     const error = validateRange(range, records, maxRecordBytes);
     if (error !== undefined) return { result: rejected(error), count: range.count };
+    if (!isHandOver && records.hasAnnotation(range)) {
+      return { result: RESERVED, count: range.count };
+    }
     const pipelineIds = id && pipelines.get(id.sourceId);
     if (id === undefined || pipelineIds === undefined || pipelineIds.length === 0) {
       return { result: NO_PIPELINE, count: range.count };
@@ -143,6 +145,10 @@ export class PushAdmitter {
     if (this.#isFenced(partition, write)) return undefined;
     write.isFenced = isInternal ? !isHandOver && !this.placement.mayNumber(partition) : !!numbers;
     if (write.isFenced) return undefined;
+    // They were never accepted, or this node would have had them before its source started.
+    if (isHandOver && partition.readEpoch === partition.epoch) {
+      return { result: DUPLICATE, count: range.count };
+    }
     write.partitions.add(partition);
     const sequence = isInternal
       ? numbers?.[range.from] ?? this.#nextNumber(partition)
@@ -159,7 +165,6 @@ export class PushAdmitter {
     if (found.isKnown) {
       return { result: this.#duplicate(partition, id.sequence), count: found.count };
     }
-    if (unstored !== undefined && !this.#hasMemoryFor(partition)) return undefined;
     const capacity = isHandOver ? Infinity : this.buffer.freeCapacity(pipelineIds);
     const count = Math.min(found.count, capacity);
     if (count === 0) return undefined;
@@ -172,54 +177,11 @@ export class PushAdmitter {
     }
     const audience = this.audiences.get(pipelineIds);
     write.recordCounts.set(source.id, (write.recordCounts.get(source.id) ?? 0) + count);
-    if (unstored !== undefined) {
-      this.#addUnstored(unstored, records, { ...range, count }, partition, audience, write);
-      return { result: ACCEPTED, count };
-    }
     this.buffer.accept(audience, count);
     const ownId = isInternal ? encodeFullRecordId({ ...id, sourceId, sequence }) : undefined;
     this.#add(records, range, count, sequence, partition, audience, write, ownId);
     if (isInternal) this.#open?.keys.push(key);
     return { result: ACCEPTED, count };
-  }
-
-  /** A partition without records always gets one batch. */
-  #hasMemoryFor(partition: Partition): boolean {
-    const { unstoredSourceBytes, unstoredBytes } = RECORD_LIMITS;
-    let [own, all] = [0, 0];
-    for (const [holder, runs] of this.#unstored) {
-      const [first] = holder.numbered.parts();
-      const isGone = (run: RecordRun) => !first || run.last < first.run.first || run.isReleased;
-      while (runs[0] !== undefined && isGone(runs[0].run)) runs.shift();
-      if (runs.length === 0) this.#unstored.delete(holder);
-      const bytes = runs.reduce((sum, { bytes }) => sum + bytes, 0);
-      all += bytes;
-      if (holder.sourceId === partition.sourceId) own += bytes;
-    }
-    return !this.#unstored.has(partition) || (own < unstoredSourceBytes && all < unstoredBytes);
-  }
-
-  #addUnstored(
-    batch: ReadBatch,
-    records: BatchRecords,
-    range: RecordRange,
-    partition: Partition,
-    audience: Audience,
-    write: PendingWrite,
-  ): void {
-    const { from, count, id: { sequence: first = 0n } = {} } = range;
-    const sizes = new Uint32Array(count);
-    const distances = range.distances && new Float64Array(count);
-    for (let i = 0; i < count; i++) sizes[i] = records.recordBytes(from + i);
-    for (let i = 0; distances && i < count; i++) distances[i] = distanceIn(range, i);
-    const run = new RecordRun(audience, { first, distances }, sizes);
-    run.unstored = { batch, from };
-    this.buffer.acceptUnstored(audience, count);
-    partition.add(run);
-    write.runs.push({ partition, run });
-    const bytes = batch.records.bytes * count / records.length;
-    const runs = this.#unstored.get(partition) ?? [];
-    this.#unstored.set(partition, [...runs, { run, bytes }]);
   }
 
   /** An empty pipeline gets no more room by waiting. */

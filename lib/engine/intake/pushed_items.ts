@@ -3,7 +3,7 @@ import { HEAD_PREFIX_BYTES, writeHeadPrefix } from "../store/item_head.ts";
 import type { BatchRecords } from "../wire/batch_records.ts";
 
 /** State of an item that waits for all its pipelines. */
-const WAITING: ItemState = 1;
+export const WAITING: ItemState = 1;
 
 /** Consecutive records of a batch, to be stored without copying them first. */
 export class PushedItems implements PackedItems {

@@ -107,7 +107,11 @@ export class OffsetCommitter {
   async #commit(partitions: readonly Partition[]): Promise<void> {
     if (this.#mayBeBehind) await this.#applyEarlierCommits();
     this.#mayBeBehind = false;
-    const offsets = partitions.flatMap((partition) => this.#findOffset(partition) ?? []);
+    const offsets: PartitionOffset[] = [];
+    for (const partition of partitions) {
+      const offset = await this.#findOffset(partition);
+      if (offset !== undefined) offsets.push(offset);
+    }
     // Records without numbers change the counts, but no offset.
     let hasMoreCounts = true;
     for (const batch of inPartitionBatches(offsets)) hasMoreCounts = await this.#commitBatch(batch);
@@ -121,7 +125,7 @@ export class OffsetCommitter {
 
   /** Otherwise the next counts would leave out the records that these offsets have passed. */
   async #applyEarlierCommits(): Promise<void> {
-    const { plane, nodeId, buffer, writer, positions, onRemoved } = this.#options;
+    const { plane, nodeId, buffer, writer, onRemoved } = this.#options;
     await plane.read(() => {}, { consistency: "linearizable" });
     const writes = [...buffer.sources()].flatMap((source) => [...source.partitions()])
       .filter(({ numbered }) => !numbered.isEmpty)
@@ -139,24 +143,18 @@ export class OffsetCommitter {
       const { offset, countedUpTo } = committedOffsetsOf(state, { sourceId, partition }, nodeId);
       return !isRead(sourceId) ? undefined : countedUpTo < offset ? countedUpTo : offset;
     });
-    for (const partition of positions.rowNumbers.partitions) {
-      const { sourceId, number } = partition;
-      const committed = state.offsets.get(sourceId)?.get(number)?.position?.sequence ?? 0n;
-      positions.rowNumbers.remove(partition, isRead(sourceId) ? committed : undefined);
-    }
     await Promise.all([...writes, resolved]);
     onRemoved();
   }
 
   /** Undefined if there is nothing to commit. */
-  #findOffset(partition: Partition): PartitionOffset | undefined {
+  async #findOffset(partition: Partition): Promise<PartitionOffset | undefined> {
     const { sourceId, number, epoch, committedOffset } = partition;
     if (epoch === 0) return undefined;
-    const { positions } = this.#options;
-    const offset = positions.offsetFor(partition, partition.finishedOffset());
-    const position = positions.at(partition, offset);
-    if (offset <= committedOffset && position === undefined) return undefined;
+    const offset = partition.finishedOffset();
     partition.onProposed(offset);
+    const position = await this.#options.positions.find(partition, offset);
+    if (offset <= committedOffset && position === undefined) return undefined;
     return { sourceId, partition: number, epoch, offset, ...(position && { position }) };
   }
 
@@ -175,11 +173,10 @@ export class OffsetCommitter {
     const { applied } = (await plane.propose({ type, nodeId, offsets, counts, ...replays })).result;
     // In parallel, so that the removals share a write.
     await Promise.all(offsets.map(async (entry, i) => {
-      // Else another node owns the partition now.
-      if (applied[i]) await writer.applyCommittedOffset(partitionOf(entry), entry.offset);
-      if (entry.position === undefined) return;
-      positions.remove(partitionOf(entry), entry.position);
-      if (applied[i]) positions.rowNumbers.remove(partitionOf(entry), entry.position.sequence);
+      // Another node owns the partition now.
+      if (!applied[i]) return;
+      if (entry.position) positions.onCommitted(partitionOf(entry), entry.epoch, entry.position);
+      await writer.applyCommittedOffset(partitionOf(entry), entry.offset);
     }));
     onRemoved();
     if (applied.includes(false)) return true;

@@ -51,7 +51,7 @@ Deno.test("offsets that exceed one log entry are committed in several, with exac
   await cluster.push(1, Array.from({ length: 20 }, (_, partition) => ({ sequence: 1, partition })));
   const partitions = [...router.buffer.source("src").partitions()];
   for (const partition of partitions) {
-    router.positions.add(partition, { sequence: 1n, bytes: new Uint8Array(50_000) });
+    router.positions.mark(partition, { sequence: 1n, bytes: new Uint8Array(50_000) });
     const slice = partition.take("p", { records: 1, bytes: Infinity });
     assert.ok(slice !== undefined);
     await router.writer.settle(partition, slice, { outcomes: STATUS.delivered, deadLetters: [] });

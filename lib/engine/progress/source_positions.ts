@@ -1,130 +1,137 @@
-import type { Revision } from "../../base/mod.ts";
-import type { Partition } from "../buffer/mod.ts";
-import type { SourceBatch } from "../../model/record/mod.ts";
+import { RECORD_LIMITS, type Revision } from "../../base/mod.ts";
+import type { ControlPlane } from "../../cluster/node/api.ts";
 import type { SourcePosition } from "../../cluster/state/mod.ts";
-import {
-  type AcceptedPosition,
-  encodePosition,
-  NOTE_KEYS,
-  type NumberedRows,
-} from "../store/notes.ts";
-import type { RecordWriter } from "../store/record_writer.ts";
-import { RowNumbers } from "./row_numbers.ts";
+import type { NoteChange } from "../../cluster/storage/mod.ts";
+import { splitAnnotation } from "../../model/record/mod.ts";
+import type { Partition, RunPart } from "../buffer/mod.ts";
+import { encodePosition, NOTE_KEYS } from "../store/notes.ts";
+import { positionsOf, type RecordWriter } from "../store/record_writer.ts";
 
-/** The numbers and positions of all records of a batch. */
-export type InnerPositions = Pick<SourceBatch["parts"], "base" | "numbers" | "positionAt">;
-
-type Pending = {
-  readonly epoch: Revision;
-  readonly list: SourcePosition[];
-  /** Below it, only offsets that have a position are committed. */
-  wholeUpTo: bigint;
+export type SourcePositionsOptions = {
+  readonly plane: Pick<ControlPlane, "localState">;
+  readonly writer: Pick<RecordWriter, "read" | "write">;
+  /** False if the stored records of the source need not be searched for positions. */
+  readonly mayHavePositions: (sourceId: string) => boolean;
+  /** The notes that the store had at the start. */
+  readonly acceptedPositions: ReadonlyMap<Partition, SourcePosition>;
 };
 
-/** Positions of built-in sources that are not committed yet, in the order of their records. */
+type InEpoch = { readonly position: SourcePosition; readonly epoch: Revision | undefined };
+
+/** Bytes of records per read, in the search for a position. */
+const SEARCHED_BYTES = 256 * 1_024;
+
+/**
+ * Finds the positions of built-in sources. Each run ends with one, in memory or in its last stored record.
+ * A _mark_ is a position without a new record.
+ */
 export class SourcePositions {
-  readonly rowNumbers: RowNumbers;
-  readonly #positions = new WeakMap<Partition, Pending>();
-  /** By the position at the end of their batch. */
-  readonly #inner = new WeakMap<SourcePosition, InnerPositions>();
-  readonly #accepted: Map<Partition, AcceptedPosition>;
+  readonly #marks = new WeakMap<Partition, InEpoch>();
+  /** The state of a follower can be behind its own commits. */
+  readonly #committed = new WeakMap<Partition, InEpoch>();
+  /** The sequence number in the note of each partition. */
+  readonly #noted = new WeakMap<Partition, bigint>();
 
-  constructor(
-    private readonly writer: Pick<RecordWriter, "write" | "writeOnce">,
-    accepted: ReadonlyMap<Partition, AcceptedPosition>,
-    rows: readonly (readonly [Partition, NumberedRows])[] = [],
-  ) {
-    this.rowNumbers = new RowNumbers(writer, rows);
-    this.#accepted = new Map(accepted);
-  }
-
-  /** Call before the record can be finished. It replaces a position with the same sequence number. */
-  add(partition: Partition, position: SourcePosition, inner?: InnerPositions): void {
-    if (inner !== undefined) this.#inner.set(position, inner);
-    const { list } = this.#pendingOf(partition);
-    if (list.at(-1)?.sequence === position.sequence) list.pop();
-    list.push(position);
-  }
-
-  /**
-   * Keeps the position of accepted records, on disk if they are. A source that gives its records new numbers each time it
-   * reads them would otherwise add its whole backlog again with every start.
-   */
-  keep(partition: Partition, position: SourcePosition, areStored = true): void {
-    if (position.sequence <= partition.committedOffset) return;
-    const accepted = { ...position, epoch: partition.epoch };
-    if (areStored) this.#store(partition, accepted);
-    else this.#accepted.set(partition, accepted);
-  }
-
-  /**
-   * Up to `sequence`, lets no offset end without a position. A restart would read its batch from the start, and
-   * with new numbers its first records would count twice. All of them must be accepted, since records
-   * take up room until they are committed.
-   */
-  commitWhole(partition: Partition, sequence: bigint): void {
-    this.#pendingOf(partition).wholeUpTo = sequence;
-  }
-
-  /** The offset to commit when all records up to `finished` are finished. */
-  offsetFor(partition: Partition, finished: bigint): bigint {
-    if (finished >= this.#pendingOf(partition).wholeUpTo) return finished;
-    const sequence = this.at(partition, finished)?.sequence ?? 0n;
-    return sequence > partition.committedOffset ? sequence : partition.committedOffset;
-  }
-
-  /** The last position that a commit of `offset` can include. */
-  at(partition: Partition, offset: bigint): SourcePosition | undefined {
-    const { list } = this.#pendingOf(partition);
-    const at = list.findLastIndex(({ sequence }) => sequence <= offset);
-    const next = list[at + 1];
-    const inner = next && offset > partition.committedOffset ? this.#inner.get(next) : undefined;
-    const index = inner?.numbers.indexOf(Number(offset - inner.base)) ?? -1;
-    return inner === undefined || index < 0
-      ? list[at]
-      : { sequence: offset, bytes: inner.positionAt(index) };
-  }
-
-  /** Removes a committed position, and those before it. One that has replaced it stays. */
-  remove(partition: Partition, committed: SourcePosition): void {
-    const accepted = this.#accepted.get(partition);
-    if (accepted !== undefined && accepted.sequence <= committed.sequence) {
-      this.#store(partition, undefined);
+  constructor(private readonly options: SourcePositionsOptions) {
+    for (const [partition, { sequence, bytes }] of options.acceptedPositions) {
+      this.#marks.set(partition, { position: { sequence, bytes }, epoch: undefined });
+      this.#noted.set(partition, sequence);
     }
-    const { list } = this.#pendingOf(partition);
-    const next = list.findIndex((it) => it !== committed && it.sequence >= committed.sequence);
-    list.splice(0, next === -1 ? list.length : next);
   }
 
-  /** Returns where the source starts again: at the position that was kept, else at the committed one. */
-  restart(partition: Partition, committed: SourcePosition | undefined): SourcePosition | undefined {
-    const { list, wholeUpTo } = this.#pendingOf(partition);
-    this.#positions.delete(partition);
-    const { epoch, sequence = 0n, bytes } = this.#accepted.get(partition) ?? {};
-    const isNewer = epoch === partition.epoch && sequence > (committed?.sequence ?? 0n);
-    if (!isNewer || bytes === undefined || partition.hasEarlierOwners) return committed;
-    // A mark behind the last batch can say that a table is complete.
-    const marked = list.find((it) => it.sequence === sequence && sequence === wholeUpTo);
-    const from = marked ?? { sequence, bytes };
-    const earlier = list.filter((it) => it.sequence < sequence);
-    this.#positions.set(partition, { epoch, list: [...earlier, from], wholeUpTo });
-    return from;
+  mark(partition: Partition, position: SourcePosition): void {
+    this.#marks.set(partition, { position, epoch: partition.epoch });
+    const run = partition.numbered.last?.run;
+    if (run?.last !== position.sequence) return;
+    run.sourcePosition &&= () => position.bytes;
+    if (run.isStored || run.provisional?.phase === "writing") {
+      void this.options.writer.write({ notes: [this.toNote(partition, position)] });
+    }
   }
 
-  #store(partition: Partition, position: AcceptedPosition | undefined): void {
-    if (position === undefined) this.#accepted.delete(partition);
-    else this.#accepted.set(partition, position);
+  /** Keeps a position that its stored record does not have. Other nodes do not get it. */
+  toNote(partition: Partition, position: SourcePosition): NoteChange {
+    const { sourceId, number, epoch } = partition;
+    this.#noted.set(partition, position.sequence);
+    const value = encodePosition({ ...position, epoch });
+    // Without the note, a restart continues at an earlier position.
+    const fits = value.length <= RECORD_LIMITS.noteBytes;
+    return { key: NOTE_KEYS.position(sourceId, number), value: fits ? value : undefined };
+  }
+
+  /** The last uncommitted position up to `offset`. */
+  async find(partition: Partition, offset: bigint): Promise<SourcePosition | undefined> {
+    const mark = this.#markOf(partition);
+    const reached = mark !== undefined && mark.sequence <= offset ? mark : undefined;
+    const parts = partition.numbered.partsIn((reached?.sequence ?? 0n) + 1n, offset).toArray();
+    const searches = parts.length > 0 && this.options.mayHavePositions(partition.sourceId);
+    for (const part of parts.reverse()) {
+      const found = searches && !part.run.sourcePosition ? await this.#search(part) : endOf(part);
+      if (found !== undefined) return found;
+    }
+    return reached;
+  }
+
+  /** Reads the position of the last stored record, for `latest`. */
+  async load(partition: Partition): Promise<void> {
+    const position = await this.find(partition, partition.numbered.lastNumber);
+    const isNewer = position && position.sequence > (this.latest(partition)?.sequence ?? -1n);
+    if (isNewer) this.#marks.set(partition, { position, epoch: undefined });
+  }
+
+  /** Where the source continues. */
+  latest(partition: Partition): SourcePosition | undefined {
+    const { last } = partition.numbered;
+    return (last && endOf(last)) ?? this.#markOf(partition) ?? this.#committedOf(partition);
+  }
+
+  /** Call before the records leave the log. */
+  onCommitted(partition: Partition, epoch: Revision, position: SourcePosition): void {
+    this.#committed.set(partition, { position, epoch });
+    if (this.#marks.get(partition)?.position === position) this.#marks.delete(partition);
+    if ((this.#noted.get(partition) ?? Infinity) > position.sequence) return;
+    this.#noted.delete(partition);
     const key = NOTE_KEYS.position(partition.sourceId, partition.number);
-    void this.writer.write({ notes: [{ key, value: position && encodePosition(position) }] });
+    void this.options.writer.write({ notes: [{ key, value: undefined }] });
   }
 
-  /** Positions of an ended epoch would replace those that other owners have committed since. */
-  #pendingOf(partition: Partition): Pending {
-    const { epoch } = partition;
-    let pending = this.#positions.get(partition);
-    if (pending?.epoch !== epoch) {
-      this.#positions.set(partition, pending = { epoch, list: [], wholeUpTo: 0n });
-    }
-    return pending;
+  /** A mark outlives its epoch only with its record: other owners can have committed later ones. */
+  #markOf(partition: Partition): SourcePosition | undefined {
+    const { position, epoch } = this.#marks.get(partition) ?? {};
+    if (position === undefined) return undefined;
+    const isValid = epoch === partition.epoch ||
+      partition.numbered.look(position.sequence, 1).isKnown;
+    const isPassed = position.sequence < (this.#committedOf(partition)?.sequence ?? 0n);
+    return isValid && !isPassed ? position : undefined;
   }
+
+  #committedOf(partition: Partition): SourcePosition | undefined {
+    const { offsets } = this.options.plane.localState;
+    const { offset = 0n, position } = offsets.get(partition.sourceId)?.get(partition.number) ?? {};
+    // After a reset to a lower offset, the source starts from its beginning.
+    const replicated = position && position.sequence <= offset ? position : undefined;
+    const own = this.#committed.get(partition);
+    if (own?.epoch !== partition.epoch) return replicated;
+    return own.position.sequence >= (replicated?.sequence ?? 0n) ? own.position : replicated;
+  }
+
+  async #search({ run, from, to }: RunPart): Promise<SourcePosition | undefined> {
+    for (let end = to, start = to; end > from && run.isStored; end = start) {
+      for (let bytes = 0; start > from && bytes < SEARCHED_BYTES;) bytes += run.sizes[--start] ?? 0;
+      const records = await this.options.writer.read(positionsOf([{ run, from: start, to: end }]));
+      for (let i = end - 1; i >= start; i--) {
+        const record = records[i - start];
+        const bytes = record && splitAnnotation(record).position;
+        if (bytes !== undefined) {
+          return { sequence: run.numberAt(i), bytes: Uint8Array.from(bytes) };
+        }
+      }
+    }
+    return undefined;
+  }
+}
+
+function endOf({ run, to }: RunPart): SourcePosition | undefined {
+  if (run.sourcePosition === undefined || to < run.count) return undefined;
+  return { sequence: run.last, bytes: run.sourcePosition() };
 }

@@ -215,7 +215,7 @@ export class BatchRouter {
       const records = outputs.pick(positions);
       const sent = parts.every((part) => part === "")
         ? records
-        : records.map((it, i) => parts[i] ? it.withBytes(it.bytes, parts[i]) : it);
+        : records.map((it, i) => parts[i] ? it.withEnvelope(it.bytes, parts[i]) : it);
       this.#add(stageId, target, sent, routing);
     }
   }

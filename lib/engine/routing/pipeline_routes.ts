@@ -67,7 +67,7 @@ export class PipelineRoutes {
   /** The records for one of their `targets`. */
   branch(records: RecordList, targets: readonly string[], at: number): RecordList {
     const part = this.branchPart(targets, at);
-    return part === "" ? records : records.map((it) => it.withBytes(it.bytes, part));
+    return part === "" ? records : records.map((it) => it.withEnvelope(it.bytes, part));
   }
 
   /** What gives copies that can reach the same sink different ids; "" if none is needed. */

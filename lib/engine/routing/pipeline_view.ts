@@ -70,7 +70,9 @@ export class PipelineView {
   /** The node that has to own the partitions of a source; undefined for any. */
   nodeFor(state: ReplicatedState, sourceId: string): NodeId | undefined {
     if (!this.hasFixedNodes) return undefined;
-    for (const id of this.pipelinesOf(state, sourceId)) {
+    const { enabledIds, allIds } = this.#routeOf(state, sourceId);
+    // The backlog of a disabled pipeline is delivered on its node too.
+    for (const id of enabledIds.length > 0 ? enabledIds : allIds) {
       const node = this.get(id)?.spec.nodeId ?? 0;
       if (node > 0) return nodeId(node);
     }

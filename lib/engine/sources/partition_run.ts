@@ -1,28 +1,12 @@
-import {
-  type Clock,
-  ConveyorError,
-  messageOf,
-  type Revision,
-  type Timers,
-} from "../../base/mod.ts";
+import { type Clock, ConveyorError, messageOf, type Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { Partition } from "../buffer/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import {
-  packPositions,
-  ReadBatch,
-  type SourceBatch,
-  type SourceRecords,
-  toSourceBatch,
-} from "../../model/record/mod.ts";
-import { COPIES_VERSION, UNSTORED_VERSION } from "../../cluster/state/mod.ts";
-import type { Progress, SourceStep, StepStatus } from "../../steps/mod.ts";
+import { ReadBatch, type SourceRecords, toSourceBatch } from "../../model/record/mod.ts";
+import type { Progress, Push, SourceStep, StepStatus } from "../../steps/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
-import type { PushClient } from "../intake/push.ts";
-import type { InnerPositions } from "../progress/source_positions.ts";
 import type { RecordRouter } from "../record_router.ts";
-import { RowNumbering } from "./row_numbering.ts";
-import { toBatch } from "./source_batch.ts";
+import { toBatch } from "./encode_read.ts";
 import { pushUnlessStalled } from "./stalled_push.ts";
 
 export type PartitionRunOptions = {
@@ -34,14 +18,8 @@ export type PartitionRunOptions = {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** The source stays on this node, and would add its waiting records again if it resumed before them. */
-  readonly keepsAccepted: boolean;
-  /** Its records need not be stored. */
-  readonly canReadAgain: boolean;
-  /** A record that is read again gets a new number. */
-  readonly hasNewNumbers: boolean;
-  /** See `RowNumbering`. */
-  readonly countsRows: "of_table" | "of_log" | undefined;
+  /** Whether records are stored before they are delivered. `isRebased`: see `Progress.rebase`. */
+  readonly storesFirst: (isRebased: boolean) => boolean;
   /** Whether this failure of the source ends the run. */
   readonly failsForGood: (error: unknown) => boolean;
 };
@@ -56,7 +34,6 @@ export class PartitionRun {
   hasEnded = false;
   /** Why it has ended early. */
   failure: string | undefined;
-  readonly #epoch: Revision;
   readonly #abort = new AbortController();
   #skippedCount = 0;
 
@@ -66,15 +43,16 @@ export class PartitionRun {
     private readonly number: number,
     private readonly partition: Partition | undefined,
   ) {
-    this.#epoch = partition?.epoch ?? 0;
-    if (partition !== undefined) partition.stopSource = () => this.stop();
+    if (partition !== undefined) {
+      partition.stopSource = () => this.stop();
+      partition.readEpoch = partition.epoch;
+    }
     this.ended = this.#run().finally(() => this.hasEnded = true);
   }
 
-  /** Whether the offset can have been reset since the start. */
+  /** Whether it was stopped, as by the end of its epoch. */
   get isOutdated(): boolean {
-    if (this.#abort.signal.aborted) return true;
-    return this.partition !== undefined && this.partition.epoch !== this.#epoch;
+    return this.#abort.signal.aborted;
   }
 
   stop(): void {
@@ -119,122 +97,61 @@ export class PartitionRun {
   }
 
   async #read(onProgress: () => void): Promise<void> {
-    const { source, sourceId, plane, records, countsRows, timers } = this.options;
-    const { partition, number } = this;
-    const committed = await plane.read(
-      ({ offsets }) => offsets.get(sourceId)?.get(number),
-      { consistency: "stale" },
-    );
-    // After a reset to a lower offset, the source starts from its beginning.
-    const isBehind = (committed?.position?.sequence ?? 0n) <= (committed?.offset ?? 0n);
-    const stored = isBehind ? committed?.position : undefined;
-    const position = partition === undefined
-      ? stored
-      : records.positions.restart(partition, stored);
-    const from = position && { sequence: position.sequence, position: position.bytes };
-    const client: PushClient = {
-      signal: this.#abort.signal,
-      resumedOffsets: partition && new Map([[number, position?.sequence ?? 0n]]),
-      onBackpressure: () => {},
-    };
-    let sequence = from?.sequence ?? 0n;
-    const numbering = this.#createNumbering(sequence);
-    const hadMissing = Boolean(numbering?.missingCount);
-    let cancelReport = (): void => {};
-    // An emptied table gives no row that could differ.
-    const watchMissing = (): void => {
-      if (!numbering?.isRepeating || numbering.missingCount === 0) return;
-      cancelReport = timers.after(RECOVERY_MS, () => this.#reportMissing(numbering.missingCount));
-    };
-    const push = async (given: SourceRecords, sender?: AbortSignal) => {
-      cancelReport();
-      let batch: SourceBatch;
-      let inner: InnerPositions | undefined;
-      if (numbering === undefined || this.#isStored) batch = toSourceBatch(given);
-      else {
-        const rows = [...given];
-        batch = await numbering.toBatch(sequence, rows);
-        const { base, numbers } = batch.parts;
-        if (countsRows === "of_table") inner = { base, numbers, positionAt: packPositions(rows) };
-        if (hadMissing) this.#reportMissing(numbering.isRepeating ? 0 : numbering.missingCount);
-      }
-      sequence = batch.at(-1)?.sequence ?? sequence;
-      const duplicateCount = await this.#push(batch, client, sender, inner);
-      watchMissing();
+    if (this.partition !== undefined) return await this.#readOwned(this.partition, onProgress);
+    const push: Push = async (records, sender) => {
+      const duplicateCount = records.length === 0 ? 0 : await this.#post(records, sender);
       onProgress();
       return { duplicateCount };
     };
-    const progress: Progress | undefined = partition && {
+    await this.options.source.run(this.number, undefined, push, this.#abort.signal);
+  }
+
+  async #readOwned(partition: Partition, onProgress: () => void): Promise<void> {
+    const { source, sourceId, plane, records: router, storesFirst } = this.options;
+    const { signal } = this.#abort;
+    await router.positions.load(partition);
+    const latest = router.positions.latest(partition);
+    let sequence = latest?.sequence ?? 0n;
+    let isRebased = false;
+    const push: Push = async (records) => {
+      signal.throwIfAborted();
+      if (records.length === 0) return { duplicateCount: 0 };
+      const reading = { signal, storesFirst: storesFirst(isRebased) };
+      isRebased = false;
+      const duplicateCount = await router.reads.add(partition, records, reading);
+      sequence = records.at(-1)?.sequence ?? sequence;
+      if (duplicateCount > 0) router.onProgress(partition);
+      onProgress();
+      return { duplicateCount };
+    };
+    const progress: Progress = {
       usedUpTo: partition.nextNumber - 1n,
-      rebase: () => {},
+      rebase: () => void (isRebased = true),
       committed: () => {
-        const current = plane.localState.offsets.get(sourceId)?.get(number);
+        const current = plane.localState.offsets.get(sourceId)?.get(this.number);
         return { offset: current?.offset ?? 0n, position: current?.position?.bytes };
       },
       mark: (bytes) => {
-        if (this.isOutdated) return this.stop();
-        records.positions.add(partition, { sequence, bytes });
-        records.onProgress(partition);
+        if (signal.aborted) return;
+        router.positions.mark(partition, { sequence, bytes });
+        router.onProgress(partition);
       },
     };
-    watchMissing();
-    try {
-      await source.run(number, from, push, this.#abort.signal, progress);
-    } finally {
-      cancelReport();
-    }
-    if (numbering?.missingCount) this.#reportMissing(numbering.missingCount);
+    signal.throwIfAborted();
+    const from = latest && { sequence, position: latest.bytes };
+    await source.run(this.number, from, push, signal, progress);
   }
 
-  get #isStored(): boolean {
-    const { canReadAgain, plane } = this.options;
-    return !canReadAgain || plane.localState.featureVersion < UNSTORED_VERSION;
-  }
-
-  #createNumbering(after: bigint): RowNumbering | undefined {
-    const { partition, options: { countsRows, records, plane, sourceId, timers } } = this;
-    if (countsRows === undefined || partition === undefined) return undefined;
-    const expectsHandOver = (): boolean =>
-      partition.hasEarlierOwners ||
-      plane.localState.offsets.ownership(sourceId, partition.number).earlier.length > 0;
-    const [numbers, { signal }] = [records.positions.rowNumbers, this.#abort];
-    return new RowNumbering({ numbers, partition, expectsHandOver, timers, signal }, after);
-  }
-
-  #reportMissing(count: number): void {
-    if (this.options.countsRows !== "of_table" || this.#abort.signal.aborted) return;
-    const warning =
-      `up to ${count} rows that were waiting before a restart have not been read again as they were; ` +
-      "those that were deleted meanwhile are lost, so delete rows only when nothing waits";
-    this.options.status.setWarning("missing rows", count > 0 ? warning : undefined);
-  }
-
-  /** Returns the number of duplicates. */
-  async #push(
-    records: SourceBatch,
-    client: PushClient,
-    sender: AbortSignal | undefined,
-    inner: InnerPositions | undefined,
-  ): Promise<number> {
-    const { records: router, plane, sourceId, clock, status, keepsAccepted } = this.options;
-    const { partition, number } = this;
-    const last = records.at(-1);
-    if (last === undefined) return 0;
-    // Records from the old position would move the new offset past those that are to be read again.
-    if (this.isOutdated) this.stop();
+  /** For a client that waits for the answer. Returns the number of duplicates. */
+  async #post(records: SourceRecords, sender: AbortSignal | undefined): Promise<number> {
+    const { sourceId, clock, status } = this.options;
+    const { number } = this;
     this.#abort.signal.throwIfAborted();
-    const isNumbered = partition !== undefined && last.sequence > 0n;
-    const position = { sequence: last.sequence, bytes: last.position };
-    if (isNumbered) router.positions.add(partition, position, inner);
     const origin = { sourceId, partition: number, wallMs: clock.wall() };
-    const batch = toBatch(new ReadBatch(records, origin), this.#isStored);
-    // A source without a position has a client that waits.
-    const { results } =
-      await (partition === undefined
-        ? pushUnlessStalled(this.options, origin, batch, [client.signal, ...sender ? [sender] : []])
-        : router.pushes.push([batch], client));
+    const batch = toBatch(new ReadBatch(toSourceBatch(records), origin));
+    const signals = [this.#abort.signal, ...sender ? [sender] : []];
+    const { results } = await pushUnlessStalled(this.options, origin, batch, signals);
     let duplicateCount = 0;
-    const skippedBefore = this.#skippedCount;
     for (const { result, count } of results.flat()) {
       if (result.status === "duplicate") duplicateCount += count;
       if (result.status !== "rejected") continue;
@@ -244,17 +161,6 @@ export class PartitionRun {
       const reason = `partition ${number}: invalid records were skipped: ${result.reason}`;
       status.setSkipped(`run ${number}`, this.#skippedCount, reason);
     }
-    const keeps = keepsAccepted && plane.localState.featureVersion >= COPIES_VERSION &&
-      !this.isOutdated;
-    if (isNumbered && keeps) {
-      router.positions.keep(partition, position, batch.unstored === undefined);
-      // The offset never reaches a skipped record at the end of the batch.
-      if (this.options.hasNewNumbers && this.#skippedCount === skippedBefore) {
-        router.positions.commitWhole(partition, position.sequence);
-      }
-    }
-    // Records that were read again can be finished already.
-    if (isNumbered) router.onProgress(partition);
     return duplicateCount;
   }
 

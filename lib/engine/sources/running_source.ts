@@ -19,10 +19,7 @@ export type RunningSourceOptions =
     | "source"
     | "sourceId"
     | "status"
-    | "keepsAccepted"
-    | "canReadAgain"
-    | "hasNewNumbers"
-    | "countsRows"
+    | "storesFirst"
     | "failsForGood"
   >
   & {
@@ -59,6 +56,7 @@ export class RunningSource {
   #surplusSince: ReadonlyMap<number, Millis> = new Map();
   #claimed: { readonly numbers: readonly number[]; readonly at: Millis } | undefined;
   #update: Promise<void> | undefined;
+  #positionsLoaded: Promise<void> | undefined;
   #listingFailure: string | undefined;
   #measuredAt: Millis = -Infinity;
 
@@ -86,19 +84,16 @@ export class RunningSource {
       logger,
       status,
       featureVersion: () => options.plane.localState.featureVersion,
-      positions: () => {
-        const offsets = [...options.plane.localState.offsets.get(sourceId) ?? []];
-        return new Map(
-          offsets.flatMap(([n, { position }]) => position ? [[n, position.bytes]] : []),
-        );
-      },
+      positions: () => this.#findPositions(),
     };
     const given = fromStageConfig(stage.config);
     const source = this.#source = openSource(kind, given, context);
-    // The input of a job is often replaced before its next run, and its dead letters leave at once.
     const input = kind.input(writtenOptions(kind, given));
-    const canReadAgain = stepAccess.job?.keepsPositions !== true && input !== "transient";
-    const hasNewNumbers = input === "rereadable";
+    const storesFirst = (isRebased: boolean): boolean => {
+      if (stepAccess.job?.keepsPositions === false) return false;
+      const needsIds = options.records.pipelines.get(pipelineId)?.hasExactlyOnce === true;
+      return input === "transient" || (needsIds && (isRebased || input === "rereadable"));
+    };
     const { isLocal = false } = kind;
     // A job does not wait for a file as it does for a server.
     const failsForGood = (error: unknown) =>
@@ -110,10 +105,7 @@ export class RunningSource {
       source,
       sourceId,
       status,
-      keepsAccepted: isLocal || hasNewNumbers,
-      canReadAgain,
-      hasNewNumbers,
-      countsRows: undefined,
+      storesFirst,
       failsForGood,
     };
   }
@@ -160,14 +152,17 @@ export class RunningSource {
   async stop(): Promise<void> {
     this.#abort.abort();
     for (const run of this.#runs.values()) run.stop();
+    const { records, sourceId } = this.#options;
+    void records.lateWrites.secureAll(({ partition }) => partition.sourceId === sourceId);
     await this.#update;
     await Promise.all([...this.#runs.values()].map(({ ended }) => ended));
-    this.#options.records.sourceNotices.delete(this.#options.sourceId);
+    records.sourceNotices.delete(sourceId);
   }
 
   async #updateRuns(): Promise<void> {
     const { records, sourceId, status } = this.#options;
     if (!this.found.isEnabled) return await this.#measure();
+    await (this.#positionsLoaded ??= this.#loadPositions());
     const numbers = await this.#source.partitions(this.#abort.signal);
     status.setWait(LISTING, undefined);
     [status.partitions, this.#listingFailure] = [numbers, undefined];
@@ -194,6 +189,24 @@ export class RunningSource {
       // Its last records may not be finished yet.
       await records.partitions.release([{ sourceId, partition }], {}).catch(() => {});
     }
+  }
+
+  async #loadPositions(): Promise<void> {
+    const { records: { buffer, positions }, sourceId } = this.#options;
+    for (const partition of [...buffer.source(sourceId).partitions()]) {
+      await positions.load(partition);
+    }
+  }
+
+  #findPositions(): ReadonlyMap<number, Uint8Array> {
+    const { plane, records: { buffer, positions }, sourceId } = this.#options;
+    const found = new Map<number, Uint8Array>();
+    for (const [number, committed] of plane.localState.offsets.get(sourceId) ?? []) {
+      const partition = buffer.findPartition(sourceId, number);
+      const position = partition ? positions.latest(partition) : committed.position;
+      if (position !== undefined) found.set(number, position.bytes);
+    }
+    return found;
   }
 
   /** A system that cannot be reached does not block a disabled pipeline. */
@@ -224,6 +237,7 @@ export class RunningSource {
   #start(partitions: ReadonlyMap<number, ConstructorParameters<typeof PartitionRun>[2]>): void {
     for (const [number, partition] of partitions) {
       if (this.#abort.signal.aborted || this.#runs.has(number)) continue;
+      if (partition !== undefined && !this.#options.records.reads.mayRead(partition)) continue;
       this.#runs.set(number, new PartitionRun(this.#options, number, partition));
     }
   }

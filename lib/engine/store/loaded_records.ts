@@ -1,5 +1,5 @@
 import { NO_BYTES } from "../../base/mod.ts";
-import type { RunPart } from "../buffer/mod.ts";
+import type { RecordRun, RunPart } from "../buffer/mod.ts";
 import {
   type Delivery,
   ENVELOPE_BYTES,
@@ -7,6 +7,7 @@ import {
   type ReadBatch,
   RecordList,
   type RecordOrigin,
+  splitAnnotation,
   StepRecord,
 } from "../../model/record/mod.ts";
 
@@ -27,28 +28,33 @@ export class LoadedRecords {
   /** For a pipeline with `exactlyOnce`, before its records are read. */
   delivery: Delivery | undefined;
 
-  /** `stored`: the encoded records of the stored runs; undefined for damaged ones. */
-  constructor(parts: readonly RunPart[], stored: readonly (Uint8Array | undefined)[]) {
+  /**
+   * `inMemory`: by part, as of the time when `stored` was read. That has the encoded records of the other parts;
+   * undefined for damaged ones.
+   */
+  constructor(
+    parts: readonly RunPart[],
+    inMemory: readonly RecordRun["memory"][],
+    stored: readonly (Uint8Array | undefined)[],
+  ) {
     let [first, at] = [0, 0];
-    this.parts = parts.map((part) => {
-      const { run: { unstored }, from, to } = part;
-      const { batch } = unstored ?? {};
-      const count = to - from;
-      const records = batch !== undefined
-        ? this.#ofBatch(batch, (unstored?.from ?? 0) + from, count, first)
-        : this.#ofStored(unstored ? [] : stored.slice(at, at += count), count, first);
-      const mayHaveSourceErrors = batch?.records.parts.failed.size !== 0;
+    this.parts = parts.map((part, i) => {
+      const memory = inMemory[i];
+      const count = part.to - part.from;
+      const records = memory !== undefined
+        ? this.#ofBatch(memory.batch, memory.from + part.from, count, first)
+        : this.#ofStored(stored.slice(at, at += count), count, first);
+      const mayHaveSourceErrors = memory?.batch.records.parts.failed.size !== 0;
       first += count;
       return { ...part, first: first - count, records, mayHaveSourceErrors };
     });
     this.length = first;
   }
 
-  /** Undefined for damaged records. */
-  encode(): (Uint8Array | undefined)[] {
-    const all = new Array<Uint8Array | undefined>(this.length).fill(undefined);
-    for (const { records } of this.parts) for (const it of records) all[it.index] = it.bytes;
-    return all;
+  /** In their order, with the damaged ones. */
+  toArray(): StepRecord[] {
+    const all = [...this.parts.flatMap(({ records }) => [...records]), ...this.damaged];
+    return all.sort((a, b) => a.index - b.index);
   }
 
   #ofBatch(batch: ReadBatch, from: number, count: number, first: number): RecordList {
@@ -102,7 +108,9 @@ class StoredOrigin implements RecordOrigin<StepRecord> {
   ) {}
 
   recordAt(at: number): StepRecord {
-    const record = new StepRecord(this.encoded[at] as Uint8Array, this.indexes[at]);
+    const { record: bytes, shape } = splitAnnotation(this.encoded[at] as Uint8Array);
+    const record = new StepRecord(bytes, this.indexes[at]);
+    record.adoptShape(shape);
     record.delivery = this.all.delivery;
     return record;
   }

@@ -30,13 +30,9 @@ export const NOTE_KEYS = {
   watermarks: (sourceId: string, partition: number) => {
     return ["watermarks", sourceId, partition].join(SEPARATOR);
   },
-  /** Of the last accepted record of a `file` source, until it is committed. */
+  /** Of a built-in source after a stored record that does not have it, until it is committed. */
   position: (sourceId: string, partition: number) => {
     return ["position", sourceId, partition].join(SEPARATOR);
-  },
-  /** See `RowNumbers`. */
-  rows: (sourceId: string, partition: number, after: bigint) => {
-    return ["rows", sourceId, partition, after].join(SEPARATOR);
   },
 } as const;
 
@@ -47,7 +43,7 @@ export type NoteKey =
   | { readonly kind: "ledger"; readonly pipelineId: string }
   | { readonly kind: "keys"; readonly sourceId: string; readonly number: number }
   | {
-    readonly kind: "watermarks" | "position" | "unconfirmed" | "rows";
+    readonly kind: "watermarks" | "position" | "unconfirmed";
     readonly sourceId: string;
     readonly partition: number;
   };
@@ -72,7 +68,6 @@ export function parseNoteKey(key: string): NoteKey | undefined {
     case "watermarks":
     case "position":
     case "unconfirmed":
-    case "rows":
       return { kind, sourceId: first, partition: Number(second) };
     default:
       return undefined;
@@ -119,7 +114,7 @@ export function decodeWatermarks(value: Uint8Array): PendingWatermark[] {
   });
 }
 
-/** Valid in one epoch of its partition. */
+/** Only older versions read the epoch. */
 export type AcceptedPosition = SourcePosition & { readonly epoch: Revision };
 
 export function encodePosition({ epoch, sequence, bytes }: AcceptedPosition): Uint8Array {
@@ -129,29 +124,6 @@ export function encodePosition({ epoch, sequence, bytes }: AcceptedPosition): Ui
 export function decodePosition(value: Uint8Array): AcceptedPosition {
   const [epoch, sequence, bytes] = decodeJson<[Revision, string, string]>(value);
   return { epoch, sequence: BigInt(sequence), bytes: Buffer.from(bytes, "base64") };
-}
-
-/** Rows with consecutive numbers from `first` on, which were read directly after the row `after`. */
-export type NumberedRows = {
-  readonly after: bigint;
-  readonly first: bigint;
-  readonly digests: Uint32Array;
-};
-
-export function encodeNumberedRows({ after, first, digests }: NumberedRows): Uint8Array {
-  const view = new DataView(new ArrayBuffer(16 + digests.byteLength));
-  view.setBigUint64(0, after);
-  view.setBigUint64(8, first);
-  digests.forEach((digest, i) => view.setUint32(16 + 4 * i, digest));
-  return new Uint8Array(view.buffer);
-}
-
-export function decodeNumberedRows(value: Uint8Array): NumberedRows {
-  const view = new DataView(value.buffer, value.byteOffset, value.byteLength);
-  const digests = new Uint32Array((value.length - 16) / 4).map((_, i) =>
-    view.getUint32(16 + 4 * i)
-  );
-  return { after: view.getBigUint64(0), first: view.getBigUint64(8), digests };
 }
 
 export function encodeJson(value: unknown): Uint8Array {

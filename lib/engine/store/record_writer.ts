@@ -1,4 +1,4 @@
-import { type Clock, NO_BYTES, type Revision } from "../../base/mod.ts";
+import type { Clock, Revision } from "../../base/mod.ts";
 import {
   type HandOverPart,
   type Outcome,
@@ -6,6 +6,7 @@ import {
   type PendingWatermark,
   type RecordBuffer,
   type RecordLog,
+  type RecordRun,
   type RunPart,
   type Slice,
   type StateChange,
@@ -31,6 +32,7 @@ import { encodeJson, encodeWatermarks, NOTE_KEYS } from "./notes.ts";
 import { keysOf, locate, removalsOf } from "./run_parts.ts";
 import type { StoreRepair } from "./store_repair.ts";
 import type { Unconfirmed } from "./unconfirmed.ts";
+import { type Shape, withoutTable, withShape } from "../../model/record/mod.ts";
 
 export type RecordWriterOptions = {
   readonly buffer: RecordBuffer;
@@ -44,6 +46,10 @@ export type RecordWriterOptions = {
   readonly lastDeadLetter?: number;
   /** Resolves when the node may make dead letters; with false if it stops before. */
   readonly whenStarted?: () => Promise<boolean> | true;
+  /** See `LateWrites.secure`. */
+  readonly secure: (run: RecordRun) => Promise<boolean>;
+  /** Whether all nodes know annotations. */
+  readonly mayAnnotate: () => boolean;
   /** See `RecordRepair.repair`. */
   readonly repairRecords?: (
     positions: readonly ItemPosition[],
@@ -66,7 +72,11 @@ type Removal = {
 
 /** A record that failed for good in a stage, as it arrived there. */
 export type FailedRecord = {
-  readonly record: { readonly bytes: Uint8Array; readonly index: number };
+  readonly record: {
+    readonly bytes: Uint8Array;
+    readonly index: number;
+    readonly shape?: Shape | undefined;
+  };
   readonly stageId: string;
   readonly error: string;
   readonly attempts: number;
@@ -82,6 +92,8 @@ export class RecordWriter {
   readonly finishedReplays: FinishedReplays[] = [];
   readonly #options: RecordWriterOptions;
   readonly #writes: LedgerWrites;
+  /** The last outcome of each partition that waits for its records to be accepted. */
+  readonly #securing = new Map<RecordLog, Promise<boolean>>();
   #lastDeadLetter: number;
 
   constructor(options: RecordWriterOptions) {
@@ -132,11 +144,9 @@ export class RecordWriter {
 
   /** The records in their order, from memory or from the store. */
   async load(parts: readonly RunPart[]): Promise<LoadedRecords> {
-    const stored = parts.filter(({ run }) => run.unstored === undefined);
-    return new LoadedRecords(
-      parts,
-      stored.length === 0 ? [] : await this.read(positionsOf(stored)),
-    );
+    const inMemory = parts.map(({ run }) => run.memory);
+    const stored = positionsOf(parts.filter(({ run }) => run.memory === undefined));
+    return new LoadedRecords(parts, inMemory, stored.length === 0 ? [] : await this.read(stored));
   }
 
   /** Stores the outcome of a batch. */
@@ -149,6 +159,8 @@ export class RecordWriter {
     },
   ): Promise<void> {
     const { buffer } = this.#options;
+    const secured = this.#whenSecured(slice, deadLetters.length > 0);
+    if (secured !== undefined && !await secured) return;
     // The partition has begun a new epoch: its records are delivered again.
     if (!slice.log.isCurrent(slice)) return;
     const counted = new Set<number>();
@@ -159,13 +171,7 @@ export class RecordWriter {
     });
     const settled = buffer.settle(slice, outcomes);
     const removed = slice.log === partition.numbered ? [] : this.#removeFinished(slice.log);
-    const [letter] = slice.parts.some(({ run }) => run.unstored !== undefined) ? letters : [];
-    const notes = letter && this.#options.unconfirmed.onDeadLetter(partition, letter.position);
-    const write = {
-      stateChanges: settled.concat(removed),
-      deadLetters: letters,
-      notes: notes ?? [],
-    };
+    const write = { stateChanges: settled.concat(removed), deadLetters: letters };
     if (write.stateChanges.length + letters.length === 0) return slice.log.markWritten(slice);
     const written = this.write(write).then((positions) => positions !== undefined);
     const isSafe = letters.length > 0 ? this.#options.protect?.(letters, written) : undefined;
@@ -173,6 +179,21 @@ export class RecordWriter {
     if (!await (isSafe ?? written)) return;
     slice.log.markWritten(slice);
     for (const part of slice.parts) this.#noteReplay(part, true);
+  }
+
+  /**
+   * Only an accepted record has a dead letter. Later outcomes wait behind it, or a crash would repeat
+   * earlier records alone. Resolves with false if the node stops first.
+   */
+  #whenSecured({ log, parts }: Slice, hasDeadLetters: boolean): Promise<boolean> | undefined {
+    const last = hasDeadLetters ? parts.findLast(({ run }) => run.provisional) : undefined;
+    const earlier = this.#securing.get(log);
+    if (last === undefined && earlier === undefined) return undefined;
+    const secured = Promise.all([earlier, last && this.#options.secure(last.run)])
+      .then((results) => !results.includes(false));
+    this.#securing.set(log, secured);
+    void secured.then(() => this.#securing.get(log) === secured && this.#securing.delete(log));
+    return secured;
   }
 
   /** One that has failed again changes no count, and is finished only when its new dead letter has a copy. */
@@ -190,16 +211,10 @@ export class RecordWriter {
   ): Promise<void> {
     if (!await (this.#options.whenStarted?.() ?? true)) return;
     const records = await this.load(slice.parts);
-    const deadLetters = records.encode().map((bytes, index) => {
+    const deadLetters = records.toArray().map((record) => {
       // A replayed record has passed the stages before its own.
-      const { stageId: own = stageId, place } = locate(slice.parts, index).run.audience;
-      return {
-        record: { bytes: bytes ?? NO_BYTES, index },
-        stageId: own,
-        error,
-        attempts: 0,
-        place,
-      };
+      const { stageId: own = stageId, place } = locate(slice.parts, record.index).run.audience;
+      return { record, stageId: own, error, attempts: 0, place };
     });
     await this.settle(partition, slice, { outcomes: STATUS.dead, deadLetters });
   }
@@ -254,9 +269,13 @@ export class RecordWriter {
   ): Promise<void> {
     partition.beginEpoch(epoch, committedOffset);
     const removal = this.#removeCommitted(partition, committedOffset, countedUpTo);
+    const dropped = this.#options.buffer.dropProvisional(partition);
     const restarted = isNew ? this.#options.buffer.restart(partition) : [];
-    const stateChanges = removal.stateChanges.concat(restarted);
-    const notes = [...removal.notes, ...isNew ? this.#noteRemoval(partition, undefined) : []];
+    const stateChanges = removal.stateChanges.concat(dropped, restarted);
+    const notes = [
+      ...removal.notes,
+      ...isNew ? this.#options.unconfirmed.onRemoved(partition) : [],
+    ];
     if (!removal.hasRemoved && stateChanges.length + notes.length === 0) return;
     await this.write({ ...removal, stateChanges, notes });
   }
@@ -282,15 +301,10 @@ export class RecordWriter {
       removedDeadLetters: uncounted.flat(),
       notes: [
         ...this.notesForKeys(publicSourceOf(partition.sourceId), finishedKeys),
-        ...parts.length > 0 ? this.#noteRemoval(partition, offset) : [],
+        ...parts.length > 0 ? this.#options.unconfirmed.onRemoved(partition, offset) : [],
       ],
       hasRemoved: parts.length > 0,
     };
-  }
-
-  #noteRemoval(partition: Partition, offset: bigint | undefined): NoteChange[] {
-    const { unconfirmed, deadLetterIndex } = this.#options;
-    return unconfirmed.onRemoved(partition, offset, deadLetterIndex.has(partition));
   }
 
   /** Notes that keep idempotency keys. They must go into a `write`. */
@@ -315,6 +329,14 @@ export class RecordWriter {
     for (const key of keysOf(part)) keys.delete(key);
   }
 
+  /** For a partition that has another owner, whose source reads these records again. */
+  async dropProvisional(partition: Partition): Promise<void> {
+    const { buffer, unconfirmed } = this.#options;
+    const stateChanges = buffer.dropProvisional(partition);
+    const notes = unconfirmed.onRemoved(partition);
+    if (stateChanges.length + notes.length > 0) await this.write({ stateChanges, notes });
+  }
+
   /** Removes records that another node has taken over. */
   async removeHandedOver(partition: Partition, parts: readonly HandOverPart[]): Promise<void> {
     const { buffer, deadLetterIndex } = this.#options;
@@ -326,7 +348,6 @@ export class RecordWriter {
     await this.write({
       stateChanges: parts.flatMap(removalsOf),
       removedDeadLetters: parts.flatMap((part) => deadLetterIndex.take(partition, part)),
-      notes: this.#noteRemoval(partition, undefined),
     });
   }
 
@@ -364,7 +385,7 @@ export class RecordWriter {
   #deadLetterOf(
     partition: Partition,
     { parts, pipelineId }: Slice,
-    { record: { bytes, index }, stageId, error, attempts, place }: FailedRecord,
+    { record: { bytes, index, shape }, stageId, error, attempts, place }: FailedRecord,
     isFirstOfRecord: boolean,
   ): NewDeadLetter {
     const { store, clock, deadLetterIndex } = this.#options;
@@ -383,7 +404,8 @@ export class RecordWriter {
     });
     const key = { pipelineId, stageId, position: store.nextDeadLetterPosition() };
     if (sequence > 0n) deadLetterIndex.add(partition, sequence, key);
-    return { ...key, info, payload: bytes };
+    const kept = shape && this.#options.mayAnnotate() ? withoutTable(shape) : undefined;
+    return { ...key, info, payload: withShape(bytes, kept) };
   }
 }
 

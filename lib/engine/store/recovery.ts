@@ -24,11 +24,9 @@ import {
   type AcceptedPosition,
   decodeJson,
   decodeLedger,
-  decodeNumberedRows,
   decodePosition,
   decodeWatermarks,
   NOTE_KEYS,
-  type NumberedRows,
   parseNoteKey,
 } from "./notes.ts";
 import type { RecoveredUnconfirmed, UnconfirmedNote } from "./unconfirmed.ts";
@@ -67,7 +65,6 @@ export type RecoveredRecords = {
   readonly completeLetters: ReadonlyMap<number, number>;
   readonly acceptedPositions: ReadonlyMap<Partition, AcceptedPosition>;
   readonly unconfirmedNotes: ReadonlyMap<Partition, RecoveredUnconfirmed>;
-  readonly numberedRows: readonly (readonly [Partition, NumberedRows])[];
 };
 
 export type StoredCopy = CopyHead & { readonly position: number; readonly bytes: number };
@@ -89,7 +86,6 @@ export async function recoverRecords(
   const completeLetters = new Map<number, number>();
   const acceptedPositions = new Map<Partition, AcceptedPosition>();
   const unconfirmedNotes = new Map<Partition, RecoveredUnconfirmed>();
-  const numberedRows: [Partition, NumberedRows][] = [];
   let count = 0;
   let hasJoined = false;
   let lastDeadLetter: number | undefined;
@@ -139,13 +135,8 @@ export async function recoverRecords(
           unconfirmedNotes.set(partition, { ...decodeJson<UnconfirmedNote>(value), letters: [] });
           break;
         }
-        case "rows": {
-          const partition = buffer.source(note.sourceId).partition(note.partition);
-          numberedRows.push([partition, decodeNumberedRows(value)]);
-          break;
-        }
         case undefined:
-          // Records of the version that wrote it would be refused below.
+          // Of an older version; the records of a newer one would be refused below.
           obsolete.push({ key, value: undefined });
           break;
         default: {
@@ -198,8 +189,8 @@ export async function recoverRecords(
       letters?.push({ key, sequence: BigInt(sequence) });
     }
   }
-  for (const partition of acceptedPositions.keys()) {
-    if (records.has(partition)) continue;
+  for (const [partition, { sequence }] of acceptedPositions) {
+    if (partition.numbered.look(sequence, 1).isKnown) continue;
     acceptedPositions.delete(partition);
     obsolete.push({
       key: NOTE_KEYS.position(partition.sourceId, partition.number),
@@ -218,7 +209,6 @@ export async function recoverRecords(
     // Version 0.3.0 does not write the note.
     lastDeadLetter: lastDeadLetter ?? highestLetter,
     lastReset,
-    numberedRows,
     storedCopies: copies,
   };
 }

@@ -1,5 +1,5 @@
 /**
- * Records that their source can read again are not stored, so after a crash the store cannot say what
+ * Records that finish at once are not stored, so after a crash the store cannot say what
  * became of them. A note for each partition says it, for the time between a commit and its local write.
  */
 import { OUTCOMES, type Partition, type RecordBuffer, STATUS } from "../buffer/mod.ts";
@@ -12,7 +12,7 @@ type Counts = [pipelineId: string, delivered: number, filtered: number, dead: nu
 export type UnconfirmedNote = {
   /** Offsets that were proposed, each with the records that it passes beyond the one before. */
   commits: { readonly offset: string; readonly counts: Counts }[];
-  /** Position of the first dead letter that the committed offset may not have passed. */
+  /** Only 0.4.0 writes it: the position of the first dead letter of a record that is not stored. */
   firstLetter?: number | undefined;
 };
 
@@ -29,13 +29,6 @@ export class Unconfirmed {
     private recovered: ReadonlyMap<Partition, RecoveredUnconfirmed>,
   ) {}
 
-  /** To be written with the dead letter of a record that is not stored. */
-  onDeadLetter(partition: Partition, position: number): NoteChange[] {
-    const note = this.#notes.get(partition) ?? { commits: [] };
-    if (note.firstLetter !== undefined) return [];
-    return [this.#change(partition, { ...note, firstLetter: position })];
-  }
-
   /** To be written before the offset is proposed. */
   onProposal(partition: Partition, offset: bigint): NoteChange[] {
     const note = this.#notes.get(partition) ?? { commits: [] };
@@ -47,7 +40,7 @@ export class Unconfirmed {
         Math.min(to, run.countUpTo(offset)),
       ];
       if (end <= from) break;
-      if (run.unstored === undefined) continue;
+      if (!run.isOnlyInMemory) continue;
       run.audience.pipelineIds.forEach((id, slot) => {
         if (start >= end) return;
         const sum: Counts[number] = counts.get(id) ?? [id, 0, 0, 0];
@@ -58,20 +51,18 @@ export class Unconfirmed {
     }
     if (counts.size === 0) return [];
     const commits = [...note.commits, { offset: `${offset}`, counts: [...counts.values()] }];
-    return [this.#change(partition, { ...note, commits })];
+    return [this.#change(partition, { commits })];
   }
 
   /**
    * To be written with the ledger that counts the records up to `offset`. Without it, no proposal can be
    * committed any more.
    */
-  onRemoved(partition: Partition, offset: bigint | undefined, hasLetters: boolean): NoteChange[] {
+  onRemoved(partition: Partition, offset?: bigint): NoteChange[] {
     const note = this.#notes.get(partition);
     if (note === undefined) return [];
     const commits = note.commits.filter((it) => offset !== undefined && BigInt(it.offset) > offset);
-    return [
-      this.#change(partition, { commits, firstLetter: hasLetters ? note.firstLetter : undefined }),
-    ];
+    return [this.#change(partition, { commits })];
   }
 
   /**
@@ -102,12 +93,12 @@ export class Unconfirmed {
   }
 
   #change(partition: Partition, note: UnconfirmedNote): NoteChange {
-    const isEmpty = note.commits.length === 0 && note.firstLetter === undefined;
+    const isEmpty = note.commits.length === 0;
     if (isEmpty) this.#notes.delete(partition);
     else this.#notes.set(partition, note);
     const key = NOTE_KEYS.unconfirmed(partition.sourceId, partition.number);
     // Until `resolve`, it has to outlive another crash.
-    const { commits = [], firstLetter = note.firstLetter } = this.recovered.get(partition) ?? {};
+    const { commits = [], firstLetter } = this.recovered.get(partition) ?? {};
     const stored = { commits: [...commits, ...note.commits], firstLetter };
     return {
       key,

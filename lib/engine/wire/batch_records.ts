@@ -1,6 +1,6 @@
 import { copyBytes } from "../../base/mod.ts";
 import type { ProtobufWriter } from "../../base/protobuf/mod.ts";
-import type { RecordId } from "../../model/record/mod.ts";
+import { isAnnotated, type RecordId } from "../../model/record/mod.ts";
 
 /**
  * Records of a batch that differ only in their sequence numbers, which rise: same partition, no
@@ -46,6 +46,13 @@ export class BatchRecords {
 
   recordBytes(index: number): number {
     return this.#offset(index, 1) - this.#offset(index, 0);
+  }
+
+  hasAnnotation({ from, count }: RecordRange): boolean {
+    for (let i = from; i < from + count; i++) {
+      if (isAnnotated(this.bytes, this.#offset(i, 0))) return true;
+    }
+    return false;
   }
 
   copyRecord(index: number, target: Uint8Array, at: number): void {

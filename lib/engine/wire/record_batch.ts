@@ -8,7 +8,7 @@ import {
 } from "../../base/protobuf/mod.ts";
 import type { BatchRecords } from "./batch_records.ts";
 import { BatchRecordsReader } from "./batch_records_reader.ts";
-import { type ReadBatch, readTimestamp } from "../../model/record/mod.ts";
+import { readTimestamp } from "../../model/record/mod.ts";
 
 /** `common.RecordBatch`. */
 export type RecordBatch = {
@@ -19,8 +19,6 @@ export type RecordBatch = {
   readonly bytes: number;
   /** The internal numbers that another node has given its records. */
   readonly numbers?: readonly bigint[] | undefined;
-  /** Set if its source can read the records again, so that their owner keeps them only in memory. */
-  readonly unstored?: ReadBatch | undefined;
 };
 
 /** `common.Watermark`. */

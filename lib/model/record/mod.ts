@@ -6,6 +6,7 @@
  *      parsed JSON; envelopes for services, dead letters, taps and the store.
  * Never: converts a record into a form that nothing asks for, or changes a field that was not edited.
  */
+export * from "./annotation.ts";
 export * from "./delivery_id.ts";
 export { type Origin, ReadBatch } from "./envelope.ts";
 export { FaultSearch } from "./fault_search.ts";
@@ -21,7 +22,6 @@ export { type Lines, type Listed, RecordList, type RecordOrigin } from "./record
 export { DONE, type InnerStep, rejected, type Result, type StepResult } from "./result.ts";
 export * from "./shape.ts";
 export {
-  packPositions,
   SourceBatch,
   type SourceDetails,
   type SourceRecord,

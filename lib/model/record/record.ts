@@ -54,7 +54,7 @@ export class StepRecord implements ConditionRecord {
   #text: string | undefined;
   #object: JsonObject | undefined;
   #json: unknown = NOT_PARSED;
-  /** Of a new payload. */
+  /** Of a new payload, or of a stored record. */
   #shape: Shape | undefined;
   #rare: Rare | undefined;
   #payloadSize = -1;
@@ -189,7 +189,7 @@ export class StepRecord implements ConditionRecord {
     return origin.records.parts.shapeAt?.(this.#at);
   }
 
-  /** For the result of `withPayload`, before it is passed on. */
+  /** For a stored record or the result of `withPayload`, before it is passed on. */
   adoptShape(shape: Shape | undefined): void {
     this.#shape = shape;
   }
@@ -268,7 +268,7 @@ export class StepRecord implements ConditionRecord {
   }
 
   enteringAt(stageId: string): StepRecord {
-    const record = this.withBytes(this.bytes);
+    const record = this.withEnvelope(this.bytes);
     (record.#rare ??= {}).entry = stageId;
     return record;
   }
@@ -282,6 +282,13 @@ export class StepRecord implements ConditionRecord {
   /** An output of this record. `part` is added to its `deliveryId`. */
   withBytes(bytes: Uint8Array, part = ""): StepRecord {
     return this.#passOn(new StepRecord(bytes, this.index), part);
+  }
+
+  /** As `withBytes`, for bytes with the same payload, which keeps its shape. */
+  withEnvelope(bytes: Uint8Array, part = ""): StepRecord {
+    const record = this.withBytes(bytes, part);
+    record.#shape = this.shape;
+    return record;
   }
 
   #passOn(output: StepRecord, part: string): StepRecord {

@@ -41,8 +41,8 @@ export type Field = {
 
 /**
  * A payload can lack fields of its shape, and have others, whose types are not known. Records share a shape
- * for as long as it is the same, so a sink can cache by its identity. It is not stored: a record that a
- * service has returned, or that is replayed, has none.
+ * for as long as it is the same, so a sink can cache by its identity. A record that a service has
+ * returned has none. Its JSON is a stored format.
  */
 export type Shape = {
   readonly fields: readonly Field[];
@@ -97,6 +97,14 @@ export function withRenamedField(shape: Shape, path: string, name: string): Shap
     if (field.name === path) return { ...field, name };
     return isWithin(path, field) ? asJson(field) : field;
   });
+}
+
+/** For a dead letter: by the time of its replay, the table can have another definition. */
+export const withoutTable: (shape: Shape) => Shape = cachedByShape(({ table: _, ...rest }) => rest);
+
+/** For a payload that a user can have corrected. */
+export function withoutLiterals(shape: Shape): Shape {
+  return mapFields(shape, ({ literal: _, ...field }) => field);
 }
 
 /** The key is lost with any of its fields. */

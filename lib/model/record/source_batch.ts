@@ -18,8 +18,9 @@ export type SourceRecord = SourceDetails & {
   /** With `sequence`, where reading resumes after this record. At most `STEP_LIMITS.positionBytes`. */
   readonly position: Uint8Array;
   readonly payload: Uint8Array;
-  /** Reaches the steps if the source `canReadAgain`. */
   readonly shape?: Shape | undefined;
+  /** Its position does not pass it yet, so it is accepted together with the next record. */
+  readonly isWithinEvent?: boolean;
 };
 
 export type SourceDetails = {
@@ -220,13 +221,6 @@ export function toSourceBatch(given: SourceRecords): SourceBatch {
     positionAt: constant(position),
     shapeAt: records.some(hasShape) ? itemIn(records.map((it) => it.shape)) : undefined,
   });
-}
-
-/** A `positionAt` for a batch that has to know all positions. */
-export function packPositions(records: readonly SourceRecord[]): SourceBatchParts["positionAt"] {
-  const ranges = new Uint32Array(2 * records.length);
-  const bytes = pack(records, ({ position }) => position, ranges);
-  return (index) => bytes.slice(ranges[2 * index], ranges[2 * index + 1]);
 }
 
 /** Outside `toSourceBatch`, where a closure would keep the records. */

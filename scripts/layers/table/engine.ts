@@ -51,7 +51,7 @@ export const ENGINE: Layers = {
       },
       sources: {
         purpose: "Built-in sources, run by the owner of each partition",
-        folders: ["wire", "intake", "progress", "routing", "services"],
+        folders: ["wire", "store", "intake", "progress", "routing", "services"],
       },
       trial: {
         purpose: "Transforms of a pipeline on sample records, without a node",

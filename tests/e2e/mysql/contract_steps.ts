@@ -66,6 +66,8 @@ export async function testContract(t: Deno.TestContext, server: TestMysql): Prom
     let position: Uint8Array | undefined;
     const progress = {
       mark: (marked: Uint8Array) => position = marked,
+      usedUpTo: 0n,
+      rebase: () => {},
       committed: () => ({ offset: 0n, position }),
     };
     const run = new SourceRun(source, { from, progress });

@@ -27,9 +27,6 @@ export const PLACES_VERSION = 4;
 /** Nodes report their starts and stops, and compare their copies. */
 export const PRESENCE_VERSION = 4;
 
-/** Records that their source can read again are not stored; the store has notes of their commits. */
-export const UNSTORED_VERSION = 4;
-
 /** A partition keeps the revision of its first claim or last reset. */
 export const RESETS_VERSION = 4;
 

@@ -66,6 +66,8 @@ export class Job {
     const run: SourceRun = new SourceRun(source, {
       from: this.point,
       progress: {
+        usedUpTo: 0n,
+        rebase: () => {},
         committed: () => ({ offset: 0n, position: undefined }),
         mark: (position) => mark = { position, count: run.records.length },
       },

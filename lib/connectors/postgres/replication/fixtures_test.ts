@@ -56,6 +56,8 @@ export class TestChanges implements AsyncDisposable {
       return Promise.resolve(commit(this.records.at(-1)!.position));
     };
     const progress: Progress = {
+      usedUpTo: 0n,
+      rebase: () => {},
       committed: () => ({
         offset: this.committed?.sequence ?? 0n,
         position: this.committed?.position,

@@ -75,6 +75,8 @@ export class HandOver {
       const isOwner = current === nodeId;
       if (isOwner && (!partition.isRenumbering || partition.epoch === 0)) return true;
       if (!isOwner) await writer.applyCommittedOffset(partition, offset, countedUpTo);
+      if (!isOwner && partition.epoch === 0) await writer.dropProvisional(partition);
+      if (!isOwner && partition.numbered.last?.run.provisional !== undefined) return false;
       const { batchRecords, batchBytes } = DELIVERY_LIMITS;
       const parts = partition.firstToHandOver(batchRecords, batchBytes);
       const [part, last] = [parts[0], parts.at(-1)];

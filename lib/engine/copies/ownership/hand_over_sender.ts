@@ -2,12 +2,12 @@ import { DELIVERY_LIMITS, NO_BYTES, type NodeId } from "../../../base/mod.ts";
 import type { HandOverPart, RunPart } from "../../buffer/mod.ts";
 import { ProtobufWriter } from "../../../base/protobuf/mod.ts";
 import type { ResultRange } from "../../intake/push.ts";
-import type { RecordWriter } from "../../store/record_writer.ts";
+import { positionsOf, type RecordWriter } from "../../store/record_writer.ts";
 import { type BatchWatermark, encodeWatermark } from "../../wire/record_batch.ts";
 import type { RemotePush, RemotePushResult } from "./remote_push.ts";
 
 export type HandOverSenderOptions = {
-  readonly writer: Pick<RecordWriter, "load">;
+  readonly writer: Pick<RecordWriter, "read">;
   readonly pushTo: (owner: NodeId, push: RemotePush) => Promise<RemotePushResult>;
 };
 
@@ -60,7 +60,7 @@ export class HandOverSender {
     const { owner, parts: [part] = [], watermark } = requests.at(-1) as Request;
     try {
       const parts = requests.flatMap(({ parts = [] }) => parts);
-      const records = (await writer.load(parts)).encode();
+      const records = await writer.read(positionsOf(parts));
       const batch = encodeBatch(records, watermark);
       const [pipelineIds, numbers] = [part?.pipelineIds, internalNumbersOf(parts)];
       const response = await pushTo(owner, { batch, resumed: [], pipelineIds, numbers });

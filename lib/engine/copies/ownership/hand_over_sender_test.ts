@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { ConveyorError, DELIVERY_LIMITS, nodeId } from "../../../base/mod.ts";
 import { RecordRun } from "../../buffer/mod.ts";
-import { LoadedRecords } from "../../store/loaded_records.ts";
 import { encodeRecord } from "../../fixtures_test.ts";
 import type { ResultRange } from "../../intake/push.ts";
 import { decodeBatch } from "../../wire/record_batch.ts";
@@ -26,12 +25,7 @@ async function send(
 ) {
   const pushes: string[] = [];
   const sender = new HandOverSender({
-    writer: {
-      load: (parts) => {
-        const stored = parts.flatMap(({ from, to }) => Array(to - from).fill(encodeRecord({})));
-        return Promise.resolve(new LoadedRecords(parts, stored));
-      },
-    },
+    writer: { read: (positions) => Promise.resolve(positions.map(() => encodeRecord({}))) },
     pushTo(owner, { batch, pipelineIds }) {
       const { records: { length }, watermark } = decodeBatch(batch);
       pushes.push(

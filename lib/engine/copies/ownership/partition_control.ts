@@ -20,6 +20,8 @@ export type PartitionControlOptions = NodeParts & {
   readonly claims: Claims;
   readonly roles: Roles;
   readonly lease: OwnerLease;
+  /** Stores what built-in sources have read. */
+  readonly storeRead: () => Promise<void>;
   /** Ends the calls of services that are in progress. */
   readonly abortCalls: () => void;
 };
@@ -144,6 +146,11 @@ export class PartitionControl {
   async #giveUp(owned: readonly PartitionEpoch[]): Promise<void> {
     if (owned.length === 0) return;
     const entries = owned.map(({ sourceId, partition, epoch }) => ({ sourceId, partition, epoch }));
+    await this.options.storeRead();
+    // Fencing an epoch that has ended meanwhile would also end the next one.
+    if (entries.some((id) => getOwnership(this.options.plane.localState, id).epoch !== id.epoch)) {
+      return;
+    }
     await this.options.roles.whileFenced(entries, () => {
       this.options.abortCalls();
       return this.#proposeRelease(entries, {});

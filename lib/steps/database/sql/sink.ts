@@ -104,7 +104,7 @@ export class SqlSink<C extends Column> implements Step {
       if (row === undefined) continue;
       const { shape, op } = row;
       // The rows of a table without a key are not ordered.
-      const isReplayed = shape === undefined && row.isChange &&
+      const isReplayed = shape?.table === undefined && row.isChange &&
         (op === "truncate" || row.record.key.length > 0) && mirrors?.isReplayed(row.record);
       if (isReplayed) replayed.push(row);
       if (isReplayed || shape?.table?.isOutdated) results[row.index] = DONE;

@@ -1,0 +1,45 @@
+import type { Partition } from "./partition.ts";
+import type { RecordRun } from "./record_run.ts";
+
+/** The runs that are not accepted yet, oldest first. In each log they are the last ones. */
+export class ProvisionalRuns {
+  /** Called when a run is accepted or dropped. */
+  onEnded: (run: RecordRun, isAccepted: boolean) => void = () => {};
+  readonly #runs = new Map<RecordRun, { readonly partition: Partition; readonly bytes: number }>();
+  readonly #bytesBySource = new Map<string, number>();
+  #bytes = 0;
+
+  /** The size of their batches. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  bytesOf(sourceId: string): number {
+    return this.#bytesBySource.get(sourceId) ?? 0;
+  }
+
+  *entries(): Generator<{ readonly run: RecordRun; readonly partition: Partition }> {
+    for (const [run, { partition }] of this.#runs) yield { run, partition };
+  }
+
+  add(partition: Partition, run: RecordRun, bytes: number): void {
+    this.#runs.set(run, { partition, bytes });
+    this.#count(partition, bytes);
+  }
+
+  end(run: RecordRun, isAccepted: boolean): void {
+    const entry = this.#runs.get(run);
+    if (entry === undefined) return;
+    this.#runs.delete(run);
+    this.#count(entry.partition, -entry.bytes);
+    run.provisional = undefined;
+    this.onEnded(run, isAccepted);
+  }
+
+  #count({ sourceId }: Partition, bytes: number): void {
+    const ofSource = this.bytesOf(sourceId) + bytes;
+    if (ofSource > 0) this.#bytesBySource.set(sourceId, ofSource);
+    else this.#bytesBySource.delete(sourceId);
+    this.#bytes += bytes;
+  }
+}

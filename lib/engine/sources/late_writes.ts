@@ -1,0 +1,224 @@
+import { type Cancel, type Millis, RECORD_LIMITS } from "../../base/mod.ts";
+import { sleep } from "../../base/wait.ts";
+import type { NoteChange, PackedItems } from "../../cluster/storage/mod.ts";
+import type { Partition, Provisional, RecordRun } from "../buffer/mod.ts";
+import type { Copier } from "../intake/intake.ts";
+import type { NodeParts } from "../node_parts.ts";
+import type { SourcePositions } from "../progress/source_positions.ts";
+import type { Audiences } from "../store/audiences.ts";
+import type { RecordWriter } from "../store/record_writer.ts";
+import type { StoreRepair } from "../store/store_repair.ts";
+import { toItems } from "./encode_read.ts";
+import { WAITING } from "../intake/pushed_items.ts";
+
+export type LateWritesOptions = NodeParts & {
+  readonly writer: RecordWriter;
+  readonly repair: StoreRepair;
+  readonly audiences: Audiences;
+  readonly positions: SourcePositions;
+  readonly copier: Copier;
+  /** Whether all nodes know annotations. */
+  readonly mayAnnotate: () => boolean;
+  readonly onAccepted: (count: number) => void;
+  /** More of its records can be delivered or committed. */
+  readonly onChange: (partition: Partition, pipelineIds: readonly string[]) => void;
+};
+
+type Entry = { readonly partition: Partition; readonly run: RecordRun };
+
+const CHECK_INTERVAL_MS: Millis = 100;
+/** Bytes per write, unless a run is larger. Encoding them blocks the event loop. */
+const WRITE_BYTES = 2 ** 20;
+
+/** Stores and copies provisional runs that do not finish at once, which makes them accepted. */
+export class LateWrites {
+  /** Runs that cannot wait for their time. */
+  readonly #awaited = new Map<RecordRun, PromiseWithResolvers<boolean>>();
+  #cancelTimer: Cancel | undefined;
+  #isWriting = false;
+  #isStopped = false;
+
+  constructor(private readonly options: LateWritesOptions) {
+    options.buffer.provisional.onEnded = (run, isAccepted) => {
+      if (isAccepted) options.onAccepted(run.count);
+      this.#awaited.get(run)?.resolve(true);
+      this.#awaited.delete(run);
+    };
+  }
+
+  /**
+   * Stores the run now, and those before it. Resolves when it is accepted or dropped; with false if the
+   * node stops first.
+   */
+  secure(run: RecordRun): Promise<boolean> {
+    if (run.provisional === undefined || this.#isStopped) return Promise.resolve(!run.provisional);
+    const awaited = this.#awaited.get(run) ?? Promise.withResolvers<boolean>();
+    this.#awaited.set(run, awaited);
+    this.check();
+    return awaited.promise;
+  }
+
+  /** As `secure`, for the selected runs that can be stored without a loss of types. */
+  async secureAll(isSelected: (entry: Entry) => boolean): Promise<void> {
+    const entries = this.options.buffer.provisional.entries().filter(isSelected)
+      .filter(({ run }) => !this.#losesTypes(run));
+    await Promise.all(entries.toArray().map(({ run }) => this.secure(run)));
+  }
+
+  /** Before a stop or a hand-over. Without a disk or a holder it gives up, and the source reads them again. */
+  async flush(): Promise<void> {
+    const late = Promise.withResolvers<void>();
+    const cancel = this.options.timers.after(RECORD_LIMITS.lateWriteMs, late.resolve);
+    await Promise.race([this.secureAll(() => true), late.promise]).finally(cancel);
+  }
+
+  /** Call when a run was added. An idle node has no timer. */
+  watch(): void {
+    const { buffer, timers } = this.options;
+    if (this.#isStopped || buffer.provisional.bytes === 0) return;
+    this.#cancelTimer ??= timers.after(CHECK_INTERVAL_MS, () => {
+      this.#cancelTimer = undefined;
+      this.check();
+      this.watch();
+    });
+  }
+
+  /** Call when a commit has ended. */
+  check(): void {
+    if (this.#isWriting || this.options.buffer.provisional.bytes === 0) return;
+    this.#isWriting = true;
+    queueMicrotask(() => void this.#writeDue());
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancelTimer?.();
+    for (const { resolve } of this.#awaited.values()) resolve(false);
+  }
+
+  async #writeDue(): Promise<void> {
+    const { store, repair } = this.options;
+    for (let due; !this.#isStopped && (due = this.#findDue()).length > 0;) {
+      // Sources pause earlier, so the reserve has room for what they have read.
+      if (store.hasDiskSpace("outputs", 0)) await this.#write(due);
+      else if (!await repair.waitForDiskSpace("outputs")) break;
+    }
+    this.#isWriting = false;
+  }
+
+  /** Those of the next write. */
+  #findDue(): Entry[] {
+    const { buffer, clock } = this.options;
+    const readBefore = clock.monotonic() - RECORD_LIMITS.unstoredMs;
+    const isDue = ({ run }: Entry): boolean =>
+      this.#awaited.has(run) || (run.storedAt <= readBefore && !this.#losesTypes(run));
+    const unstored = buffer.provisional.entries().filter(({ run }) => !run.isStored);
+    const found: Entry[] = [];
+    let bytes = 0;
+    for (const [partition, entries] of Map.groupBy(unstored, (it) => it.partition)) {
+      const due = entries.slice(0, entries.findLastIndex(isDue) + 1);
+      for (const entry of canStore(partition, due) ? due : []) {
+        found.push(entry);
+        bytes = entry.run.sizes.reduce((sum, size) => sum + size, bytes);
+        if (bytes >= WRITE_BYTES) return found;
+      }
+    }
+    return found;
+  }
+
+  async #write(due: readonly Entry[]): Promise<void> {
+    const { buffer, writer, audiences, positions, repair, mayAnnotate, onChange } = this.options;
+    const definitions = audiences.unstoredDefinitions();
+    const isAnnotated = mayAnnotate();
+    const notes = new Map<Partition, NoteChange>();
+    const packed = due.map(({ partition, run }) => {
+      const bytes = freezePosition(run);
+      if (!isAnnotated) {
+        notes.set(partition, positions.toNote(partition, { sequence: run.last, bytes }));
+      }
+      setPhase(run, "writing");
+      buffer.keep(run, run.count);
+      return toItems(run, isAnnotated ? bytes : undefined);
+    });
+    let stored: readonly number[];
+    try {
+      stored = await writer.writeOnce({ packed, notes: [...definitions.notes, ...notes.values()] });
+    } catch (error) {
+      for (const { partition, run } of due) {
+        setPhase(run, "memory");
+        onChange(partition, []);
+      }
+      return void await repair.waitForRepair(error);
+    }
+    definitions.markStored();
+    let at = 0;
+    due.forEach((entry, i) => {
+      const { run } = entry;
+      run.markStored(stored.slice(at, at += run.count), run.storedAt);
+      adoptSizes(run, packed[i] as PackedItems);
+      if (isAnnotated || !hasTypes(run)) run.memory = undefined;
+      void this.#onStored(entry);
+    });
+  }
+
+  async #onStored({ partition, run }: Entry): Promise<void> {
+    const { buffer, writer, copier, timers, onChange } = this.options;
+    if (run.provisional === undefined) {
+      // It was dropped during its write.
+      buffer.keep(run, -run.count);
+      return void await writer.write({ stateChanges: run.stateChanges(0, run.count, 0) });
+    }
+    setPhase(run, "copying");
+    copier.add(partition, run, { needsAck: false });
+    onChange(partition, []);
+    const stateChanges = run.stateChanges(0, run.count).filter(({ state }) => state !== WAITING);
+    if (stateChanges.length > 0) await writer.write({ stateChanges });
+    while (run.provisional !== undefined && !this.#isStopped) {
+      if (await copier.whenCopied([partition], () => {})) this.#acceptUpTo(partition, run);
+      else await sleep(timers, CHECK_INTERVAL_MS);
+    }
+  }
+
+  /** With the runs before it, so that no accepted record follows one that can be dropped. */
+  #acceptUpTo(partition: Partition, last: RecordRun): void {
+    const { buffer, onChange } = this.options;
+    if (last.provisional === undefined) return;
+    for (const { run } of partition.numbered.partsIn(1n, last.last)) {
+      if (run.provisional !== undefined) buffer.provisional.end(run, true);
+    }
+    onChange(partition, last.audience.pipelineIds);
+  }
+
+  /** During an upgrade such a run stays in memory, unless it has a dead letter. */
+  #losesTypes(run: RecordRun): boolean {
+    return hasTypes(run) && !this.options.mayAnnotate();
+  }
+}
+
+/** A run is not written and committed at the same time: each would count it. */
+function canStore(partition: Partition, due: readonly Entry[]): boolean {
+  const first = due[0]?.run;
+  if (first?.provisional?.epoch !== partition.epoch) return false;
+  return first.first > partition.proposedOffset &&
+    (due.at(-1) as Entry).run.last > partition.finishedOffset();
+}
+
+function setPhase({ provisional }: RecordRun, phase: Provisional["phase"]): void {
+  if (provisional !== undefined) provisional.phase = phase;
+}
+
+function hasTypes({ memory }: RecordRun): boolean {
+  return memory?.batch.records.parts.shapeAt !== undefined;
+}
+
+/** The function that computes it keeps the whole batch. */
+function freezePosition(run: RecordRun): Uint8Array {
+  const bytes = (run.sourcePosition as () => Uint8Array)();
+  run.sourcePosition = () => bytes;
+  return bytes;
+}
+
+/** Until now they were estimates, but they limit the requests between nodes. */
+function adoptSizes({ sizes }: RecordRun, items: PackedItems): void {
+  for (let i = 0; i < sizes.length; i++) sizes[i] = items.payloadBytes(i);
+}

@@ -1,0 +1,177 @@
+import {
+  assertInvariant,
+  ConveyorError,
+  type Millis,
+  RECORD_LIMITS,
+  type Revision,
+} from "../../base/mod.ts";
+import {
+  ENVELOPE_BYTES,
+  ReadBatch,
+  SourceBatch,
+  type SourceRecord,
+  type SourceRecords,
+  toSourceBatch,
+} from "../../model/record/mod.ts";
+import { type Audience, type Partition, RecordRun } from "../buffer/mod.ts";
+import type { Intake } from "../intake/intake.ts";
+import type { NodeParts } from "../node_parts.ts";
+import type { SourcePositions } from "../progress/source_positions.ts";
+import type { Audiences } from "../store/audiences.ts";
+import type { StoreRepair } from "../store/store_repair.ts";
+import { unlessAborted } from "../unless_aborted.ts";
+import type { LateWrites } from "./late_writes.ts";
+
+export type ReadIntakeOptions = NodeParts & {
+  readonly intake: Intake;
+  readonly lateWrites: LateWrites;
+  readonly positions: SourcePositions;
+  readonly audiences: Audiences;
+  readonly repair: StoreRepair;
+  readonly lease: { renewIfExpired(): Promise<boolean>; waitUntilValid(): Promise<unknown> };
+  readonly onRecords: (partition: Partition, pipelineIds: Iterable<string>) => void;
+  readonly onFull: (pipelineIds: Iterable<string>) => void;
+};
+
+export type Reading = {
+  /** Aborted at the latest when the epoch of the partition ends. */
+  readonly signal: AbortSignal;
+  /** See `Provisional`. */
+  readonly storesFirst: boolean;
+};
+
+/** How long a partition without copies waits for its earlier owners, before their records are read again. */
+const HAND_OVER_MS: Millis = 5_000;
+
+/** Adds what built-in sources read to the logs of their partitions, as provisional runs. */
+export class ReadIntake {
+  readonly #gaps = new WeakMap<Partition, { readonly epoch: Revision; readonly since: Millis }>();
+
+  constructor(private readonly options: ReadIntakeOptions) {}
+
+  /** A source continues after the last accepted record, so this node needs all of them first. */
+  mayRead(partition: Partition): boolean {
+    const { plane, clock } = this.options;
+    const { sourceId, number, epoch } = partition;
+    if (epoch === 0 || !partition.hasEarlierOwners) return epoch > 0;
+    if (plane.localState.offsets.ownership(sourceId, number).copies) return false;
+    const known = this.#gaps.get(partition);
+    const gap = known?.epoch === epoch ? known : { epoch, since: clock.monotonic() };
+    this.#gaps.set(partition, gap);
+    return clock.monotonic() - gap.since >= HAND_OVER_MS;
+  }
+
+  /** Resolves when all records are in the log, with the number of those that it had before. */
+  async add(partition: Partition, given: SourceRecords, reading: Reading): Promise<number> {
+    const { buffer, intake, audiences, lateWrites, clock, onRecords } = this.options;
+    const { signal, storesFirst } = reading;
+    const records = toSourceBatch(given);
+    const origin = {
+      sourceId: partition.sourceId,
+      partition: partition.number,
+      wallMs: clock.wall(),
+    };
+    const batch = new ReadBatch(records, origin);
+    const knownCount = this.#skipKnown(partition, records);
+    for (let from = knownCount; from < records.length;) {
+      const pipelineIds = await this.#waitForNode(partition, signal);
+      signal.throwIfAborted();
+      const to = findEnd(given, from, this.#findRoom(partition, pipelineIds));
+      if (to === from) {
+        await intake.whenReleased(signal);
+        continue;
+      }
+      const run = toRun(batch, from, to, audiences.get(pipelineIds));
+      run.provisional = { epoch: partition.epoch, storesFirst, phase: "memory" };
+      run.sourcePosition = positionAt(given, to - 1);
+      run.storedAt = clock.monotonic();
+      buffer.addProvisional(
+        partition,
+        run,
+        1 + Math.floor(records.bytes * run.count / records.length),
+      );
+      if (partition.hasEarlierOwners) partition.vouch(partition.committedOffset, run.last);
+      lateWrites.watch();
+      if (storesFirst) void lateWrites.secure(run);
+      else onRecords(partition, pipelineIds);
+      from = to;
+    }
+    return knownCount;
+  }
+
+  /** A source with stable numbers can resume before records that have no position. */
+  #skipKnown(partition: Partition, records: SourceBatch): number {
+    const { nextNumber } = partition;
+    let count = 0;
+    while (count < records.length && records.sequenceAt(count) < nextNumber) count++;
+    this.options.intake.addCount("duplicate", count);
+    if (count === records.length) {
+      const { sequence, position: bytes } = records.at(-1) as SourceRecord;
+      this.options.positions.mark(partition, { sequence, bytes });
+    }
+    return count;
+  }
+
+  /** Waits for a majority and for disk space. Returns the pipelines that take the records. */
+  async #waitForNode({ sourceId }: Partition, signal: AbortSignal): Promise<readonly string[]> {
+    const { lease, store, repair, intake } = this.options;
+    if (!await lease.renewIfExpired()) await unlessAborted(lease.waitUntilValid(), signal);
+    if (store.failed || !store.hasDiskSpace("records", 0)) {
+      await unlessAborted(repair.waitForDiskSpace("records"), signal);
+    }
+    const pipelineIds = (await intake.findPipelines([sourceId])).get(sourceId) ?? [];
+    if (pipelineIds.length > 0) return pipelineIds;
+    throw new ConveyorError("unavailable", "no enabled pipeline takes records of this source");
+  }
+
+  /** The number of records that fit now. If none does, it asks for room. */
+  #findRoom({ sourceId, numbered }: Partition, pipelineIds: readonly string[]): number {
+    const { buffer, lateWrites, onFull } = this.options;
+    const lacksMemory = buffer.provisional.bytes >= RECORD_LIMITS.unstoredBytes ||
+      buffer.provisional.bytesOf(sourceId) >= RECORD_LIMITS.unstoredSourceBytes;
+    // Each partition can have one batch.
+    if (lacksMemory && numbered.last?.run.provisional !== undefined) {
+      void lateWrites.secureAll(({ run }) => run.provisional?.phase === "held");
+      return 0;
+    }
+    const room = buffer.freeCapacity(pipelineIds);
+    if (room === 0) onFull(pipelineIds);
+    return room;
+  }
+}
+
+/** The index after the records that take up `room`, and after the rest of their event. */
+function findEnd(records: SourceRecords, from: number, room: number): number {
+  let to = Math.min(records.length, from + room);
+  if (to === from || records instanceof SourceBatch) return to;
+  while (to < records.length && records[to - 1]?.isWithinEvent) to++;
+  return to;
+}
+
+/** A position within a batch is costly, and most are never needed. A list is not kept for it. */
+function positionAt(records: SourceRecords, index: number): () => Uint8Array {
+  if (records instanceof SourceBatch) return records.parts.positionAt.bind(undefined, index);
+  const { position } = records[index] as SourceRecord;
+  return () => position;
+}
+
+function toRun(batch: ReadBatch, from: number, to: number, audience: Audience): RecordRun {
+  const { records } = batch;
+  const { numbers } = records.parts;
+  const sizes = new Uint32Array(to - from);
+  const distances = new Float64Array(to - from);
+  for (let i = from; i < to; i++) {
+    assertInvariant(i === 0 || numbers[i]! > numbers[i - 1]!, "the numbers of a source rise");
+    sizes[i - from] = records.sizeAt(i) + ENVELOPE_BYTES;
+    distances[i - from] = numbers[i]! - numbers[from]!;
+  }
+  const hasHoles = distances.at(-1) !== distances.length - 1;
+  const first = records.sequenceAt(from);
+  const run = new RecordRun(
+    audience,
+    { first, distances: hasHoles ? distances : undefined },
+    sizes,
+  );
+  run.memory = { batch, from };
+  return run;
+}
