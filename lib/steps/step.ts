@@ -144,7 +144,7 @@ export type StepContext = {
   readonly job?: JobContext;
   /** Memory that steps may still take; no limit by default. A call reads files of the system. */
   readonly freeMemoryBytes?: () => number;
-  /** The committed positions of a source, by partition. */
+  /** Where a source continues, by partition. */
   readonly positions?: () => ReadonlyMap<number, Uint8Array>;
   /** For temporary files; that of the system by default. */
   readonly spoolDir?: string;
@@ -153,9 +153,19 @@ export type StepContext = {
   readonly mirrors?: MirrorAccess;
   /** For a sink with `exactlyOnce`. */
   readonly memory?: ClusterMemory | undefined;
+  /** For a transform that remembers records. */
+  readonly backlog?: Backlog | undefined;
   /** For `once`. */
   readonly standardInput?: StandardInput;
 };
+
+/** The unfinished records of a pipeline on this node. One that has passed a step may never be delivered. */
+export interface Backlog {
+  /** Rises when records have left for another node. They can come back with other ids. */
+  rewindCount(): number;
+  /** Resolves when no crash can lose what was read of the partition until this monotonic time. */
+  secure(sourceId: string, partition: number, untilMs: Millis): Promise<void>;
+}
 
 /** What a sink knows without its database. */
 export interface ClusterMemory {

@@ -11,7 +11,7 @@ import {
 } from "./core/mod.ts";
 import type { RecordList, StepRecord } from "../../model/record/mod.ts";
 import { isInternalSource } from "../../cluster/state/mod.ts";
-import { Slices, type StageNotices } from "../../steps/mod.ts";
+import { type Backlog, Slices, type StageNotices } from "../../steps/mod.ts";
 import { BatchRouter, type SentCounts } from "../routing/batch_router.ts";
 import type { EvaluationBudget } from "../routing/evaluation_budget.ts";
 import type { PipelineRoutes } from "../routing/pipeline_routes.ts";
@@ -291,7 +291,12 @@ export class PipelineRunner implements PipelinePorts {
     const isStopping = () => this.#halt !== "no";
     this.#pools = new Map(Array.from(calledStages(routes), ([id, stage]) => {
       const pool = previous.get(id) ??
-        new ServicePool(stage, { ...options, pipelineId, isStopping });
+        new ServicePool(stage, {
+          ...options,
+          pipelineId,
+          isStopping,
+          backlog: this.#lendBacklog(),
+        });
       pool.update(options.plane.localState, stage);
       return [id, pool];
     }));
@@ -303,6 +308,20 @@ export class PipelineRunner implements PipelinePorts {
       return reason === undefined ? undefined : reason === "" ? "paused" : `paused: ${reason}`;
     });
     return { plan, router: new BatchRouter(routes, this.sentCounts, options) };
+  }
+
+  #lendBacklog(): Backlog | undefined {
+    const { records: { buffer, lateWrites }, access } = this.options;
+    if (access.job?.keepsPositions === false) return undefined;
+    return {
+      rewindCount: () => this.backlog.rewindCount,
+      secure: (sourceId, number, untilMs) => {
+        const own = buffer.findPartition(sourceId, number);
+        return lateWrites.secureAll(({ partition, run }) =>
+          partition === own && run.storedAt <= untilMs
+        );
+      },
+    };
   }
 
   #closePools(): void {

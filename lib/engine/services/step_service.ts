@@ -36,6 +36,7 @@ export type StepServiceOptions = SharedBackoffOptions & {
   readonly access: StepAccess;
   /** For a sink with `exactlyOnce`. */
   readonly plane?: ControlPlane;
+  readonly backlog?: StepContext["backlog"];
   readonly isStopping?: () => boolean;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -73,6 +74,7 @@ export class StepService implements StageService {
       rng,
       logger,
       status,
+      backlog: options.backlog,
       memory: this.#witness,
     };
     const step = kind && openStep(kind, fromStageConfig(stage.config), context);

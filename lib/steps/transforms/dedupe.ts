@@ -4,9 +4,16 @@ import { transform } from "../define_step.ts";
 import { checkRecordKey, CONSTANT_KEY, newerKeyValues, recordKey } from "../options/record_key.ts";
 import { duration, integer } from "../options/schema.ts";
 import type { StepRecord } from "../../model/record/mod.ts";
-import { type KeptKeys, PermanentError, type Step, type StepContext } from "../step.ts";
+import {
+  type KeptKeys,
+  PermanentError,
+  type Step,
+  type StepContext,
+  StepUnavailableError,
+} from "../step.ts";
 import { BYTES_PER_KEY, SeenKeys } from "./seen_keys.ts";
 import { transformEach } from "./transform_each.ts";
+import { Originals } from "./originals.ts";
 
 const OPTIONS = z.strictObject({
   key: recordKey().meta({
@@ -36,7 +43,7 @@ also passes if a service pushes it without a sequence number or idempotency key.
 record is refused.
 
 **On a node, the keys are in memory.** Nodes do not share them. They are lost at a restart, when this step changes,
-and when a partition moves to another node. A [job](../once.md#continuing) keeps them in its \`--data-dir\`.
+and when a partition with unfinished records moves to another node. A [job](../once.md#continuing) keeps them in its \`--data-dir\`.
 Beyond \`maxKeys\`, or when the node nears its memory limit, the oldest are forgotten early, with a warning. In all
 these cases a duplicate passes, and no record is lost. Where that must never happen, use the \`key\` of a
 [postgres](postgres.md) or [sqlite](sqlite.md) sink.`,
@@ -63,11 +70,13 @@ const NO_KEY = "the key was empty in every record so far, so duplicates pass; ch
 class Dedupe {
   readonly step: Step;
   readonly #seen: SeenKeys;
+  readonly #originals: Originals;
   readonly #kept: KeptKeys | undefined;
   /** Turns monotonic time into wall-clock time that does not jump. */
   readonly #wallOffsetMs: Millis;
   #loaded: Promise<void> | undefined;
   #nowMs: Millis = 0;
+  #rewindCount: number | undefined;
   #hasKeys = false;
   #hasRecords = false;
 
@@ -75,6 +84,8 @@ class Dedupe {
     const { clock, rng, job, pipelineId, stageId } = context;
     this.#seen = new SeenKeys(options.within, options.maxKeys, rng.next() * 2 ** 32 | 0);
     this.#seen.capacity = Math.min(options.maxKeys, STEP_LIMITS.dedupeKeysMin);
+    this.#originals = new Originals(context.backlog);
+    this.#rewindCount = context.backlog?.rewindCount();
     this.#kept = job?.keptKeys?.(pipelineId, stageId);
     this.#wallOffsetMs = clock.wall() - clock.monotonic();
     this.step = transformEach(context, undefined, (record, _, values) => {
@@ -89,11 +100,19 @@ class Dedupe {
   }
 
   async #around<T>(count: number, pass: () => Promise<T>): Promise<T> {
-    const { clock, status } = this.context;
+    const { clock, status, backlog } = this.context;
     this.#nowMs = clock.monotonic() + this.#wallOffsetMs;
     await (this.#loaded ??= this.#load());
     this.#makeRoom(count);
+    const rewindCount = backlog?.rewindCount();
+    if (rewindCount !== this.#rewindCount) this.#seen.clear();
+    this.#rewindCount = rewindCount;
     const outcome = await pass();
+    await this.#originals.secure();
+    if (backlog?.rewindCount() !== rewindCount) {
+      this.#seen.clear();
+      throw new StepUnavailableError("a partition has moved, so the records are compared again");
+    }
     const isIncomplete = this.#nowMs < this.#seen.isIncompleteUntil;
     status.setWarning("maxKeys", isIncomplete ? this.#explainForgetting() : undefined);
     if (this.#hasRecords) status.setWarning("key", this.#hasKeys ? undefined : NO_KEY);
@@ -102,9 +121,14 @@ class Dedupe {
 
   #isFirst(json: string, id: number, record: StepRecord): boolean {
     this.#seen.setKey(json);
-    const firstId = this.#seen.add(id, this.#nowMs);
+    const lane = this.#originals.laneOf(record);
+    const firstId = this.#seen.add(id, this.#nowMs, lane);
     if (firstId === undefined) this.#kept?.add(this.#seen.key, this.#nowMs, record);
-    return (firstId ?? id) === id;
+    if ((firstId ?? id) === id) return true;
+    const { first } = this.#seen;
+    // One more, since the times are rounded.
+    if (first.lane !== lane) this.#originals.add(first.lane, first.seenAt - this.#wallOffsetMs + 1);
+    return false;
   }
 
   async #load(): Promise<void> {

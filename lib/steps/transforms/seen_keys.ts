@@ -1,4 +1,4 @@
-/** The keys of `dedupe`, outside the heap: 60 bytes each. */
+/** The keys of `dedupe`, outside the heap: 64 bytes each. */
 import { hash } from "node:crypto";
 import type { Millis } from "../../base/mod.ts";
 import { KEY_BYTES } from "../job.ts";
@@ -7,9 +7,14 @@ import { KEY_BYTES } from "../job.ts";
 const KEY_WORDS = KEY_BYTES / 4;
 const [ID, NEXT, TIME, ENTRY_WORDS] = [KEY_WORDS, KEY_WORDS + 1, KEY_WORDS + 2, KEY_WORDS + 4];
 const CHUNK_ENTRIES = 4_096;
-export const BYTES_PER_KEY = 4 * ENTRY_WORDS + 4;
+export const BYTES_PER_KEY = 4 * ENTRY_WORDS + 8;
 
-type Chunk = { readonly words: Int32Array; readonly times: Float64Array; count: number };
+type Chunk = {
+  readonly words: Int32Array;
+  readonly times: Float64Array;
+  readonly lanes: Uint32Array;
+  count: number;
+};
 
 /** A hash table whose entries form a ring, oldest first. Memory is taken and freed in chunks. */
 export class SeenKeys {
@@ -20,6 +25,8 @@ export class SeenKeys {
   capacity: number;
   /** When the last key that was forgotten early would have expired. */
   isIncompleteUntil: Millis = -Infinity;
+  /** The lane and time of the first record, after `add` has returned its id. */
+  readonly first: { lane: number; seenAt: Millis } = { lane: 0, seenAt: 0 };
   readonly #keyWords = new Int32Array(this.key.buffer);
   /** The newest slot of each bucket. Here and in `NEXT`, slots count from 1. */
   readonly #buckets: Int32Array;
@@ -47,20 +54,30 @@ export class SeenKeys {
     else key.fill(0).set(hash("sha256", json, "buffer"), 1);
   }
 
-  /** Returns the id of the first record with `key`; undefined if the key is new. */
-  add(id: number, nowMs: Millis): number | undefined {
+  /** Returns the id of the first record with `key`; undefined if the key is new. `lane` names a partition. */
+  add(id: number, nowMs: Millis, lane = 0): number | undefined {
     while (this.size > 0 && this.#expiryOf(this.#oldest) <= nowMs) this.#removeOldest();
     const bucket = this.#bucketOf(this.#keyWords, 0);
     let slot = this.#find(bucket);
     // After a jump of the clock, an expired key can be behind one that has not expired.
     if (slot >= 0 && this.#expiryOf(slot) > nowMs) {
+      this.first.lane = this.#chunkOf(slot).lanes[slot % CHUNK_ENTRIES]!;
+      this.first.seenAt = this.#expiryOf(slot) - this.withinMs;
       return this.#chunkOf(slot).words[atOf(slot) + ID];
     }
     if (slot < 0) slot = this.#append(bucket);
-    const { words, times } = this.#chunkOf(slot);
+    const { words, times, lanes } = this.#chunkOf(slot);
+    lanes[slot % CHUNK_ENTRIES] = lane;
     words[atOf(slot) + ID] = id;
     times[(atOf(slot) + TIME) / 2] = nowMs;
     return undefined;
+  }
+
+  clear(): void {
+    this.#buckets.fill(0);
+    this.#chunks.length = 0;
+    this.#oldest = 0;
+    this.size = 0;
   }
 
   /** -1 if there is no such key. */
@@ -133,5 +150,6 @@ function atOf(slot: number): number {
 
 function createChunk(maxKeys: number): Chunk {
   const words = new Int32Array(Math.min(CHUNK_ENTRIES, maxKeys) * ENTRY_WORDS);
-  return { words, times: new Float64Array(words.buffer), count: 0 };
+  const lanes = new Uint32Array(words.length / ENTRY_WORDS);
+  return { words, times: new Float64Array(words.buffer), lanes, count: 0 };
 }
