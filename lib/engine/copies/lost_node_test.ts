@@ -61,7 +61,8 @@ Deno.test("a partition that was not copied gets copies when a source pushes to i
   const test = await startCluster();
   const { placement } = test.node(1).router.copies;
   const { state } = test.cluster.leader;
-  // As if a built-in source had the name.
+  // As if a built-in source without copies had the name.
+  placement.needsCopies = (id) => placement.isPushed(id);
   placement.isPushed = () => false;
   await test.push(1, sequences(1, 1));
   await test.time.advance(1_000);

@@ -52,7 +52,7 @@ export class CopyPlacement implements Placement {
       .flatMap((id) => pipelines.get(id)?.spec ?? []);
     // Such a pipeline stays with its first owner, which a holder would replace.
     const staysHere = specs.some((spec) => spec.nodeId === 0 && localSteps(spec).length > 0);
-    return localState.featureVersion >= ANNOTATIONS_VERSION && !staysHere;
+    return localState.featureVersion >= ANNOTATIONS_VERSION && specs.length > 0 && !staysHere;
   }
 
   /** Whether a built-in source can have read its records, also one that an edit has removed. */
