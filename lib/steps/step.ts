@@ -6,6 +6,7 @@ import type { Logger } from "../base/telemetry/mod.ts";
 import type { MirrorAccess, Original, Replica } from "./database/mirror/ports.ts";
 import type { StandardInput } from "./files/standard_input.ts";
 import type {
+  Numbering,
   RecordList,
   Shape,
   SourceRecord,
@@ -48,6 +49,8 @@ export interface Step {
   readonly join?: JoinPass;
   /** Resolves if the system behind the step serves. */
   probe?(signal: AbortSignal): Promise<void>;
+  /** Of a sink with `exactlyOnce`: compares its database with what it has written. */
+  audit?(signal: AbortSignal): Promise<void>;
   /** Of a sink that can apply changes to tables. */
   withReplica?<T>(task: (replica: Replica) => Promise<T>): Promise<T>;
   close(): Promise<void>;
@@ -174,8 +177,27 @@ export interface ClusterMemory {
   clusterId(): Promise<string>;
   /** A recent text of `noteWrite`, from any node. */
   lastWrite(): string | undefined;
-  noteWrite(text: string): void;
+  /** `toText` is called when the text is saved. */
+  noteWrite(toText: () => string): void;
+  /** Changes with the target of the sink, not with its id. Undefined until all nodes know it. */
+  sinkKey(): string | undefined;
+  /** The id of another sink of the pipeline that has this key. */
+  findOtherSink(key: string): string | undefined;
+  /** Undefined if the partition has no offset, or the source has another input now. */
+  findPartition(id: Omit<Numbering, "generation">): SourcePartition | undefined;
 }
+
+/** A partition whose records a sink has written. */
+export type SourcePartition = {
+  readonly generation: number;
+  /** Whether this node delivers it. */
+  readonly isOwned: boolean;
+  /**
+   * Set if its source can deliver the records after `offset` again, with the same ids. It does so once the
+   * waiting ones are finished. Fails if the partition moves before.
+   */
+  readonly rewind: ((offset: bigint) => Promise<void>) | undefined;
+};
 
 /** What steps and the engine get from `once`. */
 export type JobContext = {
@@ -340,6 +362,10 @@ export type InputKind = "stable" | "rereadable" | "transient";
 export type SourceKind<Options = unknown> = Kind<"source", SourceStep, Options> & {
   /** It gets the options as `check` does. */
   readonly input: (written: Readonly<Record<string, unknown>>) => InputKind;
+  /** Of a `stable` source: where it starts, to read the records after `offset` again with the same numbers. */
+  readonly rewind?: (current: ResumePoint, offset: bigint) => ResumePoint;
+  /** The first feature version in which its records keep their ids for `exactlyOnce`; undefined if they do not. */
+  readonly exactlyOnceSince?: (written: Readonly<Record<string, unknown>>) => number | undefined;
   /** Reads the changes of tables, and so has `withOriginal`. Its name ends with `_changes`. */
   readonly hasChanges?: boolean;
   /** Runs on all nodes, not only on the owner of a partition. */

@@ -59,6 +59,7 @@ export type Delivery = {
   readonly stats: PipelineStatsReader;
   readonly sources: SourceManager | undefined;
   readonly held: Dispatcher["held"];
+  readonly audit: Dispatcher["audit"];
   /** Opens a sink, which may not have got a record, and closes it. */
   touchSink(pipelineId: string, stage: Stage): Promise<void>;
 };
@@ -130,6 +131,7 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
       };
       return {
         ...{ sources, stats: new PipelineStatsReader(records, dispatcher), held: dispatcher.held },
+        audit: () => dispatcher.audit(),
         async touchSink(pipelineId, { id: stageId, builtin, config }) {
           const status = new StageNotices(systemClock);
           const context = { ...stepAccess, ...system, pipelineId, stageId, logger, status };

@@ -200,7 +200,10 @@ class Job {
           return { kind: "interrupted", errors: failures };
         }
       }
-      if (specs.every(isDone) && replay?.hasEnded !== false) {
+      const hasEnded = (): boolean => specs.every(isDone) && replay?.hasEnded !== false;
+      // It can take a source back, also in a run without new records.
+      if (hasEnded()) await delivery.audit();
+      if (hasEnded() && this.#permanentErrors.size === 0) {
         return { kind: failures.length === 0 ? "finished" : "failed", errors: failures };
       }
       const lasts = (ms: Millis) => ({ since }: Blockage) => clock.wall() - since >= ms;

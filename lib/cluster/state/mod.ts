@@ -32,6 +32,7 @@ export {
   PLACES_VERSION,
   PRESENCE_VERSION,
   requireFeatureVersion,
+  REWINDS_VERSION,
 } from "./features/feature_version.ts";
 export type * from "./groups/commands.ts";
 export type { ConsumerGroup, ConsumerGroupMember } from "./groups/group.ts";

@@ -6,7 +6,7 @@ import { Semaphore } from "../../base/concurrency.ts";
 import { source } from "../../steps/define_step.ts";
 import { FilePattern, isPattern } from "./file_pattern.ts";
 import { describeFormats } from "../../steps/formats/formats.ts";
-import { isUnfinished } from "./file_position.ts";
+import { isUnfinished, withPending } from "./file_position.ts";
 import { FileWatcher } from "./file_watcher.ts";
 import { PathReader } from "./path_reader.ts";
 import { checkCsvOptions, formatOptions, newerFormat } from "../../steps/options/format_options.ts";
@@ -72,6 +72,12 @@ must not match the names that rotated files get.`,
   newerValues: newerFormat,
   check: checkCsvOptions,
   input: ({ path }) => typeof path === "string" && isStandardInput(path) ? "transient" : "stable",
+  // Only reading from its start gives the checksum of a file up to the offset.
+  rewind: (current) => ({ sequence: 0n, position: withPending(undefined, current) }),
+  exactlyOnceSince: ({ path, follow = false }) => {
+    if (typeof path !== "string") return 5;
+    return isStandardInput(path) ? undefined : follow === false ? 4 : 5;
+  },
   inputPath: (config) => config.get("path"),
   checkLoop: checkFileLoop,
   // The errors of records that 0.2.0 has stored have no checksum.

@@ -47,6 +47,8 @@ with the next number.`,
       checkExpression(`template.${formatName(key)}`, expression)
     ),
   input: () => "stable",
+  rewind: ({ position }, sequence) => ({ sequence, position }),
+  exactlyOnceSince: () => 4,
   create: (options, context) => ({
     partitions: () => Promise.resolve([0]),
     async run(_partition, from, push, signal) {

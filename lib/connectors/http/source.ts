@@ -103,6 +103,7 @@ A request waits until there is room for all its records. Only one that could nev
   check: (written) => [...checkMetadata(written), ...checkFormat(written)],
   runsEverywhere: true,
   input: () => "transient",
+  exactlyOnceSince: () => 4,
   options: OPTIONS,
   pushPath: (config, pipelineId) => {
     const { path = pipelineId } = fromStageConfig(config);

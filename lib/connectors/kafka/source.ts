@@ -86,6 +86,8 @@ is empty instead of null. With these two, the sink makes an exact copy.`,
   newerValues: ({ since }) => since === "latest" ? [{ name: "since: latest", since: 3 }] : [],
   check: checkConnection,
   input: () => "stable",
+  rewind: ({ position }, sequence) => ({ sequence, position }),
+  exactlyOnceSince: () => 4,
   create: (options, context) => new KafkaSource(options, context),
 });
 

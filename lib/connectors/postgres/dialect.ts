@@ -2,13 +2,14 @@ import type { Field } from "../../model/record/mod.ts";
 import type { RowReader } from "../../steps/database/mirror/ports.ts";
 import { Database, type Query } from "./database.ts";
 import { quoteTable } from "../../steps/database/sql/column_types.ts";
-import type {
-  Alteration,
-  Connection,
-  Dialect,
-  Note,
-  Session,
-  TextRow,
+import {
+  type Alteration,
+  type Connection,
+  type Dialect,
+  type Note,
+  PROGRESS_TABLE,
+  type Session,
+  type TextRow,
 } from "../../steps/database/sql/dialect.ts";
 import { NOTES_TABLE } from "../../steps/database/sql/dialect.ts";
 import type { SqlOptions } from "../../steps/database/sql/options.ts";
@@ -51,7 +52,18 @@ export const POSTGRES: Dialect<PostgresColumn> = {
   isConflict: (error) => ["23503", "23505", "23P01"].includes(sqlState(error) ?? ""),
   isMisfit,
   costOfTable: "costs statements of its own per batch",
-  progress: { textType: "text", tableOptions: "", forUpdate: " for update" },
+  progress: {
+    textType: "text",
+    tableOptions: "",
+    forUpdate: " for update",
+    selectSchema: `select nullif(
+      coalesce(
+        (select nspname from pg_class join pg_namespace n on n.oid = relnamespace
+          where pg_class.oid = to_regclass(quote_ident(nullif(?, '')))),
+        current_schema()),
+      (select nspname from pg_class join pg_namespace n on n.oid = relnamespace
+        where pg_class.oid = to_regclass('${PROGRESS_TABLE}')))::text as name`,
+  },
 };
 
 type Options = SqlOptions & {

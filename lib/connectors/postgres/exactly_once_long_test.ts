@@ -6,27 +6,24 @@ import { internalSourceOf } from "../../cluster/state/mod.ts";
 import { StageNotices } from "../../steps/mod.ts";
 import { call, record, testContext, withSink } from "../../steps/fixtures_test.ts";
 import { POSTGRES_SINK } from "./sink.ts";
+import { TestMemory } from "../../../tests/support/cluster_memory.ts";
 
 type Write = {
   readonly table: string;
   readonly n: number;
   readonly sourceId?: string;
   readonly clusterId?: string;
-  readonly checkpoint?: string | undefined;
+  readonly partition?: number;
+  readonly memory?: Partial<TestMemory>;
 };
 
 /** Writes record `n` as a node that has just started. */
 async function write(
   url: string,
-  { table, n, sourceId = "s", clusterId = "c", checkpoint }: Write,
+  { table, n, sourceId = "s", clusterId = "c", partition = 0, memory: given }: Write,
 ) {
-  const memory = {
-    createdAt: 1,
-    clusterId: () => Promise.resolve(clusterId),
-    lastWrite: () => checkpoint,
-    noteWrite: (text: string) => void (checkpoint = text),
-  };
-  const numbering = { sourceId, partition: 0, input: "", generation: 1 };
+  const memory = Object.assign(new TestMemory(), { cluster: clusterId }, given);
+  const numbering = { sourceId, partition, input: "", generation: 1 };
   const delivery = {
     owner: { epoch: 1, committedOffset: 0n, attempt: "1" },
     idAt: () => ({ numbering, number: BigInt(n), part: "" }),
@@ -38,7 +35,7 @@ async function write(
     assert.deepEqual(await call(sink, [Object.assign(record({ n }), { delivery })]), ["done"]);
     warnings = status.warnings.join();
   });
-  return { checkpoint, warnings };
+  return { memory: { checkpoint: memory.checkpoint }, rewinds: memory.rewinds.sort(), warnings };
 }
 
 Deno.test("the limits of exactlyOnce in PostgreSQL", async (t) => {
@@ -71,19 +68,58 @@ Deno.test("the limits of exactlyOnce in PostgreSQL", async (t) => {
     assert.equal((await sql`select n from idle where timeout between '1ms' and '30s'`).length, 1);
   });
 
-  await t.step("a lost commit names its offsets reset, unless the checkpoint lags", async () => {
+  const countOf = async (table: string) => (await sql.unsafe(`select n from ${table}`)).length;
+
+  await t.step("lost commits take their partitions back, unless the checkpoint lags", async () => {
+    const table = "lost";
     await sql`create table lost (n int)`;
-    const first = await write(url, { table: "lost", n: 1 });
+    let last = await write(url, { table, n: 11, partition: 3 });
+    const saved = last = await write(url, { table, n: 11, memory: last.memory });
     await sql`create table backup as table conveyor_progress`;
-    const second = await write(url, { table: "lost", n: 2 });
-    const warningsAfterRestore = async (checkpoint: string | undefined) => {
+    for (const partition of [0, 1, 2]) {
+      last = await write(url, { table, n: 21, partition, memory: last.memory });
+    }
+    const writeAfterRestore = async ({ memory }: typeof last) => {
       await sql.unsafe("truncate conveyor_progress; insert into conveyor_progress table backup");
-      return (await write(url, { table: "lost", n: 3, checkpoint })).warnings;
+      return await write(url, { table, n: 31, partition: 3, memory });
     };
-    assert.match(
-      await warningsAfterRestore(second.checkpoint),
-      /`offsets reset s --partition 0 --to 1`/,
-    );
-    assert.equal(await warningsAfterRestore(first.checkpoint), "");
+    const { rewinds, warnings } = await writeAfterRestore(last);
+    assert.deepEqual(rewinds, ["0 to 10", "1 to 20", "2 to 20"]);
+    assert.match(warnings, /3 of 4 partitions are read again/);
+    assert.equal((await writeAfterRestore(saved)).warnings, "");
+  });
+
+  await t.step("without any progress the stage blocks, until the operator decides", async () => {
+    const table = "emptied";
+    await sql`create table emptied (n int)`;
+    const { memory } = await write(url, { table, n: 5 });
+    for (const [warning, rewinds] of [[null, []], ["resume", ["0 to 4"]]] as const) {
+      await sql`truncate conveyor_progress, emptied`;
+      await assert.rejects(write(url, { table, n: 6, memory }), /was emptied.*'resume'.*= null/);
+      await assert.rejects(write(url, { table, n: 6, memory }), /was emptied/);
+      assert.equal(await countOf(table), 0);
+      await sql`update conveyor_progress set warning = ${warning} where warning is not null`;
+      assert.deepEqual((await write(url, { table, n: 6, memory })).rewinds, rewinds);
+    }
+    await sql`truncate conveyor_progress`;
+    const edited = await write(url, { table, n: 7, memory: { ...memory, key: "another url" } });
+    assert.deepEqual([edited.rewinds, edited.warnings], [[], ""]);
+  });
+
+  await t.step("tables of one name in two schemas have their own ids", async () => {
+    const urlOf = (schema: string) => `${url}?search_path=${schema},public`;
+    for (const schema of ["live", "audit"]) {
+      await sql.unsafe(`create schema ${schema}; create table ${schema}.pay (n int)`);
+    }
+    // As 0.4.0 writes it.
+    await write(urlOf("live"), { table: "pay", n: 1, memory: { key: undefined } });
+    for (const n of [1, 2, 2]) {
+      for (const key of ["live", "audit"]) {
+        await write(urlOf(key), { table: "pay", n, memory: { key } });
+      }
+    }
+    assert.deepEqual([await countOf("live.pay"), await countOf("audit.pay")], [2, 2]);
+    const twin = { table: "pay", n: 2, memory: { otherSinks: { live: "first" } } };
+    await assert.rejects(write(urlOf("live,audit"), twin), /stage first writes to the same table/);
   });
 });

@@ -80,6 +80,7 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
   options: OPTIONS,
   check: (written) => [...checkPrefix(written), ...checkCsvOptions(written)],
   input: () => "rereadable",
+  exactlyOnceSince: () => 5,
   checkLoop: checkBucketLoop,
   create: (options, context) => ({
     partitions: () => Promise.resolve([0]),

@@ -34,6 +34,8 @@ export class Partition {
   stopSource: (() => void) | undefined;
   /** The last epoch in which its built-in source has started. That reads all records that the log lacks. */
   readEpoch: Revision | undefined;
+  /** Its built-in source waits until the offset has gone back. */
+  isRewinding = false;
   #committedOffset = 0n;
   /** The highest offset that this node has proposed in its epoch. */
   #proposedOffset = 0n;

@@ -2,12 +2,15 @@
 import {
   definitionOf,
   findPlacement,
+  isExactlyOnce,
   type PipelineSpec,
   placeOf,
   type Stage,
   type StageIdentity,
 } from "../../model/pipeline/mod.ts";
 import { identitiesOf, targetOptions } from "./identify_stages.ts";
+import { splitVersionOf } from "./delivery_ids.ts";
+import { findStep } from "./steps.ts";
 
 type Identities = ReadonlyMap<string, StageIdentity>;
 
@@ -32,6 +35,7 @@ export function findEditEffects(
   const [old, current] = [identitiesOf(before), identitiesOf(after)];
   return [
     ...effectsOnWaiting(backlog.waitingCount, old, current),
+    ...backlog.waitingCount > 0 ? effectsOnIds(before, after) : [],
     ...[...backlog.deadCounts].flatMap(([id, count]) => {
       const failedIn = count > 0 ? old.get(id) : undefined;
       return (failedIn && effectOnDeadLetters(count, failedIn, current)) ?? [];
@@ -71,6 +75,24 @@ function effectOnOffsets(
   return own === undefined ? note(`source ${id} is new, and starts without offsets`) : warning(
     `source ${id} has another input, but keeps its offsets; give it a new id to start without them`,
   );
+}
+
+/** A waiting record can be written already, while another sink lacks it. */
+function effectsOnIds(before: PipelineSpec, after: PipelineSpec): EditEffect[] {
+  const hadSplit = before.stages.some(({ builtin }) =>
+    findStep("transform", builtin)?.splitsRecords
+  );
+  const hasNewParts = hadSplit && splitVersionOf(before) !== splitVersionOf(after);
+  return after.stages.filter(isExactlyOnce).flatMap((sink) => {
+    const old = before.stages.find((it) => targetOf(it) === targetOf(sink)) ??
+      before.stages.find(({ id, builtin }) => id === sink.id && builtin === sink.builtin);
+    const repeats = (cause: string): EditEffect =>
+      warning(`sink ${sink.id} can write waiting records a second time, ${cause}`);
+    if (old === undefined) return [];
+    if (!isExactlyOnce(old)) return repeats("since it has no ids from before exactlyOnce");
+    if (targetOf(old) !== targetOf(sink)) return repeats("if its new target is the same table");
+    return hasNewParts ? repeats("if the edit changes their items or removes a split") : [];
+  });
 }
 
 function effectsOnWaiting(count: number, old: Identities, current: Identities): EditEffect[] {

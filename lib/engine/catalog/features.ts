@@ -2,7 +2,12 @@
  * What a pipeline needs of the nodes of its cluster. An older node takes `${…}` for text, cannot load a
  * condition with a function that it lacks, and retries a step that it cannot open without end.
  */
-import type { Condition, PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
+import {
+  type Condition,
+  isExactlyOnce,
+  type PipelineSpec,
+  type Stage,
+} from "../../model/pipeline/mod.ts";
 import { featureVersionOf } from "../../model/expressions/mod.ts";
 import {
   annotatedSchema,
@@ -35,6 +40,7 @@ function featuresOf({ stages, edges, deadLetter, nodeId }: PipelineSpec): Featur
   return [
     ...steps.flatMap(featuresOfStep),
     ...[...pinned, ...steps].flatMap(featuresOfValues),
+    ...stages.some(isExactlyOnce) ? stages.flatMap(featuresOfIds) : [],
     ...links.flatMap(({ condition }) => expressionsOf(condition)).map(featureOfExpression),
   ];
 }
@@ -76,6 +82,12 @@ function featuresOfValues({ stageType, builtin, config }: StepUse): Feature[] {
   const kind = findStep(stageType, builtin);
   const features = kind?.newerValues?.(writtenOptions(kind, fromStageConfig(config))) ?? [];
   return features.map((feature) => optionOf(builtin, feature));
+}
+
+function featuresOfIds({ stageType, builtin, config }: StepUse): Feature[] {
+  const kind = stageType === "source" ? findStep("source", builtin) : undefined;
+  const since = kind?.exactlyOnceSince?.(writtenOptions(kind, fromStageConfig(config)));
+  return since === undefined ? [] : [{ name: `exactlyOnce with this ${builtin} source`, since }];
 }
 
 function optionOf(builtin: string, { name, since }: Feature): Feature {

@@ -25,3 +25,4 @@ export {
   validateSteps,
 } from "./validate_steps.ts";
 export { Mirrors, type TableVerdict } from "./mirrors.ts";
+export { findBuiltInSource, inputOf, splitVersionOf } from "./delivery_ids.ts";

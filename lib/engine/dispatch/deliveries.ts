@@ -12,7 +12,8 @@ import {
   type StepRecord,
 } from "../../model/record/mod.ts";
 import type { LoadedRecords } from "../store/loaded_records.ts";
-import { findStep } from "../catalog/mod.ts";
+import { findBuiltInSource, inputOf, splitVersionOf } from "../catalog/mod.ts";
+import { REWINDS_VERSION } from "../../cluster/state/mod.ts";
 
 /** Of one pipeline on one node. */
 export class Deliveries {
@@ -35,19 +36,16 @@ export class Deliveries {
     slice: Slice,
     records: LoadedRecords,
   ): Delivery {
+    const hasLabels = this.plane.localState.featureVersion >= REWINDS_VERSION;
+    const splitVersion = hasLabels ? splitVersionOf(spec) : undefined;
     if (slice.log !== lane.numbered) {
       const ids = records.toArray().map((it) => idWithoutNumber(lane, it));
-      return { idAt: (index) => ids[index] as DeliveryId, owner: undefined };
+      return { idAt: (index) => ids[index] as DeliveryId, splitVersion, owner: undefined };
     }
     const { sourceId, number: partition } = lane;
     const { resetRevision: generation = 0 } =
       this.plane.localState.offsets.get(sourceId)?.get(partition) ?? {};
-    const source = spec.stages.find(({ builtin, stageType, selector }) =>
-      stageType === "source" && builtin !== "" && selector.serviceName === sourceId
-    );
-    const path = source && findStep("source", source.builtin)?.inputPath?.(source.config);
-    // The partition of a pattern's match is derived from its path.
-    const input = partition === 0 ? path ?? "" : "";
+    const input = inputOf(findBuiltInSource(spec, sourceId), partition);
     const numbering = { sourceId, partition, input, generation };
     const numbers = new BigUint64Array(records.length);
     let index = 0;
@@ -56,6 +54,7 @@ export class Deliveries {
     }
     return {
       idAt: (at) => ({ numbering, number: numbers[at] as bigint, part: "" }),
+      splitVersion,
       owner: this.#ownerOf(lane),
     };
   }

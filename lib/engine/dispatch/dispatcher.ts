@@ -29,6 +29,7 @@ import {
   type PipelineRunnerOptions,
   type RunnerEvents,
 } from "./pipeline_runner.ts";
+import { getOwnedPartitions, publicSourceOf } from "../../cluster/state/mod.ts";
 
 export type DispatcherOptions = {
   readonly records: RecordRouter;
@@ -50,6 +51,8 @@ export type DispatcherOptions = {
 const LOG_INTERVAL_MS: Millis = 30_000;
 /** Registrations within this time wake the pipelines once. */
 const SERVICE_WAKE_MS: Millis = 20;
+/** How soon an idle sink with `exactlyOnce` notices a restore. */
+const AUDIT_INTERVAL_MS: Millis = 5_000;
 
 /** Gives every pipeline with records a runner, and tells the runners of what they wait for. */
 export class Dispatcher implements RunnerEvents {
@@ -68,6 +71,7 @@ export class Dispatcher implements RunnerEvents {
   readonly #abort = new AbortController();
   readonly #unwatch: Cancel;
   #cancelWake: Cancel | undefined;
+  #cancelAudit: Cancel | undefined;
   /** Whether a stop still waits for pipelines with a blocked stage. */
   #waitsForBlocked = true;
   #onStopped = () => {};
@@ -141,6 +145,20 @@ export class Dispatcher implements RunnerEvents {
     return this.#runners.get(pipelineId);
   }
 
+  /** Lets the sinks with `exactlyOnce` compare their databases, if this node owns partitions for them. */
+  async audit(): Promise<void> {
+    const { records: { pipelines }, plane: { localState }, nodeId } = this.#options;
+    const sourceIds = new Set(getOwnedPartitions(localState, nodeId).map((it) => it.sourceId));
+    const all = [...sourceIds].flatMap((id) =>
+      pipelines.allPipelinesOf(localState, publicSourceOf(id))
+    );
+    const ids = [...new Set(all)].filter((id) => pipelines.get(id)?.hasExactlyOnce);
+    this.#startRunners(ids.filter((id) => !this.#runners.has(id)));
+    // A job must not touch the databases of other jobs, whose pipelines are disabled.
+    const enabled = ids.filter((id) => pipelines.get(id)?.spec.enabled);
+    await Promise.all(enabled.map((id) => this.#runners.get(id)?.audit()));
+  }
+
   /** Records that a registered service is processing for this node. */
   recordsInFlight(serviceId: string): number {
     return this.#options.inFlight.count(serviceId);
@@ -154,6 +172,7 @@ export class Dispatcher implements RunnerEvents {
   async stop(graceMs: Millis): Promise<void> {
     const { timers, limits, channels } = this.#options;
     this.isStopping = true;
+    this.#cancelAudit?.();
     const stopped = new Promise<void>((resolve) => this.#onStopped = resolve);
     const cancelLong = timers.after(graceMs, this.#onStopped);
     const cancelShort = timers.after(Math.min(graceMs, limits.blockedGraceMs), () => {
@@ -267,6 +286,17 @@ export class Dispatcher implements RunnerEvents {
       else if (waiting > 0) started.push(id);
     }
     this.#startRunners(started);
+    this.#scheduleAudit();
+  }
+
+  #scheduleAudit(): void {
+    const { records: { pipelines }, timers } = this.#options;
+    if (this.isStopping || !pipelines.all().some(({ hasExactlyOnce }) => hasExactlyOnce)) return;
+    this.#cancelAudit ??= timers.after(AUDIT_INTERVAL_MS, async () => {
+      await this.audit();
+      this.#cancelAudit = undefined;
+      this.#scheduleAudit();
+    });
   }
 
   /** Gives each the partitions that have records for it. */

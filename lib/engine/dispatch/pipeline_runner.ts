@@ -29,6 +29,7 @@ import {
 import { calledStages, planOf } from "./plan.ts";
 import { passesOf, type TransformPass } from "./transform_pass.ts";
 import { StoredBatch, type StoredBatchOptions } from "./stored_batch.ts";
+import { findSourcePartition } from "./rewinds.ts";
 
 export type PipelineRunnerOptions =
   & StoredBatchOptions
@@ -103,6 +104,17 @@ export class PipelineRunner implements PipelinePorts {
     if (this.#skipped.size === 0 || this.#isElsewhere) return;
     for (const lane of this.#skipped) this.add(lane);
     this.#skipped.clear();
+  }
+
+  /** See `Step.audit`. A sink reports what it finds, and an outage shows with its next record. */
+  async audit(): Promise<void> {
+    const { signal, limits, timers } = this.options;
+    if (this.#isElsewhere) return;
+    const late = new AbortController();
+    const cancel = timers.after(limits.callTimeoutMs, () => late.abort());
+    const either = AbortSignal.any([signal, late.signal]);
+    await Promise.allSettled(this.#pools.values().map(({ step }) => step?.audit(either)));
+    cancel();
   }
 
   /** The batches in progress become dead letters, and no others start. */
@@ -296,6 +308,7 @@ export class PipelineRunner implements PipelinePorts {
           pipelineId,
           isStopping,
           backlog: this.#lendBacklog(),
+          findPartition: (id) => findSourcePartition(this.routes.spec, id, options),
         });
       pool.update(options.plane.localState, stage);
       return [id, pool];

@@ -4,6 +4,7 @@ import { isExactlyOnce, type Stage } from "../../model/pipeline/mod.ts";
 import type { RecordList } from "../../model/record/mod.ts";
 import { findStep, openStep } from "../catalog/mod.ts";
 import {
+  type ClusterMemory,
   fromStageConfig,
   type JoinPass,
   PermanentError,
@@ -37,6 +38,7 @@ export type StepServiceOptions = SharedBackoffOptions & {
   /** For a sink with `exactlyOnce`. */
   readonly plane?: ControlPlane;
   readonly backlog?: StepContext["backlog"];
+  readonly findPartition?: ClusterMemory["findPartition"];
   readonly isStopping?: () => boolean;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -122,6 +124,12 @@ export class StepService implements StageService {
 
   async probe(signal: AbortSignal): Promise<void> {
     await this.#use(signal, (step) => step.probe?.(signal) ?? Promise.resolve());
+  }
+
+  /** See `Step.audit`. Fails as `call`. */
+  async audit(signal: AbortSignal): Promise<void> {
+    if (this.#witness === undefined || this.#isClosed) return;
+    await this.#use(signal, (step) => step.audit?.(signal) ?? Promise.resolve());
   }
 
   /** Calls in progress end first. */

@@ -53,7 +53,8 @@ export class ReadIntake {
   mayRead(partition: Partition): boolean {
     const { plane, clock } = this.options;
     const { sourceId, number, epoch } = partition;
-    if (epoch === 0 || !partition.hasEarlierOwners) return epoch > 0;
+    if (epoch === 0 || partition.isRewinding) return false;
+    if (!partition.hasEarlierOwners) return true;
     if (plane.localState.offsets.ownership(sourceId, number).copies) return false;
     const known = this.#gaps.get(partition);
     const gap = known?.epoch === epoch ? known : { epoch, since: clock.monotonic() };

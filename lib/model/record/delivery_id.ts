@@ -21,7 +21,10 @@ export type Numbering = {
 export type DeliveryId = {
   readonly numbering: Numbering;
   readonly number: bigint;
-  /** Which output of the source record: `/2` for each split, `>1` for each branch that meets another. */
+  /**
+   * Which output of the source record: `/2` for each split, `>1` for each branch that meets another. A built-in
+   * split adds `=VERSION.DIGEST`: `Delivery.splitVersion`, and a digest of the item.
+   */
   readonly part: string;
 };
 
@@ -36,6 +39,8 @@ export interface Owner {
 /** The source records of a batch. */
 export type Delivery = {
   readonly idAt: (index: number) => DeliveryId;
+  /** Changes with an edit that can give the parts of a record other indexes. */
+  readonly splitVersion?: string | undefined;
   /** Undefined for replays, which no offset passes. */
   readonly owner: Owner | undefined;
 };

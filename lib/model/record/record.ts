@@ -299,16 +299,16 @@ export class StepRecord implements ConditionRecord {
   }
 
   /**
-   * The record with another payload, and if it is one of several, with its number. The caller must not
+   * The record with another payload, and if it is one of several, with its number and `label` for its id. The caller must not
    * change the object any more. Throws RecordError if the record is too large.
    */
-  withPayload(payload: string | JsonObject, part?: number): StepRecord {
+  withPayload(payload: string | JsonObject, part?: number, label = ""): StepRecord {
     // As if it had been encoded: half of a surrogate pair has no UTF-8.
     const text = typeof payload === "string" ? payload.toWellFormed() : undefined;
     const origin = part === undefined ? this.#origin : this.#encode(text ?? `${payload}`, part);
     const record = part === undefined
       ? this.#withOrigin(origin, this.#rare?.firstPayload, "")
-      : this.#withOrigin(origin, this.firstPayload, `/${part}`);
+      : this.#withOrigin(origin, this.firstPayload, `/${part}${label}`);
     record.#payloadSize = payload.length;
     record.#text = text;
     if (typeof payload !== "string") record.#object = payload;

@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import { z } from "zod";
 import { DELIVERY_LIMITS } from "../../base/mod.ts";
 import { transform } from "../define_step.ts";
@@ -40,14 +41,26 @@ A path goes through lists: \`orders.items\` gives the items of all orders. An em
       if (items.length === 0) return [];
       const replacement = payload?.(ofRecord);
       const values = fields.map(({ evaluate }) => evaluate(ofRecord));
+      const labels = labelsOf(items, record.delivery?.splitVersion);
       return items.map((item, i) => {
         const text = setFields(replacement ?? item, fields, values);
-        if (text !== undefined) return record.withPayload(text, i + 1);
+        if (text !== undefined) return record.withPayload(text, i + 1, labels[i]);
         throw new RecordError("only items that are JSON objects can get fields");
       });
     });
   },
 });
+
+/** After an edit, `exactlyOnce` knows an item by its content. Equal items are told apart by counting them. */
+function labelsOf(items: readonly string[], version: string | undefined): string[] {
+  if (version === undefined) return [];
+  const counts = new Map<string, number>();
+  return items.map((item) => {
+    const count = counts.get(item) ?? 0;
+    counts.set(item, count + 1);
+    return `=${version}.${hash("sha256", `${count} ${item}`, "base64url").slice(0, 10)}`;
+  });
+}
 
 function itemsAt(record: StepRecord, path: string, missing: MissingFields): string[] {
   // The source `file` has split the list of its file already.

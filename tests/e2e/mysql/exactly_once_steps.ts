@@ -4,14 +4,12 @@ import { call, record, testContext } from "../../../lib/steps/fixtures_test.ts";
 import { openStep } from "../../../lib/engine/catalog/open_step.ts";
 import { MYSQL_SINK } from "../../../lib/connectors/mysql/sink.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
+import { TestMemory } from "../../support/cluster_memory.ts";
 
 export async function testExactlyOnce(t: Deno.TestContext, server: TestMysql): Promise<void> {
   await server.run("create database once");
   await using session = await server.connect("once");
-  const memory = {
-    ...{ createdAt: 1, clusterId: () => Promise.resolve("c") },
-    ...{ lastWrite: () => undefined, noteWrite() {} },
-  };
+  const memory = new TestMemory();
   const context = { ...testContext({ folder: server.dir }), memory };
   const options = { url: server.urlOf("once"), table: "t", create: true, exactlyOnce: true };
   const numbering = { sourceId: "s", partition: 0, input: "", generation: 1 };

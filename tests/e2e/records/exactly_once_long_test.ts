@@ -4,8 +4,9 @@ import assert from "node:assert/strict";
 import { DatabaseSync } from "node:sqlite";
 import { join } from "@std/path";
 import { PROTOS } from "../../support/nodes.ts";
-import { PostingNode } from "../../support/posting_node.ts";
+import { PostingNode, webService } from "../../support/posting_node.ts";
 import { until } from "../../support/until.ts";
+import { rows } from "../../support/jobs.ts";
 
 const ROWS = 30_000;
 
@@ -95,11 +96,63 @@ Deno.test("exactlyOnce over crashes, resets, a new pipeline and a restored datab
         "posts",
         (it) => /database was restored: rows are missing/.test(JSON.stringify(it)),
       );
+      assert.equal(countOf("posts"), 1);
+      database.exec("update conveyor_progress set warning = null");
+      await finish("posts", 2);
       database.exec("delete from conveyor_progress");
       await posting.post("posts", { id: 4 });
       await posting.when("posts", (it) => /was emptied/.test(JSON.stringify(it)));
+      assert.equal(countOf("posts"), 2);
       database.exec("update conveyor_progress set warning = null");
       await posting.post("posts", { id: 5 });
-      await posting.when("posts", (it) => !/conveyor_progress/.test(JSON.stringify(it)));
+      await finish("posts", 4);
+      await posting.when("posts", ({ state }) => state !== "blocked");
     });
+
+    await t.step("after a restore, every file resumes where the database is", async () => {
+      const append = (name: string, from: number, to: number) =>
+        Deno.writeTextFile(join(posting.folder, `${name}.log`), rows(from, to), { append: true });
+      const restore = () =>
+        database.exec(`begin; delete from logs where id > 100;
+          delete from conveyor_progress; insert into conveyor_progress select * from saved; commit`);
+      database.exec("create table logs (id)");
+      await append("a", 1, 100);
+      const file = { path: join(posting.folder, "*.log"), format: "jsonl", follow: true };
+      await posting.apply({ logs: { source: { file }, sink: sinkOf("logs") } });
+      await finish("logs", 100);
+      database.exec("create table saved as select * from conveyor_progress");
+      await append("a", 101, 150);
+      await append("b", 151, 200);
+      await finish("logs", 200);
+      restore();
+      await append("a", 201, 210);
+      await finish("logs", 210);
+      // Also without a new record.
+      await posting.node.stop();
+      restore();
+      await posting.start();
+      await finish("logs", 210);
+      assert.equal(countOf("(select distinct id from logs)"), 210);
+    });
+
+    await t.step(
+      "an edit that moves the items of a split neither skips nor repeats one",
+      async () => {
+        await using down = webService(() => 503);
+        database.exec("create table parts (n)");
+        const keep = (list: string) =>
+          posting.apply({
+            parts: {
+              steps: [{ set: { list } }, { split: "list" }],
+              sinks: [sinkOf("parts"), { http: { url: down.url } }],
+            },
+          });
+        await keep("[record.json.parts[1]]");
+        await posting.post("parts", { parts: [{ n: 1 }, { n: 2 }] });
+        await until("the second item", () => countOf("parts") === 1 || undefined);
+        await keep("record.json.parts");
+        await until("the first item", () => countOf("parts") > 1 || undefined);
+        assert.deepEqual(database.prepare("select n from parts").all().map(({ n }) => n), [2, 1]);
+      },
+    );
   }));

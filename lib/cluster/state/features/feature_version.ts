@@ -33,6 +33,9 @@ export const RESETS_VERSION = 4;
 /** Records of built-in sources are stored with their types and positions, and are copied. */
 export const ANNOTATIONS_VERSION = 5;
 
+/** `exactlyOnce` knows parts by their content, and sources can go back to a restored database. */
+export const REWINDS_VERSION = 5;
+
 /** The feature version of a new cluster until its leader raises it. */
 export const FIRST_FEATURE_VERSION = 1;
 

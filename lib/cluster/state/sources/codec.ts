@@ -110,6 +110,7 @@ export const SOURCE_COMMANDS: c.CommandCodecs<SourceCommand> = c.byType<SourceCo
     partition: c.integer,
     epoch: c.integer,
     offset: c.uint64,
+    position: c.tail(POSITION),
   },
   forget_node: { nodeId: NODE, members: c.tail(members) },
   clear_lost: { losses: entries({ nodeId: NODE }) },

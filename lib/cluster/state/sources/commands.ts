@@ -98,6 +98,8 @@ export type ResetPartitionOffset = PartitionEpoch & {
   readonly type: "reset_partition_offset";
   readonly nodeId: NodeId;
   readonly offset: bigint;
+  /** Set if the source continues there with the same numbers, so that its records keep their ids. */
+  readonly position?: SourcePosition | undefined;
 };
 
 /**

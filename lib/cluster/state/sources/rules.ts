@@ -179,7 +179,7 @@ export function resetPartitionOffset(
   command: ResetPartitionOffset,
   { revision }: ApplyContext,
 ): SourceEffect<ResetPartitionOffset> {
-  const { nodeId, sourceId, partition, offset } = command;
+  const { nodeId, sourceId, partition, offset, position } = command;
   const current = offsets.ownership(sourceId, partition);
   if (current.owner !== nodeId || current.epoch !== command.epoch) {
     const name = describePartition(command);
@@ -190,8 +190,9 @@ export function resetPartitionOffset(
   const copies = current.copies && { ...current.copies, since: revision };
   const reset = presences.length > 0 && { resetAt: revision };
   const ownership = { ...current, epoch: revision, ...reset, ...(copies && { copies }) };
-  const committed = newCommittedOffset(offset, undefined, keepsResets ? revision : undefined);
-  offsets.put(sourceId, partition, { ...committed, ownership });
+  const since = position ? offsets.get(sourceId)?.get(partition)?.resetRevision : revision;
+  const committed = newCommittedOffset(offset, undefined, keepsResets ? since : undefined);
+  offsets.put(sourceId, partition, { ...committed, ownership, ...(position && { position }) });
   return {
     outcome: { ok: true, result: { changed: true } },
     ownershipChanges: [{ sourceId, partition }],

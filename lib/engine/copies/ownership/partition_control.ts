@@ -8,6 +8,7 @@ import {
   type PartitionEpoch,
   type PartitionId,
   publicSourceOf,
+  type SourcePosition,
 } from "../../../cluster/state/mod.ts";
 import type { NodeParts } from "../../node_parts.ts";
 import type { PipelineView } from "../../routing/pipeline_view.ts";
@@ -93,13 +94,24 @@ export class PartitionControl {
    * Sets the committed offset of a partition that this node owns. Fails with `failed_precondition` while
    * its records are not finished.
    */
-  async resetOffset(id: PartitionId, offset: bigint, options: CallOptions): Promise<void> {
+  async resetOffset(
+    id: PartitionId,
+    offset: bigint,
+    options: CallOptions,
+    position?: SourcePosition,
+  ): Promise<void> {
     const { nodeId, plane, roles } = this.options;
     await this.#prepare([id]);
     const partition = this.#finished(id);
     await roles.whileFenced([partition], async () => {
       await plane.propose(
-        { type: "reset_partition_offset", nodeId, ...partition, offset },
+        {
+          type: "reset_partition_offset",
+          nodeId,
+          ...partition,
+          offset,
+          ...(position && { position }),
+        },
         options,
       );
       // This node may apply the command later than the leader.

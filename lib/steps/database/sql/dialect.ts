@@ -46,12 +46,17 @@ export type Dialect<C extends Column> = ColumnRules & {
   readonly isMisfit: (error: unknown) => boolean;
   /** What each table beyond the limit of open ones costs, to follow "and each". */
   readonly costOfTable: string;
-  /** Parts of the statements on `conveyor_progress`. The last two begin with a space, or are empty. */
+  /** Parts of the statements on `conveyor_progress`. `tableOptions` and `forUpdate` begin with a space, or are empty. */
   readonly progress: {
     /** For text of any length. */
     readonly textType: string;
     readonly tableOptions: string;
     readonly forUpdate: string;
+    /**
+     * For a database with a search path. Selects as `name` the schema in which the session finds or creates
+     * the table `?`; null if that has `conveyor_progress` too.
+     */
+    readonly selectSchema?: string;
   };
 };
 

@@ -24,7 +24,6 @@ import {
 import { WriteError, writeRecords } from "../../write_records.ts";
 import type { Connection, Dialect, Session } from "./dialect.ts";
 import { type Admitted, Progress } from "./exactly_once/progress.ts";
-import { createProgressTable } from "./exactly_once/progress_table.ts";
 import type { SqlOptions } from "./options.ts";
 import { maxRowsOf, type Row, type Rows, targetsOf, toRows, valueRuleOf } from "./rows.ts";
 import type { Column } from "./table_shape.ts";
@@ -38,7 +37,6 @@ const CHANGED = new Error("a table has changed");
 export class SqlSink<C extends Column> implements Step {
   readonly #tables: Tables<C>;
   readonly #progress: Progress<C> | undefined;
-  #hasProgressTable: Promise<void> | undefined;
   #maxRows = Infinity;
   /** By table. */
   readonly #matchers = new OpenTargets(() => new LayoutMatcher());
@@ -53,18 +51,20 @@ export class SqlSink<C extends Column> implements Step {
     this.#tables = previous instanceof SqlSink
       ? previous.#tables
       : new Tables(dialect, options, context.pipelineId);
-    if (!options.exactlyOnce) return;
+    // A replica only reads.
+    if (!options.exactlyOnce || context.memory === undefined) return;
     this.#progress = previous instanceof SqlSink
       ? previous.#progress
-      : new Progress(dialect, options.table.source, context);
+      : new Progress(dialect, options, context, context.memory);
   }
 
   call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
     const { dialect, connection, options, context } = this;
     return connection.inTurn(async () => {
-      if (options.exactlyOnce) {
-        await (this.#hasProgressTable ??= createProgressTable(dialect, connection, signal));
+      if (options.exactlyOnce && this.#progress === undefined) {
+        throw new PermanentError("exactlyOnce is for the sink of a pipeline");
       }
+      await this.#progress?.prepare(connection, signal);
       const work = toRows(records, options, dialect.names, context.clock, this.#matchers);
       const found = await inSlices(context, work);
       if (options.deletes) await this.#skipReread(found, signal);
@@ -78,6 +78,10 @@ export class SqlSink<C extends Column> implements Step {
         writeNothing: () => this.#rehearse(last, signal),
       });
     });
+  }
+
+  audit(signal: AbortSignal): Promise<void> {
+    return this.connection.inTurn(async () => await this.#progress?.audit(this.connection, signal));
   }
 
   withReplica<T>(task: (replica: Replica) => Promise<T>): Promise<T> {
@@ -136,6 +140,7 @@ export class SqlSink<C extends Column> implements Step {
   async #write(rows: readonly Row[], signal: AbortSignal): Promise<void> {
     const { known } = this.#tables;
     const prepared = new Map<string, Known<C>>();
+    const lastWrite = this.#progress?.lastWrite;
     try {
       if (await this.#writeAsExpected(rows, signal)) return;
       const admitted = await this.connection.transaction(signal, async (session) => {
@@ -144,7 +149,7 @@ export class SqlSink<C extends Column> implements Step {
         for (const part of splitByDefinition(rows)) {
           // First, since MySQL commits at each change of a table.
           const tables = await this.#prepare(session, part, prepared);
-          const fresh = await this.#progress?.admit(session, part, this.connection);
+          const fresh = await this.#progress?.admit(session, part, lastWrite);
           if (fresh !== undefined) admitted.push(fresh);
           if (fresh?.rows.length !== 0) await session.write(tables, fresh?.rows ?? part);
         }

@@ -21,9 +21,11 @@ export function whyNotExactlyOnce(
     .map((i) => stages[i] as Stage);
   for (const { stageType, builtin, config } of upstream) {
     const kind = stageType === "source" ? kindOf(builtin) : undefined;
-    if (kind === undefined || kind.runsEverywhere) continue;
-    if (kind.input(writtenOptions(kind, fromStageConfig(config))) === "stable") continue;
-    return `records of the source ${builtin} get new ids when they are read again, so a repeat cannot be ` +
+    if (kind === undefined) continue;
+    const written = writtenOptions(kind, fromStageConfig(config));
+    if (kind.exactlyOnceSince?.(written) !== undefined) continue;
+    const what = kind.input(written) === "transient" ? "standard input" : `the source ${builtin}`;
+    return `records of ${what} get new ids when they are read again, so a repeat cannot be ` +
       "recognized; use key instead";
   }
   if (whenFull === "dead_letter") {

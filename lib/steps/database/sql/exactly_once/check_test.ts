@@ -15,7 +15,11 @@ function errorsOf(spec: object): string {
 
 Deno.test("exactlyOnce takes the sources whose records keep their ids", () => {
   const kafka = { brokers: ["a:1"], topic: "t" };
-  for (const source of [{ http: {} }, { file: "a.csv" }, { service: "a" }, { kafka }]) {
+  const files = ["a.csv", { path: "a.jsonl", follow: true }, { path: { env: "INPUT" } }];
+  const others = [{ http: {} }, { service: "a" }, { kafka }, {
+    s3: { bucket: "orders", prefix: "in/" },
+  }];
+  for (const source of [...others, ...files.map((file) => ({ file }))]) {
     assert.equal(errorsOf({ source }), "");
   }
 });
@@ -24,7 +28,6 @@ Deno.test("exactlyOnce is refused with the reason", () => {
   const url = { env: "URL" };
   for (
     const [spec, reason] of [
-      [{ source: { file: { path: "a.jsonl", follow: true } } }, /followed file.* new ids/],
       [{ source: { file: "-" } }, /standard input.* new ids/],
       [{ source: { poll: { url: "http://a" } } }, /source poll get new ids/],
       [{ source: { postgres_changes: { url, tables: ["a"] } } }, /postgres_changes get new ids/],

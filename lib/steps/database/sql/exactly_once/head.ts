@@ -1,6 +1,7 @@
 /** What a sink has stored about one partition, and how a write changes it. */
 import { z } from "zod";
 import type { Numbering, Owner } from "../../../../model/record/mod.ts";
+import type { IdRange } from "./id_list.ts";
 
 const NUMBER = z.string().regex(/^\d{1,20}$/);
 
@@ -17,6 +18,15 @@ export const HEAD = z.object({
   highest: NUMBER,
   /** Counts the writes. */
   writes: z.number(),
+  /** No record of the generation up to this number has reached the sink. */
+  start: NUMBER.optional(),
+  /** See `ClusterMemory.sinkKey`. */
+  sink: z.string().optional(),
+  /**
+   * The database has lost writes. `blocked`: the operator has to decide. `rewind`: the source has yet to go
+   * back to `offset`, which stays meanwhile.
+   */
+  setback: z.enum(["blocked", "rewind"]).optional(),
 });
 
 export type Head = Readonly<z.output<typeof HEAD>>;
@@ -24,6 +34,7 @@ export type Head = Readonly<z.output<typeof HEAD>>;
 export type Writer = {
   readonly numbering: Numbering;
   readonly cluster: string;
+  readonly sink: string | undefined;
   /** Undefined for a replay. */
   readonly owner: Owner | undefined;
 };
@@ -31,7 +42,9 @@ export type Writer = {
 const INTERNAL = /\p{Cc}$/u;
 
 /** A restored cluster gives the numbers of an internal source to other records. */
-export function generationOf({ numbering: { sourceId, generation }, cluster }: Writer): string {
+export function generationOf(
+  { numbering: { sourceId, generation }, cluster }: Pick<Writer, "numbering" | "cluster">,
+): string {
   return INTERNAL.test(sourceId) ? `${generation} ${cluster}` : `${generation}`;
 }
 
@@ -46,32 +59,41 @@ export function isFenced(head: Head, { owner, cluster }: Writer): boolean {
   return owner !== undefined && head.cluster === cluster && head.epoch > owner.epoch;
 }
 
-/** `highest`: of the records that are written now. */
-export function nextHead(head: Head, writer: Writer, highest: bigint): Head {
-  const { owner, cluster } = writer;
+/** `range`: of the records that are written now. */
+export function nextHead(head: Head, writer: Writer, { first, last }: IdRange): Head {
+  const { owner, cluster, sink } = writer;
   if (owner === undefined) return { ...head, writes: head.writes + 1 };
   const generation = generationOf(writer);
-  const larger = (stored: string, number: bigint) =>
-    generation === head.generation && BigInt(stored) > number ? stored : `${number}`;
+  const before = inGeneration(head, generation, `${first - 1n}`);
+  const larger = (stored: string, number: bigint): string =>
+    BigInt(stored) > number ? stored : `${number}`;
+  const start = BigInt(before.start ?? 0) < first ? before.start : `${first - 1n}`;
   return {
-    ...{ ...head, cluster, epoch: owner.epoch, attempt: owner.attempt, generation },
-    offset: larger(head.offset, owner.committedOffset),
-    highest: larger(head.highest, highest),
+    ...before,
+    cluster,
+    epoch: owner.epoch,
+    attempt: owner.attempt,
+    offset: before.setback ? before.offset : larger(before.offset, owner.committedOffset),
+    highest: larger(before.highest, last),
     writes: head.writes + 1,
+    start: sink && start,
+    sink,
   };
 }
 
-/** For a head that has fewer writes than were committed. */
-export function describeSetback(
-  { source, partition, highest, writes }: Head,
-  table: string,
-): string {
-  const id = source.replace(INTERNAL, "");
-  const reset = `\`offsets reset ${id} --partition ${partition} --to ${highest}\``;
-  const remedy = id === source ? `${reset} sends them again, with those since` : "send them again";
-  const cause = writes === 0
-    ? "was emptied, so the records that waited then can be written twice. If the database was restored,"
-    : "is older than the last write, so the database was restored:";
-  return `the progress of partition ${partition} of ${id} in table ${table} ${cause} rows are ` +
-    `missing; ${remedy}. \`update ${table} set warning = null\` ends this warning`;
+/** The numbers of another generation say nothing about this one. */
+export function inGeneration(head: Head, generation: string, start: string): Head {
+  if (head.generation === generation) return head;
+  return { ...head, generation, offset: "0", highest: "0", start, setback: undefined };
+}
+
+/** The database has all rows up to this number, and the ids of those that it has after it. */
+export function resumeOffsetOf({ offset, start = "0" }: Head): bigint {
+  return BigInt(offset) > BigInt(start) ? BigInt(offset) : BigInt(start);
+}
+
+/** For messages. */
+export function describeLoss({ source, partition, highest }: Head): string {
+  if (INTERNAL.test(source)) return source.replace(INTERNAL, "");
+  return `partition ${partition} of ${source}${highest === "0" ? "" : ` after record ${highest}`}`;
 }

@@ -1,5 +1,6 @@
 /** The ids of the records of one write, as text: each is the distance from the previous number, and its part. */
 import type { DeliveryId } from "../../../../model/record/mod.ts";
+import { appendTo } from "../../../../base/mod.ts";
 
 export type Id = Pick<DeliveryId, "number" | "part">;
 
@@ -25,17 +26,37 @@ export function encodeIds(ids: readonly Id[]): string {
   }).join();
 }
 
-/** The ids of earlier writes. */
+const LABELS = /\/(\d+)=([\w-]+)\.([\w-]+)/g;
+
+/** A part in the two forms in which it is compared. `version` is empty without a label. */
+function formsOf({ number, part }: Id): { byIndex: string; byContent: string; version: string } {
+  const text = `${number}${part}`;
+  if (!part.includes("=")) return { byIndex: text, byContent: text, version: "" };
+  return {
+    byIndex: text.replace(LABELS, "/$1"),
+    byContent: text.replace(LABELS, "=$3"),
+    version: Array.from(part.matchAll(LABELS), (match) => match[2])[0] ?? "",
+  };
+}
+
+/**
+ * The ids of earlier writes. Within a version of the pipeline, parts are compared by their indexes, since
+ * their content can depend on the time. Between versions an index can name another item, so the content counts.
+ */
 export class WrittenIds {
-  readonly #ids = new Set<string>();
+  /** The versions that have written each form. */
+  readonly #ids = new Map<string, string[]>();
 
   /** Throws SyntaxError unless `encodeIds` has made the texts. */
   constructor(lists: readonly string[]) {
     for (const list of lists) {
       let number = 0n;
       for (const item of list.split(",")) {
-        const [, distance = "?", part] = /^(-?\d{1,20})(\D.*|)$/s.exec(item) ?? [];
-        this.#ids.add(`${number += BigInt(distance)}${part}`);
+        const [, distance = "?", part = ""] = /^(-?\d{1,20})(\D.*|)$/s.exec(item) ?? [];
+        number += BigInt(distance);
+        const { byIndex, byContent, version } = formsOf({ number, part });
+        appendTo(this.#ids, byIndex, version);
+        if (version !== "") appendTo(this.#ids, byContent, version);
       }
     }
   }
@@ -44,8 +65,15 @@ export class WrittenIds {
   has({ number, part }: Id): boolean {
     if (this.#ids.size === 0) return false;
     for (let end = 0; (end = part.indexOf("/", end)) >= 0; end++) {
-      if (this.#ids.has(`${number}${part.slice(0, end)}`)) return true;
+      if (this.#hasExactly({ number, part: part.slice(0, end) })) return true;
     }
-    return this.#ids.has(`${number}${part}`);
+    return this.#hasExactly({ number, part });
+  }
+
+  #hasExactly(id: Id): boolean {
+    const { byIndex, byContent, version } = formsOf(id);
+    const isSame = (other: string): boolean => other === version || other === "" || version === "";
+    return (this.#ids.get(byIndex) ?? []).some(isSame) ||
+      !(this.#ids.get(byContent) ?? []).every(isSame);
   }
 }

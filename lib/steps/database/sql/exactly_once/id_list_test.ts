@@ -30,3 +30,15 @@ Deno.test("other text is no list of ids", () => {
     assert.throws(() => new WrittenIds([text]), SyntaxError);
   }
 });
+
+Deno.test("a part is known by its index in the same version, and by its content in another", () => {
+  const has = (written: string, part: string) =>
+    new WrittenIds([encodeIds([{ number: 7n, part: written }])]).has({ number: 7n, part });
+  assert.ok(has("/1=v1.second", "/1=v1.later"));
+  assert.ok(!has("/1=v1.second", "/2=v1.second"));
+  assert.ok(!has("/1=v1.second", "/1=v2.first"));
+  assert.ok(has("/1=v1.second", "/2=v2.second"));
+  assert.ok(has("/1=v1.second", "/2=v2.second/1=v2.inner"));
+  // 0.4.0 has written only indexes.
+  assert.ok(has("/1", "/1=v1.first") && has("/1=v1.first", "/1") && !has("/1", "/2=v1.first"));
+});

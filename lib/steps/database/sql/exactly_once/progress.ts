@@ -1,6 +1,5 @@
 /** `exactlyOnce`: a transaction notes the ids of its records, and leaves out those that an earlier one has. */
 import { hash } from "node:crypto";
-import { z } from "zod";
 import type { DeliveryId, Numbering, Owner } from "../../../../model/record/mod.ts";
 import {
   type ClusterMemory,
@@ -8,30 +7,16 @@ import {
   type StepContext,
   StepUnavailableError,
 } from "../../../step.ts";
-import { type Dialect, PROGRESS_TABLE, type Session } from "../dialect.ts";
+import type { Connection, Dialect, Session } from "../dialect.ts";
 import type { Row } from "../rows.ts";
 import type { Column } from "../table_shape.ts";
-import {
-  describeSetback,
-  firstHead,
-  generationOf,
-  isFenced,
-  nextHead,
-  type Writer,
-} from "./head.ts";
+import { firstHead, generationOf, type Head, isFenced, nextHead, type Writer } from "./head.ts";
 import { rangeOf } from "./id_list.ts";
-import { ProgressTable } from "./progress_table.ts";
-
-/** A committed write. */
-const WITNESS = z.object({
-  list: z.string(),
-  sourceId: z.string(),
-  partition: z.number(),
-  input: z.string(),
-  writes: z.number(),
-});
-
-type Witness = Readonly<z.output<typeof WITNESS>>;
+import { createProgressTable, ProgressTable } from "./progress_table.ts";
+import type { SqlOptions } from "../options.ts";
+import { Audit, type InTransaction } from "./audit.ts";
+import { isBehind } from "./setbacks.ts";
+import { type Witness, Witnesses } from "./witnesses.ts";
 
 /** The rows of a transaction that have one numbering and one owner. */
 type Group = {
@@ -47,85 +32,128 @@ export type Admitted = {
   readonly onCommitted: () => void;
 };
 
-/** Partitions whose last write a sink remembers. */
-const KNOWN_WRITES = 10_000;
+const HAS_GONE_BACK = "the database has lost writes; comparing all partitions";
 
 export class Progress<C extends Column> {
-  /** By the list of the head. */
-  readonly #writes = new Map<string, number>();
-  #checked: unknown;
+  readonly #memory: ClusterMemory;
+  readonly #witnesses: Witnesses;
+  readonly #audit: Audit<C>;
+  /** The first audit of the current connection. After any failure the sink has a new one. */
+  #first: { readonly connection: Connection<C>; readonly ended: Promise<void> } | undefined;
+  /** See `ProgressTable.findSchema`. */
+  #schema = "";
 
-  /** `table`: the option, as it is written. */
   constructor(
     private readonly dialect: Dialect<C>,
-    private readonly table: string,
+    private readonly options: Pick<SqlOptions, "table" | "key">,
     private readonly context: StepContext,
-  ) {}
+    memory: ClusterMemory,
+  ) {
+    this.#memory = memory;
+    this.#witnesses = new Witnesses(memory);
+    this.#audit = new Audit(this.#witnesses, memory, context);
+  }
 
-  /** `connection`: the first write on each also looks whether the database has gone back. */
-  async admit(session: Session<C>, rows: readonly Row[], connection: unknown): Promise<Admitted> {
-    const { dialect, context: { pipelineId, status } } = this;
-    const cluster = await this.#memory.clusterId();
-    const table = new ProgressTable(dialect, session, pipelineId);
-    const witness = this.#readWitness();
-    const groups = groupsOf(rows);
-    if (witness !== undefined && connection !== this.#checked) {
-      const numbering = { ...witness, generation: -1 };
-      groups.push({ numbering, owner: undefined, rows: [], ids: [] });
+  /** For `admit`. Read it before the transaction starts, whose snapshot can lack a later one. */
+  get lastWrite(): Witness | undefined {
+    const { last } = this.#witnesses;
+    return last && this.#isCurrent(last) ? last : undefined;
+  }
+
+  /** Call before each write. */
+  prepare(connection: Connection<C>, signal: AbortSignal): Promise<void> {
+    if (this.#first?.connection !== connection) {
+      this.#first = { connection, ended: this.#open(connection, signal) };
+    }
+    return this.#first.ended;
+  }
+
+  /** Does not connect before the first write. */
+  async audit(connection: Connection<C>, signal: AbortSignal): Promise<void> {
+    if (this.#witnesses.readAll().length === 0) return;
+    const isPrepared = this.#first?.connection === connection;
+    await this.prepare(connection, signal);
+    if (isPrepared) await this.#compare(this.#transactionOn(connection, signal));
+  }
+
+  async admit(
+    session: Session<C>,
+    rows: readonly Row[],
+    lastWrite: Witness | undefined,
+  ): Promise<Admitted> {
+    const writer = { cluster: await this.#memory.clusterId(), sink: this.#memory.sinkKey() };
+    const table = new ProgressTable(this.dialect, session, this.context.pipelineId);
+    // In one order, so that transactions do not deadlock.
+    const lists = groupsOf(rows).map((group) => ({ group, list: this.#listOf(group.numbering) }))
+      .sort((a, b) => a.list.localeCompare(b.list));
+    if (lastWrite !== undefined && !lists.some(({ list }) => list === lastWrite.list)) {
+      const stored = await table.readHead(lastWrite.list);
+      if (isBehind({ witness: lastWrite, stored })) throw new StepUnavailableError(HAS_GONE_BACK);
     }
     const repeated = new Set<Row>();
     const witnesses: Witness[] = [];
-    const warnings = new Map<string, string | undefined>();
-    // In one order, so that transactions do not deadlock.
-    const lists = groups.map((group) => ({ group, list: this.#listOf(group.numbering) }))
-      .sort((a, b) => a.list.localeCompare(b.list));
     for (const { group, list } of lists) {
-      const known = Math.max(
-        this.#writes.get(list) ?? 0,
-        witness?.list === list ? witness.writes : 0,
-      );
-      const { writes, warning } = await this.#note(table, { ...group, cluster }, known, repeated);
-      const { sourceId, partition, input } = group.numbering;
-      witnesses.push({ list, sourceId, partition, input, writes });
-      warnings.set(list, warning);
+      const { writes, start, sink } = await this.#note(table, { ...group, ...writer }, repeated);
+      witnesses.push({ list, ...group.numbering, writes, start, sink });
     }
     return {
       rows: repeated.size === 0 ? rows : rows.filter((row) => !repeated.has(row)),
-      onCommitted: () => {
-        this.#checked = connection;
-        if (this.#writes.size > KNOWN_WRITES) this.#writes.clear();
-        for (const { list, writes } of witnesses) this.#writes.set(list, writes);
-        for (const [list, warning] of warnings) status.setWarning(`progress ${list}`, warning);
-        this.#memory.noteWrite(JSON.stringify(witnesses.at(-1)));
-      },
+      onCommitted: () => this.#witnesses.add(witnesses),
     };
   }
 
-  /** `known`: writes of the partition that were committed. Adds to `repeated`. */
-  async #note(
-    table: ProgressTable<C>,
-    group: Group & Writer,
-    known: number,
-    repeated: Set<Row>,
-  ): Promise<{ readonly writes: number; readonly warning: string | undefined }> {
+  async #open(connection: Connection<C>, signal: AbortSignal): Promise<void> {
+    const inTransaction = this.#transactionOn(connection, signal);
+    await createProgressTable(this.dialect, connection, signal);
+    if (this.dialect.progress.selectSchema !== undefined) {
+      this.#schema = await inTransaction((table) => table.findSchema(this.options.table.fixed));
+    }
+    await this.#compare(inTransaction);
+  }
+
+  #compare(inTransaction: InTransaction<C>): Promise<void> {
+    return this.#audit.run(
+      this.#witnesses.readAll().filter((it) => this.#isCurrent(it)),
+      inTransaction,
+    );
+  }
+
+  #transactionOn(connection: Connection<C>, signal: AbortSignal): InTransaction<C> {
+    const { dialect, context: { pipelineId } } = this;
+    return (body) =>
+      connection.transaction(
+        signal,
+        (session) => body(new ProgressTable(dialect, session, pipelineId)),
+      )
+        .catch((error: unknown) => {
+          throw dialect.toTableError(error);
+        });
+  }
+
+  /** Returns the new head, and adds to `repeated`. */
+  async #note(table: ProgressTable<C>, group: Group & Writer, repeated: Set<Row>): Promise<Head> {
     const { numbering, owner, rows, ids } = group;
-    const listsOf = (generation: string) =>
-      [
-        this.#listOf(numbering, "open", generation),
-        this.#listOf(numbering, "kept", generation),
-      ] as const;
-    const [list, generation] = [this.#listOf(numbering), generationOf(group)];
-    const [open, kept] = listsOf(generation);
+    const listsOf = (generation: string): readonly [string, string] => [
+      this.#listOf(numbering, ["open", generation]),
+      this.#listOf(numbering, ["kept", generation]),
+    ];
+    const list = this.#listOf(numbering);
+    const [open, kept] = listsOf(generationOf(group));
     const range = rangeOf(ids);
+    const witness = this.#witnesses.get(list);
     const [stored, written] = await Promise.all([
       table.lockHead(list),
       table.readIds([open, kept], range),
     ]);
-    const before = stored?.head ?? firstHead(numbering);
-    if (isFenced(before, group)) {
-      throw new StepUnavailableError(`another node has taken partition ${before.partition} over`);
+    if (stored === undefined && await this.#adopt(table, numbering)) {
+      return await this.#note(table, group, repeated);
     }
-    const head = nextHead({ ...before, writes: Math.max(before.writes, known) }, group, range.last);
+    const before = stored?.head ?? firstHead(numbering);
+    const head = nextHead(before, group, range);
+    const isSetBack = witness && this.#isCurrent(witness) &&
+      (isBehind({ witness, stored }) || head.setback === "blocked");
+    if (isSetBack) throw new StepUnavailableError(HAS_GONE_BACK);
+    this.#checkWriter(before, group);
     const isSame = head.generation === before.generation;
     const finished = owner !== undefined && isSame ? BigInt(before.offset) : -1n;
     const fresh = ids.filter((id, i) => {
@@ -133,42 +161,60 @@ export class Progress<C extends Column> {
       if (!isNew) repeated.add(rows[i] as Row);
       return isNew;
     });
-    const setback = before.writes < known ? describeSetback(before, PROGRESS_TABLE) : undefined;
-    const warning = setback ?? (isSame || before.generation === "" ? stored?.warning : undefined);
+    // The lost rows are older and would replace these, so these are written once more after them.
+    const keepsIds = head.setback === undefined || !this.options.key?.length;
+    const warning = isSame || before.generation === "" ? stored?.warning : undefined;
     await Promise.all([
       table.writeHead(list, { head, warning }, stored === undefined),
       // A record that passes the steps again can become a dead letter, although it is written.
       head.attempt !== before.attempt && table.moveIds(...listsOf(before.generation)),
       isSame && head.offset !== before.offset && table.deleteIds(open, before.offset, head.offset),
-      fresh.length > 0 && table.addIds(owner === undefined ? kept : open, head.writes, fresh),
+      keepsIds && fresh.length > 0 &&
+      table.addIds(owner === undefined ? kept : open, head.writes, fresh),
     ]);
-    return { writes: head.writes, warning };
+    return head;
   }
 
-  /** Undefined if it is of an earlier pipeline or table. */
-  #readWitness(): Witness | undefined {
-    let witness: Witness;
-    try {
-      witness = WITNESS.parse(JSON.parse(this.#memory.lastWrite() ?? ""));
-    } catch {
-      return undefined;
+  #checkWriter(head: Head, writer: Writer): void {
+    if (isFenced(head, writer)) {
+      throw new StepUnavailableError(`another node has taken partition ${head.partition} over`);
     }
-    return witness.list === this.#listOf(witness) ? witness : undefined;
+    const twin = head.sink && head.sink !== writer.sink && this.#memory.findOtherSink(head.sink);
+    if (twin) {
+      throw new PermanentError(
+        `stage ${twin} writes to the same table; send both branches to one sink`,
+      );
+    }
+  }
+
+  /** Takes over the lists that 0.4.0 has named without the schema. Returns whether there were any. */
+  async #adopt(table: ProgressTable<C>, numbering: Numbering): Promise<boolean> {
+    const older = this.#listOf(numbering, [], "");
+    const { head } = older !== this.#listOf(numbering) && await table.lockHead(older) || {};
+    if (head === undefined || head.sink !== undefined) return false;
+    for (const kind of [[], ["open", head.generation], ["kept", head.generation]]) {
+      await table.moveIds(this.#listOf(numbering, kind, ""), this.#listOf(numbering, kind));
+    }
+    return true;
+  }
+
+  /** False if it is of an earlier pipeline, table or input, or the offset was reset since. */
+  #isCurrent(witness: Witness): boolean {
+    const { generation } = this.#memory.findPartition(witness) ?? {};
+    return generation !== undefined && (witness.generation ?? generation) === generation &&
+      witness.list === this.#listOf(witness);
   }
 
   #listOf(
     { sourceId, partition, input }: Omit<Numbering, "generation">,
-    ...kind: string[]
+    kind: readonly string[] = [],
+    schema: string = this.#memory.sinkKey() === undefined ? "" : this.#schema,
   ): string {
+    const { source: written } = this.options.table;
     const pipeline = [this.context.pipelineId, this.#memory.createdAt];
-    const name = JSON.stringify([...pipeline, this.table, sourceId, partition, input, ...kind]);
+    const target = schema === "" ? written : [schema, written];
+    const name = JSON.stringify([...pipeline, target, sourceId, partition, input, ...kind]);
     return hash("sha256", name, "hex").slice(0, 32);
-  }
-
-  get #memory(): ClusterMemory {
-    const { memory } = this.context;
-    if (memory === undefined) throw new PermanentError("exactlyOnce is for the sink of a pipeline");
-    return memory;
   }
 }
 

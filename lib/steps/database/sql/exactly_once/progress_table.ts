@@ -3,7 +3,13 @@
  * its `open` list are deleted behind the committed offset; those in its `kept` list stay, for replays.
  */
 import { PermanentError, StepUnavailableError } from "../../../step.ts";
-import { type Connection, type Dialect, PROGRESS_TABLE, type Session } from "../dialect.ts";
+import {
+  type Connection,
+  type Dialect,
+  PROGRESS_TABLE,
+  type Session,
+  type TextRow,
+} from "../dialect.ts";
 import type { Column } from "../table_shape.ts";
 import { HEAD, type Head } from "./head.ts";
 import { encodeIds, type Id, type IdRange, rangeOf, WrittenIds } from "./id_list.ts";
@@ -11,6 +17,7 @@ import { encodeIds, type Id, type IdRange, rangeOf, WrittenIds } from "./id_list
 export type StoredHead = { readonly head: Head; readonly warning: string | undefined };
 
 const TABLE = PROGRESS_TABLE;
+const LISTS_PER_READ = 500;
 
 /** Numbers are text, since not every database has unsigned integers of 64 bits. */
 function padded(number: bigint | number | string): string {
@@ -52,10 +59,36 @@ export class ProgressTable<C extends Column> {
     const { forUpdate } = this.dialect.progress;
     const select = `select content, warning from ${TABLE} where list = ?${forUpdate}`;
     const [row] = await this.#execute(select, [list]);
-    return row && {
-      head: this.#parse(() => HEAD.parse(JSON.parse(row.content ?? ""))),
-      warning: row.warning ?? undefined,
-    };
+    return row && this.#toHead(row);
+  }
+
+  async readHead(list: string): Promise<StoredHead | undefined> {
+    const [row] = await this.#execute(`select content, warning from ${TABLE} where list = ?`, [
+      list,
+    ]);
+    return row && this.#toHead(row);
+  }
+
+  /** Those of the lists that exist. */
+  async readHeads(lists: readonly string[]): Promise<Map<string, StoredHead>> {
+    const heads = new Map<string, StoredHead>();
+    for (let at = 0; at < lists.length; at += LISTS_PER_READ) {
+      const some = lists.slice(at, at + LISTS_PER_READ);
+      const select = `select list, content, warning from ${TABLE} where list in (${
+        some.map(() => "?")
+      })`;
+      for (const row of await this.#execute(select, some)) {
+        heads.set(row.list ?? "", this.#toHead(row));
+      }
+    }
+    return heads;
+  }
+
+  /** See `Dialect.progress`. `table` is undefined for a name with `${…}`. */
+  async findSchema(table = ""): Promise<string> {
+    const { selectSchema } = this.dialect.progress;
+    if (selectSchema === undefined || table.includes(".")) return "";
+    return (await this.#execute(selectSchema, [table]))[0]?.name ?? "";
   }
 
   async readIds(lists: readonly [string, string], { first, last }: IdRange): Promise<WrittenIds> {
@@ -91,6 +124,13 @@ export class ProgressTable<C extends Column> {
 
   moveIds(from: string, to: string): Promise<unknown> {
     return this.#execute(`update ${TABLE} set list = ? where list = ?`, [to, from]);
+  }
+
+  #toHead({ content, warning }: TextRow): StoredHead {
+    return {
+      head: this.#parse(() => HEAD.parse(JSON.parse(content ?? ""))),
+      warning: warning || undefined,
+    };
   }
 
   #parse<T>(parse: () => T): T {

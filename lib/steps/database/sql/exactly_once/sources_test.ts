@@ -13,11 +13,6 @@ function assertRefused(source: object): void {
   assert.match(errors.map(({ message }) => message).join(), /get new ids.*use key instead/);
 }
 
-Deno.test("exactlyOnce refuses a path by reference and s3", () => {
-  assertRefused({ file: { path: { env: "INPUT" } } });
-  assertRefused({ s3: { bucket: "orders", prefix: "in/" } });
-});
-
 Deno.test("exactlyOnce refuses every SQL source", () => {
   const url = { env: "URL" };
   for (const name of ["postgres", "mysql"]) {

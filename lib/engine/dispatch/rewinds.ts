@@ -1,0 +1,70 @@
+/** Takes a built-in source back, for a sink whose database has lost its rows. */
+import { ConveyorError, type Millis, type Timers } from "../../base/mod.ts";
+import { sleep } from "../../base/wait.ts";
+import { type PartitionId, REWINDS_VERSION } from "../../cluster/state/mod.ts";
+import type { PipelineSpec } from "../../model/pipeline/mod.ts";
+import type { Numbering } from "../../model/record/mod.ts";
+import type { SourceKind, SourcePartition } from "../../steps/mod.ts";
+import { findBuiltInSource, findStep, inputOf } from "../catalog/mod.ts";
+import type { RecordRouter } from "../record_router.ts";
+import type { StepAccess } from "../services/step_service.ts";
+
+export type RewindOptions = {
+  readonly records: RecordRouter;
+  readonly access: StepAccess;
+  readonly timers: Timers;
+  /** Aborted when the node stops. */
+  readonly signal: AbortSignal;
+};
+
+const POLL_MS: Millis = 100;
+
+/** See `ClusterMemory.findPartition`. */
+export function findSourcePartition(
+  spec: PipelineSpec,
+  { sourceId, partition, input }: Omit<Numbering, "generation">,
+  options: RewindOptions,
+): SourcePartition | undefined {
+  const { records: { state, nodeId }, access } = options;
+  const entry = state.offsets.get(sourceId)?.get(partition);
+  const source = findBuiltInSource(spec, sourceId);
+  if (entry === undefined || inputOf(source, partition) !== input) return undefined;
+  // The keys of earlier runs would filter the records.
+  const filtersRepeats = access.job !== undefined &&
+    spec.stages.some(({ builtin }) => findStep("transform", builtin)?.keepsKeys);
+  const findStart = source && !filtersRepeats && state.featureVersion >= REWINDS_VERSION
+    ? findStep("source", source.builtin)?.rewind
+    : undefined;
+  return {
+    generation: entry.resetRevision ?? 0,
+    isOwned: entry.ownership?.owner === nodeId,
+    rewind: findStart && ((offset) => rewind({ sourceId, partition }, offset, findStart, options)),
+  };
+}
+
+/** The waiting records are accepted, and their input can be gone. So they are delivered first. */
+async function rewind(
+  id: PartitionId,
+  offset: bigint,
+  findStart: NonNullable<SourceKind["rewind"]>,
+  { records, timers, signal }: RewindOptions,
+): Promise<void> {
+  const partition = records.buffer.source(id.sourceId).partition(id.partition);
+  while (partition.isRewinding) await sleep(timers, POLL_MS, signal);
+  partition.isRewinding = true;
+  try {
+    partition.stopSource?.();
+    await records.copies.driver.sync([id]);
+    while (!partition.isEmpty || partition.hasEarlierOwners) await sleep(timers, POLL_MS, signal);
+    if (partition.epoch === 0) throw new ConveyorError("unavailable", "the partition has moved");
+    const current = records.positions.latest(partition);
+    if (current === undefined || partition.committedOffset <= offset) return;
+    const start = findStart({ sequence: current.sequence, position: current.bytes }, offset);
+    await records.partitions.resetOffset(id, offset, {}, {
+      sequence: start.sequence,
+      bytes: start.position,
+    });
+  } finally {
+    partition.isRewinding = false;
+  }
+}
