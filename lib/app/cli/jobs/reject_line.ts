@@ -5,25 +5,39 @@ import type { DeadRecord__Output } from "../../../../proto/gen/conveyor_etl/rout
 import type { JobDeadLetter, RejectedRecord } from "../../once/mod.ts";
 import { ID_FORMAT, parseDeadLetterId } from "../../../api/operations/mod.ts";
 import { ProtobufWriter } from "../../../base/protobuf/mod.ts";
-import { JsonObject } from "../../../model/record/mod.ts";
+import {
+  JsonObject,
+  splitAnnotation,
+  withoutLiterals,
+  withShape,
+} from "../../../model/record/mod.ts";
 import { deadLetterData } from "../dead_letters/dead_letter_data.ts";
 import { EXPORTED_RECORD, toBytes } from "../dead_letters/exported_record.ts";
 import { CommandError } from "../errors.ts";
+import { REJECT_TYPES } from "./reject_types.ts";
 
 const LINE = EXPORTED_RECORD.extend({
   pipeline_id: z.string(),
   stage_id: z.string(),
   place: z.string().optional(),
   sinks: z.array(z.string()).optional(),
+  types: REJECT_TYPES.optional(),
   event_time: z.iso.datetime({ offset: true }).optional(),
 });
 
-export function formatReject(letter: DeadRecord__Output, { place, sinks }: JobDeadLetter): string {
+export function formatReject(
+  letter: DeadRecord__Output,
+  { place, sinks, record }: JobDeadLetter,
+): string {
+  const shape = record && splitAnnotation(record).shape;
+  const types = shape && withoutLiterals(shape);
   const { payload, ...data } = deadLetterData(letter, "json");
-  if (payload === undefined) return JSON.stringify({ ...data, place, sinks });
+  if (payload === undefined) return JSON.stringify({ ...data, place, sinks, types });
   // As it is written: an object would move the fields whose names are numbers.
   const json = Buffer.from(letter.record?.payload ?? []).toString().replaceAll(/[\r\n]+/g, " ");
-  return `${JSON.stringify({ ...data, place, sinks }).slice(0, -1)},"payload":${json.trim()}}`;
+  return `${
+    JSON.stringify({ ...data, place, sinks, types }).slice(0, -1)
+  },"payload":${json.trim()}}`;
 }
 
 /** Throws CommandError. */
@@ -55,7 +69,14 @@ export function parseReject(text: string, location: string): RejectedRecord {
   for (const [name, value] of Object.entries(line.metadata ?? {})) writer.entry(5, name, value);
   if (line.event_time !== undefined) writeTime(writer, line.event_time);
   const { pipeline_id: pipelineId, stage_id: stageId, place, sinks } = line;
-  return { location, pipelineId, stageId, place, sinks, record: writer.finish() };
+  return {
+    location,
+    pipelineId,
+    stageId,
+    place,
+    sinks,
+    record: withShape(writer.finish(), line.types),
+  };
 }
 
 function writeTime(writer: ProtobufWriter, time: string): void {
