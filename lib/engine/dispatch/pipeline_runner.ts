@@ -165,7 +165,10 @@ export class PipelineRunner implements PipelinePorts {
     const stored = plane.localState.pipelines.get(this.backlog.pipelineId);
     if (stored === undefined || stored === this.#planned || this.#isDeleted) return undefined;
     records.refresh();
-    this.routes = records.pipelines.get(this.backlog.pipelineId) ?? this.routes;
+    const before = this.routes;
+    this.routes = records.pipelines.get(this.backlog.pipelineId) ?? before;
+    // The waiting records are sent again, along other edges.
+    if (graphOf(before) !== graphOf(this.routes)) this.sentCounts.clear();
     return this.#makeVersion();
   }
 
@@ -341,4 +344,8 @@ export class PipelineRunner implements PipelinePorts {
     for (const pool of this.#pools.values()) pool.close();
     this.#pools.clear();
   }
+}
+
+function graphOf({ identities }: PipelineRoutes): string {
+  return Array.from(identities, ([id, { key, input }]) => `${id} ${key} ${input}`).join();
 }
