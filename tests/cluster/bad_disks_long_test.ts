@@ -4,74 +4,22 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { statfs } from "node:fs/promises";
 import { join } from "@std/path";
-import { PRESENCE_VERSION } from "../../lib/cluster/state/mod.ts";
 import { isRecordFile } from "../../lib/cluster/storage/mod.ts";
-import {
-  type ClusterNode,
-  type ClusterOptions,
-  PROTOS,
-  type TestCluster,
-  withCluster,
-} from "../support/cluster.ts";
+import type { ClusterNode } from "../support/cluster.ts";
 import { runProgram } from "../support/nodes.ts";
 import { copyDir } from "../support/storage/data_dirs.ts";
 import { withSmallDisk } from "../support/storage/small_disk.ts";
-import { retry, until } from "../support/until.ts";
-import {
-  applyPipelines,
-  cli,
-  destroy,
-  pipelineWhen,
-  post,
-  range,
-  Receiver,
-  remove,
-  retryCli,
-  whenFinished,
-} from "./webhooks.ts";
+import { destroy, post, Receiver, whenFinished } from "./webhooks.ts";
+import { env, type Nodes, postAll, whenCopied, withHooks } from "./bad_disks.ts";
 
 const MIB = 1 << 20;
-const env = { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "4" };
 /** Longer than a restart, which would otherwise move the records to other nodes. */
 const LONG_TIMEOUT = { env: { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "15" } };
-
-type Nodes = readonly [owner: ClusterNode, holder: ClusterNode, other: ClusterNode];
-
-/** Node 1 owns the records that it gets, and node 2 holds their copies. The sink is down. */
-function withHooks(
-  body: (nodes: Nodes, receiver: Receiver, cluster: TestCluster) => Promise<void>,
-  options: ClusterOptions = {},
-): Promise<void> {
-  return withCluster({ env, ...options }, async (cluster) => {
-    await using receiver = new Receiver();
-    await until("all nodes compare copies", async () => {
-      const statuses = await Promise.all(cluster.running.map((node) => node.status()));
-      return statuses.every((it) => (it?.feature_version ?? 0) >= PRESENCE_VERSION) || undefined;
-    });
-    await applyPipelines(cluster, receiver, { hooks: "{ http: {} }" });
-    await body([cluster.node(1), cluster.node(2), cluster.node(3)], receiver, cluster);
-  });
-}
-
-async function postAll(node: ClusterNode, from: number, to: number, note = ""): Promise<void> {
-  for (const n of range(from, to)) await retry("a post is accepted", () => post(node, n, { note }));
-}
 
 /** Puts all copies on the holder. After one slow answer they would go to the other node. */
 async function postToHolder([owner, , other]: Nodes, count: number): Promise<void> {
   other.pause();
   await postAll(owner, 1, count).finally(() => other.resume());
-}
-
-/** What an operator waits for before the next node may fail. */
-function whenCopied(node: ClusterNode, backlog: number, deadLetters = 0): Promise<unknown> {
-  return pipelineWhen(
-    node,
-    "hooks",
-    (it) =>
-      it.backlog === backlog && it.dead_letters === deadLetters && it.on_one_disk === 0 &&
-      it.held_by.length === 0,
-  );
 }
 
 async function copyRecordFiles(from: string, to: string): Promise<void> {
@@ -199,33 +147,6 @@ Deno.test("a takeover on disks that are 90 % full delivers everything", async ()
   );
 });
 
-Deno.test("waiting replays get a new holder, and are dead letters again after a loss", () =>
-  withHooks(async ([owner, holder, other], receiver, cluster) => {
-    receiver.status = 400;
-    await postAll(owner, 1, 20, "bad");
-    await whenCopied(other, 0, 20);
-    receiver.status = 503;
-    await owner.client.call(PROTOS.admin.ReplayDeadRecords, { pipeline_id: "hooks" });
-    await pipelineWhen(other, "hooks", (it) => it.dead_letters === 0);
-    await cluster.add();
-    await remove(other, holder);
-    await until(
-      "the owner knows",
-      async () => (await owner.status())?.nodes.length === 3 || undefined,
-    );
-    await pipelineWhen(owner, "hooks", (it) => it.on_one_disk === 0);
-    await destroy(owner);
-    await remove(other, owner);
-    await whenCopied(other, 0, 20);
-    receiver.status = 200;
-    await retryCli(other, "dead", "replay", "hooks");
-    await until(
-      "all have arrived",
-      () => new Set(receiver.numbers("hooks")).size >= 20 || undefined,
-    );
-    assert.deepEqual(new Set(receiver.numbers("hooks")), new Set(range(1, 20)));
-  }));
-
 Deno.test("a cluster that is restored from a holder delivers the copies", () =>
   withHooks(async (nodes, receiver) => {
     const [owner, holder, other] = nodes;
@@ -243,25 +164,3 @@ Deno.test("a cluster that is restored from a holder delivers the copies", () =>
     await postAll(holder, 101, 101);
     await receiver.expect("hooks", 101);
   }));
-
-Deno.test("the records of a pipeline that is deleted without their owner miss its successor", () =>
-  withHooks(async ([owner, , other], receiver, cluster) => {
-    await postAll(owner, 1, 50);
-    await owner.kill();
-    await cluster.leader(cluster.running);
-    await retryCli(other, "disable", "pipeline", "hooks");
-    await retry("the deletion is refused", async () => {
-      const { stderr } = await cli(other, "delete", "pipeline", "hooks");
-      assert.match(stderr, /may have pending records on node 1/);
-    });
-    await retry("the deletion is forced", async () => {
-      const { code, stderr } = await cli(other, "delete", "pipeline", "hooks", "--force");
-      assert.ok(code === 0 || /not found/.test(stderr), stderr);
-    });
-    await retryCli(other, "apply", "-f", join(cluster.dir, "pipelines.yaml"));
-    receiver.status = 200;
-    await owner.restart();
-    await postAll(other, 51, 51);
-    await pipelineWhen(other, "hooks", (it) => it.dead_letters === 50 && it.backlog === 0);
-    assert.deepEqual(receiver.numbers("hooks"), [51]);
-  }, { env: { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "600" } }));

@@ -1,0 +1,50 @@
+// Shared by the tests of `bad_disks_*_test.ts`.
+
+import { PRESENCE_VERSION } from "../../lib/cluster/state/mod.ts";
+import {
+  type ClusterNode,
+  type ClusterOptions,
+  type TestCluster,
+  withCluster,
+} from "../support/cluster.ts";
+import { retry, until } from "../support/until.ts";
+import { applyPipelines, pipelineWhen, post, range, Receiver } from "./webhooks.ts";
+
+export const env = { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "4" };
+export type Nodes = readonly [owner: ClusterNode, holder: ClusterNode, other: ClusterNode];
+
+/** Node 1 owns the records that it gets, and node 2 holds their copies. The sink is down. */
+export function withHooks(
+  body: (nodes: Nodes, receiver: Receiver, cluster: TestCluster) => Promise<void>,
+  options: ClusterOptions = {},
+): Promise<void> {
+  return withCluster({ env, ...options }, async (cluster) => {
+    await using receiver = new Receiver();
+    await until("all nodes compare copies", async () => {
+      const statuses = await Promise.all(cluster.running.map((node) => node.status()));
+      return statuses.every((it) => (it?.feature_version ?? 0) >= PRESENCE_VERSION) || undefined;
+    });
+    await applyPipelines(cluster, receiver, { hooks: "{ http: {} }" });
+    await body([cluster.node(1), cluster.node(2), cluster.node(3)], receiver, cluster);
+  });
+}
+
+export async function postAll(
+  node: ClusterNode,
+  from: number,
+  to: number,
+  note = "",
+): Promise<void> {
+  for (const n of range(from, to)) await retry("a post is accepted", () => post(node, n, { note }));
+}
+
+/** What an operator waits for before the next node may fail. */
+export function whenCopied(node: ClusterNode, backlog: number, deadLetters = 0): Promise<unknown> {
+  return pipelineWhen(
+    node,
+    "hooks",
+    (it) =>
+      it.backlog === backlog && it.dead_letters === deadLetters && it.on_one_disk === 0 &&
+      it.held_by.length === 0,
+  );
+}
