@@ -6,7 +6,7 @@ export type ToJson = (text: string) => string;
 type IsInexact = (text: string) => boolean;
 
 export type DatabaseTraits = {
-  /** Its type `json` stands for a value, not for the text that was written. */
+  /** Its type `json` holds a value, not the text that was written. */
   readonly normalizesJson?: boolean;
 };
 
