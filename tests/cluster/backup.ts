@@ -16,7 +16,7 @@ export async function runSuccessfully(args: readonly string[], server?: string):
   return stdout;
 }
 
-export const payloadOf = ({ sequence }: { readonly sequence: number }) => `${sequence}`;
+export const payloadOf = ({ sequence }: { readonly sequence: number }): string => `${sequence}`;
 
 export async function push(node: GrpcClient, from: number, to: number): Promise<void> {
   await retry("records are accepted", async () => {

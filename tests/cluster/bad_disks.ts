@@ -10,7 +10,7 @@ import {
 import { retry, until } from "../support/until.ts";
 import { applyPipelines, pipelineWhen, post, range, Receiver } from "./webhooks.ts";
 
-export const env = { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "4" };
+const env = { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "4" };
 export type Nodes = readonly [owner: ClusterNode, holder: ClusterNode, other: ClusterNode];
 
 /** Node 1 owns the records that it gets, and node 2 holds their copies. The sink is down. */

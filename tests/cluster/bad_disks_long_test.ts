@@ -10,7 +10,7 @@ import { runProgram } from "../support/nodes.ts";
 import { copyDir } from "../support/storage/data_dirs.ts";
 import { withSmallDisk } from "../support/storage/small_disk.ts";
 import { destroy, post, Receiver, whenFinished } from "./webhooks.ts";
-import { env, type Nodes, postAll, whenCopied, withHooks } from "./bad_disks.ts";
+import { type Nodes, postAll, whenCopied, withHooks } from "./bad_disks.ts";
 
 const MIB = 1 << 20;
 /** Longer than a restart, which would otherwise move the records to other nodes. */
