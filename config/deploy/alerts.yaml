@@ -280,7 +280,17 @@ groups:
           description: >-
             `describe pipeline {{ $labels.pipeline }}` lists them. A source that resumes at its committed
             offset sends the records again; other senders, such as webhooks, have to repeat them. `offsets reset`
-            with `--partition` clears the entry.
+            with `--partition` clears the entry; for a built-in source, use `dismiss {{ $labels.pipeline }}`.
+
+      - alert: ConveyorInputVanished
+        expr: max by (pipeline) (conveyor_vanished_inputs) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: >-
+            Input of pipeline {{ $labels.pipeline }} has vanished before it was read.
+          description: >-
+            `describe pipeline {{ $labels.pipeline }}` says what is missing. Supply it again if you can.
+            `dismiss {{ $labels.pipeline }}` clears the notices.
 
       - alert: ConveyorDeadRecords
         expr: conveyor_dead_records > 0

@@ -1,9 +1,19 @@
 import type { Clock, Millis } from "../base/mod.ts";
-import type { NoticeKey, PartitionLag, StepStatus } from "./step.ts";
+import type { NoticeKey, PartitionLag, StepContext, StepStatus } from "./step.ts";
 
 export type Wait = { readonly reason: string; readonly since: Millis };
 
 export type InputProgress = { readonly readBytes: number; readonly totalBytes: number | undefined };
+
+/** Resolves with false if the cluster cannot store notices yet. */
+export type StoreNotice = (key: string, message: string) => Promise<boolean>;
+
+const NOTICES_SINCE = 5;
+
+/** Whether reports of vanished input last, and positions may have the fields that serve them. */
+export function keepsNotices({ featureVersion }: Pick<StepContext, "featureVersion">): boolean {
+  return (featureVersion?.() ?? Infinity) >= NOTICES_SINCE;
+}
 
 /** Warnings of one stage that are shown; the others are counted. */
 const SHOWN_WARNINGS = 10;
@@ -12,7 +22,10 @@ const SHOWN_WARNINGS = 10;
 export class StageNotices implements StepStatus {
   readonly #waits = new Map<NoticeKey, Wait>();
   readonly #warnings = new Map<NoticeKey, string>();
-  readonly #skipped = new Map<NoticeKey, { readonly count: number; readonly reason: string }>();
+  readonly #skipped = new Map<
+    NoticeKey,
+    { readonly count: number; readonly reason: string | undefined }
+  >();
   readonly #finished = new Set<number>();
   readonly #progress = new Map<number, InputProgress>();
   readonly #lags = new Map<number, PartitionLag>();
@@ -24,6 +37,7 @@ export class StageNotices implements StepStatus {
   constructor(
     private readonly clock: Clock,
     private readonly onWarning: (message: string) => void = () => {},
+    private readonly storeNotice: StoreNotice = () => Promise.resolve(false),
   ) {}
 
   setWait(key: NoticeKey, reason: string | undefined): void {
@@ -37,10 +51,14 @@ export class StageNotices implements StepStatus {
     this.#warnings.set(key, message);
   }
 
-  setSkipped(key: NoticeKey, count: number, reason: string): void {
+  setSkipped(key: NoticeKey, count: number, reason: string | undefined): void {
     if (count === 0) return void this.#skipped.delete(key);
-    if (count !== this.#skipped.get(key)?.count) this.onWarning(reason);
+    if (reason !== undefined && count !== this.#skipped.get(key)?.count) this.onWarning(reason);
     this.#skipped.set(key, { count, reason });
+  }
+
+  async reportVanished(key: string, message: string): Promise<void> {
+    if (!await this.storeNotice(key, message)) this.setWarning(`vanished ${key}`, message);
   }
 
   setFinished(partition: number, isFinished: boolean): void {
@@ -93,7 +111,9 @@ export class StageNotices implements StepStatus {
 
   /** With the reasons why records were skipped. */
   get warnings(): string[] {
-    const reasons = this.#skipped.values().map(({ reason }) => reason);
+    const reasons = this.#skipped.values().flatMap(({ reason }) =>
+      reason === undefined ? [] : [reason]
+    );
     const all = [...new Set([...reasons, ...this.#warnings.values()])];
     if (all.length <= SHOWN_WARNINGS) return all;
     return [...all.slice(0, SHOWN_WARNINGS), `and ${all.length - SHOWN_WARNINGS} more warnings`];

@@ -241,7 +241,12 @@ export interface StepStatus {
   /** The stage works, but its results may not be what the user expects. */
   setWarning(key: NoticeKey, message: string | undefined): void;
   /** Records that a source cannot read any more. `count` is the total for `key`. */
-  setSkipped(key: NoticeKey, count: number, reason: string): void;
+  setSkipped(key: NoticeKey, count: number, reason: string | undefined): void;
+  /**
+   * Input of a source has vanished before it was read. Await it before the position passes the loss. The
+   * notice stays until it is dismissed; `key` must be the same when a restart finds the loss again.
+   */
+  reportVanished(key: string, message: string): Promise<void>;
   /** A source has pushed all records of a partition whose input is not expected to grow. */
   setFinished(partition: number, isFinished: boolean): void;
   /** Bytes of a partition that this run of a source has read, and is going to read in all. */

@@ -98,6 +98,14 @@ import type {
   DiscardDeadRecordsResponse__Output as _conveyor_etl_router_DiscardDeadRecordsResponse__Output,
 } from "./conveyor_etl/router/DiscardDeadRecordsResponse.ts";
 import type {
+  DismissNoticesRequest as _conveyor_etl_router_DismissNoticesRequest,
+  DismissNoticesRequest__Output as _conveyor_etl_router_DismissNoticesRequest__Output,
+} from "./conveyor_etl/router/DismissNoticesRequest.ts";
+import type {
+  DismissNoticesResponse as _conveyor_etl_router_DismissNoticesResponse,
+  DismissNoticesResponse__Output as _conveyor_etl_router_DismissNoticesResponse__Output,
+} from "./conveyor_etl/router/DismissNoticesResponse.ts";
+import type {
   Edge as _conveyor_etl_router_Edge,
   Edge__Output as _conveyor_etl_router_Edge__Output,
 } from "./conveyor_etl/router/Edge.ts";
@@ -340,6 +348,10 @@ import type {
   UpdatePipelineResponse__Output as _conveyor_etl_router_UpdatePipelineResponse__Output,
 } from "./conveyor_etl/router/UpdatePipelineResponse.ts";
 import type {
+  VanishedInput as _conveyor_etl_router_VanishedInput,
+  VanishedInput__Output as _conveyor_etl_router_VanishedInput__Output,
+} from "./conveyor_etl/router/VanishedInput.ts";
+import type {
   VerifiedTable as _conveyor_etl_router_VerifiedTable,
   VerifiedTable__Output as _conveyor_etl_router_VerifiedTable__Output,
 } from "./conveyor_etl/router/VerifiedTable.ts";
@@ -461,6 +473,14 @@ export interface ProtoGrpcType {
       DiscardDeadRecordsResponse: MessageTypeDefinition<
         _conveyor_etl_router_DiscardDeadRecordsResponse,
         _conveyor_etl_router_DiscardDeadRecordsResponse__Output
+      >;
+      DismissNoticesRequest: MessageTypeDefinition<
+        _conveyor_etl_router_DismissNoticesRequest,
+        _conveyor_etl_router_DismissNoticesRequest__Output
+      >;
+      DismissNoticesResponse: MessageTypeDefinition<
+        _conveyor_etl_router_DismissNoticesResponse,
+        _conveyor_etl_router_DismissNoticesResponse__Output
       >;
       Edge: MessageTypeDefinition<_conveyor_etl_router_Edge, _conveyor_etl_router_Edge__Output>;
       EnablePipelineRequest: MessageTypeDefinition<
@@ -699,6 +719,10 @@ export interface ProtoGrpcType {
       UpdatePipelineResponse: MessageTypeDefinition<
         _conveyor_etl_router_UpdatePipelineResponse,
         _conveyor_etl_router_UpdatePipelineResponse__Output
+      >;
+      VanishedInput: MessageTypeDefinition<
+        _conveyor_etl_router_VanishedInput,
+        _conveyor_etl_router_VanishedInput__Output
       >;
       VerifiedTable: MessageTypeDefinition<
         _conveyor_etl_router_VerifiedTable,

@@ -122,6 +122,10 @@ Deno.test("an operator does everything with the HTTP API, as its document descri
       });
       assert.equal(oldest.record.payload.value, '{"net":7}');
       await api.call("POST /api/pipelines/{id}/resume", { id: "orders", stage_id: "sink" });
+      assert.equal(
+        (await api.call("POST /api/pipelines/{id}/dismiss", { id: "orders" })).notices,
+        0,
+      );
 
       const tapped = api.events("GET /api/pipelines/{id}/tap", { id: "orders" }, (event) => {
         return "result" in event && event.result === "written";

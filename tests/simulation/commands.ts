@@ -77,6 +77,9 @@ export function identify(command: Command): string {
     case "pause_pipeline":
     case "resume_pipeline":
       return `${command.type} ${command.pipelineId} ${command.stageId}`;
+    case "add_notice":
+    case "dismiss_notices":
+      return `${command.type} ${command.pipelineId}`;
     case "create_token":
     case "revoke_token":
       return `${command.type} ${command.name}`;

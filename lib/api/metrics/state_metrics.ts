@@ -34,6 +34,13 @@ export function addStateMetrics(families: MetricFamilies, getStats: GetNodeStats
     },
   });
   families.gauge({
+    name: "conveyor_vanished_inputs",
+    help: "Notices of input that vanished before a pipeline read it, until they are dismissed.",
+    labels: ["pipeline"],
+    read: () =>
+      Array.from(state()?.noticeCounts ?? [], ([pipeline, count]): Sample => [{ pipeline }, count]),
+  });
+  families.gauge({
     name: "conveyor_sidecars",
     help: "Registered sidecars.",
     read: () => single(state()?.sidecars),

@@ -231,6 +231,17 @@ NAME selects pipelines, sidecars, groups and sources by id, services by id or na
     load: () => import("./commands/pipelines/resume.ts"),
   },
   {
+    name: "dismiss",
+    summary: "Dismiss the notices of vanished input and lost records",
+    description:
+      "Accepts the losses that describe lists: input that vanished before it was read, and records of " +
+      "built-in sources that were lost with a node. Nothing is read again.",
+    arguments: [{ name: "PIPELINE", isRequired: true }],
+    flags: ["output", "server"],
+    examples: [["Accept the losses of the pipeline orders", "dismiss orders"]],
+    load: () => import("./commands/pipelines/dismiss.ts"),
+  },
+  {
     name: "reread",
     summary: "Read one table of a mirror again",
     description:

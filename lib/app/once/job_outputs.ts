@@ -4,6 +4,13 @@ import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import { filesOf, findStep } from "../../engine/catalog/mod.ts";
 import type { JobOutput } from "../../steps/mod.ts";
 
+/** Why a job replaces no file. */
+const CAUSES = {
+  failed: "has not finished",
+  dead_letters: "has dead letters",
+  vanished_input: "lacks input that has vanished",
+} as const;
+
 function replacesFile({ builtin, config }: Pick<Stage, "builtin" | "config">): boolean {
   return findStep("sink", builtin)?.replacesFile?.(config) ?? false;
 }
@@ -49,7 +56,7 @@ export class JobOutputs {
 
   /** Returns the errors. Other outputs than files are written also after dead letters. */
   async finish(
-    outcome: "succeeded" | "dead_letters" | "failed",
+    outcome: "succeeded" | keyof typeof CAUSES,
     notify: (text: string) => void,
   ): Promise<string[]> {
     let current = "";
@@ -64,7 +71,7 @@ export class JobOutputs {
           if (outcome === "succeeded" && output !== undefined) due.set(current, output);
           else {
             due.delete(current);
-            const cause = outcome === "failed" ? "has not finished" : "has dead letters";
+            const cause = CAUSES[outcome === "succeeded" ? "failed" : outcome];
             notify(
               `${current}: ${stage.config.get("path")} is not replaced, since the job ${cause}`,
             );

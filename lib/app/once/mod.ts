@@ -10,6 +10,13 @@ export { findNodeNeeds } from "./check_pipelines.ts";
 export type { JobDeadLetter } from "./dead_letters.ts";
 export type { JobProgress } from "./job_state.ts";
 export type { RejectedRecord } from "./replay.ts";
-export { type JobInput, type JobListener, type JobResult, runJob } from "./run_job.ts";
+export {
+  type JobInput,
+  type JobListener,
+  type JobOptions,
+  type JobResult,
+  runJob,
+} from "./run_job.ts";
 export { findRejectsConflict } from "./shared_files.ts";
 export { findReplaceConflict } from "./job_outputs.ts";
+export { dismissVanished } from "./vanished_input.ts";

@@ -1,5 +1,6 @@
 import type { Clock, Millis, Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
+import type { PipelineNotices } from "../../cluster/state/mod.ts";
 import type { JobContext } from "../../steps/mod.ts";
 import { StepRecord } from "../../model/record/mod.ts";
 import { findChangeWarnings } from "./change_warnings.ts";
@@ -21,6 +22,7 @@ import type { Origin } from "./origin.ts";
 import { PartialDeliveries } from "./partial_deliveries.ts";
 import { countReplayed, dropReplayed, giveUpReplayed, type ReadRejects, Replay } from "./replay.ts";
 import { findChainWarnings } from "./shared_files.ts";
+import { describeVanished, findVanished } from "./vanished_input.ts";
 
 export interface JobListener {
   onProgress(progress: JobProgress): void;
@@ -61,6 +63,8 @@ type Outcome = {
 export type JobResult = Outcome & {
   /** Of this run, by pipeline. */
   readonly ledgers: ReadonlyMap<string, Ledger>;
+  /** They are among the errors, also of later runs until they are dismissed. */
+  readonly vanished: readonly PipelineNotices[];
 };
 
 /** The pause between two checks grows, so that a short job ends soon and a long one pays little. */
@@ -157,11 +161,15 @@ class Job {
     await this.#storeResults(true);
     const ledgers = this.#readLedgers();
     const hasDead = ledgers.values().some(({ dead }) => dead > 0);
+    const vanished = findVanished(node);
+    const ending = vanished.length > 0 ? "vanished_input" : hasDead ? "dead_letters" : "succeeded";
     const errors = await outputs.finish(
-      outcome.kind !== "finished" ? "failed" : hasDead ? "dead_letters" : "succeeded",
+      outcome.kind !== "finished" ? "failed" : ending,
       notify,
     );
-    return { ...errors.length > 0 ? { kind: "failed", errors } : outcome, ledgers };
+    errors.push(...vanished.flatMap(describeVanished));
+    const kind = outcome.kind === "finished" && errors.length > 0 ? "failed" : outcome.kind;
+    return { kind, errors: [...outcome.errors, ...errors], ledgers, vanished };
   }
 
   async #watch(delivery: Delivery): Promise<Outcome> {

@@ -103,6 +103,7 @@ const ADMIN: Permissions<RouterAdminDefinition> = {
   DisablePipeline: operate(({ pipeline_id }) => [pipeline_id]),
   PausePipeline: operate(({ pipeline_id }) => [pipeline_id]),
   ResumePipeline: operate(({ pipeline_id }) => [pipeline_id]),
+  DismissNotices: operate(({ pipeline_id }) => [pipeline_id]),
   RereadTable: operate(({ pipeline_id }) => [pipeline_id]),
   // It loads both databases, and shows keys.
   VerifyPipeline: operate(({ pipeline_id }) => [pipeline_id]),
@@ -189,6 +190,7 @@ export const API_PERMISSIONS = {
   "POST /api/pipelines/{id}/disable": rolesOf(ADMIN.DisablePipeline),
   "POST /api/pipelines/{id}/pause": rolesOf(ADMIN.PausePipeline),
   "POST /api/pipelines/{id}/resume": rolesOf(ADMIN.ResumePipeline),
+  "POST /api/pipelines/{id}/dismiss": rolesOf(ADMIN.DismissNotices),
   "POST /api/pipelines/{id}/reread": rolesOf(ADMIN.RereadTable),
   "POST /api/pipelines/{id}/verify": rolesOf(ADMIN.VerifyPipeline),
   "GET /api/pipelines/{id}/tap": rolesOf(ADMIN.TapPipeline),

@@ -41,6 +41,16 @@ export const PARTITION_BATCH_LIMITS = {
   pipelines: 100,
 } as const;
 
+/** Limits of the notices of vanished input, per pipeline. */
+export const NOTICE_LIMITS = {
+  /** The newest notices keep their text; older ones are only counted. */
+  listed: 20,
+  /** The newest keys, by which a repeated report is recognized. */
+  keys: 1_000,
+  /** UTF-16 units of a text; a longer one is cut. */
+  messageLength: 2_000,
+} as const;
+
 /** Limits of the replicated state, far above those of client requests. */
 export const STATE_LIMITS = {
   /** Bytes per encoded command. Above it a request fails with RESOURCE_EXHAUSTED. */

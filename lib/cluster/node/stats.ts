@@ -64,6 +64,8 @@ export type StateStats = {
   readonly rebalancingGroups: number;
   readonly pipelines: number;
   readonly enabledPipelines: number;
+  /** Notices of vanished input, by pipeline. */
+  readonly noticeCounts: ReadonlyMap<string, number>;
   readonly sidecars: number;
   /** Estimated memory size of services and checkpoints. */
   readonly bytes: number;

@@ -117,6 +117,7 @@ export class StatsCollector {
       rebalancingGroups: state.groups.rebalancing.size,
       pipelines: state.pipelines.size,
       enabledPipelines,
+      noticeCounts: new Map(state.notices.values().map((it) => [it.pipelineId, it.count])),
       sidecars: state.sidecars.size,
       bytes: this.stateBytes,
     };

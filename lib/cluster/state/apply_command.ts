@@ -9,6 +9,7 @@ import type { ApplyContext, Command, Outcome } from "./command.ts";
 import type { ServiceEvent } from "./event.ts";
 import { PRESENCE_VERSION, RESETS_VERSION } from "./features/feature_version.ts";
 import * as groups from "./groups/rules.ts";
+import * as notices from "./notices/rules.ts";
 import type { PipelineChange } from "./pipelines/pipeline.ts";
 import * as pipelines from "./pipelines/rules.ts";
 import { isSameDefinition } from "./pipelines/spec_changes.ts";
@@ -149,7 +150,10 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
       return pipelines.updatePipeline(parts.pipelines, command, context);
     case "delete_pipeline": {
       const effect = pipelines.deletePipeline(parts.pipelines, command);
-      if (effect.outcome.ok) parts.finishedCounts.remove(command.pipelineId);
+      if (effect.outcome.ok) {
+        parts.finishedCounts.remove(command.pipelineId);
+        parts.notices.delete(command.pipelineId);
+      }
       if (parts.featureVersion < PRESENCE_VERSION) return effect;
       const { stages = [] } = effect.pipelineChange?.previous?.spec ?? {};
       for (const { id } of stages.filter(isExactlyOnce)) {
@@ -180,6 +184,10 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
       return { outcome: pipelines.pausePipeline(parts.pipelines, command, context) };
     case "resume_pipeline":
       return { outcome: pipelines.resumePipeline(parts.pipelines, command, context) };
+    case "add_notice":
+      return { outcome: notices.addNotice(parts, command, context) };
+    case "dismiss_notices":
+      return { outcome: notices.dismissNotices(parts, command) };
     case "claim_partitions":
       return sources.claimPartitions(sourceTables(parts), command, context);
     case "commit_partition_offsets":

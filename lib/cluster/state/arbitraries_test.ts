@@ -286,6 +286,18 @@ function pipelineCommand(id: fc.Arbitrary<string>): fc.Arbitrary<Command> {
       reason: string,
     }),
     plain({
+      type: fc.constant("add_notice" as const),
+      pipelineId: id,
+      stageId: string,
+      key: fc.constantFrom("a", "b"),
+      message: string,
+    }),
+    plain({
+      type: fc.constant("dismiss_notices" as const),
+      pipelineId: id,
+      upTo: fc.nat({ max: 2 }),
+    }),
+    plain({
       type: fc.constant("resume_pipeline" as const),
       pipelineId: id,
       stageId: fc.constantFrom("", "a", "b"),

@@ -7,6 +7,7 @@ import type {
 } from "./checkpoints/commands.ts";
 import type { RaiseFeatureVersion } from "./features/commands.ts";
 import type { GroupCommand, GroupMembership } from "./groups/commands.ts";
+import type { NoticeCommand } from "./notices/commands.ts";
 import type { PipelineCommand, PipelineVersion } from "./pipelines/commands.ts";
 import type { ServiceCommand, ServiceRegistration } from "./services/commands.ts";
 import type { SidecarCommand, SidecarRegistration } from "./sidecars/commands.ts";
@@ -17,6 +18,7 @@ import type { TokenCommand } from "./tokens/commands.ts";
 export type Command =
   | CheckpointCommand
   | GroupCommand
+  | NoticeCommand
   | PipelineCommand
   | RaiseFeatureVersion
   | RestoreState
@@ -95,6 +97,8 @@ const RESULT_FIELDS = {
   delete_checkpoint: "changed",
   pause_pipeline: "changed",
   resume_pipeline: "changed",
+  add_notice: "changed",
+  dismiss_notices: "changed",
   restore_state: "changed",
   create_token: "changed",
   revoke_token: "changed",

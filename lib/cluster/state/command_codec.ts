@@ -8,6 +8,7 @@ import { CHECKPOINT_COMMANDS } from "./checkpoints/codec.ts";
 import type { Command, CommandType, StampedCommand } from "./command.ts";
 import { FEATURE_COMMANDS } from "./features/codec.ts";
 import { GROUP_COMMANDS } from "./groups/codec.ts";
+import { NOTICE_COMMANDS } from "./notices/codec.ts";
 import { PIPELINE_COMMANDS } from "./pipelines/codec.ts";
 import { SERVICE_COMMANDS } from "./services/codec.ts";
 import { SIDECAR_COMMANDS } from "./sidecars/codec.ts";
@@ -70,6 +71,8 @@ const TYPE_NUMBERS: Readonly<Record<CommandType, number>> = {
   restore_state: 39,
   set_copies: 40,
   report_presence: 41,
+  add_notice: 42,
+  dismiss_notices: 43,
   create_token: 60,
   revoke_token: 61,
   raise_feature_version: 70,
@@ -83,6 +86,7 @@ const FIELDS: CommandCodecs<Command> = {
   ...CHECKPOINT_COMMANDS,
   ...FEATURE_COMMANDS,
   ...GROUP_COMMANDS,
+  ...NOTICE_COMMANDS,
   ...PIPELINE_COMMANDS,
   ...RESTORE_COMMANDS,
   ...SERVICE_COMMANDS,

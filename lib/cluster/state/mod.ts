@@ -29,6 +29,7 @@ export {
   checkFeature,
   COPIES_VERSION,
   FEATURE_VERSION,
+  NOTICES_VERSION,
   PLACES_VERSION,
   PRESENCE_VERSION,
   requireFeatureVersion,
@@ -91,6 +92,7 @@ export * from "./sources/queries.ts";
 export * from "./checkpoints/unnumbered.ts";
 export { witnessIdOf } from "./checkpoints/witness.ts";
 export type { SourceOffset, SourcePosition } from "./sources/source_offset_table.ts";
+export { getNotices, type PipelineNotices } from "./notices/notices.ts";
 export type * from "./tokens/commands.ts";
 export type { ApplyResult } from "./apply_command.ts";
 export { type FrozenState, ReplicatedState } from "./state.ts";

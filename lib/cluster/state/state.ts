@@ -10,6 +10,7 @@ import type { StampedCommand } from "./command.ts";
 import type { ConsumerGroup } from "./groups/group.ts";
 import type { FrozenGroupOffsets, ReadonlyGroupOffsetTable } from "./groups/group_offset_table.ts";
 import type { ReadonlyGroupTable } from "./groups/group_table.ts";
+import type { PipelineNotices } from "./notices/notices.ts";
 import type { Pipeline } from "./pipelines/pipeline.ts";
 import type { ReadonlyPipelineTable } from "./pipelines/pipeline_table.ts";
 import type { Service } from "./services/service.ts";
@@ -28,6 +29,7 @@ export type FrozenState = {
   readonly time: Millis;
   readonly services: readonly Service[];
   readonly pipelines: readonly Pipeline[];
+  readonly notices: readonly PipelineNotices[];
   readonly offsets: readonly FrozenSource<SourceOffset>[];
   readonly watermarks: readonly FrozenSource<Watermark>[];
   readonly groupOffsets: readonly FrozenGroupOffsets[];
@@ -70,6 +72,11 @@ export class ReplicatedState {
 
   get pipelines(): ReadonlyPipelineTable {
     return this.#parts.pipelines;
+  }
+
+  /** By pipeline. */
+  get notices(): ReadonlyMap<string, PipelineNotices> {
+    return this.#parts.notices;
   }
 
   get offsets(): ReadonlySourceOffsetTable {
@@ -145,6 +152,7 @@ export class ReplicatedState {
       time: parts.time,
       services: parts.services.toArray(),
       pipelines: parts.pipelines.toArray(),
+      notices: [...parts.notices.values()].sort((a, b) => a.pipelineId < b.pipelineId ? -1 : 1),
       offsets: parts.offsets.freeze(),
       watermarks: parts.watermarks.freeze(),
       groupOffsets: parts.groupOffsets.freeze(),

@@ -4,6 +4,7 @@ import { WatermarkTable } from "./checkpoints/watermark_table.ts";
 import { FIRST_FEATURE_VERSION } from "./features/feature_version.ts";
 import { GroupOffsetTable } from "./groups/group_offset_table.ts";
 import { GroupTable } from "./groups/group_table.ts";
+import type { NoticeTable } from "./notices/notices.ts";
 import { PipelineTable } from "./pipelines/pipeline_table.ts";
 import { ServiceTable } from "./services/service_table.ts";
 import { SidecarTable } from "./sidecars/sidecar_table.ts";
@@ -20,6 +21,7 @@ export type StateParts = {
   time: Millis;
   readonly services: ServiceTable;
   readonly pipelines: PipelineTable;
+  readonly notices: NoticeTable;
   readonly offsets: SourceOffsetTable;
   readonly watermarks: WatermarkTable;
   readonly groupOffsets: GroupOffsetTable;
@@ -40,6 +42,7 @@ export function emptyParts(): StateParts {
     time: 0,
     services: new ServiceTable(),
     pipelines: new PipelineTable(),
+    notices: new Map(),
     offsets: new SourceOffsetTable(),
     watermarks: new WatermarkTable(),
     groupOffsets: new GroupOffsetTable(),

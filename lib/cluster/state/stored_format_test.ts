@@ -177,6 +177,8 @@ const COMMANDS: { readonly [Type in CommandType]: Extract<Command, { readonly ty
   delete_checkpoint: { type: "delete_checkpoint", serviceId: "s" },
   pause_pipeline: { type: "pause_pipeline", pipelineId: "p", stageId: "s", reason: "r" },
   resume_pipeline: { type: "resume_pipeline", pipelineId: "p", stageId: "" },
+  add_notice: { type: "add_notice", pipelineId: "p", stageId: "s", key: "k", message: "m" },
+  dismiss_notices: { type: "dismiss_notices", pipelineId: "p", upTo: 2 },
   create_token: {
     type: "create_token",
     name: "ci",
@@ -237,6 +239,8 @@ const COMMAND_BYTES: Readonly<Record<CommandType, string>> = {
   delete_checkpoint: "9224a173",
   pause_pipeline: "9425a170a173a172",
   resume_pipeline: "9326a170a0",
+  add_notice: "952aa170a173a16ba16d",
+  dismiss_notices: "932ba17002",
   create_token: "963ca263690191a76f72646572732aa168cd03e8",
   revoke_token: "923da26369",
   raise_feature_version: "924601",

@@ -43,11 +43,32 @@ const VERSION_2 = z.object({
 });
 const PENDING = z.object({ pending: z.tuple([BASE, z.string()]) });
 
+const UNREAD = z.object({
+  base: z.string().optional(),
+  file: VERSION_2.shape.file.optional(),
+  more: z.union([z.literal(true), z.string()]).optional(),
+  reported: z.boolean().default(false),
+});
+
+/** Set if the file can have records after a position. From feature version 5 on, it is the file's name. */
+export type More = string | true;
+
+/** What a position knows of the input after it. */
+export type Unread = {
+  /** Identifies the file as it was. */
+  readonly key: string;
+  readonly name: string | undefined;
+  /** Of the whole file. */
+  readonly size: number;
+  /** Whether its loss has been reported. */
+  readonly isReported: boolean;
+};
+
 /** Empty lines or a closing bracket after the last record of a file. */
 export const TRAILING_BYTES = 4;
 
-/** Without the offset, which is the sequence number minus `base`. `hasMore`: the file has more records. */
-export function encodeFilePosition(position: FilePosition, hasMore = false): Uint8Array {
+/** Without the offset, which is the sequence number minus `base`. */
+export function encodeFilePosition(position: FilePosition, more?: More): Uint8Array {
   const { base, mark, file, isSettled, openBytes, detected, failedOptions } = position;
   return new TextEncoder().encode(JSON.stringify({
     v: 2,
@@ -58,7 +79,7 @@ export function encodeFilePosition(position: FilePosition, hasMore = false): Uin
     open: openBytes || undefined,
     detected: detected || undefined,
     failed: failedOptions || undefined,
-    more: hasMore || undefined,
+    more,
   }));
 }
 
@@ -90,11 +111,15 @@ export function decodeFilePosition(
  * Adds the point behind records that are about to be pushed. Their file must then be found again after a
  * restart, although none of them was committed.
  */
-export function withPending(before: Uint8Array | undefined, pending: ResumePoint): Uint8Array {
+export function withPending(
+  before: Uint8Array | undefined,
+  pending: ResumePoint,
+  more?: More,
+): Uint8Array {
   const json = before && parseJson(before);
   if (before !== undefined && Array.isArray(json)) return before;
   const point = [String(pending.sequence), new TextDecoder().decode(pending.position)];
-  return new TextEncoder().encode(JSON.stringify({ ...json ?? {}, pending: point }));
+  return new TextEncoder().encode(JSON.stringify({ ...json ?? {}, pending: point, more }));
 }
 
 export function decodePending({ position }: ResumePoint): FilePosition | HeadPosition | undefined {
@@ -107,6 +132,44 @@ export function decodePending({ position }: ResumePoint): FilePosition | HeadPos
 export function isUnfinished(position: Uint8Array): boolean {
   const { more, pending } = Object(parseJson(position)) as Record<string, unknown>;
   return (more ?? pending) !== undefined;
+}
+
+/** The position of a file that a pattern has found, and that waits for its turn. */
+export function encodeListed(
+  { inode, size, modifiedMs, changedMs }: FileState,
+  more: More,
+): Uint8Array {
+  return new TextEncoder().encode(
+    JSON.stringify({ file: [inode, size, modifiedMs, changedMs], more }),
+  );
+}
+
+export function decodeUnread(position: Uint8Array): Unread {
+  const json = parseJson(position);
+  const own = UNREAD.safeParse(json).data;
+  const pending = PENDING.safeParse(json).data?.pending[1];
+  const newest = pending === undefined
+    ? own
+    : UNREAD.safeParse(parseJson(new TextEncoder().encode(pending))).data;
+  return {
+    key: `${newest?.base} ${newest?.file}`,
+    name: typeof own?.more === "string" ? own.more : undefined,
+    size: newest?.file?.[1] ?? 0,
+    isReported: own?.reported ?? false,
+  };
+}
+
+/** The same place, with nothing left to read after it. */
+export function withoutUnread(position: Uint8Array, isReported: boolean): Uint8Array {
+  const json = parseJson(position);
+  if (Array.isArray(json)) return position;
+  const rest = {
+    ...json ?? {},
+    more: undefined,
+    pending: undefined,
+    reported: isReported || undefined,
+  };
+  return new TextEncoder().encode(JSON.stringify(rest));
 }
 
 function parseJson(bytes: Uint8Array): unknown {

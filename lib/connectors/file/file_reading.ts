@@ -5,6 +5,7 @@ import {
   encodeFilePosition,
   type FilePosition,
   type HeadPosition,
+  type More,
   TRAILING_BYTES,
 } from "./file_position.ts";
 import { type FileState, isSameState, type OpenFile } from "../../steps/files/open_file.ts";
@@ -18,8 +19,8 @@ export type ReadingOptions = ReadOptions & {
   /** Checksum of the options that decide which lines are dead letters. */
   readonly optionsChecksum: number;
   readonly clock: Clock;
-  /** Only the file has the records that wait. */
-  readonly isUnstored: boolean;
+  /** For the positions before the end of the file. */
+  readonly more: () => More;
 };
 
 /** A change within this time of the last one may leave the times of a file as they are. */
@@ -144,11 +145,16 @@ export class FileReading {
     this.#openBytes = records.openBytesAt(records.length - 1);
     if (records.hasErrors) this.#failedOptions = this.options.optionsChecksum;
     const { position } = this;
-    const end = this.options.isUnstored && this.reader.isPlain ? position.file.size : 0;
+    // Only the next read finds the end of a file that is not plain.
+    const end = this.reader.isPlain ? position.file.size : Infinity;
+    const more = this.options.more();
     return records.toSourceRecords({
       ...{ name: this.options.name, base: this.base, detected: position.detected },
       positionAt: (mark, openBytes) =>
-        encodeFilePosition({ ...position, mark, openBytes }, mark.offset + TRAILING_BYTES < end),
+        encodeFilePosition(
+          { ...position, mark, openBytes },
+          mark.offset + TRAILING_BYTES < end ? more : undefined,
+        ),
     });
   }
 }

@@ -2,6 +2,7 @@ import type { Millis } from "../../base/mod.ts";
 import type { SourceRecords } from "../../model/record/mod.ts";
 import type { Semaphore } from "../../base/concurrency.ts";
 import {
+  type Progress,
   type Push,
   type ResumePoint,
   type StepContext,
@@ -13,7 +14,6 @@ import {
   type FilePosition,
   type HeadPosition,
   TRAILING_BYTES,
-  withPending,
 } from "./file_position.ts";
 import { FileReading, type ReadingOptions } from "./file_reading.ts";
 import { FileError } from "../../steps/formats/file_text.ts";
@@ -23,6 +23,8 @@ import { type FileState, OpenFile, readState } from "../../steps/files/open_file
 import { findCandidates, findNext, findSiblings, type Sibling } from "./rotation.ts";
 import { BrokenCompressionError } from "../../steps/formats/compression.ts";
 import { FileChangedError } from "../../steps/formats/text_stream.ts";
+import { baseNumber } from "../../steps/numbering.ts";
+import type { UnreadInput } from "./unread_input.ts";
 
 /** How often a file is looked at that is no longer at the path, but may still be written. */
 const MOVED_POLL_MS: Millis = 250;
@@ -39,8 +41,8 @@ export type PathOptions = ReadingOptions & {
   readonly isOther: (path: string) => boolean;
   /** Whether the file may stay open while it does not grow. */
   readonly mayStayOpen: () => boolean;
-  /** Set if the records are not stored. It commits a position without a record. */
-  readonly mark?: ((position: Uint8Array) => void) | undefined;
+  readonly progress: Progress | undefined;
+  readonly unread: UnreadInput;
   readonly slots: Semaphore;
   readonly watcher: FileWatcher;
 };
@@ -56,8 +58,9 @@ export class PathReader {
   #previous: Pick<FileState, "inode" | "modifiedMs"> | undefined;
   /** Of the last record. */
   #sequence = 0n;
-  #lastPosition: Uint8Array | undefined;
-  /** Behind records that were read before the start, and not delivered. */
+  /** Whether no record with the base of the reading has been pushed. */
+  #hasNewBase = false;
+  /** Behind records that were read before the start, and not accepted. */
   #pending: FilePosition | HeadPosition | undefined;
   #hasOpened = false;
   /** Bytes that an earlier run has read. */
@@ -71,11 +74,12 @@ export class PathReader {
   ) {}
 
   /** Throws when the signal is aborted. */
-  async run(from: ResumePoint | undefined, committedOffset = 0n): Promise<void> {
+  async run(from: ResumePoint | undefined): Promise<void> {
     const { name, partition, slots, watcher, onPresence, optionsChecksum } = this.options;
     await this.context.files.resolve(name);
-    this.#sequence = largest(from?.sequence ?? 0n, committedOffset);
-    [this.#lastPosition, this.#pending] = [from?.position, from && decodePending(from)];
+    this.#sequence = largest(from?.sequence ?? 0n, this.options.progress?.committed().offset ?? 0n);
+    this.#pending = from && decodePending(from);
+    if (from === undefined) await this.#noteListed();
     const position = from && decodeFilePosition(from);
     // New options are meant to repair the lines that failed.
     const failedOptions = position && "mark" in position && position.failedOptions;
@@ -103,6 +107,13 @@ export class PathReader {
     }
   }
 
+  /** A match can be removed while it waits for its turn. */
+  async #noteListed(): Promise<void> {
+    const { name, isMatch, unread, more } = this.options;
+    const state = isMatch ? await readState(name) : undefined;
+    if (state?.size) unread.onListed(state, more());
+  }
+
   /** Reads what is there. Returns the state of the path before, and when to look again at the latest. */
   async #visit(): Promise<{ readonly seen: FileState | undefined; readonly waitMs: Millis }> {
     this.signal.throwIfAborted();
@@ -125,6 +136,8 @@ export class PathReader {
         : 0;
       this.#interrupt();
       this.#setFinished(false);
+      // Removing a file that has no readable record is a repair.
+      if (this.#sequence === 0n && seen !== undefined) this.options.unread.clear();
       const message = error.about(name);
       if (this.context.endsWithInput) throw new StepUnavailableError(message);
       // A file that is still being copied is no problem.
@@ -139,7 +152,7 @@ export class PathReader {
     if (reading === undefined) return Infinity;
     if (!await reading.file.reopen()) throw new FileChangedError();
     await reading.update();
-    const { follow, isMatch, name, mayStayOpen } = this.options;
+    const { follow, isMatch, name, mayStayOpen, unread, more } = this.options;
     const next = atPath?.inode === reading.file.inode ? atPath : await readState(name);
     const isMoved = next?.inode !== reading.file.inode;
     const isAtRest = reading.untilRestMs === 0 || (!follow && this.context.endsWithInput === true);
@@ -147,17 +160,29 @@ export class PathReader {
     const isReplaced = isMoved && (Boolean(next?.size) || (isAtRest && (isMatch || !follow)));
     const isFinal = reading.reader.isPacked || (follow ? isReplaced : isAtRest);
     const ending = isFinal ? "final" : isAtRest ? "resting" : "growing";
-    let markPending = this.options.mark;
-    for (let records; (records = await reading.read(ending)).length > 0; markPending = undefined) {
+    // A log would need a commit for each line, and the loss of its file is reported anyway.
+    let marksPending = !follow || this.#sequence === 0n;
+    for (let records; (records = await reading.read(ending)).length > 0; marksPending = false) {
       this.#setFinished(false);
-      markPending?.(withPending(this.#lastPosition, records.at(-1) as ResumePoint));
+      if (marksPending) unread.beforePush(records.at(-1) as ResumePoint, more());
       await this.#push(records);
       if (this.context.endsWithInput) this.#reportProgress(reading);
       // Other files get their turn while this one keeps growing.
       if (!isFinal && !isMoved && reading.reader.mark.offset > 2 * reading.state.size) return 0;
     }
+    if (unread.exists && !reading.reader.isPacked) {
+      const { size } = await reading.file.readState();
+      if (unread.isCutAt(size)) {
+        if (size !== reading.state.size) return undefined;
+        // A shorter file can be one that is being written again.
+        if (!isAtRest && !this.context.endsWithInput) return reading.untilRestMs;
+        await this.#reportIfCut(reading);
+      }
+    }
+    if (reading.reader.waitsFor === "") unread.clear();
     if (isReplaced) {
       await this.#pushRest(reading, ending);
+      unread.clear();
       reading.file.release();
       [this.#reading, this.#previous] = [undefined, reading.state];
       return undefined;
@@ -198,15 +223,18 @@ export class PathReader {
 
   /** The file that was being read, else the next one. Undefined if there is none. */
   async #open(): Promise<FileReading | undefined> {
-    const { name, follow, isOther, clock } = this.options;
+    const { name, follow, isOther, clock, progress } = this.options;
     const path = await this.context.files.resolve(name);
     if (isWrittenBy(path, this.context.pipelineId)) {
       throw new FileError("is written by a sink of the same pipeline; move one of them");
     }
-    const pendingBase = await this.#checkPending(path);
     const resumed = this.#position && await this.#resume(path, this.#position);
     // A volume may be mounted late: the position counts until another file is at the path.
     if (resumed === null) return undefined;
+    const pendingBase = await this.#checkPending(path, resumed).catch((error: unknown) => {
+      resumed?.file.release();
+      throw error;
+    });
     [this.#position, this.#interrupted] = [undefined, undefined];
     if (resumed !== undefined) return resumed;
     let next: Sibling | undefined;
@@ -216,37 +244,44 @@ export class PathReader {
       const moved = siblings.find((it) => it.inode === inode && it.modifiedMs >= modifiedMs);
       next = findNext(path, siblings, moved ?? { modifiedMs });
     }
-    return await this.#tryFile(next?.path ?? path, async (file) => {
-      // A time and not a counter: after a crash the last number is unknown. Files are read with less
-      // than a byte per nanosecond. A file at rest gets the same numbers when it is read again.
+    const started = await this.#tryFile(next?.path ?? path, async (file) => {
+      // A file at rest gets the same numbers when it is read again.
       const timeMs = follow ? clock.wall() : (await file.readState()).changedMs;
-      const base = pendingBase ?? largest(BigInt(Math.floor(timeMs)) * 1_000_000n, this.#sequence);
+      const base = pendingBase ??
+        baseNumber("bytes", timeMs, { sequence: this.#sequence }, progress);
+      this.#hasNewBase = true;
       return await FileReading.start(this.options, file, base);
     });
+    const { isMatch, unread } = this.options;
+    if (started === undefined && isMatch && unread.exists) {
+      this.#pending = undefined;
+      await unread.reportVanished(`${name} was removed before it was read`);
+    }
+    return started;
   }
 
   /**
    * Returns the base of the pending records if their file is still there. The committed offset can be
    * among them, and only their old numbers identify the delivered ones as duplicates.
    */
-  async #checkPending(path: string): Promise<bigint | undefined> {
-    const { name, partition, optionsChecksum } = this.options;
+  async #checkPending(path: string, resumed: FileReading | undefined): Promise<bigint | undefined> {
+    const { name, optionsChecksum, unread } = this.options;
     const pending = this.#pending;
-    if (pending === undefined || await readState(path) === undefined) return undefined;
+    if (pending === undefined) return undefined;
+    if (pending.base === resumed?.position.base) return this.#pending = undefined;
+    if (await readState(path) === undefined) return undefined;
     const same = await this.#tryFile(path, (it) => FileReading.resume(this.options, it, pending));
     this.#pending = undefined;
     if (same !== undefined) {
       same.file.release();
-      this.#warnIfCut(same, pending);
+      await this.#reportIfCut(same);
       const { failedOptions, base } = same.position;
       // New options are meant to repair the lines that failed.
       return failedOptions && failedOptions !== optionsChecksum ? undefined : base;
     }
-    this.context.status.setWarning(
-      `replaced ${partition}`,
-      `${name} was replaced before its records were delivered, and they are missing; ` +
-        "put the old file there again to deliver them",
-    );
+    if (unread.exists && !await unread.isElsewhere(name)) {
+      await unread.reportVanished(`${name} was replaced before it was read`);
+    }
     return undefined;
   }
 
@@ -255,19 +290,21 @@ export class PathReader {
     path: string,
     position: FilePosition | HeadPosition,
   ): Promise<FileReading | undefined | null> {
-    const { name, follow, isMatch, isOther, partition } = this.options;
+    const { name, follow, isMatch, isOther, unread } = this.options;
     const resume = (file: OpenFile) => FileReading.resume(this.options, file, position);
     const before = "mark" in position ? position.file : { inode: position.inode, modifiedMs: 0 };
     const isAtPath = (await readState(path))?.inode === before.inode;
     const atPath = isAtPath ? await this.#tryFile(path, resume) : undefined;
     if (atPath !== undefined) {
       // While the source runs, a shorter file can be one that is being written again.
-      if (this.#interrupted === undefined) this.#warnIfCut(atPath, position);
+      if (this.#interrupted === undefined) {
+        atPath.file.release();
+        await this.#reportIfCut(atPath);
+      }
       return atPath;
     }
     const old = this.#interrupted;
-    const hasUnread = "mark" in position && old?.reader.isPlain !== false &&
-      position.file.size > position.mark.offset + (old?.reader.rest.length ?? 0) + TRAILING_BYTES;
+    const hasUnread = this.#hasUnread(position);
     const siblings = follow || hasUnread ? await findSiblings(path, isOther) : [];
     for (const sibling of findCandidates(path, siblings, before)) {
       const reading = await this.#tryFile(sibling.path, resume).catch((error: unknown) => {
@@ -280,27 +317,50 @@ export class PathReader {
     const other = await OpenFile.open(path);
     other?.release();
     if (other === undefined && !isMatch) return null;
-    if (old) await this.#pushRest(old, old.untilRestMs === 0 && !hasUnread ? "final" : "growing");
-    if (hasUnread || (follow && old === undefined)) {
-      const line = "mark" in position ? ` after line ${position.mark.lineBreaks}` : "";
-      const warning =
-        `${name} was replaced while it was not read, and the old file was not found; ` +
-        `anything that it had${line} is missing`;
-      this.context.status.setWarning(`replaced ${partition}`, warning);
+    // A log can have grown while the source was stopped.
+    const mayHaveGrown = follow && old === undefined && !unread.file.isReported;
+    if ((hasUnread || mayHaveGrown) && !await this.#isStillThere(path, position)) {
+      const change = other === undefined ? "removed" : "replaced";
+      const when = hasUnread
+        ? "before its end was read"
+        : "while it was not read, and the old file was not found";
+      // The text that the old reading holds is still delivered.
+      const rest = "mark" in position && old === undefined
+        ? `anything that it had after line ${position.mark.lineBreaks}`
+        : "its rest";
+      await unread.reportVanished(`${name} was ${change} ${when}; ${rest} is missing`);
     }
+    if (old) await this.#pushRest(old, old.untilRestMs === 0 && !hasUnread ? "final" : "growing");
+    if (this.#pending === undefined) unread.clear();
     if ("mark" in position) this.#previous = { inode: -1, modifiedMs: position.file.modifiedMs };
     return undefined;
   }
 
-  /** A position vouches only for the text before it, but records behind it may have been accepted. */
-  #warnIfCut({ reader, state }: FileReading, position: FilePosition | HeadPosition): void {
-    const { name, partition, follow } = this.options;
-    if (follow || !reader.isPlain || !("mark" in position)) return;
-    if (state.size + TRAILING_BYTES >= position.file.size) return;
-    this.context.status.setWarning(
-      `replaced ${partition}`,
-      `${name} has shrunk from ${position.file.size} to ${state.size} bytes before its end was ` +
-        `delivered; records after line ${position.mark.lineBreaks} may be missing`,
+  /** Whether the file of `position` is known to have had more than was read. */
+  #hasUnread(position: FilePosition | HeadPosition): boolean {
+    const reader = this.#interrupted?.reader;
+    if (reader?.isPlain && "mark" in position) {
+      return position.file.size > position.mark.offset + reader.rest.length + TRAILING_BYTES;
+    }
+    // Pending records can be those of the next file.
+    return this.options.unread.exists && (this.#pending ?? position).base === position.base;
+  }
+
+  /** Whether a copy has replaced the file, or only the path of the source has changed. */
+  async #isStillThere(path: string, position: FilePosition | HeadPosition): Promise<boolean> {
+    const { name, unread } = this.options;
+    if (await unread.isElsewhere(name)) return true;
+    const copy = await this.#tryFile(path, (it) => FileReading.resume(this.options, it, position));
+    copy?.file.release();
+    return copy !== undefined && !unread.isCutAt(copy.state.size);
+  }
+
+  async #reportIfCut({ reader, state: { size } }: FileReading): Promise<void> {
+    const { name, unread } = this.options;
+    if (!unread.isCutAt(size)) return;
+    await unread.reportVanished(
+      `${name} has shrunk from ${unread.file.size} to ${size} bytes before its end was read; ` +
+        `records after line ${reader.mark.lineBreaks} may be missing`,
     );
   }
 
@@ -326,9 +386,12 @@ export class PathReader {
 
   async #push(records: SourceRecords): Promise<void> {
     this.#report(undefined);
+    if (this.#hasNewBase) this.options.progress?.rebase();
+    this.#hasNewBase = false;
     await this.push(records);
-    this.#sequence = records.at(-1)!.sequence;
-    if (this.options.mark !== undefined) this.#lastPosition = records.at(-1)?.position;
+    const last = records.at(-1) as ResumePoint;
+    this.#sequence = last.sequence;
+    this.options.unread.afterPush(last);
     this.signal.throwIfAborted();
   }
 

@@ -3,6 +3,7 @@ import { crc32 } from "node:zlib";
 import { resolve } from "@std/path";
 import { z } from "zod";
 import { Semaphore } from "../../base/concurrency.ts";
+import { sleep } from "../../base/wait.ts";
 import { source } from "../../steps/define_step.ts";
 import { FilePattern, isPattern } from "./file_pattern.ts";
 import { describeFormats } from "../../steps/formats/formats.ts";
@@ -15,6 +16,8 @@ import { isStandardInput } from "../../steps/files/standard_input.ts";
 import { PermanentError, type SourceStep, type StepContext } from "../../steps/step.ts";
 import { checkFileLoop } from "./loop.ts";
 import { FILE_LIMITS } from "./limits.ts";
+import { UnreadInput } from "./unread_input.ts";
+import { keepsNotices } from "../../steps/stage_notices.ts";
 
 const OPTIONS = z.strictObject({
   path: z.string().min(1).meta({
@@ -61,7 +64,8 @@ ambiguous, the stage shows as blocked with the reason, but other files are still
 | the path is a link that gets a new target | as a rotation                                                              |
 
 A rotated file is found in the same folder, whether it was renamed, copied or compressed. If it is gone,
-\`describe\` warns that its last lines may be missing.
+a [notice](../inspecting.md#input-that-has-vanished) says that its last lines may be missing. A file that is
+replaced, cut or removed before its end is read gets a notice too.
 
 Every file that matches a pattern is a partition of its own, so the order between files is not kept. A pattern
 must not match the names that rotated files get.`,
@@ -86,8 +90,8 @@ must not match the names that rotated files get.`,
   create: (options, context, previous) => new FileSource(options, context, previous),
 });
 
-/** The feature version from which a node does not store the records of a file at rest. */
-const UNSTORED_SINCE = 4;
+/** How often the run of a removed file checks whether that matches again. */
+const REMOVED_POLL_MS = 1_000;
 
 /** What the runs of a source share, also after the source was opened again. */
 type Shared = {
@@ -102,8 +106,8 @@ class FileSource implements SourceStep {
   readonly #pattern: FilePattern | undefined;
   #matched: readonly string[] = [];
   #hasMatched = false;
-  /** Partitions whose files were unfinished at the start, and have not matched since. */
-  #missing: Set<number> | undefined;
+  /** Partitions whose files were unfinished at the start, and that have not run since. */
+  #unfinished: Set<number> | undefined;
   /** Paths by partition. */
   #paths: ReadonlyMap<number, string> = new Map();
   /** Undefined if they have changed. */
@@ -129,12 +133,18 @@ class FileSource implements SourceStep {
   async partitions(): Promise<readonly number[]> {
     if (this.#pattern === undefined) return this.#partitions ??= [0];
     const matched = await this.#pattern.match();
-    if (matched !== this.#matched) this.#warnOfMissing(matched);
+    const unfinished = this.#unfinished ??= new Set(
+      this.context.positions?.().entries().filter(([, it]) => isUnfinished(it)).map(([number]) =>
+        number
+      ),
+    );
     this.#hasMatched ||= matched.length > 0 || this.#shared.running.size > 0;
-    if (!this.#hasMatched) throw new PermanentError(`${this.options.path} matches no file`);
+    if (!this.#hasMatched && unfinished.size === 0) {
+      throw new PermanentError(`${this.options.path} matches no file`);
+    }
     if (matched !== this.#matched || this.#partitions === undefined) {
       [this.#matched, this.#paths] = [matched, this.#toPartitions(matched)];
-      this.#partitions = [...this.#paths.keys()];
+      this.#partitions = [...new Set([...this.#paths.keys(), ...unfinished])];
     }
     return this.#partitions;
   }
@@ -150,12 +160,14 @@ class FileSource implements SourceStep {
     }
     const isMatch = this.#pattern !== undefined;
     if (isMatch && !this.#paths.has(partition)) await this.partitions();
+    const unread = new UnreadInput(partition, from, context, progress);
+    if (isMatch && !this.#paths.has(partition)) await this.#runRemoved(partition, unread, signal);
+    this.#unfinished?.delete(partition);
     const name = isMatch ? this.#paths.get(partition) : this.options.path;
     if (name === undefined) return;
     const { path: _, follow, ...format } = this.options;
     const { running, slots, watcher } = this.#shared;
-    const isUnstored = !follow && !context.endsWithInput &&
-      (context.featureVersion?.() ?? 0) >= UNSTORED_SINCE;
+    const shownName = context.redact?.(name) ?? name;
     // The run goes on without its file, since that can be back before the next listing.
     const onPresence = (isPresent: boolean) => {
       if (isPresent) running.set(partition, name);
@@ -176,7 +188,9 @@ class FileSource implements SourceStep {
         ...format,
         optionsChecksum: crc32(JSON.stringify(format)),
         isOther: (path) => this.#matched.some((one) => resolve(one) === path),
-        ...{ isUnstored, mark: isUnstored ? progress?.mark : undefined },
+        progress,
+        unread,
+        more: () => keepsNotices(context) ? shownName : true,
         mayStayOpen: () => running.size <= FILE_LIMITS.openFiles,
       },
       this.context,
@@ -185,23 +199,26 @@ class FileSource implements SourceStep {
     );
     onPresence(true);
     try {
-      await reader.run(from, progress?.committed().offset);
+      await reader.run(from);
     } finally {
       onPresence(false);
     }
   }
 
-  /** The records of a file that is still open are delivered, so only an earlier run leaves any behind. */
-  #warnOfMissing(matched: readonly string[]): void {
-    const { options: { path }, context: { positions, status } } = this;
-    this.#missing ??= new Set(
-      positions?.().entries().filter(([, bytes]) => isUnfinished(bytes)).map(([number]) => number),
-    );
-    const missing = this.#missing;
-    if (missing.size > 0) { for (const name of matched) missing.delete(partitionOf(name)); }
-    const warning = `${missing.size} of the files that matched ${path} were removed before their ` +
-      "end was delivered; put them there again to deliver the rest";
-    status.setWarning("removed", missing.size > 0 ? warning : undefined);
+  /** Reports the loss of a file that no longer matches. Only a run can note that in its position. */
+  async #runRemoved(partition: number, unread: UnreadInput, signal: AbortSignal): Promise<void> {
+    if (unread.exists && !await unread.isElsewhere()) {
+      const { name = `a file that matched ${this.options.path}` } = unread.file;
+      await unread.reportVanished(
+        `${name} was removed before its end was read; put it there again to deliver the rest`,
+      );
+    }
+    this.#unfinished?.delete(partition);
+    this.#partitions = undefined;
+    // If the file is back before the next listing, no other run starts for it.
+    while (!this.context.endsWithInput && !this.#paths.has(partition)) {
+      await sleep(this.context.timers, REMOVED_POLL_MS, signal);
+    }
   }
 
   /** A file that cannot be read is reported, and does not hold up the others. */

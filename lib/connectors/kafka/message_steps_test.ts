@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { type Admin, Consumer, type MessageToProduce, Producer } from "@platformatic/kafka";
 import type { TestKafka } from "../../../tests/support/kafka/start.ts";
+import { StoppingSource } from "../../../tests/support/stopping_source.ts";
 import { until } from "../../../tests/support/until.ts";
 import { systemClock } from "../../base/system.ts";
 import { ProtobufWriter } from "../../base/protobuf/mod.ts";
@@ -192,6 +193,19 @@ export async function testMessages(
     await read("short", 4, records[0]);
     assert.equal(status.skippedCount, 10);
     assert.match(status.warnings.join(), /^up to 10 messages of short, partition 0, were deleted/);
+  });
+
+  await test.step("messages that are deleted before the first commit are reported once", async () => {
+    await create("early");
+    await produce("early", numbered(20));
+    const source = new StoppingSource(KAFKA_SOURCE, { brokers, topic: "early" });
+    const trim = (offset: bigint) =>
+      admin.deleteRecords({ topics: [{ name: "early", partitions: [{ partition: 0, offset }] }] });
+    await trim(3n);
+    assert.deepEqual(await source.run(0), []);
+    await trim(20n);
+    assert.match((await source.run()).join(), /^up to 17 messages of early, partition 0/);
+    assert.deepEqual(await source.run(), []);
   });
 
   await test.step("a topic that is created again is not resumed, however long it is", async () => {

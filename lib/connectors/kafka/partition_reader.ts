@@ -4,6 +4,7 @@ import { type SourceBatch, toSourceBatch } from "../../model/record/mod.ts";
 import { PermanentError, type Push, type ResumePoint } from "../../steps/step.ts";
 import { inSlices } from "../../steps/in_slices.ts";
 import { restartRemedy } from "../../steps/job.ts";
+import { keepsNotices } from "../../steps/stage_notices.ts";
 import { callBrokers, findTopic } from "./client.ts";
 import { hasErrorId } from "./errors.ts";
 import { LagReporter, type ReporterOptions } from "./lag_reporter.ts";
@@ -63,7 +64,9 @@ export class PartitionReader {
   async run(from: ResumePoint | undefined, push: Push): Promise<void> {
     if (from !== undefined && this.#findings.truncation) throw this.#findings.truncation;
     const { connection: { topic }, context, signal } = this.options;
-    const stored = from?.position.length ? decodePosition(from.position) : this.#position;
+    const { next: marked, ...stored } = from?.position.length
+      ? decodePosition(from.position)
+      : this.#position;
     if (stored.topic !== topic) {
       throw this.#needsReset(
         "the committed offset belongs to what this source read before it was changed",
@@ -71,7 +74,7 @@ export class PartitionReader {
     }
     this.#position = { ...stored, topicId: stored.topicId ?? this.#findings.topicId };
     // Message n has the number n + 1, so the next one is n + 1. Without a message, `from` is a start.
-    const next = from && (from.sequence || BigInt(stored.start?.offset ?? 0));
+    const next = from && BigInt(marked ?? (from.sequence || (stored.start?.offset ?? 0)));
     const start = next === undefined ? await this.#first() : await this.#resume(next);
     const end = context.endsWithInput ? await this.#offsetAt(LATEST, true) : undefined;
     const reporter = new LagReporter(this.options, start);
@@ -81,7 +84,7 @@ export class PartitionReader {
       AbortSignal.any([signal, ended.signal]),
     );
     try {
-      await this.#read({ start, end, isFirst: from === undefined }, push, reporter);
+      await this.#read({ start, end, isFirst: !from?.sequence }, push, reporter);
       if (!signal.aborted) await reporter.finish(signal);
     } finally {
       ended.abort();
@@ -107,6 +110,9 @@ export class PartitionReader {
       if (batches.length > 0) this.#findings.topicId = this.#position.topicId;
       reporter.onFetched(offset = next, batches.at(-1)?.at(-1)?.sequence, end);
       for (const batch of batches) await push(batch);
+      // Retention that deletes only transaction markers or aborted messages is no loss.
+      const endsWithGap = read.next !== undefined && next !== batches.at(-1)?.at(-1)?.sequence;
+      if (endsWithGap && this.#sinceMs === undefined) this.#markNext(next);
     }
   }
 
@@ -134,13 +140,22 @@ export class PartitionReader {
   async #first(): Promise<bigint> {
     const { since } = this.options;
     const { partitionsCount } = await this.#topic(true);
-    this.#reportLoss();
-    if (since === undefined) return await this.#offsetAt(EARLIEST);
+    this.#reportSkipped();
+    if (since === undefined) return this.#markNext(await this.#offsetAt(EARLIEST));
     if (since === "latest") return await this.#startAtEnd(partitionsCount);
     const latest = await this.#offsetAt(LATEST);
     // Negative times have a meaning of their own.
     const first = await this.#offsetAt(BigInt(Math.max(0, since)));
-    return first < 0n ? latest : first;
+    return first < 0n ? latest : this.#markNext(first);
+  }
+
+  /** Stores `offset` and returns it. A restart then knows which of the deleted messages are unread. */
+  #markNext(offset: bigint): bigint {
+    const { context, progress } = this.options;
+    if (keepsNotices(context)) {
+      progress?.mark(encodePosition({ ...this.#position, next: String(offset) }));
+    }
+    return offset;
   }
 
   /** The start is stored: a restart before the first message must not move it. */
@@ -169,19 +184,38 @@ export class PartitionReader {
           "created again or truncated",
       );
     }
-    const lost = next < earliest ? earliest - next : 0n;
-    this.#position = { ...this.#position, lostCount: this.#position.lostCount + Number(lost) };
-    this.#reportLoss();
-    return next + lost;
+    if (next < earliest) await this.#passDeleted(next, earliest);
+    this.#reportSkipped();
+    return next < earliest ? earliest : next;
+  }
+
+  async #passDeleted(next: bigint, earliest: bigint): Promise<void> {
+    const { context, partition, progress } = this.options;
+    const { topic, topicId, lostCount } = this.#position;
+    // The committed offset can be ahead of the position.
+    const committed = progress?.committed().offset ?? 0n;
+    const count = Number(earliest - (committed > next ? committed : next));
+    if (count <= 0) return;
+    if (keepsNotices(context)) {
+      const key = `${topicId ?? topic} ${partition} ${earliest}`;
+      await context.status.reportVanished(key, this.#describeLoss(count));
+    }
+    this.#position = { ...this.#position, lostCount: lostCount + count };
+    this.#markNext(earliest);
+  }
+
+  #reportSkipped(): void {
+    const { context, number } = this.options;
+    const { lostCount } = this.#position;
+    const warning = keepsNotices(context) ? undefined : this.#describeLoss(lostCount);
+    context.status.setSkipped(number, lostCount, warning);
   }
 
   /** "Up to": an offset can also belong to a transaction marker or a compacted message. */
-  #reportLoss(): void {
-    const { context, partition, number } = this.options;
-    const { topic, lostCount } = this.#position;
-    const reason = `up to ${lostCount} messages of ${topic}, partition ${partition}, were ` +
+  #describeLoss(count: number): string {
+    const { connection: { topic }, partition } = this.options;
+    return `up to ${count} messages of ${topic}, partition ${partition}, were ` +
       "deleted before they were read; raise the topic's retention";
-    context.status.setSkipped(number, lostCount, reason);
   }
 
   /** `isStable`: the end is the first message of an open transaction, up to which a fetch reads. */

@@ -9,6 +9,8 @@ const POSITION = z.object({
   topicId: z.string().optional(),
   /** Offsets of the partition that were deleted before they were read. */
   lostCount: z.number(),
+  /** The offset to read next, if it does not follow a message: at the start, or after a gap. */
+  next: z.string().regex(/^\d+$/).optional(),
   /** For `since: latest`: where reading has started, and the partitions that the topic had then. */
   start: z.object({ offset: z.string().regex(/^\d+$/), partitionCount: z.number() }).optional(),
 });

@@ -6,6 +6,7 @@ import type { SourceRecord, SourceRecords } from "../../model/record/mod.ts";
 import { FileError } from "../../steps/formats/file_text.ts";
 import type { FileOrigin } from "../../steps/formats/input.ts";
 import { openReader, type ReadOptions } from "../../steps/formats/record_reader.ts";
+import { keepsNotices } from "../../steps/stage_notices.ts";
 import type { Progress, Push, StepContext } from "../../steps/step.ts";
 import type { Bucket, Listed } from "./bucket.ts";
 import { ObjectError } from "./errors.ts";
@@ -54,7 +55,8 @@ export class PrefixReader {
   #gatheredBytes = 0;
   #pushedAt: Millis = 0;
   #missedCount = 0;
-  #lostCount = 0;
+  /** Set while no record follows a finished object. Its last record does not say that it is the last. */
+  #finishedPosition: (() => Uint8Array) | undefined;
   #bytes = { read: 0, total: 0 };
 
   constructor(
@@ -165,22 +167,30 @@ export class PrefixReader {
       if (error instanceof FileError) failure = error.about(name);
       else if (!(error instanceof ObjectError)) throw error;
       else if (error.kind === "unreadable") failure = `${name} ${error.message}`;
-      else if (isStarted) {
-        failure = `${name} ${error.message} while it was read; its rest is missing`;
-      } else {
-        const warning = `${name} ${error.message} before it was read`;
-        if (++this.#lostCount <= 10) status.setWarning(name, warning);
+      else {
+        const when = isStarted ? "while it was read; its rest is missing" : "before it was read";
+        const message = `${name} ${error.message} ${when}`;
+        // Without notices, only a dead letter outlives a restart.
+        if (isStarted && !keepsNotices(this.run.context)) failure = message;
+        else await status.reportVanished(`${scope} ${digestOf(object)}`, message);
       }
     }
     if (object.timeMs > pass.upToMs) pass.known.add(digestOf(object));
+    const place = { object, offset: undefined, detected: "" };
+    const finishedCount = pass.known.size;
+    const finishedPosition = (): Uint8Array =>
+      encodePosition({ scope, pass, place }, finishedCount);
     if (failure !== undefined) {
-      const place = { object, offset: undefined, detected: "" };
       this.#gather([{
-        ...{ sequence: ++this.#number, error: failure, metadata: new Map(metadata) },
+        sequence: ++this.#number,
+        error: failure,
+        metadata: new Map(metadata),
         payload: Buffer.from(JSON.stringify({ bucket, key: object.key })),
-        position: encodePosition({ scope, pass, place }, pass.known.size),
+        position: finishedPosition(),
       }]);
     }
+    this.#finishedPosition = finishedPosition;
+    if (this.#gathered.length === 0) this.#markFinished();
     this.#bytes.read += object.size;
     this.#reportProgress(0);
     const isFull = this.#gathered.length >= STEP_LIMITS.pushRecords / 2 ||
@@ -189,6 +199,7 @@ export class PrefixReader {
   }
 
   #gather(records: SourceRecords): void {
+    this.#finishedPosition = undefined;
     for (const record of records) {
       this.#gathered.push(record);
       this.#gatheredBytes += record.payload.length;
@@ -200,9 +211,16 @@ export class PrefixReader {
     const { run: { push, signal, context } } = this;
     const gathered = this.#gathered;
     [this.#gathered, this.#gatheredBytes] = [[], 0];
-    for (const some of [gathered, records]) if (some.length > 0) await push(some);
+    if (gathered.length > 0) await push(gathered);
+    this.#markFinished();
+    if (records.length > 0) await push(records);
     this.#pushedAt = context.clock.monotonic();
     signal.throwIfAborted();
+  }
+
+  #markFinished(): void {
+    if (this.#finishedPosition !== undefined) this.run.progress?.mark(this.#finishedPosition());
+    this.#finishedPosition = undefined;
   }
 
   #mark(pass: Pass): void {

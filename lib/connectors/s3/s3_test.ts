@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { gzipSync, zstdCompressSync } from "node:zlib";
 import { MockS3, s3Error } from "../../../tests/support/s3/mock.ts";
+import { StoppingSource } from "../../../tests/support/stopping_source.ts";
 import { until } from "../../../tests/support/until.ts";
-import { systemTimers } from "../../base/system.ts";
+import { systemClock, systemTimers } from "../../base/system.ts";
 import { RecordList } from "../../model/record/mod.ts";
 import {
   call,
@@ -13,6 +14,7 @@ import {
   testContext,
   withSink,
 } from "../../steps/fixtures_test.ts";
+import { StageNotices } from "../../steps/stage_notices.ts";
 import { holdOf } from "../../steps/hold.ts";
 import { openSource } from "../../engine/catalog/open_step.ts";
 import { S3_SINK } from "./sink.ts";
@@ -30,7 +32,9 @@ async function read(s3: MockS3, from?: ResumePoint, options = {}) {
     committed: () => ({ offset: 0n, position }),
     mark: (it: Uint8Array) => position = it,
   };
-  const run = new SourceRun(openSource(S3_SOURCE, { ...s3.options, ...options }, testContext()), {
+  const status = new StageNotices(systemClock);
+  const context = testContext({ status });
+  const run = new SourceRun(openSource(S3_SOURCE, { ...s3.options, ...options }, context), {
     from,
     progress,
   });
@@ -40,6 +44,7 @@ async function read(s3: MockS3, from?: ResumePoint, options = {}) {
   return {
     records,
     payloads,
+    warnings: status.warnings,
     point: { sequence: records.at(-1)?.sequence ?? 0n, position: position! },
   };
 }
@@ -75,8 +80,21 @@ Deno.test("s3 source: responses that end early leave no gap, and a restart conti
   assert.deepEqual((await read(s3, records[4_000])).payloads, lines.slice(4_001));
   s3.put("a.jsonl", "{}\n");
   const again = await read(s3, records[4_000]);
-  assert.match(again.records[0]!.error!, /a.jsonl was removed or replaced while it was read/);
-  assert.equal(again.payloads[1], "{}");
+  assert.match(again.warnings.join(), /a.jsonl was removed or replaced while it was read/);
+  assert.deepEqual(again.payloads, ["{}"]);
+});
+
+Deno.test("s3 source: an object that is replaced is reported, unless it was read to its end", async () => {
+  await using s3 = new MockS3();
+  for (let i = 10; i < 30; i++) s3.put(`${i}.jsonl`, `"${"x".repeat(40_000)}"\n`);
+  const source = new StoppingSource(S3_SOURCE, s3.options);
+  await source.run(1);
+  s3.put("10.jsonl", "{}\n");
+  source.onPush = () => Promise.resolve(void s3.put("29.jsonl", "{}\n"));
+  assert.deepEqual(await source.run(), [
+    "s3://lake/29.jsonl was removed or replaced before it was read",
+  ]);
+  assert.deepEqual(await source.run(), []);
 });
 
 Deno.test("s3 source: every page of a listing, true keys, and a bad object costs itself", async () => {

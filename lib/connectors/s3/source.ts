@@ -42,9 +42,8 @@ Without \`follow\`, the source ends with the objects that are there, and its nex
 [\`once\`](../once.md) with \`--data-dir\`. In a cluster, one node reads at a time. After a crash, reading continues
 inside the object, and the last records can be delivered again.
 
-With \`follow\`, records wait on the disk of their node. Without it, a restart reads them again, and a takeover
-by another node always does. So **keep an object until its pipeline has nothing waiting**: otherwise its records can be
-lost without a warning.
+**Keep an object until it is read.** The listing is not stored, so an object that is removed while the source is
+stopped gets a notice only if it was partly read.
 
 ### Credentials
 
@@ -60,7 +59,7 @@ supported, since a node starts no programs. See [security](../security.md#cloud-
 | wrong credentials, region or bucket; throttling       | the stage is blocked, and names the cause                     |
 | a line, row or row group cannot be read               | a dead letter; the rest of the object is read                 |
 | an object is truncated, archived or in another format | a dead letter with its key; store it again to have it read    |
-| an object is removed or replaced while it is read     | a dead letter with its key; a new version is read from byte 0 |
+| an object is removed or replaced before its end is read | a [notice](../inspecting.md#input-that-has-vanished); a new version is read from byte 0 |
 
 ### Many objects
 

@@ -12,6 +12,7 @@ import {
 import { rateLimited } from "../../base/telemetry/mod.ts";
 import type { StepAccess } from "../services/step_service.ts";
 import { PartitionRun, type PartitionRunOptions } from "./partition_run.ts";
+import { type NoticeOrigin, storeNotice } from "./store_notice.ts";
 
 export type RunningSourceOptions =
   & Omit<
@@ -70,9 +71,17 @@ export class RunningSource {
     this.#clock = clock;
     const logger = rateLimited(options.logger, { clock, intervalMs: LOG_INTERVAL_MS });
     const sourceId = stage.selector.serviceName;
+    const origin: NoticeOrigin = {
+      plane: options.plane,
+      logger: options.logger,
+      pipelineId,
+      stageId: stage.id,
+      isJob: stepAccess.job !== undefined,
+      signal: this.#abort.signal,
+    };
     const status = new StageNotices(clock, (warning) => {
       options.logger.warn(warning, { source: sourceId });
-    });
+    }, (key, message) => storeNotice(origin, key, message));
     options.records.sourceNotices.set(sourceId, status);
     const context = {
       ...stepAccess,

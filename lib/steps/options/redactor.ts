@@ -77,7 +77,9 @@ export class Redactor {
       setLag: (partition, lag) =>
         status.setLag(partition, lag && { ...lag, name: this.redact(lag.name) }),
       setRetainedBytes: (bytes) => status.setRetainedBytes(bytes),
-      setSkipped: (key, count, reason) => status.setSkipped(key, count, this.redact(reason)),
+      setSkipped: (key, count, reason) =>
+        status.setSkipped(key, count, reason && this.redact(reason)),
+      reportVanished: (key, message) => status.reportVanished(key, this.redact(message)),
     };
   }
 

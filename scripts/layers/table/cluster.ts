@@ -45,6 +45,7 @@ export const CLUSTER: Layers = {
           "groups",
           "pipelines",
           "sidecars",
+          "notices",
           "tokens",
           "features",
         ],

@@ -1,6 +1,11 @@
 import { mayCall, permissionOf } from "../../../base/auth/mod.ts";
 import type { NodeId } from "../../../base/mod.ts";
-import { type Pipeline, WHOLE_PIPELINE } from "../../../cluster/state/mod.ts";
+import {
+  getNotices,
+  type Pipeline,
+  type PipelineNotices,
+  WHOLE_PIPELINE,
+} from "../../../cluster/state/mod.ts";
 import type { CallAccess } from "../rpc/call_access.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 
@@ -25,6 +30,7 @@ export async function findPipelineWarnings(
       ...(hasNoNode
         ? [`belongs to node ${nodeId}, which was removed; set "node" to another one`]
         : []),
+      ...describeNotices(getNotices(plane.localState, id)),
       ...(blocked ? [`stage ${blocked.stageId} is blocked: ${blocked.message}`] : []),
       ...(pauses.size > 0 ? [describePauses(pauses)] : []),
       ...[...heldBy].map((nodeId) => `records may wait on node ${nodeId}`),
@@ -34,6 +40,12 @@ export async function findPipelineWarnings(
   });
   const omitted = warnings.splice(MAX_WARNINGS).length;
   return omitted === 0 ? warnings : [...warnings, `${omitted} more; see "get pipelines"`];
+}
+
+function describeNotices({ listed, count }: PipelineNotices): string[] {
+  if (count === 0) return [];
+  const others = count > 1 ? ` (and ${count - 1} more)` : "";
+  return [`input has vanished: ${listed.at(-1)?.message}${others}`];
 }
 
 function describePauses(pauses: Pipeline["pauses"]): string {

@@ -4,7 +4,9 @@ import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
 import {
   checkPipelineCommand,
   findUnchanged,
+  getNotices,
   type Pipeline,
+  type PipelineNotices,
   type ReplicatedState,
   type SetPipelineEnabled,
   type StoreCommand,
@@ -25,6 +27,7 @@ import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { requireId } from "../rpc/validation.ts";
 import { deletePipeline, type OffsetDeletion } from "./delete_pipeline.ts";
+import { addDismissNotices } from "./dismiss_notices.ts";
 import { getHosting, type Hosting } from "./hosting.ts";
 import { addMirrorAdmin } from "./mirror_admin.ts";
 import * as requests from "./requests.ts";
@@ -46,6 +49,7 @@ export function addPipelineAdmin(
   );
   addEnableAndDisable(methods, definition, context);
   addPauseAndResume(methods, definition, context);
+  addDismissNotices(methods, definition, context);
   addMirrorAdmin(methods, definition, context);
   addQueries(methods, definition, context);
 }
@@ -123,18 +127,18 @@ function addQueries(
   methods.unary(GetPipeline, async (request, call): Promise<GetPipelineResponse> => {
     const pipelineId = requireId("pipeline_id", request.pipeline_id);
     const found = await plane.read(
-      (state): readonly [Pipeline, Hosting] | undefined => {
+      (state): readonly [Pipeline, Hosting, PipelineNotices] | undefined => {
         const pipeline = state.pipelines.get(pipelineId);
-        return pipeline && [pipeline, getHosting(state, pipeline)];
+        return pipeline && [pipeline, getHosting(state, pipeline), getNotices(state, pipelineId)];
       },
       call.readOptions(),
     );
     if (found === undefined) return { found: false };
-    const [pipeline, hosting] = found;
+    const [pipeline, hosting, notices] = found;
     // Taken first, so that records do not seem younger than they are.
     const wallMs = clock.wall();
     const { stages, ledger } = await progress.report(pipelineId);
-    const status = toPipelineStatus(pipeline, stages, ledger, hosting, wallMs);
+    const status = toPipelineStatus(pipeline, stages, ledger, hosting, notices, wallMs);
     return { found: true, config: toPipelineConfig(pipeline.spec), status };
   });
 

@@ -1,6 +1,6 @@
 import type { Millis } from "../../../base/mod.ts";
 import type { MissingRecords, PipelineSummary, StageProblem } from "../../../engine/mod.ts";
-import type { Pipeline } from "../../../cluster/state/mod.ts";
+import { getNotices, type Pipeline } from "../../../cluster/state/mod.ts";
 import type { ListPipelineSummariesResponse } from "../../../../proto/gen/conveyor_etl/router/ListPipelineSummariesResponse.ts";
 import type { PipelineSummary as WireSummary } from "../../../../proto/gen/conveyor_etl/router/PipelineSummary.ts";
 import type { RouterAdminDefinition } from "../../../../proto/gen/conveyor_etl/router/RouterAdmin.ts";
@@ -31,7 +31,10 @@ export function addPipelineSummaries(
           .sort((a, b) => a.spec.id < b.spec.id ? -1 : 1)
           .map((pipeline) => {
             const { id } = pipeline.spec;
-            return toSummary(pipeline, report?.summaries.get(id), report?.missing.get(id), wallMs);
+            return {
+              ...toSummary(pipeline, report?.summaries.get(id), report?.missing.get(id), wallMs),
+              vanished_inputs: getNotices(plane.localState, id).count,
+            };
           }),
         unreachable_nodes: [...report?.unreachable ?? []],
       };

@@ -1,10 +1,11 @@
 import { mapFigures, type Millis } from "../../../base/mod.ts";
 import type { StageProgress } from "../../../engine/mod.ts";
-import { getPause, type Pipeline } from "../../../cluster/state/mod.ts";
+import { getPause, type Pipeline, type PipelineNotices } from "../../../cluster/state/mod.ts";
 import { stageWarnings } from "../../../engine/catalog/mod.ts";
 import type { Ledger } from "../../../../proto/gen/conveyor_etl/router/Ledger.ts";
 import type { PipelineStatus } from "../../../../proto/gen/conveyor_etl/router/PipelineStatus.ts";
 import type { StageStatus } from "../../../../proto/gen/conveyor_etl/router/StageStatus.ts";
+import type { VanishedInput } from "../../../../proto/gen/conveyor_etl/router/VanishedInput.ts";
 import type { RecordLedger, StageDetails } from "../rpc/handler_context.ts";
 import { toHeldPartition } from "../rpc/held_partition.ts";
 import type { Hosting } from "./hosting.ts";
@@ -17,12 +18,18 @@ export function toPipelineStatus(
   progress: ReadonlyMap<string, StageProgress & StageDetails>,
   ledger: RecordLedger | undefined,
   hosting: Hosting,
+  notices: PipelineNotices,
   wallMs: Millis,
 ): PipelineStatus {
   const { spec, version, createdAt, updatedAt } = pipeline;
   const stages = spec.stages.map((stage): [string, StageStatus] => {
     const { id } = stage;
-    const warnings = [...stageWarnings(spec, stage), ...progress.get(id)?.warnings ?? []];
+    const vanished = notices.listed.filter((it) => it.stageId === id).map((it) => it.message);
+    const warnings = [
+      ...vanished,
+      ...stageWarnings(spec, stage),
+      ...progress.get(id)?.warnings ?? [],
+    ];
     const healthy_instances = hosting.healthyInstances.get(id) ?? 0;
     const own = progress.get(id);
     const last_error_is_past = own?.lastErrorAt !== undefined && isErrorPast(spec, {
@@ -50,6 +57,19 @@ export function toPipelineStatus(
       at: toTimestamp(at),
     })),
     ledger: ledger === undefined ? null : toLedger(ledger),
+    vanished_input: notices.count === 0 ? null : toVanishedInput(notices),
+  };
+}
+
+function toVanishedInput({ listed, count, lastNumber }: PipelineNotices): VanishedInput {
+  return {
+    notices: listed.map(({ stageId, message, at }) => ({
+      stage_id: stageId,
+      message,
+      time: toTimestamp(at),
+    })),
+    omitted: count - listed.length,
+    last_number: lastNumber,
   };
 }
 

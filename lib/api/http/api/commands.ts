@@ -24,6 +24,7 @@ export const COMMANDS = {
     command("pause", "pipeline", id, ...flag("stage", stage_id)),
   resumePipeline: ({ id, stage_id }: Stage) =>
     command("resume", "pipeline", id, ...flag("stage", stage_id)),
+  dismissNotices: ({ id }: Pipeline) => command("dismiss", id),
   rereadTable: ({ id, table }: Pipeline & { readonly table: string }) =>
     command("reread", id, table),
   verifyPipeline: ({ id, table, repair }: Pipeline & {

@@ -8,7 +8,7 @@ import { z } from "zod";
 import type { ApiRoute } from "../../../base/auth/mod.ts";
 import { COMMANDS } from "./commands.ts";
 import * as cluster from "./schemas/cluster.ts";
-import { next, page, unreachable } from "./schemas/common.ts";
+import { count, next, page, unreachable } from "./schemas/common.ts";
 import * as letters from "./schemas/dead_letters.ts";
 import { history } from "./schemas/history.ts";
 import * as manifests from "./schemas/manifests.ts";
@@ -124,6 +124,14 @@ export const ROUTES = {
     input: stageOfPipeline,
     output: changed,
     command: COMMANDS.resumePipeline,
+  },
+  "POST /api/pipelines/{id}/dismiss": {
+    summary: "Dismiss the notices of vanished input and lost records",
+    input: pipelineId.extend({
+      up_to: count.optional().describe("A `last_number`; newer notices stay"),
+    }),
+    output: changed.extend({ notices: count, lost_partitions: count }),
+    command: COMMANDS.dismissNotices,
   },
   "POST /api/pipelines/{id}/reread": {
     summary: "Read one table of a mirror again",

@@ -60,9 +60,20 @@ export function formatProblems(status: PipelineStatus__Output | null): string[] 
       }),
       "",
     ),
+    formatVanishedInput(status),
     formatTable(["STAGE", "WARNING"], warningsOf(status), ""),
     formatMissingRecords(held, lost),
   ].filter((table) => table !== "");
+}
+
+function formatVanishedInput({ vanished_input: vanished }: PipelineStatus__Output): string {
+  if (!vanished) return "";
+  const rows = vanished.notices.map((it) => [it.stage_id, formatTime(it.time), it.message]);
+  return [
+    formatTable(["STAGE", "FOUND AT", "VANISHED INPUT"], rows, ""),
+    ...vanished.omitted === "0" ? [] : [`… and ${vanished.omitted} earlier`],
+    '"dismiss PIPELINE" clears these notices',
+  ].join("\n");
 }
 
 /** Tables of what waits for the sources in the systems that they read. */
@@ -109,6 +120,7 @@ export function summarizeProblems(status: PipelineStatus__Output): string {
   const onOneDisk = Number(ledger?.on_one_disk ?? 0);
   return [
     ledger ? describeGaps(ledger) : "",
+    status.vanished_input ? "input has vanished" : "",
     summarizeStages(status),
     onOneDisk > 0 ? `${formatCount(onOneDisk, "record")} on one disk only` : "",
   ].filter((problem) => problem !== "").join("; ");
@@ -145,9 +157,13 @@ export function isFinished(
     sources.every(({ id }) => status.stage_statuses[id]?.finished);
 }
 
-function warningsOf({ stage_statuses }: PipelineStatus__Output): [string, string][] {
+/** Without the notices of vanished input, which are shown on their own. */
+function warningsOf(
+  { stage_statuses, vanished_input }: PipelineStatus__Output,
+): [string, string][] {
+  const notices = new Set(vanished_input?.notices.map(({ message }) => message));
   return Object.entries(stage_statuses).flatMap(([id, { warnings }]) =>
-    warnings.map((warning): [string, string] => [id, warning])
+    warnings.filter((it) => !notices.has(it)).map((warning): [string, string] => [id, warning])
   );
 }
 

@@ -15,7 +15,7 @@ import type { Command, CommandType } from "../command.ts";
  * 2: the positions of the `kafka` source have the id of their topic; data directories have format 2.
  * 3: copies of records and dead letters; positions of files beside their waiting records.
  * 4: steps, options and functions with `since: 4`; starts and stops of nodes, and the comparison of copies.
- * 5: records of built-in sources are stored with their types and positions, and are copied.
+ * 5: records of built-in sources are stored with their types and positions, and are copied; notices.
  */
 export const FEATURE_VERSION = 5;
 
@@ -36,6 +36,9 @@ export const ANNOTATIONS_VERSION = 5;
 /** `exactlyOnce` knows parts by their content, and sources can go back to a restored database. */
 export const REWINDS_VERSION = 5;
 
+/** The state has notices of vanished input. */
+export const NOTICES_VERSION = 5;
+
 /** The feature version of a new cluster until its leader raises it. */
 export const FIRST_FEATURE_VERSION = 1;
 
@@ -43,6 +46,8 @@ export const FIRST_FEATURE_VERSION = 1;
 const INTRODUCED_IN: Readonly<Partial<Record<CommandType, number>>> = {
   set_copies: COPIES_VERSION,
   report_presence: PRESENCE_VERSION,
+  add_notice: NOTICES_VERSION,
+  dismiss_notices: NOTICES_VERSION,
 };
 
 /** Throws ConveyorError `failed_precondition` if some members may not know the command. */

@@ -5,6 +5,7 @@ import { CheckpointReader, STORED_OFFSET, STORED_WATERMARK } from "../checkpoint
 import { DecodeError, FieldReader } from "../encoding/record_codec.ts";
 import { describeNewerFeatures, FEATURE_VERSION } from "../features/feature_version.ts";
 import { GroupReader } from "../groups/codec.ts";
+import { STORED_NOTICES } from "../notices/codec.ts";
 import { STORED_PIPELINE } from "../pipelines/codec.ts";
 import { STORED_SERVICE } from "../services/codec.ts";
 import { setOwnedPartitions } from "../services/owned_partitions.ts";
@@ -163,6 +164,10 @@ export class SnapshotDecoder {
         return services.put(STORED_SERVICE.read(fields));
       case KIND.PIPELINE:
         return pipelines.put(STORED_PIPELINE.read(fields));
+      case KIND.NOTICES: {
+        const notices = STORED_NOTICES.read(fields);
+        return void this.#parts.notices.set(notices.pipelineId, notices);
+      }
       case KIND.OFFSET:
         return offsets.put(fields.string(), fields.integer(), this.#readSourceOffset(fields));
       case KIND.EPOCH_ENDS:

@@ -17,6 +17,7 @@ import {
 } from "../encoding/record_codec.ts";
 import { FIRST_FEATURE_VERSION } from "../features/feature_version.ts";
 import { GROUP_HEAD, STORED_MEMBER } from "../groups/codec.ts";
+import { STORED_NOTICES } from "../notices/codec.ts";
 import { STORED_PIPELINE } from "../pipelines/codec.ts";
 import { STORED_SERVICE } from "../services/codec.ts";
 import { STORED_ASSIGNMENT, STORED_SIDECAR } from "../sidecars/codec.ts";
@@ -81,6 +82,7 @@ function* packState(frozen: FrozenState, history?: EventHistory): Generator<Pack
   }
   for (const service of frozen.services) yield packed(STORED_SERVICE, service, KIND.SERVICE);
   for (const pipeline of frozen.pipelines) yield packed(STORED_PIPELINE, pipeline, KIND.PIPELINE);
+  for (const notices of frozen.notices) yield packed(STORED_NOTICES, notices, KIND.NOTICES);
   for (const [sourceId, partition, committed] of sortedPartitions(frozen.offsets)) {
     const key = [packString(sourceId), packInteger(partition)];
     const { ownership, position, epochEnds } = committed;

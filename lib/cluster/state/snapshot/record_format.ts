@@ -43,6 +43,7 @@ export const KIND = {
   PRESENCE: 20,
   DELETED_OFFSETS: 21,
   FINISHED_REPLAYS: 22,
+  NOTICES: 23,
   TOKEN: 30,
   /** Before everything else, unless it is the first one. */
   FEATURES: 40,

@@ -16,6 +16,10 @@ import type {
   Ledger as _conveyor_etl_router_Ledger,
   Ledger__Output as _conveyor_etl_router_Ledger__Output,
 } from "../../conveyor_etl/router/Ledger.ts";
+import type {
+  VanishedInput as _conveyor_etl_router_VanishedInput,
+  VanishedInput__Output as _conveyor_etl_router_VanishedInput__Output,
+} from "../../conveyor_etl/router/VanishedInput.ts";
 import type { Long } from "@grpc/proto-loader";
 
 export interface PipelineStatus {
@@ -43,6 +47,10 @@ export interface PipelineStatus {
    * Sums of all nodes.
    */
   "ledger"?: _conveyor_etl_router_Ledger | null;
+  /**
+   * Not set if there is none.
+   */
+  "vanished_input"?: _conveyor_etl_router_VanishedInput | null;
 }
 
 export interface PipelineStatus__Output {
@@ -70,4 +78,8 @@ export interface PipelineStatus__Output {
    * Sums of all nodes.
    */
   "ledger": _conveyor_etl_router_Ledger__Output | null;
+  /**
+   * Not set if there is none.
+   */
+  "vanished_input": _conveyor_etl_router_VanishedInput__Output | null;
 }

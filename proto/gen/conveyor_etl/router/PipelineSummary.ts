@@ -56,6 +56,10 @@ export interface PipelineSummary {
    * All sources have read their input to its end, and no record waits.
    */
   "finished"?: boolean;
+  /**
+   * Notices of input that vanished before it was read.
+   */
+  "vanished_inputs"?: number | string | Long;
 }
 
 export interface PipelineSummary__Output {
@@ -104,4 +108,8 @@ export interface PipelineSummary__Output {
    * All sources have read their input to its end, and no record waits.
    */
   "finished": boolean;
+  /**
+   * Notices of input that vanished before it was read.
+   */
+  "vanished_inputs": string;
 }

@@ -43,6 +43,14 @@ import type {
   DiscardDeadRecordsResponse__Output as _conveyor_etl_router_DiscardDeadRecordsResponse__Output,
 } from "../../conveyor_etl/router/DiscardDeadRecordsResponse.ts";
 import type {
+  DismissNoticesRequest as _conveyor_etl_router_DismissNoticesRequest,
+  DismissNoticesRequest__Output as _conveyor_etl_router_DismissNoticesRequest__Output,
+} from "../../conveyor_etl/router/DismissNoticesRequest.ts";
+import type {
+  DismissNoticesResponse as _conveyor_etl_router_DismissNoticesResponse,
+  DismissNoticesResponse__Output as _conveyor_etl_router_DismissNoticesResponse__Output,
+} from "../../conveyor_etl/router/DismissNoticesResponse.ts";
+import type {
   EnablePipelineRequest as _conveyor_etl_router_EnablePipelineRequest,
   EnablePipelineRequest__Output as _conveyor_etl_router_EnablePipelineRequest__Output,
 } from "../../conveyor_etl/router/EnablePipelineRequest.ts";
@@ -480,6 +488,55 @@ export interface RouterAdminClient extends grpc.Client {
   discardMatchingDeadRecords(
     argument: _conveyor_etl_router_SearchDeadRecordsRequest,
     callback: grpc.requestCallback<_conveyor_etl_router_SearchDeadRecordsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+
+  /**
+   * Accepts the losses of a pipeline: removes its notices of vanished input, and the lost partitions
+   * of its built-in sources. No offset changes.
+   */
+  DismissNotices(
+    argument: _conveyor_etl_router_DismissNoticesRequest,
+    metadata: grpc.Metadata,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_router_DismissNoticesResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  DismissNotices(
+    argument: _conveyor_etl_router_DismissNoticesRequest,
+    metadata: grpc.Metadata,
+    callback: grpc.requestCallback<_conveyor_etl_router_DismissNoticesResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  DismissNotices(
+    argument: _conveyor_etl_router_DismissNoticesRequest,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_router_DismissNoticesResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  DismissNotices(
+    argument: _conveyor_etl_router_DismissNoticesRequest,
+    callback: grpc.requestCallback<_conveyor_etl_router_DismissNoticesResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  /**
+   * Accepts the losses of a pipeline: removes its notices of vanished input, and the lost partitions
+   * of its built-in sources. No offset changes.
+   */
+  dismissNotices(
+    argument: _conveyor_etl_router_DismissNoticesRequest,
+    metadata: grpc.Metadata,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_router_DismissNoticesResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  dismissNotices(
+    argument: _conveyor_etl_router_DismissNoticesRequest,
+    metadata: grpc.Metadata,
+    callback: grpc.requestCallback<_conveyor_etl_router_DismissNoticesResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  dismissNotices(
+    argument: _conveyor_etl_router_DismissNoticesRequest,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_router_DismissNoticesResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  dismissNotices(
+    argument: _conveyor_etl_router_DismissNoticesRequest,
+    callback: grpc.requestCallback<_conveyor_etl_router_DismissNoticesResponse__Output>,
   ): grpc.ClientUnaryCall;
 
   /**
@@ -1489,6 +1546,15 @@ export interface RouterAdminHandlers extends grpc.UntypedServiceImplementation {
   >;
 
   /**
+   * Accepts the losses of a pipeline: removes its notices of vanished input, and the lost partitions
+   * of its built-in sources. No offset changes.
+   */
+  DismissNotices: grpc.handleUnaryCall<
+    _conveyor_etl_router_DismissNoticesRequest__Output,
+    _conveyor_etl_router_DismissNoticesResponse
+  >;
+
+  /**
    * Sets config.enabled.
    */
   EnablePipeline: grpc.handleUnaryCall<
@@ -1690,6 +1756,12 @@ export interface RouterAdminDefinition extends grpc.ServiceDefinition {
     _conveyor_etl_router_SearchDeadRecordsResponse,
     _conveyor_etl_router_SearchDeadRecordsRequest__Output,
     _conveyor_etl_router_SearchDeadRecordsResponse__Output
+  >;
+  DismissNotices: MethodDefinition<
+    _conveyor_etl_router_DismissNoticesRequest,
+    _conveyor_etl_router_DismissNoticesResponse,
+    _conveyor_etl_router_DismissNoticesRequest__Output,
+    _conveyor_etl_router_DismissNoticesResponse__Output
   >;
   EnablePipeline: MethodDefinition<
     _conveyor_etl_router_EnablePipelineRequest,

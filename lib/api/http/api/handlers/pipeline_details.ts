@@ -14,7 +14,7 @@ export function toPipeline(
   status: PipelineStatus__Output,
   rates: RateMeter,
 ): Pipeline {
-  const { ledger } = status;
+  const { ledger, vanished_input: vanished } = status;
   const paused = new Set(status.paused_stages);
   return {
     ...summary,
@@ -34,6 +34,15 @@ export function toPipeline(
     ledger: toLedger(ledger),
     held: ledger?.held.map(toHeldPartition) ?? [],
     lost: ledger?.lost.map(toHeldPartition) ?? [],
+    vanished_input: vanished && {
+      notices: vanished.notices.map(({ stage_id, message, time }) => ({
+        stage_id,
+        message,
+        at: toTime(time) ?? UNKNOWN_TIME,
+      })),
+      omitted: Number(vanished.omitted),
+      last_number: Number(vanished.last_number),
+    },
     unreachable_nodes: ledger?.unreachable_nodes.map(Number) ?? [],
     unhosted_stages: status.unhosted_stages,
     rejections: status.rejections.map(({ sidecar_id, version, reason, at }) => {

@@ -13,6 +13,7 @@ type PipelineRoute =
   | "GET /api/pipelines"
   | `${"GET" | "DELETE"} /api/pipelines/{id}`
   | `GET /api/pipelines/{id}/${"manifest" | "waiting"}`
+  | "POST /api/pipelines/{id}/dismiss"
   | `POST /api/pipelines/{id}/${"enable" | "disable" | "pause" | "resume" | "reread" | "verify"}`;
 
 export const PIPELINE_HANDLERS: Handlers<PipelineRoute> = {
@@ -74,6 +75,14 @@ export const PIPELINE_HANDLERS: Handlers<PipelineRoute> = {
     throwIfRefused(await grpc.call(loadProtos().admin.ResumePipeline, { pipeline_id, stage_id }));
     return { pipeline_id };
   },
+  "POST /api/pipelines/{id}/dismiss": async ({ id: pipeline_id, up_to }, { grpc }) => {
+    const request = up_to === undefined ? { pipeline_id } : { pipeline_id, up_to };
+    const { notices, lost_partitions } = await grpc.call(
+      loadProtos().admin.DismissNotices,
+      request,
+    );
+    return { pipeline_id, notices: Number(notices), lost_partitions };
+  },
   "POST /api/pipelines/{id}/reread": async ({ id: pipeline_id, table }, { grpc }) => {
     const response = await grpc.call(loadProtos().admin.RereadTable, { pipeline_id, table });
     return { pipeline_id, table: response.table };
@@ -112,6 +121,7 @@ function toSummary(summary: PipelineSummary__Output, rates: RateMeter): Pipeline
     lag_ms: Number(summary.oldest_waiting_ms),
     dead_letters: Number(summary.records_dead),
     lost_partitions: summary.lost_partitions,
+    vanished_inputs: Number(summary.vanished_inputs),
     held_by: summary.held_by.map(Number),
     blocked: blocked && {
       stage_id: blocked.stage_id,
@@ -130,7 +140,7 @@ function pipelineStateOf(
   if (blocked !== null) return "blocked";
   if (held_by.length > 0) return "held";
   if (paused) return "paused";
-  if (lost_partitions > 0) return "lost";
+  if (lost_partitions > 0 || summary.vanished_inputs !== "0") return "lost";
   if (records_dead !== "0") return "dead";
   return finished ? "finished" : "flowing";
 }

@@ -16,7 +16,8 @@ export const state = z.enum([
   .describe(
     "blocked: a service cannot be reached; held: records wait for an absent node; paused: until it " +
       "is resumed; dead: has dead letters; off: disabled; finished: files that are not followed " +
-      "are read to their end, and no record waits; lost: records may have been lost with a removed node",
+      "are read to their end, and no record waits; lost: records may have been lost with a removed node, " +
+      "or input has vanished",
   );
 
 const rate = z.number().nonnegative().nullable().describe(
@@ -42,6 +43,7 @@ export const pipelineSummary = z.object({
   lag_ms: count.describe("Age of the oldest record in the backlog"),
   dead_letters: count.describe("Dead letters that can be replayed"),
   lost_partitions: count.describe("Partitions with records that only a removed node had"),
+  vanished_inputs: count.describe("Notices of input that vanished before it was read"),
   held_by: z.array(count).describe("Absent nodes that may hold records"),
   blocked: z.object({ stage_id: z.string(), reason: z.string(), since: time.nullable() })
     .nullable().describe("The stage that has been blocked the longest"),
@@ -103,6 +105,11 @@ export const pipeline = pipelineSummary.extend({
   ledger,
   held: z.array(heldPartition).describe("Partitions with records that wait for an absent node"),
   lost: z.array(heldPartition).describe("Partitions whose records have to be pushed again"),
+  vanished_input: z.object({
+    notices: z.array(stageError.omit({ is_past: true })).describe("The newest ones, oldest first"),
+    omitted: count.describe("Older notices, which are only counted"),
+    last_number: count.describe("Of the newest notice"),
+  }).nullable().describe("Input that vanished before it was read, until it is dismissed"),
   unreachable_nodes: z.array(count).describe("Nodes whose waiting records are not counted"),
   unhosted_stages: z.array(z.string()).describe("Stages without a healthy service"),
   rejections: z.array(z.object({

@@ -65,6 +65,22 @@ export function disable(id: string): Action {
   };
 }
 
+/** Notices after the number `upTo` stay. */
+export function dismiss(id: string, upTo: number): Action {
+  return {
+    title: `Dismiss the notices of ${id}?`,
+    text: "The notices of vanished input and of lost records of built-in sources are deleted. " +
+      "Nothing is read again.",
+    button: `Dismiss the notices of ${id}`,
+    isRisk: true,
+    command: () => COMMANDS.dismissNotices({ id }),
+    run: async () => {
+      await call("POST /api/pipelines/{id}/dismiss", { id, up_to: upTo });
+      return `The notices of ${id} are dismissed`;
+    },
+  };
+}
+
 export function remove(id: string, backlog: number, onDone: () => void): Action {
   const isForced = backlog > 0;
   return {

@@ -4,10 +4,12 @@ import { serviceSecurity } from "../../../../base/credentials/channel.ts";
 import { openNodeCredentials } from "../../../../base/credentials/mod.ts";
 import type { CompiledPipeline } from "../../../../model/manifest/mod.ts";
 import {
+  dismissVanished,
   findNodeNeeds,
   findRejectsConflict,
   findReplaceConflict,
   type JobInput,
+  type JobOptions,
   type JobResult,
   runJob,
 } from "../../../once/mod.ts";
@@ -55,18 +57,27 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   const failure = Promise.withResolvers<never>();
   using signals = listenForSignals(io, () => failure.reject(new FatalError("stopped at once")));
   try {
-    const result = await Promise.race([
-      failure.promise,
-      runJob({
-        ...{ pipelines, input, dataDir, config, timeoutMs, clock, timers },
-        ...{ listener: report, signal: signals.signal, onFatal: failure.reject },
-        keepsPositions,
-        serviceSecurity: serviceSecurity(credentials.tls.grpc),
-      }),
-    ]);
+    const options: JobOptions = {
+      pipelines,
+      input,
+      dataDir,
+      config,
+      timeoutMs,
+      clock,
+      timers,
+      listener: report,
+      signal: signals.signal,
+      onFatal: failure.reject,
+      keepsPositions,
+      serviceSecurity: serviceSecurity(credentials.tls.grpc),
+    };
+    const result = await Promise.race([failure.promise, runJob(options)]);
     report.end(keepsPositions);
     printOutcome(result, specs, invocation, io);
     if (result.kind === "interrupted") return signals.signal.reason as number;
+    if (keepsPositions) {
+      await Promise.race([failure.promise, dismissVanished(options, result.vanished)]);
+    }
     if (result.kind === "failed") return EXIT.failure;
     const hasDead = report.deadLetterCount > 0 ||
       result.ledgers.values().some(({ dead }) => dead > 0);

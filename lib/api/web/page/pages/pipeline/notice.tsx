@@ -11,7 +11,7 @@ type Props = {
 
 /** What is wrong with the pipeline, since when, and what follows from it. */
 export function PipelineNotice({ pipeline, finishedPerSecond }: Props): JSX.Element | null {
-  const { blocked, held, lost, backlog, state, unhosted_stages: unhosted } = pipeline;
+  const { blocked, held, backlog, state, unhosted_stages: unhosted } = pipeline;
   const waiting = `${plural(backlog, "record")} ${backlog === 1 ? "waits" : "wait"} on disk.`;
   if (state === "blocked" && blocked !== null) {
     const since = blocked.since !== null && (
@@ -23,16 +23,6 @@ export function PipelineNotice({ pipeline, finishedPerSecond }: Props): JSX.Elem
       <Notice state="blocked" title={<>Blocked at {blocked.stage_id}{since}</>}>
         {formatReason(blocked.reason)}. Delivery is retried until it succeeds. {waiting}{" "}
         <QueueFull pipeline={pipeline} finishedPerSecond={finishedPerSecond} />
-      </Notice>
-    );
-  }
-  if (lost.length > 0) {
-    const names = lost.map(({ source_id, partition }) => `${source_id}/${partition}`).join(", ");
-    return (
-      <Notice state="blocked" title="Records may have been lost with a removed node">
-        Partitions:{" "}
-        {names}. A source that resumes at its committed offset sends them again. Other senders, such
-        as webhooks, have to repeat them. Resetting the offset clears this notice.
       </Notice>
     );
   }
@@ -64,7 +54,10 @@ export function PipelineNotice({ pipeline, finishedPerSecond }: Props): JSX.Elem
 
 /** What the built-in steps warn of, also while records flow. */
 export function StageWarnings({ pipeline }: Pick<Props, "pipeline">): JSX.Element {
-  const stages = pipeline.stages.filter(({ warnings }) => warnings.length > 0);
+  const notices = new Set(pipeline.vanished_input?.notices.map(({ message }) => message));
+  const stages = pipeline.stages
+    .map((stage) => ({ ...stage, warnings: stage.warnings.filter((it) => !notices.has(it)) }))
+    .filter(({ warnings }) => warnings.length > 0);
   return (
     <>
       {stages.map(({ id, warnings, skipped }) => (

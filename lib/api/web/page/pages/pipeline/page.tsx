@@ -12,6 +12,7 @@ import { HistoryPanel } from "./history.tsx";
 import { liveRatesOf } from "./live_rates.ts";
 import { LagPanel } from "./lag.tsx";
 import { LedgerPanel } from "./ledger.tsx";
+import { Losses } from "./losses.tsx";
 import { MirrorPanel } from "./mirror.tsx";
 import { PipelineNotice, StageWarnings } from "./notice.tsx";
 import { TapPanel } from "./tap.tsx";
@@ -63,6 +64,7 @@ function Panels({ pipeline }: { readonly pipeline: Pipeline }): JSX.Element {
   return (
     <>
       <PipelineNotice pipeline={pipeline} finishedPerSecond={live.finishedPerSecond} />
+      <Losses pipeline={pipeline} />
       <StageWarnings pipeline={pipeline} />
       <section class="panel" aria-labelledby="stages">
         <header>

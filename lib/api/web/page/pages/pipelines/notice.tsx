@@ -34,6 +34,14 @@ export function PipelinesNotice({ pipelines }: Props): JSX.Element | null {
       </Notice>
     );
   }
+  const incomplete = pipelines.find(({ vanished_inputs: count }) => count > 0);
+  if (incomplete !== undefined) {
+    return (
+      <Notice state="lost" title="Input has vanished before it was read">
+        <PipelineLink id={incomplete.id} /> has {plural(incomplete.vanished_inputs, "notice")}.
+      </Notice>
+    );
+  }
   const uncopied = pipelines.find(({ on_one_disk: count }) => count > 0);
   if (uncopied === undefined) return null;
   return (

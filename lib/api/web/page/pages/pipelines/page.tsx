@@ -112,7 +112,9 @@ function Totals({ pipelines }: Props): JSX.Element {
       </Stat>
       <Stat name="Backlog">{formatCount(sum((one) => one.backlog))}</Stat>
       <Stat name="Dead letters">{formatCount(sum((one) => one.dead_letters))}</Stat>
-      <Stat name="Lost">{formatCount(sum((one) => one.lost_partitions))}</Stat>
+      <Stat name="Lost">
+        {formatCount(sum((one) => one.lost_partitions + one.vanished_inputs))}
+      </Stat>
     </dl>
   );
 }
