@@ -1,7 +1,8 @@
-// A pipeline of nine stages reads a file with a bad record, which is then mended.
+// A pipeline of nine stages reads a file with a bad record, which is then mended. Then input vanishes.
 
 import assert from "node:assert/strict";
-import { runProgram, withNode, withTempDir } from "../support/nodes.ts";
+import { PROTOS, runProgram, withNode, withTempDir } from "../support/nodes.ts";
+import { until } from "../support/until.ts";
 import { checkAccessibility, openPage, testInBrowser } from "./browser.ts";
 
 const manifest = (dir: string, divisor: string) => `
@@ -12,6 +13,7 @@ spec:
   source: { file: { path: ${dir}/in.jsonl } }
   steps: [{ filter: "1 / ${divisor} >= 0" }${', { filter: "true" }'.repeat(6)}]
   sink: { stdout: {} }
+  maxBufferedRecords: 10
 `;
 
 testInBrowser(
@@ -47,6 +49,23 @@ testInBrowser(
         await page.getByText("Scroll to see all 9 stages").waitFor({ state: "hidden" });
 
         await page.setViewportSize(viewport);
+        const long = { pipeline_id: "long" };
+        await node.call(PROTOS.admin.PausePipeline, long);
+        const line = `{"n":1,"text":"${"x".repeat(20_000)}"}\n`;
+        await Deno.writeTextFile(`${dir}/next`, line.repeat(100));
+        await Deno.rename(`${dir}/next`, `${dir}/in.jsonl`);
+        await until("records wait", async () => {
+          const { status } = await node.call(PROTOS.admin.GetPipeline, long);
+          return Number(status?.ledger?.waiting) > 0 || undefined;
+        });
+        await Deno.truncate(`${dir}/in.jsonl`);
+        await node.call(PROTOS.admin.ResumePipeline, long);
+        const notice = page.getByText("in.jsonl was replaced before its end was read");
+        await notice.waitFor();
+        await page.getByRole("button", { name: "Dismiss…" }).click();
+        await page.getByRole("button", { name: "Dismiss the notices of long" }).click();
+        await notice.waitFor({ state: "hidden" });
+
         await page.goto(`${url}/cluster`);
         await page.getByText("cluster add 2 HOST").waitFor();
         assert.deepEqual(errors, []);

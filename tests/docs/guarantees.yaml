@@ -98,8 +98,8 @@ docs/records.md:
     A file is replaced, truncated or removed while its records wait in memory, and the node restarts:
       - file: tests/e2e/records/read_again_long_test.ts
         name: a file that is replaced while its records wait is reported after a restart
-      - file: tests/e2e/records/read_again_long_test.ts
-        name: a match of a pattern that is removed before its end is delivered is reported
+      - file: tests/e2e/records/vanished_input_long_test.ts
+        name: the notice of a removed file outlives restarts until it is dismissed
       - file: lib/connectors/file/source_changes_test.ts
         name: a file that has lost its undelivered end is a warning
     That file matches a pattern, is compressed or binary, and was partly delivered:

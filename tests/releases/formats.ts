@@ -22,6 +22,7 @@ import { encodeRecordId } from "../../lib/engine/mod.ts";
 import {
   command,
   commandHistory,
+  noticeHistory,
   sidecarHistory,
   sourceHistory,
 } from "../../lib/cluster/state/arbitraries_test.ts";
@@ -197,7 +198,7 @@ function sampleCommands(): Samples["commands"] {
 /** Small snapshots that together have every kind of record that the histories lead to. */
 function sampleSnapshots(): string[] {
   const kinds = new Set<string>();
-  const histories = [commandHistory, sidecarHistory, sourceHistory]
+  const histories = [commandHistory, sidecarHistory, sourceHistory, noticeHistory]
     .flatMap((history) => fc.sample(history, { numRuns: 300, seed: 1 }));
   return histories.flatMap((history) => {
     const state = new ReplicatedState();

@@ -286,22 +286,23 @@ function pipelineCommand(id: fc.Arbitrary<string>): fc.Arbitrary<Command> {
       reason: string,
     }),
     plain({
-      type: fc.constant("add_notice" as const),
-      pipelineId: id,
-      stageId: string,
-      key: fc.constantFrom("a", "b"),
-      message: string,
-    }),
-    plain({
-      type: fc.constant("dismiss_notices" as const),
-      pipelineId: id,
-      upTo: fc.nat({ max: 2 }),
-    }),
-    plain({
       type: fc.constant("resume_pipeline" as const),
       pipelineId: id,
       stageId: fc.constantFrom("", "a", "b"),
     }),
+  );
+}
+
+function noticeCommand(pipelineId: fc.Arbitrary<string>): fc.Arbitrary<Command> {
+  return fc.oneof(
+    plain({
+      type: fc.constant("add_notice" as const),
+      pipelineId,
+      stageId: string,
+      key: fc.constantFrom("a", "b"),
+      message: string,
+    }),
+    plain({ type: fc.constant("dismiss_notices" as const), pipelineId, upTo: fc.nat({ max: 2 }) }),
   );
 }
 
@@ -526,6 +527,7 @@ export const command: fc.Arbitrary<Command> = fc.oneof(
     ),
   },
   sidecarCommand(string, string),
+  noticeCommand(string),
 );
 
 export const at: fc.Arbitrary<number> = millis;
@@ -566,6 +568,12 @@ export const sidecarHistory: fc.Arbitrary<readonly Command[]> = fc.array(
   fc.oneof(sidecarCommand(IDS, REGISTRATIONS), pipelineCommand(IDS)),
   { maxLength: 40, size: "max" },
 ).map(resolveRegistrations);
+
+/** The same, with only one pipeline and its notices. */
+export const noticeHistory: fc.Arbitrary<readonly Command[]> = fc.array(
+  fc.oneof(pipelineCommand(fc.constant("p")), noticeCommand(fc.constant("p"))),
+  { maxLength: 20, size: "max" },
+);
 
 const LOW_OFFSETS = fc.bigInt({ min: 0n, max: 5n });
 

@@ -30,6 +30,10 @@ export const CLUSTER: Layers = {
         purpose: "Sidecars and the assignment of stages",
         folders: ["collections", "encoding"],
       },
+      notices: {
+        purpose: "Notices of input that has vanished",
+        imports: ["encoding", "pipelines"],
+      },
       tokens: { purpose: "Tokens of clients", folders: ["collections", "encoding"] },
       features: {
         purpose: "What a cluster of different versions can write",

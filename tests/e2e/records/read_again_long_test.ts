@@ -114,38 +114,6 @@ Deno.test("a file that is replaced while its records wait is reported after a re
     }
   }));
 
-Deno.test("a match of a pattern that is removed before its end is delivered is reported", () =>
-  withTempDir(async (folder) => {
-    const [input, path] = [join(folder, "a.jsonl"), join(folder, "orders.yaml")];
-    const sink = { file: `${folder}/\${record.json.id < 5000 ? "out" : "b.jsonl/x"}.txt` };
-    const manifest = JSON.stringify({
-      ...{ apiVersion: "conveyor.etl/v1", kind: "Pipeline", metadata: { name: "orders" } },
-      spec: { source: { file: join(folder, "*.jsonl") }, sink },
-    });
-    await Deno.writeTextFile(path, manifest);
-    await Deno.writeTextFile(input, IDS.map((id) => `{"id":${id}}\n`).join(""));
-    await Deno.writeTextFile(join(folder, "b.jsonl"), "");
-    const options = { dataDir: join(folder, "data"), env: { CONVEYOR_STEPS__PATHS: folder } };
-    let node = await TestNode.start(options);
-    const waitFor = (pattern: RegExp) =>
-      until(`the status matches ${pattern}`, async () => {
-        const { status } = await node.call(PROTOS.admin.GetPipeline, { pipeline_id: "orders" });
-        return pattern.test(JSON.stringify(status)) || undefined;
-      });
-    try {
-      assert.equal((await runProgram(["apply", "-f", path, "--server", node.address])).code, 0);
-      await waitFor(/"delivered":"[1-9]/);
-      await node.stop();
-      await Deno.rename(input, `${input}.gone`);
-      node = await TestNode.start(options);
-      await waitFor(/1 of the files that matched .* were removed/);
-      await Deno.rename(`${input}.gone`, input);
-      await waitFor(/^(?!.*were removed)/);
-    } finally {
-      await node.crash();
-    }
-  }));
-
 Deno.test("a job delivers what its last run has read, also after the file was replaced", () =>
   withTempDir(async (folder) => {
     const [input, out, path, rejects] = ["in.jsonl", "out", "orders.yaml", "rejects.jsonl"]
