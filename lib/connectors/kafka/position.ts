@@ -34,6 +34,12 @@ export function decodePosition(bytes: Uint8Array): Position {
   }
 }
 
+/** For an earlier sequence number, after which reading has to continue. */
+export function withoutNext(bytes: Uint8Array): Uint8Array {
+  const { next, ...position } = decodePosition(bytes);
+  return next === undefined ? bytes : encodePosition(position);
+}
+
 /** For a broker without topic ids, the client reports the name or zeros. */
 export function topicIdOf(reported: string, topic: string): string | undefined {
   return reported === topic || /^[0-]*$/.test(reported) ? undefined : reported;

@@ -8,6 +8,7 @@ import { EMPTY_PARTS } from "../../steps/tombstone.ts";
 import { EXACT_HEADERS } from "./message_parts.ts";
 import { checkConnection, CONNECTION, SECRETS, TOPIC } from "./options.ts";
 import { PartitionReader } from "./partition_reader.ts";
+import { withoutNext } from "./position.ts";
 import { blockOf, firstNumbers, locate } from "./topics.ts";
 import { READING, REGISTRY_META } from "./registry/options.ts";
 import { PermanentError, type SourceStep, type StepContext } from "../../steps/step.ts";
@@ -86,7 +87,7 @@ is empty instead of null. With these two, the sink makes an exact copy.`,
   newerValues: ({ since }) => since === "latest" ? [{ name: "since: latest", since: 3 }] : [],
   check: checkConnection,
   input: () => "stable",
-  rewind: ({ position }, sequence) => ({ sequence, position }),
+  rewind: ({ position }, sequence) => ({ sequence, position: withoutNext(position) }),
   exactlyOnceSince: () => 4,
   create: (options, context) => new KafkaSource(options, context),
 });

@@ -32,7 +32,7 @@ export const CLUSTER: Layers = {
       },
       notices: {
         purpose: "Notices of input that has vanished",
-        imports: ["encoding", "pipelines"],
+        folders: ["encoding", "pipelines"],
       },
       tokens: { purpose: "Tokens of clients", folders: ["collections", "encoding"] },
       features: {

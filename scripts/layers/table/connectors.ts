@@ -25,6 +25,8 @@ export const STEP_HELPERS: readonly string[] = [
   "job.ts",
   "lines.ts",
   "missing_fields.ts",
+  "numbering.ts",
+  "stage_notices.ts",
   "step.ts",
   "time_limit.ts",
   "tombstone.ts",

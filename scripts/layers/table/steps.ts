@@ -72,6 +72,7 @@ export const STEPS: Layers = {
       "in_slices.ts",
       "job.ts",
       "missing_fields.ts",
+      "numbering.ts",
       "step.ts",
       "time_limit.ts",
       "tombstone.ts",

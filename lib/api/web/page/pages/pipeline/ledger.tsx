@@ -36,6 +36,7 @@ export function LedgerPanel({ pipeline }: { readonly pipeline: Pipeline }): JSX.
         {difference !== 0 && <Badge state="blocked">Off by {formatCount(difference)}</Badge>}
         <span class="push muted">
           {lost.length === 0 ? "Lost 0" : `Lost: parts of ${plural(lost.length, "partition")}`}
+          {pipeline.vanished_inputs > 0 && "; unread input has vanished"}
         </span>
       </header>
       <div class="body">
