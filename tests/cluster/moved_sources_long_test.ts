@@ -1,5 +1,6 @@
-// These sources can repeat records when they move, so only a loss fails the test.
+// The input of these sources is gone before they move.
 
+import assert from "node:assert/strict";
 import postgres from "postgres";
 import { PROTOS, withCluster } from "../support/cluster.ts";
 import { createDatabase } from "../support/shared_servers.ts";
@@ -10,12 +11,15 @@ const env = { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "4" };
 
 Deno.test("waiting rows of postgres and items of poll arrive after their node is stopped", async () => {
   await using database = await createDatabase();
-  const sql = postgres(database.url);
-  await sql.unsafe("create table t (n int primary key); insert into t values (1), (2)")
-    .finally(() => sql.end());
+  const run = (statements: string) => {
+    const sql = postgres(database.url);
+    return sql.unsafe(statements).finally(() => sql.end());
+  };
+  await run("create table t (n int primary key); insert into t values (1), (2)");
+  let items = [{ n: 1 }, { n: 2 }];
   await using api = Deno.serve(
     { hostname: "127.0.0.1", port: 0, onListen() {} },
-    () => Response.json([{ n: 1 }, { n: 2 }]),
+    () => Response.json(items),
   );
   const sources = {
     rows: `{ postgres: { url: "${database.url}", table: t, cursor: [n] } }`,
@@ -34,12 +38,20 @@ Deno.test("waiting rows of postgres and items of poll arrive after their node is
         return cluster.nodes.find(({ id }) => `${id}` === owners[0]?.node_id);
       });
       await owner.stop();
+      if (name === "rows") await run("delete from t");
+      else items = [];
       receiver.status = 200;
       await until(
         `both ${name} arrive`,
         () => new Set(receiver.numbers(name)).size === 2 || undefined,
       );
       await owner.restart();
+      await pipelineWhen(
+        first,
+        name,
+        ({ ledger }) => ledger.delivered === 2 && ledger.accepted === 2,
+      );
+      assert.deepEqual(receiver.numbers(name), [1, 2]);
     }
   });
 });

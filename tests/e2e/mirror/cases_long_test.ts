@@ -12,7 +12,7 @@ testMirrors("a mirror becomes equal, or says why not", "installed", async (t, mi
   await t.step("rows that are read again count once", () => testReadAgain(mirrors));
 
   await t.step(
-    "deleted rows keep their dead letters, and lost ones are reported",
+    "rows that are deleted while they wait are delivered, and keep their dead letters",
     () => testDeletedRows(mirrors),
   );
 

@@ -1,4 +1,4 @@
-// Rows are not stored, so their ids, dead letters and counts depend on where reading continues.
+// The ids, dead letters and counts of rows depend on where reading continues.
 
 import assert from "node:assert/strict";
 import type { TestMirrors } from "../../support/postgres/mirror.ts";
@@ -122,18 +122,20 @@ export async function testDeletedRows(mirrors: TestMirrors): Promise<void> {
     });
     const read = () => mirrors.api(`pipelines/${m.name}`);
     await until("the dead letter", async () => (await read()).dead_letters || undefined);
+    await until("all rows", async () => (await read()).ledger.accepted === COUNT || undefined);
     await m.from(`delete from t where id <= ${deletedUpTo}`);
-    return { m, read, losesRows: deletedUpTo > BLOCKED_ID };
+    return { m, read };
   }));
   await mirrors.node.stop();
   for (const { m } of pipelines) await m.to("drop trigger outage on t");
   await mirrors.startNode();
-  for (const { m, read, losesRows } of pipelines) {
-    const warns = async () => /rows that were waiting before a restart/.test(await m.status());
-    const isDone = async () =>
-      losesRows ? await warns() : (await read()).ledger.delivered === COUNT - 1;
-    await until(`${m.name} ends`, async () => await isDone() || undefined);
-    assert.deepEqual([(await read()).dead_letters, await warns()], [1, losesRows]);
+  for (const { m, read } of pipelines) {
+    await until(
+      `${m.name} ends`,
+      async () => (await read()).ledger.delivered === COUNT - 1 || undefined,
+    );
+    assert.equal((await read()).dead_letters, 1);
+    assert.equal((await m.to("select id from t")).length, COUNT - 1);
     await m[Symbol.asyncDispose]();
   }
 }

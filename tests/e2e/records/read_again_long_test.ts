@@ -1,4 +1,4 @@
-// Records of a file at rest are not stored: after a crash they are read again.
+// After a restart, a built-in source continues after the records that are stored or committed.
 
 import assert from "node:assert/strict";
 import { join } from "@std/path";
@@ -14,7 +14,7 @@ const isCancelled = (id: number) => id % 5 === 0;
 function lineOf(id: number): string {
   if (isTorn(id)) return `{"id":${id},"net":}`;
   if (hasNoNet(id)) return JSON.stringify({ id, status: "new" });
-  return JSON.stringify({ id, status: isCancelled(id) ? "cancelled" : "unstored", net: 1 });
+  return JSON.stringify({ id, status: isCancelled(id) ? "cancelled" : "new", net: 1 });
 }
 
 Deno.test("crashes in the middle of a file leave ids, ledger and dead letters exact", () =>
@@ -49,9 +49,6 @@ Deno.test("crashes in the middle of a file leave ids, ledger and dead letters ex
       for (const count of [4_000, 15_000]) {
         await finishes(count);
         await node.crash();
-        for await (const { name, isFile } of Deno.readDir(dataDir)) {
-          if (isFile) assert.doesNotMatch(await Deno.readTextFile(join(dataDir, name)), /unstored/);
-        }
         node = await start();
       }
       const { accepted, delivered, filtered, dead } = await finishes(COUNT);
@@ -82,7 +79,7 @@ Deno.test("crashes in the middle of a file leave ids, ledger and dead letters ex
     }
   }));
 
-Deno.test("a file that is replaced while its records wait is reported after a restart", () =>
+Deno.test("a file that is replaced while its records wait loses none at a restart", () =>
   withTempDir(async (folder) => {
     const [input, path] = [join(folder, "in.jsonl"), join(folder, "orders.yaml")];
     const manifest = JSON.stringify({
@@ -94,10 +91,10 @@ Deno.test("a file that is replaced while its records wait is reported after a re
     const options = { dataDir: join(folder, "data"), env: { CONVEYOR_STEPS__PATHS: folder } };
     let node = await TestNode.start(options);
     const run = (...args: string[]) => runProgram([...args, "--server", node.address]);
-    const statusOnceWaiting = () =>
+    const statusOnceWaiting = (count = "1") =>
       until("the record waits", async () => {
         const { status } = await node.call(PROTOS.admin.GetPipeline, { pipeline_id: "orders" });
-        return status?.ledger?.waiting === "1" ? JSON.stringify(status) : undefined;
+        return status?.ledger?.waiting === count ? JSON.stringify(status) : undefined;
       });
     try {
       assert.equal((await run("apply", "-f", path)).code, 0);
@@ -108,7 +105,7 @@ Deno.test("a file that is replaced while its records wait is reported after a re
       await node.stop();
       await Deno.writeTextFile(input, '{"day":2}\n');
       node = await TestNode.start(options);
-      assert.match(await statusOnceWaiting(), /was replaced before its records were delivered/);
+      assert.doesNotMatch(await statusOnceWaiting("2"), /was replaced/);
     } finally {
       await node.crash();
     }

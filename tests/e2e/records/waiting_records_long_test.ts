@@ -41,11 +41,13 @@ Deno.test("a single node crashes while records wait", (t) =>
       const { offsets } = await posting.node.call(PROTOS.checkpoint.GetSourceOffset, request);
       return Object.values(offsets).find((offset) => offset !== "0");
     });
+    const before = await posting.when("packed", ({ ledger }) => ledger.waiting > 0);
     await posting.node.call(PROTOS.admin.DisablePipeline, { pipeline_id: "disabled" });
 
     await posting.node.crash();
     await Deno.writeTextFile(pathOf("edited.jsonl"), rows(3, 3));
     await Deno.remove(pathOf("a.jsonl.gz"));
+    await Deno.remove(pathOf("disabled.jsonl"));
     await Deno.remove(pathOf("blocked"));
     await Deno.writeFile(pathOf("b.jsonl.gz"), gzipSync(rows(0, 0)));
     await posting.start();
@@ -55,29 +57,38 @@ Deno.test("a single node crashes while records wait", (t) =>
       await waitFor(1);
     });
 
-    await t.step("a line that was edited in place is delivered as edited", async () => {
-      await waitFor(3);
-      assert.ok(!service.received.includes('{"id":2}'));
-    });
-
-    await t.step("the rest of a removed compressed file is lost without a warning", async () => {
-      await until("the next file is delivered", async () => {
-        return (await Deno.readTextFile(pathOf("out/out.txt"))).includes(rows(0, 0)) || undefined;
-      });
-      const { ledger, stages } = await posting.when("packed", (it) => it.ledger.waiting === 0);
-      assert.ok(ledger.accepted < PACKED_COUNT);
-      assert.deepEqual(stages.flatMap(({ warnings }) => warnings), []);
-    });
+    await t.step(
+      "a line that was edited in place is delivered as it was, and as edited",
+      async () => {
+        await waitFor(3);
+        assert.ok(service.received.includes('{"id":2}'));
+      },
+    );
 
     await t.step(
-      "records of a disabled pipeline leave the counts until it is enabled",
+      "the accepted part of a removed compressed file is delivered, and its rest reported",
       async () => {
-        await posting.when("disabled", ({ ledger }) => ledger.accepted === 0);
+        await until("the next file is delivered", async () => {
+          return (await Deno.readTextFile(pathOf("out/out.txt"))).includes(rows(0, 0)) || undefined;
+        });
+        await posting.when("packed", (it) => it.ledger.delivered > before.ledger.accepted);
+        await posting.when("packed", (it) => /a\.jsonl\.gz was removed/.test(JSON.stringify(it)));
+        const written = new Set(
+          (await Deno.readTextFile(pathOf("out/out.txt")) +
+            await Deno.readTextFile(pathOf("blocked/out.txt"))).split("\n"),
+        );
+        for (let id = 1; id <= before.ledger.accepted; id++) {
+          assert.ok(written.has(`{"id":${id}}`), `${id}`);
+        }
+      },
+    );
+
+    await t.step(
+      "records of a disabled pipeline are drained without their file",
+      async () => {
         const request = { pipeline_id: "disabled", drain: true };
         assert.equal((await posting.node.call(PROTOS.admin.DisablePipeline, request)).error, "");
-        assert.ok(!service.received.includes('{"id":4}'));
-        await posting.node.call(PROTOS.admin.EnablePipeline, { pipeline_id: "disabled" });
-        await waitFor(4);
+        assert.ok(service.received.includes('{"id":4}'));
       },
     );
 

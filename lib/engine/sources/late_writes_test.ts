@@ -1,0 +1,123 @@
+import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
+import { RECORD_LIMITS } from "../../base/mod.ts";
+import { type Shape, withShape } from "../../model/record/mod.ts";
+import { encodeBatch } from "../copies/ownership/hand_over_sender.ts";
+import { type ClusterNode, TestCluster } from "../copies/ownership/fixtures_test.ts";
+import { countUnaccepted, withoutUnaccepted } from "../dispatch/unaccepted.ts";
+import { encodeRecord, statusesOf } from "../fixtures_test.ts";
+import { decodeBatch } from "../wire/record_batch.ts";
+
+const SHAPE: Shape = {
+  fields: [{ name: "day", type: { kind: "date" }, isNullable: true }],
+  key: [],
+};
+const { signal } = new AbortController();
+
+/** Node 1 has read three records. */
+async function start(size: number, version?: number, before = (_: TestCluster) => {}) {
+  const test = await TestCluster.start(size);
+  await test.allowCopies(version);
+  const node = test.node(1);
+  void node.router.copies.claims.findOwners([{ sourceId: "src", partition: 0 }], () => false);
+  await test.time.advance(200);
+  before(test);
+  const records = [10n, 20n, 30n].map((sequence) => {
+    return {
+      sequence,
+      shape: SHAPE,
+      payload: Buffer.from(`${sequence}`),
+      position: Buffer.from(`after ${sequence}`),
+    };
+  });
+  void node.router.reads.add(node.partition(), records, {
+    signal,
+    storesFirst: false,
+    seal: (it) => it,
+  });
+  await test.time.advance(100);
+  return { test, node };
+}
+
+function acceptedOn({ router, ledger }: ClusterNode): number {
+  return withoutUnaccepted(ledger, countUnaccepted(router).get("p")).accepted;
+}
+
+async function positionOn(node: ClusterNode): Promise<string> {
+  node.router.copies.placement.mayBeRead = () => true;
+  await node.router.positions.load(node.partition());
+  return Buffer.from(node.router.positions.latest(node.partition())?.bytes ?? []).toString();
+}
+
+Deno.test("records that finish at once are never stored, and count from their commit on", async () => {
+  const { test, node } = await start(1);
+  const { run } = node.partition().numbered.first!;
+  assert.equal(acceptedOn(node), 0);
+  await node.router.writer.settle(node.partition(), node.take(3)!, {
+    outcomes: 1,
+    deadLetters: [],
+  });
+  node.router.onProgress(node.partition());
+  await test.time.advance(2 * RECORD_LIMITS.unstoredMs);
+  assert.deepEqual([run.isStored, acceptedOn(node), await positionOn(node)], [
+    false,
+    3,
+    "after 30",
+  ]);
+});
+
+Deno.test("records that wait outlive their node, with their types and their position", async () => {
+  const { test, node } = await start(3);
+  await test.time.advance(2 * RECORD_LIMITS.unstoredMs);
+  assert.equal(acceptedOn(node), 3);
+  test.kill(1);
+  await test.time.advance(30_000);
+  const owner = test.owner as ClusterNode;
+  assert.notEqual(owner, node);
+  assert.equal(await positionOn(owner), "after 30");
+  const records = (await owner.router.writer.load(owner.take(3)!.parts)).toArray();
+  assert.deepEqual(
+    records.map(({ text, shape }) => [text, shape]),
+    ["10", "20", "30"].map((it) => [it, SHAPE]),
+  );
+});
+
+Deno.test("a batch that fits only in part is stored with the position of that part", async () => {
+  const { test, node } = await start(
+    1,
+    undefined,
+    (test) => test.node(1).router.buffer.setPipelineLimit("p", 2),
+  );
+  await test.time.advance(2 * RECORD_LIMITS.unstoredMs);
+  assert.deepEqual([acceptedOn(node), await positionOn(node)], [2, "after 20"]);
+});
+
+Deno.test("records without a copy are not counted, and are dropped when their partition moves", async () => {
+  const { test, node } = await start(3);
+  node.member.isCutOff = true;
+  await test.time.advance(30_000);
+  assert.deepEqual([node.ledger.accepted, acceptedOn(node)], [3, 0]);
+  void test.node(2).router.copies.claims.findOwners(
+    [{ sourceId: "src", partition: 0 }],
+    () => true,
+  );
+  await test.time.advance(1_000);
+  await test.return(1);
+  await test.time.advance(5_000);
+  assert.deepEqual([test.owner?.id, test.ledger.accepted], [2, 0]);
+});
+
+Deno.test("until all nodes know annotations, records with types stay in memory", async () => {
+  const { test, node } = await start(1, 4);
+  await test.time.advance(5 * RECORD_LIMITS.unstoredMs);
+  assert.equal(acceptedOn(node), 0);
+  await test.allowCopies();
+  assert.equal(acceptedOn(node), 3);
+});
+
+Deno.test("a client cannot push an annotation", async () => {
+  const { node } = await start(1);
+  const batch = decodeBatch(encodeBatch([withShape(encodeRecord({ sequence: 40 }), SHAPE)]));
+  const pushed = await node.router.intake.push([batch], { signal, onBackpressure() {} });
+  assert.deepEqual(statusesOf(pushed), ["rejected"]);
+});
