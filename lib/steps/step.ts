@@ -149,6 +149,8 @@ export type StepContext = {
   readonly freeMemoryBytes?: () => number;
   /** Where a source continues, by partition. */
   readonly positions?: () => ReadonlyMap<number, Uint8Array>;
+  /** Whether a sink of the source's pipeline has `exactlyOnce`. */
+  readonly hasExactlyOnce?: () => boolean;
   /** For temporary files; that of the system by default. */
   readonly spoolDir?: string;
   /** Opens the step again if a referenced file has changed. For work outside a call. */
@@ -364,9 +366,20 @@ type Kind<Role, Created, Options> = {
  */
 export type InputKind = "stable" | "rereadable" | "transient";
 
+export type SourceEdit = {
+  /** The names of the options that differ. */
+  readonly changed: readonly string[];
+  readonly hasDeadLetters: boolean;
+  readonly hasExactlyOnce: boolean;
+};
+
 export type SourceKind<Options = unknown> = Kind<"source", SourceStep, Options> & {
   /** It gets the options as `check` does. */
   readonly input: (written: Readonly<Record<string, unknown>>) => InputKind;
+  /** After another source had its id, it starts from the beginning instead of blocking. */
+  readonly ignoresOtherPositions?: boolean;
+  /** What an edit of its options makes it read again, to follow "source ID". */
+  readonly describeEdit?: (edit: SourceEdit) => string | undefined;
   /** Of a `stable` source: where it starts, to read the records after `offset` again with the same numbers. */
   readonly rewind?: (current: ResumePoint, offset: bigint) => ResumePoint;
   /** The first feature version in which its records keep their ids for `exactlyOnce`; undefined if they do not. */

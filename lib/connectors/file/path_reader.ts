@@ -75,15 +75,15 @@ export class PathReader {
 
   /** Throws when the signal is aborted. */
   async run(from: ResumePoint | undefined): Promise<void> {
-    const { name, partition, slots, watcher, onPresence, optionsChecksum } = this.options;
+    const { name, partition, slots, watcher, onPresence } = this.options;
     await this.context.files.resolve(name);
     this.#sequence = largest(from?.sequence ?? 0n, this.options.progress?.committed().offset ?? 0n);
     this.#pending = from && decodePending(from);
     if (from === undefined) await this.#noteListed();
     const position = from && decodeFilePosition(from);
-    // New options are meant to repair the lines that failed.
-    const failedOptions = position && "mark" in position && position.failedOptions;
-    this.#position = failedOptions && failedOptions !== optionsChecksum ? undefined : position;
+    this.#position = position && "mark" in position && this.#isRepair(position)
+      ? undefined
+      : position;
     const { endsWithInput, status } = this.context;
     if (endsWithInput) {
       // A file that waits for its turn counts too.
@@ -185,6 +185,7 @@ export class PathReader {
       unread.clear();
       reading.file.release();
       [this.#reading, this.#previous] = [undefined, reading.state];
+      if (!follow && isCopyOf(next, reading.state)) this.#position = reading.position;
       return undefined;
     }
     this.#reportRest(reading, isAtRest || this.context.endsWithInput === true);
@@ -265,7 +266,7 @@ export class PathReader {
    * among them, and only their old numbers identify the delivered ones as duplicates.
    */
   async #checkPending(path: string, resumed: FileReading | undefined): Promise<bigint | undefined> {
-    const { name, optionsChecksum, unread } = this.options;
+    const { name, unread } = this.options;
     const pending = this.#pending;
     if (pending === undefined) return undefined;
     if (pending.base === resumed?.position.base) return this.#pending = undefined;
@@ -275,14 +276,18 @@ export class PathReader {
     if (same !== undefined) {
       same.file.release();
       await this.#reportIfCut(same);
-      const { failedOptions, base } = same.position;
-      // New options are meant to repair the lines that failed.
-      return failedOptions && failedOptions !== optionsChecksum ? undefined : base;
+      return this.#isRepair(same.position) ? undefined : same.position.base;
     }
     if (unread.exists && !await unread.isElsewhere(name)) {
       await unread.reportVanished(`${name} was replaced before it was read`);
     }
     return undefined;
+  }
+
+  /** New options are meant to repair the lines that failed. The other lines would get new ids. */
+  #isRepair({ failedOptions }: FilePosition): boolean {
+    return ![0, this.options.optionsChecksum].includes(failedOptions) &&
+      !this.context.hasExactlyOnce?.();
   }
 
   /** Undefined if the file is gone for good; null if it may come back. */
@@ -293,7 +298,9 @@ export class PathReader {
     const { name, follow, isMatch, isOther, unread } = this.options;
     const resume = (file: OpenFile) => FileReading.resume(this.options, file, position);
     const before = "mark" in position ? position.file : { inode: position.inode, modifiedMs: 0 };
-    const isAtPath = (await readState(path))?.inode === before.inode;
+    const now = await readState(path);
+    const isAtPath = now?.inode === before.inode ||
+      ("mark" in position && isCopyOf(now, position.file));
     const atPath = isAtPath ? await this.#tryFile(path, resume) : undefined;
     if (atPath !== undefined) {
       // While the source runs, a shorter file can be one that is being written again.
@@ -406,6 +413,12 @@ export class PathReader {
   #report(problem: string | undefined): void {
     this.context.status.setWait(this.options.partition, problem);
   }
+}
+
+/** Archives keep whole seconds. Resuming also compares the content. */
+function isCopyOf(file: FileState | undefined, { size, modifiedMs }: FileState): boolean {
+  return file?.size === size &&
+    [modifiedMs, modifiedMs - modifiedMs % 1_000].includes(file.modifiedMs);
 }
 
 function largest(a: bigint, b: bigint): bigint {

@@ -13,7 +13,12 @@ import { PathReader } from "./path_reader.ts";
 import { checkCsvOptions, formatOptions, newerFormat } from "../../steps/options/format_options.ts";
 import { readStandardInput } from "./read_standard_input.ts";
 import { isStandardInput } from "../../steps/files/standard_input.ts";
-import { PermanentError, type SourceStep, type StepContext } from "../../steps/step.ts";
+import {
+  PermanentError,
+  type SourceEdit,
+  type SourceStep,
+  type StepContext,
+} from "../../steps/step.ts";
 import { checkFileLoop } from "./loop.ts";
 import { FILE_LIMITS } from "./limits.ts";
 import { UnreadInput } from "./unread_input.ts";
@@ -48,7 +53,7 @@ In CSV, a first line \`sep=;\` sets the delimiter. A column without a name becom
 headers are ignored.
 
 A line that cannot be read becomes a dead letter with its file and line, and the next one is read. If you then
-change the options of the source, such files are read again from the start. If a whole file is unreadable or
+change the options of the source, such files are read again from the start, unless a sink has \`exactlyOnce\`. If a whole file is unreadable or
 ambiguous, the stage shows as blocked with the reason, but other files are still read.
 
 ### Files that change
@@ -60,6 +65,7 @@ ambiguous, the stage shows as blocked with the reason, but other files are still
 | that line is continued later              | it is delivered again, in full                                             |
 | the file is overwritten                   | it is read from the start, unless the part that was read is unchanged      |
 | another file is moved to its place        | it is read from the start, also if it begins with the same lines           |
+| it is replaced by a copy with its time    | reading continues, as after \`cp -p\` or a restore                          |
 | a followed file is rotated                | the rest of the old file is read, then any rotated since, then the new one |
 | the path is a link that gets a new target | as a rotation                                                              |
 
@@ -82,6 +88,8 @@ must not match the names that rotated files get.`,
     if (typeof path !== "string") return 5;
     return isStandardInput(path) ? undefined : follow === false ? 4 : 5;
   },
+  ignoresOtherPositions: true,
+  describeEdit,
   inputPath: (config) => config.get("path"),
   checkLoop: checkFileLoop,
   // The errors of records that 0.2.0 has stored have no checksum.
@@ -89,6 +97,18 @@ must not match the names that rotated files get.`,
   sampleOptions: (path) => ({ path, follow: false }),
   create: (options, context, previous) => new FileSource(options, context, previous),
 });
+
+function describeEdit({ changed, hasDeadLetters, hasExactlyOnce }: SourceEdit): string | undefined {
+  if (changed.includes("path")) {
+    return "has another path; a file that it has read is delivered again if a pattern replaces its " +
+      "path or the reverse, or if its path is written differently; move such files away first";
+  }
+  if (!hasDeadLetters || changed.every((name) => name === "follow")) return undefined;
+  return hasExactlyOnce
+    ? "does not read files with unreadable lines again, since exactlyOnce would repeat their other " +
+      "rows; correct the dead letters, or use offsets delete"
+    : "reads files with unreadable lines again from the start, so their other lines are repeated";
+}
 
 /** How often the run of a removed file checks whether that matches again. */
 const REMOVED_POLL_MS = 1_000;

@@ -30,7 +30,7 @@ export function findEditEffects(
   backlog?: Backlog,
 ): EditEffect[] {
   const ofOffsets = after.stages.filter(isBuiltInSource)
-    .flatMap((source) => effectOnOffsets(source, before, after) ?? []);
+    .flatMap((source) => effectOnOffsets(source, before, after, backlog) ?? []);
   if (backlog === undefined) return ofOffsets;
   const [old, current] = [identitiesOf(before), identitiesOf(after)];
   return [
@@ -57,11 +57,22 @@ function effectOnOffsets(
   source: Stage,
   before: PipelineSpec,
   after: PipelineSpec,
+  backlog: Backlog | undefined,
 ): EditEffect | undefined {
   const { id } = source;
   const sources = before.stages.filter(isBuiltInSource);
   const own = sources.find((it) => it.id === id);
-  if (own !== undefined && targetOf(own) === targetOf(source)) return undefined;
+  const ofOptions = own?.builtin === source.builtin
+    ? findStep("source", source.builtin)?.describeEdit?.({
+      changed: [...own.config.keys(), ...source.config.keys()].filter((name) =>
+        own.config.get(name) !== source.config.get(name)
+      ),
+      hasDeadLetters: (backlog?.deadCounts.get(id) ?? 0) > 0,
+      hasExactlyOnce: after.stages.some(isExactlyOnce),
+    })
+    : undefined;
+  const effect = ofOptions === undefined ? undefined : warning(`source ${id} ${ofOptions}`);
+  if (own !== undefined && targetOf(own) === targetOf(source)) return effect;
   const isSame = (stage: Stage) => targetOf(stage) === targetOf(source);
   const former = sources.find((it) =>
     isSame(it) && !after.stages.some((stage) => stage.id === it.id && isSame(stage))
@@ -72,6 +83,7 @@ function effectOnOffsets(
         `set id: ${former.id} to keep them`,
     );
   }
+  if (effect !== undefined) return effect;
   return own === undefined ? note(`source ${id} is new, and starts without offsets`) : warning(
     `source ${id} has another input, but keeps its offsets; give it a new id to start without them`,
   );

@@ -23,6 +23,7 @@ import {
 } from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
 import { PipelineCopies, replicasOf, sourceOfChanges } from "./mirror_copies.ts";
+import { openPosition } from "./position_envelope.ts";
 
 type Committed = {
   readonly offset: bigint;
@@ -140,7 +141,9 @@ export class Mirrors implements MirrorAccess {
     const startMs = clock.monotonic();
     for (let [offset, movedMs] = [-1n, startMs];; await sleep(timers, POLL_MS, signal)) {
       const committed = this.options.state().offsets.get(sourceId)?.get(0);
-      if (committed?.position !== undefined && isReached(committed.position.bytes)) return;
+      if (
+        committed?.position !== undefined && isReached(openPosition(committed.position.bytes).state)
+      ) return;
       const nowMs = clock.monotonic();
       if (committed && committed.offset !== offset) [offset, movedMs] = [committed.offset, nowMs];
       const { verifyStallMs, verifyWaitMs } = STEP_LIMITS;

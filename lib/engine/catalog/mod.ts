@@ -26,3 +26,4 @@ export {
 } from "./validate_steps.ts";
 export { Mirrors, type TableVerdict } from "./mirrors.ts";
 export { findBuiltInSource, inputOf, splitVersionOf } from "./delivery_ids.ts";
+export { openPosition, sealPosition, stateFor } from "./position_envelope.ts";

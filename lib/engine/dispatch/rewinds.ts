@@ -2,10 +2,16 @@
 import { ConveyorError, type Millis, type Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { type PartitionId, REWINDS_VERSION } from "../../cluster/state/mod.ts";
-import type { PipelineSpec } from "../../model/pipeline/mod.ts";
+import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import type { Numbering } from "../../model/record/mod.ts";
-import type { SourceKind, SourcePartition } from "../../steps/mod.ts";
-import { findBuiltInSource, findStep, inputOf } from "../catalog/mod.ts";
+import type { ResumePoint, SourcePartition } from "../../steps/mod.ts";
+import {
+  findBuiltInSource,
+  findStep,
+  inputOf,
+  openPosition,
+  sealPosition,
+} from "../catalog/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
 import type { StepAccess } from "../services/step_service.ts";
 
@@ -32,13 +38,15 @@ export function findSourcePartition(
   // The keys of earlier runs would filter the records.
   const filtersRepeats = access.job !== undefined &&
     spec.stages.some(({ builtin }) => findStep("transform", builtin)?.keepsKeys);
-  const findStart = source && !filtersRepeats && state.featureVersion >= REWINDS_VERSION
-    ? findStep("source", source.builtin)?.rewind
-    : undefined;
+  const canRewind = source !== undefined &&
+    findStep("source", source.builtin)?.rewind !== undefined && !filtersRepeats &&
+    state.featureVersion >= REWINDS_VERSION;
   return {
     generation: entry.resetRevision ?? 0,
     isOwned: entry.ownership?.owner === nodeId,
-    rewind: findStart && ((offset) => rewind({ sourceId, partition }, offset, findStart, options)),
+    rewind: canRewind
+      ? (offset) => rewind({ sourceId, partition }, offset, source, options)
+      : undefined,
   };
 }
 
@@ -46,7 +54,7 @@ export function findSourcePartition(
 async function rewind(
   id: PartitionId,
   offset: bigint,
-  findStart: NonNullable<SourceKind["rewind"]>,
+  source: Stage,
   { records, timers, signal }: RewindOptions,
 ): Promise<void> {
   const partition = records.buffer.source(id.sourceId).partition(id.partition);
@@ -59,11 +67,13 @@ async function rewind(
     if (partition.epoch === 0) throw new ConveyorError("unavailable", "the partition has moved");
     const current = records.positions.latest(partition);
     if (current === undefined || partition.committedOffset <= offset) return;
-    const start = findStart({ sequence: current.sequence, position: current.bytes }, offset);
-    await records.partitions.resetOffset(id, offset, {}, {
-      sequence: start.sequence,
-      bytes: start.position,
-    });
+    const from = { sequence: current.sequence, position: openPosition(current.bytes).state };
+    const { sequence, position } = findStep("source", source.builtin)?.rewind?.(
+      from,
+      offset,
+    ) as ResumePoint;
+    const bytes = sealPosition(source, position, records.state.featureVersion);
+    await records.partitions.resetOffset(id, offset, {}, { sequence, bytes });
   } finally {
     partition.isRewinding = false;
   }

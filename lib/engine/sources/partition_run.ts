@@ -8,6 +8,7 @@ import type { Logger } from "../../base/telemetry/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { toBatch } from "./encode_read.ts";
 import { pushUnlessStalled } from "./stalled_push.ts";
+import { openPosition } from "../catalog/mod.ts";
 
 export type PartitionRunOptions = {
   readonly source: SourceStep;
@@ -20,6 +21,9 @@ export type PartitionRunOptions = {
   readonly logger: Logger;
   /** Whether records are stored before they are delivered. `isRebased`: see `Progress.rebase`. */
   readonly storesFirst: (isRebased: boolean) => boolean;
+  /** See `sealPosition` and `stateFor`. */
+  readonly seal: (state: Uint8Array) => Uint8Array;
+  readonly unseal: (bytes: Uint8Array) => Uint8Array;
   /** Whether this failure of the source ends the run. */
   readonly failsForGood: (error: unknown) => boolean;
 };
@@ -107,7 +111,7 @@ export class PartitionRun {
   }
 
   async #readOwned(partition: Partition, onProgress: () => void): Promise<void> {
-    const { source, sourceId, plane, records: router, storesFirst } = this.options;
+    const { source, sourceId, plane, records: router, storesFirst, seal, unseal } = this.options;
     const { signal } = this.#abort;
     await router.positions.load(partition);
     const latest = router.positions.latest(partition);
@@ -116,7 +120,7 @@ export class PartitionRun {
     const push: Push = async (records) => {
       signal.throwIfAborted();
       if (records.length === 0) return { duplicateCount: 0 };
-      const reading = { signal, storesFirst: storesFirst(isRebased) };
+      const reading = { signal, seal, storesFirst: storesFirst(isRebased) };
       isRebased = false;
       const duplicateCount = await router.reads.add(partition, records, reading);
       sequence = records.at(-1)?.sequence ?? sequence;
@@ -129,16 +133,19 @@ export class PartitionRun {
       rebase: () => void (isRebased = true),
       committed: () => {
         const current = plane.localState.offsets.get(sourceId)?.get(this.number);
-        return { offset: current?.offset ?? 0n, position: current?.position?.bytes };
+        return {
+          offset: current?.offset ?? 0n,
+          position: current?.position && openPosition(current.position.bytes).state,
+        };
       },
-      mark: (bytes) => {
+      mark: (state) => {
         if (signal.aborted) return;
-        router.positions.mark(partition, { sequence, bytes });
+        router.positions.mark(partition, { sequence, bytes: seal(state) });
         router.onProgress(partition);
       },
     };
     signal.throwIfAborted();
-    const from = latest && { sequence, position: latest.bytes };
+    const from = latest && { sequence, position: unseal(latest.bytes) };
     await source.run(this.number, from, push, signal, progress);
   }
 

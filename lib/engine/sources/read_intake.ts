@@ -36,6 +36,8 @@ export type ReadIntakeOptions = NodeParts & {
 export type Reading = {
   /** Aborted at the latest when the epoch of the partition ends. */
   readonly signal: AbortSignal;
+  /** Returns the stored form of a position. */
+  readonly seal: (state: Uint8Array) => Uint8Array;
   /** See `Provisional`. */
   readonly storesFirst: boolean;
 };
@@ -73,7 +75,7 @@ export class ReadIntake {
       wallMs: clock.wall(),
     };
     const batch = new ReadBatch(records, origin);
-    const knownCount = this.#skipKnown(partition, records);
+    const knownCount = this.#skipKnown(partition, records, reading);
     for (let from = knownCount; from < records.length;) {
       const pipelineIds = await this.#waitForNode(partition, signal);
       signal.throwIfAborted();
@@ -84,7 +86,7 @@ export class ReadIntake {
       }
       const run = toRun(batch, from, to, audiences.get(pipelineIds));
       run.provisional = { epoch: partition.epoch, storesFirst, phase: "memory" };
-      run.sourcePosition = positionAt(given, to - 1);
+      run.sourcePosition = positionAt(given, to - 1, reading);
       run.storedAt = clock.monotonic();
       buffer.addProvisional(
         partition,
@@ -101,14 +103,14 @@ export class ReadIntake {
   }
 
   /** A source with stable numbers can resume before records that have no position. */
-  #skipKnown(partition: Partition, records: SourceBatch): number {
+  #skipKnown(partition: Partition, records: SourceBatch, { seal }: Reading): number {
     const { nextNumber } = partition;
     let count = 0;
     while (count < records.length && records.sequenceAt(count) < nextNumber) count++;
     this.options.intake.addCount("duplicate", count);
     if (count === records.length) {
-      const { sequence, position: bytes } = records.at(-1) as SourceRecord;
-      this.options.positions.mark(partition, { sequence, bytes });
+      const { sequence, position } = records.at(-1) as SourceRecord;
+      this.options.positions.mark(partition, { sequence, bytes: seal(position) });
     }
     return count;
   }
@@ -150,10 +152,13 @@ function findEnd(records: SourceRecords, from: number, room: number): number {
 }
 
 /** A position within a batch is costly, and most are never needed. A list is not kept for it. */
-function positionAt(records: SourceRecords, index: number): () => Uint8Array {
-  if (records instanceof SourceBatch) return records.parts.positionAt.bind(undefined, index);
+function positionAt(records: SourceRecords, index: number, { seal }: Reading): () => Uint8Array {
+  if (records instanceof SourceBatch) {
+    const { parts } = records;
+    return () => seal(parts.positionAt(index));
+  }
   const { position } = records[index] as SourceRecord;
-  return () => position;
+  return () => seal(position);
 }
 
 function toRun(batch: ReadBatch, from: number, to: number, audience: Audience): RecordRun {

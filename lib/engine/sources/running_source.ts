@@ -1,9 +1,10 @@
 import { type Clock, ConveyorError, messageOf, type Millis, type Rng } from "../../base/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
-import { findStep, openSource } from "../catalog/mod.ts";
+import { findStep, openPosition, openSource, sealPosition, stateFor } from "../catalog/mod.ts";
 import {
   fromStageConfig,
   PermanentError,
+  restartRemedy,
   type SourceKind,
   type SourceStep,
   StageNotices,
@@ -21,6 +22,8 @@ export type RunningSourceOptions =
     | "sourceId"
     | "status"
     | "storesFirst"
+    | "seal"
+    | "unseal"
     | "failsForGood"
   >
   & {
@@ -93,6 +96,7 @@ export class RunningSource {
       logger,
       status,
       featureVersion: () => options.plane.localState.featureVersion,
+      hasExactlyOnce: () => options.records.pipelines.get(pipelineId)?.hasExactlyOnce === true,
       positions: () => this.#findPositions(),
     };
     const given = fromStageConfig(stage.config);
@@ -100,8 +104,8 @@ export class RunningSource {
     const input = kind.input(writtenOptions(kind, given));
     const storesFirst = (isRebased: boolean): boolean => {
       if (stepAccess.job?.keepsPositions === false) return false;
-      const needsIds = options.records.pipelines.get(pipelineId)?.hasExactlyOnce === true;
-      return input === "transient" || (needsIds && (isRebased || input === "rereadable"));
+      return input === "transient" ||
+        (context.hasExactlyOnce() && (isRebased || input === "rereadable"));
     };
     const { isLocal = false } = kind;
     // A job does not wait for a file as it does for a server.
@@ -115,6 +119,8 @@ export class RunningSource {
       sourceId,
       status,
       storesFirst,
+      seal: (state) => sealPosition(stage, state, context.featureVersion()),
+      unseal: (bytes) => stateFor(kind, input === "stable", bytes, restartRemedy(context)),
       failsForGood,
     };
   }
@@ -213,7 +219,7 @@ export class RunningSource {
     for (const [number, committed] of plane.localState.offsets.get(sourceId) ?? []) {
       const partition = buffer.findPartition(sourceId, number);
       const position = partition ? positions.latest(partition) : committed.position;
-      if (position !== undefined) found.set(number, position.bytes);
+      if (position !== undefined) found.set(number, openPosition(position.bytes).state);
     }
     return found;
   }

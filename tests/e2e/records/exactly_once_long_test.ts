@@ -7,6 +7,7 @@ import { PROTOS } from "../../support/nodes.ts";
 import { PostingNode, webService } from "../../support/posting_node.ts";
 import { until } from "../../support/until.ts";
 import { rows } from "../../support/jobs.ts";
+import { run } from "../../support/commands.ts";
 
 const ROWS = 30_000;
 
@@ -107,6 +108,23 @@ Deno.test("exactlyOnce over crashes, resets, a new pipeline and a restored datab
       await posting.post("posts", { id: 5 });
       await finish("posts", 4);
       await posting.when("posts", ({ state }) => state !== "blocked");
+    });
+
+    await t.step("a file keeps its ids with new options, and as a copy of itself", async () => {
+      const path = join(posting.folder, "kept.jsonl");
+      database.exec("create table kept (id)");
+      await Deno.writeTextFile(path, `${rows(1, 100)}{"id":}\n`);
+      await posting.apply({ kept: { source: { file: path }, sink: sinkOf("kept") } });
+      await posting.when("kept", ({ ledger }) => ledger.dead === 1);
+      await posting.apply({
+        kept: { source: { file: { path, format: "jsonl" } }, sink: sinkOf("kept") },
+      });
+      await posting.node.stop();
+      await run("cp", "-p", path, `${path}.copy`);
+      await Deno.rename(`${path}.copy`, path);
+      await posting.start();
+      await posting.when("kept", ({ state }) => state === "finished");
+      assert.equal(countOf("kept"), 100);
     });
 
     await t.step("after a restore, every file resumes where the database is", async () => {

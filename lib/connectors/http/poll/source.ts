@@ -37,6 +37,7 @@ export const POLL = source({
       (check) => check(written),
     ),
   input: () => "rereadable",
+  ignoresOtherPositions: true,
   create: (options, context, previous) => new PollSource(options, context, previous),
 });
 
