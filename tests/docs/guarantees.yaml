@@ -40,7 +40,7 @@ docs/records.md:
       - file: lib/engine/dispatch/dispatcher_test.ts
         name: a record that is damaged on disk becomes a dead letter
     A node is lost while the other disks are full:
-      # Not asserted: the last three columns with full disks.
+      # Not asserted: dead letters with full disks.
       - file: tests/cluster/bad_disks_long_test.ts
         name: a takeover on disks that are 90 % full delivers everything
       - file: lib/engine/copies/bad_disks_test.ts
@@ -79,53 +79,28 @@ docs/records.md:
       - file: lib/engine/dispatch/failing_batch_test.ts
         name: "10 failing records block the stage and wait"
 
-  Backpressure:
-    "`file` and `s3` without `follow`; `kafka`, `generate`, SQL databases":
-      # Not asserted: the two limits, s3, kafka and generate.
-      - file: tests/e2e/records/read_again_long_test.ts
-        name: crashes in the middle of a file leave ids, ledger and dead letters exact
-      - file: tests/e2e/mirror/cases_long_test.ts
-        name: rows that are read again count once
-    all other sources, and `once --data-dir`:
+  Built-in sources:
+    "finishes within a second":
+      - file: lib/engine/sources/late_writes_test.ts
+        name: "records that finish at once are never stored, and count from their commit on"
+    "waits longer, has a dead letter, or meets a stop, `disable` or a move":
+      - file: lib/engine/sources/late_writes_test.ts
+        name: "records that wait outlive their node, with their types and their position"
+      - file: tests/contract/sources/same_output_long_test.ts
+        name: "on a node, also after kill -9 with the input gone"
       - file: tests/e2e/records/waiting_records_long_test.ts
-        name: a post is delivered from the disk
+        name: "records of a disabled pipeline are drained without their file"
+    "meets a crash before either":
+      - file: lib/engine/sources/late_writes_test.ts
+        name: "records without a copy are not counted, and are dropped when their partition moves"
       - file: tests/e2e/records/read_again_long_test.ts
-        name: a job delivers what its last run has read, also after the file was replaced
-      - file: tests/e2e/records/read_again_long_test.ts
-        name: a restart does not add the waiting items of an API again
+        name: "crashes in the middle of a file leave ids, ledger and dead letters exact"
 
   Rare cases:
-    A file is replaced, truncated or removed while its records wait in memory, and the node restarts:
-      - file: tests/e2e/records/read_again_long_test.ts
-        name: a file that is replaced while its records wait is reported after a restart
-      - file: tests/e2e/records/vanished_input_long_test.ts
-        name: the notice of a removed file outlives restarts until it is dismissed
-      - file: lib/connectors/file/source_changes_test.ts
-        name: a file that has lost its undelivered end is a warning
-    That file matches a pattern, is compressed or binary, and was partly delivered:
-      # Not asserted: a binary file.
-      - file: tests/e2e/records/waiting_records_long_test.ts
-        name: the rest of a removed compressed file is lost without a warning
-    Lines that wait in memory are edited in place, and the node restarts:
-      - file: tests/e2e/records/waiting_records_long_test.ts
-        name: a line that was edited in place is delivered as edited
-    Rows of PostgreSQL or MySQL have changed when a restart reads them again:
-      - file: lib/engine/sources/row_numbering_test.ts
-        name: from the first row that differs, rows get new numbers, and keep those
-    Waiting rows of `postgres` or `mysql` are deleted, and the node restarts:
-      # Not asserted: mysql, and the cases without a warning.
-      - file: tests/e2e/mirror/cases_long_test.ts
-        name: deleted rows keep their dead letters, and lost ones are reported
-    Such rows are read again by another node, or while a node is absent:
-      - file: lib/engine/sources/row_numbering_test.ts
-        name: no number is given again where a higher one can pass it
-    Such a source moves to another node while rows wait, or its first read is interrupted:
+    "A node crashes within a second of reading from a SQL database, `s3` or `poll`":
       # Not asserted: the repeats, which the row only allows.
-      - file: tests/cluster/moved_sources_long_test.ts
-        name: waiting rows of postgres and items of poll arrive after their node is stopped
-    A node restarts while records of a disabled pipeline wait in memory:
-      - file: tests/e2e/records/waiting_records_long_test.ts
-        name: records of a disabled pipeline leave the counts until it is enabled
+      - file: lib/engine/sources/late_writes_test.ts
+        name: "records without a copy are not counted, and are dropped when their partition moves"
     A node is suspended during a call for longer than `records.owner_timeout_secs`:
       - file: lib/engine/copies/rare_cases_test.ts
         name: an owner that is suspended during a call repeats only that batch
@@ -136,10 +111,6 @@ docs/records.md:
       # Not asserted: the return of discarded ones, which the row only allows.
       - file: lib/engine/copies/bad_disks_test.ts
         name: "a finished replay does not come back as a dead letter: ${loss}"
-    A node of a cluster stops while items of `poll` wait:
-      # Not asserted: the repeats, which the row only allows.
-      - file: tests/cluster/moved_sources_long_test.ts
-        name: waiting rows of postgres and items of poll arrive after their node is stopped
     A node restarts, or a partition moves, during a replay:
       # Not asserted: the repeats, which the row only allows.
       - file: lib/engine/all_nodes/cluster_records_test.ts
@@ -215,7 +186,7 @@ docs/exactly-once.md:
       - file: tests/e2e/records/exactly_once_long_test.ts
         name: posts arrive once, and a database that goes back is reported
       - file: lib/connectors/postgres/exactly_once_long_test.ts
-        name: a lost commit names its offsets reset, unless the checkpoint lags
+        name: lost commits take their partitions back, unless the checkpoint lags
 
   Sources:
     "`kafka`, `generate`":
@@ -224,9 +195,16 @@ docs/exactly-once.md:
         name: exactlyOnce takes the sources whose records keep their ids
       - file: tests/e2e/records/exactly_once_limits_long_test.ts
         name: a job writes generated rows again only without --data-dir
-    "`file` without `follow`":
+    "`file`, also followed":
       - file: tests/e2e/records/exactly_once_long_test.ts
-        name: the parts of a file arrive once, although the node is killed
+        name: "the parts of a file arrive once, although the node is killed"
+      - file: tests/e2e/records/exactly_once_long_test.ts
+        name: "after a restore, every file resumes where the database is"
+      - file: tests/e2e/records/exactly_once_long_test.ts
+        name: "a file keeps its ids with new options, and as a copy of itself"
+    "`s3`":
+      - file: tests/e2e/records/exactly_once_long_test.ts
+        name: "rows of s3 and of a followed file arrive once after a kill"
     "`http`":
       - file: tests/e2e/records/exactly_once_limits_long_test.ts
         name: a repeated post is written once for each branch
@@ -235,11 +213,9 @@ docs/exactly-once.md:
         name: exactlyOnce takes the sources whose records keep their ids
       - file: tests/simulation/first_seeds_long_test.ts
         name: ten runs with exactlyOnce have each row once
-    a followed file, a `path` by reference, standard input, `s3`, `poll`:
+    "standard input, `poll`":
       - file: lib/steps/database/sql/exactly_once/check_test.ts
-        name: exactlyOnce is refused with the reason
-      - file: lib/steps/database/sql/exactly_once/sources_test.ts
-        name: exactlyOnce refuses a path by reference and s3
+        name: "exactlyOnce is refused with the reason"
     "`postgres`, `postgres_changes`, `mysql`, `mysql_changes`":
       - file: lib/steps/database/sql/exactly_once/sources_test.ts
         name: exactlyOnce refuses every SQL source
@@ -251,7 +227,11 @@ docs/exactly-once.md:
       - file: tests/e2e/mysql/exactly_once_steps.ts
         name: an earlier owner, and a table without transactions, are refused
         runBy: tests/e2e/mysql/servers_long_test.ts
-    An edit changes `table` or removes a `split`:
+    "An edit replaces the `path` of a file by a pattern":
+      # Not asserted: the repeats; only the warning is.
+      - file: lib/engine/catalog/edit_effects_test.ts
+        name: "edits that repeat rows get a warning"
+    An edit changes `table`, removes a `split` or changes its items:
       - file: tests/e2e/records/exactly_once_limits_long_test.ts
         name: a waiting record is written again after an edit of table, split or the option
     The option is added while records wait:
@@ -270,7 +250,7 @@ docs/exactly-once.md:
     A node crashes, and the database loses only the 2 seconds before that:
       # Not asserted: the 2 seconds.
       - file: lib/connectors/postgres/exactly_once_long_test.ts
-        name: a lost commit names its offsets reset, unless the checkpoint lags
+        name: lost commits take their partitions back, unless the checkpoint lags
 
 docs/mirror.md:
   Schema changes:

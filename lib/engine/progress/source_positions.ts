@@ -116,7 +116,8 @@ export class SourcePositions {
   }
 
   async #search({ run, from, to }: RunPart): Promise<SourcePosition | undefined> {
-    for (let end = to, start = to; end > from && run.isStored; end = start) {
+    for (let start = to; start > from && run.isStored;) {
+      const end = start;
       for (let bytes = 0; start > from && bytes < SEARCHED_BYTES;) bytes += run.sizes[--start] ?? 0;
       const records = await this.options.writer.read(positionsOf([{ run, from: start, to: end }]));
       for (let i = end - 1; i >= start; i--) {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { RECORD_LIMITS } from "../../base/mod.ts";
+import { ConveyorError, RECORD_LIMITS } from "../../base/mod.ts";
 import { type Shape, withShape } from "../../model/record/mod.ts";
 import { encodeBatch } from "../copies/ownership/hand_over_sender.ts";
 import { type ClusterNode, TestCluster } from "../copies/ownership/fixtures_test.ts";
@@ -95,6 +95,7 @@ Deno.test("a batch that fits only in part is stored with the position of that pa
 Deno.test("records without a copy are not counted, and are dropped when their partition moves", async () => {
   const { test, node } = await start(3);
   node.member.isCutOff = true;
+  node.member.callMember = () => Promise.reject(new ConveyorError("unavailable", "cut off"));
   await test.time.advance(30_000);
   assert.deepEqual([node.ledger.accepted, acceptedOn(node)], [3, 0]);
   void test.node(2).router.copies.claims.findOwners(

@@ -18,9 +18,19 @@ export const ROW_COUNT = 3;
 const valuesWith = (bytes: string) =>
   `(1, 1.50, 2.0, '2026-03-01', ${bytes}), (2, 3.00, 4.0, '2026-03-02', null), (3, null, null, null, null)`;
 
-export type Systems = Awaited<ReturnType<typeof startSystems>>;
+export type Systems = {
+  /** As in a manifest, by name. */
+  readonly sources: Readonly<Record<string, object>>;
+  readonly sql: postgres.Sql;
+  pipelinesOf(run: string): string[];
+  fill(): Promise<void>;
+  empty(): Promise<void>;
+  setSink(state: "up" | "down"): Promise<void>;
+  writePipelines(run: string, node?: number): Promise<string>;
+  outputOf(run: string): Promise<Record<string, string[]>>;
+};
 
-export async function startSystems(stack: AsyncDisposableStack, folder: string) {
+export async function startSystems(stack: AsyncDisposableStack, folder: string): Promise<Systems> {
   const settings = ["wal_level = logical", "max_replication_slots = 30"];
   const server = stack.use(await TestPostgres.start("server", { settings }));
   const sql = stack.adopt(postgres(server.url, { onnotice() {} }), (it) => it.end());

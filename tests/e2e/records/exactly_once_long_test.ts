@@ -8,6 +8,7 @@ import { PostingNode, webService } from "../../support/posting_node.ts";
 import { until } from "../../support/until.ts";
 import { rows } from "../../support/jobs.ts";
 import { run } from "../../support/commands.ts";
+import { MockS3 } from "../../support/s3/mock.ts";
 
 const ROWS = 30_000;
 
@@ -108,6 +109,34 @@ Deno.test("exactlyOnce over crashes, resets, a new pipeline and a restored datab
       await posting.post("posts", { id: 5 });
       await finish("posts", 4);
       await posting.when("posts", ({ state }) => state !== "blocked");
+    });
+
+    await t.step("rows of s3 and of a followed file arrive once after a kill", async () => {
+      await using s3 = new MockS3();
+      let status = 503;
+      await using other = webService(() => status);
+      const path = join(posting.folder, "followed.jsonl");
+      s3.put("a.jsonl", rows(1, 20));
+      await Deno.writeTextFile(path, rows(1, 20));
+      for (
+        const [name, source] of Object.entries({
+          objects: { s3: s3.options },
+          followed: { file: { path, follow: true } },
+        })
+      ) {
+        status = 503;
+        database.exec(`create table ${name} (id)`);
+        // The second sink keeps the offset from passing the written rows.
+        await posting.apply({
+          [name]: { source, sinks: [sinkOf(name), { http: { url: other.url } }] },
+        });
+        await until("the rows", () => countOf(name) === 20 || undefined, { everyMs: 5 });
+        await posting.node.crash();
+        status = 200;
+        await posting.start();
+        await posting.when(name, ({ ledger }) => ledger.delivered >= 20);
+        assert.equal(countOf(name), 20);
+      }
     });
 
     await t.step("a file keeps its ids with new options, and as a copy of itself", async () => {
