@@ -54,6 +54,7 @@ function records(): RecordSource {
     capacity: 10,
     ledger,
     replays,
+    unacceptedCount: 0,
     onOneDisk: 4,
     stages: [stage],
   };

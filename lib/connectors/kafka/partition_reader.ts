@@ -68,6 +68,8 @@ export class PartitionReader {
       ? decodePosition(from.position)
       : this.#position;
     if (stored.topic !== topic) {
+      // No message of the other topic has a number.
+      if (from?.sequence === 0n) return await this.run(undefined, push);
       throw this.#needsReset(
         "the committed offset belongs to what this source read before it was changed",
       );

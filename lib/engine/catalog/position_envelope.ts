@@ -1,7 +1,6 @@
 /** The stored form of every position: what the source was reading, then the state that it has encoded. */
 import { Buffer } from "node:buffer";
 import { concatBytes, NO_BYTES } from "../../base/mod.ts";
-import { ANNOTATIONS_VERSION } from "../../cluster/state/mod.ts";
 import { type ConfiguredStep, PermanentError, type SourceKind } from "../../steps/mod.ts";
 
 export type PositionEnvelope = {
@@ -12,6 +11,8 @@ export type PositionEnvelope = {
   readonly state: Uint8Array;
 };
 
+/** The first feature version whose nodes open it. */
+const ENVELOPE_SINCE = 5;
 /** No earlier position starts with the first byte, which UTF-8 lacks. The second is the version. */
 const PREFIX = Uint8Array.of(0xff, 1);
 const NEWLINE = 0x0a;
@@ -24,7 +25,7 @@ export function sealPosition(
   state: Uint8Array,
   featureVersion: number,
 ): Uint8Array {
-  if (featureVersion < ANNOTATIONS_VERSION) return state;
+  if (featureVersion < ENVELOPE_SINCE) return state;
   const input = INPUT_OPTIONS.flatMap((name) => config.get(name) ?? []).join(" ").slice(
     0,
     INPUT_CHARS,
