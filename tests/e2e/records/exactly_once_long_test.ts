@@ -152,7 +152,13 @@ Deno.test("exactlyOnce over crashes, resets, a new pipeline and a restored datab
       await run("cp", "-p", path, `${path}.copy`);
       await Deno.rename(`${path}.copy`, path);
       await posting.start();
-      await posting.when("kept", ({ state }) => state === "finished");
+      await until("the file is read", async () => {
+        const { status } = await posting.node.call(PROTOS.admin.GetPipeline, {
+          pipeline_id: "kept",
+        });
+        return status?.stage_statuses.source?.finished && status.ledger?.waiting === "0" ||
+          undefined;
+      });
       assert.equal(countOf("kept"), 100);
     });
 
