@@ -109,9 +109,9 @@ export class CopyStatus {
 
   /** Every status visits all partitions, so it makes no object for one that is copied. */
   *#uncopiedParts(): Generator<RunPart> {
-    const { plane: { localState }, driver: { core }, isVerified } = this.options;
+    const { plane: { localState }, driver: { core }, placement, isVerified } = this.options;
     // Other nodes go on without this one only when they know that all is copied.
-    const isKnown = isVerified() && core.letters.wasComplete;
+    const isKnown = isVerified() && (core.letters.wasComplete || !placement.isOn);
     for (const source of this.#copiedSources()) {
       const offsets = localState.offsets.get(source.id);
       for (const { key, number, numbered, unnumbered } of source.partitions()) {
