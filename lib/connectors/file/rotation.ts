@@ -41,7 +41,12 @@ export function findCandidates(
   const isCopy = (sibling: Sibling) =>
     sibling.inode !== inode && shapeOf(path, sibling.path) !== undefined &&
     toSeconds(sibling.modifiedMs) >= toSeconds(modifiedMs);
-  return [...siblings.filter((it) => it.inode === inode), ...siblings.filter(isCopy)];
+  const same = siblings.filter((it) => it.inode === inode);
+  const copies = siblings.filter(isCopy);
+  // Compressing a file frees its inode, which any new file can get.
+  const isDoubtful = same.some((it) => shapeOf(path, it.path) === undefined);
+  const packed = isDoubtful ? copies.filter((it) => it.path.endsWith(".gz")) : [];
+  return [...new Set([...packed, ...same, ...copies])];
 }
 
 /**
