@@ -6,7 +6,14 @@ import { hash } from "node:crypto";
 import { join } from "@std/path";
 import { FatalError } from "../../base/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
-import { DONE, holdOf, type Step, type StepResult, StepUnavailableError } from "../../steps/mod.ts";
+import {
+  DONE,
+  type Hold,
+  holdOf,
+  type Step,
+  type StepResult,
+  StepUnavailableError,
+} from "../../steps/mod.ts";
 import { findStep, identitiesOf } from "../../engine/catalog/mod.ts";
 import type { StepRecord } from "../../model/record/mod.ts";
 import { decodeChecksummed, encodeChecksummed, saveFile } from "../../cluster/storage/mod.ts";
@@ -15,7 +22,7 @@ import { idOf, type Origin, originOf } from "./origin.ts";
 const KIND = "partial deliveries";
 
 /** `name` has the sink and the record. */
-type Delivery = Origin & { readonly name: string };
+type Delivery = Origin & { readonly name: string; readonly hold?: Hold | undefined };
 type Stored = [name: string, sourceId: string, partition: number, sequence: string];
 
 export class PartialDeliveries {
@@ -71,7 +78,8 @@ export class PartialDeliveries {
         const note = (some: readonly (StepResult | undefined)[]) =>
           open.forEach((index, i) => {
             results[index] = some[i];
-            if (some[i]?.kind === "done" && !holdOf(some[i])) this.#deliveries.push(all[index]!);
+            if (some[i]?.kind !== "done") return;
+            this.#deliveries.push({ ...all[index]!, hold: holdOf(some[i]) });
           });
         try {
           if (open.length > 0) note(await sink.call(records.pick(open), signal));
@@ -94,6 +102,7 @@ export class PartialDeliveries {
   async save(): Promise<void> {
     // Only a sequence number says that it is the same record.
     const stored = this.#deliveries.filter(({ sequence }) => sequence > 0n)
+      .filter(({ hold }) => hold === undefined || hold.state === "written")
       .map((it): Stored => [it.name, it.sourceId, it.partition, String(it.sequence)]);
     const bytes = new TextEncoder().encode(JSON.stringify(encodeChecksummed(KIND, stored)));
     try {
