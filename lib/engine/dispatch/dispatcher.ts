@@ -280,6 +280,7 @@ export class Dispatcher implements RunnerEvents {
     }
     for (const { pipelineId: id, waiting } of buffer.backlogs()) {
       const runner = this.#runners.get(id);
+      this.held.flushIfDrained(id);
       if (pipelines.get(id) === undefined) {
         if (waiting > 0 || runner !== undefined) void this.#discardDeleted(id);
       } else if (runner !== undefined) runner.onPipelinesChanged();

@@ -96,6 +96,7 @@ export class HeldBatches {
     }
     // Only the oldest: the next objects would be tiny.
     if (pipeline.weight >= 1) { for (const hold of oldestHolds(pipeline)) hold.flush(); }
+    this.flushIfDrained(slice.pipelineId);
     const hasEnded = holds.some(({ state }) => state === "written" || state === "lost");
     if (hasEnded) queueMicrotask(() => this.#advance(slice.pipelineId));
     if (this.#isStopping) queueMicrotask(this.options.onChange);
@@ -103,6 +104,13 @@ export class HeldBatches {
 
   flush(pipelineId: string): void {
     for (const hold of this.#pipelines.get(pipelineId)?.holds.keys() ?? []) hold.flush();
+  }
+
+  /** A disabled pipeline gets no more records for its objects. */
+  flushIfDrained(pipelineId: string): void {
+    const { pipelines, buffer } = this.options.records;
+    if (pipelines.get(pipelineId)?.spec.enabled !== false) return;
+    if (buffer.backlog(pipelineId).waiting <= this.countOf(pipelineId)) this.flush(pipelineId);
   }
 
   /** Call before the records of a partition are used that may have got a new epoch. */

@@ -14,6 +14,7 @@ Deno.test("a single node crashes while records wait", (t) =>
   PostingNode.run({}, async (posting) => {
     let status = 503;
     await using service = webService(() => status);
+    await using ofPacked = webService(() => status);
     const sink = { http: { url: service.url } };
     const pathOf = (name: string) => join(posting.folder, name);
     const waitFor = (id: number) =>
@@ -21,26 +22,19 @@ Deno.test("a single node crashes while records wait", (t) =>
     await Deno.writeTextFile(pathOf("edited.jsonl"), rows(2, 2));
     await Deno.writeTextFile(pathOf("disabled.jsonl"), rows(4, 4));
     await Deno.writeFile(pathOf("a.jsonl.gz"), gzipSync(rows(1, PACKED_COUNT)));
-    // A file in place of a folder blocks the later records.
-    await Deno.writeTextFile(pathOf("blocked"), "");
     await posting.apply({
       posts: { sink },
       edited: { source: { file: pathOf("edited.jsonl") }, sink },
       disabled: { source: { file: pathOf("disabled.jsonl") }, sink },
       packed: {
         source: { file: pathOf("*.jsonl.gz") },
-        sink: { file: pathOf('${record.json.id < 5000 ? "out" : "blocked"}/out.txt') },
+        sink: { http: { url: ofPacked.url, batch: "lines" } },
       },
     });
     await posting.post("posts", { id: 1 });
     for (const name of ["edited", "disabled"]) {
       await posting.when(name, ({ ledger }) => ledger.waiting === 1);
     }
-    await until("a part of the compressed file is committed", async () => {
-      const request = { source_id: "packed/source" };
-      const { offsets } = await posting.node.call(PROTOS.checkpoint.GetSourceOffset, request);
-      return Object.values(offsets).find((offset) => offset !== "0");
-    });
     const before = await posting.when("packed", ({ ledger }) => ledger.waiting > 0);
     await posting.node.call(PROTOS.admin.DisablePipeline, { pipeline_id: "disabled" });
 
@@ -48,7 +42,6 @@ Deno.test("a single node crashes while records wait", (t) =>
     await Deno.writeTextFile(pathOf("edited.jsonl"), rows(3, 3));
     await Deno.remove(pathOf("a.jsonl.gz"));
     await Deno.remove(pathOf("disabled.jsonl"));
-    await Deno.remove(pathOf("blocked"));
     await Deno.writeFile(pathOf("b.jsonl.gz"), gzipSync(rows(0, 0)));
     await posting.start();
     status = 200;
@@ -68,15 +61,10 @@ Deno.test("a single node crashes while records wait", (t) =>
     await t.step(
       "the accepted part of a removed compressed file is delivered, and its rest reported",
       async () => {
-        await until("the next file is delivered", async () => {
-          return (await Deno.readTextFile(pathOf("out/out.txt"))).includes(rows(0, 0)) || undefined;
-        });
         await posting.when("packed", (it) => it.ledger.delivered > before.ledger.accepted);
         await posting.when("packed", (it) => /a\.jsonl\.gz was removed/.test(JSON.stringify(it)));
-        const written = new Set(
-          (await Deno.readTextFile(pathOf("out/out.txt")) +
-            await Deno.readTextFile(pathOf("blocked/out.txt"))).split("\n"),
-        );
+        await posting.when("packed", (it) => it.ledger.waiting === 0);
+        const written = new Set(ofPacked.received.join("").split("\n"));
         for (let id = 1; id <= before.ledger.accepted; id++) {
           assert.ok(written.has(`{"id":${id}}`), `${id}`);
         }
@@ -91,6 +79,14 @@ Deno.test("a single node crashes while records wait", (t) =>
         assert.ok(service.received.includes('{"id":4}'));
       },
     );
+
+    await t.step("a disabled pipeline writes its open objects", async () => {
+      const file = { path: pathOf("held/out.jsonl.gz"), every: "1h" };
+      await posting.apply({ held: { sink: { file } } });
+      await posting.post("held", { id: 6 });
+      await posting.node.call(PROTOS.admin.DisablePipeline, { pipeline_id: "held" });
+      await posting.when("held", ({ ledger }) => ledger.delivered === 1);
+    });
 
     await t.step(
       "without its disk, the node starts empty and takes the manifest again",
