@@ -1,9 +1,10 @@
-// Rolling upgrades from the sources of the last release without copies, and of the first one with them.
+// Rolling upgrades from the sources of releases.
 
 import assert from "node:assert/strict";
 import { join } from "@std/path";
+import postgres from "postgres";
 import manifest from "../../deno.json" with { type: "json" };
-import { COPIES_VERSION, PRESENCE_VERSION } from "../../lib/cluster/state/mod.ts";
+import { COPIES_VERSION, FEATURE_VERSION } from "../../lib/cluster/state/mod.ts";
 import { PROGRAM, type Program, ROOT, sourceProgram } from "../../scripts/program.ts";
 import { type ClusterNode, withNodes } from "../support/cluster.ts";
 import { run } from "../support/commands.ts";
@@ -20,6 +21,8 @@ import {
   remove,
   whenFinished,
 } from "./webhooks.ts";
+import { createDatabase } from "../support/shared_servers.ts";
+import { ownerOf } from "./copies.ts";
 
 const RELEASE = "75e3a02";
 const NAME = "records that released nodes have accepted get copies after the upgrade";
@@ -130,7 +133,7 @@ Deno.test(
         await node.start({ peers: null });
         await postAndWait();
       }
-      await hasVersion(PRESENCE_VERSION);
+      await hasVersion(FEATURE_VERSION);
       for (const node of cluster.nodes) {
         await node.kill();
         const { code, stderr } = await runProgram(["refill", "--data-dir", node.dataDir]);
@@ -144,3 +147,58 @@ Deno.test(
       assert.deepEqual([ledger.accepted, ledger.delivered, lost], [count, count, []]);
     }),
 );
+
+const WITHOUT_LATE_WRITES = "112db96";
+
+Deno.test("what waits in memory before the upgrade outlives its input and a node after it", () =>
+  withNodes({ env: { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "6" } }, async (cluster) => {
+    await using stack = new AsyncDisposableStack();
+    const receiver = stack.use(new Receiver());
+    const { url } = stack.use(await createDatabase());
+    const sql = stack.adopt(postgres(url), (it) => it.end());
+    await sql.unsafe(
+      "create table t (n int primary key); insert into t select generate_series(1, 50)",
+    );
+    const released = await checkOut(join(cluster.dir, "released"), WITHOUT_LATE_WRITES);
+    await Promise.all(cluster.nodes.map((node) => node.start({ program: released })));
+    const sources = {
+      rows: `{ postgres: { url: "${url}", table: t, cursor: [n] } }`,
+      made: "{ generate: { count: 50, rate: 1000, template: { n: record.sequence_number } } }",
+    };
+    await applyPipelines(cluster, receiver, sources);
+    const [one, two, three] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
+    const waitForAll = async () => {
+      for (const name of Object.keys(sources)) {
+        await pipelineWhen(
+          two,
+          name,
+          (it) => it.backlog === 50 && it.on_one_disk === 0 && it.held_by.length === 0,
+        );
+      }
+    };
+    await waitForAll();
+    const steps = [[one, PROGRAM], [two, PROGRAM], [one, released], [one, PROGRAM], [
+      three,
+      PROGRAM,
+    ]] as const;
+    for (const [node, program] of steps) {
+      await node.stop();
+      await node.start({ program, peers: null });
+      await pipelineWhen(two, "made", (it) => it.backlog === 50);
+    }
+    for (const node of cluster.nodes) {
+      await until(
+        "the upgrade",
+        async () => (await node.status())?.feature_version === FEATURE_VERSION || undefined,
+      );
+    }
+    await waitForAll();
+    await sql`delete from t`;
+    const owner = await ownerOf(cluster, "rows/source");
+    await destroy(owner);
+    receiver.status = 200;
+    for (const name of Object.keys(sources)) {
+      await pipelineWhen(cluster.others(owner)[0]!, name, ({ ledger }) => ledger.delivered === 50);
+      assert.deepEqual(receiver.numbers(name), range(1, 50));
+    }
+  }));
