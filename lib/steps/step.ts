@@ -194,6 +194,10 @@ export type SourcePartition = {
   readonly generation: number;
   /** Whether this node delivers it. */
   readonly isOwned: boolean;
+  /** On its owner, all records up to this number are finished. */
+  readonly finishedOffset: () => bigint;
+  /** Its source cannot go back to the records up to this number. */
+  readonly earliestOffset: () => bigint;
   /**
    * Set if its source can deliver the records after `offset` again, with the same ids. It does so once the
    * waiting ones are finished. Fails if the partition moves before.
@@ -382,6 +386,8 @@ export type SourceKind<Options = unknown> = Kind<"source", SourceStep, Options> 
   readonly describeEdit?: (edit: SourceEdit) => string | undefined;
   /** Of a `stable` source: where it starts, to read the records after `offset` again with the same numbers. */
   readonly rewind?: (current: ResumePoint, offset: bigint) => ResumePoint;
+  /** `rewind` does not reach the records up to this number; 0 by default. */
+  readonly earliestOffset?: (current: ResumePoint) => bigint;
   /** The first feature version in which its records keep their ids for `exactlyOnce`; undefined if they do not. */
   readonly exactlyOnceSince?: (written: Readonly<Record<string, unknown>>) => number | undefined;
   /** Reads the changes of tables, and so has `withOriginal`. Its name ends with `_changes`. */

@@ -8,6 +8,8 @@ export class TestMemory implements ClusterMemory {
   /** Each is `PARTITION to OFFSET`. */
   readonly rewinds: string[] = [];
   cluster = "c";
+  finishedOffset = 0n;
+  earliestOffset = 0n;
   checkpoint: string | undefined;
   key: string | undefined = "key";
   /** Ids by key. */
@@ -37,6 +39,8 @@ export class TestMemory implements ClusterMemory {
     return {
       generation: 1,
       isOwned: true,
+      finishedOffset: () => this.finishedOffset,
+      earliestOffset: () => this.earliestOffset,
       rewind: (offset) => Promise.resolve(void this.rewinds.push(`${partition} to ${offset}`)),
     };
   }

@@ -191,9 +191,7 @@ NAME selects pipelines, sidecars, groups and sources by id, services by id or na
     name: "disable",
     summary: "Disable a pipeline",
     description: "A disabled pipeline accepts no records. Records that it has accepted are still " +
-      "processed. With --drain the command waits for them, except on nodes that are down. " +
-      "After a restart, those of files, Kafka and databases can be back in their source; they are " +
-      "not pending then, and come when the pipeline is enabled.",
+      "processed. With --drain the command waits for them, except on nodes that are down.",
     arguments: [PIPELINE, ID],
     flags: ["drain", "output", "server"],
     examples: [
@@ -272,7 +270,10 @@ NAME selects pipelines, sidecars, groups and sources by id, services by id or na
     flags: ["force", "output", "server"],
     examples: [
       ["Delete a disabled pipeline", "delete pipeline orders"],
-      ["Delete an enabled pipeline and its queued records", "delete pipeline orders --force"],
+      [
+        "Delete an enabled pipeline; its waiting records become dead letters",
+        "delete pipeline orders --force",
+      ],
       ["Delete the checkpoint of the service with the id mask-1", "delete checkpoint mask-1"],
     ],
     load: () => import("./commands/pipelines/delete.ts"),

@@ -60,7 +60,7 @@ Examples:
   # Delete a disabled pipeline
   conveyor-etl-router delete pipeline orders
 
-  # Delete an enabled pipeline and its queued records
+  # Delete an enabled pipeline; its waiting records become dead letters
   conveyor-etl-router delete pipeline orders --force
 
   # Delete the checkpoint of the service with the id mask-1

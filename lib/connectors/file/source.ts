@@ -7,7 +7,7 @@ import { sleep } from "../../base/wait.ts";
 import { source } from "../../steps/define_step.ts";
 import { FilePattern, isPattern } from "./file_pattern.ts";
 import { describeFormats } from "../../steps/formats/formats.ts";
-import { isUnfinished, withPending } from "./file_position.ts";
+import { decodeFilePosition, isUnfinished, withPending } from "./file_position.ts";
 import { FileWatcher } from "./file_watcher.ts";
 import { PathReader } from "./path_reader.ts";
 import { checkCsvOptions, formatOptions, newerFormat } from "../../steps/options/format_options.ts";
@@ -84,6 +84,7 @@ must not match the names that rotated files get.`,
   input: ({ path }) => typeof path === "string" && isStandardInput(path) ? "transient" : "stable",
   // Only reading from its start gives the checksum of a file up to the offset.
   rewind: (current) => ({ sequence: 0n, position: withPending(undefined, current) }),
+  earliestOffset: (current) => decodeFilePosition(current)?.base ?? 0n,
   exactlyOnceSince: ({ path, follow = false }) => {
     if (typeof path !== "string") return 5;
     return isStandardInput(path) ? undefined : follow === false ? 4 : 5;

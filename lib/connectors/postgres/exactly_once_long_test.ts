@@ -85,8 +85,29 @@ Deno.test("the limits of exactlyOnce in PostgreSQL", async (t) => {
     };
     const { rewinds, warnings } = await writeAfterRestore(last);
     assert.deepEqual(rewinds, ["0 to 10", "1 to 20", "2 to 20"]);
-    assert.match(warnings, /3 of 4 partitions are read again/);
+    assert.match(warnings, /set 3 of 4 partitions back/);
     assert.equal((await writeAfterRestore(saved)).warnings, "");
+  });
+
+  await t.step("a source goes back only to what was finished, or blocks if it cannot", async () => {
+    const table = "audited";
+    await sql`create table audited (n int)`;
+    const first = await write(url, { table, n: 5 });
+    const second = await write(url, {
+      table,
+      n: 10,
+      memory: { ...first.memory, finishedOffset: 9n },
+    });
+    await sql`create table audited_backup as table conveyor_progress`;
+    const { memory } = await write(url, { table, n: 20, memory: second.memory });
+    const writeAfterRestore = async (earliestOffset: bigint) => {
+      await sql.unsafe(
+        "truncate conveyor_progress; insert into conveyor_progress table audited_backup",
+      );
+      return await write(url, { table, n: 30, memory: { ...memory, earliestOffset } });
+    };
+    assert.deepEqual((await writeAfterRestore(9n)).rewinds, ["0 to 9"]);
+    await assert.rejects(writeAfterRestore(15n), /rows are missing.*rotated file/);
   });
 
   await t.step("without any progress the stage blocks, until the operator decides", async () => {

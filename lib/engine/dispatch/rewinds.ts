@@ -1,7 +1,7 @@
 /** Takes a built-in source back, for a sink whose database has lost its rows. */
 import { ConveyorError, type Millis, type Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import { type PartitionId, REWINDS_VERSION } from "../../cluster/state/mod.ts";
+import { type PartitionId, REWINDS_VERSION, type SourcePosition } from "../../cluster/state/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import type { Numbering } from "../../model/record/mod.ts";
 import type { ResumePoint, SourcePartition } from "../../steps/mod.ts";
@@ -31,19 +31,25 @@ export function findSourcePartition(
   { sourceId, partition, input }: Omit<Numbering, "generation">,
   options: RewindOptions,
 ): SourcePartition | undefined {
-  const { records: { state, nodeId }, access } = options;
+  const { records: { state, nodeId, buffer, positions }, access } = options;
   const entry = state.offsets.get(sourceId)?.get(partition);
   const source = findBuiltInSource(spec, sourceId);
   if (entry === undefined || inputOf(source, partition) !== input) return undefined;
   // The keys of earlier runs would filter the records.
   const filtersRepeats = access.job !== undefined &&
     spec.stages.some(({ builtin }) => findStep("transform", builtin)?.keepsKeys);
-  const canRewind = source !== undefined &&
-    findStep("source", source.builtin)?.rewind !== undefined && !filtersRepeats &&
+  const kind = source && findStep("source", source.builtin);
+  const canRewind = source !== undefined && kind?.rewind !== undefined && !filtersRepeats &&
     state.featureVersion >= REWINDS_VERSION;
+  const own = buffer.findPartition(sourceId, partition);
   return {
     generation: entry.resetRevision ?? 0,
     isOwned: entry.ownership?.owner === nodeId,
+    finishedOffset: () => own?.epoch ? own.finishedOffset() : 0n,
+    earliestOffset: () => {
+      const current = own ? positions.latest(own) : entry.position;
+      return (current && kind?.earliestOffset?.(toResumePoint(current))) ?? 0n;
+    },
     rewind: canRewind
       ? (offset) => rewind({ sourceId, partition }, offset, source, options)
       : undefined,
@@ -67,7 +73,7 @@ async function rewind(
     if (partition.epoch === 0) throw new ConveyorError("unavailable", "the partition has moved");
     const current = records.positions.latest(partition);
     if (current === undefined || partition.committedOffset <= offset) return;
-    const from = { sequence: current.sequence, position: openPosition(current.bytes).state };
+    const from = toResumePoint(current);
     const { sequence, position } = findStep("source", source.builtin)?.rewind?.(
       from,
       offset,
@@ -77,4 +83,8 @@ async function rewind(
   } finally {
     partition.isRewinding = false;
   }
+}
+
+function toResumePoint({ sequence, bytes }: SourcePosition): ResumePoint {
+  return { sequence, position: openPosition(bytes).state };
 }

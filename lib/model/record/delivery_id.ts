@@ -1,11 +1,5 @@
 /** What a sink with `exactlyOnce` knows a record by, whatever the steps have made of it. */
-import {
-  decodeString,
-  ProtobufReader,
-  ProtobufWriter,
-  tagOf,
-  WIRE_TYPE,
-} from "../../base/protobuf/mod.ts";
+import { ProtobufReader, ProtobufWriter, tagOf, WIRE_TYPE } from "../../base/protobuf/mod.ts";
 
 /** A range of numbers, each of which belongs to one source record. */
 export type Numbering = {
@@ -50,10 +44,9 @@ const FIELD = 1_000;
 
 /** The encoded record, with an id that its replay keeps. */
 export function withDeliveryId(record: Uint8Array, id: DeliveryId): Uint8Array {
-  const { numbering: { sourceId, partition, input, generation }, number, part } = id;
   const writer = new ProtobufWriter(record.length + 128);
   writer.append(record);
-  writer.string(FIELD, JSON.stringify([sourceId, partition, input, generation, `${number}`, part]));
+  writer.string(FIELD, formatDeliveryId(id));
   return writer.finish();
 }
 
@@ -62,9 +55,17 @@ export function findDeliveryId(record: Uint8Array): DeliveryId | undefined {
   const reader = new ProtobufReader(record);
   let found: Uint8Array | undefined;
   while (reader.find(tagOf(FIELD, WIRE_TYPE.bytes))) found = reader.delimited();
-  if (found === undefined) return undefined;
+  return found && parseDeliveryId(new TextDecoder().decode(found));
+}
+
+export function formatDeliveryId(id: DeliveryId): string {
+  const { numbering: { sourceId, partition, input, generation }, number, part } = id;
+  return JSON.stringify([sourceId, partition, input, generation, `${number}`, part]);
+}
+
+export function parseDeliveryId(text: string): DeliveryId | undefined {
   try {
-    const [sourceId, partition, input, generation, number, part] = JSON.parse(decodeString(found));
+    const [sourceId, partition, input, generation, number, part] = JSON.parse(text);
     if (typeof sourceId !== "string" || !/^[^,]*$/.test(part)) return undefined;
     return { numbering: { sourceId, partition, input, generation }, number: BigInt(number), part };
   } catch {

@@ -105,4 +105,42 @@ Deno.test("what exactlyOnce writes again", (t) =>
         assert.equal(countOf("job"), count);
       }
     });
+
+    await t.step("a job resumes after a restore, and knows the rows of its replays", async () => {
+      const path = join(posting.folder, "restored.db");
+      using restored = new DatabaseSync(path, { timeout: 30_000 });
+      const sink = `sink: { sqlite: { path: ${path}, table: t, exactlyOnce: true } }`;
+      const run = async (count: number, ...args: string[]) => {
+        await writeManifest(
+          posting.folder,
+          `source: { generate: { count: ${count}, rate: 1000 } }, ${sink}`,
+        );
+        return (await once(posting.folder, [
+          "--data-dir",
+          "restored",
+          "--rejects",
+          "rejects.jsonl",
+          ...args,
+        ])).code;
+      };
+      restored.exec(`create table t (id); create trigger refuse before insert on t when new.id = 2
+        begin select raise(abort, 'refused'); end`);
+      assert.equal(await run(3), 3);
+      restored.exec("drop trigger refuse");
+      assert.equal(await run(3, "--replay"), 0);
+      // As a backup from before the last audit, so that the source goes back before the replayed record.
+      restored.exec(`create table saved as select * from conveyor_progress;
+        update saved set content = json_remove(content, '$.finished') where last_number = ''`);
+      assert.equal(await run(5), 0);
+      restored.exec(`delete from t where id > 3; delete from conveyor_progress;
+        insert into conveyor_progress select * from saved`);
+      assert.equal(await run(5), 0);
+      assert.deepEqual(restored.prepare("select id from t order by 1").all().map(({ id }) => id), [
+        1,
+        2,
+        3,
+        4,
+        5,
+      ]);
+    });
   }));

@@ -6,8 +6,12 @@ import type { JobDeadLetter, RejectedRecord } from "../../once/mod.ts";
 import { ID_FORMAT, parseDeadLetterId } from "../../../api/operations/mod.ts";
 import { ProtobufWriter } from "../../../base/protobuf/mod.ts";
 import {
+  findDeliveryId,
+  formatDeliveryId,
   JsonObject,
+  parseDeliveryId,
   splitAnnotation,
+  withDeliveryId,
   withoutLiterals,
   withShape,
 } from "../../../model/record/mod.ts";
@@ -21,6 +25,7 @@ const LINE = EXPORTED_RECORD.extend({
   stage_id: z.string(),
   place: z.string().optional(),
   sinks: z.array(z.string()).optional(),
+  delivery_id: z.string().transform(parseDeliveryId).optional(),
   types: REJECT_TYPES.optional(),
   event_time: z.iso.datetime({ offset: true }).optional(),
 });
@@ -30,14 +35,18 @@ export function formatReject(
   { place, sinks, record }: JobDeadLetter,
 ): string {
   const shape = record && splitAnnotation(record).shape;
-  const types = shape && withoutLiterals(shape);
+  const id = record && findDeliveryId(record);
+  const forReplay = {
+    place,
+    sinks,
+    types: shape && withoutLiterals(shape),
+    delivery_id: id && formatDeliveryId(id),
+  };
   const { payload, ...data } = deadLetterData(letter, "json");
-  if (payload === undefined) return JSON.stringify({ ...data, place, sinks, types });
+  if (payload === undefined) return JSON.stringify({ ...data, ...forReplay });
   // As it is written: an object would move the fields whose names are numbers.
   const json = Buffer.from(letter.record?.payload ?? []).toString().replaceAll(/[\r\n]+/g, " ");
-  return `${
-    JSON.stringify({ ...data, place, sinks, types }).slice(0, -1)
-  },"payload":${json.trim()}}`;
+  return `${JSON.stringify({ ...data, ...forReplay }).slice(0, -1)},"payload":${json.trim()}}`;
 }
 
 /** Throws CommandError. */
@@ -68,6 +77,9 @@ export function parseReject(text: string, location: string): RejectedRecord {
   writer.bytes(4, toBytes(payloadText, line.payload_base64));
   for (const [name, value] of Object.entries(line.metadata ?? {})) writer.entry(5, name, value);
   if (line.event_time !== undefined) writeTime(writer, line.event_time);
+  const record = line.delivery_id
+    ? withDeliveryId(writer.finish(), line.delivery_id)
+    : writer.finish();
   const { pipeline_id: pipelineId, stage_id: stageId, place, sinks } = line;
   return {
     location,
@@ -75,7 +87,7 @@ export function parseReject(text: string, location: string): RejectedRecord {
     stageId,
     place,
     sinks,
-    record: withShape(writer.finish(), line.types),
+    record: withShape(record, line.types),
   };
 }
 

@@ -23,6 +23,7 @@ export type InTransaction<C extends Column> = <T>(
 ) => Promise<T>;
 
 type Audited = Comparison & { readonly partition: SourcePartition };
+type Known = Pick<Audited, "witness" | "partition" | "finishedOffset">;
 
 export class Audit<C extends Column> {
   /** By list. After a crash a source goes back once more, which does no harm. */
@@ -37,10 +38,14 @@ export class Audit<C extends Column> {
   /** `known` must be older than the transaction. Throws PermanentError while the operator has to decide. */
   async run(known: readonly Witness[], inTransaction: InTransaction<C>): Promise<void> {
     const { status, pipelineId } = this.context;
+    const current = known.flatMap((witness): Known[] => {
+      const partition = this.memory.findPartition(witness);
+      return partition ? [{ witness, partition, finishedOffset: partition.finishedOffset() }] : [];
+    });
     const cluster = await this.memory.clusterId();
-    const all = known.length === 0
+    const all = current.length === 0
       ? []
-      : await inTransaction((table) => this.#update(table, known, cluster));
+      : await inTransaction((table) => this.#update(table, current, cluster));
     this.witnesses.add(all.flatMap(({ witness, stored }) => {
       const writes = stored?.head.writes ?? 0;
       return writes > witness.writes ? { ...witness, writes } : [];
@@ -54,24 +59,23 @@ export class Audit<C extends Column> {
 
   async #update(
     table: ProgressTable<C>,
-    known: readonly Witness[],
+    known: readonly Known[],
     cluster: string,
   ): Promise<Audited[]> {
-    const heads = await table.readHeads(known.map(({ list }) => list));
-    const all = known.flatMap((witness): Audited[] => {
-      const partition = this.memory.findPartition(witness);
-      if (partition === undefined) return [];
+    const heads = await table.readHeads(known.map(({ witness }) => witness.list));
+    const all = known.map(({ witness, partition, finishedOffset }): Audited => {
       const numbering = { ...witness, generation: partition.generation };
-      return [{
+      return {
+        finishedOffset,
+        earliestOffset: partition.earliestOffset,
         witness,
         partition,
         stored: heads.get(witness.list),
         generation: generationOf({ numbering, cluster }),
         canRewind: partition.rewind !== undefined,
         isRewound: this.#rewinds.get(witness.list)?.isDone === true,
-      }];
+      };
     });
-    if (all.length === 0) return all;
     const cause = findCause(all, this.memory.sinkKey());
     const updated: Audited[] = [];
     // In the order of the writers, so that transactions do not deadlock.

@@ -20,6 +20,8 @@ export const HEAD = z.object({
   writes: z.number(),
   /** No record of the generation up to this number has reached the sink. */
   start: NUMBER.optional(),
+  /** As `offset`, which only a write moves. An audit sets it, and deletes no ids. */
+  finished: NUMBER.optional(),
   /** See `ClusterMemory.sinkKey`. */
   sink: z.string().optional(),
   /**
@@ -84,12 +86,20 @@ export function nextHead(head: Head, writer: Writer, { first, last }: IdRange): 
 /** The numbers of another generation say nothing about this one. */
 export function inGeneration(head: Head, generation: string, start: string): Head {
   if (head.generation === generation) return head;
-  return { ...head, generation, offset: "0", highest: "0", start, setback: undefined };
+  return {
+    ...head,
+    generation,
+    offset: "0",
+    highest: "0",
+    start,
+    finished: undefined,
+    setback: undefined,
+  };
 }
 
 /** The database has all rows up to this number, and the ids of those that it has after it. */
-export function resumeOffsetOf({ offset, start = "0" }: Head): bigint {
-  return BigInt(offset) > BigInt(start) ? BigInt(offset) : BigInt(start);
+export function resumeOffsetOf({ offset, start = "0", finished = "0" }: Head): bigint {
+  return [offset, start, finished].map(BigInt).reduce((a, b) => a > b ? a : b);
 }
 
 /** For messages. */

@@ -36,8 +36,11 @@ export async function createProgressTable<C extends Column>(
     `warning ${text}, primary key (list, last_number, write_number))${tableOptions}`;
   const run = (statement: string) =>
     connection.transaction(signal, (session) => session.execute(statement, []));
-  // Creating needs a privilege, even if the table exists.
-  await run(`select list from ${TABLE} where 1 = 0`).catch(() => run(create)).catch((thrown) => {
+  const read = () => run(`select list from ${TABLE} where 1 = 0`);
+  // Creating needs a privilege, even if the table exists. It fails if another sink does it at the same time.
+  await read().catch(() => run(create)).catch(async (thrown) => {
+    if (await read().then(() => true, () => false)) return;
+    await run("select 1").catch((error: unknown) => Promise.reject(dialect.toTableError(error)));
     const error = dialect.toTableError(thrown);
     if (!(error instanceof PermanentError)) throw error;
     throw new PermanentError(

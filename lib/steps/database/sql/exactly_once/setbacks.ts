@@ -1,6 +1,6 @@
 /** What becomes of the heads of a database that has lost writes. */
 import { PROGRESS_TABLE } from "../dialect.ts";
-import { describeLoss, firstHead, type Head, inGeneration } from "./head.ts";
+import { describeLoss, firstHead, type Head, inGeneration, resumeOffsetOf } from "./head.ts";
 import type { StoredHead } from "./progress_table.ts";
 import type { Witness } from "./witnesses.ts";
 
@@ -10,6 +10,9 @@ export type Comparison = {
   readonly stored: StoredHead | undefined;
   readonly generation: string;
   readonly canRewind: boolean;
+  readonly earliestOffset: () => bigint;
+  /** As of the time of `witness`. */
+  readonly finishedOffset: bigint;
   /** This node has taken the source back since the setback. */
   readonly isRewound: boolean;
 };
@@ -36,18 +39,24 @@ export function findCause(all: readonly Comparison[], sink: string | undefined):
 
 /** The head to store; undefined if it stays as it is. */
 export function decide(comparison: Comparison, cause: Cause): StoredHead | undefined {
-  const { witness, stored, generation, canRewind, isRewound } = comparison;
+  const { witness, stored, generation, canRewind, isRewound, earliestOffset, finishedOffset } =
+    comparison;
   const old = inGeneration(stored?.head ?? firstHead(witness), generation, witness.start ?? "0");
   const change = (setback: Head["setback"], warning?: string): StoredHead => {
     return { head: { ...old, setback, writes: Math.max(old.writes, witness.writes) + 1 }, warning };
   };
   if (isBehind(comparison)) {
     if (cause === "new_target") return change(undefined);
-    return change(cause === "restored" && canRewind ? "rewind" : "blocked", cause);
+    const canResume = cause === "restored" && canRewind && resumeOffsetOf(old) >= earliestOffset();
+    return change(canResume ? "rewind" : "blocked", cause);
   }
   if (old.setback === "rewind" && isRewound) return change(undefined, stored?.warning);
   if (old.setback === "rewind") return canRewind ? undefined : change("blocked", "restored");
-  if (old.setback === undefined) return undefined;
+  if (old.setback === undefined) {
+    const isCurrent = old === stored?.head && old.writes === witness.writes;
+    if (!canRewind || !isCurrent || finishedOffset <= resumeOffsetOf(old)) return undefined;
+    return { ...stored, head: { ...old, finished: `${finishedOffset}` } };
+  }
   if (stored?.warning === undefined) return change(undefined);
   return stored.warning === RESUME && canRewind ? change("rewind", "restored") : undefined;
 }
@@ -63,7 +72,9 @@ export function describeBlockage(
     ? `table ${PROGRESS_TABLE} was emptied, or its database restored: rows can be missing`
     : "the database was restored: rows are missing";
   const remedy = blocked.some(({ canRewind }) => canRewind)
-    ? `to write all their rows again, run ${statementOf(pipelineId, `'${RESUME}'`)}`
+    ? `to write these rows again, except those of a replaced or rotated file, run ${
+      statementOf(pipelineId, `'${RESUME}'`)
+    }`
     : "the source cannot go back by itself";
   return `${cause}, of ${
     nameAll(blocked)
@@ -80,8 +91,8 @@ export function describeWarning(
   if (!warned.some(({ stored }) => stored?.warning === "restored")) {
     return warned[0]?.stored?.warning;
   }
-  return `the database was restored, so ${warned.length} of ${all.length} partitions are read again ` +
-    "from where it is; replayed dead letters and rows whose input is gone can be missing; " +
+  return `the database was restored, which has set ${warned.length} of ${all.length} partitions back ` +
+    "to where it was; replayed dead letters and rows whose input is gone can be missing; " +
     `${statementOf(pipelineId, "null")} ends this warning`;
 }
 
