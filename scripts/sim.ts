@@ -6,6 +6,7 @@
 //   --records                                the record path: random pipelines against an oracle
 //   --edits                                  edits of a manifest while records wait
 //   --exactly-once                           the same, with a SQL sink that may repeat no row
+//   --sources                                built-in sources whose input changes while records wait
 
 import { parseArgs } from "@std/cli";
 import {
@@ -17,18 +18,20 @@ import {
   simulateEdits,
   simulateExactlyOnce,
   simulateRecords,
+  simulateSources,
   sweep,
   sweepEdits,
   sweepExactlyOnce,
   sweepRecords,
   type SweepResult,
+  sweepSources,
 } from "../tests/simulation/mod.ts";
 import { runProgram, UsageError } from "./usage_error.ts";
 
 const DEFAULT_STEPS = 15_000;
 const DEFAULT_TRACE_LINES = 60;
 const USAGE =
-  "usage: deno task sim (--seed=N | --seeds=FROM..TO) [--steps=N | --records | --edits | --exactly-once] [--trace=N]";
+  "usage: deno task sim (--seed=N | --seeds=FROM..TO) [--steps=N | --records | --edits | --exactly-once | --sources] [--trace=N]";
 
 type Simulator = {
   readonly run: (seed: number, traceLines: number) => Promise<RunResult>;
@@ -89,14 +92,17 @@ async function runMany(simulator: Simulator, range: string): Promise<boolean> {
 }
 
 await runProgram(async (args) => {
-  const { seed, seeds, steps, trace, records, edits, "exactly-once": once } = parseArgs([...args], {
+  const flags = parseArgs([...args], {
     string: ["seed", "seeds", "steps", "trace"],
-    boolean: ["records", "edits", "exactly-once"],
+    boolean: ["records", "edits", "exactly-once", "sources"],
   });
+  const { seed, seeds, steps, trace, records, edits, sources, "exactly-once": once } = flags;
   if ((seed === undefined) === (seeds === undefined)) throw new UsageError(USAGE);
   const stepCount = parseNumber("steps", steps, DEFAULT_STEPS);
   const simulator: Simulator = once
     ? { run: simulateExactlyOnce, sweep: sweepExactlyOnce }
+    : sources
+    ? { run: simulateSources, sweep: sweepSources }
     : edits
     ? { run: simulateEdits, sweep: sweepEdits }
     : records

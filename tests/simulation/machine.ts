@@ -7,7 +7,7 @@ import {
   type NodeId,
   type Timers,
 } from "../../lib/base/mod.ts";
-import type { ClusterRecords, RecordRouter } from "../../lib/engine/mod.ts";
+import type { ClusterRecords, PipelineStatsReader, RecordRouter } from "../../lib/engine/mod.ts";
 import type { ControlPlane, Node } from "../../lib/cluster/node/mod.ts";
 import type { RaftStatus } from "../../lib/cluster/raft/mod.ts";
 import type { IdentityStore } from "../../lib/cluster/storage/mod.ts";
@@ -107,6 +107,7 @@ function hasEntry({ log, snapshots }: Disk, index: number, term: number): boolea
 export type RunningRecords = {
   readonly router: RecordRouter;
   readonly cluster: ClusterRecords;
+  readonly stats: PipelineStatsReader;
   readonly stop: () => Promise<void>;
 };
 

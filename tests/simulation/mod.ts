@@ -15,4 +15,6 @@ export { drawScenario, type ScenarioOverrides } from "./record_path/scenario.ts"
 export { sweepRecords } from "./record_path/sweep.ts";
 export { drawSettings, type Overrides, type RunSettings } from "./settings.ts";
 export { type RunResult, simulate } from "./simulation.ts";
+export { simulateSources } from "./sources/run.ts";
+export { sweepSources } from "./sources/sweep.ts";
 export { explain, sweep, type SweepResult } from "./sweep.ts";

@@ -30,7 +30,10 @@ export class Destroyer extends ClusterClient {
   readonly #leavesAbsent: boolean;
   #remaining = 2;
 
-  constructor(world: World, readonly surroundings: Surroundings) {
+  constructor(
+    world: World,
+    readonly surroundings: Pick<Surroundings, "scenario"> & Partial<Surroundings>,
+  ) {
     super(world, 0, "destroyer");
     this.#leavesAbsent = this.random.chance(0.7);
   }
@@ -113,7 +116,8 @@ export class Destroyer extends ClusterClient {
     world.trace.note(`n${machine.nodeId} is destroyed`);
     world.coverage.count(`nodes destroyed in a cluster of ${world.settings.nodes}`);
     if (owners.includes(machine)) world.coverage.count("owners destroyed");
-    world.hasChangedMembers = this.surroundings.history.hasLostWrites = true;
+    world.hasChangedMembers = true;
+    if (this.surroundings.history) this.surroundings.history.hasLostWrites = true;
     switchOff(world, this.absent = machine);
   }
 
@@ -159,7 +163,7 @@ export class Destroyer extends ClusterClient {
       const machine = world.activeMachines.find((machine) => !hasCopies(machine));
       return machine === undefined || `n${machine.nodeId} has records on one disk`;
     }, 10 * POLL_MS);
-    this.surroundings.twoDisks.checkLetters();
+    this.surroundings.twoDisks?.checkLetters();
   }
 
   /** `attempt` returns true, or why it has failed. */

@@ -83,7 +83,7 @@ export async function startRecords(
     await dispatcher.stop(STOP_GRACE_MS);
     await records.stop();
   };
-  process.records = { router: records, cluster, stop };
+  process.records = { router: records, cluster, stats, stop };
 }
 
 /** The database of records writes one batch after the other. */

@@ -1,0 +1,34 @@
+import { sweepEdits } from "../edits/sweep.ts";
+import type { RunResult } from "../simulation.ts";
+import type { SweepResult } from "../sweep.ts";
+import { simulateSources } from "./run.ts";
+
+const REQUIRED = [
+  "command set_pipeline_enabled",
+  "command update_pipeline",
+  "dead letters discarded",
+  "dead letters replayed",
+  "duplicates filtered",
+  "fault crash",
+  "fault partition",
+  "fault restart",
+  "holds lost",
+  "holds written",
+  "ledger counts known exactly",
+  "nodes destroyed in a cluster of 3",
+  "nodes destroyed in a cluster of 5",
+  "owners destroyed",
+  "records of a file counted before their commit",
+  "records of a log counted before their commit",
+  "records of a table counted before their commit",
+  "records that vanished before they were accepted",
+  "shapes replayed",
+];
+
+/** Runs the seeds `from` to `to`; stops after three failures. */
+export function sweepSources(
+  seeds: { readonly from: number; readonly to: number },
+  onRun?: (result: RunResult) => void,
+): Promise<SweepResult> {
+  return sweepEdits(seeds, onRun, { simulate: simulateSources, required: REQUIRED });
+}
