@@ -49,7 +49,8 @@ export class Unconfirmed {
         counts.set(id, sum);
       });
     }
-    if (counts.size === 0) return [];
+    // The last write of the note may have failed.
+    if (counts.size === 0) return note.commits.length > 0 ? [this.#change(partition, note)] : [];
     const commits = [...note.commits, { offset: `${offset}`, counts: [...counts.values()] }];
     return [this.#change(partition, { commits })];
   }
