@@ -1,8 +1,6 @@
-import { type Clock, ConveyorError, DELIVERY_LIMITS, type NodeId } from "../../base/mod.ts";
-import { type Partition, type RecordBuffer, RecordRun } from "../buffer/mod.ts";
-import type { ControlPlane } from "../../cluster/node/api.ts";
+import { type Clock, ConveyorError, DELIVERY_LIMITS } from "../../base/mod.ts";
+import { type Partition, RecordRun } from "../buffer/mod.ts";
 import { findPlacement, forcedPlace, type Place } from "../../model/pipeline/mod.ts";
-import { committedOffsetsOf, getOwnership } from "../../cluster/state/mod.ts";
 import { localSteps } from "../catalog/mod.ts";
 import type {
   DeadLetterKey,
@@ -15,7 +13,6 @@ import type {
 import type { PipelineView } from "../routing/pipeline_view.ts";
 import { encodeItemHead } from "../store/item_head.ts";
 import type { Audiences } from "../store/audiences.ts";
-import type { DeadLetterIndex } from "../store/dead_letter_index.ts";
 import { decodeDeadLetterInfo } from "../store/dead_letter_info.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
 import { encodeRecordId } from "../../model/record/mod.ts";
@@ -28,6 +25,7 @@ import {
 } from "./dead_letter_reader.ts";
 import { ReasonCounter } from "./reason_counter.ts";
 import type { RecordSelection } from "./record_selection.ts";
+import { UncommittedLetters, type UncommittedLettersOptions } from "./uncommitted_letters.ts";
 
 export type { DeadLetterFilter, DeadLetterPage } from "./dead_letter_reader.ts";
 
@@ -62,11 +60,7 @@ export type DeadLetterChange = {
   readonly next?: Pick<DeadLetterRange, "after" | "end"> | undefined;
 };
 
-export type DeadLetterManagerOptions = {
-  readonly nodeId: NodeId;
-  readonly plane: Pick<ControlPlane, "localState">;
-  readonly buffer: RecordBuffer;
-  readonly deadLetterIndex: DeadLetterIndex;
+export type DeadLetterManagerOptions = UncommittedLettersOptions & {
   readonly store: RecordStore;
   readonly writer: RecordWriter;
   readonly audiences: Audiences;
@@ -80,15 +74,20 @@ export type DeadLetterManagerOptions = {
 /** A dead letter, and the record to go on with. */
 type SelectedLetter = { readonly deadLetter: StoredDeadLetter; readonly record: Uint8Array };
 
+const UNCOMMITTED = "the committed offset has not passed these dead letters, so a replay could " +
+  "count twice; wait until the earlier records of their partition are finished, or replay with --force";
+
 /** Lists and replays the dead letters that are stored on this node. */
 export class DeadLetterManager extends DeadLetterReader {
   readonly #options: DeadLetterManagerOptions;
   readonly #reasons: ReasonCounter;
+  readonly #uncommitted: UncommittedLetters;
   #lastChange: Promise<unknown> = Promise.resolve();
 
   constructor(options: DeadLetterManagerOptions) {
     super(options.store);
     this.#options = options;
+    this.#uncommitted = new UncommittedLetters(options);
     this.#reasons = new ReasonCounter((stage) => this.read(stage, undefined), options.clock);
   }
 
@@ -130,8 +129,8 @@ export class DeadLetterManager extends DeadLetterReader {
    * Delivers dead letters again, starting at the stage that they failed in. `selection` selects some by
    * their ids, and can correct their payloads. Those that fail again meanwhile aren't replayed twice.
    * Stops when the pipeline is full. Fails with ConveyorError: `failed_precondition` (an edit has
-   * left no place for one, its stage writes files on another node, a correction is ambiguous),
-   * `resource_exhausted` (the pipeline is full already).
+   * left no place for one, its stage writes files on another node, a correction is ambiguous, none is
+   * committed), `resource_exhausted` (the pipeline is full already).
    */
   replay(
     filter: DeadLetterFilter,
@@ -140,11 +139,22 @@ export class DeadLetterManager extends DeadLetterReader {
   ): Promise<DeadLetterChange> {
     return this.#exclusively(async () => {
       if (range.after === null) await this.#checkCorrections(filter, selection);
-      // A damaged record can't be delivered.
-      const isReadable = (record: Uint8Array, letter: StoredDeadLetter) =>
-        record.length > 0 && !this.#isHandedOver(letter);
+      if (range.after === null) await this.#uncommitted.waitForCommits();
+      // At the limit of dead letters, the commit can wait for the room that a replay makes.
+      const needsCommit = !filter.isForced && !this.isFull;
+      let hasUncommitted = false;
+      const mayReplay = (record: Uint8Array, letter: StoredDeadLetter): boolean => {
+        const state = this.#uncommitted.stateOf(letter);
+        const mustWait = needsCommit && state === "can move";
+        hasUncommitted ||= mustWait;
+        // A damaged record can't be delivered.
+        return record.length > 0 && !mustWait && state !== "has moved";
+      };
       const requeue = (letters: readonly SelectedLetter[]) => this.#requeue(letters, filter);
-      const change = await this.#change(filter, selection, range, requeue, isReadable);
+      const change = await this.#change(filter, selection, range, requeue, mayReplay);
+      if (hasUncommitted && change.count === 0 && change.next === undefined) {
+        throw new ConveyorError("failed_precondition", UNCOMMITTED);
+      }
       if (change.count > 0 || change.next === undefined) return change;
       const message = `pipeline ${JSON.stringify(filter.pipelineId)} is full; try again later`;
       throw new ConveyorError("resource_exhausted", message);
@@ -166,18 +176,6 @@ export class DeadLetterManager extends DeadLetterReader {
       await this.#write({ removedDeadLetters });
       return change;
     });
-  }
-
-  /** Whether another node has taken its record over. That one delivers it again, so a replay would count twice. */
-  #isHandedOver({ info }: StoredDeadLetter): boolean {
-    const { nodeId, plane, buffer, deadLetterIndex } = this.#options;
-    const { sourceId, partition: number, sequence } = decodeDeadLetterInfo(info);
-    const partition = buffer.findPartition(sourceId, number);
-    if (partition === undefined || !deadLetterIndex.has(partition, BigInt(sequence))) return false;
-    const id = { sourceId, partition: number };
-    const { owner = nodeId } = getOwnership(plane.localState, id);
-    const { countedUpTo } = committedOffsetsOf(plane.localState, id, nodeId);
-    return owner !== nodeId && BigInt(sequence) > countedUpTo;
   }
 
   /** A correction must not overwrite other outputs of the same record. */

@@ -170,6 +170,8 @@ export class OffsetCommitter {
     if (offsets.length + counts.length + replayCount === 0) return false;
     const type = "commit_partition_offsets";
     const replays = replayCount > 0 && { replays: mergeReplays(writer.finishedReplays) };
+    // No offset says that such records are counted. After a crash they would be delivered and counted again.
+    if (await writer.unnumberedWritten === false) return false;
     const { applied } = (await plane.propose({ type, nodeId, offsets, counts, ...replays })).result;
     // In parallel, so that the removals share a write.
     await Promise.all(offsets.map(async (entry, i) => {

@@ -95,6 +95,7 @@ export class RecordWriter {
   /** The last outcome of each partition that waits for its records to be accepted. */
   readonly #securing = new Map<RecordLog, Promise<boolean>>();
   #lastDeadLetter: number;
+  #unnumberedWritten: Promise<boolean> | undefined;
 
   constructor(options: RecordWriterOptions) {
     this.#options = options;
@@ -106,6 +107,14 @@ export class RecordWriter {
   /** The highest position that a dead letter of this node has had, as far as its disk knows. */
   get lastDeadLetter(): number {
     return this.#lastDeadLetter;
+  }
+
+  /**
+   * Resolves when the finished records without numbers, such as replays, have left the disk; with false if
+   * the node stops before. Undefined if there were none.
+   */
+  get unnumberedWritten(): Promise<boolean> | undefined {
+    return this.#unnumberedWritten;
   }
 
   async raiseLastDeadLetter(position: number): Promise<void> {
@@ -174,6 +183,7 @@ export class RecordWriter {
     const write = { stateChanges: settled.concat(removed), deadLetters: letters };
     if (write.stateChanges.length + letters.length === 0) return slice.log.markWritten(slice);
     const written = this.write(write).then((positions) => positions !== undefined);
+    if (removed.length > 0) this.#unnumberedWritten = written;
     const isSafe = letters.length > 0 ? this.#options.protect?.(letters, written) : undefined;
     // Otherwise the offset could pass a dead letter that is not on disk, or has no copy.
     if (!await (isSafe ?? written)) return;
