@@ -10,7 +10,6 @@ import { startProcess, switchOff } from "../lifecycle.ts";
 import type { Machine } from "../machine.ts";
 import type { World } from "../world.ts";
 import { ClusterClient } from "./cluster_client.ts";
-import { GENERATE } from "./graph.ts";
 import type { Surroundings } from "./surroundings.ts";
 
 const RETRY_MS: Millis = 100;
@@ -156,7 +155,7 @@ export class Destroyer extends ClusterClient {
       const { router } = process?.isAlive ? process.records ?? {} : {};
       return router?.copies.driver.core.letters.isComplete === true &&
         [...getOwnedPartitions(state, nodeId), ...getUnsettledPartitions(state, nodeId)]
-          .filter(({ sourceId }) => !sourceId.endsWith(GENERATE))
+          .filter(({ sourceId }) => router.copies.placement.needsCopies(sourceId))
           .every((id) => isOnTwoDisks(state, getOwnership(state, id)));
     };
     await this.#until("protection does not come back", () => {

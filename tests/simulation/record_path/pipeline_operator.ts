@@ -1,5 +1,5 @@
 import type { Command } from "../../../lib/cluster/state/mod.ts";
-import type { NodeProcess } from "../machine.ts";
+import type { Machine, NodeProcess } from "../machine.ts";
 import type { World } from "../world.ts";
 import { ClusterClient } from "./cluster_client.ts";
 import { GENERATE, type Graph } from "./graph.ts";
@@ -36,6 +36,15 @@ export class PipelineOperator extends ClusterClient {
     if (command === undefined) return;
     const { type } = await this.write(process, command);
     if (type === "done") this.world.coverage.count(`command ${command.type}`);
+  }
+
+  /** The offsets of a deleted pipeline remain while an absent node may have records of them. */
+  waitsFor(absent: Machine | undefined): boolean {
+    const { offsets } = this.world.ledger.reference;
+    return absent !== undefined && this.history.pipelines.some(({ id, current }) => {
+      const { owner, earlier } = offsets.ownership(`${id}/${GENERATE}`, 0);
+      return current.graph === undefined && [owner, ...earlier].includes(absent.nodeId);
+    });
   }
 
   /** The node of a pipeline has no substitute. */

@@ -185,6 +185,7 @@ class Run {
     this.#surroundings.services.endOutagesAt(this.world.now);
     this.#pipelineOperator.mode = "restore";
     this.#letterOperator.mode = "make room";
+    if (this.#pipelineOperator.waitsFor(this.#destroyer?.absent)) await this.#replace();
     if (!await this.loop.runUntil(() => !this.#badDisks?.isBusy, START_MS)) {
       this.world.fail(CHECKS.progress, `after a bad disk, ${this.#badDisks?.waitsFor}`);
     }
@@ -195,10 +196,14 @@ class Run {
   async #replaceAbsent(): Promise<void> {
     if (this.#destroyer?.absent === undefined) return;
     this.world.coverage.count("audits with an absent node");
-    let isReplaced = false;
-    void this.#destroyer.replace().then(() => isReplaced = true);
-    await this.#waitForDestroyer(() => isReplaced);
+    await this.#replace();
     await this.#audit();
+  }
+
+  async #replace(): Promise<void> {
+    let isReplaced = false;
+    void this.#destroyer?.replace().then(() => isReplaced = true);
+    await this.#waitForDestroyer(() => isReplaced);
   }
 
   async #waitForDestroyer(isDone: () => boolean): Promise<void> {
