@@ -8,6 +8,7 @@ import {
   sweepEdits,
   sweepExactlyOnce,
   sweepRecords,
+  sweepSources,
 } from "./mod.ts";
 
 const SEEDS = { from: 1, to: 10 };
@@ -37,5 +38,10 @@ Deno.test("ten runs with edits of a manifest agree with the oracle", async () =>
 
 Deno.test("ten runs with exactlyOnce have each row once", async () => {
   const { failures } = await sweepExactlyOnce(SEEDS);
+  assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
+});
+
+Deno.test("ten runs with a changing input lose no accepted record", async () => {
+  const { failures } = await sweepSources(SEEDS);
   assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
 });

@@ -1,3 +1,4 @@
+import type { Millis } from "../../../lib/base/mod.ts";
 import { crashProcess, stopProcess } from "../lifecycle.ts";
 import type { NodeProcess } from "../machine.ts";
 import type { Random } from "../random.ts";
@@ -41,6 +42,15 @@ export function pause(world: World, random: Random): boolean {
   const process = pickProcess(world, random);
   if (process === undefined) return false;
   const span = random.between(20, random.pick([200, 1_000, 5_000]));
+  return pauseProcess(world, random, process, span);
+}
+
+export function pauseProcess(
+  world: World,
+  random: Random,
+  process: NodeProcess,
+  span: Millis,
+): boolean {
   const { transport } = world.network;
   const resumed = () => transport.resume(process.nodeId);
   if (!process.pause(world.now, span, random.chance(0.5), resumed)) return false;

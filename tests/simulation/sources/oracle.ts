@@ -78,12 +78,12 @@ export class Oracle {
   /** Each count lies between the records that must have this outcome and those that can have it. */
   #checkLedger(ledger: PipelineReport["ledger"]): void {
     const { accepted, delivered, filtered, dead, lost } = ledger;
-    const shown = JSON.stringify({ accepted, delivered, filtered, dead, lost });
+    const shown = JSON.stringify({ accepted, delivered, filtered, dead });
     const fail = (problem: string): void =>
       this.world.fail(SOURCE_CHECKS.ledger, `${shown}: ${problem}`);
     if (accepted !== this.#committed.size) fail(`accepted must be ${this.#committed.size}`);
     if (accepted !== delivered + filtered + dead) fail("it does not add up");
-    if (lost.length > 0) fail("nothing is lost");
+    if (lost.length > 0) fail("a partition is listed as lost");
     const all = Array.from(this.#committed, (entry) => this.#outcomesOf(entry));
     for (const name of ["delivered", "filtered", "dead"] as const) {
       const possible = all.filter((outcomes) => outcomes.includes(name));

@@ -11,6 +11,9 @@ export type Plan = Scenario & {
   readonly hasSplit: boolean;
   /** Whether the first sink holds records. */
   readonly hasHolds: boolean;
+  readonly hasOwnerFaults: boolean;
+  /** Whether a batch is copied and handed over in several parts. */
+  readonly hasSmallCopies: boolean;
 };
 
 const FAULTS: readonly FaultKind[] = [
@@ -21,7 +24,10 @@ const FAULTS: readonly FaultKind[] = [
   "pause",
   "partition",
   "isolated_owner",
+  "one_way_partition",
+  "unreliable_network",
   "slow_disk",
+  "hung_disk",
 ];
 
 /** Here `deletions` only disables the pipeline. */
@@ -36,13 +42,15 @@ const FEATURES: readonly Feature[] = [
   "releases",
 ];
 
+const RARE_FEATURES: readonly Feature[] = ["disk faults", "members", "wall-clock errors"];
+
 export function drawPlan(seed: number): Plan {
   const random = new Random(seed, "plan");
-  const nodes = random.pick([1, 1, 1, 3, 3, 3, 3, 5]);
+  const nodes = random.pick([1, 1, 3, 3, 3, 3, 3, 5]);
   const input = random.pick<InputName>(["file", "table", "log"]);
-  const faultShare = random.pick([0.2, 0.5]);
+  const faultShare = random.pick([0, 0.2, 0.5]);
   const features = FEATURES.filter(() => random.chance(0.7));
-  if (random.chance(0.2)) features.push("disk faults");
+  features.push(...RARE_FEATURES.filter(() => random.chance(0.25)));
   if (nodes > 1 && random.chance(0.25)) features.push("lost nodes");
   const scenario = drawScenario(seed, {
     nodes,
@@ -53,12 +61,15 @@ export function drawPlan(seed: number): Plan {
   });
   return {
     ...scenario,
-    stormMs: 8_000,
+    settings: { ...scenario.settings, faultInterval: random.pick([700, 1_500]) },
+    stormMs: 10_000,
     pipelineIds: ["p"],
     partitionCount: input === "log" ? 3 : 1,
     input,
     hasDedupe: random.chance(0.5),
     hasSplit: random.chance(0.4),
     hasHolds: random.chance(0.4),
+    hasOwnerFaults: faultShare === 0 || random.chance(0.3),
+    hasSmallCopies: random.chance(0.4),
   };
 }

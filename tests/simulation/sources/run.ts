@@ -1,4 +1,4 @@
-import type { Millis } from "../../../lib/base/mod.ts";
+import { COPY_LIMITS, DELIVERY_LIMITS, type Millis } from "../../../lib/base/mod.ts";
 import { sleep } from "../../../lib/base/wait.ts";
 import { FEATURE_VERSION } from "../../../lib/cluster/state/mod.ts";
 import { STEPS } from "../../../lib/engine/catalog/mod.ts";
@@ -7,6 +7,7 @@ import type { StepKind } from "../../../lib/steps/mod.ts";
 import { EventLoop } from "../event_loop.ts";
 import { FaultInjector } from "../faults/fault_injector.ts";
 import { crashProcess } from "../lifecycle.ts";
+import { all, patchValue } from "../mutants/mutant.ts";
 import { Destroyer } from "../record_path/destroyer.ts";
 import { Maintenance } from "../record_path/maintenance.ts";
 import { RecordDisks, scaleStorageLimits } from "../record_path/record_disks.ts";
@@ -20,6 +21,7 @@ import { Editor } from "./editor.ts";
 import { Input } from "./input.ts";
 import { LetterOperator } from "./letter_operator.ts";
 import { findCommitted, Oracle } from "./oracle.ts";
+import { OwnerFaults } from "./owner_faults.ts";
 import { PIPELINE_ID } from "./pipeline.ts";
 import { drawPlan, type Plan } from "./plan.ts";
 import { Readings } from "./readings.ts";
@@ -38,7 +40,7 @@ export async function simulateSources(seed: number, tailLines = 60): Promise<Run
   const steps = STEPS as StepKind[];
   const stepCount = steps.length;
   steps.push(defineSource(run.input, run.readings), defineSink(run.target));
-  const undo = scaleStorageLimits(run.plan);
+  const undo = all(scaleStorageLimits(run.plan), scaleCopyLimits(run.plan));
   try {
     let hasEnded = false;
     void run.run().then(() => hasEnded = true);
@@ -48,6 +50,15 @@ export async function simulateSources(seed: number, tailLines = 60): Promise<Run
     undo();
   }
   return { ...resultOf(run.world, loop, tailLines), flag: "--sources" };
+}
+
+function scaleCopyLimits({ hasSmallCopies }: Plan): () => void {
+  if (!hasSmallCopies) return () => {};
+  return all(
+    patchValue(COPY_LIMITS, "copyRecords", 3),
+    patchValue(COPY_LIMITS, "requestBytes", 1_000),
+    patchValue(DELIVERY_LIMITS, "batchRecords", 4),
+  );
 }
 
 class Run {
@@ -109,6 +120,8 @@ class Run {
     const { world, plan, target } = this;
     const destroyer = this.#destroyer;
     const faults = new FaultInjector(world);
+    const ownerFaults = new OwnerFaults(world);
+    world.invariants.push(ownerFaults);
     const clients = [this.input, this.#operator, new Maintenance(world, plan, faults.operator)];
     this.#supervisor.delayRestarts();
     this.#editor.isEditing = true;
@@ -118,6 +131,7 @@ class Run {
     for (const end = world.now + plan.stormMs; world.now < end;) {
       await sleep(world.time, target.random.between(500, 2_000));
       if (plan.features.has("disk faults")) this.#disks.injectFault();
+      if (plan.hasOwnerFaults) ownerFaults.arm();
     }
     for (const client of [...clients, faults, target]) client.stop();
     this.#editor.isEditing = false;
@@ -125,6 +139,10 @@ class Run {
     await this.#waitOut(() => destroyer?.isDone === false && `${destroyer.waitsFor}`);
     if (destroyer?.absent !== undefined) await this.#waitForDestroyer(destroyer.replace());
     await this.#waitOut(() => clients.some(({ isBusy }) => isBusy) && "a call gets no response");
+    await this.#waitOut(() => {
+      faults.operator.cleanUp();
+      return !faults.operator.isIdle && "a change of members gets no response";
+    });
   }
 
   /** Waits until nothing waits, and asks the oracle. Returns the dead letters. */

@@ -54,7 +54,8 @@ export class StatusReader extends ClusterClient {
     const { buffer, state: { offsets }, nodeId } = router;
     const { accepted } = stats.of(PIPELINE_ID).ledger;
     const { origin } = this.#add(name, accepted);
-    const { totals: { delivered, filtered, dead }, storedReplays } = buffer.backlog(PIPELINE_ID).ledger;
+    const { totals: { delivered, filtered, dead }, storedReplays } =
+      buffer.backlog(PIPELINE_ID).ledger;
     const count = accepted - delivered - filtered - dead - storedReplays;
     if (count === 0) return;
     const all = [...buffer.source(SOURCE_ID).partitions()];
@@ -62,7 +63,10 @@ export class StatusReader extends ClusterClient {
     const entries = [all, owned].map((some) => some.flatMap((it) => [...this.#storedIn(it)]))
       .find(({ length }) => length === count);
     if (entries === undefined) {
-      return this.world.fail(SOURCE_CHECKS.status, `${origin} has not stored the ${count} records that it counts`);
+      return this.world.fail(
+        SOURCE_CHECKS.status,
+        `${origin} has not stored the ${count} records that it counts`,
+      );
     }
     for (const entry of entries) if (!this.counted.has(entry)) this.counted.set(entry, origin);
   }
