@@ -5,6 +5,8 @@ export interface Hold {
   readonly stageId: string;
   /** `failing`: the sink retries. `lost`: the records have to be delivered again. */
   readonly state: "pending" | "failing" | "written" | "lost";
+  /** False once the sink has begun to write it. */
+  readonly isOpen?: boolean;
   /** Resolves when it is written or lost. */
   readonly ended: Promise<void>;
   /** Writes the records without waiting for more. */

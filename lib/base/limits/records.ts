@@ -18,6 +18,8 @@ export const RECORD_LIMITS = {
   shrinkMaxUsedBytes: 256 * MIB,
   /** Time after which unfinished records of a built-in source are stored. */
   unstoredMs: 1_000,
+  /** The same while a sink is writing the object that has the first of them. */
+  finishingMs: 5_000,
   /** How long a stop or a hand-over waits for that write and its copy. */
   lateWriteMs: 3_000,
   /** Memory for the records of one source until then, and of all on a node. */

@@ -1,11 +1,13 @@
 import type { Partition } from "./partition.ts";
 import type { RecordRun } from "./record_run.ts";
 
+type Entry = { readonly partition: Partition; readonly bytes: number; isHeld: boolean };
+
 /** The runs that are not accepted yet, oldest first. In each log they are the last ones. */
 export class ProvisionalRuns {
   /** Called when a run is accepted or dropped. */
   onEnded: (run: RecordRun, isAccepted: boolean) => void = () => {};
-  readonly #runs = new Map<RecordRun, { readonly partition: Partition; readonly bytes: number }>();
+  readonly #runs = new Map<RecordRun, Entry>();
   readonly #bytesBySource = new Map<string, number>();
   #bytes = 0;
 
@@ -14,6 +16,7 @@ export class ProvisionalRuns {
     return this.#bytes;
   }
 
+  /** Without held runs: an object can be larger than what a source reads ahead. */
   bytesOf(sourceId: string): number {
     return this.#bytesBySource.get(sourceId) ?? 0;
   }
@@ -23,15 +26,24 @@ export class ProvisionalRuns {
   }
 
   add(partition: Partition, run: RecordRun, bytes: number): void {
-    this.#runs.set(run, { partition, bytes });
+    this.#runs.set(run, { partition, bytes, isHeld: false });
+    this.#bytes += bytes;
     this.#count(partition, bytes);
+  }
+
+  onHeld(run: RecordRun): void {
+    const entry = this.#runs.get(run);
+    if (entry?.isHeld !== false) return;
+    entry.isHeld = true;
+    this.#count(entry.partition, -entry.bytes);
   }
 
   end(run: RecordRun, isAccepted: boolean): void {
     const entry = this.#runs.get(run);
     if (entry === undefined) return;
     this.#runs.delete(run);
-    this.#count(entry.partition, -entry.bytes);
+    this.#bytes -= entry.bytes;
+    if (!entry.isHeld) this.#count(entry.partition, -entry.bytes);
     run.provisional = undefined;
     this.onEnded(run, isAccepted);
   }
@@ -40,6 +52,5 @@ export class ProvisionalRuns {
     const ofSource = this.bytesOf(sourceId) + bytes;
     if (ofSource > 0) this.#bytesBySource.set(sourceId, ofSource);
     else this.#bytesBySource.delete(sourceId);
-    this.#bytes += bytes;
   }
 }

@@ -184,9 +184,9 @@ export class RecordBuffer {
       counts[slot]! += sign * (to - from);
       // The node counts a record once, however many pipelines it enters.
       this.flow.capacity.add(before - Math.max(...counts));
-      const isIdle = sign > 0 && run.provisional?.phase === "memory" &&
+      const isIdle = sign > 0 && run.provisional !== undefined &&
         counts.every((held, i) => held === run.countWaiting(i, 0, run.count));
-      if (isIdle && run.provisional) run.provisional.phase = "held";
+      if (isIdle) this.provisional.onHeld(run);
     }
   }
 

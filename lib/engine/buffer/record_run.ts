@@ -50,8 +50,9 @@ export type Provisional = {
   readonly epoch: Revision;
   /** It is delivered only once it is accepted. */
   readonly storesFirst: boolean;
-  /** `held`: in memory, and sinks hold all its records. */
-  phase: "memory" | "held" | "writing" | "copying";
+  phase: "memory" | "writing" | "copying";
+  /** Whether the sinks that hold its records are writing them now. */
+  isFinishing?: () => boolean;
 };
 
 /** Whether one run can have both numbers: distances are exact up to 2^53. */

@@ -88,6 +88,9 @@ export class HeldBatches {
     pipeline.weight += weight;
     const isRoom = pipeline.weight <= MAX_WEIGHT;
     if (isRoom) buffer.hold(slice, 1);
+    for (const { run: { provisional } } of holds.length > 0 ? slice.parts : []) {
+      if (provisional) provisional.isFinishing = () => holds.every(isFinishing);
+    }
     if (!pipeline.lanes.has(lane)) pipeline.lanes.set(lane, []);
     pipeline.lanes.get(lane)?.push({ ...batch, isRoom, weight });
     for (const hold of holds) {
@@ -185,6 +188,10 @@ export class HeldBatches {
     this.#settling.add(ended);
     return true;
   }
+}
+
+function isFinishing({ isOpen, state }: Hold): boolean {
+  return isOpen === false && (state === "pending" || state === "written");
 }
 
 function isCurrent({ slice }: Entry): boolean {

@@ -109,13 +109,15 @@ export class LateWrites {
   /** Those of the next write. */
   #findDue(): Entry[] {
     const { buffer, clock } = this.options;
-    const readBefore = clock.monotonic() - RECORD_LIMITS.unstoredMs;
-    const isDue = ({ run }: Entry): boolean =>
-      this.#awaited.has(run) || (run.storedAt <= readBefore && !this.#losesTypes(run));
+    const now = clock.monotonic();
     const unstored = buffer.provisional.entries().filter(({ run }) => !run.isStored);
     const found: Entry[] = [];
     let bytes = 0;
     for (const [partition, entries] of Map.groupBy(unstored, (it) => it.partition)) {
+      const isFinishing = entries[0]?.run.provisional?.isFinishing?.();
+      const readBefore = now - (isFinishing ? RECORD_LIMITS.finishingMs : RECORD_LIMITS.unstoredMs);
+      const isDue = ({ run }: Entry): boolean =>
+        this.#awaited.has(run) || (run.storedAt <= readBefore && !this.#losesTypes(run));
       const due = entries.slice(0, entries.findLastIndex(isDue) + 1);
       for (const entry of canStore(partition, due) ? due : []) {
         found.push(entry);

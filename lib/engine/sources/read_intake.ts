@@ -129,14 +129,11 @@ export class ReadIntake {
 
   /** The number of records that fit now. If none does, it asks for room. */
   #findRoom({ sourceId, numbered }: Partition, pipelineIds: readonly string[]): number {
-    const { buffer, lateWrites, onFull } = this.options;
+    const { buffer, onFull } = this.options;
     const lacksMemory = buffer.provisional.bytes >= RECORD_LIMITS.unstoredBytes ||
       buffer.provisional.bytesOf(sourceId) >= RECORD_LIMITS.unstoredSourceBytes;
     // Each partition can have one batch.
-    if (lacksMemory && numbered.last?.run.provisional !== undefined) {
-      void lateWrites.secureAll(({ run }) => run.provisional?.phase === "held");
-      return 0;
-    }
+    if (lacksMemory && numbered.last?.run.provisional !== undefined) return 0;
     const room = buffer.freeCapacity(pipelineIds);
     if (room === 0) onFull(pipelineIds);
     return room;
