@@ -231,7 +231,7 @@ docs/exactly-once.md:
       # Not asserted: the repeats; only the warning is.
       - file: lib/engine/catalog/edit_effects_test.ts
         name: "edits that repeat rows get a warning"
-    An edit changes `table`, removes a `split` or changes its items:
+    An edit changes `table` or `path`, removes a `split` or changes its items:
       - file: tests/e2e/records/exactly_once_limits_long_test.ts
         name: a waiting record is written again after an edit of table, split or the option
     The option is added while records wait:

@@ -9,7 +9,7 @@ import {
   type StageIdentity,
 } from "../../model/pipeline/mod.ts";
 import { identitiesOf, targetOptions } from "./identify_stages.ts";
-import { splitVersionOf } from "./delivery_ids.ts";
+import { inputOf, splitVersionOf } from "./delivery_ids.ts";
 import { findStep } from "./steps.ts";
 
 type Identities = ReadonlyMap<string, StageIdentity>;
@@ -95,6 +95,8 @@ function effectsOnIds(before: PipelineSpec, after: PipelineSpec): EditEffect[] {
     findStep("transform", builtin)?.splitsRecords
   );
   const hasNewParts = hadSplit && splitVersionOf(before) !== splitVersionOf(after);
+  const hasNewPath = before.stages.filter(isBuiltInSource)
+    .some((it) => inputOf(it, 0) !== inputOf(after.stages.find(({ id }) => id === it.id), 0));
   return after.stages.filter(isExactlyOnce).flatMap((sink) => {
     const old = before.stages.find((it) => targetOf(it) === targetOf(sink)) ??
       before.stages.find(({ id, builtin }) => id === sink.id && builtin === sink.builtin);
@@ -103,6 +105,7 @@ function effectsOnIds(before: PipelineSpec, after: PipelineSpec): EditEffect[] {
     if (old === undefined) return [];
     if (!isExactlyOnce(old)) return repeats("since it has no ids from before exactlyOnce");
     if (targetOf(old) !== targetOf(sink)) return repeats("if its new target is the same table");
+    if (hasNewPath) return repeats("since their ids have the old path of the source");
     return hasNewParts ? repeats("if the edit changes their items or removes a split") : [];
   });
 }

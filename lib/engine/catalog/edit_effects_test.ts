@@ -27,7 +27,10 @@ function warningsOf(before: object, after: object, deadCounts = new Map<string, 
 }
 
 Deno.test("edits that repeat rows get a warning", () => {
-  assert.match(warningsOf({}, { source: { file: "in/*.jsonl" } }), /is delivered again/);
+  assert.match(
+    warningsOf({}, { source: { file: "in/*.jsonl" } }),
+    /the old path.*is delivered again/,
+  );
   assert.match(warningsOf({}, { steps: [] }), /a second time.*removes a split/);
   assert.match(warningsOf({}, sinkOf({ exactlyOnce: true, table: "T" })), /the same table/);
   assert.match(warningsOf(sinkOf({}), {}), /no ids from before/);
