@@ -231,6 +231,7 @@ export class RecordRouter {
   async #recover(): Promise<void> {
     await this.copies.epochs.removeOutdated();
     await this.copies.letterRecovery.takeBack();
+    await this.copies.replayed.link();
     await this.#committer.restoreCounts(await this.copies.letterRecovery.findReplayed());
   }
 

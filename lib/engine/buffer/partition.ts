@@ -36,6 +36,8 @@ export class Partition {
   readEpoch: Revision | undefined;
   /** Its built-in source waits until the offset has gone back. */
   isRewinding = false;
+  /** Up to this number, its records have had a copy since the start of the node. */
+  copiedUpTo = 0n;
   #committedOffset = 0n;
   /** The highest offset that this node has proposed in its epoch. */
   #proposedOffset = 0n;
@@ -84,6 +86,11 @@ export class Partition {
     if (sequence > offset) return this.numbered.look(sequence, most);
     const known = offset - sequence + 1n;
     return { isKnown: true, count: known < BigInt(most) ? Number(known) : most };
+  }
+
+  /** Whether the run may never have been on two disks. */
+  mayLackCopy(run: RecordRun): boolean {
+    return run.isRestored && run.last > this.copiedUpTo;
   }
 
   /** Adds admitted records; `markStored` of the run makes them available. */

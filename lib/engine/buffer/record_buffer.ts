@@ -138,6 +138,7 @@ export class RecordBuffer {
 
   /** Adds records that were in the store when the node started. */
   restore(partition: Partition, run: RecordRun): void {
+    run.isRestored = true;
     partition.add(run);
     this.flow.capacity.add(run.count);
     run.audience.pipelineIds.forEach((id, slot) => {

@@ -71,8 +71,10 @@ export class RecordRun {
   awaitsCopy = false;
   /** Of records with internal numbers: their idempotency keys, which leave the node with them. */
   keys: readonly string[] | undefined;
-  /** Of a replay since the start of the node: its dead letter, if that has a copy. */
-  letter: { readonly position: number; readonly failedAt: Millis } | undefined;
+  /** Of replays, by index: their dead letters, if those have a copy. */
+  letters: { readonly position: number; readonly failedAt: Millis }[] | undefined;
+  /** Whether it was on disk at the start. A crash can have come between its write and its copy. */
+  isRestored = false;
   /** Set until records that a built-in source has read count as accepted. */
   provisional: Provisional | undefined;
   /** Set while the records are in memory: they are those of this batch, from `from` on. */

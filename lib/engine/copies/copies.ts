@@ -54,7 +54,7 @@ export class Copies {
   readonly letterStore: LetterStore;
   readonly letterRecovery: LetterRecovery;
   readonly copyStore: CopyStore;
-  readonly #replayed: ReplayedLetters;
+  readonly replayed: ReplayedLetters;
   readonly #offers: Offers;
   readonly #lostKeys: LostKeys;
   readonly #upkeep: Upkeep;
@@ -70,7 +70,7 @@ export class Copies {
       ...{ ...options, holders },
       isOwner: (partition) => this.driver.isOwner(partition),
     });
-    const replayed = this.#replayed = new ReplayedLetters({ ...options, letterStore });
+    const replayed = this.replayed = new ReplayedLetters({ ...options, letterStore });
     const health = new NodeHealth(options);
     const onLettersChanged = () => this.driver.onLettersChanged();
     const parts = {
@@ -187,7 +187,7 @@ export class Copies {
     const isKnown = this.options.plane.localState.featureVersion >= PRESENCE_VERSION;
     if (!isKnown || !this.placement.isOn) return [];
     this.#upkeep.schedule();
-    return [this.#replayed.keep(letter)];
+    return [this.replayed.keep(letter)];
   }
 
   async #handleLetters(request: LetterRequest): Promise<Uint8Array> {

@@ -11,7 +11,7 @@ const TAKEOVER_MS = 13_000;
 /** Returns the number of replayed dead letters of node 1, or the error. */
 async function replay(test: TestCluster, isForced?: true): Promise<number | string> {
   const result = test.node(1).router.deadLetters.replay(
-    { pipelineId: "p", stageId: "", isForced },
+    { pipelineId: "p", stageId: "", ...(isForced && { isForced }) },
     new RecordSelection(undefined),
     { after: null, end: null, limit: 10 },
   ).then(({ count }) => count, String);
@@ -79,4 +79,43 @@ Deno.test("a dead letter is not replayed while the next owner would deliver its 
 Deno.test("an uncommitted dead letter is replayed on a single node, or by force", async () => {
   assert.equal(await replay((await startWithUncommittedLetter(1)).test), 1);
   assert.equal(await replay((await startWithUncommittedLetter(3)).test, true), 1);
+});
+
+/** Returns the number of dead letters that the other nodes adopt. */
+async function loseOwner(test: TestCluster): Promise<number> {
+  test.kill(1);
+  await test.time.advance(TAKEOVER_MS);
+  await test.remove(1);
+  await test.time.advance(5_000);
+  return [2, 3].flatMap((id) => test.node(id).router.deadLetters.counts())
+    .reduce((sum, { count }) => sum + count, 0);
+}
+
+async function startWithTwoReplays(): Promise<TestCluster> {
+  const test = await TestCluster.start(3);
+  await test.allowCopies();
+  await test.push(1, sequences(1, 2));
+  void test.node(1).finish(test.node(1).take()!, STATUS.dead);
+  await test.time.advance(1_000);
+  assert.equal(await replay(test), 2);
+  return test;
+}
+
+Deno.test("a replay that ends after a restart does not come back as a dead letter", async () => {
+  const test = await startWithTwoReplays();
+  const owner = test.node(1);
+  owner.router.copies.stop();
+  await owner.restart();
+  await owner.deliver(1);
+  await test.time.advance(1_000);
+  assert.equal(await loseOwner(test), 1);
+});
+
+Deno.test("a replay that fails just before its node is lost leaves one dead letter", async () => {
+  const test = await startWithTwoReplays();
+  const owner = test.node(1);
+  owner.member.propose = () => new Promise(() => {});
+  void owner.finish(owner.take(1)!, STATUS.dead);
+  await test.time.advance(1_000);
+  assert.equal(await loseOwner(test), 2);
 });

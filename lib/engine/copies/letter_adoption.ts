@@ -1,6 +1,6 @@
 import { ConveyorError, COPY_LIMITS, type Millis, type NodeId } from "../../base/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
-import { decodeDeadLetterInfo } from "../store/dead_letter_info.ts";
+import { decodeDeadLetterInfo, letterIdOf } from "../store/dead_letter_info.ts";
 import type { Holders } from "./holders.ts";
 import { digestOf, type LetterDigests } from "./letter_digests.ts";
 import { type LetterStore, readStage } from "./letter_store.ts";
@@ -49,8 +49,9 @@ export class LetterAdoption {
       });
       for (const origin of this.#goneOrigins()) {
         if (!await this.#isNext(origin)) continue;
+        const replaced = await this.#findReplaced(origin);
         for (const stage of letterStore.viewOf(origin).deadLetterCounts()) {
-          await letterStore.adopt(origin, stage, await this.#findObsolete(origin, stage));
+          await letterStore.adopt(origin, stage, await this.#findObsolete(origin, stage, replaced));
         }
         await this.#ask(nodeId, origin, { action: "complete", removalCount: null });
         onLettersChanged();
@@ -82,8 +83,27 @@ export class LetterAdoption {
     return true;
   }
 
+  /** The new dead letter of a failed replay has its copy before the old one has its tombstone. */
+  async #findReplaced(origin: NodeId): Promise<Set<string>> {
+    const view = this.options.letterStore.viewOf(origin);
+    const replaced = new Set<string>();
+    for (const stage of view.deadLetterCounts()) {
+      for await (const letters of readStage(view, stage, 0)) {
+        for (const { info } of letters) {
+          const { replaces } = decodeDeadLetterInfo(info);
+          if (replaces !== undefined) replaced.add(replaces);
+        }
+      }
+    }
+    return replaced;
+  }
+
   /** The positions of the copies whose records are delivered again, or are dead letters of a member. */
-  async #findObsolete(origin: NodeId, { pipelineId, stageId }: StageKey): Promise<Set<number>> {
+  async #findObsolete(
+    origin: NodeId,
+    { pipelineId, stageId }: StageKey,
+    replaced: ReadonlySet<string>,
+  ): Promise<Set<number>> {
     const { nodeId, plane, holders, placement, letterStore } = this.options;
     const stage = { pipelineId, stageId };
     const obsolete = new Set<number>();
@@ -91,7 +111,8 @@ export class LetterAdoption {
     for await (const letters of readStage(letterStore.viewOf(origin), stage, 0)) {
       for (const letter of letters) {
         const info = decodeDeadLetterInfo(letter.info);
-        if (isSuperseded(plane.localState, placement, origin, letter, info)) {
+        const isReplaced = replaced.has(letterIdOf(origin, letter.position, info.failedAt));
+        if (isReplaced || isSuperseded(plane.localState, placement, origin, letter, info)) {
           obsolete.add(letter.position);
           continue;
         }

@@ -272,6 +272,9 @@ export class OwnerDriver implements Copier, Roles {
         this.#waiters.release(effect.log, effect.type === "copied" ? effect.upTo : undefined);
         const partition = findLog(buffer, effect.log);
         if (partition === undefined) return;
+        if (effect.type === "copied" && effect.upTo > partition.copiedUpTo) {
+          partition.copiedUpTo = effect.upTo;
+        }
         onCopied(partition);
         return onDependent();
       }

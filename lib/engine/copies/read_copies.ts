@@ -60,7 +60,8 @@ function addSpan(
     // Its span is reported once it is on disk.
     if (!run.isStored) continue;
     for (let { from } = part; from < part.to;) {
-      if (request.bytes >= COPY_LIMITS.requestBytes) {
+      const neededBytes = from === 0 && request.bytes > 0 ? indivisibleBytesOf(run) : 0;
+      if (request.bytes + neededBytes >= COPY_LIMITS.requestBytes) {
         const last = run.numberAt(from) - 1n;
         return last < span.first ? [] : [{ first: span.first, last }];
       }
@@ -78,6 +79,11 @@ function addSpan(
     }
   }
   return [span];
+}
+
+/** Only its last record has a position. An owner with the first ones alone would also read them again. */
+function indivisibleBytesOf({ provisional, sizes }: RecordRun): number {
+  return provisional ? sizes.reduce((sum, size) => sum + size + RECORD_OVERHEAD, 0) : 0;
 }
 
 /** The records of a copy enter the same pipelines. */

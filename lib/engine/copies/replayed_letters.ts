@@ -1,3 +1,5 @@
+import { hash } from "node:crypto";
+import { appendTo, type Millis } from "../../base/mod.ts";
 import {
   type ItemPosition,
   type NewDeadLetter,
@@ -5,6 +7,8 @@ import {
   type RecordStore,
   REPLAYED,
 } from "../../cluster/storage/mod.ts";
+import type { RecordBuffer } from "../buffer/mod.ts";
+import { decodeDeadLetterInfo } from "../store/dead_letter_info.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
 import { unlessExpected } from "./holders.ts";
 import { asCopy, type LetterStore, readStage } from "./letter_store.ts";
@@ -13,10 +17,15 @@ import type { StageKey } from "./messages.ts";
 type LetterView = Pick<RecordStore, "deadLetterCounts" | "listDeadLetters">;
 
 export type ReplayedLettersOptions = {
+  readonly buffer: RecordBuffer;
   readonly store: RecordStore;
   readonly writer: RecordWriter;
   readonly letterStore: LetterStore;
 };
+
+function contentOf({ pipelineId, stageId }: StageKey, record: Uint8Array): string {
+  return JSON.stringify([pipelineId, stageId, hash("sha256", record, "base64")]);
+}
 
 /**
  * Dead letters whose replay is not finished. They stay in the store, out of sight, and are copied like the
@@ -68,6 +77,31 @@ export class ReplayedLetters {
       if (found !== undefined) return found.payload;
     }
     return undefined;
+  }
+
+  /** After a start, finds the dead letter of each replay, so that the end of the replay leaves a tombstone. */
+  async link(): Promise<void> {
+    const { buffer, writer } = this.options;
+    if (this.isEmpty) return;
+    const kept = new Map<string, { position: number; failedAt: Millis }[]>();
+    for (const stage of this.#view.deadLetterCounts()) {
+      for await (const letters of readStage(this.#view, stage, 0)) {
+        for (const { position, info, payload } of letters) {
+          const { failedAt } = decodeDeadLetterInfo(info);
+          if (payload) appendTo(kept, contentOf(stage, payload), { position, failedAt });
+        }
+      }
+    }
+    const partitions = [...buffer.sources()].flatMap((source) => [...source.partitions()]);
+    for (const { run, from, to } of partitions.flatMap(({ replayed }) => [...replayed.parts()])) {
+      const { pipelineIds: [pipelineId = ""], stageId = "" } = run.audience;
+      for (let i = from; i < to && run.isRestored; i++) {
+        const [record] = await writer.readItems([run.positionOf(i)]);
+        // An older one with this content is of an earlier replay of the record.
+        const letter = record && kept.get(contentOf({ pipelineId, stageId }, record))?.pop();
+        if (letter !== undefined) (run.letters ??= [])[i] = letter;
+      }
+    }
   }
 
   /** Deletes them while `areFinished` holds. */

@@ -241,7 +241,7 @@ export class DeadLetterManager extends DeadLetterReader {
       // Without a number: the committed offset has passed the record already.
       const run = new RecordRun(audience, { first: 0n }, Uint32Array.of(record.length));
       const kept = keepReplayed({ ...deadLetter, payload: record });
-      if (kept.length > 0) run.letter = { position: deadLetter.position, failedAt };
+      if (kept.length > 0) run.letters = [{ position: deadLetter.position, failedAt }];
       partition.add(run);
       buffer.replay(audience, 1);
       const head = encodeItemHead(encodeRecordId(sourceId, number, 0n), audience.id);

@@ -34,18 +34,25 @@ export function withoutUnaccepted(
   };
 }
 
-/** Stored records of built-in sources that can have another owner. That one counts those that had a copy. */
+/**
+ * Stored records of built-in sources that can have another owner, which counts those that had a copy. After a
+ * start, also those whose copy is not confirmed yet.
+ */
 function* findLeftBehind(
   { buffer, copies: { placement }, nodeId, nodeStart }: RecordRouter,
   { offsets }: ReplicatedState,
 ): Generator<RunPart> {
   for (const source of placement.isPossible ? buffer.sources() : []) {
     if (placement.isPushed(source.id)) continue;
-    for (const { numbered, number } of source.partitions()) {
+    for (const partition of source.partitions()) {
+      const { numbered, number } = partition;
       if (numbered.isEmpty) continue;
       const { owner, copies } = offsets.ownership(source.id, number);
-      if (copies === undefined || (owner === nodeId && !nodeStart.isStarting)) continue;
-      yield* numbered.parts().filter(({ run }) => run.provisional === undefined);
+      if (copies === undefined) continue;
+      const isOwner = owner === nodeId && !nodeStart.isStarting;
+      yield* numbered.parts().filter(({ run }) =>
+        isOwner ? partition.mayLackCopy(run) : run.provisional === undefined
+      );
     }
   }
 }

@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { DELIVERY_LIMITS, type Millis, NO_BYTES } from "../../base/mod.ts";
+import { DELIVERY_LIMITS, type Millis, NO_BYTES, type NodeId } from "../../base/mod.ts";
 import { ProtobufWriter } from "../../base/protobuf/mod.ts";
 import { isInternalSource, publicSourceOf } from "../../cluster/state/mod.ts";
 import type { RecordId } from "../../model/record/mod.ts";
@@ -22,7 +22,14 @@ export type DeadLetterInfo = {
   readonly isUncounted?: true | undefined;
   /** Finds its stage after an edit; see `findPlacement`. From feature version 4 on. */
   readonly place?: string | undefined;
+  /** The `letterIdOf` of the dead letter whose replay has failed. From feature version 5 on. */
+  readonly replaces?: string | undefined;
 };
+
+/** A node with an older disk can use a position again, but only later. */
+export function letterIdOf(nodeId: NodeId, position: number, failedAt: Millis): string {
+  return `${nodeId}/${position}/${failedAt}`;
+}
 
 export function encodeDeadLetterInfo(info: DeadLetterInfo): Uint8Array {
   return encodeJson({ ...info, error: truncateError(info.error) });

@@ -1,4 +1,4 @@
-import type { Clock, Revision } from "../../base/mod.ts";
+import type { Clock, NodeId, Revision } from "../../base/mod.ts";
 import {
   type HandOverPart,
   type Outcome,
@@ -24,7 +24,7 @@ import {
   type RecordWrite,
 } from "../../cluster/storage/mod.ts";
 import type { DeadLetterIndex } from "./dead_letter_index.ts";
-import { encodeDeadLetterInfo } from "./dead_letter_info.ts";
+import { encodeDeadLetterInfo, letterIdOf } from "./dead_letter_info.ts";
 import { fromBinaryString, type IdempotencyKeyLog } from "./idempotency_key_log.ts";
 import { LedgerWrites } from "./ledger_writes.ts";
 import { LoadedRecords } from "./loaded_records.ts";
@@ -35,6 +35,7 @@ import type { Unconfirmed } from "./unconfirmed.ts";
 import { type Shape, withoutTable, withShape } from "../../model/record/mod.ts";
 
 export type RecordWriterOptions = {
+  readonly nodeId: NodeId;
   readonly buffer: RecordBuffer;
   readonly store: RecordStore;
   readonly repair: StoreRepair;
@@ -207,10 +208,11 @@ export class RecordWriter {
   }
 
   /** One that has failed again changes no count, and is finished only when its new dead letter has a copy. */
-  #noteReplay({ run }: RunPart, hasFailed: boolean): void {
-    if (run.letter === undefined || (run.statusOf(0, 0) === STATUS.dead) !== hasFailed) return;
-    const { position, failedAt } = run.letter;
-    this.finishedReplays.push({ first: position, last: position, failedAt });
+  #noteReplay({ run, from, to }: RunPart, hasFailed: boolean): void {
+    run.letters?.slice(from, to).forEach(({ position, failedAt }, i) => {
+      if ((run.statusOf(from + i, 0) === STATUS.dead) !== hasFailed) return;
+      this.finishedReplays.push({ first: position, last: position, failedAt });
+    });
   }
 
   /** Turns records that no stage has got yet into dead letters. */
@@ -398,9 +400,10 @@ export class RecordWriter {
     { record: { bytes, index, shape }, stageId, error, attempts, place }: FailedRecord,
     isFirstOfRecord: boolean,
   ): NewDeadLetter {
-    const { store, clock, deadLetterIndex } = this.#options;
+    const { nodeId, store, clock, deadLetterIndex } = this.#options;
     const { run, at } = locate(parts, index);
     const sequence = run.first === 0n ? 0n : run.numberAt(at);
+    const replayed = this.#options.mayAnnotate() ? run.letters?.[at] : undefined;
     const info = encodeDeadLetterInfo({
       error,
       attempts,
@@ -411,6 +414,7 @@ export class RecordWriter {
       epoch: sequence > 0n ? partition.epoch : undefined,
       isUncounted: isFirstOfRecord ? run.audience.isUncounted : true,
       place,
+      replaces: replayed && letterIdOf(nodeId, replayed.position, replayed.failedAt),
     });
     const key = { pipelineId, stageId, position: store.nextDeadLetterPosition() };
     if (sequence > 0n) deadLetterIndex.add(partition, sequence, key);

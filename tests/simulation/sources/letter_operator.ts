@@ -37,7 +37,11 @@ export class LetterOperator extends ClusterClient {
     trace.note(`operator replays ${letters.map(({ item }) => item.n)}`);
     const selected = letters.map(({ id }) => ({ id }));
     const result = await this.call(({ cluster }, signal) =>
-      cluster.deadLetters.replayDeadLetters({ ...FILTER, isForced }, selected, { signal })
+      cluster.deadLetters.replayDeadLetters(
+        { ...FILTER, ...(isForced && { isForced }) },
+        selected,
+        { signal },
+      )
     );
     if (result.type === "answered") coverage.count("dead letters replayed", result.value.count);
     if (result.type === "failed") trace.note(`operator cannot replay: ${result.error.message}`);

@@ -56,7 +56,8 @@ function scaleCopyLimits({ hasSmallCopies }: Plan): () => void {
   if (!hasSmallCopies) return () => {};
   return all(
     patchValue(COPY_LIMITS, "copyRecords", 3),
-    patchValue(COPY_LIMITS, "requestBytes", 1_000),
+    // About the largest batch: the records of one that exceeds a request can come twice.
+    patchValue(COPY_LIMITS, "requestBytes", 8_000),
     patchValue(DELIVERY_LIMITS, "batchRecords", 4),
   );
 }

@@ -60,8 +60,10 @@ export class StatusReader extends ClusterClient {
     if (count === 0) return;
     const all = [...buffer.source(SOURCE_ID).partitions()];
     const owned = all.filter(({ number }) => offsets.ownership(SOURCE_ID, number).owner === nodeId);
-    const entries = [all, owned].map((some) => some.flatMap((it) => [...this.#storedIn(it)]))
-      .find(({ length }) => length === count);
+    const entries = [
+      all.flatMap((it) => [...this.#storedIn(it, false)]),
+      owned.flatMap((it) => [...this.#storedIn(it, true)]),
+    ].find(({ length }) => length === count);
     if (entries === undefined) {
       return this.world.fail(
         SOURCE_CHECKS.status,
@@ -71,9 +73,10 @@ export class StatusReader extends ClusterClient {
     for (const entry of entries) if (!this.counted.has(entry)) this.counted.set(entry, origin);
   }
 
-  *#storedIn({ numbered, number }: Partition): Generator<Entry> {
+  *#storedIn(partition: Partition, needsCopy: boolean): Generator<Entry> {
+    const { numbered, number } = partition;
     for (const { run, from, to } of numbered.parts()) {
-      if (run.provisional !== undefined) continue;
+      if (run.provisional !== undefined || (needsCopy && partition.mayLackCopy(run))) continue;
       for (let i = from; i < to; i++) yield this.readings.entryOf(number, run.numberAt(i))!;
     }
   }
