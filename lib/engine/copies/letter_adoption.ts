@@ -108,11 +108,15 @@ export class LetterAdoption {
     const stage = { pipelineId, stageId };
     const obsolete = new Set<number>();
     const missing = new Map<string, Candidates>();
+    const positions = new Map<string | undefined, number>();
     for await (const letters of readStage(letterStore.viewOf(origin), stage, 0)) {
       for (const letter of letters) {
         const info = decodeDeadLetterInfo(letter.info);
-        const isReplaced = replaced.has(letterIdOf(origin, letter.position, info.failedAt));
-        if (isReplaced || isSuperseded(plane.localState, placement, origin, letter, info)) {
+        const letterId = letterIdOf(origin, letter.position, info.failedAt);
+        positions.set(letterId, letter.position);
+        if (
+          replaced.has(letterId) || isSuperseded(plane.localState, placement, origin, letter, info)
+        ) {
           obsolete.add(letter.position);
           continue;
         }
@@ -130,7 +134,9 @@ export class LetterAdoption {
       for (let after: number | null = 0; after !== null && missing.size > 0;) {
         const action: AskedAction = { action: "digests", stage, after };
         const page: LetterDigests | undefined = await this.#ask(id, origin, action);
-        for (const { digest, epoch, isFinal } of page?.letters ?? []) {
+        for (const { digest, epoch, isFinal, replaces } of page?.letters ?? []) {
+          const older = positions.get(replaces);
+          if (older !== undefined) obsolete.add(older);
           const known = missing.get(digest);
           if (known === undefined || (epoch < known.epoch && !isFinal)) continue;
           // An equal output of the same record, adopted before an interruption.

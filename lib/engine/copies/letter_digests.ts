@@ -9,6 +9,8 @@ export type LetterDigest = {
   readonly epoch: number;
   /** The offset has passed its record, so no hand-over deletes it. */
   readonly isFinal: boolean;
+  /** See `DeadLetterInfo`. */
+  readonly replaces?: string | undefined;
 };
 
 /** `next`: the position after which the next page starts. */

@@ -141,7 +141,8 @@ export class LetterStore {
         const info = decodeDeadLetterInfo(letter.info);
         const partition = buffer.findPartition(info.sourceId, info.partition);
         const isFinal = !partition || !deadLetterIndex.has(partition, BigInt(info.sequence));
-        letters.push({ digest: digestOf(letter, info), epoch: info.epoch ?? 0, isFinal });
+        const { epoch = 0, replaces } = info;
+        letters.push({ digest: digestOf(letter, info), epoch, isFinal, replaces });
       }
       if (letters.length >= PAGE_LETTERS) return { letters, next: part.at(-1)?.position ?? null };
     }
