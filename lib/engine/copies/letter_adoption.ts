@@ -1,10 +1,11 @@
 import { ConveyorError, COPY_LIMITS, type Millis, type NodeId } from "../../base/mod.ts";
+import type { NewDeadLetter } from "../../cluster/storage/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
 import { decodeDeadLetterInfo, letterIdOf } from "../store/dead_letter_info.ts";
 import type { Holders } from "./holders.ts";
 import { digestOf, type LetterDigests } from "./letter_digests.ts";
 import { type LetterStore, readStage } from "./letter_store.ts";
-import type { LetterAction, StageKey } from "./messages.ts";
+import { decodeLetters, type LetterAction, type StageKey } from "./messages.ts";
 import type { CopyPlacement } from "./placement.ts";
 import { isSuperseded } from "./superseded.ts";
 
@@ -83,19 +84,38 @@ export class LetterAdoption {
     return true;
   }
 
-  /** The new dead letter of a failed replay has its copy before the old one has its tombstone. */
+  /** The new dead letter of a failed replay has a copy, on any node, before the old one has its tombstone. */
   async #findReplaced(origin: NodeId): Promise<Set<string>> {
-    const view = this.options.letterStore.viewOf(origin);
+    const { nodeId, holders, letterStore } = this.options;
     const replaced = new Set<string>();
-    for (const stage of view.deadLetterCounts()) {
-      for await (const letters of readStage(view, stage, 0)) {
-        for (const { info } of letters) {
+    if (letterStore.viewOf(origin).deadLetterCounts().length === 0) return replaced;
+    for (const id of [nodeId, ...holders.all]) {
+      for (const stage of await this.#ask<StageKey[]>(id, origin, { action: "stages" }) ?? []) {
+        for await (const { info } of this.#readCopies(id, origin, stage)) {
           const { replaces } = decodeDeadLetterInfo(info);
           if (replaces !== undefined) replaced.add(replaces);
         }
       }
     }
     return replaced;
+  }
+
+  async *#readCopies(
+    id: NodeId,
+    origin: NodeId,
+    { pipelineId, stageId }: StageKey,
+  ): AsyncGenerator<NewDeadLetter> {
+    const { nodeId, holders, letterStore } = this.options;
+    const stage = { pipelineId, stageId };
+    for (let after: number | undefined = 0; after !== undefined;) {
+      const letters: readonly NewDeadLetter[] = id === nodeId
+        ? await letterStore.list(origin, stage, after)
+        : decodeLetters(
+          await holders.call(id, { type: "letters", origin, action: "list", stage, after }),
+        );
+      yield* letters;
+      after = letters.at(-1)?.position;
+    }
   }
 
   /** The positions of the copies whose records are delivered again, or are dead letters of a member. */
