@@ -20,7 +20,8 @@ export function findCommitted(world: World, readings: Readings): Set<Entry> {
 
 /** Compares a pipeline in which nothing waits with all that was read, counted and written. */
 export class Oracle {
-  readonly #committed: ReadonlySet<Entry>;
+  /** The ledger must count each of them once. */
+  readonly #accepted: ReadonlySet<Entry>;
   readonly #read: readonly Entry[];
 
   constructor(
@@ -30,8 +31,10 @@ export class Oracle {
     private readonly operator: LetterOperator,
     private readonly letters: readonly DeadLetter[],
   ) {
-    this.#committed = findCommitted(world, status.readings);
     this.#read = [...status.readings.entries];
+    // A hand-over can end within a batch, and then no position names its records.
+    const counted = new Set(this.#read.filter((entry) => this.#witnessOf(entry) !== undefined));
+    this.#accepted = findCommitted(world, status.readings).union(counted);
   }
 
   check(ledger: PipelineReport["ledger"]): void {
@@ -43,7 +46,7 @@ export class Oracle {
 
   #checkOutcomes(): void {
     for (const entry of this.#read) {
-      const witness = this.#witnessOf(entry) ?? (this.#committed.has(entry) && "a commit");
+      const witness = this.#witnessOf(entry) ?? (this.#accepted.has(entry) && "a commit");
       if (!witness || this.#outcomesOf(entry).length > 0) continue;
       this.world.fail(SOURCE_CHECKS.loss, `${entry.n} is lost, but ${witness} has counted it`);
     }
@@ -54,11 +57,7 @@ export class Oracle {
     // By the number of entries read.
     const keptCounts = [0];
     for (const entry of this.#read) {
-      const isKept = this.#committed.has(entry);
-      keptCounts.push(keptCounts.at(-1)! + Number(isKept));
-      const witness = this.#witnessOf(entry);
-      if (isKept || witness === undefined) continue;
-      world.fail(SOURCE_CHECKS.status, `${witness} has counted ${entry.n}, but no commit has`);
+      keptCounts.push(keptCounts.at(-1)! + Number(this.#accepted.has(entry)));
     }
     for (const { origin, accepted, readCount } of this.status.statuses) {
       const keptCount = keptCounts[readCount]!;
@@ -81,10 +80,10 @@ export class Oracle {
     const shown = JSON.stringify({ accepted, delivered, filtered, dead });
     const fail = (problem: string): void =>
       this.world.fail(SOURCE_CHECKS.ledger, `${shown}: ${problem}`);
-    if (accepted !== this.#committed.size) fail(`accepted must be ${this.#committed.size}`);
+    if (accepted !== this.#accepted.size) fail(`accepted must be ${this.#accepted.size}`);
     if (accepted !== delivered + filtered + dead) fail("it does not add up");
     if (lost.length > 0) fail("a partition is listed as lost");
-    const all = Array.from(this.#committed, (entry) => this.#outcomesOf(entry));
+    const all = Array.from(this.#accepted, (entry) => this.#outcomesOf(entry));
     for (const name of ["delivered", "filtered", "dead"] as const) {
       const possible = all.filter((outcomes) => outcomes.includes(name));
       const least = possible.filter(({ length }) => length === 1).length;
