@@ -234,6 +234,8 @@ export class Partition {
   applyCommittedOffset(offset: bigint, onRemoved: (part: RunPart) => void): void {
     if (offset <= this.#committedOffset) return;
     this.#committedOffset = offset;
+    // A node takes the records of a deleted pipeline also if it is not their owner.
+    if (this.epoch === 0) this.numbered.invalidate();
     this.numbered.removeWhile(({ run }) => run.countUpTo(offset), onRemoved);
   }
 
@@ -257,6 +259,7 @@ export class Partition {
 
   /** Removes the first records of a log. */
   removeFirst({ run, to }: RunPart): void {
+    if (this.epoch === 0) this.logOf(run).invalidate();
     this.logOf(run).removeWhile((part) => part.run === run ? to : part.from, () => {});
   }
 

@@ -119,3 +119,18 @@ Deno.test("a replay that fails just before its node is lost leaves one dead lett
   await test.time.advance(1_000);
   assert.equal(await loseOwner(test), 2);
 });
+
+Deno.test("records that another owner commits while they are given up get no dead letters", async () => {
+  const test = await TestCluster.start(3);
+  await test.push(1, sequences(1, 2));
+  const node = test.node(1);
+  const { writer, deadLetters } = node.router;
+  const partition = node.partition();
+  partition.endEpoch();
+  const slice = partition.take("p", { records: 2, bytes: Infinity })!;
+  await writer.applyCommittedOffset(partition, 2n, 0n);
+  void writer.giveUp(partition, slice, { stageId: "", error: "deleted" });
+  await test.time.advance(5_000);
+  assert.deepEqual(deadLetters.counts(), []);
+  assert.equal(node.ledger.waiting, 0);
+});

@@ -205,6 +205,6 @@ function headsOf({ items = [], packed = [] }: RecordWrite): Uint8Array[] {
 }
 
 function findKeys(bytes: Uint8Array): string[] {
-  const matches = new TextDecoder().decode(bytes).matchAll(/\{"stream":"([^"]+)","n":(\d+)/g);
+  const matches = new TextDecoder().decode(bytes).matchAll(/"stream":"([^"]+)","n":(\d+)/g);
   return Array.from(matches, ([, stream = "", n]) => recordKey({ stream, n: Number(n) }));
 }
