@@ -26,9 +26,10 @@ export class UncommittedLetters {
   constructor(private readonly options: UncommittedLettersOptions) {}
 
   /** Whether the record of the dead letter stays on this node, can still get another owner, or has one. */
-  stateOf({ info }: StoredDeadLetter): "stays" | "can move" | "has moved" {
+  stateOf(letter: StoredDeadLetter): "stays" | "can move" | "has moved" {
     const { nodeId, plane, buffer, deadLetterIndex } = this.options;
-    const { sourceId, partition: number, sequence } = decodeDeadLetterInfo(info);
+    if (deadLetterIndex.isGivenAway(letter)) return "has moved";
+    const { sourceId, partition: number, sequence } = decodeDeadLetterInfo(letter.info);
     const partition = buffer.findPartition(sourceId, number);
     if (partition === undefined || !deadLetterIndex.has(partition, BigInt(sequence))) {
       return "stays";

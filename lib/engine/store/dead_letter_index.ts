@@ -7,6 +7,8 @@ import type { DeadLetterKey } from "../../cluster/storage/mod.ts";
  */
 export class DeadLetterIndex {
   readonly #keys = new WeakMap<Partition, Map<bigint, DeadLetterKey[]>>();
+  /** Positions. A replay can have read such a dead letter before its deletion. */
+  readonly #givenAway = new Set<number>();
 
   add(partition: Partition, sequence: bigint, key: DeadLetterKey): void {
     let keys = this.#keys.get(partition);
@@ -20,6 +22,17 @@ export class DeadLetterIndex {
   has(partition: Partition, sequence?: bigint): boolean {
     const keys = this.#keys.get(partition);
     return sequence === undefined ? (keys?.size ?? 0) > 0 : keys?.has(sequence) === true;
+  }
+
+  isGivenAway({ position }: DeadLetterKey): boolean {
+    return this.#givenAway.has(position);
+  }
+
+  /** As `take`, for records that another node counts. */
+  giveAway(partition: Partition, part: RunPart): readonly DeadLetterKey[] {
+    const taken = this.take(partition, part);
+    for (const { position } of taken) this.#givenAway.add(position);
+    return taken;
   }
 
   /** Removes and returns those of records that leave the partition. */

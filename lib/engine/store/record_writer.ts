@@ -302,8 +302,8 @@ export class RecordWriter {
       else this.#forgetKeys(partition, part);
       buffer.onRemoved(part, isCounted ? [] : part.run.audience.pipelineIds);
       parts.push(part);
-      const deadLetters = deadLetterIndex.take(partition, part);
-      if (!isCounted) uncounted.push(deadLetters);
+      if (isCounted) deadLetterIndex.take(partition, part);
+      else uncounted.push(deadLetterIndex.giveAway(partition, part));
     };
     const counted = countedUpTo < offset ? countedUpTo : offset;
     partition.applyCommittedOffset(counted, (part) => remove(part, true));
@@ -359,7 +359,7 @@ export class RecordWriter {
     }
     await this.write({
       stateChanges: parts.flatMap(removalsOf),
-      removedDeadLetters: parts.flatMap((part) => deadLetterIndex.take(partition, part)),
+      removedDeadLetters: parts.flatMap((part) => deadLetterIndex.giveAway(partition, part)),
     });
   }
 

@@ -105,7 +105,10 @@ export class Oracle {
       this.#read.some((it) => it !== entry && it.key === entry.key && this.#endsOf(it).length > 0);
     const ends = this.#endsOf(entry);
     if (hasOriginal && ends.length === 0) this.world.coverage.count("duplicates filtered");
-    return hasOriginal && !this.#isListed(entry.n) ? [...ends, "filtered"] : ends;
+    if (!hasOriginal || this.#isListed(entry.n)) return ends;
+    // An edit can make it a duplicate after one sink has written it, which counts as delivered.
+    const isWritten = [0, ...PARTS].some((part) => this.target.has(entry.n, part));
+    return isWritten ? [...ends, "delivered", "filtered"] : [...ends, "filtered"];
   }
 
   /** The same for a record that has reached the sinks. */
