@@ -83,3 +83,37 @@ Deno.test("a pipeline with files belongs to one node, and waits while that is aw
       await until("the second record", async () => await written() >= 2 || undefined);
     })
   ));
+
+Deno.test("behind a waiting record, dead replay warns, and with --committed it is refused", () =>
+  withTempDir((folder) =>
+    withCluster({ env: { CONVEYOR_STEPS__PATHS: folder } }, async (cluster) => {
+      await using server = Deno.serve(
+        { port: 0, onListen: () => {} },
+        () => new Response(null, { status: 503 }),
+      );
+      const spec = `
+  source: { file: { path: ${folder}/in.jsonl, follow: true } }
+  node: 1
+  steps: [{ set: { half: int(record.json.n) / 2 }, ordering: none }]
+  sink: { http: { url: "http://127.0.0.1:${server.addr.port}/" }, ordering: none }`;
+      const append = (line: string) =>
+        Deno.writeTextFile(join(folder, "in.jsonl"), `${line}\n`, { append: true });
+      const run = (...args: string[]) =>
+        runProgram([...args, "--server", cluster.node(2).addresses.grpc]);
+      const shows = (text: string, ...args: string[]) =>
+        until(text, async () => (await run(...args)).stdout.includes(text) || undefined);
+      await append('{"n":2}');
+      assert.match(await apply(cluster, folder, manifest("orders", spec)), /created/);
+      await shows("responded with 503", "describe", "pipeline", "orders");
+      await append('{"n":"many"}');
+      await shows("many", "dead", "list", "orders");
+      for (const search of [[], ["--where", "true"]]) {
+        const { code, stderr } = await run("dead", "replay", "orders", "--committed", ...search);
+        assert.match(stderr, /the committed offset has not passed/);
+        assert.equal(code, 1);
+      }
+      assert.match((await run("dead", "replay", "orders")).stdout, /1 record replayed/);
+      const { log } = await cluster.node(1).process.stop();
+      assert.ok(log.some(({ message }) => message.includes("--committed leaves them out")));
+    })
+  ));

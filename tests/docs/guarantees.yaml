@@ -111,8 +111,10 @@ docs/records.md:
       # Not asserted: the return of discarded ones, which the row only allows.
       - file: lib/engine/copies/bad_disks_test.ts
         name: "a finished replay does not come back as a dead letter: ${loss}"
-    A node restarts, or a partition moves, during a replay:
+    A partition moves after a replay without `--committed`:
       # Not asserted: the repeats, which the row only allows.
+      - file: lib/engine/copies/counts_test.ts
+        name: --committed replays no dead letter whose record the next owner would deliver again
       - file: lib/engine/all_nodes/cluster_records_test.ts
         name: replayed records survive a crash, and do not change the committed offset
       - file: lib/engine/copies/lost_node_test.ts

@@ -57,6 +57,7 @@ export function parseArguments(
     dryRun: flagValues.has("dry-run"),
     drain: flagValues.has("drain"),
     force: flagValues.has("force"),
+    committed: flagValues.has("committed"),
     watch: flagValues.has("watch"),
     intervalMs: parseInterval(lastValue("interval"), errors),
     limit: parseLimit(lastValue("limit"), errors),

@@ -31,6 +31,7 @@ export type Invocation = {
   readonly dryRun: boolean;
   readonly drain: boolean;
   readonly force: boolean;
+  readonly committed: boolean;
   readonly watch: boolean;
   readonly intervalMs: number;
   readonly config: string | undefined;

@@ -14,6 +14,7 @@ export type FlagName =
   | "expires"
   | "file"
   | "force"
+  | "committed"
   | "format"
   | "from"
   | "from-start"
@@ -105,6 +106,7 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
   "dry-run": { name: "dry-run", help: "Validate on the server without applying changes" },
   drain: { name: "drain", help: "Wait until all accepted records are processed" },
   force: { name: "force", help: "Proceed even if records can be lost or skip a step" },
+  committed: { name: "committed", help: "Replay only what the committed offset has passed" },
   format: {
     name: "format",
     value: "FORMAT",

@@ -9,9 +9,9 @@ import { TestCluster } from "./ownership/fixtures_test.ts";
 const TAKEOVER_MS = 13_000;
 
 /** Returns the number of replayed dead letters of node 1, or the error. */
-async function replay(test: TestCluster, isForced?: true): Promise<number | string> {
+async function replay(test: TestCluster, needsCommit?: true): Promise<number | string> {
   const result = test.node(1).router.deadLetters.replay(
-    { pipelineId: "p", stageId: "", ...(isForced && { isForced }) },
+    { pipelineId: "p", stageId: "", ...(needsCommit && { needsCommit }) },
     new RecordSelection(undefined),
     { after: null, end: null, limit: 10 },
   ).then(({ count }) => count, String);
@@ -66,9 +66,9 @@ Deno.test("a replay counts once after a crash before its outcome is written", as
   assert.deepEqual(test.ledger, { accepted: 2, delivered: 2, filtered: 0, dead: 0, waiting: 0 });
 });
 
-Deno.test("a dead letter is not replayed while the next owner would deliver its record again", async () => {
+Deno.test("--committed replays no dead letter whose record the next owner would deliver again", async () => {
   const { test } = await startWithUncommittedLetter(3);
-  assert.match(`${await replay(test)}`, /the committed offset has not passed/);
+  assert.match(`${await replay(test, true)}`, /the committed offset has not passed/);
   test.kill(1);
   await test.deliver(TAKEOVER_MS);
   await test.return(1);
@@ -76,9 +76,9 @@ Deno.test("a dead letter is not replayed while the next owner would deliver its 
   assert.deepEqual(test.ledger, { accepted: 2, delivered: 2, filtered: 0, dead: 0, waiting: 0 });
 });
 
-Deno.test("an uncommitted dead letter is replayed on a single node, or by force", async () => {
-  assert.equal(await replay((await startWithUncommittedLetter(1)).test), 1);
-  assert.equal(await replay((await startWithUncommittedLetter(3)).test, true), 1);
+Deno.test("an uncommitted dead letter is replayed on a single node, and by default", async () => {
+  assert.equal(await replay((await startWithUncommittedLetter(1)).test, true), 1);
+  assert.equal(await replay((await startWithUncommittedLetter(3)).test), 1);
 });
 
 /** Returns the number of dead letters that the other nodes adopt. */

@@ -1,4 +1,5 @@
 import { type Clock, ConveyorError, DELIVERY_LIMITS } from "../../base/mod.ts";
+import type { Logger } from "../../base/telemetry/mod.ts";
 import { type Partition, RecordRun } from "../buffer/mod.ts";
 import { findPlacement, forcedPlace, type Place } from "../../model/pipeline/mod.ts";
 import { localSteps } from "../catalog/mod.ts";
@@ -66,6 +67,7 @@ export type DeadLetterManagerOptions = UncommittedLettersOptions & {
   readonly audiences: Audiences;
   readonly pipelines: PipelineView;
   readonly clock: Clock;
+  readonly logger: Logger;
   /** What the store keeps of a dead letter during its replay, for other nodes to copy. */
   readonly keepReplayed: (letter: NewDeadLetter) => NewDeadLetter[];
   readonly onStored: (partition: Partition, pipelineIds: Iterable<string>) => void;
@@ -74,8 +76,8 @@ export type DeadLetterManagerOptions = UncommittedLettersOptions & {
 /** A dead letter, and the record to go on with. */
 type SelectedLetter = { readonly deadLetter: StoredDeadLetter; readonly record: Uint8Array };
 
-const UNCOMMITTED = "the committed offset has not passed these dead letters, so a replay could " +
-  "count twice; wait until the earlier records of their partition are finished, or replay with --force";
+const UNCOMMITTED = "the committed offset has not passed some of the dead letters, " +
+  "so their replay counts twice if the partition moves first";
 
 /** Lists and replays the dead letters that are stored on this node. */
 export class DeadLetterManager extends DeadLetterReader {
@@ -140,20 +142,22 @@ export class DeadLetterManager extends DeadLetterReader {
     return this.#exclusively(async () => {
       if (range.after === null) await this.#checkCorrections(filter, selection);
       if (range.after === null) await this.#uncommitted.waitForCommits();
-      // At the limit of dead letters, the commit can wait for the room that a replay makes.
-      const needsCommit = !filter.isForced && !this.isFull;
       let hasUncommitted = false;
       const mayReplay = (record: Uint8Array, letter: StoredDeadLetter): boolean => {
         const state = this.#uncommitted.stateOf(letter);
-        const mustWait = needsCommit && state === "can move";
-        hasUncommitted ||= mustWait;
+        hasUncommitted ||= state === "can move";
+        const mustWait = filter.needsCommit && state === "can move";
         // A damaged record can't be delivered.
         return record.length > 0 && !mustWait && state !== "has moved";
       };
       const requeue = (letters: readonly SelectedLetter[]) => this.#requeue(letters, filter);
       const change = await this.#change(filter, selection, range, requeue, mayReplay);
-      if (hasUncommitted && change.count === 0 && change.next === undefined) {
-        throw new ConveyorError("failed_precondition", UNCOMMITTED);
+      if (hasUncommitted && !filter.needsCommit) {
+        const warning = `${UNCOMMITTED}; dead replay --committed leaves them out`;
+        this.#options.logger.warn(warning, { pipeline: filter.pipelineId });
+      } else if (hasUncommitted && change.count === 0 && change.next === undefined) {
+        const advice = "wait until the earlier records of the partition are finished";
+        throw new ConveyorError("failed_precondition", `${UNCOMMITTED}; ${advice}`);
       }
       if (change.count > 0 || change.next === undefined) return change;
       const message = `pipeline ${JSON.stringify(filter.pipelineId)} is full; try again later`;

@@ -23,6 +23,8 @@ export type DeadLetterFilter = {
   readonly reason?: string | undefined;
   /** Replays also those that would pass parts of two versions of their pipeline. */
   readonly isForced?: true;
+  /** Replays none that the next owner of their partition would deliver again. */
+  readonly needsCommit?: true;
 };
 
 export type DeadLetterPage = {

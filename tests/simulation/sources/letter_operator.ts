@@ -28,17 +28,17 @@ export class LetterOperator extends ClusterClient {
     const chosen = letters.filter(() => random.chance(0.5));
     if (chosen.length === 0) return;
     if (features.has("discards") && random.chance(0.25)) await this.#discard(chosen);
-    else if (features.has("replays")) await this.replay(chosen);
+    else if (features.has("replays")) await this.replay(chosen, true);
   }
 
-  async replay(letters: readonly DeadLetter[], isForced?: true): Promise<void> {
+  async replay(letters: readonly DeadLetter[], needsCommit?: true): Promise<void> {
     const { trace, coverage } = this.world;
     for (const { item } of letters) this.target.replayed.add(item.n);
     trace.note(`operator replays ${letters.map(({ item }) => item.n)}`);
     const selected = letters.map(({ id }) => ({ id }));
     const result = await this.call(({ cluster }, signal) =>
       cluster.deadLetters.replayDeadLetters(
-        { ...FILTER, ...(isForced && { isForced }) },
+        { ...FILTER, ...(needsCommit && { needsCommit }) },
         selected,
         { signal },
       )

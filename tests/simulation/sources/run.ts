@@ -100,7 +100,7 @@ class Run {
     await this.#storm();
     const letters = await this.#audit();
     this.target.isMended = true;
-    if (letters.length > 0) await this.#operator.replay(letters, true);
+    if (letters.length > 0) await this.#operator.replay(letters);
     await sleep(world.time, this.target.random.exponential(100));
     for (const process of world.processes) crashProcess(world, process, "last crash");
     await this.#audit();

@@ -78,7 +78,11 @@ export function addDeadRecords(
     const records = selected.length > 0 ? selected : undefined;
     const options = changeOptions(request, call);
     const { count, next, unreachable } = await deadRecords.replayDeadLetters(
-      request.force ? { ...filter, isForced: true } : filter,
+      {
+        ...filter,
+        ...(request.force && { isForced: true }),
+        ...(request.committed && { needsCommit: true }),
+      },
       records,
       options,
     );

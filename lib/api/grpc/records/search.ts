@@ -32,6 +32,7 @@ export function addSearch(
         ...{ pipelineId, stageId },
         ...(reason !== "" && { reason }),
         ...(request.force && { isForced: true as const }),
+        ...(request.committed && { needsCommit: true as const }),
       };
       const query = { action, filter, where };
       return singleChunk(

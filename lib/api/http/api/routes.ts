@@ -246,7 +246,7 @@ export const ROUTES = {
   },
   "POST /api/dead-letters/replay-matching": {
     summary: "Deliver the dead letters again for which an expression is true",
-    input: letters.deadLetterSearch.extend({ force: letters.replayRequest.shape.force }),
+    input: letters.deadLetterSearch.extend(letters.replayOptions),
     output: letters.searchProgress.extend({ replayed: letters.replayResponse.shape.replayed }),
     command: COMMANDS.replayDeadLetters,
   },

@@ -45,6 +45,10 @@ export interface ReplayDeadRecordsRequest {
    * Replay a dead letter at its stage even if the steps before it and from it on were both edited.
    */
   "force"?: boolean;
+  /**
+   * In a cluster, leave out dead letters that the committed offset has not passed.
+   */
+  "committed"?: boolean;
 }
 
 /**
@@ -83,4 +87,8 @@ export interface ReplayDeadRecordsRequest__Output {
    * Replay a dead letter at its stage even if the steps before it and from it on were both edited.
    */
   "force": boolean;
+  /**
+   * In a cluster, leave out dead letters that the committed offset has not passed.
+   */
+  "committed": boolean;
 }

@@ -23,6 +23,7 @@ export interface SearchDeadRecordsRequest {
    * As in ReplayDeadRecordsRequest.
    */
   "force"?: boolean;
+  "committed"?: boolean;
 }
 
 export interface SearchDeadRecordsRequest__Output {
@@ -48,4 +49,5 @@ export interface SearchDeadRecordsRequest__Output {
    * As in ReplayDeadRecordsRequest.
    */
   "force": boolean;
+  "committed": boolean;
 }

@@ -70,6 +70,7 @@ export const DEAD_LETTER_HANDLERS: Handlers<DeadLetterRoute> = {
     const response = await grpc.call(loadProtos().admin.ReplayDeadRecords, {
       ...{ ...filter, ...exact, after, limit },
       force: selection.force ?? false,
+      committed: selection.committed ?? false,
       records: records.map(({ id, payload }) => ({ id, payload })),
       replaced_checksums: records.map(({ checksum }) => checksum),
     });
@@ -88,8 +89,9 @@ export const DEAD_LETTER_HANDLERS: Handlers<DeadLetterRoute> = {
     const response = await grpc.call(loadProtos().admin.SearchDeadRecords, request);
     return { dead_letters: toList(response.records), ...toSearchProgress(response) };
   },
-  "POST /api/dead-letters/replay-matching": async ({ force = false, ...search }, { grpc }) => {
-    const request = { ...toSearchRequest(search), force };
+  "POST /api/dead-letters/replay-matching": async (input, { grpc }) => {
+    const { force = false, committed = false, ...search } = input;
+    const request = { ...toSearchRequest(search), force, committed };
     const response = await grpc.call(loadProtos().admin.ReplayMatchingDeadRecords, request);
     return { replayed: Number(response.matched), ...toSearchProgress(response) };
   },

@@ -64,11 +64,17 @@ export const deadLetterSelection = z.object({
   after: page.after,
 });
 
+export const replayOptions = {
+  force: z.boolean().optional()
+    .describe("Also if the steps before their stage and from it on were both edited"),
+  committed: z.boolean().optional()
+    .describe("In a cluster, only those that the committed offset has passed"),
+};
+
 export const replayRequest = deadLetterSelection.extend({
   corrected: z.array(z.object({ id: z.string(), payload: givenBytes })).min(1).optional()
     .describe("Dead letters to replay with another payload"),
-  force: z.boolean().optional()
-    .describe("Also if the steps before their stage and from it on were both edited"),
+  ...replayOptions,
 });
 
 /** A long list is worked off in pages, so that the client can show progress and stop. */

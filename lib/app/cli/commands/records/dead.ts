@@ -50,8 +50,8 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   if (invocation.from !== undefined && action !== replay) {
     throw new UsageError("--from: is for dead replay only");
   }
-  if (invocation.force && action !== replay) {
-    throw new UsageError("--force: is for dead replay only");
+  for (const flag of action === replay ? [] : ["force", "committed"] as const) {
+    if (invocation[flag]) throw new UsageError(`--${flag}: is for dead replay only`);
   }
   const selection = selectionOf(invocation);
   if (selection.pipeline_id === "" && invocation.from === undefined) {
@@ -200,8 +200,9 @@ async function replay(
     ? [await requestFor(client, selection)]
     : batchCorrections(selection, corrections);
   const expected = corrections?.length ?? (ids.length > 0 ? ids.length : undefined);
+  const { force, committed } = invocation;
   const result = await new Replay(client, pipeline_id, io, selection.search)
-    .run(requests.map((request) => ({ ...request, force: invocation.force })), expected);
+    .run(requests.map((request) => ({ ...request, force, committed })), expected);
   const { replayed, failed, waiting, blockedBy, unreachable } = result;
   const isMissing = expected !== undefined && replayed < expected;
   if (unreachable.size === 0) await checkFound(client, selection, replayed);
