@@ -45,3 +45,15 @@ Deno.test("ten runs with a changing input lose no accepted record", async () => 
   const { failures } = await sweepSources(SEEDS);
   assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
 });
+
+for (
+  const [seed, rule] of [
+    [6102, "a source does not start during a hand-over"],
+    [6590, "a node that has not applied its claim counts no restored record"],
+  ] as const
+) {
+  Deno.test(rule, async () => {
+    const { failures } = await sweepSources({ from: seed, to: seed });
+    assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
+  });
+}

@@ -48,7 +48,8 @@ function* findLeftBehind(
       const { numbered, number } = partition;
       if (numbered.isEmpty) continue;
       const { owner, copies } = offsets.ownership(source.id, number);
-      if (copies === undefined) continue;
+      // After a start, the state can be older than the first claim.
+      if (copies === undefined && owner !== undefined) continue;
       const isOwner = owner === nodeId && !nodeStart.isStarting;
       yield* numbered.parts().filter(({ run }) =>
         isOwner ? partition.mayLackCopy(run) : run.provisional === undefined

@@ -5,6 +5,7 @@ import {
   RECORD_LIMITS,
   type Revision,
 } from "../../base/mod.ts";
+import { isAbsent } from "../../cluster/state/mod.ts";
 import {
   ENVELOPE_BYTES,
   ReadBatch,
@@ -42,7 +43,7 @@ export type Reading = {
   readonly storesFirst: boolean;
 };
 
-/** How long a partition without copies waits for its earlier owners, before their records are read again. */
+/** How long a source waits for records of earlier owners that have no copy, before it reads them again. */
 const HAND_OVER_MS: Millis = 5_000;
 
 /** Adds what built-in sources read to the logs of their partitions, as provisional runs. */
@@ -56,8 +57,13 @@ export class ReadIntake {
     const { plane, clock } = this.options;
     const { sourceId, number, epoch } = partition;
     if (epoch === 0 || partition.isRewinding) return false;
-    if (!partition.hasEarlierOwners) return true;
-    if (plane.localState.offsets.ownership(sourceId, number).copies) return false;
+    const { offsets, presences } = plane.localState;
+    const { copies, earlier } = offsets.ownership(sourceId, number);
+    if (partition.hasEarlierOwners && copies) return false;
+    // A start would end a hand-over within a batch, whose first records have no position.
+    const mayGetMore = partition.readEpoch !== epoch &&
+      earlier.some((nodeId) => !isAbsent(presences, nodeId));
+    if (!partition.hasEarlierOwners && !mayGetMore) return true;
     const known = this.#gaps.get(partition);
     const gap = known?.epoch === epoch ? known : { epoch, since: clock.monotonic() };
     this.#gaps.set(partition, gap);
