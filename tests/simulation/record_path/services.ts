@@ -137,7 +137,9 @@ export class Services {
     const lot = lotOf(stageId, { ...item, n: Math.floor(item.n / 3), part: 0 }) / this.#badShare;
     if (lot < 1) return features.has("refusals") ? "refused" : undefined;
     if (lot < 1.5) return features.has("refusals") ? "flaky" : undefined;
-    const breaks = item.n % 12 < 3 && item.part < 2 && lot < 3;
+    // Ten in a row are an outage, and the sink of dead letters gets a record from several branches.
+    const breakingRecords = stageId === DEAD_LETTER_SINK ? 1 : 3;
+    const breaks = item.n % 12 < breakingRecords && item.part < 2 && lot < 3;
     return breaks && features.has("broken calls") ? "breaks" : undefined;
   }
 }
