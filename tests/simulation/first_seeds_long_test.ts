@@ -50,6 +50,7 @@ for (
   const [seed, rule] of [
     [6102, "a source does not start during a hand-over"],
     [6590, "a node that has not applied its claim counts no restored record"],
+    [20920, "a start commits the count of a replay that ended without a leader"],
   ] as const
 ) {
   Deno.test(rule, async () => {

@@ -41,6 +41,7 @@ export class OffsetCommitter {
   #running: Promise<void> | undefined;
   /** After a start or a failure, the state can have offsets that this node has not applied. */
   #mayBeBehind = true;
+  #isDue = false;
   #hasFailed = false;
   #isStopped = false;
 
@@ -52,12 +53,16 @@ export class OffsetCommitter {
   /** The partition may have finished records. */
   add(partition: Partition): void {
     this.#changed.add(partition);
+    this.#schedule();
+  }
+
+  #schedule(): void {
+    this.#isDue = true;
     if (this.#running !== undefined || this.#isStopped) return;
     this.#running = this.#run().finally(() => {
       this.#running = undefined;
       // Added after the last look at the set.
-      const [next] = this.#changed;
-      if (next !== undefined) this.add(next);
+      if (this.#isDue) this.#schedule();
     });
   }
 
@@ -80,11 +85,14 @@ export class OffsetCommitter {
       if (counts !== undefined) buffer.catchUp(id, counts, outdated.has(id));
     }
     await writer.write({ removedDeadLetters: replayed });
+    // A replay can have ended after the last commit before the start.
+    this.#schedule();
   }
 
   async #run(): Promise<void> {
     const { timers, logger } = this.#options;
-    while (this.#changed.size > 0) {
+    while (this.#isDue) {
+      this.#isDue = false;
       const partitions = [...this.#changed];
       this.#changed.clear();
       try {
@@ -95,6 +103,7 @@ export class OffsetCommitter {
       } catch (error) {
         // No leader, or the response was lost: repeating a commit is harmless.
         for (const partition of partitions) this.#changed.add(partition);
+        this.#isDue = true;
         this.#mayBeBehind = true;
         if (!this.#hasFailed) logger.warn("cannot commit offsets; retrying", { error: `${error}` });
         this.#hasFailed = true;
