@@ -220,6 +220,7 @@ export class RecordRouter {
     );
     if (count > 0) logger.info("restored unfinished records", { records: count });
     const router = new RecordRouter(options, { ...parts, ...recovered });
+    await router.copies.replayed.link();
     router.refresh();
     router.copies.start();
     // Waits for a leader, and while the disk is full; the node starts nevertheless.
@@ -231,7 +232,6 @@ export class RecordRouter {
   async #recover(): Promise<void> {
     await this.copies.epochs.removeOutdated();
     await this.copies.letterRecovery.takeBack();
-    await this.copies.replayed.link();
     await this.#committer.restoreCounts(await this.copies.letterRecovery.findReplayed());
   }
 

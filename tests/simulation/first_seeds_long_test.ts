@@ -51,6 +51,7 @@ for (
     [6102, "a source does not start during a hand-over"],
     [6590, "a node that has not applied its claim counts no restored record"],
     [20920, "a start commits the count of a replay that ended without a leader"],
+    [20491, "a replay that ended just before a crash is no dead letter after the loss of its node"],
   ] as const
 ) {
   Deno.test(rule, async () => {

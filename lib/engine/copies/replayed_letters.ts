@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { appendTo, type Millis } from "../../base/mod.ts";
+import { appendTo, type Millis, type NodeId } from "../../base/mod.ts";
 import {
   type ItemPosition,
   type NewDeadLetter,
@@ -8,7 +8,7 @@ import {
   REPLAYED,
 } from "../../cluster/storage/mod.ts";
 import type { RecordBuffer } from "../buffer/mod.ts";
-import { decodeDeadLetterInfo } from "../store/dead_letter_info.ts";
+import { decodeDeadLetterInfo, letterIdOf } from "../store/dead_letter_info.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
 import { unlessExpected } from "./holders.ts";
 import { asCopy, type LetterStore, readStage } from "./letter_store.ts";
@@ -16,7 +16,10 @@ import type { StageKey } from "./messages.ts";
 
 type LetterView = Pick<RecordStore, "deadLetterCounts" | "listDeadLetters">;
 
+type KeptLetter = { readonly position: number; readonly failedAt: Millis };
+
 export type ReplayedLettersOptions = {
+  readonly nodeId: NodeId;
   readonly buffer: RecordBuffer;
   readonly store: RecordStore;
   readonly writer: RecordWriter;
@@ -79,11 +82,15 @@ export class ReplayedLetters {
     return undefined;
   }
 
-  /** After a start, finds the dead letter of each replay, so that the end of the replay leaves a tombstone. */
+  /** Before the first delivery, finds the dead letter of each replay, so that its end leaves a tombstone. */
   async link(): Promise<void> {
-    const { buffer, writer } = this.options;
+    await this.#link().catch(unlessExpected);
+  }
+
+  async #link(): Promise<void> {
+    const { buffer, store, writer } = this.options;
     if (this.isEmpty) return;
-    const kept = new Map<string, { position: number; failedAt: Millis }[]>();
+    const kept = new Map<string, KeptLetter[]>();
     for (const stage of this.#view.deadLetterCounts()) {
       for await (const letters of readStage(this.#view, stage, 0)) {
         for (const { position, info, payload } of letters) {
@@ -92,16 +99,41 @@ export class ReplayedLetters {
         }
       }
     }
+    let areAllLinked = true;
     const partitions = [...buffer.sources()].flatMap((source) => [...source.partitions()]);
     for (const { run, from, to } of partitions.flatMap(({ replayed }) => [...replayed.parts()])) {
       const { pipelineIds: [pipelineId = ""], stageId = "" } = run.audience;
-      for (let i = from; i < to && run.isRestored; i++) {
-        const [record] = await writer.readItems([run.positionOf(i)]);
+      for (let i = from; i < to; i++) {
+        const [record] = await store.read([run.positionOf(i)]);
         // An older one with this content is of an earlier replay of the record.
         const letter = record && kept.get(contentOf({ pipelineId, stageId }, record))?.pop();
         if (letter !== undefined) (run.letters ??= [])[i] = letter;
+        else areAllLinked = false;
       }
     }
+    const ended = areAllLinked ? [...kept.values()].flat() : [];
+    for (const { position, failedAt } of await this.#withoutFailed(ended)) {
+      writer.finishedReplays.push({ first: position, last: position, failedAt });
+    }
+  }
+
+  /** The new dead letter of a failed replay may have no copy yet, so the old one must keep its own. */
+  async #withoutFailed(ended: readonly KeptLetter[]): Promise<KeptLetter[]> {
+    const { nodeId, store } = this.options;
+    if (ended.length === 0) return [];
+    const byId = new Map(ended.map((it) => [letterIdOf(nodeId, it.position, it.failedAt), it]));
+    const first = ended.reduce((lowest, { position }) => Math.min(lowest, position), Infinity);
+    for (const stage of store.deadLetterCounts().filter((it) => !originOfCopy(it.pipelineId))) {
+      for await (const letters of readStage(store, stage, first)) {
+        for (const { info } of letters) {
+          const { replaces, sequence } = decodeDeadLetterInfo(info);
+          if (replaces !== undefined) byId.delete(replaces);
+          // Before feature version 5, it can come from any of them.
+          else if (BigInt(sequence) === 0n) return [];
+        }
+      }
+    }
+    return [...byId.values()];
   }
 
   /** Deletes them while `areFinished` holds. */
