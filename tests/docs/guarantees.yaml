@@ -108,7 +108,7 @@ docs/records.md:
       - file: lib/engine/copies/rare_cases_test.ts
         name: discarded dead letters come back with an older disk
     A node is lost while replays wait on it:
-      # Not asserted: the return of discarded ones, which the row only allows.
+      # Not asserted: the return of the others, which the row only allows.
       - file: lib/engine/copies/bad_disks_test.ts
         name: "a finished replay does not come back as a dead letter: ${loss}"
     A partition moves after a replay without `--committed`:
