@@ -148,10 +148,14 @@ export class PartitionControl {
 
   /** Hands all partitions over to other nodes. Call it regularly until this node is removed. */
   async retire(successors: readonly NodeId[]): Promise<void> {
-    const { nodeId, plane, claims } = this.options;
+    const { nodeId, plane, claims, pipelines, buffer } = this.options;
     claims.retire(successors);
     await plane.read(() => {}, { consistency: "linearizable" });
-    await this.#giveUp(getOwnedPartitions(plane.localState, nodeId));
+    // It would come back at once, and its deliveries would start again.
+    const mustStay = ({ sourceId, partition }: PartitionId): boolean =>
+      pipelines.nodeFor(plane.localState, publicSourceOf(sourceId)) === nodeId &&
+      buffer.findPartition(sourceId, partition)?.isEmpty === false;
+    await this.#giveUp(getOwnedPartitions(plane.localState, nodeId).filter((id) => !mustStay(id)));
   }
 
   /** Gives up partitions that may have records here, which then have to be handed over. */
