@@ -119,15 +119,23 @@ export class NodeStart {
   async #reportStart(): Promise<Revision> {
     const { nodeId, plane, logger } = this.options;
     await plane.read(() => {}, { consistency: "linearizable" });
-    const { featureVersion, presences } = plane.localState;
-    if (featureVersion < PRESENCE_VERSION) return 0;
+    if (plane.localState.featureVersion < PRESENCE_VERSION) return 0;
     // The note is older than the first entry, so a store without it is not the one that the node had.
-    if (findPresence(presences, nodeId) === undefined) await this.#writeJoined();
+    if (this.#isNew()) await this.#writeJoined();
     const revision = await this.#report(nodeId, this.#hasJoined ? "start" : "empty_start");
     await plane.read(() => {}, { consistency: "linearizable" });
     if (!this.#hasJoined) logger.warn("the record files are new; refilling them from other nodes");
     await this.#writeJoined();
     return revision;
+  }
+
+  #isNew(): boolean {
+    const { nodeId, plane: { localState: { presences, offsets }, localMembers } } = this.options;
+    const presence = findPresence(presences, nodeId);
+    if (presence === undefined) return true;
+    // Others can report a node as absent before its first report. Only voters hold copies.
+    const isLearner = localMembers.some(({ id, voter }) => id === nodeId && !voter);
+    return isLearner && presence.startedAt === 0 && offsets.ownedCount(nodeId) === 0;
   }
 
   async #writeJoined(): Promise<void> {
