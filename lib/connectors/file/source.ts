@@ -65,7 +65,7 @@ ambiguous, the stage shows as blocked with the reason, but other files are still
 | that line is continued later              | it is delivered again, in full                                             |
 | the file is overwritten                   | it is read from the start, unless the part that was read is unchanged      |
 | another file is moved to its place        | it is read from the start, also if it begins with the same lines           |
-| it is replaced by a copy with its time    | reading continues, as after \`cp -p\` or a restore                          |
+| it is replaced by a copy with its time    | reading continues, as after \`cp -p\` or a restore                           |
 | a followed file is rotated                | the rest of the old file is read, then any rotated since, then the new one |
 | the path is a link that gets a new target | as a rotation                                                              |
 

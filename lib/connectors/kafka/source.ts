@@ -67,11 +67,11 @@ partition. With \`group\`, \`kafka-consumer-groups.sh\` shows it too. The source
 With \`topics\`, \`record.type\` is the name of the topic, and \`record.partition % ${KAFKA_LIMITS.partitions}u\` its partition. Topics keep
 their offsets when the list changes, or when \`topic\` becomes a list.
 
-| Situation                                       | Effect                                                                         |
-| ----------------------------------------------- | ------------------------------------------------------------------------------ |
-| A message is larger than a record may be        | It becomes a dead letter that names partition and offset                       |
+| Situation                                       | Effect                                                                                                    |
+| ----------------------------------------------- | --------------------------------------------------------------------------------------------------------- |
+| A message is larger than a record may be        | It becomes a dead letter that names partition and offset                                                  |
 | Retention deletes messages before they are read | Reading resumes at the oldest one; a [notice](../inspecting.md#input-that-has-vanished) counts the others |
-| The topic is created again                      | The source waits until its offsets are deleted                                 |
+| The topic is created again                      | The source waits until its offsets are deleted                                                            |
 
 A tombstone has an empty payload; \`filter: size(record.payload) > 0\` leaves it out. \`record.key\` is bytes,
 which \`set\` writes as base64; \`string(record.key)\` makes it a string.

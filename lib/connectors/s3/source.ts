@@ -54,11 +54,11 @@ supported, since a node starts no programs. See [security](../security.md#cloud-
 
 ### Errors
 
-| Situation                                             | Result                                                        |
-| ----------------------------------------------------- | ------------------------------------------------------------- |
-| wrong credentials, region or bucket; throttling       | the stage is blocked, and names the cause                     |
-| a line, row or row group cannot be read               | a dead letter; the rest of the object is read                 |
-| an object is truncated, archived or in another format | a dead letter with its key; store it again to have it read    |
+| Situation                                               | Result                                                                                  |
+| ------------------------------------------------------- | --------------------------------------------------------------------------------------- |
+| wrong credentials, region or bucket; throttling         | the stage is blocked, and names the cause                                               |
+| a line, row or row group cannot be read                 | a dead letter; the rest of the object is read                                           |
+| an object is truncated, archived or in another format   | a dead letter with its key; store it again to have it read                              |
 | an object is removed or replaced before its end is read | a [notice](../inspecting.md#input-that-has-vanished); a new version is read from byte 0 |
 
 ### Many objects
