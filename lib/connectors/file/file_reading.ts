@@ -35,6 +35,8 @@ export class FileReading {
   #needsCheck = false;
   #nextCheckAt: Millis = 0;
   #openBytes = 0;
+  /** More text would continue a line that was returned, so only a new reading may read it. */
+  #isAtOpenEnd = false;
   #failedOptions = 0;
 
   private constructor(
@@ -68,6 +70,8 @@ export class FileReading {
     if ("mark" in position) {
       reading.#failedOptions = position.failedOptions;
       if (reader.mark.offset === position.mark.offset) reading.#openBytes = position.openBytes;
+      const isAtEnd = reader.isPlain && reader.mark.offset >= state.size;
+      reading.#isAtOpenEnd = reading.#openBytes > 0 && isAtEnd;
     }
     return reading;
   }
@@ -114,6 +118,7 @@ export class FileReading {
 
   /** The next records; none at the end of the file. */
   async read(ending: FileEnding): Promise<SourceRecords> {
+    if (this.#isAtOpenEnd) return [];
     return this.#toRecords(await this.reader.read(ending));
   }
 
@@ -143,6 +148,7 @@ export class FileReading {
   #toRecords(records: Records): SourceRecords {
     if (records.length === 0) return [];
     this.#openBytes = records.openBytesAt(records.length - 1);
+    this.#isAtOpenEnd = this.#openBytes > 0 && !this.reader.isPacked;
     if (records.hasErrors) this.#failedOptions = this.options.optionsChecksum;
     const { position } = this;
     // Only the next read finds the end of a file that is not plain.

@@ -25,11 +25,11 @@ class Folder {
 
   constructor(readonly path: string) {}
 
-  async start(name: string, options?: object, from?: ResumePoint) {
+  async start(name: string, options?: object, from?: ResumePoint, onPush = async () => {}) {
     const context = testContext({ folder: this.path, status: this.status, endsWithInput: false });
     const source = openSource(FILE_SOURCE, { path: this.at(name), ...options }, context);
     const [partition = 0] = await source.partitions(new AbortController().signal);
-    this.runs.push(new SourceRun(source, { partition, from }));
+    this.runs.push(new SourceRun(source, { partition, from, onPush }));
     return this.runs.at(-1)!;
   }
 
@@ -94,6 +94,18 @@ test("a last line that is continued after all is delivered again in full", async
     run.records.every(({ sequence }, i) => i === 0 || sequence > run.records[i - 1]!.sequence),
   );
 });
+
+for (const encoding of ["utf8", "utf16le"] as const) {
+  test(`a last line in ${encoding} that is continued during its push is not cut`, async (folder) => {
+    await folder.write("a.csv", Buffer.from("\ufeffid,stock\n1,2", encoding));
+    await folder.rest("a.csv");
+    let appended: Promise<void> | undefined;
+    const append = () => appended ??= folder.write("a.csv", Buffer.from("50\n", encoding), true);
+    const run = await folder.start("a.csv", {}, undefined, append);
+    await run.waitFor(2);
+    assert.deepEqual(stock(run), ["2", "250"]);
+  });
+}
 
 test("a gzip file that is still being copied is read whole", async (folder) => {
   const numbers = Array.from({ length: 3_000 }, (_, i) => String(i * 7_919));

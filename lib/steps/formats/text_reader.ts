@@ -177,7 +177,8 @@ export class TextReader implements RecordReader {
       const count = lineBreaks += text.countLineBreaks(start, end);
       const payload = cut.error === undefined ? cut.payload : bytes.subarray(start, cut.end);
       if (payload !== undefined) {
-        const openBytes = cut.isOpenEnded ? end - start : 0;
+        const endsFile = cut.isOpenEnded && ending !== "more" && ending !== "limit";
+        const openBytes = endsFile ? end - start : 0;
         records.add({ payload, error: cut.error, line, end, openBytes, lineBreaks: count });
       }
       // The limit concerns the first record only.
