@@ -5,9 +5,13 @@ import type { CommitGroupOffset } from "./checkpoints/commands.ts";
 import { isExactlyOnce } from "../../model/pipeline/mod.ts";
 import { witnessIdOf } from "./checkpoints/witness.ts";
 import * as checkpoints from "./checkpoints/rules.ts";
-import type { ApplyContext, Command, Outcome } from "./command.ts";
+import type { ApplyContext, Command, CommandRefusal, Outcome } from "./command.ts";
 import type { ServiceEvent } from "./event.ts";
-import { PRESENCE_VERSION, RESETS_VERSION } from "./features/feature_version.ts";
+import {
+  OWNED_COMMITS_VERSION,
+  PRESENCE_VERSION,
+  RESETS_VERSION,
+} from "./features/feature_version.ts";
 import * as groups from "./groups/rules.ts";
 import * as notices from "./notices/rules.ts";
 import type { PipelineChange } from "./pipelines/pipeline.ts";
@@ -235,11 +239,17 @@ function commitGroupOffset(
   command: CommitGroupOffset,
   context: ApplyContext,
 ): Outcome {
-  const { groupId, serviceId, generation } = command;
-  const isFenced = serviceId !== "" || generation !== 0n;
-  const refusal = isFenced
-    ? groups.checkGroupFence(parts.groups, groupId, serviceId, generation)
-    : undefined;
-  if (refusal !== undefined) return refusal;
-  return checkpoints.commitOffset(parts.groupOffsets.getOrCreate(groupId), command, context);
+  return checkCommitter(parts, command) ??
+    checkpoints.commitOffset(parts.groupOffsets.getOrCreate(command.groupId), command, context);
+}
+
+/** Clients that send neither an id nor a generation are not fenced. */
+function checkCommitter(
+  parts: StateParts,
+  { groupId, serviceId, generation, partition }: CommitGroupOffset,
+): CommandRefusal | undefined {
+  if (serviceId === "" && generation === 0n) return undefined;
+  const refusal = groups.checkGroupFence(parts.groups, groupId, serviceId, generation);
+  if (refusal !== undefined || parts.featureVersion < OWNED_COMMITS_VERSION) return refusal;
+  return groups.checkPartitionOwner(parts.groups, groupId, serviceId, partition);
 }

@@ -60,8 +60,26 @@ export class MemberClient extends Client {
       await this.sleep(this.random.between(1, 2.5) * toLeaseTtl(this.#interval));
     }
     const isKnown = await this.#sendHeartbeat();
+    if (draw > 0.7) await this.#commit();
     await this.sleep(this.random.between(0.1, 0.9) * this.#interval);
     return isKnown;
+  }
+
+  /** Commits any partition, as a member with a bug does. */
+  async #commit(): Promise<void> {
+    const process = this.pickProcess();
+    if (process === undefined) return;
+    await this.write(process, {
+      type: "commit_group_offset",
+      groupId: GROUP,
+      sourceId: "orders",
+      partition: this.random.integer(0, PARTITIONS),
+      offset: BigInt(Math.floor(this.world.now * 1_000) * 100 + this.number),
+      timestamp: undefined,
+      reset: false,
+      serviceId: this.#serviceId,
+      generation: BigInt(this.#generation),
+    });
   }
 
   /** Returns false when the service is no longer registered. */

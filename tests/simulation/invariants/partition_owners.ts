@@ -1,5 +1,7 @@
 import type { Millis } from "../../../lib/base/mod.ts";
 import type { Invariant, SimulationView } from "../invariant.ts";
+import { FEATURE_VERSION, getGroupOffsets } from "../../../lib/cluster/state/mod.ts";
+import type { CommittedEntry } from "../ledger.ts";
 
 type Ownership = {
   readonly partitions: Set<number>;
@@ -7,12 +9,23 @@ type Ownership = {
   until: Millis;
 };
 
-/** No two members of a group process the same partition at the same time. */
+/** No two members of a group process or commit the same partition at the same time. */
 export class PartitionOwners implements Invariant {
   readonly name = "a partition has one owner";
   readonly #ownerships = new Map<string, Ownership>();
 
   constructor(readonly world: SimulationView) {}
+
+  onCommit({ command }: CommittedEntry): void {
+    if (command?.type !== "commit_group_offset" || command.serviceId === "") return;
+    const { groupId, sourceId, partition, offset, serviceId } = command;
+    const state = this.world.ledger.reference;
+    // Nodes of older releases must apply the entry in the same way.
+    if (state.featureVersion < FEATURE_VERSION) return;
+    if (getGroupOffsets(state, groupId).get(sourceId)?.get(partition)?.offset !== offset) return;
+    this.world.coverage.count("commits of members");
+    this.#check(serviceId, [partition], "committed by");
+  }
 
   /** The member received an assignment of these partitions. */
   assign(member: string, partitions: readonly number[]): void {
@@ -22,7 +35,7 @@ export class PartitionOwners implements Invariant {
       owned.add(partition);
       this.world.coverage.count("partitions assigned");
     }
-    if (this.world.now < until) this.#check(member, partitions);
+    if (this.world.now < until) this.#check(member, partitions, "assigned to");
   }
 
   release(member: string, partitions: readonly number[]): void {
@@ -55,14 +68,14 @@ export class PartitionOwners implements Invariant {
     return ownership;
   }
 
-  #check(member: string, assigned: readonly number[]): void {
+  #check(member: string, assigned: readonly number[], action: string): void {
     for (const [other, { partitions, until }] of this.#ownerships) {
       if (other === member || this.world.now >= until) continue;
       const shared = assigned.find((partition) => partitions.has(partition));
       if (shared === undefined) continue;
       this.world.fail(
         this.name,
-        `partition ${shared} is assigned to ${member}, but ${other} has not released it`,
+        `partition ${shared} is ${action} ${member}, but ${other} has not released it`,
       );
     }
   }

@@ -28,7 +28,7 @@ export type CommitOffset = {
 export type CommitGroupOffset = Omit<CommitOffset, "type" | "knownResetRevision"> & {
   readonly type: "commit_group_offset";
   readonly groupId: string;
-  /** Fence: the committing service must be a member. "" with generation 0 for no fence. */
+  /** Fence: the committing service must own the partition. "" with generation 0 for no fence. */
   readonly serviceId: string;
   /** Fence: must be the group's current generation. */
   readonly generation: bigint;

@@ -15,7 +15,8 @@ import type { Command, CommandType } from "../command.ts";
  * 2: the positions of the `kafka` source have the id of their topic; data directories have format 2.
  * 3: copies of records and dead letters; positions of files beside their waiting records.
  * 4: steps, options and functions with `since: 4`; starts and stops of nodes, and the comparison of copies.
- * 5: records of built-in sources are stored with their types and positions, and are copied; notices.
+ * 5: records of built-in sources are stored with their types and positions, and are copied; notices;
+ *    members of a group commit only their own partitions.
  */
 export const FEATURE_VERSION = 5;
 
@@ -38,6 +39,9 @@ export const REWINDS_VERSION = 5;
 
 /** The state has notices of vanished input. */
 export const NOTICES_VERSION = 5;
+
+/** A member of a group commits only its own partitions. */
+export const OWNED_COMMITS_VERSION = 5;
 
 /** The feature version of a new cluster until its leader raises it. */
 export const FIRST_FEATURE_VERSION = 1;

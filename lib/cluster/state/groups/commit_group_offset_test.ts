@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { CommitGroupOffset } from "../checkpoints/commands.ts";
 import { getSourceOffsets } from "../checkpoints/queries.ts";
-import { Replica } from "../fixtures_test.ts";
+import { Replica, spec } from "../fixtures_test.ts";
 import { getGroupOffsets } from "./queries.ts";
 
 const MAX_UINT64 = 2n ** 64n - 1n;
@@ -61,4 +61,40 @@ Deno.test("a fenced commit of a service that is not a member is aborted", () => 
     assert.equal(!outcome.ok && outcome.code, "aborted");
   }
   assert.equal(offsetOf(replica), undefined);
+});
+
+/** Both partitions belong to `a`, and one is planned for `b`. */
+function groupOfTwo(version: number) {
+  const replica = new Replica();
+  replica.apply({ type: "raise_feature_version", version });
+  for (const serviceId of ["a", "b"]) {
+    replica.apply({ type: "register", service: spec(serviceId) });
+    const options = { stageId: "", partitionCount: 2, preferences: [] };
+    replica.apply({ type: "join_group", groupId: "g", serviceId, ...options });
+  }
+  const { generation, members } = replica.state.groups.get("g")!;
+  const commitAs = (serviceId: string, offset: bigint, partition = members[1]!.target[0]!) => {
+    const fence = { serviceId, partition, generation: BigInt(generation) };
+    const { outcome } = replica.apply(commit(offset, fence));
+    return outcome.ok ? "ok" : outcome.code;
+  };
+  return { replica, commitAs, generation, registrationId: members[0]!.registrationId };
+}
+
+Deno.test("a member commits a partition only from its assignment to its release", () => {
+  const { replica, commitAs, generation, registrationId } = groupOfTwo(5);
+  assert.deepEqual([commitAs("b", 900n), commitAs("a", 10n)], ["aborted", "ok"]);
+  assert.equal(commitAs("a", 10n, 2), "aborted");
+
+  replica.apply({ type: "rebalance_group", groupId: "g" });
+  assert.deepEqual([commitAs("b", 900n), commitAs("a", 11n)], ["aborted", "ok"]);
+
+  const member = { groupId: "g", serviceId: "a", registrationId, generation };
+  replica.apply({ type: "acknowledge_revokes", ...member });
+  replica.apply({ type: "rebalance_group", groupId: "g" });
+  assert.deepEqual([commitAs("a", 900n), commitAs("b", 12n)], ["aborted", "ok"]);
+});
+
+Deno.test("a commit in the log of 0.4.0 is applied as that release has applied it", () => {
+  assert.equal(groupOfTwo(4).commitAs("b", 900n), "ok");
 });

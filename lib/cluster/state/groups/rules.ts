@@ -201,6 +201,25 @@ export function checkGroupFence(
   return generation === BigInt(group.generation) ? undefined : staleGeneration(group, generation);
 }
 
+/** Returns `aborted` unless the member owns the partition, or has not released it yet. */
+export function checkPartitionOwner(
+  groups: ReadonlyGroupTable,
+  groupId: string,
+  serviceId: string,
+  partition: number,
+): CommandRefusal | undefined {
+  const group = groups.get(groupId);
+  const { owned = [], releasing = [] } = (group && getMember(group, serviceId)) ?? {};
+  if (owned.includes(partition) || releasing.some((it) => it.partition === partition)) {
+    return undefined;
+  }
+  return refuse(
+    "aborted",
+    `service ${JSON.stringify(serviceId)} does not own partition ${partition} of group ` +
+      `${JSON.stringify(groupId)}; commit only the partitions that are assigned to it`,
+  );
+}
+
 function removeAndReplan(
   tables: GroupTables,
   group: ConsumerGroup,
