@@ -6,6 +6,8 @@ export const WATCH_LIMITS = {
   /** Approximate bytes of the records in the history, which is part of every snapshot. */
   historyBytes: 16 * MIB,
   bookmarkIntervalMs: 9_000,
+  /** A node with open watches confirms this often that it reaches a majority. */
+  confirmIntervalMs: 500,
 } as const;
 
 /** Limits of checkpoints and committed offsets. */

@@ -1,5 +1,4 @@
 import {
-  type Cancel,
   type Clock,
   ConveyorError,
   type Millis,
@@ -66,8 +65,7 @@ import type { OwnerActivity } from "./ownership/owner_activity.ts";
 import { MeasuredConfirmation } from "./ownership/owner_confirmation.ts";
 import type { OwnershipHub } from "./ownership/ownership_hub.ts";
 import { traceProposal } from "./tracing.ts";
-import type { AssignmentHub } from "./watches/assignment_hub.ts";
-import type { WatchHub } from "./watches/watch_hub.ts";
+import type { Watches } from "./watches/watches.ts";
 
 /** Commands that may increase the size of the state. For `register`, see `#growsState`. */
 const GROWING_COMMANDS: ReadonlySet<Command["type"]> = new Set<Command["type"]>([
@@ -90,8 +88,7 @@ export type ControlPlaneOptions = {
   readonly transport: Pick<Transport, "request">;
   readonly proposals: ProposalQueue;
   readonly readBarrier: ReadBarrier;
-  readonly serviceWatches: WatchHub;
-  readonly assignmentWatches: AssignmentHub;
+  readonly watches: Watches;
   readonly leases: LeaseManager;
   readonly sidecars: SidecarManager;
   readonly owners: OwnerActivity;
@@ -253,30 +250,15 @@ export class NodeControlPlane implements ControlPlane {
   }
 
   watchServices(request: WatchRequest, listener: WatchListener): () => void {
-    const { serviceWatches, applier, readBarrier } = this.#options;
-    const { startRevision, consistency, signal } = request;
-    // A watch may resume from a revision that this node has not applied yet.
-    const canStart = consistency === "stale" && startRevision <= applier.index;
-    const ready = canStart ? Promise.resolve() : readBarrier.wait(signal);
-    const options = { ...request, listener };
-    return startWatch(
-      ready,
-      listener,
-      () =>
-        startRevision === 0
-          ? serviceWatches.watchFromState(options)
-          : serviceWatches.watchFromRevision(startRevision, options),
-    );
+    return this.#options.watches.ofServices(request, listener);
   }
 
   watchAssignments(
     sidecarId: string,
-    { consistency, signal }: ReadOptions,
+    options: ReadOptions,
     listener: AssignmentListener,
   ): () => void {
-    const { assignmentWatches, readBarrier } = this.#options;
-    const ready = consistency === "stale" ? Promise.resolve() : readBarrier.wait(signal);
-    return startWatch(ready, listener, () => assignmentWatches.watch(sidecarId, listener));
+    return this.#options.watches.ofAssignments(sidecarId, options, listener);
   }
 
   async confirmOwner({ signal }: CallOptions = {}): Promise<OwnerConfirmation> {
@@ -401,25 +383,6 @@ export class NodeControlPlane implements ControlPlane {
   ): void {
     this.#handler.memberHandlers.set(topic, handler);
   }
-}
-
-/** Starts a watch once `ready` resolves. The returned function cancels it, even before it starts. */
-function startWatch(
-  ready: Promise<void>,
-  listener: { end(error: Error): void },
-  start: () => Cancel,
-): Cancel {
-  let cancel: Cancel | undefined;
-  let isCancelled = false;
-  ready.then(() => {
-    if (!isCancelled) cancel = start();
-  }).catch((error) => {
-    if (!isCancelled) listener.end(error);
-  });
-  return () => {
-    isCancelled = true;
-    cancel?.();
-  };
 }
 
 function isBehind(): ConveyorError {

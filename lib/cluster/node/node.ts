@@ -35,6 +35,8 @@ import { OwnershipHub } from "./ownership/ownership_hub.ts";
 import { StatsCollector } from "./stats_collector.ts";
 import { AssignmentHub } from "./watches/assignment_hub.ts";
 import { WatchHub } from "./watches/watch_hub.ts";
+import { QuorumMonitor } from "./watches/quorum_monitor.ts";
+import { Watches } from "./watches/watches.ts";
 
 const OWNER_TIMEOUT_MS: Millis = 10_000;
 
@@ -49,6 +51,7 @@ export class Node {
   readonly #readBarrier: ReadBarrier;
   readonly #serviceWatches: WatchHub;
   readonly #assignmentWatches: AssignmentHub;
+  readonly #quorum: QuorumMonitor;
   readonly #leases: LeaseManager;
   readonly #groups: GroupManager;
   readonly #features: FeatureManager;
@@ -129,6 +132,11 @@ export class Node {
     const services = state.services.toArray();
     this.#serviceWatches = new WatchHub(timers, history, position.index, services);
     this.#assignmentWatches = new AssignmentHub(this.#applier);
+    this.#quorum = new QuorumMonitor({
+      timers,
+      electionTimeout: settings.electionTimeout,
+      confirm: () => this.#readBarrier.wait(),
+    });
     const managerOptions = {
       applier: this.#applier,
       clock,
@@ -194,8 +202,13 @@ export class Node {
       transport: this.#transport,
       proposals: this.#proposals,
       readBarrier: this.#readBarrier,
-      serviceWatches: this.#serviceWatches,
-      assignmentWatches: this.#assignmentWatches,
+      watches: new Watches({
+        applier: this.#applier,
+        readBarrier: this.#readBarrier,
+        quorum: this.#quorum,
+        serviceWatches: this.#serviceWatches,
+        assignmentWatches: this.#assignmentWatches,
+      }),
       leases: this.#leases,
       sidecars: this.#sidecars,
       owners: this.#owners,
@@ -369,6 +382,7 @@ export class Node {
     }
     this.#isStopping = true;
     this.controlPlane.close();
+    this.#quorum.stop();
     this.#leases.stop();
     this.#groups.stop();
     this.#features.stop();

@@ -10,6 +10,7 @@ import type { Supervisor } from "../supervisor.ts";
 import type { Workload } from "../workload.ts";
 import type { World } from "../world.ts";
 import { checkCatchUp } from "./catch_up.ts";
+import { checkCutOffWatches } from "./cut_off_watches.ts";
 import { areMembersSettled, describeNodes, isLed, membersOf } from "./members.ts";
 import type { OlderDisk } from "./older_disk.ts";
 
@@ -85,6 +86,10 @@ export async function checkRecovery(
   await checkFailover(world, runUntil);
   if (!await becomesIdle()) {
     world.fail(INVARIANT, `not idle after failover: ${describe(world, workload)}`);
+  }
+  await checkCutOffWatches(world, runUntil);
+  if (!await becomesIdle()) {
+    world.fail(INVARIANT, `not idle after a cut: ${describe(world, workload)}`);
   }
 }
 

@@ -17,6 +17,7 @@ import {
 } from "../../state/mod.ts";
 import type { WatchListener } from "../api.ts";
 import type { ChangeHistory } from "./change_history.ts";
+import type { QuorumMonitor } from "./quorum_monitor.ts";
 
 /** Budget of one event-loop turn, and what work costs of it. Roughly microseconds. */
 const TURN_BUDGET = 2_000;
@@ -38,6 +39,8 @@ type WatchOptions = {
   readonly filter: ServiceFilter;
   readonly sendBookmarks: boolean;
   readonly listener: WatchListener;
+  /** With it, a bookmark waits until this node is known to be up to date. */
+  readonly quorum?: Pick<QuorumMonitor, "whenConfirmed"> | undefined;
 };
 
 type Watcher = WatchOptions & {
@@ -162,7 +165,7 @@ export class WatchHub {
   }
 
   #add(
-    { filter, sendBookmarks, listener }: WatchOptions,
+    { filter, sendBookmarks, listener, quorum }: WatchOptions,
     initialState: Iterator<Service> | undefined,
     startRevision: Revision,
   ): Watcher {
@@ -170,6 +173,7 @@ export class WatchHub {
       filter,
       sendBookmarks,
       listener,
+      quorum,
       initialState,
       startRevision,
       cursor: startRevision,
@@ -286,9 +290,13 @@ export class WatchHub {
 
   #sendBookmark(watcher: Watcher): void {
     watcher.isBookmarkDue = false;
-    watcher.cancelTimer = this.#timers.after(WATCH_LIMITS.bookmarkIntervalMs, () => {
+    const sendNext = () => {
       if (watcher.phase === "live") this.#sendBookmark(watcher);
       else watcher.isBookmarkDue = true;
+    };
+    watcher.cancelTimer = this.#timers.after(WATCH_LIMITS.bookmarkIntervalMs, () => {
+      if (watcher.quorum === undefined) sendNext();
+      else watcher.cancelTimer = watcher.quorum.whenConfirmed(sendNext);
     });
     watcher.listener.next({ type: "bookmark", revision: this.#revision });
   }
