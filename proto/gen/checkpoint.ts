@@ -2,6 +2,10 @@ import type * as grpc from "@grpc/grpc-js";
 import type { EnumTypeDefinition, MessageTypeDefinition } from "@grpc/proto-loader";
 
 import type {
+  CheckpointInfo as _conveyor_etl_checkpoint_CheckpointInfo,
+  CheckpointInfo__Output as _conveyor_etl_checkpoint_CheckpointInfo__Output,
+} from "./conveyor_etl/checkpoint/CheckpointInfo.ts";
+import type {
   CheckpointServiceClient as _conveyor_etl_checkpoint_CheckpointServiceClient,
   CheckpointServiceDefinition as _conveyor_etl_checkpoint_CheckpointServiceDefinition,
 } from "./conveyor_etl/checkpoint/CheckpointService.ts";
@@ -80,6 +84,14 @@ import type {
   GetWatermarkResponse__Output as _conveyor_etl_checkpoint_GetWatermarkResponse__Output,
 } from "./conveyor_etl/checkpoint/GetWatermarkResponse.ts";
 import type {
+  ListByNameRequest as _conveyor_etl_checkpoint_ListByNameRequest,
+  ListByNameRequest__Output as _conveyor_etl_checkpoint_ListByNameRequest__Output,
+} from "./conveyor_etl/checkpoint/ListByNameRequest.ts";
+import type {
+  ListCheckpointsResponse as _conveyor_etl_checkpoint_ListCheckpointsResponse,
+  ListCheckpointsResponse__Output as _conveyor_etl_checkpoint_ListCheckpointsResponse__Output,
+} from "./conveyor_etl/checkpoint/ListCheckpointsResponse.ts";
+import type {
   ListSourcesRequest as _conveyor_etl_checkpoint_ListSourcesRequest,
   ListSourcesRequest__Output as _conveyor_etl_checkpoint_ListSourcesRequest__Output,
 } from "./conveyor_etl/checkpoint/ListSourcesRequest.ts";
@@ -87,6 +99,10 @@ import type {
   ListSourcesResponse as _conveyor_etl_checkpoint_ListSourcesResponse,
   ListSourcesResponse__Output as _conveyor_etl_checkpoint_ListSourcesResponse__Output,
 } from "./conveyor_etl/checkpoint/ListSourcesResponse.ts";
+import type {
+  ListWatermarksResponse as _conveyor_etl_checkpoint_ListWatermarksResponse,
+  ListWatermarksResponse__Output as _conveyor_etl_checkpoint_ListWatermarksResponse__Output,
+} from "./conveyor_etl/checkpoint/ListWatermarksResponse.ts";
 import type {
   PartitionOffsets as _conveyor_etl_checkpoint_PartitionOffsets,
   PartitionOffsets__Output as _conveyor_etl_checkpoint_PartitionOffsets__Output,
@@ -159,6 +175,10 @@ type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> 
 export interface ProtoGrpcType {
   conveyor_etl: {
     checkpoint: {
+      CheckpointInfo: MessageTypeDefinition<
+        _conveyor_etl_checkpoint_CheckpointInfo,
+        _conveyor_etl_checkpoint_CheckpointInfo__Output
+      >;
       CheckpointService:
         & SubtypeConstructor<typeof grpc.Client, _conveyor_etl_checkpoint_CheckpointServiceClient>
         & { service: _conveyor_etl_checkpoint_CheckpointServiceDefinition };
@@ -234,6 +254,14 @@ export interface ProtoGrpcType {
         _conveyor_etl_checkpoint_GetWatermarkResponse,
         _conveyor_etl_checkpoint_GetWatermarkResponse__Output
       >;
+      ListByNameRequest: MessageTypeDefinition<
+        _conveyor_etl_checkpoint_ListByNameRequest,
+        _conveyor_etl_checkpoint_ListByNameRequest__Output
+      >;
+      ListCheckpointsResponse: MessageTypeDefinition<
+        _conveyor_etl_checkpoint_ListCheckpointsResponse,
+        _conveyor_etl_checkpoint_ListCheckpointsResponse__Output
+      >;
       ListSourcesRequest: MessageTypeDefinition<
         _conveyor_etl_checkpoint_ListSourcesRequest,
         _conveyor_etl_checkpoint_ListSourcesRequest__Output
@@ -241,6 +269,10 @@ export interface ProtoGrpcType {
       ListSourcesResponse: MessageTypeDefinition<
         _conveyor_etl_checkpoint_ListSourcesResponse,
         _conveyor_etl_checkpoint_ListSourcesResponse__Output
+      >;
+      ListWatermarksResponse: MessageTypeDefinition<
+        _conveyor_etl_checkpoint_ListWatermarksResponse,
+        _conveyor_etl_checkpoint_ListWatermarksResponse__Output
       >;
       PartitionOffsets: MessageTypeDefinition<
         _conveyor_etl_checkpoint_PartitionOffsets,

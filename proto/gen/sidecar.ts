@@ -154,6 +154,10 @@ import type {
   SidecarDataPlaneDefinition as _conveyor_etl_sidecar_SidecarDataPlaneDefinition,
 } from "./conveyor_etl/sidecar/SidecarDataPlane.ts";
 import type {
+  SidecarEvent as _conveyor_etl_sidecar_SidecarEvent,
+  SidecarEvent__Output as _conveyor_etl_sidecar_SidecarEvent__Output,
+} from "./conveyor_etl/sidecar/SidecarEvent.ts";
+import type {
   SidecarHeartbeatRequest as _conveyor_etl_sidecar_SidecarHeartbeatRequest,
   SidecarHeartbeatRequest__Output as _conveyor_etl_sidecar_SidecarHeartbeatRequest__Output,
 } from "./conveyor_etl/sidecar/SidecarHeartbeatRequest.ts";
@@ -181,6 +185,10 @@ import type {
   WatchAssignmentsRequest as _conveyor_etl_sidecar_WatchAssignmentsRequest,
   WatchAssignmentsRequest__Output as _conveyor_etl_sidecar_WatchAssignmentsRequest__Output,
 } from "./conveyor_etl/sidecar/WatchAssignmentsRequest.ts";
+import type {
+  WatchSidecarsRequest as _conveyor_etl_sidecar_WatchSidecarsRequest,
+  WatchSidecarsRequest__Output as _conveyor_etl_sidecar_WatchSidecarsRequest__Output,
+} from "./conveyor_etl/sidecar/WatchSidecarsRequest.ts";
 import type {
   Timestamp as _google_protobuf_Timestamp,
   Timestamp__Output as _google_protobuf_Timestamp__Output,
@@ -350,6 +358,10 @@ export interface ProtoGrpcType {
       SidecarDataPlane:
         & SubtypeConstructor<typeof grpc.Client, _conveyor_etl_sidecar_SidecarDataPlaneClient>
         & { service: _conveyor_etl_sidecar_SidecarDataPlaneDefinition };
+      SidecarEvent: MessageTypeDefinition<
+        _conveyor_etl_sidecar_SidecarEvent,
+        _conveyor_etl_sidecar_SidecarEvent__Output
+      >;
       SidecarHeartbeatRequest: MessageTypeDefinition<
         _conveyor_etl_sidecar_SidecarHeartbeatRequest,
         _conveyor_etl_sidecar_SidecarHeartbeatRequest__Output
@@ -379,6 +391,10 @@ export interface ProtoGrpcType {
       WatchAssignmentsRequest: MessageTypeDefinition<
         _conveyor_etl_sidecar_WatchAssignmentsRequest,
         _conveyor_etl_sidecar_WatchAssignmentsRequest__Output
+      >;
+      WatchSidecarsRequest: MessageTypeDefinition<
+        _conveyor_etl_sidecar_WatchSidecarsRequest,
+        _conveyor_etl_sidecar_WatchSidecarsRequest__Output
       >;
     };
   };

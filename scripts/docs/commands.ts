@@ -40,7 +40,7 @@ function sectionOf(command: CliCommand): string {
     `${escape(summary)}.`,
     ...paragraphsOf(description ?? ""),
     ...choices,
-    ...flags.length === 0 ? [] : [flagTable(flags)],
+    ...flags.length === 0 ? [] : [flagTable(flags, command)],
     `\`\`\`sh\n${lines.join("\n")}\n\`\`\``,
   ].join("\n\n");
 }
@@ -54,8 +54,9 @@ function paragraphsOf(text: string): string[] {
   );
 }
 
-function flagTable(names: readonly FlagName[]): string {
-  const rows = names.map(flagRow).map(([flag, help]) => [`\`${flag.trim()}\``, escape(help)]);
+function flagTable(names: readonly FlagName[], command?: CliCommand): string {
+  const rows = names.map((name) => flagRow(name, command))
+    .map(([flag, help]) => [`\`${flag.trim()}\``, escape(help)]);
   return markdownTable(["Flag", "Meaning"], rows);
 }
 

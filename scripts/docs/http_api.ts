@@ -21,8 +21,7 @@ export function updateHttpApiPage(page: string): string {
 
 function lineOf(name: RouteName, command: NonNullable<Route["command"]>): string {
   const source = name.includes("{source_id}") ? { source_id: "SOURCE" } : {};
-  const table = name.endsWith("/reread") ? { table: "TABLE" } : {};
-  return command({ ...PLACEHOLDERS, ...source, ...table } as never).replace(
+  return command({ ...PLACEHOLDERS, ...source } as never).replace(
     "conveyor-etl-router ",
     "",
   );

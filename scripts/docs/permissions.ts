@@ -1,14 +1,10 @@
 // Writes the table of permissions into docs/security.md. `deno task fix` runs it.
 
 import { fromFileUrl } from "@std/path";
-import {
-  API_PERMISSIONS,
-  HTTP_PERMISSIONS,
-  METHOD_PERMISSIONS,
-  type Permission,
-  ROLES,
-} from "../../lib/base/auth/mod.ts";
+import { type Permission, ROLES } from "../../lib/base/auth/mod.ts";
 import { markdownTable, replaceSection } from "./markdown.ts";
+import { HTTP_PERMISSIONS, METHOD_PERMISSIONS } from "../../lib/api/table/mod.ts";
+import { ROUTES } from "../../lib/api/http/api/routes.ts";
 
 export const SECURITY_PAGE = "docs/security.md";
 
@@ -22,7 +18,7 @@ export function updateSecurityPage(page: string): string {
       rowOf(`${service.replace(/^.*\.(v\w+\.)?/, "")}.${name}`, permission)
     )
   );
-  const paths = Object.entries({ ...HTTP_PERMISSIONS, ...API_PERMISSIONS }).map((
+  const paths = Object.entries({ ...HTTP_PERMISSIONS, ...ROUTES }).map((
     [path, permission],
   ) => rowOf(path, permission));
   const rows = [...new Map([...methods, ...paths].map((row) => [row[0], row])).values()];

@@ -65,8 +65,8 @@ Deno.test("a failed call prints its status and exits with code 1", () =>
 
 Deno.test("an invalid command line prints the reason and exits with code 2", async () => {
   const cases: [args: string[], message: RegExp][] = [
-    [["Heartbeat"], /ServiceRegistry\/Heartbeat\n.*SidecarCoordinator\/Heartbeat/],
-    [["Unknown"], /unknown method; available:\n.*ServiceRegistry\/Register/],
+    [["Heartbeat"], /ServiceRegistry\/Heartbeat .*\n.*SidecarCoordinator\/Heartbeat/],
+    [["Regster"], /unknown method; did you mean ServiceRegistry\/Register\?/],
     [["ListServices", "{}", "{}"], /takes one request/],
     [["ListServices", "{"], /invalid JSON/],
     [["ListServices", '{"label":{}}'], /label: unknown field; .*label_selector/],
@@ -86,7 +86,7 @@ Deno.test("an invalid command line prints the reason and exits with code 2", asy
 Deno.test("prints its usage and all methods without arguments", async () => {
   const { code, stdout } = await call();
   assert.equal(code, 0);
-  for (const text of ["Usage: deno task call", "ServiceRegistry/WatchServices", "--server"]) {
+  for (const text of ["call METHOD [JSON]", "ServiceRegistry/WatchServices", "--server"]) {
     assert.ok(stdout.includes(text), text);
   }
 });

@@ -194,13 +194,30 @@ Deno.test("an operator does everything with the HTTP API, as its document descri
       const { nodes: [self] } = await api.call("GET /api/cluster", {});
       assert.ok(self?.memory_bytes && self.disk_total_bytes && self.version);
 
+      const service = { service_id: "a/b ü" };
+      await node.call(PROTOS.checkpoint.SaveCheckpoint, {
+        ...service,
+        data: Uint8Array.of(255, 0),
+      });
+      const { checkpoints: [listed] } = await api.call("GET /api/checkpoints", {});
+      assert.deepEqual(await api.call("GET /api/checkpoints/{service_id}", service), {
+        ...listed,
+        data: "/wA=",
+      });
+      await api.call("DELETE /api/checkpoints/{service_id}", service);
+      assert.equal((await api.request("GET /api/checkpoints/{service_id}", service)).status, 404);
+      const watermark = { source_id: "shop", partition: 2, position: "7" };
+      await node.call(PROTOS.checkpoint.ReportWatermark, { watermark });
+      const { watermarks } = await api.call("GET /api/watermarks", { name: "shop" });
+      assert.deepEqual(watermarks, [{ ...watermark, timestamp: null, is_lowest: true }]);
+
       const session = await api.call("POST /api/session", { token: "" });
       assert.deepEqual(session, await api.call("GET /api/session", {}));
       await api.call("DELETE /api/session", {});
 
       const unused = (Object.keys(ROUTES) as RouteName[]).filter((name) => !api.used.has(name));
       // These need a database: tests/e2e/mirror calls them.
-      assert.deepEqual(unused, [
+      assert.deepEqual(unused.sort(), [
         "POST /api/pipelines/{id}/reread",
         "POST /api/pipelines/{id}/verify",
       ]);

@@ -47,6 +47,8 @@ export async function checkUsage({ command, name, cwd, env }: Installation): Pro
   const applied = await run("apply", "-f", "mask/pipeline.yaml", `--server=${grpc}`);
   assert.equal(applied.code, 0, applied.stderr);
   assert.equal((await run("describe", "pipeline", "absent", `--server=${grpc}`)).code, 1);
+  const called = await run("call", "GetClusterStatus", `--server=${grpc}`);
+  assert.match(called.stdout, /"leader_id": "1"/, called.stderr);
   node.signal("SIGHUP");
   await node.event(/SIGHUP is ignored/);
   // Resolves once no process has the output open.

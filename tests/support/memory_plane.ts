@@ -26,6 +26,7 @@ import type {
   Registration,
   SidecarHeartbeat,
   SidecarHeartbeatResult,
+  SidecarListener,
   WatchListener,
   WatchRequest,
 } from "../../lib/cluster/node/api.ts";
@@ -42,6 +43,7 @@ import {
   type SaveCheckpoint,
   type ServiceEvent,
 } from "../../lib/cluster/state/mod.ts";
+import { SidecarHub } from "../../lib/cluster/node/watches/sidecar_hub.ts";
 
 type Watcher = { readonly request: WatchRequest; readonly listener: WatchListener };
 
@@ -81,6 +83,7 @@ export class MemoryPlane implements ControlPlane {
     entryBytes: NODE_LIMITS.entryBytes,
   });
   readonly #assignments = new AssignmentHub(this);
+  readonly #sidecarWatches = new SidecarHub(this);
   readonly #sidecars = new SidecarManager({
     applier: this,
     clock: { wall: () => this.now, monotonic: () => 0 },
@@ -113,6 +116,7 @@ export class MemoryPlane implements ControlPlane {
     if (event !== undefined) this.#publish(event);
     if (sidecarChanges !== undefined) {
       this.#assignments.onChange(sidecarChanges);
+      this.#sidecarWatches.onChange(sidecarChanges);
       this.#sidecars.onChange(sidecarChanges);
     }
     if (ownershipChanges.length > 0 && !this.#isInstalling) {
@@ -172,6 +176,10 @@ export class MemoryPlane implements ControlPlane {
     const result = await this.#sidecars.heartbeat(heartbeat);
     if (result === undefined) throw new FatalError("the sidecar manager is not running");
     return result;
+  }
+
+  watchSidecars(_options: unknown, listener: SidecarListener): () => void {
+    return this.#sidecarWatches.watch(listener);
   }
 
   watchAssignments(

@@ -1,11 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createSecureServer } from "node:https";
-import {
-  HTTP_PERMISSIONS,
-  type HttpPath,
-  matchesNames,
-  PUSH_PERMISSION,
-} from "../../base/auth/mod.ts";
+import { matchesNames } from "../../base/auth/mod.ts";
 import { ConveyorError, HTTP_LIMITS } from "../../base/mod.ts";
 import { systemTimers } from "../../base/system.ts";
 import {
@@ -28,6 +23,7 @@ import { postRequest, type PostRoute, type PostRoutes } from "./post_routes.ts";
 import type { HttpApi } from "./api/http_api.ts";
 import type { Readiness } from "./readiness.ts";
 import { isDocument, type PageSource, serveDocument, serveFile } from "./page.ts";
+import { HTTP_PERMISSIONS, type HttpPath, PUSH_PERMISSION } from "../table/mod.ts";
 
 export type HttpServerOptions = {
   readonly host: string;

@@ -1,4 +1,5 @@
 import {
+  type ChannelOptions,
   Client,
   connectivityState as State,
   Metadata,
@@ -32,15 +33,23 @@ const OUTCOME_TRAILER = "x-conveyor-outcome";
 /** A gRPC status other than OK. */
 export class CallError extends CommandError {
   constructor(readonly code: Code, readonly details: string, server: string) {
-    const hint = code === Code.UNAUTHENTICATED ? `; set --token or $${TOKEN_VARIABLE}` : "";
-    super(`${server}: ${Code[code]}: ${details}${hint}`);
+    super(`${server}: ${formatStatus(code, details)}`);
   }
 }
+
+export function formatStatus(code: Code, details: string): string {
+  const hint = code === Code.UNAUTHENTICATED ? `; set --token or $${TOKEN_VARIABLE}` : "";
+  return `${Code[code]}: ${details}${hint}`;
+}
+
+/** All nodes are unreachable or unavailable. */
+export class NoNodeError extends CommandError {}
 
 /** Client of a cluster: uses one node, and another one if that is unavailable. */
 export class ClusterClient {
   #client: Client | undefined;
   #serverIndex = 0;
+  #pings: ChannelOptions = {};
 
   constructor(
     private readonly servers: readonly Address[],
@@ -48,18 +57,26 @@ export class ClusterClient {
     private readonly connection: Connection = { token: undefined, tls: undefined },
   ) {}
 
+  /** For calls without a deadline: they fail if their node stops responding. Call it first. */
+  enablePings(): void {
+    this.#pings = {
+      "grpc.keepalive_time_ms": CLI_LIMITS.pingIntervalMs,
+      "grpc.keepalive_timeout_ms": CLI_LIMITS.pingTimeoutMs,
+    };
+  }
+
   /**
    * Calls a method. If a node is unavailable and the request was not applied, the next node is tried.
-   * Throws CallError for any other status, and CommandError if no node is available.
+   * Throws CallError for any other status, and NoNodeError if no node is available.
    */
   call<Request, Response>(
     method: ClientMethod<Request, Response>,
     request: Request,
     timeoutMs: number = CLI_LIMITS.callTimeoutMs,
   ): Promise<Response> {
-    return this.#tryNodes((client) => {
+    return this.tryNodes((client, metadata) => {
       const deadline = this.clock.wall() + timeoutMs;
-      return callUnary(client, method, request, this.#metadata(), deadline);
+      return callUnary(client, method, request, metadata, deadline);
     });
   }
 
@@ -72,19 +89,22 @@ export class ClusterClient {
     request: Request,
     onMessage: (message: Response) => boolean,
   ): Promise<void> {
-    return this.#tryNodes((client) =>
-      readStream(client, method, request, this.#metadata(), onMessage)
+    return this.tryNodes((client, metadata) =>
+      readStream(client, method, request, metadata, onMessage)
     );
   }
 
-  async #tryNodes<Result>(use: (client: Client) => Promise<Result>): Promise<Result> {
+  /** Calls `use` for one node after another, while it fails with UNAVAILABLE. Throws as `call`. */
+  async tryNodes<Result>(
+    use: (client: Client, metadata: Metadata) => Promise<Result>,
+  ): Promise<Result> {
     const failures: string[] = [];
     for (let attempt = 0; attempt < this.servers.length; attempt++) {
       const address = this.servers[this.#serverIndex];
       if (address === undefined) break;
       const server = address.hostPort;
       try {
-        return await use(this.#client ??= await this.#connect(address));
+        return await use(this.#client ??= await this.#connect(address), this.#metadata());
       } catch (error) {
         if (!isStatus(error)) throw error;
         if (!canRetry(error)) throw new CallError(error.code, detailsOf(error), server);
@@ -92,7 +112,7 @@ export class ClusterClient {
         this.#selectNextServer();
       }
     }
-    throw new CommandError(noNodeAvailable(failures));
+    throw new NoNodeError(noNodeAvailable(failures));
   }
 
   /** Reads a stream from the node that answered the last call. Throws CallError. */
@@ -153,6 +173,7 @@ export class ClusterClient {
     const { credentials, options } = tls === undefined ? PLAIN : tlsChannel(host, tls);
     const client = new Client(hostPort, credentials, {
       ...options,
+      ...this.#pings,
       ...proxyOptions(host, port),
       "grpc.use_local_subchannel_pool": 1,
       "grpc.max_receive_message_length": -1,
@@ -222,7 +243,8 @@ function callUnary<Request, Response>(
   });
 }
 
-function readStream<Request, Response>(
+/** Reads a stream from one node, until it ends or `onMessage` returns false. */
+export function readStream<Request, Response>(
   client: Client,
   method: ClientMethod<Request, Response>,
   request: Request,
@@ -258,16 +280,16 @@ function isStatus(error: unknown): error is Status {
   return error instanceof Error && "code" in error && "details" in error;
 }
 
-function statusError(code: Code, details: string): Error & Status {
+export function statusError(code: Code, details: string): Error & Status {
   return Object.assign(new Error(details), { code, details, metadata: new Metadata() });
 }
 
 /** Whether the request was not applied, so that another node can be tried. */
-function canRetry({ code, metadata }: Status): boolean {
+export function canRetry({ code, metadata }: Status): boolean {
   return code === Code.UNAVAILABLE && metadata.get(OUTCOME_TRAILER).length === 0;
 }
 
-function detailsOf({ code, details, metadata }: Status): string {
+export function detailsOf({ code, details, metadata }: Status): string {
   // grpc-js also reports CANCELLED if the connection is lost during a call.
   const isOutcomeUnknown = code === Code.CANCELLED || code === Code.DEADLINE_EXCEEDED ||
     metadata.get(OUTCOME_TRAILER).length > 0;

@@ -60,6 +60,8 @@ export type CliCommand = {
   readonly arguments: readonly Argument[];
   /** In addition to `--help`. */
   readonly flags: readonly FlagName[];
+  /** Replaces the help of flags that mean something else for other commands. */
+  readonly flagHelp?: Readonly<Partial<Record<FlagName, string>>>;
   readonly requiredFlags?: readonly FlagName[];
   readonly examples: readonly (readonly [comment: string, commandLine: string])[];
   /** Loads the implementation, so that a command loads only the code it needs. */

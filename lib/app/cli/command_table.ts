@@ -2,10 +2,9 @@
 import { AUTHORING_COMMANDS } from "./authoring_commands.ts";
 import { type Argument, type CliCommand, PROGRAM } from "./command.ts";
 import { PEEK } from "./peek_command.ts";
+import { CALL, GET } from "./control_plane_commands.ts";
+import { examplesOf, keywordsOf, OPERATION_COMMANDS } from "./operation_commands.ts";
 
-export const RESOURCES = [
-  ...["pipelines", "services", "sidecars", "groups", "offsets", "cluster", "audit"] as const,
-];
 export const STEP_KINDS = ["transform", "sink", "source"] as const;
 const DEAD_LETTER_ACTIONS = ["list", "show", "export", "replay", "discard"] as const;
 export const SHELLS = ["bash", "zsh", "fish"] as const;
@@ -121,33 +120,8 @@ Exit codes:
     ],
     load: () => import("./commands/pipelines/graph.ts"),
   },
-  {
-    name: "get",
-    summary: "List resources",
-    description: `Resources:
-  pipelines  stages and dead-letter service of each pipeline
-  services   registered services with endpoint, health and partitions
-  sidecars   sidecars with their services and assigned pipelines
-  groups     consumer groups with the partitions of each member
-  offsets    committed offsets of each source and partition
-  cluster    nodes of the cluster
-  audit      latest changes and refused calls of all nodes
-
-NAME selects pipelines, sidecars, groups and sources by id, services by id or name, offsets also by pipeline. For audit, it selects clients.`,
-    arguments: [
-      { name: "RESOURCE", isRequired: true, choices: RESOURCES },
-      { name: "NAME", isRequired: false, isRepeated: true },
-    ],
-    flags: ["output", "server"],
-    examples: [
-      ["List all pipelines", "get pipelines"],
-      ["List the instances of a service", "get services mask"],
-      ["Show the committed offsets of a source, or of a pipeline", "get offsets orders"],
-      ["Print the endpoints of all services", "get services -o json | jq '.services[].endpoint'"],
-      ["Show who has changed what", "get audit"],
-    ],
-    load: () => import("./commands/get.ts"),
-  },
+  GET,
+  CALL,
   {
     name: "describe",
     summary: "Show details of a pipeline",
@@ -179,14 +153,7 @@ NAME selects pipelines, sidecars, groups and sources by id, services by id or na
     ],
     load: () => import("./commands/pipelines/explain.ts"),
   },
-  {
-    name: "enable",
-    summary: "Enable a pipeline",
-    arguments: [PIPELINE, ID],
-    flags: ["output", "server"],
-    examples: [["Accept records for a pipeline", "enable pipeline orders"]],
-    load: () => import("./commands/pipelines/enable.ts"),
-  },
+  ...OPERATION_COMMANDS,
   {
     name: "disable",
     summary: "Disable a pipeline",
@@ -202,52 +169,6 @@ NAME selects pipelines, sidecars, groups and sources by id, services by id or na
       ],
     ],
     load: () => import("./commands/pipelines/disable.ts"),
-  },
-  {
-    name: "pause",
-    summary: "Pause the delivery of a pipeline or of one stage",
-    description:
-      "Records are still accepted until the queue is full. Only resume ends a pause: it " +
-      "survives restarts and updates of the pipeline.",
-    arguments: [PIPELINE, ID],
-    flags: ["stage", "output", "server"],
-    examples: [
-      ["Deliver nothing while a database is migrated", "pause pipeline orders"],
-      ["Pause one stage", "pause pipeline orders --stage warehouse"],
-    ],
-    load: () => import("./commands/pipelines/pause.ts"),
-  },
-  {
-    name: "resume",
-    summary: "Resume a paused pipeline or stage",
-    arguments: [PIPELINE, ID],
-    flags: ["stage", "output", "server"],
-    examples: [
-      ["End all pauses of a pipeline", "resume pipeline orders"],
-      ["Resume one stage", "resume pipeline orders --stage warehouse"],
-    ],
-    load: () => import("./commands/pipelines/resume.ts"),
-  },
-  {
-    name: "dismiss",
-    summary: "Dismiss the notices of vanished input and lost records",
-    description:
-      "Accepts the losses that describe lists: input that vanished before it was read, and records of " +
-      "built-in sources that were lost with a node. Nothing is read again.",
-    arguments: [{ name: "PIPELINE", isRequired: true }],
-    flags: ["output", "server"],
-    examples: [["Accept the losses of the pipeline orders", "dismiss orders"]],
-    load: () => import("./commands/pipelines/dismiss.ts"),
-  },
-  {
-    name: "reread",
-    summary: "Read one table of a mirror again",
-    description:
-      "Rows of the sink that the source does not have are deleted. The other tables flow meanwhile.",
-    arguments: [{ name: "PIPELINE", isRequired: true }, { name: "TABLE", isRequired: true }],
-    flags: ["output", "server"],
-    examples: [["Make the sink's table orders equal to the source's", "reread mirror orders"]],
-    load: () => import("./commands/pipelines/reread.ts"),
   },
   {
     name: "verify",
@@ -266,7 +187,10 @@ NAME selects pipelines, sidecars, groups and sources by id, services by id or na
     name: "delete",
     summary: "Delete a pipeline or the checkpoint of a service",
     description: "A pipeline that is enabled or has queued records requires --force.",
-    arguments: [{ name: "KIND", isRequired: true, choices: ["pipeline", "checkpoint"] }, ID],
+    arguments: [
+      { name: "KIND", isRequired: true, choices: ["pipeline", ...keywordsOf("delete")] },
+      ID,
+    ],
     flags: ["force", "output", "server"],
     examples: [
       ["Delete a disabled pipeline", "delete pipeline orders"],
@@ -274,7 +198,7 @@ NAME selects pipelines, sidecars, groups and sources by id, services by id or na
         "Delete an enabled pipeline; its waiting records become dead letters",
         "delete pipeline orders --force",
       ],
-      ["Delete the checkpoint of the service with the id mask-1", "delete checkpoint mask-1"],
+      ...examplesOf("delete"),
     ],
     load: () => import("./commands/pipelines/delete.ts"),
   },

@@ -10,6 +10,7 @@ export type FlagName =
   | "days"
   | "drain"
   | "dry-run"
+  | "example"
   | "expect"
   | "expires"
   | "file"
@@ -24,6 +25,7 @@ export type FlagName =
   | "junit"
   | "lang"
   | "limit"
+  | "metadata"
   | "nodes"
   | "only"
   | "output"
@@ -34,6 +36,7 @@ export type FlagName =
   | "rejects"
   | "replay"
   | "role"
+  | "save"
   | "scratch"
   | "server"
   | "stage"
@@ -151,6 +154,14 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
     value: "TIME",
     help: "How long a stage may be blocked, such as 30s or 2h (default 1m)",
   },
+  example: { name: "example", help: "Print a request with all fields, and call nothing" },
+  metadata: {
+    name: "metadata",
+    value: "KEY=VALUE",
+    isRepeatable: true,
+    help: "Metadata of the call; can be repeated",
+  },
+  save: { name: "save", value: "FILE", help: "Write the data of one checkpoint to this file" },
   input: { name: "input", value: "FILE", help: "Sample records: JSON lines, or CSV" },
   limit: { name: "limit", value: "COUNT", help: "Stop after this many results" },
   expect: { name: "expect", value: "FILE", help: "Expected results of --input, as JSON" },

@@ -1,5 +1,8 @@
 /** Formats protobuf messages and values for output. */
 import type { Timestamp__Output } from "../../../proto/gen/google/protobuf/Timestamp.ts";
+import { formatTime } from "../../api/table/mod.ts";
+
+export { formatCount, formatTime } from "../../api/table/mod.ts";
 
 /** Converts a message for JSON and YAML: times in RFC 3339, without the discriminators of oneofs. */
 export function toPlainData(value: unknown): unknown {
@@ -25,15 +28,6 @@ function isOneofDiscriminator(message: object, item: unknown): boolean {
     Object.hasOwn(message, item);
 }
 
-/** For example `2026-01-31T12:00:00.5Z`; "" without a time. */
-export function formatTime(time: Timestamp__Output | null | undefined): string {
-  if (!time) return "";
-  const date = new Date(Number(time.seconds) * 1_000);
-  if (Number.isNaN(date.getTime())) return `${time.seconds} s`;
-  const fraction = String(time.nanos).padStart(9, "0").replace(/0+$/, "");
-  return date.toISOString().replace(".000Z", fraction === "" ? "Z" : `.${fraction}Z`);
-}
-
 /** Formats `SERVICE_TYPE_SINK` as `sink`. */
 export function formatEnum(name: string, prefix: string): string {
   return name.replace(prefix, "").toLowerCase().replaceAll("_", " ");
@@ -48,14 +42,21 @@ export function formatEndpoint(
   return `${host}:${endpoint.port}${endpoint.use_tls ? " (TLS)" : ""}`;
 }
 
-/** Returns "1 record" or "2 records". */
-export function formatCount(count: number | string, noun: string): string {
-  return `${count} ${noun}${Number(count) === 1 ? "" : "s"}`;
-}
-
 /** Prevents user input from controlling the terminal. */
 export function escapeControlCharacters(text: string): string {
   return text.replace(/\p{C}/gu, (character) => {
     return `\\u{${(character.codePointAt(0) ?? 0).toString(16)}}`;
+  });
+}
+
+/** `JSON.stringify` leaves some characters as they are that control a terminal. */
+export function formatJson(data: unknown, indent?: number): string {
+  return escapeForTerminal(JSON.stringify(data, null, indent));
+}
+
+/** Keeps line feeds and tabs. The escapes are those of strings in JSON. */
+export function escapeForTerminal(text: string): string {
+  return text.replace(/(?![\n\t])[\p{Cc}\p{Bidi_Control}]/gu, (character) => {
+    return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
   });
 }

@@ -16,8 +16,8 @@ function formatArgument({ name, isRequired, isRepeated }: Argument): string {
   return isRequired ? usage : `[${usage}]`;
 }
 
-export function flagRow(name: FlagName): [string, string] {
-  return [formatFlag(COMMAND_FLAGS[name]), COMMAND_FLAGS[name].help];
+export function flagRow(name: FlagName, command?: CliCommand): [string, string] {
+  return [formatFlag(COMMAND_FLAGS[name]), command?.flagHelp?.[name] ?? COMMAND_FLAGS[name].help];
 }
 
 export function usageOf(command: CliCommand): string {
@@ -37,7 +37,7 @@ export function commandHelp(command: CliCommand): string {
     ...(command.description === undefined ? [] : [wrap(command.description)]),
     `Usage:\n  ${usageOf(command)}`,
     `Examples:\n${examples.join("\n\n")}`,
-    `Flags:\n${formatColumns(flagsOf(command).map(flagRow))}`,
+    `Flags:\n${formatColumns(flagsOf(command).map((name) => flagRow(name, command)))}`,
     "Exit codes: 0 success, 1 failure, 2 invalid command line",
   ];
   return `${parts.join("\n\n")}\n`;

@@ -2,7 +2,8 @@
  * cli: the subcommands for operators. They call the public gRPC API like any other client; only
  * `doctor` reads a data directory.
  *
- * To add a command, write `commands/NAME.ts` and an entry in `command_table.ts`.
+ * A command that makes one call is a row of `lib/api/table`. For another one, write
+ * `commands/NAME.ts` and an entry in `command_table.ts`.
  */
 export { commandLine } from "./command_line.ts";
 export { EXIT } from "./errors.ts";

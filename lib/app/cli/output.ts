@@ -1,7 +1,7 @@
 import { stringify } from "@std/yaml";
 import stringWidth from "string-width";
 import type { Invocation } from "./command.ts";
-import { escapeControlCharacters } from "./format.ts";
+import { escapeControlCharacters, escapeForTerminal, formatJson } from "./format.ts";
 import type { Io } from "./io.ts";
 
 /** Prints a result in the format of `--output`: `data` as JSON or YAML, or `text`. */
@@ -13,11 +13,11 @@ export function printResult(
 ): void {
   switch (output) {
     case "table":
-      return io.out(withNewline(text()));
+      return io.out(withNewline(escapeForTerminal(text())));
     case "json":
-      return io.out(`${JSON.stringify(data, null, 2)}\n`);
+      return io.out(`${formatJson(data, 2)}\n`);
     case "yaml":
-      return io.out(stringify(data, { lineWidth: -1 }));
+      return io.out(formatYaml(data));
     default: {
       const rest: never = output;
       return rest;
@@ -32,9 +32,15 @@ export function printItem(
   data: unknown,
   text: () => string,
 ): void {
-  if (output === "json") return io.out(`${JSON.stringify(data)}\n`);
+  if (output === "json") return io.out(`${formatJson(data)}\n`);
   if (output === "yaml") io.out("---\n");
   printResult(io, { output }, data, text);
+}
+
+/** The library leaves some control characters as they are. JSON, which is YAML too, escapes them. */
+function formatYaml(data: unknown): string {
+  const yaml = stringify(data, { lineWidth: -1 });
+  return escapeForTerminal(yaml) === yaml ? yaml : `${formatJson(data, 2)}\n`;
 }
 
 function withNewline(text: string): string {
@@ -49,15 +55,24 @@ export function formatTable(
   rows: readonly (readonly string[])[],
   emptyText: string,
 ): string {
-  if (rows.length === 0) return emptyText;
-  const lines = [head, ...rows].map((row) =>
-    row.map(escapeControlCharacters).map((text) => ({ text, width: stringWidth(text) }))
-  );
-  const widths = head.map((_, i) =>
-    lines.reduce((most, row) => Math.max(most, row[i]?.width ?? 0), 0)
-  );
-  return lines.map((row) =>
-    row.map(({ text, width }, i) => text + " ".repeat((widths[i] ?? width) - width + COLUMN_GAP))
-      .join("").trimEnd()
-  ).join("\n");
+  return rows.length === 0 ? emptyText : new Columns().format([head, ...rows]);
+}
+
+/** Aligns rows with those that it has formatted before. A column only grows. */
+export class Columns {
+  readonly #widths: number[] = [];
+
+  format(rows: readonly (readonly string[])[]): string {
+    const widths = this.#widths;
+    const lines = rows.map((row) =>
+      row.map(escapeControlCharacters).map((text) => ({ text, width: stringWidth(text) }))
+    );
+    for (const row of lines) {
+      for (const [i, { width }] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, width);
+    }
+    return lines.map((row) =>
+      row.map(({ text, width }, i) => text + " ".repeat((widths[i] ?? width) - width + COLUMN_GAP))
+        .join("").trimEnd()
+    ).join("\n");
+  }
 }

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { COMMANDS, RESOURCES } from "./command_table.ts";
+import { COMMANDS } from "./command_table.ts";
+import { RESOURCES } from "./control_plane_commands.ts";
 import { completionScript } from "./commands/completion.ts";
 import { run } from "./fixtures_test.ts";
 import { COMMAND_FLAGS } from "./flags.ts";

@@ -4,6 +4,11 @@ export const CLI_LIMITS = {
   connectTimeoutMs: 3_000,
   /** Time for a response; longer than a node waits for a leader and for a proposal. */
   callTimeoutMs: 15_000,
+  /** A stream fails if its node does not answer a ping in time. */
+  pingIntervalMs: 3_000,
+  pingTimeoutMs: 5_000,
+  /** Pause of `get --watch` after all nodes have failed. */
+  watchRetryMs: 1_000,
   /** Time for a node to create a snapshot of a large state. */
   snapshotTimeoutMs: 300_000,
   /** How long the hand-over before the removal of a node may make no progress. */

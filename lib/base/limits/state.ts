@@ -14,6 +14,8 @@ export const WATCH_LIMITS = {
 export const CHECKPOINT_LIMITS = {
   /** Sources per page of a list. */
   sourcePageSize: 1_000,
+  /** A page of checkpoints or watermarks ends once it has this many partitions. */
+  pagePartitions: 5_000,
   /** Bytes of all checkpoints and uploads. Above it a request fails with RESOURCE_EXHAUSTED. */
   totalBytes: 512 * MIB,
   /** Bytes that count for a checkpoint besides its data, and for each source in it. */

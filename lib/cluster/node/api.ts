@@ -9,11 +9,13 @@ import type {
   HeartbeatCommands,
   PartitionId,
   PendingAssignments,
+  PipelineAssignment,
   ReplicatedState,
   ResultOf,
   SaveCheckpoint,
   ServiceFilter,
   ServiceHealth,
+  Sidecar,
   WatchedEvent,
 } from "../state/mod.ts";
 
@@ -102,6 +104,25 @@ export type SidecarHeartbeatResult = PendingAssignments & {
 /** Receives assignment changes in order and without gaps. `end` is the last call. */
 export interface AssignmentListener {
   next(change: AssignmentChange): void;
+  end(error: Error): void;
+}
+
+/** `listed` ends the initial state. */
+export type SidecarItem =
+  & { readonly revision: Revision }
+  & (
+    | {
+      readonly type: "changed";
+      readonly sidecar: Sidecar;
+      readonly assignments: readonly PipelineAssignment[];
+    }
+    | { readonly type: "removed"; readonly sidecarId: string }
+    | { readonly type: "listed" }
+  );
+
+/** Receives all sidecars, then each one that changes. `end` is the last call. */
+export interface SidecarListener {
+  next(item: SidecarItem): void;
   end(error: Error): void;
 }
 
@@ -220,6 +241,9 @@ export interface ControlPlane {
     options: ReadOptions,
     listener: AssignmentListener,
   ): () => void;
+
+  /** Returns a function that ends the watch without calling `end`. */
+  watchSidecars(options: ReadOptions, listener: SidecarListener): () => void;
 
   /**
    * Asks the leader to let no other node take over this node's partitions for a while. Resolves once

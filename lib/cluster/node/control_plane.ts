@@ -37,6 +37,7 @@ import type {
   Registration,
   SidecarHeartbeat,
   SidecarHeartbeatResult,
+  SidecarListener,
   WatchListener,
   WatchRequest,
 } from "./api.ts";
@@ -259,6 +260,10 @@ export class NodeControlPlane implements ControlPlane {
     listener: AssignmentListener,
   ): () => void {
     return this.#options.watches.ofAssignments(sidecarId, options, listener);
+  }
+
+  watchSidecars(options: ReadOptions, listener: SidecarListener): () => void {
+    return this.#options.watches.ofSidecars(options, listener);
   }
 
   async confirmOwner({ signal }: CallOptions = {}): Promise<OwnerConfirmation> {

@@ -37,6 +37,7 @@ import { AssignmentHub } from "./watches/assignment_hub.ts";
 import { WatchHub } from "./watches/watch_hub.ts";
 import { QuorumMonitor } from "./watches/quorum_monitor.ts";
 import { Watches } from "./watches/watches.ts";
+import { SidecarHub } from "./watches/sidecar_hub.ts";
 
 const OWNER_TIMEOUT_MS: Millis = 10_000;
 
@@ -51,6 +52,7 @@ export class Node {
   readonly #readBarrier: ReadBarrier;
   readonly #serviceWatches: WatchHub;
   readonly #assignmentWatches: AssignmentHub;
+  readonly #sidecarWatches: SidecarHub;
   readonly #quorum: QuorumMonitor;
   readonly #leases: LeaseManager;
   readonly #groups: GroupManager;
@@ -132,6 +134,7 @@ export class Node {
     const services = state.services.toArray();
     this.#serviceWatches = new WatchHub(timers, history, position.index, services);
     this.#assignmentWatches = new AssignmentHub(this.#applier);
+    this.#sidecarWatches = new SidecarHub(this.#applier);
     this.#quorum = new QuorumMonitor({
       timers,
       electionTimeout: settings.electionTimeout,
@@ -206,6 +209,7 @@ export class Node {
         applier: this.#applier,
         readBarrier: this.#readBarrier,
         quorum: this.#quorum,
+        sidecarWatches: this.#sidecarWatches,
         serviceWatches: this.#serviceWatches,
         assignmentWatches: this.#assignmentWatches,
       }),
@@ -238,6 +242,7 @@ export class Node {
       this.#groups.onApplied();
       if (result?.sidecarChanges !== undefined) {
         this.#assignmentWatches.onChange(result.sidecarChanges);
+        this.#sidecarWatches.onChange(result.sidecarChanges);
         this.#sidecars.onChange(result.sidecarChanges);
       }
       if (result !== undefined) this.#ownershipWatches.onChange(result.ownershipChanges);
@@ -265,6 +270,7 @@ export class Node {
     const { index, state } = this.#applier;
     this.#serviceWatches.replaceState(index, state.services.toArray(), history);
     this.#assignmentWatches.onStateReplaced();
+    this.#sidecarWatches.onStateReplaced();
     this.#ownershipWatches.onStateReplaced();
     for (const listener of this.#stateListeners) listener();
   }

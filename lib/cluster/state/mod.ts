@@ -17,6 +17,7 @@ export {
   getPipelineCheckpoints,
   type PipelineCheckpoints,
 } from "./checkpoints/pipeline_checkpoints.ts";
+export * from "./checkpoints/pages.ts";
 export * from "./checkpoints/queries.ts";
 export { SortedRecords } from "./collections/sorted_records.ts";
 export * from "./command.ts";

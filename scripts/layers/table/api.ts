@@ -1,6 +1,12 @@
 import { impure, type Layers } from "../layer.ts";
 
 export const API: Layers = {
+  "api/table": impure({
+    purpose: "One row per operation: method, permission, route and command",
+    folders: ["base", "base/auth"],
+    packages: ["zod"],
+    generatedTypes: true,
+  }),
   "api/grpc": impure({
     purpose: "Public gRPC interface: decodes, validates, calls, encodes",
     folders: [
@@ -16,6 +22,7 @@ export const API: Layers = {
       "cluster/storage",
       "engine",
       "engine/catalog",
+      "api/table",
     ],
     packages: [
       "@grpc/grpc-js",
@@ -42,7 +49,15 @@ export const API: Layers = {
   }),
   "api/operations": impure({
     purpose: "What takes several gRPC calls, for commands and the HTTP API",
-    folders: ["base", "model/manifest", "model/pipeline", "steps", "engine/catalog", "api/grpc"],
+    folders: [
+      "base",
+      "model/manifest",
+      "model/pipeline",
+      "steps",
+      "engine/catalog",
+      "api/table",
+      "api/grpc",
+    ],
     packages: ["@std/yaml"],
     generatedTypes: true,
   }),
@@ -60,6 +75,7 @@ export const API: Layers = {
       "base/credentials",
       "model/manifest",
       "engine",
+      "api/table",
       "api/grpc",
       "api/operations",
     ],

@@ -29,10 +29,9 @@ export const BASE: Layers = {
     packages: ["@opentelemetry/api"],
   },
   "base/auth": pure({
-    purpose: "Identities, roles and the permission of every method and path",
+    purpose: "Identities, roles and permissions",
     folders: ["base"],
     packages: ["node:crypto"],
-    generatedTypes: true,
   }),
   "base/audit": impure({
     purpose: "Log of changes and refused calls of a node",

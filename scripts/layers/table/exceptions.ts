@@ -23,6 +23,7 @@ export const ENTRIES: readonly string[] = [
   "api/operations/load_pipelines.ts",
   "api/operations/manifest_schema.ts",
   "api/operations/format_manifest.ts",
+  "api/operations/run_operation.ts",
   "api/operations/verification.ts",
   // What the web page needs of the HTTP API, without the server.
   "api/http/api/contract.ts",

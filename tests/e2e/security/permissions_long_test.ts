@@ -4,12 +4,7 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { join } from "@std/path";
 import { type Metadata, status as Code } from "@grpc/grpc-js";
-import {
-  API_PERMISSIONS,
-  HTTP_PERMISSIONS,
-  METHOD_PERMISSIONS,
-  ROLES,
-} from "../../../lib/base/auth/mod.ts";
+import { ROLES } from "../../../lib/base/auth/mod.ts";
 import type { RouteName } from "../../../lib/api/http/api/contract.ts";
 import { toRequest } from "../../../lib/api/http/api/request.ts";
 import { ROUTES } from "../../../lib/api/http/api/routes.ts";
@@ -19,6 +14,7 @@ import { TestAuthority } from "../../support/certificates.ts";
 import type { GrpcClient } from "../../support/grpc_client.ts";
 import { PROTOS } from "../../support/nodes.ts";
 import { ADMIN_TOKEN, bearer, type SecureNode, withSecureNode } from "../../support/secure_node.ts";
+import { HTTP_PERMISSIONS, METHOD_PERMISSIONS } from "../../../lib/api/table/mod.ts";
 
 /** A watch that is allowed does not end by itself. */
 const STREAM_DEADLINE_MS = 500;
@@ -146,6 +142,7 @@ Deno.test("every HTTP path is allowed exactly to the roles in docs/security.md",
 
 /** Parameters that requests need to be valid. */
 const API_PARAMETERS = {
+  service_id: "x",
   ...{ id: "x", name: "x", source_id: "x", pipeline_id: "x", token: ADMIN_TOKEN },
   ...{ manifest: "", to: "0", table: "x", watch: ["/api/cluster"] },
 };
@@ -157,7 +154,7 @@ Deno.test("every route of the HTTP API is allowed exactly to the roles in docs/s
     const ca = await Deno.readTextFile(node.client.ca);
     using client = Deno.createHttpClient({ caCerts: [ca] });
     const differences: string[] = [];
-    for (const route of Object.keys(API_PERMISSIONS) as RouteName[]) {
+    for (const route of Object.keys(ROUTES) as RouteName[]) {
       const allowed = table.get(route) ?? assert.fail(`${route} is not documented`);
       const { shape } = ROUTES[route].input;
       const parameters = Object.entries(API_PARAMETERS).filter(([name]) => name in shape);

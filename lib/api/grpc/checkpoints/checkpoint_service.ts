@@ -31,6 +31,7 @@ import { toTimestamp } from "../rpc/encoding/time.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { requireId } from "../rpc/validation.ts";
+import { addLists } from "./lists.ts";
 
 /** Changes offsets of partitions that may have an owner. */
 export type OffsetChanges = Pick<ClusterOffsets, "resetOffset" | "deleteOffsets" | "releaseAll">;
@@ -50,6 +51,7 @@ export function addCheckpointService(
   addGroupOffsets(methods, service, context);
   addWatermarks(methods, service, context);
   addCheckpoints(methods, service, context);
+  addLists(methods, service, context);
   addPipelineCheckpoints(methods, service, context, maxMessageSize);
 }
 

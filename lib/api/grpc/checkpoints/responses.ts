@@ -18,6 +18,7 @@ import type { PartitionOwner } from "../../../../proto/gen/conveyor_etl/checkpoi
 import type { Watermark as WireWatermark } from "../../../../proto/gen/conveyor_etl/common/Watermark.ts";
 import type { Timestamp as WireTimestamp } from "../../../../proto/gen/google/protobuf/Timestamp.ts";
 import { toTimestamp } from "../rpc/encoding/time.ts";
+import type { CheckpointInfo } from "../../../../proto/gen/conveyor_etl/checkpoint/CheckpointInfo.ts";
 
 type OffsetsByPartition = ReadonlyMap<number, CommittedOffset>;
 
@@ -57,14 +58,18 @@ function toPartitionOffsets(committed: OffsetsByPartition): PartitionOffsets {
 }
 
 export function toGetCheckpointResponse(checkpoint: Checkpoint): GetCheckpointResponse {
+  return { ...toCheckpointInfo(checkpoint), found: true, data: Buffer.concat(checkpoint.data) };
+}
+
+export function toCheckpointInfo(checkpoint: Checkpoint): CheckpointInfo {
   const sources = [...checkpoint.sourceOffsets].map(([sourceId, offsets]) => {
     const entries = [...offsets].map(([partition, offset]) => [partition, String(offset)] as const);
     return [sourceId, { offsets: Object.fromEntries(entries) }] as const;
   });
   return {
-    found: true,
+    service_id: checkpoint.serviceId,
     checkpoint_id: checkpoint.checkpointId,
-    data: Buffer.concat(checkpoint.data),
+    data_bytes: checkpoint.data.reduce((sum, { length }) => sum + length, 0),
     source_offsets: Object.fromEntries(sources),
     created_at: toTimestamp(checkpoint.createdAt),
   };

@@ -1,4 +1,4 @@
-import { mayCall, permissionOf } from "../../../base/auth/mod.ts";
+import { mayCall } from "../../../base/auth/mod.ts";
 import type { NodeId } from "../../../base/mod.ts";
 import {
   getNotices,
@@ -8,6 +8,7 @@ import {
 } from "../../../cluster/state/mod.ts";
 import type { CallAccess } from "../rpc/call_access.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
+import { permissionOf } from "../../table/mod.ts";
 
 const MAX_WARNINGS = 10;
 

@@ -1,17 +1,11 @@
 import { status as Code } from "@grpc/grpc-js";
-import {
-  ANONYMOUS,
-  type Identity,
-  matchesNames,
-  mayCall,
-  type MethodPermission,
-  permissionOf,
-} from "../../../base/auth/mod.ts";
+import { ANONYMOUS, type Identity, matchesNames, mayCall } from "../../../base/auth/mod.ts";
 import { ConveyorError, GRPC_LIMITS, type Revision } from "../../../base/mod.ts";
 import type { RawCall } from "./raw_call.ts";
 import { describe } from "./call_guard.ts";
 import type { HandlerContext } from "./handler_context.ts";
 import { codeName } from "./status.ts";
+import { type MethodPermission, permissionOf } from "../../table/mod.ts";
 
 /** What the client of one call may do, and what the audit log records of the call. */
 export class CallAccess {

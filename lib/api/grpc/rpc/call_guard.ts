@@ -4,13 +4,13 @@ import {
   type Client,
   FULL_ACCESS,
   type Identity,
-  type MethodPermission,
 } from "../../../base/auth/mod.ts";
 import { ConveyorError } from "../../../base/mod.ts";
 import { commonNameOf } from "../../../base/credentials/mod.ts";
 import type { ControlPlane } from "../../../cluster/node/api.ts";
 import { LocalCall } from "./local_calls.ts";
 import { http2StreamOf, type RawCall, readProperty } from "./raw_call.ts";
+import type { MethodPermission } from "../../table/mod.ts";
 
 /** Identifies the clients of calls. */
 export class CallGuard {

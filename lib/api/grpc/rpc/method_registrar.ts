@@ -7,7 +7,6 @@ import {
   type ServerWritableStream,
   status as Code,
 } from "@grpc/grpc-js";
-import { permissionOf } from "../../../base/auth/mod.ts";
 import { GRPC_LIMITS } from "../../../base/mod.ts";
 import { Call } from "./call.ts";
 import { decodeRequest, encodeResponse, type Method } from "./encoding/codec.ts";
@@ -15,6 +14,7 @@ import type { HandlerContext } from "./handler_context.ts";
 import { sendChunked } from "./send_chunked.ts";
 import type { ChunkedResponse } from "./chunked_response.ts";
 import { type OpenStreams, ResponseStream } from "./streams.ts";
+import { permissionOf } from "../../table/mod.ts";
 
 /** Handles a unary call. `requestBytes` is the size of the encoded request. */
 export type UnaryHandler<In, Out> = (request: In, call: Call, requestBytes: number) => Promise<Out>;

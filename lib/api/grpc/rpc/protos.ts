@@ -3,13 +3,6 @@ import "./server/patch_embedded_files.ts";
 import { loadPackageDefinition } from "@grpc/grpc-js";
 import { loadSync } from "@grpc/proto-loader";
 import { PROTO_DIR } from "../../../base/mod.ts";
-import type { AccessControlDefinition } from "../../../../proto/gen/conveyor_etl/access/AccessControl.ts";
-import type { BackupServiceDefinition } from "../../../../proto/gen/conveyor_etl/backup/BackupService.ts";
-import type { CheckpointServiceDefinition } from "../../../../proto/gen/conveyor_etl/checkpoint/CheckpointService.ts";
-import type { ServiceRegistryDefinition } from "../../../../proto/gen/conveyor_etl/registry/ServiceRegistry.ts";
-import type { SourceRouterDefinition } from "../../../../proto/gen/conveyor_etl/source/SourceRouter.ts";
-import type { SidecarCoordinatorDefinition } from "../../../../proto/gen/conveyor_etl/sidecar/SidecarCoordinator.ts";
-import type { RouterAdminDefinition } from "../../../../proto/gen/conveyor_etl/router/RouterAdmin.ts";
 import type { ProtoGrpcType as AccessProto } from "../../../../proto/gen/access.ts";
 import type { ProtoGrpcType as BackupProto } from "../../../../proto/gen/backup.ts";
 import type { ProtoGrpcType as CheckpointProto } from "../../../../proto/gen/checkpoint.ts";
@@ -17,8 +10,10 @@ import type { ProtoGrpcType as RegistryProto } from "../../../../proto/gen/regis
 import type { ProtoGrpcType as RouterProto } from "../../../../proto/gen/router.ts";
 import type { ProtoGrpcType as SourceProto } from "../../../../proto/gen/source.ts";
 import type { ProtoGrpcType as SidecarProto } from "../../../../proto/gen/sidecar.ts";
+import type { Services } from "../../table/mod.ts";
 
-const FILES = [
+/** Each declares the package `conveyor_etl.NAME`. */
+export const PROTO_FILES: readonly string[] = [
   "registry.proto",
   "checkpoint.proto",
   "router.proto",
@@ -38,15 +33,7 @@ const OPTIONS = {
   includeDirs: [PROTO_DIR],
 };
 
-export type Protos = {
-  readonly registry: ServiceRegistryDefinition;
-  readonly checkpoint: CheckpointServiceDefinition;
-  readonly admin: RouterAdminDefinition;
-  readonly source: SourceRouterDefinition;
-  readonly sidecars: SidecarCoordinatorDefinition;
-  readonly access: AccessControlDefinition;
-  readonly backup: BackupServiceDefinition;
-};
+export type Protos = Services;
 
 let protos: Protos | undefined;
 
@@ -56,7 +43,7 @@ export function loadProtos(): Protos {
 }
 
 function readProtos(): Protos {
-  const { conveyor_etl } = loadPackageDefinition(loadSync(FILES, OPTIONS)) as unknown as
+  const { conveyor_etl } = loadPackageDefinition(loadSync([...PROTO_FILES], OPTIONS)) as unknown as
     & RegistryProto
     & CheckpointProto
     & RouterProto

@@ -12,7 +12,7 @@ import type { Call } from "../rpc/call.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { requireId } from "../rpc/validation.ts";
-import { assignmentWatchHandler } from "./assignment_watch.ts";
+import { assignmentWatchHandler, sidecarWatchHandler } from "./watches.ts";
 import { parseSidecarHeartbeat, parseSidecarSpec } from "./requests.ts";
 import { toPipelineAssignment, toSidecarCommands } from "./responses.ts";
 import { addSidecarList } from "./sidecar_list.ts";
@@ -57,6 +57,10 @@ export function addSidecarCoordinator(
 
   addSidecarList(methods, definition, context);
   addStageExplanation(methods, definition, context);
+  methods.serverStream(
+    definition.WatchSidecars,
+    sidecarWatchHandler(definition.WatchSidecars, context),
+  );
   methods.serverStream(
     WatchPipelineAssignments,
     assignmentWatchHandler(WatchPipelineAssignments, context),

@@ -62,7 +62,7 @@ export function parseSidecarQuery(
   return { sidecarId, limit: limit || SIDECAR_LIMITS.pageSize, after };
 }
 
-function toSidecarInfo(
+export function toSidecarInfo(
   sidecar: Sidecar,
   assignments: readonly PipelineAssignment[],
 ): SidecarInfo {

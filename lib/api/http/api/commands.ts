@@ -48,6 +48,9 @@ export const COMMANDS = {
   listGroups: () => command("get", "groups"),
   listOffsets: ({ source_id }: { readonly source_id?: string | undefined }) =>
     command("get", "offsets", ...(source_id === undefined ? [] : [source_id])),
+  saveCheckpoint: (serviceId: string, file: string) =>
+    command("get", "checkpoints", serviceId, "--save", file),
+  deleteCheckpoint: (serviceId: string) => command("delete", "checkpoint", serviceId),
   resetOffset: ({ source_id, to, partition }: {
     readonly source_id: string;
     readonly to: string;

@@ -48,3 +48,5 @@ export type ServiceInstance = z.output<typeof services.serviceInstance>;
 export type Sidecar = z.output<typeof services.sidecar>;
 export type Group = z.output<typeof services.group>;
 export type PartitionOffset = z.output<typeof services.partitionOffset>;
+export type Checkpoint = Output<"GET /api/checkpoints">["checkpoints"][number];
+export type Watermark = Output<"GET /api/watermarks">["watermarks"][number];

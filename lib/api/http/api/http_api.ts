@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { API_PERMISSIONS, type Identity, mayCall } from "../../../base/auth/mod.ts";
+import { type Identity, mayCall } from "../../../base/auth/mod.ts";
 import {
   API_LIMITS,
   type Clock,
@@ -131,7 +131,7 @@ export class HttpApi {
   }
 
   async #identify(request: IncomingMessage, name: RouteName): Promise<Identity> {
-    const result = await identifyClient(request, API_PERMISSIONS[name], this.#options.access);
+    const result = await identifyClient(request, ROUTES[name], this.#options.access);
     if (!("reason" in result)) return result;
     const code = result.status === 401 ? "unauthenticated" : "permission_denied";
     throw new ConveyorError(code, result.reason);
@@ -217,7 +217,7 @@ export class HttpApi {
 }
 
 function maxBodyBytes(name: RouteName): number {
-  const isPublic = API_PERMISSIONS[name].roles === undefined;
+  const isPublic = ROUTES[name].roles === undefined;
   return isPublic ? API_LIMITS.anonymousBodyBytes : API_LIMITS.bodyBytes;
 }
 
@@ -232,7 +232,7 @@ function parseWatch(path: string, identity: Identity): Watch {
   const { name, parameters }: RouteMatch = matchRoute("GET", pathname);
   const { isWatchable = false }: Route = ROUTES[name];
   if (!isWatchable) throw invalidArgument([{ path: "watch", message: `cannot watch ${path}` }]);
-  if (!mayCall(identity, API_PERMISSIONS[name])) {
+  if (!mayCall(identity, ROUTES[name])) {
     throw new ConveyorError("permission_denied", `the role ${identity.role} may not read ${path}`);
   }
   const given = { ...readQuery(name, searchParams), ...parameters };

@@ -1,5 +1,4 @@
 import { z } from "zod";
-import { API_PERMISSIONS } from "../../../base/auth/mod.ts";
 import type { RouteName } from "./contract.ts";
 import { type Route, ROUTES } from "./routes.ts";
 import { error } from "./schemas/common.ts";
@@ -32,14 +31,13 @@ export function openApiDocument(version: string): Record<string, unknown> {
 }
 
 function operationOf(name: RouteName, method: string, path: string): Record<string, unknown> {
-  const { summary, input, output, isStream = false }: Route = ROUTES[name];
+  const { summary, roles, input, output, isStream = false }: Route = ROUTES[name];
   const { properties = {}, required = [] } = schemaOf(input, "input");
   const isInPath = (parameter: string) => path.includes(`{${parameter}}`);
   const isInBody = (parameter: string) => method === "POST" && !isInPath(parameter);
   const names = Object.keys(properties);
   const bodyNames = names.filter(isInBody);
   const type = isStream ? "text/event-stream" : "application/json";
-  const { roles } = API_PERMISSIONS[name];
   return {
     operationId: operationId(method, path),
     summary,

@@ -5,62 +5,58 @@
  * query parameters of GET and DELETE requests, and members of the JSON body of POST requests.
  */
 import { z } from "zod";
-import type { ApiRoute } from "../../../base/auth/mod.ts";
+import { EVERYONE, PUBLIC, READERS } from "../../../base/auth/mod.ts";
 import { COMMANDS } from "./commands.ts";
 import * as cluster from "./schemas/cluster.ts";
-import { count, next, page, unreachable } from "./schemas/common.ts";
+import { next, page, unreachable } from "./schemas/common.ts";
 import * as letters from "./schemas/dead_letters.ts";
 import { history } from "./schemas/history.ts";
 import * as manifests from "./schemas/manifests.ts";
 import { verification } from "./schemas/mirrors.ts";
 import * as pipelines from "./schemas/pipelines.ts";
 import * as services from "./schemas/services.ts";
+import { PERMISSIONS } from "../../table/mod.ts";
+import { OPERATION_ROUTES } from "./operation_routes.ts";
+import type { Route } from "./route.ts";
 
-export type Route = {
-  readonly summary: string;
-  readonly input: z.ZodObject;
-  /** Body of the response; for a stream, the data of one event. */
-  readonly output: z.ZodType;
-  /** The command line that does the same. */
-  readonly command?: (input: never) => string;
-  /** Whether the response is a stream of server-sent events. */
-  readonly isStream?: boolean;
-  /** Whether `GET /api/events` can watch it. */
-  readonly isWatchable?: boolean;
-};
+export type { Route };
+
+const { admin, checkpoint, registry, sidecars } = PERMISSIONS;
 
 const none = z.object({});
 const pipelineId = z.object({ id: z.string() });
-const stageOfPipeline = pipelineId.extend({
-  stage_id: z.string().optional().describe("Without it, the whole pipeline"),
-});
 const changed = z.object({ pipeline_id: z.string() });
 
 export const ROUTES = {
   "GET /api/openapi.json": {
     summary: "Get this description of the API",
+    roles: EVERYONE,
     input: none,
     output: z.record(z.string(), z.unknown()),
   },
   "GET /api/session": {
     summary: "Get the identity of the client",
+    roles: EVERYONE,
     input: none,
     output: cluster.session,
   },
   "POST /api/session": {
     summary: "Sign in a browser with a token; sets a cookie",
+    roles: PUBLIC.roles,
     input: z.object({ token: z.string() }),
     output: cluster.session,
   },
   "DELETE /api/session": {
     summary: "Sign out",
+    roles: PUBLIC.roles,
     input: none,
     output: none,
   },
   "GET /api/events": {
     summary: "Watch responses of other paths: sends each one again when it changes",
+    roles: READERS,
     input: z.object({
-      watch: z.array(z.string()).min(1).max(8)
+      watch: z.array(z.string()).min(1).max(12)
         .describe("Path and query of a GET request, for example /api/pipelines/orders"),
     }),
     output: z.object({
@@ -72,6 +68,7 @@ export const ROUTES = {
   },
   "GET /api/pipelines": {
     summary: "List pipelines with their state",
+    roles: admin.ListPipelineSummaries.roles,
     input: none,
     output: z.object({ pipelines: z.array(pipelines.pipelineSummary) }),
     command: COMMANDS.listPipelines,
@@ -79,6 +76,7 @@ export const ROUTES = {
   },
   "GET /api/pipelines/{id}": {
     summary: "Get the stages, counts and problems of a pipeline",
+    roles: admin.ListPipelineSummaries.roles,
     input: pipelineId,
     output: pipelines.pipeline,
     command: COMMANDS.getPipeline,
@@ -86,6 +84,7 @@ export const ROUTES = {
   },
   "GET /api/pipelines/{id}/manifest": {
     summary: "Get a pipeline as a manifest that can be edited and applied",
+    roles: admin.GetPipeline.roles,
     input: pipelineId,
     output: z.object({
       manifest: z.string().nullable().describe("YAML; null if no manifest can express it"),
@@ -93,6 +92,7 @@ export const ROUTES = {
   },
   "DELETE /api/pipelines/{id}": {
     summary: "Delete a pipeline",
+    roles: admin.DeletePipeline.roles,
     input: pipelineId.extend({
       force: z.stringbool().optional().describe("Also if it is enabled or has a backlog"),
     }),
@@ -101,46 +101,16 @@ export const ROUTES = {
     }),
     command: COMMANDS.deletePipeline,
   },
-  "POST /api/pipelines/{id}/enable": {
-    summary: "Accept records for a pipeline",
-    input: pipelineId,
-    output: changed,
-    command: COMMANDS.enablePipeline,
-  },
   "POST /api/pipelines/{id}/disable": {
     summary: "Accept no more records for a pipeline; accepted ones are still delivered",
+    roles: admin.DisablePipeline.roles,
     input: pipelineId,
     output: changed.extend({ backlog: z.int() }),
     command: COMMANDS.disablePipeline,
   },
-  "POST /api/pipelines/{id}/pause": {
-    summary: "Pause the delivery of a pipeline or of one stage",
-    input: stageOfPipeline,
-    output: changed,
-    command: COMMANDS.pausePipeline,
-  },
-  "POST /api/pipelines/{id}/resume": {
-    summary: "Resume a pipeline or one stage",
-    input: stageOfPipeline,
-    output: changed,
-    command: COMMANDS.resumePipeline,
-  },
-  "POST /api/pipelines/{id}/dismiss": {
-    summary: "Dismiss the notices of vanished input and lost records",
-    input: pipelineId.extend({
-      up_to: count.optional().describe("A `last_number`; newer notices stay"),
-    }),
-    output: changed.extend({ notices: count, lost_partitions: count }),
-    command: COMMANDS.dismissNotices,
-  },
-  "POST /api/pipelines/{id}/reread": {
-    summary: "Read one table of a mirror again",
-    input: pipelineId.extend({ table: z.string().min(1) }),
-    output: changed.extend({ table: z.string() }),
-    command: COMMANDS.rereadTable,
-  },
   "POST /api/pipelines/{id}/verify": {
     summary: "Compare the tables of a mirror with their source",
+    roles: admin.VerifyPipeline.roles,
     input: pipelineId.extend({
       table: z.string().optional().describe("Without it, all tables"),
       repair: z.boolean().optional().describe("Send the rows that differ again"),
@@ -150,6 +120,7 @@ export const ROUTES = {
   },
   "GET /api/pipelines/{id}/tap": {
     summary: "Watch a sample of the records that pass the stages",
+    roles: admin.TapPipeline.roles,
     input: pipelineId.extend({
       stage_id: z.string().optional().describe("Without it, records are followed through all"),
       per_second: z.coerce.number().int().positive().optional()
@@ -162,6 +133,7 @@ export const ROUTES = {
   },
   "GET /api/pipelines/{id}/history": {
     summary: "Get counts per minute and events of the last 24 hours",
+    roles: admin.GetPipelineHistory.roles,
     input: pipelineId.extend({
       minutes: z.coerce.number().int().min(1).max(1_440).optional().describe("A shorter period"),
     }),
@@ -169,6 +141,7 @@ export const ROUTES = {
   },
   "GET /api/pipelines/{id}/waiting": {
     summary: "List the records that have waited longest; long payloads are truncated",
+    roles: admin.ListWaitingRecords.roles,
     input: pipelineId.extend({ limit: page.limit }),
     output: z.object({
       records: z.array(pipelines.waitingRecord),
@@ -178,22 +151,26 @@ export const ROUTES = {
   },
   "GET /api/manifests/schema": {
     summary: "Get the JSON Schema of manifests",
+    roles: admin.GetPipeline.roles,
     input: none,
     output: z.record(z.string(), z.unknown()),
   },
   "POST /api/manifests/try": {
     summary: "Show sample records after every step; calls no sink or service",
+    roles: admin.UpdatePipeline.roles,
     input: manifests.trial,
     output: manifests.trialResult,
   },
   "POST /api/manifests/validate": {
     summary: "Validate manifests and show what applying them would change",
+    roles: admin.UpdatePipeline.roles,
     input: manifests.manifest,
     output: manifests.manifestResult,
     command: COMMANDS.validateManifest,
   },
   "POST /api/manifests/apply": {
     summary: "Create or update the pipelines of manifests",
+    roles: admin.UpdatePipeline.roles,
     input: manifests.manifest.extend({
       versions: z.record(z.string(), z.int()).optional()
         .describe("Fail for a pipeline that has another version by now; 0 for a new one"),
@@ -203,6 +180,7 @@ export const ROUTES = {
   },
   "GET /api/dead-letters": {
     summary: "List dead letters; long payloads are truncated",
+    roles: admin.ListDeadRecords.roles,
     input: z.object({ pipeline_id: z.string(), ...letters.deadLetterFilter, ...page }),
     output: z.object({
       dead_letters: z.array(letters.deadLetter),
@@ -213,6 +191,7 @@ export const ROUTES = {
   },
   "GET /api/dead-letters/reasons": {
     summary: "Count dead letters by pipeline, stage and reason",
+    roles: admin.ListDeadLetterReasons.roles,
     input: z.object({ pipeline_id: z.string().optional() }),
     output: z.object({
       reasons: z.array(letters.deadLetterReason),
@@ -223,41 +202,48 @@ export const ROUTES = {
   },
   "GET /api/dead-letters/{pipeline_id}/{id}": {
     summary: "Get a dead letter with its whole payload",
+    roles: admin.ListDeadRecords.roles,
     input: z.object({ pipeline_id: z.string(), id: z.string(), stage_id: z.string().optional() }),
     output: letters.deadLetter,
   },
   "POST /api/dead-letters/replay": {
     summary: "Deliver dead letters again, also with corrected payloads",
+    roles: admin.ReplayDeadRecords.roles,
     input: letters.replayRequest,
     output: letters.replayResponse,
     command: COMMANDS.replayDeadLetters,
   },
   "POST /api/dead-letters/discard": {
     summary: "Delete dead letters",
+    roles: admin.DiscardDeadRecords.roles,
     input: letters.deadLetterSelection,
     output: letters.discardResponse,
     command: COMMANDS.discardDeadLetters,
   },
   "GET /api/dead-letters/search": {
     summary: "List the dead letters for which an expression is true",
+    roles: admin.SearchDeadRecords.roles,
     input: letters.deadLetterSearch.extend({ limit: page.limit }),
     output: letters.searchProgress.extend({ dead_letters: z.array(letters.deadLetter) }),
     command: COMMANDS.listDeadLetters,
   },
   "POST /api/dead-letters/replay-matching": {
     summary: "Deliver the dead letters again for which an expression is true",
+    roles: admin.ReplayMatchingDeadRecords.roles,
     input: letters.deadLetterSearch.extend(letters.replayOptions),
     output: letters.searchProgress.extend({ replayed: letters.replayResponse.shape.replayed }),
     command: COMMANDS.replayDeadLetters,
   },
   "POST /api/dead-letters/discard-matching": {
     summary: "Delete the dead letters for which an expression is true",
+    roles: admin.DiscardMatchingDeadRecords.roles,
     input: letters.deadLetterSearch,
     output: letters.searchProgress.extend({ discarded: letters.discardResponse.shape.discarded }),
     command: COMMANDS.discardDeadLetters,
   },
   "GET /api/cluster": {
     summary: "Get the nodes of the cluster and their state",
+    roles: admin.GetClusterStatus.roles,
     input: none,
     output: cluster.cluster,
     command: COMMANDS.getCluster,
@@ -265,6 +251,7 @@ export const ROUTES = {
   },
   "GET /api/services": {
     summary: "List services by name",
+    roles: registry.ListServiceNames.roles,
     input: z.object({ search: z.string().optional().describe("Part of the name"), ...page }),
     output: z.object({ services: z.array(services.serviceSummary), next }),
     command: COMMANDS.listServices,
@@ -272,6 +259,7 @@ export const ROUTES = {
   },
   "GET /api/services/{name}": {
     summary: "List the instances of a service",
+    roles: registry.ListServices.roles,
     input: z.object({ name: z.string(), ...page }),
     output: z.object({ instances: z.array(services.serviceInstance), next }),
     command: COMMANDS.getService,
@@ -279,6 +267,7 @@ export const ROUTES = {
   },
   "GET /api/sidecars": {
     summary: "List sidecars with their services and assigned pipelines",
+    roles: sidecars.ListSidecars.roles,
     input: z.object(page),
     output: z.object({ sidecars: z.array(services.sidecar), next }),
     command: COMMANDS.listSidecars,
@@ -286,6 +275,7 @@ export const ROUTES = {
   },
   "GET /api/groups": {
     summary: "List consumer groups with their members and lag",
+    roles: registry.ListGroups.roles,
     input: z.object(page),
     output: z.object({ groups: z.array(services.group), next }),
     command: COMMANDS.listGroups,
@@ -293,6 +283,7 @@ export const ROUTES = {
   },
   "GET /api/offsets": {
     summary: "List committed offsets by source and partition",
+    roles: checkpoint.ListSources.roles,
     input: z.object({ source_id: z.string().optional(), ...page }),
     output: z.object({ offsets: z.array(services.partitionOffset), next }),
     command: COMMANDS.listOffsets,
@@ -300,6 +291,7 @@ export const ROUTES = {
   },
   "POST /api/offsets/{source_id}/reset": {
     summary: "Continue a source after another record",
+    roles: checkpoint.CommitOffset.roles,
     input: z.object({
       source_id: z.string(),
       to: z.string().regex(/^\d{1,20}$/),
@@ -311,6 +303,7 @@ export const ROUTES = {
   },
   "DELETE /api/offsets/{source_id}": {
     summary: "Forget offsets and watermarks of a source",
+    roles: checkpoint.DeleteOffsets.roles,
     input: z.object({
       source_id: z.string(),
       partition: z.coerce.number().int().nonnegative().optional(),
@@ -318,4 +311,5 @@ export const ROUTES = {
     output: z.object({ source_id: z.string(), deleted_partitions: z.int() }),
     command: COMMANDS.deleteOffsets,
   },
-} as const satisfies Record<ApiRoute, Route>;
+  ...OPERATION_ROUTES,
+} as const satisfies Record<string, Route>;

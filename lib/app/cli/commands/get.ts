@@ -1,7 +1,6 @@
 import { withClient } from "../client.ts";
 import type { Invocation } from "../command.ts";
-import type { RESOURCES } from "../command_table.ts";
-import { EXIT } from "../errors.ts";
+import { EXIT, UsageError } from "../errors.ts";
 import type { Io } from "../io.ts";
 import { printResult } from "../output.ts";
 import { getAudit } from "../resources/audit.ts";
@@ -12,10 +11,12 @@ import { getPipelines } from "../resources/pipelines.ts";
 import type { ResourceLister } from "../resources/resource.ts";
 import { getServices } from "../resources/services.ts";
 import { getSidecars } from "../resources/sidecars.ts";
+import { findOperation } from "../operation_commands.ts";
+import { runDeclared } from "./operation.ts";
+import { watchServices, watchSidecars } from "../resources/watches.ts";
 
-type Resource = typeof RESOURCES[number];
-
-const LISTERS: Readonly<Record<Resource, ResourceLister>> = {
+/** The resources without a row in the table of operations. */
+const LISTERS: Readonly<Record<string, ResourceLister>> = {
   pipelines: getPipelines,
   services: getServices,
   sidecars: getSidecars,
@@ -25,10 +26,33 @@ const LISTERS: Readonly<Record<Resource, ResourceLister>> = {
   audit: getAudit,
 };
 
+const WATCHERS: Readonly<Record<string, typeof watchServices>> = {
+  services: watchServices,
+  sidecars: watchSidecars,
+};
+
 export async function run(invocation: Invocation, io: Io): Promise<number> {
-  const [resource, ...names] = invocation.args;
+  const [resource = "", ...names] = invocation.args;
+  const file = invocation.flagValues.get("save")?.at(-1);
+  if (file !== undefined) {
+    const { saveCheckpoint } = await import("./save_checkpoint.ts");
+    return await saveCheckpoint(file, invocation, io);
+  }
+  if (invocation.watch) {
+    const watch = WATCHERS[resource];
+    if (watch === undefined) {
+      throw new UsageError(`--watch: follows services and sidecars, not ${resource}`);
+    }
+    return await withClient(
+      invocation.servers,
+      io,
+      (client) => watch(client, names, invocation, io),
+    );
+  }
+  const row = findOperation("get", resource);
+  if (row !== undefined) return await runDeclared(row, invocation, io);
   // Parsing has checked the resource.
-  const listResources = LISTERS[resource as Resource];
+  const listResources = LISTERS[resource] as ResourceLister;
   const { data, text } = await withClient(
     invocation.servers,
     io,

@@ -4,6 +4,31 @@ import { formatEndpoint, formatEnum, toPlainData } from "../format.ts";
 import { formatTable } from "../output.ts";
 import { formatPartitions } from "./groups.ts";
 import { isSelected, type ResourceList } from "./resource.ts";
+import type { RegisteredService__Output } from "../../../../proto/gen/conveyor_etl/registry/RegisteredService.ts";
+
+export const SERVICE_COLUMNS: readonly string[] = [
+  "SERVICE",
+  "NAME",
+  "TYPE",
+  "ENDPOINT",
+  "HEALTH",
+  "GROUP",
+  "PARTITIONS",
+];
+
+export function serviceRow(
+  { identity, endpoint, health, assigned_partitions }: RegisteredService__Output,
+): string[] {
+  return [
+    identity?.service_id ?? "",
+    identity?.name ?? "",
+    formatEnum(identity?.service_type ?? "", "SERVICE_TYPE_"),
+    formatEndpoint(endpoint),
+    formatEnum(health?.status ?? "", "HEALTH_STATUS_"),
+    identity?.group_id ?? "",
+    formatPartitions(assigned_partitions),
+  ];
+}
 
 export async function getServices(
   client: ClusterClient,
@@ -14,19 +39,6 @@ export async function getServices(
   const services = response.services.filter(({ identity }) =>
     isSelected(names, identity?.service_id, identity?.name)
   );
-  const text = () =>
-    formatTable(
-      ["SERVICE", "NAME", "TYPE", "ENDPOINT", "HEALTH", "GROUP", "PARTITIONS"],
-      services.map(({ identity, endpoint, health, assigned_partitions }) => [
-        identity?.service_id ?? "",
-        identity?.name ?? "",
-        formatEnum(identity?.service_type ?? "", "SERVICE_TYPE_"),
-        formatEndpoint(endpoint),
-        formatEnum(health?.status ?? "", "HEALTH_STATUS_"),
-        identity?.group_id ?? "",
-        formatPartitions(assigned_partitions),
-      ]),
-      "no services",
-    );
+  const text = () => formatTable(SERVICE_COLUMNS, services.map(serviceRow), "no services");
   return { data: { services: toPlainData(services) }, text };
 }

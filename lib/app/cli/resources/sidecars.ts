@@ -7,6 +7,26 @@ import { formatTable } from "../output.ts";
 import { readAllPages } from "../read_all_pages.ts";
 import type { ResourceList } from "./resource.ts";
 
+export const SIDECAR_COLUMNS: readonly string[] = [
+  "SIDECAR",
+  "POD",
+  "ENDPOINT",
+  "STATE",
+  "SERVICES",
+  "PIPELINES",
+];
+
+export function sidecarRow(sidecar: SidecarInfo__Output): string[] {
+  return [
+    sidecar.sidecar_id,
+    [sidecar.namespace, sidecar.pod_name].filter(Boolean).join("/"),
+    sidecar.sidecar_endpoint,
+    formatState(sidecar),
+    formatServices(sidecar),
+    sidecar.assignments.map(formatAssignment).join(", "),
+  ];
+}
+
 export async function getSidecars(
   client: ClusterClient,
   names: readonly string[],
@@ -20,19 +40,7 @@ export async function getSidecars(
     )
   ));
   const sidecars = pages.flat();
-  const text = () =>
-    formatTable(
-      ["SIDECAR", "POD", "ENDPOINT", "STATE", "SERVICES", "PIPELINES"],
-      sidecars.map((sidecar) => [
-        sidecar.sidecar_id,
-        [sidecar.namespace, sidecar.pod_name].filter(Boolean).join("/"),
-        sidecar.sidecar_endpoint,
-        formatState(sidecar),
-        formatServices(sidecar),
-        sidecar.assignments.map(formatAssignment).join(", "),
-      ]),
-      "no sidecars",
-    );
+  const text = () => formatTable(SIDECAR_COLUMNS, sidecars.map(sidecarRow), "no sidecars");
   return { data: { sidecars: toPlainData(sidecars) }, text };
 }
 

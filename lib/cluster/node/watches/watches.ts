@@ -1,10 +1,17 @@
 import type { Cancel } from "../../../base/mod.ts";
-import type { AssignmentListener, ReadOptions, WatchListener, WatchRequest } from "../api.ts";
+import type {
+  AssignmentListener,
+  ReadOptions,
+  SidecarListener,
+  WatchListener,
+  WatchRequest,
+} from "../api.ts";
 import type { Applier } from "../consensus/applier.ts";
 import type { ReadBarrier } from "../consensus/read_barrier.ts";
 import type { AssignmentHub } from "./assignment_hub.ts";
 import type { QuorumMonitor } from "./quorum_monitor.ts";
 import type { WatchHub } from "./watch_hub.ts";
+import type { SidecarHub } from "./sidecar_hub.ts";
 
 export type WatchesOptions = {
   readonly applier: Applier;
@@ -12,6 +19,7 @@ export type WatchesOptions = {
   readonly quorum: QuorumMonitor;
   readonly serviceWatches: WatchHub;
   readonly assignmentWatches: AssignmentHub;
+  readonly sidecarWatches: SidecarHub;
 };
 
 type End = (error: Error) => void;
@@ -45,6 +53,15 @@ export class Watches {
     const next = listener.next.bind(listener);
     const open = (end: End) => this.options.assignmentWatches.watch(sidecarId, { next, end });
     return this.#start(options, listener, open);
+  }
+
+  ofSidecars(options: ReadOptions, listener: SidecarListener): Cancel {
+    const next = listener.next.bind(listener);
+    return this.#start(
+      options,
+      listener,
+      (end) => this.options.sidecarWatches.watch({ next, end }),
+    );
   }
 
   /** The returned function cancels the watch, even before it is open. */

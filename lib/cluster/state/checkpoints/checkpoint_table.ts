@@ -27,6 +27,8 @@ export interface ReadonlyCheckpointTable {
   /** Estimated size of all checkpoints and uploads, limited by `CHECKPOINT_LIMITS.totalBytes`. */
   readonly memoryBytes: number;
   get(serviceId: string): Checkpoint | undefined;
+  /** In code-unit order of the service ids. */
+  startingAt(serviceId: string): Iterable<Checkpoint>;
 }
 
 export type FrozenCheckpoints = {
@@ -54,6 +56,10 @@ export class CheckpointTable implements ReadonlyCheckpointTable {
 
   get(serviceId: string): Checkpoint | undefined {
     return this.#byService.get(serviceId);
+  }
+
+  startingAt(serviceId: string): Iterable<Checkpoint> {
+    return this.#sorted.startingAt(serviceId);
   }
 
   put(checkpoint: Checkpoint): void {

@@ -44,6 +44,10 @@ export class PartitionTable<T> implements ReadonlyPartitionTable<T> {
     return this.#sorted;
   }
 
+  startingAt(sourceId: string): Iterable<SourcePartitions<T>> {
+    return this.#sorted.startingAt(sourceId);
+  }
+
   put(sourceId: string, partition: number, value: T): void {
     const { partitions } = this.#bySource.get(sourceId) ?? this.#addSource(sourceId);
     const sizeBefore = partitions.size;

@@ -1,6 +1,6 @@
 import { SortedRecords } from "../collections/sorted_records.ts";
 import type { PartitionWatermark, Watermark } from "./commands.ts";
-import { type FrozenSource, PartitionTable } from "./partition_table.ts";
+import { type FrozenSource, PartitionTable, type SourcePartitions } from "./partition_table.ts";
 
 export interface ReadonlyWatermarkTable {
   /** Partitions of all sources. */
@@ -9,6 +9,8 @@ export interface ReadonlyWatermarkTable {
   get(sourceId: string): ReadonlyMap<number, Watermark> | undefined;
   /** The watermark furthest behind; undefined for an unknown source. */
   global(sourceId: string): PartitionWatermark | undefined;
+  /** In code-unit order of the source ids. */
+  startingAt(sourceId: string): Iterable<SourcePartitions<Watermark>>;
 }
 
 /** Watermarks by source and partition. No change takes O(n). */
@@ -26,6 +28,10 @@ export class WatermarkTable implements ReadonlyWatermarkTable {
 
   global(sourceId: string): PartitionWatermark | undefined {
     return this.#rankings.get(sourceId)?.first;
+  }
+
+  startingAt(sourceId: string): Iterable<SourcePartitions<Watermark>> {
+    return this.#table.startingAt(sourceId);
   }
 
   put(sourceId: string, partition: number, watermark: Watermark): void {

@@ -77,6 +77,14 @@ import type {
   GetWatermarkResponse__Output as _conveyor_etl_checkpoint_GetWatermarkResponse__Output,
 } from "../../conveyor_etl/checkpoint/GetWatermarkResponse.ts";
 import type {
+  ListByNameRequest as _conveyor_etl_checkpoint_ListByNameRequest,
+  ListByNameRequest__Output as _conveyor_etl_checkpoint_ListByNameRequest__Output,
+} from "../../conveyor_etl/checkpoint/ListByNameRequest.ts";
+import type {
+  ListCheckpointsResponse as _conveyor_etl_checkpoint_ListCheckpointsResponse,
+  ListCheckpointsResponse__Output as _conveyor_etl_checkpoint_ListCheckpointsResponse__Output,
+} from "../../conveyor_etl/checkpoint/ListCheckpointsResponse.ts";
+import type {
   ListSourcesRequest as _conveyor_etl_checkpoint_ListSourcesRequest,
   ListSourcesRequest__Output as _conveyor_etl_checkpoint_ListSourcesRequest__Output,
 } from "../../conveyor_etl/checkpoint/ListSourcesRequest.ts";
@@ -84,6 +92,10 @@ import type {
   ListSourcesResponse as _conveyor_etl_checkpoint_ListSourcesResponse,
   ListSourcesResponse__Output as _conveyor_etl_checkpoint_ListSourcesResponse__Output,
 } from "../../conveyor_etl/checkpoint/ListSourcesResponse.ts";
+import type {
+  ListWatermarksResponse as _conveyor_etl_checkpoint_ListWatermarksResponse,
+  ListWatermarksResponse__Output as _conveyor_etl_checkpoint_ListWatermarksResponse__Output,
+} from "../../conveyor_etl/checkpoint/ListWatermarksResponse.ts";
 import type {
   SaveCheckpointRequest as _conveyor_etl_checkpoint_SaveCheckpointRequest,
   SaveCheckpointRequest__Output as _conveyor_etl_checkpoint_SaveCheckpointRequest__Output,
@@ -516,6 +528,53 @@ export interface CheckpointServiceClient extends grpc.Client {
   ): grpc.ClientUnaryCall;
 
   /**
+   * Lists checkpoints without their data. A limited token sees those that it may read.
+   */
+  ListCheckpoints(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    metadata: grpc.Metadata,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListCheckpointsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  ListCheckpoints(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    metadata: grpc.Metadata,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListCheckpointsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  ListCheckpoints(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListCheckpointsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  ListCheckpoints(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListCheckpointsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  /**
+   * Lists checkpoints without their data. A limited token sees those that it may read.
+   */
+  listCheckpoints(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    metadata: grpc.Metadata,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListCheckpointsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  listCheckpoints(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    metadata: grpc.Metadata,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListCheckpointsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  listCheckpoints(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListCheckpointsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  listCheckpoints(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListCheckpointsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+
+  /**
    * Lists sources with committed offsets or owners.
    */
   ListSources(
@@ -560,6 +619,53 @@ export interface CheckpointServiceClient extends grpc.Client {
   listSources(
     argument: _conveyor_etl_checkpoint_ListSourcesRequest,
     callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListSourcesResponse__Output>,
+  ): grpc.ClientUnaryCall;
+
+  /**
+   * Lists the watermarks of sources.
+   */
+  ListWatermarks(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    metadata: grpc.Metadata,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListWatermarksResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  ListWatermarks(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    metadata: grpc.Metadata,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListWatermarksResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  ListWatermarks(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListWatermarksResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  ListWatermarks(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListWatermarksResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  /**
+   * Lists the watermarks of sources.
+   */
+  listWatermarks(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    metadata: grpc.Metadata,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListWatermarksResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  listWatermarks(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    metadata: grpc.Metadata,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListWatermarksResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  listWatermarks(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListWatermarksResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  listWatermarks(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListWatermarksResponse__Output>,
   ): grpc.ClientUnaryCall;
 
   /**
@@ -726,11 +832,27 @@ export interface CheckpointServiceHandlers extends grpc.UntypedServiceImplementa
   >;
 
   /**
+   * Lists checkpoints without their data. A limited token sees those that it may read.
+   */
+  ListCheckpoints: grpc.handleUnaryCall<
+    _conveyor_etl_checkpoint_ListByNameRequest__Output,
+    _conveyor_etl_checkpoint_ListCheckpointsResponse
+  >;
+
+  /**
    * Lists sources with committed offsets or owners.
    */
   ListSources: grpc.handleUnaryCall<
     _conveyor_etl_checkpoint_ListSourcesRequest__Output,
     _conveyor_etl_checkpoint_ListSourcesResponse
+  >;
+
+  /**
+   * Lists the watermarks of sources.
+   */
+  ListWatermarks: grpc.handleUnaryCall<
+    _conveyor_etl_checkpoint_ListByNameRequest__Output,
+    _conveyor_etl_checkpoint_ListWatermarksResponse
   >;
 
   /**
@@ -805,11 +927,23 @@ export interface CheckpointServiceDefinition extends grpc.ServiceDefinition {
     _conveyor_etl_checkpoint_GetWatermarkRequest__Output,
     _conveyor_etl_checkpoint_GetWatermarkResponse__Output
   >;
+  ListCheckpoints: MethodDefinition<
+    _conveyor_etl_checkpoint_ListByNameRequest,
+    _conveyor_etl_checkpoint_ListCheckpointsResponse,
+    _conveyor_etl_checkpoint_ListByNameRequest__Output,
+    _conveyor_etl_checkpoint_ListCheckpointsResponse__Output
+  >;
   ListSources: MethodDefinition<
     _conveyor_etl_checkpoint_ListSourcesRequest,
     _conveyor_etl_checkpoint_ListSourcesResponse,
     _conveyor_etl_checkpoint_ListSourcesRequest__Output,
     _conveyor_etl_checkpoint_ListSourcesResponse__Output
+  >;
+  ListWatermarks: MethodDefinition<
+    _conveyor_etl_checkpoint_ListByNameRequest,
+    _conveyor_etl_checkpoint_ListWatermarksResponse,
+    _conveyor_etl_checkpoint_ListByNameRequest__Output,
+    _conveyor_etl_checkpoint_ListWatermarksResponse__Output
   >;
   ReportWatermark: MethodDefinition<
     _conveyor_etl_checkpoint_WatermarkRequest,

@@ -20,8 +20,8 @@ export interface CommitGroupOffsetRequest {
    */
   "reset"?: boolean;
   /**
-   * Fencing: with service_id and generation, the commit fails unless the service is a member in
-   * this generation. Both are optional.
+   * Fencing: with service_id and generation, the commit fails unless the service owns the
+   * partition in this generation. Both are optional.
    */
   "service_id"?: string;
   "generation"?: number | string | Long;
@@ -41,8 +41,8 @@ export interface CommitGroupOffsetRequest__Output {
    */
   "reset": boolean;
   /**
-   * Fencing: with service_id and generation, the commit fails unless the service is a member in
-   * this generation. Both are optional.
+   * Fencing: with service_id and generation, the commit fails unless the service owns the
+   * partition in this generation. Both are optional.
    */
   "service_id": string;
   "generation": string;

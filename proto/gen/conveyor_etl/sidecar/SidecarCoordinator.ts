@@ -43,6 +43,10 @@ import type {
   RegisterSidecarResponse__Output as _conveyor_etl_sidecar_RegisterSidecarResponse__Output,
 } from "../../conveyor_etl/sidecar/RegisterSidecarResponse.ts";
 import type {
+  SidecarEvent as _conveyor_etl_sidecar_SidecarEvent,
+  SidecarEvent__Output as _conveyor_etl_sidecar_SidecarEvent__Output,
+} from "../../conveyor_etl/sidecar/SidecarEvent.ts";
+import type {
   SidecarHeartbeatRequest as _conveyor_etl_sidecar_SidecarHeartbeatRequest,
   SidecarHeartbeatRequest__Output as _conveyor_etl_sidecar_SidecarHeartbeatRequest__Output,
 } from "../../conveyor_etl/sidecar/SidecarHeartbeatRequest.ts";
@@ -50,6 +54,10 @@ import type {
   WatchAssignmentsRequest as _conveyor_etl_sidecar_WatchAssignmentsRequest,
   WatchAssignmentsRequest__Output as _conveyor_etl_sidecar_WatchAssignmentsRequest__Output,
 } from "../../conveyor_etl/sidecar/WatchAssignmentsRequest.ts";
+import type {
+  WatchSidecarsRequest as _conveyor_etl_sidecar_WatchSidecarsRequest,
+  WatchSidecarsRequest__Output as _conveyor_etl_sidecar_WatchSidecarsRequest__Output,
+} from "../../conveyor_etl/sidecar/WatchSidecarsRequest.ts";
 
 export interface SidecarCoordinatorClient extends grpc.Client {
   /**
@@ -311,6 +319,31 @@ export interface SidecarCoordinatorClient extends grpc.Client {
     argument: _conveyor_etl_sidecar_WatchAssignmentsRequest,
     options?: grpc.CallOptions,
   ): grpc.ClientReadableStream<_conveyor_etl_sidecar_PipelineAssignmentEvent__Output>;
+
+  /**
+   * Streams all sidecars, then each one that changes.
+   */
+  WatchSidecars(
+    argument: _conveyor_etl_sidecar_WatchSidecarsRequest,
+    metadata: grpc.Metadata,
+    options?: grpc.CallOptions,
+  ): grpc.ClientReadableStream<_conveyor_etl_sidecar_SidecarEvent__Output>;
+  WatchSidecars(
+    argument: _conveyor_etl_sidecar_WatchSidecarsRequest,
+    options?: grpc.CallOptions,
+  ): grpc.ClientReadableStream<_conveyor_etl_sidecar_SidecarEvent__Output>;
+  /**
+   * Streams all sidecars, then each one that changes.
+   */
+  watchSidecars(
+    argument: _conveyor_etl_sidecar_WatchSidecarsRequest,
+    metadata: grpc.Metadata,
+    options?: grpc.CallOptions,
+  ): grpc.ClientReadableStream<_conveyor_etl_sidecar_SidecarEvent__Output>;
+  watchSidecars(
+    argument: _conveyor_etl_sidecar_WatchSidecarsRequest,
+    options?: grpc.CallOptions,
+  ): grpc.ClientReadableStream<_conveyor_etl_sidecar_SidecarEvent__Output>;
 }
 
 export interface SidecarCoordinatorHandlers extends grpc.UntypedServiceImplementation {
@@ -361,6 +394,14 @@ export interface SidecarCoordinatorHandlers extends grpc.UntypedServiceImplement
     _conveyor_etl_sidecar_WatchAssignmentsRequest__Output,
     _conveyor_etl_sidecar_PipelineAssignmentEvent
   >;
+
+  /**
+   * Streams all sidecars, then each one that changes.
+   */
+  WatchSidecars: grpc.handleServerStreamingCall<
+    _conveyor_etl_sidecar_WatchSidecarsRequest__Output,
+    _conveyor_etl_sidecar_SidecarEvent
+  >;
 }
 
 export interface SidecarCoordinatorDefinition extends grpc.ServiceDefinition {
@@ -399,5 +440,11 @@ export interface SidecarCoordinatorDefinition extends grpc.ServiceDefinition {
     _conveyor_etl_sidecar_PipelineAssignmentEvent,
     _conveyor_etl_sidecar_WatchAssignmentsRequest__Output,
     _conveyor_etl_sidecar_PipelineAssignmentEvent__Output
+  >;
+  WatchSidecars: MethodDefinition<
+    _conveyor_etl_sidecar_WatchSidecarsRequest,
+    _conveyor_etl_sidecar_SidecarEvent,
+    _conveyor_etl_sidecar_WatchSidecarsRequest__Output,
+    _conveyor_etl_sidecar_SidecarEvent__Output
   >;
 }

@@ -1,5 +1,5 @@
 /** One file per entity. A missing handler does not compile. */
-import type { Handlers } from "../handler.ts";
+import type { ApiContext, Handlers } from "../handler.ts";
 import { CLUSTER_HANDLERS } from "./cluster.ts";
 import { DEAD_LETTER_HANDLERS } from "./dead_letters.ts";
 import { HISTORY_HANDLERS } from "./history.ts";
@@ -8,8 +8,15 @@ import { OFFSET_HANDLERS } from "./offsets.ts";
 import { PIPELINE_HANDLERS } from "./pipelines.ts";
 import { SERVICE_HANDLERS } from "./services.ts";
 import { TRIAL_HANDLERS } from "./trials.ts";
+import { type DeclaredOperation, OPERATIONS } from "../../../table/mod.ts";
+import { runOperation } from "../../../operations/run_operation.ts";
+
+const OPERATION_HANDLERS = Object.fromEntries(OPERATIONS.map((row) => {
+  return [row.route, (input: unknown, { grpc }: ApiContext) => runOperation(row, input, grpc)];
+})) as Handlers<DeclaredOperation["route"]>;
 
 export const HANDLERS: Handlers = {
+  ...OPERATION_HANDLERS,
   ...CLUSTER_HANDLERS,
   ...PIPELINE_HANDLERS,
   ...HISTORY_HANDLERS,

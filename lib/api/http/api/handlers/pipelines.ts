@@ -13,8 +13,7 @@ type PipelineRoute =
   | "GET /api/pipelines"
   | `${"GET" | "DELETE"} /api/pipelines/{id}`
   | `GET /api/pipelines/{id}/${"manifest" | "waiting"}`
-  | "POST /api/pipelines/{id}/dismiss"
-  | `POST /api/pipelines/{id}/${"enable" | "disable" | "pause" | "resume" | "reread" | "verify"}`;
+  | `POST /api/pipelines/{id}/${"disable" | "verify"}`;
 
 export const PIPELINE_HANDLERS: Handlers<PipelineRoute> = {
   "GET /api/pipelines": async (_parameters, { grpc, rates }) => {
@@ -58,34 +57,10 @@ export const PIPELINE_HANDLERS: Handlers<PipelineRoute> = {
     throwIfRefused(response);
     return { pipeline_id, ...(response.error !== "" && { warning: response.error }) };
   },
-  "POST /api/pipelines/{id}/enable": async ({ id: pipeline_id }, { grpc }) => {
-    throwIfRefused(await grpc.call(loadProtos().admin.EnablePipeline, { pipeline_id }));
-    return { pipeline_id };
-  },
   "POST /api/pipelines/{id}/disable": async ({ id: pipeline_id }, { grpc }) => {
     const response = await grpc.call(loadProtos().admin.DisablePipeline, { pipeline_id });
     throwIfRefused(response);
     return { pipeline_id, backlog: Number(response.pending_records) };
-  },
-  "POST /api/pipelines/{id}/pause": async ({ id: pipeline_id, stage_id = "" }, { grpc }) => {
-    throwIfRefused(await grpc.call(loadProtos().admin.PausePipeline, { pipeline_id, stage_id }));
-    return { pipeline_id };
-  },
-  "POST /api/pipelines/{id}/resume": async ({ id: pipeline_id, stage_id = "" }, { grpc }) => {
-    throwIfRefused(await grpc.call(loadProtos().admin.ResumePipeline, { pipeline_id, stage_id }));
-    return { pipeline_id };
-  },
-  "POST /api/pipelines/{id}/dismiss": async ({ id: pipeline_id, up_to }, { grpc }) => {
-    const request = up_to === undefined ? { pipeline_id } : { pipeline_id, up_to };
-    const { notices, lost_partitions } = await grpc.call(
-      loadProtos().admin.DismissNotices,
-      request,
-    );
-    return { pipeline_id, notices: Number(notices), lost_partitions };
-  },
-  "POST /api/pipelines/{id}/reread": async ({ id: pipeline_id, table }, { grpc }) => {
-    const response = await grpc.call(loadProtos().admin.RereadTable, { pipeline_id, table });
-    return { pipeline_id, table: response.table };
   },
   "POST /api/pipelines/{id}/verify": async (
     { id: pipeline_id, table = "", repair = false },

@@ -1,28 +1,12 @@
 import { z } from "zod";
+import { fields } from "../../../table/mod.ts";
 
-/** A time in RFC 3339. */
-export const time = z.iso.datetime();
-
-/** Counts, revisions and ids of nodes are below 2^53, so they are JSON numbers. */
-export const count = z.int().nonnegative();
-
-/** An offset can be up to 2^64 - 1, so it is a string. */
-export const offset = z.string().regex(/^\d{1,20}$/).describe("A decimal below 2^64");
-
-/** `next` of a page; the next page starts after it. */
-export const next = z.string().nullable().describe(
-  "Pass it as `after` to get the next page; null on the last one",
-);
+export const { count, next, offset, page, time } = fields;
 
 /** Nodes that did not respond in time. */
 export const unreachable = z.array(count).describe(
   "Nodes that did not respond; their dead letters are only listed, from copies",
 );
-
-export const page = {
-  after: z.string().optional().describe("`next` of the previous page"),
-  limit: z.coerce.number().int().min(1).max(1_000).optional().describe("Items per page"),
-};
 
 /** Bytes, as text if they are valid UTF-8. */
 export const bytes = z.object({

@@ -10,6 +10,8 @@ import { GroupsPanel } from "./groups.tsx";
 import { InstancesPanel } from "./instances.tsx";
 import { OffsetsPanel } from "./offsets.tsx";
 import { SidecarsPanel } from "./sidecars.tsx";
+import { CheckpointsPanel } from "./checkpoints.tsx";
+import { WatermarksPanel } from "./watermarks.tsx";
 
 const SHOWN = 100;
 
@@ -37,6 +39,8 @@ export function ServicesPage(): JSX.Element {
         <SidecarsPanel />
       </div>
       <OffsetsPanel />
+      <CheckpointsPanel />
+      <WatermarksPanel />
     </>
   );
 }

@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
-import { matchesNames } from "./identity.ts";
-import { mayCall } from "./permission.ts";
+import { matchesNames, mayCall, type Role } from "../../base/auth/mod.ts";
 import { METHOD_PERMISSIONS, permissionOf } from "./permissions.ts";
-import type { Role } from "./role.ts";
 
 const REGISTER = "conveyor_etl.registry.ServiceRegistry/Register";
 

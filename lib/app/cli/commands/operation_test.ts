@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { withPipeline } from "../../fixtures_test.ts";
+import { withPipeline } from "../fixtures_test.ts";
 
 Deno.test("pause and resume name what they changed", () =>
   withPipeline(async ({ server, runOnServer }) => {

@@ -1,6 +1,6 @@
 import type { Buffer } from "node:buffer";
 import { ConveyorError, GRPC_LIMITS } from "../../../base/mod.ts";
-import type { AssignmentListener } from "../../../cluster/node/api.ts";
+import type { SidecarItem } from "../../../cluster/node/api.ts";
 import type { AssignmentChange } from "../../../cluster/state/mod.ts";
 import type { PipelineAssignmentEvent } from "../../../../proto/gen/conveyor_etl/sidecar/PipelineAssignmentEvent.ts";
 import type { WatchAssignmentsRequest__Output } from "../../../../proto/gen/conveyor_etl/sidecar/WatchAssignmentsRequest.ts";
@@ -12,6 +12,8 @@ import { requireId } from "../rpc/validation.ts";
 import type { WatchStream } from "../rpc/server/unread_budget.ts";
 import { YieldingQueue } from "../rpc/yielding_queue.ts";
 import { toAssignmentEvent } from "./responses.ts";
+import type { SidecarEvent } from "../../../../proto/gen/conveyor_etl/sidecar/SidecarEvent.ts";
+import { toSidecarInfo } from "./sidecar_list.ts";
 
 type WatchMethod = Method<WatchAssignmentsRequest__Output, PipelineAssignmentEvent>;
 
@@ -23,25 +25,39 @@ export function assignmentWatchHandler(
   return (request, stream) => {
     const sidecarId = requireId("sidecar_id", request.sidecar_id);
     const encode = (change: AssignmentChange) => encodeResponse(method, toAssignmentEvent(change));
-    const session = new AssignmentWatchSession(encode, context, stream);
-    const stop = context.plane.watchAssignments(sidecarId, stream.readOptions(), session);
-    stream.onEnd(() => {
-      session.close();
-      stop();
+    const session = new WatchSession(encode, context, stream, "assignments");
+    session.stopWith(context.plane.watchAssignments(sidecarId, stream.readOptions(), session));
+  };
+}
+
+/** SidecarCoordinator.WatchSidecars. */
+export function sidecarWatchHandler(
+  method: Method<unknown, SidecarEvent>,
+  context: HandlerContext,
+): StreamHandler<unknown> {
+  const encode = (item: SidecarItem) =>
+    encodeResponse(method, {
+      sidecar: item.type === "changed" ? toSidecarInfo(item.sidecar, item.assignments) : null,
+      removed_id: item.type === "removed" ? item.sidecarId : "",
+      revision: item.revision,
     });
+  return (_request, stream) => {
+    const session = new WatchSession(encode, context, stream, "sidecars");
+    session.stopWith(context.plane.watchSidecars(stream.readOptions(), session));
   };
 }
 
 /** One watch stream. If all watches together hold too much, it can end, and the client watches again. */
-class AssignmentWatchSession implements AssignmentListener, WatchStream {
-  readonly #queue: YieldingQueue<AssignmentChange>;
+class WatchSession<Change> implements WatchStream {
+  readonly #queue: YieldingQueue<Change>;
   #isEnding = false;
   readonly canResume = true;
 
   constructor(
-    private readonly encode: (change: AssignmentChange) => Buffer,
+    private readonly encode: (change: Change) => Buffer,
     private readonly context: HandlerContext,
     private readonly stream: ResponseStream,
+    private readonly subject: string,
   ) {
     this.#queue = new YieldingQueue({
       timers: context.timers,
@@ -50,7 +66,7 @@ class AssignmentWatchSession implements AssignmentListener, WatchStream {
     });
   }
 
-  next(change: AssignmentChange): void {
+  next(change: Change): void {
     this.#queue.push(change);
   }
 
@@ -58,12 +74,15 @@ class AssignmentWatchSession implements AssignmentListener, WatchStream {
     this.#queue.end(error);
   }
 
-  close(): void {
-    this.#queue.close();
-    if (!this.#isEnding) this.context.unread.close(this);
+  stopWith(stop: () => void): void {
+    this.stream.onEnd(() => {
+      this.#queue.close();
+      if (!this.#isEnding) this.context.unread.close(this);
+      stop();
+    });
   }
 
-  #deliver(change: AssignmentChange): number {
+  #deliver(change: Change): number {
     const message = this.encode(change);
     this.stream.send(message);
     this.context.unread.add(this, message.length);
@@ -74,7 +93,7 @@ class AssignmentWatchSession implements AssignmentListener, WatchStream {
     this.#queue.close();
     const { timers, unread } = this.context;
     const message = `${unread.limitMessage}; watch again: ` +
-      "the new stream starts with all current assignments";
+      `the new stream starts with all current ${this.subject}`;
     const error = new ConveyorError("resource_exhausted", message);
     this.#isEnding = true;
     timers.after(GRPC_LIMITS.endDelayMs, () => {

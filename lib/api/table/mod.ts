@@ -1,0 +1,22 @@
+/**
+ * table: declares the operations of a node. One row has the gRPC method, its permission, the HTTP
+ * route and the command. The servers, the command line and the manual are derived from the rows.
+ *
+ * Owns: the rows, and the permissions of the methods that have none.
+ * Never: loads gRPC or a server, since every command reads this table at its start.
+ */
+export { checkpointNotFound } from "./checkpoints.ts";
+export * as fields from "./fields.ts";
+export { formatCount, formatTime } from "./format.ts";
+export type { ActionCommand, AnyOperation, ListCommand } from "./operation.ts";
+export { type DeclaredOperation, OPERATIONS } from "./operations.ts";
+export {
+  HTTP_PERMISSIONS,
+  type HttpPath,
+  METHOD_PERMISSIONS,
+  type MethodPermission,
+  permissionOf,
+  PERMISSIONS,
+  PUSH_PERMISSION,
+} from "./permissions.ts";
+export type { Services } from "./services.ts";

@@ -1,0 +1,9 @@
+import { CHECKPOINT_OPERATIONS } from "./checkpoints.ts";
+import type { AnyOperation } from "./operation.ts";
+import { PIPELINE_OPERATIONS } from "./pipelines.ts";
+
+const ROWS = [...PIPELINE_OPERATIONS, ...CHECKPOINT_OPERATIONS] as const;
+
+export type DeclaredOperation = typeof ROWS[number];
+
+export const OPERATIONS: readonly AnyOperation[] = ROWS;

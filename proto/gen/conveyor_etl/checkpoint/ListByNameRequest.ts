@@ -1,0 +1,31 @@
+// Original file: checkpoint.proto
+
+export interface ListByNameRequest {
+  /**
+   * Maximum number of services or sources in the response, 1 to 1,000. 0 selects the default.
+   */
+  "limit"?: number;
+  /**
+   * `next` of the previous response.
+   */
+  "after"?: string;
+  /**
+   * Selects this id and those that start with `NAME/`, as the steps of a pipeline do. Empty for all.
+   */
+  "name"?: string;
+}
+
+export interface ListByNameRequest__Output {
+  /**
+   * Maximum number of services or sources in the response, 1 to 1,000. 0 selects the default.
+   */
+  "limit": number;
+  /**
+   * `next` of the previous response.
+   */
+  "after": string;
+  /**
+   * Selects this id and those that start with `NAME/`, as the steps of a pipeline do. Empty for all.
+   */
+  "name": string;
+}

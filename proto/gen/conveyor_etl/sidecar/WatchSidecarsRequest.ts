@@ -1,0 +1,7 @@
+// Original file: sidecar.proto
+
+export interface WatchSidecarsRequest {
+}
+
+export interface WatchSidecarsRequest__Output {
+}

@@ -1,0 +1,31 @@
+import assert from "node:assert/strict";
+import { PROTOS, withNode } from "../support/nodes.ts";
+import { checkAccessibility, checkWidths, openPage, testInBrowser } from "./browser.ts";
+
+testInBrowser(
+  "the page lists watermarks, and downloads and deletes a checkpoint",
+  (browser) =>
+    withNode(async (node) => {
+      const { http } = await node.process.event("serving");
+      const { page, errors } = await openPage(browser, `http://${http}/services?service=vat`);
+      await page.getByText("No service has saved a checkpoint.").waitFor();
+      const service_id = "shop/<i>vat</i>";
+      const data = Uint8Array.from({ length: 256 }, (_, i) => i);
+      await node.call(PROTOS.checkpoint.SaveCheckpoint, { service_id, data });
+      const watermark = { source_id: "shop", position: "18446744073709551615" };
+      await node.call(PROTOS.checkpoint.ReportWatermark, { watermark });
+      await page.getByRole("table", { name: "Watermarks" }).getByText(watermark.position).waitFor();
+      await page.getByRole("table", { name: "Checkpoints" }).getByText(service_id).waitFor();
+      await checkAccessibility(page);
+      await checkWidths(page, "checkpoints");
+
+      const download = page.waitForEvent("download");
+      await page.getByRole("button", { name: `Download the checkpoint of ${service_id}` }).click();
+      assert.deepEqual(await Deno.readFile(await (await download).path()), data);
+
+      await page.getByRole("button", { name: `Delete the checkpoint of ${service_id}` }).click();
+      await page.getByRole("button", { name: "Delete checkpoint", exact: true }).click();
+      await page.getByText("No service has saved a checkpoint.").waitFor();
+      assert.deepEqual(errors, []);
+    }),
+);
