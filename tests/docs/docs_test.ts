@@ -48,4 +48,12 @@ Deno.test("the paths in ARCHITECTURE.md and in the READMEs of lib/ exist", async
   assert.deepEqual(missing, []);
 });
 
+Deno.test("README starts its cluster and registers with the commands that the guide runs", async () => {
+  const commands =
+    (await read("README.md")).match(/^conveyor-etl-router (--node-id[^&]*|call .*)/gm) ?? [];
+  const guide = await read("docs/control-plane.md");
+  assert.equal(commands.length, 4);
+  for (const command of commands) assert.ok(guide.includes(command), command);
+});
+
 await testCommands("README.md");

@@ -34,6 +34,8 @@ const COMMAND_MS = 60_000;
 export class Session {
   readonly #ports = new Map<string, string>();
   readonly #background: Deno.ChildProcess[] = [];
+  /** Of commands that have left a process running with `&`. */
+  readonly #groups: number[] = [];
   readonly #env: Record<string, string>;
 
   private constructor(readonly dir: string) {
@@ -46,6 +48,8 @@ export class Session {
       CONVEYOR_NODE__DATA_DIR: join(dir, "work", "data"),
       CONVEYOR_SERVER: this.#ports.get("127.0.0.1:50051") ?? "",
       PATH: `${join(dir, "bin")}:${Deno.env.get("PATH")}`,
+      // A busy machine would otherwise cause elections.
+      CONVEYOR_CLUSTER__ELECTION_TIMEOUT_MS: "1500",
       NO_COLOR: "1",
     };
   }
@@ -71,8 +75,11 @@ export class Session {
 
   /** The lines that a command prints, on either stream. */
   async run(command: string): Promise<string[]> {
+    const [, name, value = ""] = /^export (\w+)=([\w.,:]+)$/.exec(this.#outgoing(command)) ?? [];
+    if (name !== undefined) this.#env[name] = value;
     const child = this.#spawn(`( ${this.#outgoing(command)} ) 2>&1`);
-    const timer = setTimeout(() => child.kill("SIGKILL"), COMMAND_MS);
+    if (command.includes(" & ")) this.#groups.push(child.pid);
+    const timer = setTimeout(() => signalGroup(child.pid, "SIGKILL"), COMMAND_MS);
     const { stdout } = await child.output();
     clearTimeout(timer);
     return this.#lines(new TextDecoder().decode(stdout));
@@ -98,12 +105,9 @@ export class Session {
   }
 
   async close(): Promise<void> {
+    for (const group of this.#groups) signalGroup(group, "SIGKILL");
     for (const child of this.#background) {
-      try {
-        Deno.kill(-child.pid, "SIGTERM");
-      } catch {
-        // It has ended by itself.
-      }
+      signalGroup(child.pid, "SIGTERM");
       await child.status;
     }
     await Deno.remove(this.dir, { recursive: true });
@@ -138,5 +142,13 @@ export class Session {
       this.#ports.set(address, known);
       return known;
     });
+  }
+}
+
+function signalGroup(pid: number, signal: Deno.Signal): void {
+  try {
+    Deno.kill(-pid, signal);
+  } catch {
+    // It has ended by itself.
   }
 }
