@@ -35,6 +35,7 @@ export {
   PRESENCE_VERSION,
   requireFeatureVersion,
   REWINDS_VERSION,
+  UNSTARTED_VERSION,
 } from "./features/feature_version.ts";
 export type * from "./groups/commands.ts";
 export type { ConsumerGroup, ConsumerGroupMember } from "./groups/group.ts";

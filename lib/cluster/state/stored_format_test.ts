@@ -358,6 +358,18 @@ Deno.test("pipeline options that were added later are stored only if they are se
   assert.deepEqual(decodeCommand(bytes).command, { type: "create_pipeline", spec });
 });
 
+Deno.test("the encoding of the removal of a node that never started is stable", () => {
+  const members = [nodeId(1)];
+  const command: Command = { type: "forget_node", nodeId: nodeId(2), members, isUnstarted: true };
+  const bytes = encodeCommand({ at: 1.5, command });
+  assert.equal(hexOf(bytes.subarray(9)), "9421029101c3");
+  assert.deepEqual(decodeCommand(bytes).command, command);
+  const replica = new Replica();
+  replica.apply(command);
+  const snapshot = concatBytes([...encodeSnapshot(replica.state.freeze(), 1_000)]);
+  assert.match(hexOf(snapshot), /00000003921802/);
+});
+
 Deno.test("the encoding of every kind of outcome is stable", () => {
   for (const [outcome, hex] of OUTCOMES) {
     assert.equal(hexOf(encodeOutcome(outcome)), hex);

@@ -42,7 +42,9 @@ export async function isDispensable(
         (owner === id || owner === other || earlier.includes(other));
       return canSpare(state, ownership, id) && (excused.includes(id) || !silent.some(mayHold));
     };
-    return holders.some((it) => it.isComplete && it.removalCount === state.removedNodes.ids.size) &&
+    return holders.some((it) =>
+      it.isComplete && it.removalCount === state.removedNodes.removalCount
+    ) &&
       [...getOwnedPartitions(state, id), ...getUnsettledPartitions(state, id)].every(hasCopies);
   }, { ...options, consistency: "linearizable" });
 }

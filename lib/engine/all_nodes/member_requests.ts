@@ -220,7 +220,7 @@ export class MemberRequestHandler {
         return Buffer.from(this.records.diskProblem?.reason ?? "");
       case "copied_letters": {
         const { letterStore } = this.records.copies;
-        const removalCount = this.plane.localState.removedNodes.ids.size;
+        const removalCount = this.plane.localState.removedNodes.removalCount;
         const isComplete = letterStore.isComplete(request.origin, removalCount);
         const counts = letterStore.viewOf(request.origin).deadLetterCounts();
         return answer(request, { counts, isComplete, removalCount });

@@ -189,7 +189,7 @@ export class CopyRecovery {
       partition,
       records,
     });
-    const removalCount = plane.localState.removedNodes.ids.size;
+    const { removalCount } = plane.localState.removedNodes;
     const partitions = [{ sourceId, partition, epoch }];
     await plane.propose({ type: "set_copies", nodeId, change: "unmark", removalCount, partitions });
     await plane.read(() => {}, { consistency: "linearizable" });

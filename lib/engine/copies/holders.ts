@@ -14,7 +14,7 @@ const RETRY_WITHIN_MS: Millis = 500;
 export class Holders {
   #failure: { readonly reason: string; readonly since: Millis; readonly at: Millis } | undefined;
   /** Every partition asks for it. */
-  #all: { members: unknown; removalCount: number; ids: readonly NodeId[] } | undefined;
+  #all: { members: unknown; removedCount: number; ids: readonly NodeId[] } | undefined;
   #openRequests = 0;
   #preferred: NodeId | undefined;
 
@@ -29,12 +29,12 @@ export class Holders {
   /** The other voters, starting behind this node, so that the copies of all nodes are spread evenly. */
   get all(): readonly NodeId[] {
     const { nodeId, plane: { localMembers, localState: { removedNodes } } } = this.options;
-    const { members, removalCount, ids: known = [] } = this.#all ?? {};
-    if (members === localMembers && removalCount === removedNodes.ids.size) return known;
+    const { members, removedCount, ids: known = [] } = this.#all ?? {};
+    if (members === localMembers && removedCount === removedNodes.ids.size) return known;
     const ids = localMembers.filter(({ id, voter }) => voter && !removedNodes.has(id))
       .map(({ id }) => id).sort((a, b) => a - b);
     const all = [...ids.filter((id) => id > nodeId), ...ids.filter((id) => id < nodeId)];
-    this.#all = { members: localMembers, removalCount: removedNodes.ids.size, ids: all };
+    this.#all = { members: localMembers, removedCount: removedNodes.ids.size, ids: all };
     return all;
   }
 

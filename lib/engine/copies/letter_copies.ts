@@ -157,7 +157,7 @@ export class LetterCopies {
   async #tidy(id: NodeId, isHolder: boolean): Promise<"clean" | "notified" | "failed"> {
     const { plane, store, replayed, getState, isAdopting, takeBack } = this.options;
     // In the turn of the effect, so these are the nodes that the core knows.
-    const removalCount = plane.localState.removedNodes.ids.size;
+    const { removalCount } = plane.localState.removedNodes;
     // Its copies may be the only ones.
     if (await takeBack(id)) return "failed";
     const isComplete = isHolder && !isAdopting();

@@ -42,7 +42,7 @@ export const PAGE_LETTERS = 200;
 
 /** The holder's side of copies of dead letters. They keep the keys that they have on their node. */
 export class LetterStore {
-  /** By node whose dead letters were all copied to this one: the number of removed nodes at that time. */
+  /** By node whose dead letters were all copied to this one: the `removalCount` at that time. */
   readonly #complete: Map<number, number>;
   #last: Promise<unknown> = Promise.resolve();
 

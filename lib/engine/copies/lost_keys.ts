@@ -27,7 +27,7 @@ export class LostKeys {
     const listed = new Set<string>();
     for (const { sourceId: internalId, partitions } of removedNodes.lost.values()) {
       if (!isInternalSource(internalId)) continue;
-      const name = `${removedNodes.ids.size} ${partitions.size} ${internalId}`;
+      const name = `${removedNodes.removalCount} ${partitions.size} ${internalId}`;
       listed.add(name);
       if (this.#seen.has(name)) continue;
       const sourceId = publicSourceOf(internalId);

@@ -83,7 +83,7 @@ export class OwnerDriver implements Copier, Roles {
     void this.sync(this.#core.roles.keys().map(idOf));
     // A node can be waited for in partitions of which it has never had a record.
     void this.sync(getUnsettledPartitions(localState, nodeId));
-    const mayNeedMarks = placement.isPossible || localState.removedNodes.ids.size > 0;
+    const mayNeedMarks = placement.isPossible || localState.removedNodes.removalCount > 0;
     if (mayNeedMarks) void this.sync(getOwnedPartitions(localState, nodeId));
   }
 
@@ -183,7 +183,8 @@ export class OwnerDriver implements Copier, Roles {
   updateNodes(): void {
     const { plane: { localMembers, localState }, holders, start, onDependent } = this.options;
     const { presences, featureVersion, removedNodes } = localState;
-    const [known, removalCount] = [this.#known, removedNodes.ids.size];
+    const known = this.#known;
+    const { removalCount } = removedNodes;
     const isSameCluster = localMembers === known.localMembers &&
       featureVersion === known.featureVersion &&
       removedNodes === known.removedNodes && removalCount === known.removalCount;

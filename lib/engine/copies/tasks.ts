@@ -50,8 +50,7 @@ export class Tasks {
     if (task === "send_records") return await handOver.send(ids);
     if (task === "send_copies" || task === "take_copies") return await recovery.handOver(ids);
     // In the turn of the effect, so these are the nodes that the core knows.
-    const { revision: knownRevision, removedNodes: { ids: { size: removalCount } } } =
-      plane.localState;
+    const { revision: knownRevision, removedNodes: { removalCount } } = plane.localState;
     const fence = { removalCount, ...task === "excuse" && { knownRevision } };
     for (const partitions of inPartitionBatches(ids)) {
       await plane.propose(

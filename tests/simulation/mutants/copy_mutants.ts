@@ -90,9 +90,9 @@ export const COPY_MUTANTS: readonly RecordPathMutant[] = [
     apply: () =>
       patch(ReplicatedState.prototype, "apply", (original) =>
         function (...call) {
-          const before = this.removedNodes.ids.size;
+          const before = this.removedNodes.removalCount;
           const outcome = original.apply(this, call);
-          const markedAt = this.removedNodes.ids.size;
+          const markedAt = this.removedNodes.removalCount;
           if (markedAt === before || !(this.offsets instanceof SourceOffsetTable)) return outcome;
           for (const sourceId of ["a", "b"]) {
             for (const [partition, entry] of [...this.offsets.get(sourceId) ?? []]) {

@@ -8,6 +8,7 @@ import {
 } from "../../../lib/cluster/state/mod.ts";
 import { startProcess, switchOff } from "../lifecycle.ts";
 import type { Machine } from "../machine.ts";
+import type { Random } from "../random.ts";
 import type { World } from "../world.ts";
 import { ClusterClient } from "./cluster_client.ts";
 import type { Surroundings } from "./surroundings.ts";
@@ -18,7 +19,7 @@ const POLL_MS: Millis = 3;
 /**
  * Destroys a node with its disk, removes it without `--force` and adds another one. Once the cluster
  * reports that everything is on two disks again, it destroys the next. With the feature `members`, it also replaces
- * a node that runs.
+ * a node that runs, and adds and removes one that never starts.
  */
 export class Destroyer extends ClusterClient {
   /** What it waits for; undefined if it is between two steps. */
@@ -27,6 +28,7 @@ export class Destroyer extends ClusterClient {
   absent: Machine | undefined;
   /** Whether the last node stays a member until `replace` is called. */
   readonly #leavesAbsent: boolean;
+  readonly #unstartedRandom: Random;
   #remaining = 2;
 
   constructor(
@@ -35,6 +37,7 @@ export class Destroyer extends ClusterClient {
   ) {
     super(world, 0, "destroyer");
     this.#leavesAbsent = this.random.chance(0.7);
+    this.#unstartedRandom = world.random("unstarted nodes");
   }
 
   get isDone(): boolean {
@@ -121,7 +124,15 @@ export class Destroyer extends ClusterClient {
   }
 
   async #remove(): Promise<void> {
-    const { nodeId: id } = this.absent!;
+    if (this.surroundings.scenario.features.has("members") && this.#unstartedRandom.chance(0.5)) {
+      await this.#removeMember(await this.#addMember());
+      this.world.coverage.count("unstarted nodes removed after a loss");
+    }
+    await this.#removeMember(this.absent!);
+    this.absent = undefined;
+  }
+
+  async #removeMember({ nodeId: id }: Machine): Promise<void> {
     await this.#until(`n${id} is not removed`, async () => {
       if (this.world.ledger.reference.removedNodes.has(id)) return true;
       const result = await this.call(({ cluster }, signal) =>
@@ -129,19 +140,26 @@ export class Destroyer extends ClusterClient {
       );
       return result.type === "failed" ? result.error.message : false;
     });
-    this.absent = undefined;
+  }
+
+  /** Returns the machine, which is switched off. */
+  async #addMember(): Promise<Machine> {
+    const { world } = this;
+    const machine = world.addMachine();
+    const { nodeId: id, address } = machine;
+    machine.isOff = true;
+    await this.#until(`n${id} is not added`, async () => {
+      await this.pickProcess()?.call((plane) => plane.changeMembers({ type: "add", id, address }));
+      return world.ledger.members.some((member) => member.id === id);
+    });
+    return machine;
   }
 
   async #add(): Promise<void> {
     const { world } = this;
-    const machine = world.addMachine();
-    const { nodeId: id, address } = machine;
+    const machine = await this.#addMember();
+    const { nodeId: id } = machine;
     const member = () => world.ledger.members.find((member) => member.id === id);
-    machine.isOff = true;
-    await this.#until(`n${id} is not added`, async () => {
-      await this.pickProcess()?.call((plane) => plane.changeMembers({ type: "add", id, address }));
-      return member() !== undefined;
-    });
     machine.peers = world.activeMachines;
     machine.isOff = false;
     startProcess(world, machine);

@@ -37,6 +37,7 @@ const REQUIRED = [
   "service hangs",
   "service is unreachable",
   "tap events",
+  "unstarted nodes removed after a loss",
 ];
 
 const RUNS_FOR_FULL_COVERAGE = 50;

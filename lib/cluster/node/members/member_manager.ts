@@ -17,8 +17,8 @@ import {
   type MembershipChange,
   startedMembers,
 } from "../../raft/mod.ts";
-import { COPIES_VERSION } from "../../state/mod.ts";
-import type { Command } from "../../state/mod.ts";
+import { COPIES_VERSION, UNSTARTED_VERSION } from "../../state/mod.ts";
+import type { Command, ForgetNode } from "../../state/mod.ts";
 import type { Applier } from "../consensus/applier.ts";
 import type { RaftDriver } from "../consensus/raft_driver.ts";
 import { CatchUp } from "./catch_up.ts";
@@ -51,6 +51,8 @@ export class MemberManager {
   readonly #catchUp: CatchUp;
   /** Changes in the log, by index. */
   readonly #pending = new Map<LogIndex, PendingChange>();
+  /** Proposed, and not applied yet. */
+  readonly #removals = new Set<ForgetNode>();
   #isRunning = false;
   #cancelCheck: Cancel | undefined;
 
@@ -96,6 +98,8 @@ export class MemberManager {
       this.#checkAdded(change.id, change.address, membership);
       return await this.#propose(change);
     }
+    // Its removal may say that it never started.
+    if (change.type === "start" && this.#isBeingRemoved(change.id)) throw notNow();
     if (change.type !== "remove") return await this.#propose(change);
     if (this.#plan(change) === undefined) return this.#confirmUnchanged();
     const { offsets, removedNodes } = applier.state;
@@ -109,12 +113,32 @@ export class MemberManager {
       throw new ConveyorError("unavailable", message);
     }
     // If this node fails in between, the next leader finds a removed node among the members.
-    if (!removedNodes.has(change.id)) {
-      const hasCopies = applier.state.featureVersion >= COPIES_VERSION;
-      const members = hasCopies ? { members: startedMembers(membership) } : {};
-      await this.#options.propose({ type: "forget_node", nodeId: change.id, ...members });
-    }
+    if (!removedNodes.has(change.id)) await this.#forget(change.id, membership);
     return await this.#propose(change);
+  }
+
+  async #forget(nodeId: NodeId, membership: Membership): Promise<void> {
+    const { featureVersion } = this.#options.applier.state;
+    const members = startedMembers(membership);
+    const isUnstarted = featureVersion >= UNSTARTED_VERSION && !members.includes(nodeId);
+    const command: ForgetNode = {
+      type: "forget_node",
+      nodeId,
+      ...(featureVersion >= COPIES_VERSION && { members }),
+      ...(isUnstarted && { isUnstarted }),
+    };
+    this.#removals.add(command);
+    try {
+      await this.#options.propose(command);
+    } finally {
+      this.#removals.delete(command);
+    }
+  }
+
+  #isBeingRemoved(id: NodeId): boolean {
+    if (!this.#membership().members.some((member) => member.id === id)) return false;
+    return this.#options.applier.state.removedNodes.has(id) ||
+      this.#removals.values().some(({ nodeId }) => nodeId === id);
   }
 
   /**

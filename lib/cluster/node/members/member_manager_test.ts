@@ -2,7 +2,12 @@
 import assert from "node:assert/strict";
 import { type Incarnation, NODE_LIMITS, nodeId, seededRng } from "../../../base/mod.ts";
 import type { MembershipChange } from "../../raft/mod.ts";
-import type { ReplicatedState } from "../../state/mod.ts";
+import {
+  FEATURE_VERSION,
+  getOwnership,
+  isOnTwoDisks,
+  type ReplicatedState,
+} from "../../state/mod.ts";
 import {
   MemoryIdentityStore,
   MemoryLogDisk,
@@ -12,6 +17,7 @@ import {
 } from "../../../../tests/support/storage/memory/mod.ts";
 import { MemoryNetwork, PERFECT_LINK } from "../../../../tests/support/network/memory/mod.ts";
 import { VirtualTime } from "../../../../tests/support/virtual_time.ts";
+import { restore } from "../../state/fixtures_test.ts";
 import { Outcome, RecordingLogger, spec } from "../fixtures_test.ts";
 import type { Node } from "../node.ts";
 import { startNode } from "../start_node.ts";
@@ -166,6 +172,44 @@ Deno.test("a node that was added but has not started holds up nothing", async ()
   cluster.kill(cluster.leader);
   await cluster.write([...cluster.nodes.keys()][0]!);
   await cluster.remove([...cluster.nodes.keys()][0]!, 5);
+});
+
+Deno.test("records stay on two disks when a node is removed that never started", async () => {
+  const cluster = await threeNodes();
+  const { leader } = cluster;
+  const plane = cluster.node(leader).controlPlane;
+  await cluster.time.until(() => plane.localState.featureVersion === FEATURE_VERSION);
+  const partition = { sourceId: "s", partition: 0, epoch: 0 };
+  await cluster.result(plane.propose({
+    type: "claim_partitions",
+    nodeId: nodeId(leader),
+    partitions: [partition],
+    copies: { isWanted: true, members: [1, 2, 3].map(nodeId) },
+  }));
+  const isMarked = (state: ReplicatedState) => isOnTwoDisks(state, getOwnership(state, partition));
+  await cluster.add(leader, 4);
+  await cluster.remove(leader, 4);
+  assert.ok(isMarked(plane.localState));
+  await assert.rejects(cluster.add(leader, 4), /choose another id/);
+  const restored = restore(plane.localState);
+  assert.ok(isMarked(restored));
+  assert.ok(restored.removedNodes.has(nodeId(4)));
+  await cluster.remove(leader, leader % 3 + 1);
+  assert.ok(!isMarked(plane.localState), "a node that has started can be a holder");
+});
+
+Deno.test("a node cannot start once its removal has begun", async () => {
+  const cluster = await threeNodes();
+  const plane = cluster.node(cluster.leader).controlPlane;
+  await cluster.time.until(() => plane.localState.featureVersion === FEATURE_VERSION);
+  await cluster.add(cluster.leader, 4);
+  const id = nodeId(4);
+  const incarnation = "incarnation-4" as Incarnation;
+  const results = await cluster.result(Promise.allSettled([
+    plane.changeMembers({ type: "remove", id }),
+    plane.changeMembers({ type: "start", id, address: "n4:1", incarnation }),
+  ]));
+  assert.deepEqual(results.map(({ status }) => status), ["fulfilled", "rejected"]);
 });
 
 Deno.test("a removed node stops, and its id is not used again", async () => {

@@ -16,7 +16,8 @@ import type { Command, CommandType } from "../command.ts";
  * 3: copies of records and dead letters; positions of files beside their waiting records.
  * 4: steps, options and functions with `since: 4`; starts and stops of nodes, and the comparison of copies.
  * 5: records of built-in sources are stored with their types and positions, and are copied; notices;
- *    members of a group commit only their own partitions.
+ *    members of a group commit only their own partitions;
+ *    removals of nodes that never started.
  */
 export const FEATURE_VERSION = 5;
 
@@ -42,6 +43,9 @@ export const NOTICES_VERSION = 5;
 
 /** A member of a group commits only its own partitions. */
 export const OWNED_COMMITS_VERSION = 5;
+
+/** The removal of a node that never started does not raise `removalCount`. */
+export const UNSTARTED_VERSION = 5;
 
 /** The feature version of a new cluster until its leader raises it. */
 export const FIRST_FEATURE_VERSION = 1;

@@ -176,6 +176,8 @@ export class SnapshotDecoder {
         return this.#readCopies(fields);
       case KIND.REMOVED_NODE:
         return removedNodes.add(NODE.read(fields));
+      case KIND.REMOVED_UNSTARTED_NODE:
+        return removedNodes.add(NODE.read(fields), true);
       case KIND.LOST_RECORDS:
         return removedNodes.lost.put(fields.string(), fields.integer(), LOSSES.read(fields));
       case KIND.FINISHED_COUNTS:

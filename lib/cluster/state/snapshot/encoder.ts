@@ -92,7 +92,10 @@ function* packState(frozen: FrozenState, history?: EventHistory): Generator<Pack
     const copies = packCopies(ownership);
     if (copies !== undefined) yield [KIND.COPIES, ...key, ...copies];
   }
-  for (const nodeId of frozen.removedNodes.nodeIds) yield [KIND.REMOVED_NODE, packInteger(nodeId)];
+  for (const nodeId of frozen.removedNodes.nodeIds) {
+    const isUnstarted = frozen.removedNodes.unstartedIds.includes(nodeId);
+    yield [isUnstarted ? KIND.REMOVED_UNSTARTED_NODE : KIND.REMOVED_NODE, packInteger(nodeId)];
+  }
   for (const [sourceId, partition, losses] of sortedPartitions(frozen.removedNodes.lost)) {
     const key = [packString(sourceId), packInteger(partition)];
     yield packed(LOSSES, losses, KIND.LOST_RECORDS, ...key);

@@ -44,6 +44,8 @@ export const KIND = {
   DELETED_OFFSETS: 21,
   FINISHED_REPLAYS: 22,
   NOTICES: 23,
+  /** Replaces REMOVED_NODE for a node that never started. */
+  REMOVED_UNSTARTED_NODE: 24,
   TOKEN: 30,
   /** Before everything else, unless it is the first one. */
   FEATURES: 40,

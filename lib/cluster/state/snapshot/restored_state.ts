@@ -100,5 +100,5 @@ function withLosses(state: FrozenState, recordsOf: NodeId | undefined): FrozenRe
   const lost: FrozenSource<readonly LostRecords[]>[] = [...losses]
     .map(([sourceId, partitions]) => ({ sourceId, partitions: [...partitions] }))
     .sort((a, b) => a.sourceId < b.sourceId ? -1 : 1);
-  return { nodeIds: [], lost };
+  return { nodeIds: [], unstartedIds: [], lost };
 }

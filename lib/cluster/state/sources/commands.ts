@@ -111,6 +111,8 @@ export type ForgetNode = {
   readonly nodeId: NodeId;
   /** Those that have started; from `COPIES_VERSION` on. */
   readonly members?: readonly NodeId[];
+  /** The node never started, so it holds no copies. From `UNSTARTED_VERSION` on, and only with `members`. */
+  readonly isUnstarted?: boolean;
 };
 
 /** The sources have sent these lost records again: they are not listed any more. */

@@ -23,10 +23,7 @@ export type Ownership = {
 export type Copies = {
   /** Copies of earlier epochs are void: the offset may have been reset since. */
   readonly since: Revision;
-  /**
-   * The number of removed nodes when all unfinished records were on two disks. The mark holds until the
-   * next node is removed.
-   */
+  /** The `removalCount` when all unfinished records were on two disks. The mark holds until that rises. */
   readonly markedAt?: number;
   /** Nodes that are away, and without which all unfinished records were on two disks. Never empty. */
   readonly excused?: readonly NodeId[];

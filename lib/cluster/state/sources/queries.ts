@@ -20,7 +20,7 @@ export function getOwnership(
 
 /** Whether every acknowledged record that is not finished is on two disks. */
 export function isOnTwoDisks({ removedNodes }: ReplicatedState, ownership: Ownership): boolean {
-  return isMarked(ownership, removedNodes.ids.size);
+  return isMarked(ownership, removedNodes.removalCount);
 }
 
 /** Whether the owner has to wait for nodes in `earlier`. */
@@ -28,14 +28,14 @@ export function isGapOpen(state: ReplicatedState, ownership: Ownership): boolean
   const { removedNodes, presences, featureVersion } = state;
   return ownership.earlier.length > 0 && hasGap(
     ownership,
-    removedNodes.ids.size,
+    removedNodes.removalCount,
     (id) => featureVersion < PRESENCE_VERSION || isAbsent(presences, id),
   );
 }
 
 /** Whether the partition loses no acknowledged record with the disk of the node. */
 export function canSpare(state: ReplicatedState, ownership: Ownership, id: NodeId): boolean {
-  return isDispensable(ownership, id, state.removedNodes.ids.size);
+  return isDispensable(ownership, id, state.removedNodes.removalCount);
 }
 
 /** Copies of `epoch` are needed above this offset. Undefined if they are void. */

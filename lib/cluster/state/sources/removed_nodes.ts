@@ -14,6 +14,8 @@ export type LostRecords = {
 
 export interface ReadonlyRemovedNodes {
   readonly ids: ReadonlySet<NodeId>;
+  /** Removals that may have taken a disk away. What is known about copies holds until it rises. */
+  readonly removalCount: number;
   has(nodeId: NodeId): boolean;
   /** The losses of each partition, in the order of removal. */
   readonly lost: ReadonlyPartitionTable<readonly LostRecords[]>;
@@ -21,23 +23,33 @@ export interface ReadonlyRemovedNodes {
 
 export type FrozenRemovedNodes = {
   readonly nodeIds: readonly NodeId[];
+  /** The subset of `nodeIds` that never started. */
+  readonly unstartedIds: readonly NodeId[];
   readonly lost: readonly FrozenSource<readonly LostRecords[]>[];
 };
 
 /** Nodes that were removed from the cluster, and the partitions of which they may have had records. */
 export class RemovedNodes implements ReadonlyRemovedNodes {
   readonly #nodeIds = new Set<NodeId>();
+  readonly #unstartedIds = new Set<NodeId>();
   readonly lost = new PartitionTable<readonly LostRecords[]>();
 
   get ids(): ReadonlySet<NodeId> {
     return this.#nodeIds;
   }
 
+  get removalCount(): number {
+    return this.#nodeIds.size - this.#unstartedIds.size;
+  }
+
   has(nodeId: NodeId): boolean {
     return this.#nodeIds.has(nodeId);
   }
 
-  add(nodeId: NodeId): void {
+  add(nodeId: NodeId, isUnstarted = false): void {
+    // A repeated removal must not lower the count.
+    if (this.has(nodeId)) return;
+    if (isUnstarted) this.#unstartedIds.add(nodeId);
     this.#nodeIds.add(nodeId);
   }
 
@@ -59,6 +71,8 @@ export class RemovedNodes implements ReadonlyRemovedNodes {
   }
 
   freeze(): FrozenRemovedNodes {
-    return { nodeIds: [...this.#nodeIds].sort((a, b) => a - b), lost: this.lost.freeze() };
+    const nodeIds = [...this.#nodeIds].sort((a, b) => a - b);
+    const unstartedIds = nodeIds.filter((id) => this.#unstartedIds.has(id));
+    return { nodeIds, unstartedIds, lost: this.lost.freeze() };
   }
 }

@@ -82,7 +82,7 @@ export function claimPartitions(
     epoch,
     members: copies?.members.filter((id) => !removedNodes.has(id)) ?? [],
     wantsCopies: copies?.isWanted ?? false,
-    removalCount: removedNodes.ids.size,
+    removalCount: removedNodes.removalCount,
   };
   const effect = changeOwnerships(tables, partitions, (current) => {
     const cannotAskAll = current.copies !== undefined && context.members.length === 0;
@@ -113,7 +113,7 @@ export function setCopies(
   { nodeId, change, removalCount, partitions, knownRevision = Infinity }: SetCopies,
 ): SourceEffect<SetCopies> {
   const { offsets, removedNodes, presences } = tables;
-  const knowsNodes = removalCount === removedNodes.ids.size &&
+  const knowsNodes = removalCount === removedNodes.removalCount &&
     presences.every(({ since }) => since <= knownRevision);
   const away = presences.filter(({ isAway }) => isAway).map(({ nodeId }) => nodeId);
   const effect = changeOwnerships(tables, partitions, (current) => {
@@ -214,13 +214,13 @@ export function commitSourceOffset(
 /** O(partitions). */
 export function forgetNode(
   tables: SourceTables,
-  { nodeId, members = [] }: ForgetNode,
+  { nodeId, members = [], isUnstarted }: ForgetNode,
   { revision }: ApplyContext,
 ): SourceEffect<ForgetNode> {
   const { offsets, removedNodes } = tables;
   const isNew = !removedNodes.has(nodeId);
-  const removalCount = removedNodes.ids.size;
-  removedNodes.add(nodeId);
+  const { removalCount } = removedNodes;
+  removedNodes.add(nodeId, isUnstarted);
   const others = members.filter((id) => !removedNodes.has(id));
   const affected = findPartitions(
     offsets,
