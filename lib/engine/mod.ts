@@ -27,14 +27,13 @@ export type {
 export { ClusterRecords } from "./all_nodes/cluster_records.ts";
 export type { ClusterSearch } from "./all_nodes/cluster_search.ts";
 export { takeReadings } from "./all_nodes/history_readings.ts";
-export type { NodeUsage } from "./all_nodes/member_requests.ts";
-export type { StageProgress } from "./all_nodes/pipeline_progress.ts";
-export {
-  findMissingRecords,
-  type MissingRecords,
-  type PipelineSummary,
-  type StageProblem,
-} from "./all_nodes/pipeline_summary.ts";
+export type { NodeUsage } from "./all_nodes/messages.ts";
+export type {
+  PipelineSummary,
+  StageProblem,
+  StageProgress,
+} from "./all_nodes/pipeline_progress.ts";
+export { findMissingRecords, type MissingRecords } from "./all_nodes/pipeline_summary.ts";
 export { encodeDeadRecord } from "./dead_letters/dead_letter_reader.ts";
 export { RecordSelection, type SelectedRecord } from "./dead_letters/record_selection.ts";
 export { Dispatcher } from "./dispatch/dispatcher.ts";

@@ -20,7 +20,8 @@ import { Intake } from "./intake/intake.ts";
 import { OwnerLease } from "./copies/ownership/owner_lease.ts";
 import { PartitionControl } from "./copies/ownership/partition_control.ts";
 import { PushRouter } from "./copies/ownership/push_router.ts";
-import { callPush } from "./copies/ownership/remote_push.ts";
+import type { RemotePush } from "./copies/ownership/remote_push.ts";
+import { prepareCall } from "./peer_requests.ts";
 import { OffsetCommitter } from "./progress/offset_committer.ts";
 import { SourcePositions } from "./progress/source_positions.ts";
 import { PipelineView } from "./routing/pipeline_view.ts";
@@ -140,9 +141,10 @@ export class RecordRouter {
     const common = { ...options, ...recovered, repair, writer, start, pipelines: this.pipelines };
     const onStored = (partition: Partition, pipelineIds: Iterable<string>) =>
       this.#listener?.onRecords(partition, pipelineIds);
-    const pushToOther = callPush(plane);
-    const pushTo: typeof pushToOther = (owner, push) =>
-      owner === nodeId ? this.pushes.acceptForwarded(push) : pushToOther(owner, push);
+    const pushTo = (owner: NodeId, push: RemotePush) =>
+      owner === nodeId
+        ? this.pushes.acceptForwarded(push)
+        : prepareCall(plane, "push", push)(owner);
     const lease = this.#lease = new OwnerLease({
       ...options,
       whenStarted: () => start.whenRunning(),

@@ -10,9 +10,9 @@ import type {
 import type { SelectedRecord } from "../dead_letters/record_selection.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { countCopiedLetters, listCopiedLetters } from "./copied_letters.ts";
-import { decodeCursor, decodeNodePage, encodeCursor, encodeResponse } from "./dead_letter_pages.ts";
+import { decodeCursor, encodeCursor, encodeResponse } from "./dead_letter_pages.ts";
 import { isUnreachable, type MemberCalls } from "./member_calls.ts";
-import { encodeSelection } from "./member_requests.ts";
+import { encodeSelection } from "./messages.ts";
 
 export type ChangeOptions = CallOptions & {
   /** `next` of the previous call. */
@@ -62,11 +62,9 @@ export class ClusterDeadLetters {
       let page: DeadLetterPage | undefined;
       if (rest > 0) {
         const position = { after: nodeAfter, limit: rest, records: encodeSelection(selected) };
-        const request = { type: "list", filter, ...position } as const;
+        const request = { filter, ...position };
         try {
-          const response = await this.calls.call(id, request, options);
-          page = decodeNodePage(response);
-          bytes += response.length;
+          page = await this.calls.call(id, "list", request, options);
         } catch (error) {
           if (!isUnreachable(error)) throw error;
           const ofCopies = { ...request, origin: id };
@@ -79,8 +77,8 @@ export class ClusterDeadLetters {
           );
           if (!copied.isComplete) unreachable.push(id);
           page = copied;
-          bytes += page.records.reduce((sum, { length }) => sum + length, 0);
         }
+        bytes += page.records.reduce((sum, { length }) => sum + length, 0);
       }
       const isFull = records.length > 0 && bytes > DELIVERY_LIMITS.deadLetterPageBytes;
       if (page === undefined || isFull) {
@@ -94,10 +92,7 @@ export class ClusterDeadLetters {
 
   /** Counts dead letters of all nodes by stage and reason. */
   async deadLetterReasons(pipelineId: string): Promise<ReasonReport> {
-    const { responses: nodes, unreachable } = await this.calls.callAll({
-      type: "reasons",
-      pipelineId,
-    });
+    const { responses: nodes, unreachable } = await this.calls.callAll("reasons", { pipelineId });
     const counts = new Map<string, ReasonCount>();
     const copied = (await countCopiedLetters(this.calls, this.records, unreachable))
       .filter((it) => pipelineId === "" || it.pipelineId === pipelineId)
@@ -149,11 +144,8 @@ export class ClusterDeadLetters {
       const start = id === firstNode ? { after: firstAfter, end: firstEnd } : NO_START;
       const range = { ...start, limit: most - count };
       try {
-        const { count: changed, next } = await this.calls.ask(
-          id,
-          { type, filter, records, range },
-          options,
-        );
+        const request = { filter, records, range };
+        const { count: changed, next } = await this.calls.call(id, type, request, options);
         count += changed;
         if (next !== undefined) {
           return { count, next: encodeCursor([id, next.after, next.end]), unreachable };

@@ -28,10 +28,9 @@ export class ClusterOffsets {
     const { sourceId, partition, offset } = command;
     if (owner === undefined) await plane.propose(command, options);
     else {
-      const request = { type: "reset_offset", sourceId, partition, offset: `${offset}` } as const;
-      const revision = await this.calls.call(owner, request, options);
-      // Empty, and so 0, from version 0.2.0.
-      options.onCommitted?.(Number(new TextDecoder().decode(revision)));
+      const request = { sourceId, partition, offset: `${offset}` };
+      const revision = await this.calls.call(owner, "reset_offset", request, options);
+      options.onCommitted?.(revision);
     }
     // The operator has decided what the source sends again.
     const losses = [sourceId, internalSourceOf(sourceId)].flatMap((sourceId) =>
@@ -86,7 +85,7 @@ export class ClusterOffsets {
     });
     for (const [owner, partitions] of Map.groupBy(owned, ({ owner }) => owner)) {
       const numbers = partitions.map(({ number }) => number);
-      await this.calls.call(owner, { type: "release", sourceId, partitions: numbers }, options);
+      await this.calls.call(owner, "release", { sourceId, partitions: numbers }, options);
     }
     return partitions.length;
   }

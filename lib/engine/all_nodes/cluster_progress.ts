@@ -5,13 +5,14 @@ import { findHeldPartitions, type ReplicatedState } from "../../cluster/state/mo
 import type { Holder } from "../copies/core/mod.ts";
 import { unlessExpected } from "../copies/holders.ts";
 import type { RecordRouter } from "../record_router.ts";
-import { decodeJson } from "../store/notes.ts";
+import type { RequestOf, ResponseOf } from "../peer_requests.ts";
 import { countCopiedLetters } from "./copied_letters.ts";
 import type { Answers, MemberCalls } from "./member_calls.ts";
-import type { MemberResponses, NodeUsage, Question } from "./member_requests.ts";
+import type { NodeUsage } from "./messages.ts";
 import {
   type NodeCopies,
   type PipelineProgress,
+  type PipelineSummary,
   type StageProgress,
   sumProgress,
   withAbsentNodes,
@@ -23,7 +24,6 @@ import {
   findLosses,
   findMissingRecords,
   type MissingRecords,
-  type PipelineSummary,
   unlessReadAgain,
 } from "./pipeline_summary.ts";
 import { findStrandedPartitions, type HeldPartition } from "./stranded_partitions.ts";
@@ -66,7 +66,7 @@ export type ClusterProgressOptions = {
   readonly records: RecordRouter;
 };
 
-function saysStarting(response: MemberResponses["progress" | "summaries"]): boolean {
+function saysStarting(response: ResponseOf<"progress" | "summaries">): boolean {
   const reports = "stages" in response ? [response] : response.map(([, summary]) => summary);
   return reports.some(({ isStarting }) => isStarting === true);
 }
@@ -81,16 +81,20 @@ export class ClusterProgress {
   /** Accounts for every record of a pipeline. Of absent nodes, only finished records are known. */
   async report(pipelineId: string): Promise<PipelineReport> {
     const { records } = this.options;
-    const request = { type: "progress", pipelineId } as const;
-    const [answers, partitions] = await this.#survey(request, undefined, (state, stranded) => {
-      const isRead = ({ sourceId }: HeldPartition) =>
-        records.pipelines.pipelinesOf(state, sourceId).includes(pipelineId);
-      const gaps = unlessReadAgain(state, records, findHeldPartitions(state));
-      return {
-        held: [...gaps, ...stranded].filter(isRead),
-        lost: findLosses(state, records).filter(isRead),
-      };
-    });
+    const [answers, partitions] = await this.#survey(
+      "progress",
+      { pipelineId },
+      undefined,
+      (state, stranded) => {
+        const isRead = ({ sourceId }: HeldPartition) =>
+          records.pipelines.pipelinesOf(state, sourceId).includes(pipelineId);
+        const gaps = unlessReadAgain(state, records, findHeldPartitions(state));
+        return {
+          held: [...gaps, ...stranded].filter(isRead),
+          lost: findLosses(state, records).filter(isRead),
+        };
+      },
+    );
     const { stages, ledger, nodes, ...rest } = this.#sumProgress(pipelineId, answers);
     const runs = await this.#findRunningHolders(nodes, answers);
     const onOneDisk = nodes.reduce((sum, it) => sum + this.#onOneDisk(pipelineId, it, runs), 0);
@@ -110,9 +114,9 @@ export class ClusterProgress {
 
   async pending(pipelineId: string): Promise<PendingRecords> {
     const { records } = this.options;
-    const request = { type: "progress", pipelineId } as const;
     const [answers, held] = await this.#survey(
-      request,
+      "progress",
+      { pipelineId },
       undefined,
       (state, stranded) =>
         [...findHeldPartitions(state), ...stranded].filter(({ sourceId }) =>
@@ -142,16 +146,18 @@ export class ClusterProgress {
     nodes: readonly NodeCopies[],
     { responders }: { readonly responders: readonly NodeId[] },
   ): Promise<(holder: Holder) => boolean> {
-    const { nodeId, records: { copies: { holders, comparisons } } } = this.options;
+    const { nodeId, records: { copies } } = this.options;
     const named = nodes.flatMap(({ reliances = [] }) => reliances.flatMap((it) => it.holders));
     const asked = responders.filter((id) => named.some((it) => it.nodeId === id));
-    const request = { type: "presence" } as const;
-    const since = await Promise.all(asked.map(async (id) => {
-      const response = id === nodeId
-        ? await comparisons.handle(request)
-        : await holders.call(id, request, DELIVERY_LIMITS.statusTimeoutMs).catch(unlessExpected);
-      return response && decodeJson<number | null>(response);
-    }));
+    const since = await Promise.all(
+      asked.map((id) =>
+        id === nodeId
+          ? copies.presentSince()
+          : copies.holders.call(id, "presence", {}, DELIVERY_LIMITS.statusTimeoutMs).catch(
+            unlessExpected,
+          )
+      ),
+    );
     return (holder) => since[asked.indexOf(holder.nodeId)] === holder.since;
   }
 
@@ -178,12 +184,13 @@ export class ClusterProgress {
    * answers are taken afterwards: records that are taken over meanwhile must be in one of the two.
    */
   async #survey<Type extends "progress" | "summaries", T>(
-    request: Question<Type>,
+    type: Type,
+    request: RequestOf<Type>,
     nodeIds: Iterable<NodeId> | undefined,
     findMissing: (state: ReplicatedState, stranded: readonly HeldPartition[]) => T,
   ): Promise<readonly [Answers<Type>, T]> {
     const { plane, records: { copies: { placement } } } = this.options;
-    const first = await this.calls.callAll<Type>(request, nodeIds);
+    const first = await this.calls.callAll(type, request, nodeIds);
     const { responders } = first;
     // Its answer can lack records, as that of an absent node does.
     const isStarting = (id: NodeId) => {
@@ -199,14 +206,14 @@ export class ClusterProgress {
     const [owner] = absent;
     // With two absent nodes, one can be the holder of the other.
     const held = owner !== undefined && absent.length === 1 && placement.isPossible
-      ? await this.calls.callAll({ type: "copied_sources", owner }, responders)
+      ? await this.calls.callAll("copied_sources", { owner }, responders)
       : undefined;
     const sources = held?.unreachable.length === 0 ? new Set(held.responses.flat()) : undefined;
     const missing = await plane.read(
       (state) => findMissing(state, findStrandedPartitions(state, absent, sources)),
       { consistency: "stale" },
     );
-    const second = await this.calls.callAll<Type>(request, responders);
+    const second = await this.calls.callAll(type, request, responders);
     return [{ ...second, unreachable: [...first.unreachable, ...second.unreachable] }, missing];
   }
 
@@ -215,10 +222,7 @@ export class ClusterProgress {
     const { plane, nodeId } = this.options;
     const { members } = await plane.status();
     const healthy = members.filter((member) => member.healthy).map((member) => member.nodeId);
-    const { responses } = await this.calls.callAll(
-      { type: "usage" },
-      new Set([nodeId, ...healthy]),
-    );
+    const { responses } = await this.calls.callAll("usage", {}, new Set([nodeId, ...healthy]));
     return responses;
   }
 
@@ -228,7 +232,8 @@ export class ClusterProgress {
   async summaries(pipelineId?: string, nodeIds?: Iterable<NodeId>): Promise<SummaryReport> {
     const { plane, records } = this.options;
     const [answers, missing] = await this.#survey(
-      { type: "summaries", pipelineId },
+      "summaries",
+      { pipelineId },
       nodeIds,
       (state, stranded) => findMissingRecords(state, records, stranded),
     );
@@ -265,7 +270,7 @@ export class ClusterProgress {
 
   /** Records that a service is processing, without nodes that do not respond in time. */
   async recordsInFlight(serviceId: string): Promise<number> {
-    const { responses } = await this.calls.callAll({ type: "in_flight", serviceId });
+    const { responses } = await this.calls.callAll("in_flight", { serviceId });
     return responses.reduce((sum, response) => sum + response, 0);
   }
 }

@@ -73,13 +73,13 @@ export class ClusterSearch {
   ): Promise<readonly [result: SearchResult, isComplete: boolean]> {
     const { calls, options: { records, clock } } = this;
     try {
-      return [await calls.ask(id, { type: "search", query, range }, options), true];
+      return [await calls.call(id, "search", { query, range }, options), true];
     } catch (error) {
       if (!isUnreachable(error)) throw error;
     }
     if (query.action !== "list") return [NOTHING, false];
     const { after, limit, end } = range;
-    const request = { type: "list", filter: query.filter, after, limit, records: null } as const;
+    const request = { filter: query.filter, after, limit, records: null };
     const page = await listCopiedLetters(calls, records, { ...request, origin: id }, [], options);
     const search = new RecordSearch(query.where, clock);
     const found = page.records.filter((encoded) => {
@@ -93,8 +93,8 @@ export class ClusterSearch {
 
   /** Returns a `router.ListWaitingRecordsResponse`. */
   async listWaitingRecords(pipelineId: string, limit: number): Promise<Buffer> {
-    const request = { type: "waiting", pipelineId, limit } as const;
-    const { responses, unreachable } = await this.calls.callAll(request);
+    const request = { pipelineId, limit };
+    const { responses, unreachable } = await this.calls.callAll("waiting", request);
     const all = responses.flat();
     const writer = new ProtobufWriter();
     let bytes = 0;

@@ -7,12 +7,10 @@ import type { CallOptions } from "../../cluster/node/api.ts";
 import type { DeadLetterCount, DeadLetterKey } from "../../cluster/storage/mod.ts";
 import type { DeadLetterPage } from "../dead_letters/dead_letter_reader.ts";
 import type { RecordRouter } from "../record_router.ts";
-import { decodeNodePage } from "./dead_letter_pages.ts";
 import { isUnreachable, type MemberCalls } from "./member_calls.ts";
-import type { CopiedLetters, MemberRequest } from "./member_requests.ts";
+import type { CopiedLetters, ListRequest } from "./messages.ts";
 
 type Holder = CopiedLetters & { readonly nodeId: NodeId };
-type ListRequest = Extract<MemberRequest, { readonly type: "list" }> & { readonly origin: NodeId };
 
 /** What the nodes that respond have of `origin`. */
 export async function findHolders(
@@ -24,7 +22,7 @@ export async function findHolders(
   if (!placement.isPossible) return { holders: [], haveAllResponded: false };
   const all = (await calls.nodeIds(false)).filter((id) => id !== origin);
   const asked = all.filter((id) => !absent.includes(id));
-  const { responses, responders } = await calls.callAll({ type: "copied_letters", origin }, asked);
+  const { responses, responders } = await calls.callAll("copied_letters", { origin }, asked);
   return {
     holders: responses.map((it, i) => ({
       ...it,
@@ -50,10 +48,7 @@ export async function countCopiedLetters(
         const stage = { pipelineId, stageId };
         if (ofNodes.length === 1 || count > COPY_LIMITS.comparedLetters) return { ...stage, count };
         const nodeIds = ofNodes.map(({ nodeId }) => nodeId);
-        const { responses } = await calls.callAll(
-          { type: "copied_positions", origin, stage },
-          nodeIds,
-        );
+        const { responses } = await calls.callAll("copied_positions", { origin, stage }, nodeIds);
         const positions = new Set(responses.flat());
         return { ...stage, count: Math.max(count, positions.size) };
       }),
@@ -66,7 +61,7 @@ export async function countCopiedLetters(
 export async function listCopiedLetters(
   calls: MemberCalls,
   records: RecordRouter,
-  request: ListRequest,
+  request: Required<ListRequest>,
   absent: readonly NodeId[],
   options: CallOptions,
 ): Promise<DeadLetterPage & { readonly isComplete: boolean }> {
@@ -75,7 +70,7 @@ export async function listCopiedLetters(
   const pages: DeadLetterPage[] = [];
   for (const { nodeId } of holders.filter(({ counts }) => counts.length > 0)) {
     try {
-      pages.push(decodeNodePage(await calls.call(nodeId, request, options)));
+      pages.push(await calls.call(nodeId, "list", request, options));
     } catch (error) {
       if (!isUnreachable(error)) throw error;
       isComplete = false;

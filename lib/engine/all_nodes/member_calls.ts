@@ -1,22 +1,23 @@
-import { Buffer } from "node:buffer";
 import { ConveyorError, DELIVERY_LIMITS, type NodeId, type Timers } from "../../base/mod.ts";
 import type { CallOptions, ControlPlane } from "../../cluster/node/api.ts";
-import type {
-  MemberRequest,
-  MemberRequestHandler,
-  MemberResponses,
-  Question,
-} from "./member_requests.ts";
+import {
+  PEER_REQUESTS,
+  type PeerHandlers,
+  prepareCall,
+  type RequestOf,
+  type RequestType,
+  type ResponseOf,
+} from "../peer_requests.ts";
 
 export type MemberCallsOptions = {
   readonly plane: ControlPlane;
   readonly nodeId: NodeId;
   readonly timers: Timers;
-  readonly handler: MemberRequestHandler;
+  readonly handlers: PeerHandlers;
 };
 
-export type Answers<Type extends keyof MemberResponses> = {
-  readonly responses: readonly MemberResponses[Type][];
+export type Answers<Type extends RequestType> = {
+  readonly responses: readonly ResponseOf<Type>[];
   readonly responders: readonly NodeId[];
   readonly unreachable: readonly NodeId[];
 };
@@ -35,19 +36,20 @@ export class MemberCalls {
   }
 
   /** Calls all nodes with a short timeout. */
-  async callAll<Type extends keyof MemberResponses>(
-    request: Question<Type>,
+  async callAll<Type extends RequestType>(
+    type: Type,
+    request: RequestOf<Type>,
     nodeIds?: Iterable<NodeId>,
   ): Promise<Answers<Type>> {
     const timeout = new AbortController();
     const { timers } = this.options;
     const cancel = timers.after(DELIVERY_LIMITS.statusTimeoutMs, () => timeout.abort());
-    const responses: MemberResponses[Type][] = [];
+    const responses: ResponseOf<Type>[] = [];
     const responders: NodeId[] = [];
     const unreachable: NodeId[] = [];
     await Promise.all(Array.from(nodeIds ?? await this.nodeIds(false), async (id) => {
       try {
-        responses.push(await this.ask<Type>(id, request, timeout));
+        responses.push(await this.call(id, type, request, timeout));
         responders.push(id);
       } catch (error) {
         if (!(error instanceof ConveyorError)) throw error;
@@ -58,26 +60,20 @@ export class MemberCalls {
     return { responses, responders, unreachable };
   }
 
-  async ask<Type extends keyof MemberResponses>(
+  async call<Type extends RequestType>(
     id: NodeId,
-    request: Question<Type>,
-    options: CallOptions,
-  ): Promise<MemberResponses[Type]> {
-    return JSON.parse(toString(await this.call(id, request, options)));
-  }
-
-  async call(id: NodeId, request: MemberRequest, { signal }: CallOptions): Promise<Uint8Array> {
-    const { plane, nodeId } = this.options;
-    if (id === nodeId) return await this.options.handler.handle(request);
-    const bytes = Buffer.from(JSON.stringify(request));
-    return await plane.callMember(id, bytes, signal === undefined ? {} : { signal });
+    type: Type,
+    request: RequestOf<Type>,
+    { signal }: CallOptions,
+  ): Promise<ResponseOf<Type>> {
+    const { plane, nodeId, handlers } = this.options;
+    if (id !== nodeId) return await prepareCall(plane, type, request)(id, signal && { signal });
+    // The caller gets a copy, as from any other node.
+    const { encode, decode } = PEER_REQUESTS[type].response;
+    return decode(encode(await handlers[type](request)));
   }
 }
 
 export function isUnreachable(error: unknown): boolean {
   return error instanceof ConveyorError && error.code === "unavailable";
-}
-
-export function toString(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString();
 }

@@ -1,8 +1,8 @@
-import type { NodeId } from "../../base/mod.ts";
+import type { Millis, NodeId } from "../../base/mod.ts";
 import type { LedgerCounts, ReplayCounts } from "../buffer/mod.ts";
 import type { ReplicatedState } from "../../cluster/state/mod.ts";
 import type { DeadLetterCount } from "../../cluster/storage/mod.ts";
-import type { Reliance } from "../copies/copy_status.ts";
+import type { Reliance } from "../copies/messages.ts";
 import { addNumbers, addStages, type StageProgress } from "../dispatch/stage_progress.ts";
 
 export { addNumbers, type StageProgress };
@@ -26,6 +26,30 @@ export type PipelineProgress = NodeCopies & {
   readonly onOneDisk?: number | undefined;
 };
 
+export type StageProblem = {
+  readonly stageId: string;
+  readonly message: string;
+  /** Wall-clock time. */
+  readonly at: Millis;
+};
+
+/** State of a pipeline without its stages. Nodes exchange this type as JSON. */
+export type PipelineSummary = NodeCopies & {
+  readonly ledger: LedgerCounts;
+  /** Age of the oldest unfinished record; 0 without any. */
+  readonly oldestWaiting: Millis;
+  /** Waiting records without a copy. Nodes that make no copies yet omit it. */
+  readonly onOneDisk?: number | undefined;
+  /** Dead letters in the store. */
+  readonly dead: number;
+  /** The stage that has been blocked the longest, other than by a pause. */
+  readonly blocked?: StageProblem | undefined;
+  /** The most recent error. */
+  readonly lastError?: StageProblem | undefined;
+  /** Source stages that have read their input to the end. */
+  readonly finishedSources?: readonly string[] | undefined;
+};
+
 export const EMPTY_LEDGER: LedgerCounts = {
   accepted: 0,
   delivered: 0,
@@ -35,8 +59,13 @@ export const EMPTY_LEDGER: LedgerCounts = {
 };
 
 const IDLE_STAGE: StageProgress = {
-  ...{ processed: 0, buffered: 0, errors: 0, inFlight: 0, dead: 0 },
-  ...{ oldestBuffered: 0, averageLatency: 0 },
+  processed: 0,
+  buffered: 0,
+  errors: 0,
+  inFlight: 0,
+  dead: 0,
+  oldestBuffered: 0,
+  averageLatency: 0,
 };
 
 const NO_REPLAYS: ReplayCounts = { waiting: 0, failed: 0 };

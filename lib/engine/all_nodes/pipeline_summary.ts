@@ -1,5 +1,4 @@
-import type { Millis, NodeId } from "../../base/mod.ts";
-import type { LedgerCounts } from "../buffer/mod.ts";
+import type { NodeId } from "../../base/mod.ts";
 import {
   findLostRecords,
   isGapOpen,
@@ -10,31 +9,12 @@ import { findStep } from "../catalog/mod.ts";
 import type { PipelineStats } from "../dispatch/pipeline_stats.ts";
 import type { RecordRouter } from "../record_router.ts";
 import type { HeldPartition } from "./stranded_partitions.ts";
-import { addNumbers, EMPTY_LEDGER, type NodeCopies } from "./pipeline_progress.ts";
-
-export type StageProblem = {
-  readonly stageId: string;
-  readonly message: string;
-  /** Wall-clock time. */
-  readonly at: Millis;
-};
-
-/** State of a pipeline without its stages. Nodes exchange this type as JSON. */
-export type PipelineSummary = NodeCopies & {
-  readonly ledger: LedgerCounts;
-  /** Age of the oldest unfinished record; 0 without any. */
-  readonly oldestWaiting: Millis;
-  /** Waiting records without a copy. Nodes that make no copies yet omit it. */
-  readonly onOneDisk?: number | undefined;
-  /** Dead letters in the store. */
-  readonly dead: number;
-  /** The stage that has been blocked the longest, other than by a pause. */
-  readonly blocked?: StageProblem | undefined;
-  /** The most recent error. */
-  readonly lastError?: StageProblem | undefined;
-  /** Source stages that have read their input to the end. */
-  readonly finishedSources?: readonly string[] | undefined;
-};
+import {
+  addNumbers,
+  EMPTY_LEDGER,
+  type PipelineSummary,
+  type StageProblem,
+} from "./pipeline_progress.ts";
 
 export const EMPTY_SUMMARY: PipelineSummary = { ledger: EMPTY_LEDGER, oldestWaiting: 0, dead: 0 };
 

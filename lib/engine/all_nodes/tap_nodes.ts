@@ -1,13 +1,13 @@
 import { messageOf, type NodeId, TAP_LIMITS, type Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import { encodeMissingNode, splitEvents } from "../taps/tap_event.ts";
+import { encodeMissingNode } from "../taps/tap_event.ts";
 
 export type TapNodesOptions = {
   readonly signal: AbortSignal;
   readonly timers: Timers;
   readonly nodeIds: () => Promise<readonly NodeId[]>;
   /** Returns the next events of a node; none after a while. */
-  readonly read: (id: NodeId) => Promise<Uint8Array>;
+  readonly read: (id: NodeId) => Promise<readonly Uint8Array[]>;
 };
 
 type Reading = { readonly id: NodeId; readonly events: readonly Uint8Array[] };
@@ -20,7 +20,7 @@ export async function* tapNodes(options: TapNodesOptions): AsyncGenerator<Uint8A
 
   const readNode = async (id: NodeId): Promise<Reading> => {
     try {
-      const events = splitEvents(await read(id));
+      const events = await read(id);
       missing.delete(id);
       return { id, events };
     } catch (error) {

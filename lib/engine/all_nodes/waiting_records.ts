@@ -1,22 +1,12 @@
 import { Buffer } from "node:buffer";
-import { type Clock, type Millis, type NodeId, SEARCH_LIMITS } from "../../base/mod.ts";
+import { type Clock, SEARCH_LIMITS } from "../../base/mod.ts";
 import { type RecordLog, type RunPart, STATUS } from "../buffer/mod.ts";
 import { splitAnnotation } from "../../model/record/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { positionsOf } from "../store/record_writer.ts";
 import { isLarge, truncate } from "../taps/tap_event.ts";
 import { withWholeId } from "../wire/record.ts";
-
-/** As `router.WaitingRecord`. Nodes exchange this type as JSON. */
-export type WaitingRecord = {
-  /** In base64. */
-  readonly record: string;
-  readonly nodeId: NodeId;
-  /** Wall-clock time. */
-  readonly since: Millis;
-  readonly isTruncated: boolean;
-  readonly stageId: string;
-};
+import type { WaitingRecord } from "./messages.ts";
 
 type Records = Pick<RecordRouter, "buffer" | "writer" | "nodeId">;
 

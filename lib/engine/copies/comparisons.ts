@@ -1,10 +1,4 @@
-import {
-  ConveyorError,
-  COPY_LIMITS,
-  type Millis,
-  type NodeId,
-  type Revision,
-} from "../../base/mod.ts";
+import { ConveyorError, COPY_LIMITS, type Millis, type NodeId } from "../../base/mod.ts";
 import type { Partition, RunPart } from "../buffer/mod.ts";
 import type { Range } from "./core/mod.ts";
 import {
@@ -14,11 +8,10 @@ import {
   PRESENCE_VERSION,
 } from "../../cluster/state/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
-import { decodeJson, encodeJson } from "../store/notes.ts";
 import type { StoredCopy } from "../store/recovery.ts";
 import type { CopyStore } from "./copy_store.ts";
 import { type Holders, unlessExpected } from "./holders.ts";
-import type { ComparisonRequest, Holding, PartitionSpans, Room } from "./messages.ts";
+import type { Holding, PartitionSpans, Room, RoomRequest } from "./messages.ts";
 import { type CountedSpan, hasAll, packSpan, unpackSpan } from "./spans.ts";
 
 export type ComparisonsOptions = NodeParts & {
@@ -26,11 +19,7 @@ export type ComparisonsOptions = NodeParts & {
   readonly copyStore: CopyStore;
   /** Where the copies of its records are; undefined if they get none. */
   readonly rangesOf: (partition: Partition) => readonly Range[] | undefined;
-  /** The `since` of this node's presence; undefined while its copies must not count. */
-  readonly presentSince: () => Revision | undefined;
 };
-
-type RoomRequest = Extract<ComparisonRequest, { readonly type: "room" }>;
 
 /** Questions between nodes about what they have, and the answers. */
 export class Comparisons {
@@ -38,31 +27,6 @@ export class Comparisons {
   #room: { readonly key: string; readonly at: Millis; readonly id: NodeId | undefined } | undefined;
 
   constructor(private readonly options: ComparisonsOptions) {}
-
-  /** Fails with ConveyorError `unavailable`. */
-  async handle(
-    request: Exclude<ComparisonRequest, { readonly type: "offer" }>,
-  ): Promise<Uint8Array> {
-    const { copyStore, presentSince } = this.options;
-    switch (request.type) {
-      case "inventory":
-        return encodeJson(await copyStore.inventory(request.origin, request.partitions));
-      case "drop":
-        await copyStore.drop(request.origin, request.token, request.partitions);
-        return encodeJson(null);
-      case "fetch":
-        return await copyStore.find(request, BigInt(request.number));
-      case "room":
-        return encodeJson(await this.#roomFor(request));
-      case "presence":
-        return encodeJson(presentSince() ?? null);
-      default: {
-        const rest: never = request;
-        // Sent by a newer version.
-        throw new ConveyorError("unimplemented", `unknown request ${JSON.stringify(rest)}`);
-      }
-    }
-  }
 
   /** What the owner has of each span. Owners of older versions cannot say, and get all. */
   async offer(
@@ -75,7 +39,7 @@ export class Comparisons {
     if (!this.#isPossible) return spans.map(() => "missing");
     const offer = { sourceId, partition, epoch, spans: spans.map(packSpan) };
     if (owner === nodeId) return this.holdingsOf(offer);
-    return await holders.ask<Holding[]>(owner, { type: "offer", allOf, ...offer });
+    return await holders.call(owner, "offer", { allOf, ...offer });
   }
 
   /** Whether the owner has these records of an earlier owner, and a copy of them. */
@@ -118,15 +82,14 @@ export class Comparisons {
   ): Promise<NodeId | undefined> {
     const { nodeId, holders } = this.options;
     const askAll = async (totalBytes: number) => {
-      const request = { type: "room", sourceIds, owners: [...owners], totalBytes } as const;
+      const request = { sourceIds, owners: [...owners], totalBytes };
       const others = holders.present.filter((id) => !owners.has(id)).map(async (id) => {
-        const response = await holders.call(id, request, COPY_LIMITS.answerMs).catch(
-          unlessExpected,
-        );
-        return response === undefined ? [] : [{ id, ...decodeJson<Room>(response) }];
+        const room = await holders.call(id, "room", request, COPY_LIMITS.answerMs)
+          .catch(unlessExpected);
+        return room === undefined ? [] : [{ id, ...room }];
       });
       return [
-        { id: nodeId, ...await this.#roomFor(request) },
+        { id: nodeId, ...await this.roomFor(request) },
         ...(await Promise.all(others)).flat(),
       ];
     };
@@ -154,7 +117,7 @@ export class Comparisons {
     });
   }
 
-  async #roomFor({ sourceIds, owners, totalBytes }: RoomRequest): Promise<Room> {
+  async roomFor({ sourceIds, owners, totalBytes }: RoomRequest): Promise<Room> {
     const { plane, copyStore } = this.options;
     const sources = new Set(sourceIds);
     const sum = (copies: readonly StoredCopy[]) => copies.reduce((all, it) => all + it.bytes, 0);

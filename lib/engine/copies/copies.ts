@@ -1,9 +1,9 @@
-import { type Cancel, ConveyorError, NO_BYTES, type Revision } from "../../base/mod.ts";
+import { type Cancel, ConveyorError, type NodeId, type Revision } from "../../base/mod.ts";
 import { findPresence, getOwnership, PRESENCE_VERSION } from "../../cluster/state/mod.ts";
 import type { NewDeadLetter } from "../../cluster/storage/mod.ts";
 import { Claims } from "./ownership/claims.ts";
 import { HandOver, type HandOverOptions } from "./ownership/hand_over.ts";
-import { encodeJson } from "../store/notes.ts";
+import type { CopyRequestType, PeerHandlers } from "../peer_requests.ts";
 import { Comparisons } from "./comparisons.ts";
 import { CopyRecovery } from "./copy_recovery.ts";
 import { CopyStatus } from "./copy_status.ts";
@@ -15,12 +15,6 @@ import { LetterCopies } from "./letter_copies.ts";
 import { LetterRecovery } from "./letter_recovery.ts";
 import { LetterStore, type LetterStoreOptions } from "./letter_store.ts";
 import { LostKeys } from "./lost_keys.ts";
-import {
-  decodeCopyRequest,
-  encodeLetters,
-  encodeRefusals,
-  type LetterRequest,
-} from "./messages.ts";
 import { NodeHealth, type NodeHealthOptions } from "./node_health.ts";
 import { Offers } from "./offers.ts";
 import { OwnerDriver, type OwnerDriverOptions } from "./owner_driver.ts";
@@ -67,7 +61,8 @@ export class Copies {
     const copyStore = this.copyStore = new CopyStore(options);
     const letterStore = this.letterStore = new LetterStore(options);
     const placement = this.placement = new CopyPlacement({
-      ...{ ...options, holders },
+      ...options,
+      holders,
       isOwner: (partition) => this.driver.isOwner(partition),
     });
     const replayed = this.replayed = new ReplayedLetters({ ...options, letterStore });
@@ -86,7 +81,6 @@ export class Copies {
     const comparisons = this.comparisons = new Comparisons({
       ...parts,
       rangesOf: (partition) => this.driver.rangesOf(partition),
-      presentSince: () => this.#presentSince(),
     });
     const claims = this.claims = new Claims({
       ...parts,
@@ -110,13 +104,16 @@ export class Copies {
       takeBack: (id) => this.letterRecovery.takeBackLate(id),
     });
     const handOver = new HandOver({
-      ...{ ...parts, claims },
+      ...parts,
+      claims,
       isCopiedBy: (...offer) => comparisons.isCopiedBy(...offer),
     });
     const recovery = new CopyRecovery({ ...parts, claims, comparisons });
     this.#offers = new Offers({ ...parts, comparisons, recovery });
     const driver = this.driver = new OwnerDriver({
-      ...{ ...parts, epochs, letters },
+      ...parts,
+      epochs,
+      letters,
       records: new RecordCopies(parts),
       tasks: new Tasks({ ...parts, handOver, recovery }),
       onDependent: () => this.#upkeep.schedule(),
@@ -159,27 +156,36 @@ export class Copies {
     for (const part of [this.options.start, this.#upkeep, this.driver, this.claims]) part.stop();
   }
 
-  /** Answers a request of another node. Fails with ConveyorError `unavailable`. */
-  async handle(bytes: Uint8Array): Promise<Uint8Array> {
-    if (this.options.start.isStopped) {
-      throw new ConveyorError("unavailable", "the node is stopping");
-    }
-    const request = decodeCopyRequest(bytes);
-    switch (request.type) {
-      case "letters":
-        return await this.#handleLetters(request);
-      case "keys":
-        await this.copyStore.storeKeys(request.sourceId, request.keys);
-        return NO_BYTES;
-      case "records":
-        return encodeRefusals(
-          await this.copyStore.store(request.copies).finally(() => this.#upkeep.schedule()),
-        );
-      case "offer":
-        return encodeJson(await this.#offers.answer(request));
-      default:
-        return await this.comparisons.handle(request);
-    }
+  /** The handlers fail with ConveyorError `unavailable`. */
+  createHandlers(): PeerHandlers<CopyRequestType> {
+    const { copyStore, letterStore, comparisons, options: { start, plane } } = this;
+    const ifRunning = <In, Out>(handle: (request: In) => Out) => (request: In): Out => {
+      if (start.isStopped) throw new ConveyorError("unavailable", "the node is stopping");
+      return handle(request);
+    };
+    // A removed node runs on for a moment, and would bring back copies that were adopted.
+    const ifMember = <In extends { readonly origin: NodeId }, Out>(handle: (request: In) => Out) =>
+      ifRunning((request: In): Out => {
+        if (!plane.localState.removedNodes.has(request.origin)) return handle(request);
+        throw new ConveyorError("unavailable", `node ${request.origin} was removed`);
+      });
+    return {
+      records: ifRunning((all) => copyStore.store(all).finally(() => this.#upkeep.schedule())),
+      keys: ifRunning(({ sourceId, keys }) => copyStore.storeKeys(sourceId, keys)),
+      "letters/store": ifMember(letterStore.handlers["letters/store"]),
+      "letters/remove": ifMember(letterStore.handlers["letters/remove"]),
+      "letters/compare": ifMember(letterStore.handlers["letters/compare"]),
+      "letters/complete": ifMember(letterStore.handlers["letters/complete"]),
+      "letters/stages": ifRunning(letterStore.handlers["letters/stages"]),
+      "letters/digests": ifRunning(letterStore.handlers["letters/digests"]),
+      "letters/list": ifRunning(letterStore.handlers["letters/list"]),
+      inventory: ifRunning(({ origin, partitions }) => copyStore.inventory(origin, partitions)),
+      drop: ifRunning(({ origin, token, partitions }) => copyStore.drop(origin, token, partitions)),
+      offer: ifRunning((offer) => this.#offers.answer(offer)),
+      fetch: ifRunning(({ number, ...id }) => copyStore.find(id, BigInt(number))),
+      room: ifRunning((request) => comparisons.roomFor(request)),
+      presence: ifRunning(() => this.presentSince() ?? null),
+    };
   }
 
   /** What the store keeps of a dead letter during its replay. */
@@ -188,22 +194,6 @@ export class Copies {
     if (!isKnown || !this.placement.isOn) return [];
     this.#upkeep.schedule();
     return [this.replayed.keep(letter)];
-  }
-
-  async #handleLetters(request: LetterRequest): Promise<Uint8Array> {
-    const { origin } = request;
-    if (request.action === "list") {
-      return encodeLetters(
-        origin,
-        await this.letterStore.list(origin, request.stage, request.after),
-      );
-    }
-    // A removed node runs on for a moment, and would bring back copies that were adopted.
-    const isRead = request.action === "stages" || request.action === "digests";
-    if (!isRead && this.options.plane.localState.removedNodes.has(origin)) {
-      throw new ConveyorError("unavailable", `node ${origin} was removed`);
-    }
-    return encodeJson(await this.letterStore.handle(request) ?? null);
   }
 
   /** Finds damage by reading all that was on disk at the start, and repairs it from other disks. */
@@ -222,7 +212,8 @@ export class Copies {
     this.#verified = "all";
   }
 
-  #presentSince(): Revision | undefined {
+  /** The `since` of this node's presence; undefined while its copies must not count. */
+  presentSince(): Revision | undefined {
     const { nodeId, plane, start } = this.options;
     const presence = findPresence(plane.localState.presences, nodeId);
     const isPresent = start.isRunning && this.#verified === "all" && presence?.isAway !== true;

@@ -7,6 +7,7 @@ import {
   publicSourceOf,
 } from "../../cluster/state/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
+import { prepareCall } from "../peer_requests.ts";
 import type { Claims } from "./ownership/claims.ts";
 import type { RemotePush, RemotePushResult } from "./ownership/remote_push.ts";
 import type { StoredCopy } from "../store/recovery.ts";
@@ -16,7 +17,7 @@ import { salvage } from "./copy_index.ts";
 import type { CopyStore } from "./copy_store.ts";
 import { unlessExpected } from "./holders.ts";
 import { finishedKeysOf } from "./lost_keys.ts";
-import { type CopyContent, decodeContent, encodeCopyRequest } from "./messages.ts";
+import { type CopyContent, decodeContent } from "./messages.ts";
 import { groupCopies } from "./spans.ts";
 
 export type CopyRecoveryOptions = NodeParts & {
@@ -201,8 +202,8 @@ export class CopyRecovery {
     const sourceId = publicSourceOf(internalId);
     const keys = finishedKeysOf(buffer, sourceId);
     for (const all = [...keys]; all.length > 0;) {
-      const request = { type: "keys", sourceId, keys: all.splice(0, KEYS_PER_REQUEST) } as const;
-      await plane.callMember(owner, encodeCopyRequest(request));
+      const request = { sourceId, keys: all.splice(0, KEYS_PER_REQUEST) };
+      await prepareCall(plane, "keys", request)(owner);
     }
   }
 }

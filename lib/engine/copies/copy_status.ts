@@ -1,10 +1,10 @@
 import type { NodeId } from "../../base/mod.ts";
 import type { RecordBuffer, RunPart, SourceState } from "../buffer/mod.ts";
-import type { Holder } from "./core/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { isOnTwoDisks, PRESENCE_VERSION, publicSourceOf } from "../../cluster/state/mod.ts";
 import type { PipelineView } from "../routing/pipeline_view.ts";
 import type { Holders } from "./holders.ts";
+import type { Reliance } from "./messages.ts";
 import type { OwnerDriver } from "./owner_driver.ts";
 import type { CopyPlacement } from "./placement.ts";
 import type { ReplayedLetters } from "./replayed_letters.ts";
@@ -21,9 +21,6 @@ export type CopyStatusOptions = {
   /** Whether the node has read all that it had at its start. */
   readonly isVerified: () => boolean;
 };
-
-/** Records or dead letters that are on two disks only while these nodes run as this node knows them. */
-export type Reliance = { readonly holders: readonly Holder[]; readonly count: number };
 
 /** Says what of this node is on one disk, by pipeline. */
 export class CopyStatus {

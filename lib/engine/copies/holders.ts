@@ -2,10 +2,14 @@ import { ConveyorError, COPY_LIMITS, type Millis, type NodeId } from "../../base
 import type { Peer } from "./core/mod.ts";
 import { findPresence } from "../../cluster/state/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
-import { decodeJson } from "../store/notes.ts";
-import { type CopyRequest, encodeCopyRequest } from "./messages.ts";
+import {
+  type CopyRequestType,
+  prepareCall,
+  type RequestOf,
+  type ResponseOf,
+} from "../peer_requests.ts";
 
-export type HolderResponse = { readonly holder: NodeId; readonly response: Uint8Array };
+type HolderResponse<T> = { readonly holder: NodeId; readonly response: T };
 
 /** A request that has failed is repeated within this time, if it is still needed. */
 const RETRY_WITHIN_MS: Millis = 500;
@@ -56,11 +60,15 @@ export class Holders {
    * Resolves with the first response. If a node fails or is slow, the next one gets the request too. Fails
    * with ConveyorError `unavailable` if all have failed.
    */
-  async send(request: Uint8Array): Promise<HolderResponse> {
+  async send<T extends CopyRequestType>(
+    type: T,
+    request: RequestOf<T>,
+  ): Promise<HolderResponse<ResponseOf<T>>> {
     const { plane, timers } = this.options;
+    const call = prepareCall(plane, type, request);
     const all = this.present;
     const waiting = [...new Set([...all.filter((id) => id === this.#preferred), ...all])];
-    const { promise, resolve, reject } = Promise.withResolvers<HolderResponse>();
+    const { promise, resolve, reject } = Promise.withResolvers<HolderResponse<ResponseOf<T>>>();
     const abort = new AbortController();
     const errors: string[] = [];
     let cancelTimer = () => {};
@@ -75,7 +83,7 @@ export class Holders {
         return;
       }
       cancelTimer = timers.after(COPY_LIMITS.answerMs, askNext);
-      plane.callMember(holder, request, abort).then(
+      call(holder, abort).then(
         (response) => resolve({ holder, response }),
         (error: unknown) => {
           errors.push(`node ${holder}: ${error instanceof Error ? error.message : error}`);
@@ -88,7 +96,8 @@ export class Holders {
     askNext();
     try {
       const answered = await promise;
-      [this.#preferred, this.#failure] = [answered.holder, undefined];
+      this.#preferred = answered.holder;
+      this.#failure = undefined;
       return answered;
     } finally {
       this.#openRequests--;
@@ -97,22 +106,17 @@ export class Holders {
     }
   }
 
-  /** As `call`, for a response in JSON. */
-  async ask<T>(id: NodeId, request: CopyRequest): Promise<T> {
-    return decodeJson<T>(await this.call(id, request));
-  }
-
   /** Sends a request to one node. Fails with ConveyorError. */
-  async call(
+  async call<T extends CopyRequestType>(
     id: NodeId,
-    request: CopyRequest,
+    type: T,
+    request: RequestOf<T>,
     timeoutMs: Millis = COPY_LIMITS.catchUpMs,
-  ): Promise<Uint8Array> {
+  ): Promise<ResponseOf<T>> {
     const { plane, timers } = this.options;
     const timeout = new AbortController();
     const cancel = timers.after(timeoutMs, () => timeout.abort());
-    const response = plane.callMember(id, encodeCopyRequest(request), timeout);
-    return await response.finally(cancel);
+    return await prepareCall(plane, type, request)(id, timeout).finally(cancel);
   }
 
   #fail(errors: readonly string[]): ConveyorError {

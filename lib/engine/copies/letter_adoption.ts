@@ -1,11 +1,12 @@
 import { ConveyorError, COPY_LIMITS, type Millis, type NodeId } from "../../base/mod.ts";
 import type { NewDeadLetter } from "../../cluster/storage/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
+import type { RequestOf, ResponseOf } from "../peer_requests.ts";
 import { decodeDeadLetterInfo, letterIdOf } from "../store/dead_letter_info.ts";
 import type { Holders } from "./holders.ts";
-import { digestOf, type LetterDigests } from "./letter_digests.ts";
-import { type LetterStore, readStage } from "./letter_store.ts";
-import { decodeLetters, type LetterAction, type StageKey } from "./messages.ts";
+import { digestOf } from "./letter_digests.ts";
+import { type LetterRequestType, type LetterStore, readStage } from "./letter_store.ts";
+import type { StageKey } from "./messages.ts";
 import type { CopyPlacement } from "./placement.ts";
 import { isSuperseded } from "./superseded.ts";
 
@@ -16,8 +17,6 @@ export type LetterAdoptionOptions = NodeParts & {
   /** This node has more dead letters of its own. */
   readonly onLettersChanged: () => void;
 };
-
-type AskedAction = Exclude<LetterAction, { readonly action: "list" }>;
 
 /** The copies with the same digest that are of the newest epoch. */
 type Candidates = { readonly positions: number[]; readonly epoch: number };
@@ -54,7 +53,7 @@ export class LetterAdoption {
         for (const stage of letterStore.viewOf(origin).deadLetterCounts()) {
           await letterStore.adopt(origin, stage, await this.#findObsolete(origin, stage, replaced));
         }
-        await this.#ask(nodeId, origin, { action: "complete", removalCount: null });
+        await this.#ask(nodeId, "letters/complete", { origin, removalCount: null });
         onLettersChanged();
       }
       this.#silentSince.clear();
@@ -78,7 +77,7 @@ export class LetterAdoption {
     const { nodeId, holders, letterStore } = this.options;
     if (letterStore.viewOf(origin).deadLetterCounts().length === 0) return true;
     for (const id of holders.all.filter((id) => id < nodeId)) {
-      const stages = await this.#ask<StageKey[]>(id, origin, { action: "stages" });
+      const stages = await this.#ask(id, "letters/stages", { origin });
       if (stages !== undefined && stages.length > 0) return false;
     }
     return true;
@@ -90,7 +89,7 @@ export class LetterAdoption {
     const replaced = new Set<string>();
     if (letterStore.viewOf(origin).deadLetterCounts().length === 0) return replaced;
     for (const id of [nodeId, ...holders.all]) {
-      for (const stage of await this.#ask<StageKey[]>(id, origin, { action: "stages" }) ?? []) {
+      for (const stage of await this.#ask(id, "letters/stages", { origin }) ?? []) {
         for await (const { info } of this.#readCopies(id, origin, stage)) {
           const { replaces } = decodeDeadLetterInfo(info);
           if (replaces !== undefined) replaced.add(replaces);
@@ -110,9 +109,7 @@ export class LetterAdoption {
     for (let after: number | undefined = 0; after !== undefined;) {
       const letters: readonly NewDeadLetter[] = id === nodeId
         ? await letterStore.list(origin, stage, after)
-        : decodeLetters(
-          await holders.call(id, { type: "letters", origin, action: "list", stage, after }),
-        );
+        : (await holders.call(id, "letters/list", { origin, stage, after })).letters;
       yield* letters;
       after = letters.at(-1)?.position;
     }
@@ -152,8 +149,8 @@ export class LetterAdoption {
     }
     for (const id of [nodeId, ...holders.all]) {
       for (let after: number | null = 0; after !== null && missing.size > 0;) {
-        const action: AskedAction = { action: "digests", stage, after };
-        const page: LetterDigests | undefined = await this.#ask(id, origin, action);
+        const request: RequestOf<"letters/digests"> = { origin, stage, after };
+        const page = await this.#ask(id, "letters/digests", request);
         for (const { digest, epoch, isFinal, replaces } of page?.letters ?? []) {
           const older = positions.get(replaces);
           if (older !== undefined) obsolete.add(older);
@@ -171,16 +168,15 @@ export class LetterAdoption {
   }
 
   /** Undefined if the node is absent: it compares its copies when it returns. */
-  async #ask<T>(
+  async #ask<T extends LetterRequestType>(
     id: NodeId,
-    origin: NodeId,
-    action: AskedAction,
-  ): Promise<T | undefined> {
+    type: T,
+    request: RequestOf<T>,
+  ): Promise<ResponseOf<T> | undefined> {
     const { nodeId, plane, clock, holders, letterStore } = this.options;
-    const request = { type: "letters", origin, ...action } as const;
-    if (id === nodeId) return await letterStore.handle(request) as T;
+    if (id === nodeId) return await letterStore.handlers[type](request);
     try {
-      const response = await holders.ask<T>(id, request);
+      const response = await holders.call(id, type, request);
       this.#silentSince.delete(id);
       return response;
     } catch (error) {

@@ -10,16 +10,11 @@ import {
   type Portion,
   type Span,
 } from "./core/mod.ts";
-import {
-  type DeadLetterCount,
-  type DeadLetterKey,
-  type NewDeadLetter,
-  originOfCopy,
-} from "../../cluster/storage/mod.ts";
+import { type DeadLetterKey, type NewDeadLetter, originOfCopy } from "../../cluster/storage/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
 import { type Holders, unlessExpected } from "./holders.ts";
 import { PAGE_LETTERS, readStage } from "./letter_store.ts";
-import { encodeCopyRequest, type LetterAction, type StageKey } from "./messages.ts";
+import type { StageKey } from "./messages.ts";
 import { FAILED, type Sent } from "./record_copies.ts";
 import type { ReplayedLetters } from "./replayed_letters.ts";
 
@@ -114,23 +109,18 @@ export class LetterCopies {
       if (letters.length === 0) return { holder: undefined, done, hasFailed: false };
       // A holder would store a dead letter of both logs twice.
       const distinct = [...new Map(letters.map((it) => [it.position, it])).values()];
-      const request = encodeCopyRequest({
-        type: "letters",
-        origin,
-        action: "store",
-        letters: distinct,
-      });
-      return { holder: (await holders.send(request)).holder, done, hasFailed: false };
+      const { holder } = await holders.send("letters/store", { origin, letters: distinct });
+      return { holder, done, hasFailed: false };
     }).catch((error: unknown) => unlessExpected(error) ?? FAILED);
   }
 
   /** The spans in which the node has a copy of every dead letter. */
   async compare(id: NodeId, logs: readonly LogEpoch[]): Promise<Portion[]> {
-    const { store, replayed, takeBack } = this.options;
+    const { nodeId: origin, holders, store, replayed, takeBack } = this.options;
     const portion = logs.find(({ log }) => log === LETTERS);
     try {
       if (portion === undefined || await takeBack(id)) return [];
-      if ((await this.#call<StageKey[]>(id, { action: "stages" })).length === 0) return [];
+      if ((await holders.call(id, "letters/stages", { origin })).length === 0) return [];
       // One that is being written may be in no page.
       const [firstNew] = this.#new.values().next().value ?? [];
       const last = (firstNew?.position ?? store.nextDeadLetterPosition()) - 1;
@@ -155,23 +145,27 @@ export class LetterCopies {
   }
 
   async #tidy(id: NodeId, isHolder: boolean): Promise<"clean" | "notified" | "failed"> {
-    const { plane, store, replayed, getState, isAdopting, takeBack } = this.options;
+    const { nodeId: origin, plane, store, holders } = this.options;
+    const { replayed, getState, isAdopting, takeBack } = this.options;
     // In the turn of the effect, so these are the nodes that the core knows.
     const { removalCount } = plane.localState.removedNodes;
     // Its copies may be the only ones.
     if (await takeBack(id)) return "failed";
     const isComplete = isHolder && !isAdopting();
-    await this.#call(id, { action: "complete", removalCount: isComplete ? removalCount : null });
+    await holders.call(id, "letters/complete", {
+      origin,
+      removalCount: isComplete ? removalCount : null,
+    });
     if (isHolder && !isComplete) return "failed";
     const mayDelete = () =>
       this.areReplaysFinished && replayed.isEmpty && getState().holders !== undefined;
     while (getState().holders?.[0] === id && this.#removed.length > 0 && mayDelete()) {
       const [removed, keys] = [this.#removed, this.#removed.slice(0, PAGE_LETTERS)];
-      await this.#inTurn(() => this.#call(id, { action: "remove", keys }));
+      await this.#inTurn(() => holders.call(id, "letters/remove", { origin, keys }));
       removed.splice(0, keys.length);
     }
     let isClean = true;
-    for (const stage of await this.#call<DeadLetterCount[]>(id, { action: "stages" })) {
+    for (const stage of await holders.call(id, "letters/stages", { origin })) {
       const { pipelineId, stageId } = stage;
       const keepsOthers = () => !(isClean &&= mayDelete() && (isHolder || getState().mayDrain(id)));
       const own = replayed.withOwn.deadLetterCounts()
@@ -191,6 +185,7 @@ export class LetterCopies {
     listsOwn = true,
   ): Promise<number[]> {
     const stage = { pipelineId, stageId };
+    const { nodeId: origin, holders } = this.options;
     const missing: number[] = [];
     for (let after = 0; after < last;) {
       // No dead letter is copied between the reading of a page and its comparison.
@@ -199,7 +194,7 @@ export class LetterCopies {
         const { letters, upTo } = await this.#readPage(listsOwn ? [stage] : [], after, last);
         const checksums = letters.map(({ position, info }) => [position, crc32(info)] as const);
         const page = { ...stage, after, upTo, checksums, keepsOthers: keptBefore || keepsOthers() };
-        missing.push(...await this.#call<number[]>(id, { action: "compare", page }));
+        missing.push(...await holders.call(id, "letters/compare", { origin, page }));
         return upTo;
       });
     }
@@ -217,11 +212,6 @@ export class LetterCopies {
       }
     }
     return page;
-  }
-
-  #call<T>(id: NodeId, action: LetterAction): Promise<T> {
-    const { holders, nodeId } = this.options;
-    return holders.ask<T>(id, { type: "letters", origin: nodeId, ...action });
   }
 
   #inTurn<T>(task: () => Promise<T>): Promise<T> {

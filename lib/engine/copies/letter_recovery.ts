@@ -12,7 +12,7 @@ import { decodeDeadLetterInfo } from "../store/dead_letter_info.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
 import { type Holders, unlessExpected } from "./holders.ts";
 import { readStage } from "./letter_store.ts";
-import { decodeLetters, type StageKey } from "./messages.ts";
+import type { StageKey } from "./messages.ts";
 import type { NodeHealth } from "./node_health.ts";
 import type { CopyPlacement } from "./placement.ts";
 import { isSuperseded } from "./superseded.ts";
@@ -131,7 +131,7 @@ export class LetterRecovery {
   async #takeFrom(id: NodeId, known: number): Promise<number> {
     const { nodeId: origin, plane, store, holders, placement } = this.options;
     let count = 0;
-    const stages = await holders.ask<StageKey[]>(id, { type: "letters", origin, action: "stages" });
+    const stages = await holders.call(id, "letters/stages", { origin });
     for (const stage of stages) {
       for (let after = known;;) {
         const letters = await this.#list(id, stage, after);
@@ -164,9 +164,7 @@ export class LetterRecovery {
   ): Promise<readonly NewDeadLetter[]> {
     const { nodeId: origin, holders } = this.options;
     const stage = { pipelineId, stageId };
-    return decodeLetters(
-      await holders.call(id, { type: "letters", origin, action: "list", stage, after }),
-    );
+    return (await holders.call(id, "letters/list", { origin, stage, after })).letters;
   }
 
   async #infoAt({ pipelineId, stageId, position }: DeadLetterKey): Promise<Uint8Array | undefined> {

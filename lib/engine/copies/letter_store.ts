@@ -20,12 +20,13 @@ import {
   REPLAYED,
   type StoredDeadLetter,
 } from "../../cluster/storage/mod.ts";
+import type { PeerHandlers, RequestType } from "../peer_requests.ts";
 import type { DeadLetterIndex } from "../store/dead_letter_index.ts";
 import { decodeDeadLetterInfo } from "../store/dead_letter_info.ts";
 import { encodeJson, NOTE_KEYS } from "../store/notes.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
 import { digestOf, type LetterDigest, type LetterDigests } from "./letter_digests.ts";
-import type { LetterPage, LetterRequest, StageKey } from "./messages.ts";
+import type { LetterPage, StageKey } from "./messages.ts";
 
 export type LetterStoreOptions = {
   readonly store: RecordStore;
@@ -34,6 +35,8 @@ export type LetterStoreOptions = {
   readonly deadLetterIndex: DeadLetterIndex;
   readonly completeLetters: ReadonlyMap<number, number>;
 };
+
+export type LetterRequestType = Extract<RequestType, `letters/${string}`>;
 
 /** Dead letters per read. They are all in memory at the same time. */
 export const READ_COUNT = 20;
@@ -78,30 +81,21 @@ export class LetterStore {
     };
   }
 
-  /** Returns a value for JSON. Fails with ConveyorError `unavailable`. */
-  handle(request: Exclude<LetterRequest, { readonly action: "list" }>): Promise<unknown> {
-    const { origin } = request;
-    // A node that starts needs the answer, also while a write waits for this disk.
-    if (request.action === "stages") return Promise.resolve(this.viewOf(origin).deadLetterCounts());
-    return this.#exclusively(async () => {
-      switch (request.action) {
-        case "store":
-          return await this.#store(origin, request.letters);
-        case "remove":
-          return await this.#remove(origin, request.keys);
-        case "compare":
-          return await this.#compare(origin, request.page);
-        case "digests":
-          return await this.#digests(request.stage, request.after);
-        case "complete":
-          return await this.#setComplete(origin, request.removalCount ?? undefined);
-        default: {
-          const rest: never = request;
-          return rest;
-        }
-      }
-    });
-  }
+  /** They fail with ConveyorError `unavailable`. */
+  readonly handlers: PeerHandlers<LetterRequestType> = {
+    // A node that starts needs these two answers, also while a write waits for this disk.
+    "letters/stages": ({ origin }) => this.viewOf(origin).deadLetterCounts(),
+    "letters/list": async ({ origin, stage, after }) => ({
+      origin,
+      letters: await this.list(origin, stage, after),
+    }),
+    "letters/store": ({ origin, letters }) => this.#exclusively(() => this.#store(origin, letters)),
+    "letters/remove": ({ origin, keys }) => this.#exclusively(() => this.#remove(origin, keys)),
+    "letters/compare": ({ origin, page }) => this.#exclusively(() => this.#compare(origin, page)),
+    "letters/digests": ({ stage, after }) => this.#exclusively(() => this.#digests(stage, after)),
+    "letters/complete": ({ origin, removalCount }) =>
+      this.#exclusively(() => this.#setComplete(origin, removalCount ?? undefined)),
+  };
 
   /** The next copies of a stage. A damaged one has an empty payload. */
   async list(origin: NodeId, stage: StageKey, after: number): Promise<NewDeadLetter[]> {

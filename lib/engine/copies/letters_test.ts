@@ -77,11 +77,9 @@ Deno.test("after a removal, dead letters count as copied only once their node ca
   const uncopied = () => test.node(1).router.copies.status.countUncopied().get("p") ?? 0;
   const { letterStore } = test.node(2).router.copies;
   const notice = Promise.withResolvers<void>();
-  const handle = letterStore.handle.bind(letterStore);
-  letterStore.handle = async (request) => {
-    if (request.action === "complete") await notice.promise;
-    return await handle(request);
-  };
+  const handle = letterStore.handlers["letters/complete"];
+  const delayed: typeof handle = (request) => notice.promise.then(() => handle(request));
+  Object.assign(letterStore.handlers, { "letters/complete": delayed });
   test.kill(4);
   await test.remove(4);
   await test.time.advance(1_000);

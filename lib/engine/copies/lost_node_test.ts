@@ -5,7 +5,6 @@ import { isOnTwoDisks } from "../../cluster/state/mod.ts";
 import { RecordSelection } from "../dead_letters/record_selection.ts";
 import { sequences } from "../fixtures_test.ts";
 import { TestCluster } from "./ownership/fixtures_test.ts";
-import { decodeRefusals, encodeCopyRequest } from "./messages.ts";
 
 const TAKEOVER_MS = 13_000;
 
@@ -95,8 +94,8 @@ Deno.test("a holder refuses the copies of an owner that was replaced", async () 
   const send = async (epoch: number) => {
     const head = { sourceId: "src", partition: 0, epoch, first: 2n, last: 2n, count: 1 };
     const copy = { head, content: Uint8Array.of(1) };
-    const response = await copies.handle(encodeCopyRequest({ type: "records", copies: [copy] }));
-    return { refused: decodeRefusals(response).size, stored: disk.items.size };
+    const refusals = await copies.createHandlers().records([copy]);
+    return { refused: refusals.length, stored: disk.items.size };
   };
   assert.deepEqual(await send(replaced), { refused: 1, stored: 0 });
   assert.deepEqual(await send(epochOf()), { refused: 0, stored: 1 });

@@ -6,7 +6,7 @@ import type { NodeParts } from "../node_parts.ts";
 import type { Comparisons } from "./comparisons.ts";
 import type { CopyRecovery } from "./copy_recovery.ts";
 import type { CopyStore } from "./copy_store.ts";
-import type { ComparisonRequest, Holding } from "./messages.ts";
+import type { Holding, Offer } from "./messages.ts";
 import { unpackSpan } from "./spans.ts";
 
 export type OffersOptions = NodeParts & {
@@ -16,8 +16,6 @@ export type OffersOptions = NodeParts & {
   /** More of its records can be delivered. */
   readonly onOwned: (partition: Partition) => void;
 };
-
-type Offer = Extract<ComparisonRequest, { readonly type: "offer" }>;
 
 /** By node, the lowest number that it has and the owner may lack. */
 type Lacks = { readonly epoch: Revision; readonly from: Map<NodeId, bigint> };

@@ -5,7 +5,6 @@ import type { NodeParts } from "../node_parts.ts";
 import { findLog, idOf } from "./ownership/partition_queue.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
 import { type Holders, unlessExpected } from "./holders.ts";
-import { decodeRefusals, encodeCopyRequest, type Inventory } from "./messages.ts";
 import type { NodeStart } from "./node_start.ts";
 import { readCopies } from "./read_copies.ts";
 import { hasAll, packSpan, unpackSpan } from "./spans.ts";
@@ -34,12 +33,10 @@ export class RecordCopies {
     try {
       const { copies, logs, done } = await readCopies(writer, buffer, portions, hasIndex);
       if (copies.length === 0) return { holder: undefined, done, hasFailed: false };
-      const { holder, response } = await holders.send(
-        encodeCopyRequest({ type: "records", copies }),
-      );
+      const { holder, response } = await holders.send("records", copies);
       this.#hasFailed = false;
       // The holder knows that their epochs have ended, and this node does not yet.
-      const refused = new Set(Array.from(decodeRefusals(response), (i) => logs[i]));
+      const refused = new Set(response.map((i) => logs[i]));
       return {
         holder,
         done: done.filter(({ log }) => !refused.has(log)),
@@ -61,7 +58,7 @@ export class RecordCopies {
     const asked = logs.filter(({ log }) => findLog(buffer, log)?.numbered.isEmpty === false);
     const partitions = asked.map(({ log, epoch }) => ({ ...idOf(log), epoch }));
     const inventory = asked.length === 0 ? undefined : await holders
-      .ask<Inventory>(id, { type: "inventory", origin, partitions }).catch(unlessExpected);
+      .call(id, "inventory", { origin, partitions }).catch(unlessExpected);
     this.#listings.set(id, inventory?.token ?? "");
     return asked.map(({ log, epoch }, i) => {
       const [partition, spans = []] = [findLog(buffer, log), inventory?.spans[i]?.map(unpackSpan)];
@@ -78,6 +75,6 @@ export class RecordCopies {
       spans: spans.map(packSpan),
     }));
     const token = this.#listings.get(id) ?? "";
-    holders.ask(id, { type: "drop", origin, token, partitions }).catch(unlessExpected);
+    holders.call(id, "drop", { origin, token, partitions }).catch(unlessExpected);
   }
 }

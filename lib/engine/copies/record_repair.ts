@@ -147,8 +147,8 @@ export class RecordRepair {
       const waiting = holders.all.filter((it) => !asked.has(it) && !health.isGone(it));
       if (featureVersion < PRESENCE_VERSION || waiting.length === 0) break;
       for (const holder of waiting) {
-        const request = { type: "fetch", ...id, number: `${number}` } as const;
-        const content = await holders.call(holder, request).catch(unlessExpected);
+        const request = { ...id, number: `${number}` };
+        const content = await holders.call(holder, "fetch", request).catch(unlessExpected);
         if (content !== undefined && content.length > 0) return recordsOfCopy(content);
         if (content !== undefined) asked.add(holder);
       }

@@ -1,9 +1,9 @@
 /** Ends the push of a client that waits for an answer, when its records cannot be stored. */
-import { Buffer } from "node:buffer";
 import { ConveyorError, RECORD_LIMITS, type Timers } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { getOwnership, type PartitionId } from "../../cluster/state/mod.ts";
 import type { PushClient, PushResult } from "../intake/push.ts";
+import { prepareCall } from "../peer_requests.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { unlessAborted } from "../unless_aborted.ts";
 import type { RecordBatch } from "../wire/record_batch.ts";
@@ -89,8 +89,8 @@ async function findObstacle(
   if (leaderId === undefined) return "the cluster has no leader, so no second disk can be used";
   const stored = { sourceId: placement.sourceOfUnnumbered(sourceId), partition };
   const { owner = records.nodeId } = getOwnership(plane.localState, stored);
-  const reason = owner === records.nodeId ? records.diskProblem?.reason : Buffer.from(
-    await plane.callMember(owner, Buffer.from(JSON.stringify({ type: "copy_problem" })), {}),
-  ).toString();
+  const reason = owner === records.nodeId
+    ? records.diskProblem?.reason
+    : await prepareCall(plane, "copy_problem", {})(owner);
   return reason ? `node ${owner}: ${reason}` : "";
 }

@@ -100,7 +100,7 @@ export function joinEvents(events: readonly Uint8Array[]): Buffer {
   return writer.finish();
 }
 
-export function splitEvents(bytes: Uint8Array): Uint8Array[] {
+export function splitEvents(bytes: Uint8Array): readonly Uint8Array[] {
   const reader = new ProtobufReader(bytes);
   const events: Uint8Array[] = [];
   while (!reader.isAtEnd) {

@@ -22,7 +22,7 @@ export const ENGINE: Layers = {
     ],
     packages: ["@grpc/grpc-js"],
     subfolders: {
-      wire: { purpose: "Codecs of records, batches and service messages", folders: [] },
+      wire: { purpose: "Codecs of records, batches and messages", folders: [] },
       routing: { purpose: "Stages that a record enters next", folders: ["wire", "taps"] },
       store: { purpose: "Contents of the record store, recovery and repair", folders: ["wire"] },
       progress: { purpose: "Committed offsets and watermarks", folders: ["store"] },
@@ -72,7 +72,7 @@ export const ENGINE: Layers = {
         ],
       },
     },
-    shared: ["node_parts.ts", "record_router.ts", "unless_aborted.ts"],
+    shared: ["node_parts.ts", "peer_requests.ts", "record_router.ts", "unless_aborted.ts"],
   }),
   "engine/buffer": pure({
     purpose: "Queues of record references, credits, backpressure, retries",

@@ -128,12 +128,10 @@ export const STORE_MUTANTS: readonly RecordPathMutant[] = [
     foundBy: [CHECKS.loss],
     apply: () =>
       withoutCopies(
-        patch(MemberRequestHandler.prototype, "handle", (original) =>
-          async function (request) {
-            const response = await original.call(this, request);
-            if (request.type !== "retire") return response;
-            const { deadLetters } = JSON.parse(new TextDecoder().decode(response));
-            return new TextEncoder().encode(JSON.stringify({ deadLetters }));
+        patch(MemberRequestHandler.prototype, "retire", (original) =>
+          async function (successors) {
+            const { deadLetters } = await original.call(this, successors);
+            return { deadLetters };
           }),
       ),
   },

@@ -6,16 +6,16 @@ import { VirtualTime } from "../../../../tests/support/virtual_time.ts";
 import { FEATURE_VERSION, internalSourceOf } from "../../../cluster/state/mod.ts";
 import { batchOf, statusesOf, TestNode, type TestRecord } from "../../fixtures_test.ts";
 import type { ResumedOffsets } from "../../intake/push.ts";
-import { isCopyRequest } from "../messages.ts";
-import { handlePush } from "./remote_push.ts";
+import { answerPeer } from "../../peer_requests.ts";
 
 export class ClusterNode extends TestNode {
   constructor(readonly member: MemberPlane) {
     super(member, member.id);
     member.handleMemberCalls((request) =>
-      isCopyRequest(request)
-        ? this.router.copies.handle(request)
-        : handlePush(request, (push) => this.router.pushes.acceptForwarded(push))
+      answerPeer({
+        ...this.router.copies.createHandlers(),
+        push: (push) => this.router.pushes.acceptForwarded(push),
+      }, request)
     );
   }
 

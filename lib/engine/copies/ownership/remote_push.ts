@@ -1,10 +1,9 @@
 /** Records that one node forwards to another, and the response. */
-import { Buffer } from "node:buffer";
-import type { NodeId } from "../../../base/mod.ts";
+import { NO_BYTES } from "../../../base/mod.ts";
 import type { Backpressure } from "../../buffer/mod.ts";
-import type { ControlPlane } from "../../../cluster/node/api.ts";
 import type { HandedOver } from "../../intake/intake.ts";
 import type { ResultRange } from "../../intake/push.ts";
+import * as c from "../../wire/peer_codecs.ts";
 
 /** Older versions ignore the fields of `HandedOver`. */
 export type RemotePush = HandedOver & {
@@ -30,25 +29,6 @@ export type RemotePushResult = {
 
 type Resumed = readonly (readonly [partition: number, offset: string])[];
 
-const HEADER_BYTES = 4;
-
-/** A header in JSON behind its length, then `body`. */
-export function encodeWithHeader(header: unknown, body: Uint8Array): Buffer {
-  const json = Buffer.from(JSON.stringify(header));
-  const bytes = Buffer.allocUnsafe(HEADER_BYTES + json.length + body.length);
-  bytes.writeUInt32BE(json.length);
-  bytes.set(json, HEADER_BYTES);
-  bytes.set(body, HEADER_BYTES + json.length);
-  return bytes;
-}
-
-export function decodeWithHeader<T>(bytes: Uint8Array): { header: T; body: Uint8Array } {
-  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  const end = HEADER_BYTES + buffer.readUInt32BE();
-  const header = JSON.parse(buffer.toString("utf8", HEADER_BYTES, end)) as T;
-  return { header, body: bytes.subarray(end) };
-}
-
 function encodeResumed(resumed: RemotePush["resumed"]): Resumed {
   return resumed.map(([partition, offset]) => [partition, `${offset}`]);
 }
@@ -57,33 +37,21 @@ function decodeResumed(resumed: Resumed): RemotePush["resumed"] {
   return resumed.map(([partition, offset]) => [partition, BigInt(offset)]);
 }
 
-type PushHeader = Omit<RemotePush, "batch" | "resumed"> & { readonly resumed: Resumed };
+export const PUSH: c.RequestCodec<RemotePush> = c.packed(
+  c.encodeAsPush,
+  ({ batch, resumed, ...rest }: RemotePush) => ({
+    fields: { resumed: encodeResumed(resumed), ...rest },
+    parts: [batch],
+  }),
+  ({ fields, parts: [batch = NO_BYTES] }) => ({
+    ...fields,
+    batch,
+    resumed: decodeResumed(fields.resumed),
+  }),
+);
 
-type PushResponse = Omit<RemotePushResult, "resumed"> & { readonly resumed: Resumed };
-
-/** Sends pushes to other nodes. Fails with ConveyorError. */
-export function callPush(
-  plane: Pick<ControlPlane, "callMember">,
-): (owner: NodeId, push: RemotePush) => Promise<RemotePushResult> {
-  return async (owner, { batch, resumed, ...rest }) => {
-    const header: PushHeader = { resumed: encodeResumed(resumed), ...rest };
-    const bytes = await plane.callMember(owner, encodeWithHeader(header, batch));
-    const response = JSON.parse(Buffer.from(bytes).toString()) as PushResponse;
-    return { ...response, resumed: decodeResumed(response.resumed) };
-  };
-}
-
-/** Whether a request of another node is a push; the others are JSON. */
-export function isPush(request: Uint8Array): boolean {
-  return request[0] === 0;
-}
-
-export async function handlePush(
-  request: Uint8Array,
-  accept: (push: RemotePush) => Promise<RemotePushResult>,
-): Promise<Uint8Array> {
-  const { header, body: batch } = decodeWithHeader<PushHeader>(request);
-  const result = await accept({ ...header, batch, resumed: decodeResumed(header.resumed) });
-  const response: PushResponse = { ...result, resumed: encodeResumed(result.resumed) };
-  return Buffer.from(JSON.stringify(response));
-}
+export const PUSH_RESULT: c.Codec<RemotePushResult> = c.converted(
+  c.json<Omit<RemotePushResult, "resumed"> & { readonly resumed: Resumed }>(),
+  (result) => ({ ...result, resumed: encodeResumed(result.resumed) }),
+  (sent) => ({ ...sent, resumed: decodeResumed(sent.resumed) }),
+);

@@ -1,0 +1,83 @@
+/** What nodes exchange as JSON about their statistics and dead letters. */
+import { Buffer } from "node:buffer";
+import type { Millis, NodeId } from "../../base/mod.ts";
+import type { DeadLetterCount, DeadLetterKey } from "../../cluster/storage/mod.ts";
+import { decodeRecordId } from "../../model/record/mod.ts";
+import type { DeadLetterFilter, DeadLetterRange } from "../dead_letters/dead_letter_manager.ts";
+import { RecordSelection, type SelectedRecord } from "../dead_letters/record_selection.ts";
+
+/** Version and resources of a node. */
+export type NodeUsage = {
+  readonly nodeId: NodeId;
+  readonly version: string;
+  /** Memory of the process. */
+  readonly memoryBytes: number;
+  /** Of the file system with the data directory. */
+  readonly diskFreeBytes: number;
+  readonly diskTotalBytes: number;
+  /** Undefined from nodes that don't know the field. */
+  readonly deadLetters?: number | undefined;
+  /** Undefined if it has none that other hosts can use, and from nodes that don't know the field. */
+  readonly httpUrl?: string | undefined;
+};
+
+/** As `router.WaitingRecord`. */
+export type WaitingRecord = {
+  /** In base64. */
+  readonly record: string;
+  readonly nodeId: NodeId;
+  /** Wall-clock time. */
+  readonly since: Millis;
+  readonly isTruncated: boolean;
+  readonly stageId: string;
+};
+
+/** The copies that a node has of the dead letters of another. */
+export type CopiedLetters = {
+  readonly counts: readonly DeadLetterCount[];
+  /** Whether it has all. That holds until `removalCount` rises. */
+  readonly isComplete: boolean;
+  readonly removalCount: number;
+};
+
+/** A record of a `SelectedRecord`, in base64. */
+type EncodedRecord = {
+  readonly id: string;
+  readonly record?: string | undefined;
+  readonly checksum?: number | undefined;
+};
+
+type Selection = {
+  readonly filter: DeadLetterFilter;
+  /** Null for all. */
+  readonly records: readonly EncodedRecord[] | null;
+};
+
+export type ListRequest = Selection & {
+  /** The absent node whose copies are listed instead of its own. */
+  readonly origin?: NodeId;
+  readonly after: DeadLetterKey | null;
+  readonly limit: number;
+};
+
+export type ChangeRequest = Selection & { readonly range: DeadLetterRange };
+
+export function encodeSelection(
+  records: readonly SelectedRecord[] | undefined,
+): readonly EncodedRecord[] | null {
+  return records?.map(({ id, record, checksum }) => ({
+    checksum,
+    id: Buffer.from(id).toString("base64"),
+    record: record && Buffer.from(record).toString("base64"),
+  })) ?? null;
+}
+
+export function decodeSelection(records: readonly EncodedRecord[] | null): RecordSelection {
+  return new RecordSelection(
+    records?.map(({ id, record, checksum }) => ({
+      checksum,
+      id: decodeRecordId(Buffer.from(id, "base64")),
+      record: record === undefined ? undefined : Buffer.from(record, "base64"),
+    })),
+  );
+}

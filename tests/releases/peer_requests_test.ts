@@ -1,0 +1,45 @@
+// Released nodes send and expect these bytes. If a test fails, fix the code, not the bytes.
+
+import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
+import { join } from "@std/path";
+import { nodeId } from "../../lib/base/mod.ts";
+import { answerPeer, prepareCall, type RequestType } from "../../lib/engine/peer_requests.ts";
+import { PEER_SAMPLES } from "./peer_samples.ts";
+import { DIR } from "./release.ts";
+
+/** One character per byte. */
+const RECORDED: Record<RequestType, { readonly request: string; readonly response: string }> = JSON
+  .parse(Deno.readTextFileSync(join(DIR, "peer_bytes.json")));
+
+const toBytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, "latin1"));
+const toText = (bytes: Uint8Array): string => Buffer.from(bytes).toString("latin1");
+
+for (const type of Object.keys({ ...RECORDED, ...PEER_SAMPLES }) as RequestType[]) {
+  Deno.test(`${type} is sent and answered with the recorded bytes`, async () => {
+    const [request, response] = PEER_SAMPLES[type];
+    const recorded = RECORDED[type];
+    const callMember = (_: unknown, sent: Uint8Array) => {
+      assert.equal(toText(sent), recorded.request);
+      return Promise.resolve(toBytes(recorded.response));
+    };
+    const received = await prepareCall({ callMember }, type, request)(nodeId(1));
+    // The clone of a Buffer is a Uint8Array.
+    assert.deepEqual(structuredClone(received), response);
+
+    const handle = (decoded: unknown) => {
+      assert.deepEqual(decoded, request);
+      return response;
+    };
+    const answer = await answerPeer({ [type]: handle }, toBytes(recorded.request));
+    assert.equal(toText(answer), recorded.response);
+  });
+}
+
+Deno.test("unknown and malformed requests are refused", async () => {
+  for (const type of ["newer", "constructor"]) {
+    const request = toBytes(JSON.stringify({ type }));
+    await assert.rejects(answerPeer({}, request), { code: "unimplemented" });
+  }
+  await assert.rejects(answerPeer({}, toBytes("{")), { code: "invalid_argument" });
+});
