@@ -10,7 +10,7 @@ import {
 import type { NodeParts } from "../node_parts.ts";
 import type { StoredCopy } from "../store/recovery.ts";
 import type { CopyStore } from "./copy_store.ts";
-import { type Holders, unlessExpected } from "./holders.ts";
+import { type Holders, ignoreConveyorError } from "./holders.ts";
 import type { Holding, PartitionSpans, Room, RoomRequest } from "./messages.ts";
 import { type CountedSpan, hasAll, packSpan, unpackSpan } from "./spans.ts";
 
@@ -85,7 +85,7 @@ export class Comparisons {
       const request = { sourceIds, owners: [...owners], totalBytes };
       const others = holders.present.filter((id) => !owners.has(id)).map(async (id) => {
         const room = await holders.call(id, "room", request, COPY_LIMITS.answerMs)
-          .catch(unlessExpected);
+          .catch(ignoreConveyorError);
         return room === undefined ? [] : [{ id, ...room }];
       });
       return [

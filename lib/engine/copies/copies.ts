@@ -9,7 +9,7 @@ import { CopyRecovery } from "./copy_recovery.ts";
 import { CopyStatus } from "./copy_status.ts";
 import { CopyStore, type CopyStoreOptions } from "./copy_store.ts";
 import { Epochs, type EpochsOptions } from "./epochs.ts";
-import { Holders, unlessExpected } from "./holders.ts";
+import { Holders, ignoreConveyorError } from "./holders.ts";
 import { LetterAdoption } from "./letter_adoption.ts";
 import { LetterCopies } from "./letter_copies.ts";
 import { LetterRecovery } from "./letter_recovery.ts";
@@ -199,7 +199,7 @@ export class Copies {
   /** Finds damage by reading all that was on disk at the start, and repairs it from other disks. */
   async #verify(): Promise<void> {
     const { start, logger } = this.options;
-    if (start.revision > 0) await this.letterRecovery.repair().catch(unlessExpected);
+    if (start.revision > 0) await this.letterRecovery.repair().catch(ignoreConveyorError);
     this.#verified = "letters";
     if (start.revision > 0) {
       await this.recordRepair.verify();

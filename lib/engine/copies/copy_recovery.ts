@@ -15,7 +15,7 @@ import { decodeBatch } from "../wire/record_batch.ts";
 import type { Comparisons } from "./comparisons.ts";
 import { salvage } from "./copy_index.ts";
 import type { CopyStore } from "./copy_store.ts";
-import { unlessExpected } from "./holders.ts";
+import { ignoreConveyorError } from "./holders.ts";
 import { finishedKeysOf } from "./lost_keys.ts";
 import { type CopyContent, decodeContent } from "./messages.ts";
 import { groupCopies } from "./spans.ts";
@@ -49,7 +49,7 @@ export class CopyRecovery {
         ids.filter((id) => copyStore.has(id)),
         ids.filter((id) => !copyStore.has(id)),
       ];
-      await claims.findOwners(held, () => false).catch(unlessExpected);
+      await claims.findOwners(held, () => false).catch(ignoreConveyorError);
       return empty;
     }));
     return done.flat();
@@ -61,14 +61,14 @@ export class CopyRecovery {
   ): Promise<PartitionEpoch[]> {
     const done: PartitionEpoch[] = [];
     for (const batch of this.#inBatches(partitions)) {
-      if (await this.#send(owner, batch).catch(unlessExpected)) done.push(...batch);
+      if (await this.#send(owner, batch).catch(ignoreConveyorError)) done.push(...batch);
     }
     if (owner === this.options.nodeId) return done;
     const bySource = Array.from(
       Map.groupBy(done, ({ sourceId }) => sourceId),
       async ([sourceId, ids]) => {
         if (!isInternalSource(sourceId)) return ids;
-        return await this.#sendKeys(owner, sourceId).then(() => ids, unlessExpected) ?? [];
+        return await this.#sendKeys(owner, sourceId).then(() => ids, ignoreConveyorError) ?? [];
       },
     );
     return (await Promise.all(bySource)).flat();

@@ -128,6 +128,6 @@ export class Holders {
 }
 
 /** For a call that is repeated later if a node does not answer. */
-export function unlessExpected(error: unknown): undefined {
+export function ignoreConveyorError(error: unknown): undefined {
   if (!(error instanceof ConveyorError)) throw error;
 }

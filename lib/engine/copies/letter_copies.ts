@@ -12,7 +12,7 @@ import {
 } from "./core/mod.ts";
 import { type DeadLetterKey, type NewDeadLetter, originOfCopy } from "../../cluster/storage/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
-import { type Holders, unlessExpected } from "./holders.ts";
+import { type Holders, ignoreConveyorError } from "./holders.ts";
 import { PAGE_LETTERS, readStage } from "./letter_store.ts";
 import type { StageKey } from "./messages.ts";
 import { FAILED, type Sent } from "./record_copies.ts";
@@ -111,7 +111,7 @@ export class LetterCopies {
       const distinct = [...new Map(letters.map((it) => [it.position, it])).values()];
       const { holder } = await holders.send("letters/store", { origin, letters: distinct });
       return { holder, done, hasFailed: false };
-    }).catch((error: unknown) => unlessExpected(error) ?? FAILED);
+    }).catch((error: unknown) => ignoreConveyorError(error) ?? FAILED);
   }
 
   /** The spans in which the node has a copy of every dead letter. */
@@ -135,12 +135,12 @@ export class LetterCopies {
       });
       return [{ ...portion, spans: spans.slice(0, FOUND_SPANS) }];
     } catch (error) {
-      return unlessExpected(error) ?? [];
+      return ignoreConveyorError(error) ?? [];
     }
   }
 
   async tidy({ nodeId, isHolder }: Extract<OwnerEffect, { type: "tidy" }>): Promise<OwnerInput> {
-    const result = await this.#tidy(nodeId, isHolder).catch(unlessExpected) ?? "failed";
+    const result = await this.#tidy(nodeId, isHolder).catch(ignoreConveyorError) ?? "failed";
     return { type: "tidied", nodeId, result };
   }
 

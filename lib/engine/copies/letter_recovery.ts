@@ -10,7 +10,7 @@ import {
 import type { NodeParts } from "../node_parts.ts";
 import { decodeDeadLetterInfo } from "../store/dead_letter_info.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
-import { type Holders, unlessExpected } from "./holders.ts";
+import { type Holders, ignoreConveyorError } from "./holders.ts";
 import { readStage } from "./letter_store.ts";
 import type { StageKey } from "./messages.ts";
 import type { NodeHealth } from "./node_health.ts";
@@ -114,8 +114,9 @@ export class LetterRecovery {
       for await (const letters of readStage(store, stage, 0)) {
         for (const letter of letters.filter(({ payload }) => payload === undefined)) {
           for (const id of holders.all) {
-            const [copy] = await this.#list(id, stage, letter.position - 1).catch(unlessExpected) ??
-              [];
+            const [copy] =
+              await this.#list(id, stage, letter.position - 1).catch(ignoreConveyorError) ??
+                [];
             if (copy?.position !== letter.position || copy.payload.length === 0) continue;
             const deadLetters = [{ ...copy, position: store.nextDeadLetterPosition() }];
             await writer.write({ deadLetters, removedDeadLetters: [letter] });

@@ -12,7 +12,7 @@ import { findPresence, PRESENCE_VERSION, type PresenceEvent } from "../../cluste
 import type { NodeParts } from "../node_parts.ts";
 import { encodeJson, NOTE_KEYS } from "../store/notes.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
-import { unlessExpected } from "./holders.ts";
+import { ignoreConveyorError } from "./holders.ts";
 
 export type NodeStartOptions = NodeParts & {
   readonly writer: RecordWriter;
@@ -113,7 +113,7 @@ export class NodeStart {
     if (!this.#hasJoined || localState.removedNodes.has(nodeId)) return;
     const timeout = new AbortController();
     const cancel = timers.after(COPY_LIMITS.leaveMs, () => timeout.abort());
-    await this.#report(nodeId, "leave", timeout).catch(unlessExpected).finally(cancel);
+    await this.#report(nodeId, "leave", timeout).catch(ignoreConveyorError).finally(cancel);
   }
 
   async #reportStart(): Promise<Revision> {
@@ -167,7 +167,7 @@ export class NodeStart {
       try {
         return await attempt();
       } catch (error) {
-        unlessExpected(error);
+        ignoreConveyorError(error);
         if (count === LOGGED_ATTEMPT) {
           this.options.logger.warn("records wait for other nodes", { error: `${error}` });
         }

@@ -4,7 +4,7 @@ import { PRESENCE_VERSION } from "../../cluster/state/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
 import { findLog, idOf } from "./ownership/partition_queue.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
-import { type Holders, unlessExpected } from "./holders.ts";
+import { type Holders, ignoreConveyorError } from "./holders.ts";
 import type { NodeStart } from "./node_start.ts";
 import { readCopies } from "./read_copies.ts";
 import { hasAll, packSpan, unpackSpan } from "./spans.ts";
@@ -58,7 +58,7 @@ export class RecordCopies {
     const asked = logs.filter(({ log }) => findLog(buffer, log)?.numbered.isEmpty === false);
     const partitions = asked.map(({ log, epoch }) => ({ ...idOf(log), epoch }));
     const inventory = asked.length === 0 ? undefined : await holders
-      .call(id, "inventory", { origin, partitions }).catch(unlessExpected);
+      .call(id, "inventory", { origin, partitions }).catch(ignoreConveyorError);
     this.#listings.set(id, inventory?.token ?? "");
     return asked.map(({ log, epoch }, i) => {
       const [partition, spans = []] = [findLog(buffer, log), inventory?.spans[i]?.map(unpackSpan)];
@@ -75,6 +75,6 @@ export class RecordCopies {
       spans: spans.map(packSpan),
     }));
     const token = this.#listings.get(id) ?? "";
-    holders.call(id, "drop", { origin, token, partitions }).catch(unlessExpected);
+    holders.call(id, "drop", { origin, token, partitions }).catch(ignoreConveyorError);
   }
 }

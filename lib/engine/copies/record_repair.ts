@@ -9,7 +9,7 @@ import { positionsOf, type RecordWriter } from "../store/record_writer.ts";
 import { fromBinaryString } from "../store/idempotency_key_log.ts";
 import { encodeFullRecordId } from "../../model/record/mod.ts";
 import type { CopyStore } from "./copy_store.ts";
-import { type Holders, unlessExpected } from "./holders.ts";
+import { type Holders, ignoreConveyorError } from "./holders.ts";
 import { recordsOfCopy } from "./messages.ts";
 import type { NodeHealth } from "./node_health.ts";
 import type { CopyPlacement } from "./placement.ts";
@@ -148,7 +148,7 @@ export class RecordRepair {
       if (featureVersion < PRESENCE_VERSION || waiting.length === 0) break;
       for (const holder of waiting) {
         const request = { ...id, number: `${number}` };
-        const content = await holders.call(holder, "fetch", request).catch(unlessExpected);
+        const content = await holders.call(holder, "fetch", request).catch(ignoreConveyorError);
         if (content !== undefined && content.length > 0) return recordsOfCopy(content);
         if (content !== undefined) asked.add(holder);
       }

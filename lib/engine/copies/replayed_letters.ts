@@ -10,7 +10,7 @@ import {
 import type { RecordBuffer } from "../buffer/mod.ts";
 import { decodeDeadLetterInfo, letterIdOf } from "../store/dead_letter_info.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
-import { unlessExpected } from "./holders.ts";
+import { ignoreConveyorError } from "./holders.ts";
 import { asCopy, type LetterStore, readStage } from "./letter_store.ts";
 import type { StageKey } from "./messages.ts";
 
@@ -84,7 +84,7 @@ export class ReplayedLetters {
 
   /** Before the first delivery, finds the dead letter of each replay, so that its end leaves a tombstone. */
   async link(): Promise<void> {
-    await this.#link().catch(unlessExpected);
+    await this.#link().catch(ignoreConveyorError);
   }
 
   async #link(): Promise<void> {
@@ -151,7 +151,7 @@ export class ReplayedLetters {
         }
       }
     } catch (error) {
-      unlessExpected(error);
+      ignoreConveyorError(error);
     } finally {
       this.#isRemoving = false;
     }

@@ -4,7 +4,7 @@ import { getOwnership, type PartitionId } from "../../cluster/state/mod.ts";
 import type { Claims } from "./ownership/claims.ts";
 import type { StoredCopy } from "../store/recovery.ts";
 import type { CopyStore } from "./copy_store.ts";
-import { unlessExpected } from "./holders.ts";
+import { ignoreConveyorError } from "./holders.ts";
 import type { LetterAdoption } from "./letter_adoption.ts";
 import type { LetterCopies } from "./letter_copies.ts";
 import type { NodeHealth } from "./node_health.ts";
@@ -55,7 +55,7 @@ export class Upkeep {
       async () => {
         round.isIdle = false;
         // Without a leader; the next round repeats it.
-        await this.#run().catch(unlessExpected);
+        await this.#run().catch(ignoreConveyorError);
         this.#round = undefined;
         const hasWork = !copyStore.isEmpty || adoption.isPending || !replayed.isEmpty ||
           start.mustReturn;
@@ -73,7 +73,7 @@ export class Upkeep {
   /** Claims the partitions of which this node has copies, and whose owner has left. */
   async claimUnowned(): Promise<void> {
     if (!this.options.start.isRunning) return;
-    await this.#claim(undefined, (await this.#sweep()).get(undefined)).catch(unlessExpected);
+    await this.#claim(undefined, (await this.#sweep()).get(undefined)).catch(ignoreConveyorError);
   }
 
   async #run(): Promise<void> {
@@ -86,7 +86,7 @@ export class Upkeep {
     void adoption.run();
     void replayed.removeAll(() => letters.areReplaysFinished);
     const waiting = await this.#sweep();
-    await this.#claim(undefined, waiting.get(undefined)).catch(unlessExpected);
+    await this.#claim(undefined, waiting.get(undefined)).catch(ignoreConveyorError);
     if (plane.localMembers.length <= 1) return;
     if (waiting.size === 0 && !this.#dependsOnOthers() && !this.#hasLetters()) return;
     const silences = await health.check();
