@@ -16,6 +16,7 @@ import { verify } from "./bench/mirror_verify.ts";
 import { mysqlMirror } from "./bench/mysql_mirror.ts";
 import { pipelineJobs, pipelines } from "./bench/pipelines.ts";
 import { records } from "./bench/records.ts";
+import { registry } from "./bench/registry.ts";
 import { restart } from "./bench/restart.ts";
 import { steps } from "./bench/steps.ts";
 import { tls } from "./bench/tls.ts";
@@ -27,6 +28,7 @@ import { runProgram, UsageError } from "./usage_error.ts";
 
 const BENCHES: readonly Bench[] = [
   writes,
+  registry,
   failover,
   idle,
   blocked,

@@ -18,6 +18,9 @@ export type Cluster<M extends Member = Member> = {
   dispose(): Promise<void>;
 };
 
+/** The load generator takes CPU from the nodes, which must not cause elections. */
+export const STABLE_LEADER = { CONVEYOR_CLUSTER__ELECTION_TIMEOUT_MS: "5000" };
+
 /** Starts nodes with default settings, unless `env` changes them. */
 export async function startNodes(
   size: number,
@@ -57,8 +60,9 @@ class EtcdMember implements Member {
   }
 
   async kill(): Promise<void> {
-    this.process.kill("SIGKILL");
-    await this.process.status;
+    this.#process?.kill("SIGKILL");
+    await this.#process?.status;
+    this.#process = undefined;
   }
 
   /** etcd ignores `initial-cluster` if it has data. */

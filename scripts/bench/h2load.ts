@@ -1,6 +1,7 @@
 /** Unary gRPC calls from h2load, the load generator of nghttp2. */
 import { join } from "@std/path";
 import { percentile } from "./bench.ts";
+import { frameMessage, PREFIX_BYTES } from "./requests.ts";
 import { requireTools } from "./tools.ts";
 
 export type Load = {
@@ -22,8 +23,6 @@ export type LoadResult = {
 };
 
 const STREAMS_PER_CONNECTION = 64;
-/** Compressed flag and length before each gRPC message. */
-const PREFIX_BYTES = 5;
 
 /** Throws if calls fail, because the figures would be meaningless. */
 export async function runH2load(load: Load): Promise<LoadResult> {
@@ -31,20 +30,13 @@ export async function runH2load(load: Load): Promise<LoadResult> {
   const dir = await Deno.makeTempDir({ prefix: "bench-h2load-" });
   try {
     const [body, log] = [join(dir, "body"), join(dir, "log")];
-    await Deno.writeFile(body, frame(load.request));
+    await Deno.writeFile(body, frameMessage(load.request));
     const { stdout } = await new Deno.Command("h2load", { args: argumentsOf(load, body, log) })
       .output();
     return parse(new TextDecoder().decode(stdout), await Deno.readTextFile(log), load);
   } finally {
     await Deno.remove(dir, { recursive: true });
   }
-}
-
-function frame(message: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(PREFIX_BYTES + message.length);
-  new DataView(bytes.buffer).setUint32(1, message.length);
-  bytes.set(message, PREFIX_BYTES);
-  return bytes;
 }
 
 function argumentsOf(

@@ -41,3 +41,14 @@ export const ETCD_PUT: ClientMethod<Uint8Array, Uint8Array> = {
 export function etcdPut(key: string, value: Uint8Array): Uint8Array {
   return new protobuf.Writer().uint32(10).string(key).uint32(18).bytes(value).finish();
 }
+
+/** Compressed flag and length before each gRPC message. */
+export const PREFIX_BYTES = 5;
+
+export function frameMessage(message: Uint8Array): Uint8Array {
+  const bytes = Buffer.allocUnsafe(PREFIX_BYTES + message.length);
+  bytes[0] = 0;
+  bytes.writeUInt32BE(message.length, 1);
+  bytes.set(message, PREFIX_BYTES);
+  return bytes;
+}

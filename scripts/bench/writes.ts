@@ -1,6 +1,6 @@
 import { PROTOS } from "../../tests/support/nodes.ts";
 import { type Bench, type BenchOptions, format, type Rows } from "./bench.ts";
-import { type Cluster, type Member, startEtcd, startNodes } from "./clusters.ts";
+import { type Cluster, type Member, STABLE_LEADER, startEtcd, startNodes } from "./clusters.ts";
 import { runH2load } from "./h2load.ts";
 import { ETCD_PUT, etcdPut, registration } from "./requests.ts";
 import { requireTools, startOptional } from "./tools.ts";
@@ -12,9 +12,6 @@ const LOADS = [{ concurrency: 1, callCount: 500 }, {
   callCount: 20_000,
 }] as const;
 const WARM_UP = LOADS[1];
-
-/** The load generator takes CPU from the nodes, which must not cause elections. */
-const STABLE_LEADER = { CONVEYOR_CLUSTER__ELECTION_TIMEOUT_MS: "5000" };
 
 const { Register } = PROTOS.registry;
 const { CommitOffset } = PROTOS.checkpoint;

@@ -26,6 +26,17 @@ Deno.test("task bench writes shows throughput and latency through leader and fol
   }
 });
 
+Deno.test("task bench registry shows rates, latencies and the leases lost in a failover", async () => {
+  const args = ["task", "--quiet", "bench", "registry", "--scale=0.01", "--rounds=1"];
+  const { code, stdout, stderr } = await runDeno(args);
+  assert.equal(code, 0, stderr);
+  assert.match(stdout, /^registrations\/s, one at a time +\d+ /m);
+  assert.match(stdout, /^discoveries\/s of 10 endpoints, 256 callers +[1-9]\d* /m);
+  assert.match(stdout, /^p99 ms to 10 watchers, 1 per connection +\d+\.\d /m);
+  assert.match(stdout, /^heartbeats\/s of 100 services, 1 per stream +[1-9]\d* /m);
+  assert.match(stdout, /^leases of 100 lost in the worst failover +\d+ /m);
+});
+
 Deno.test("task bench records shows throughput and CPU time per record", async () => {
   const args = ["task", "--quiet", "bench", "records", "--scale=0.01"];
   const { code, stdout, stderr } = await runDeno(args);
