@@ -45,21 +45,19 @@ export function waitFor<T>(
 ): Promise<T> {
   if (signal?.aborted) return Promise.reject(cancelled());
   return new Promise((resolve, reject) => {
-    let isSettled = false;
     const settle = (settlePromise: () => void) => {
-      if (isSettled) return;
-      isSettled = true;
+      if (waiter.isSettled) return;
+      waiter.isSettled = true;
       cancelTimer();
       signal?.removeEventListener("abort", abort);
       cleanUp();
       settlePromise();
     };
-    const waiter: Waiter<T> = {
-      get isSettled() {
-        return isSettled;
-      },
-      resolve: (value) => settle(() => resolve(value)),
-      reject: (error) => settle(() => reject(error)),
+    const waiter = {
+      // No getter: V8 allocates it in the old generation, where it retains the whole call.
+      isSettled: false,
+      resolve: (value: T) => settle(() => resolve(value)),
+      reject: (error: unknown) => settle(() => reject(error)),
     };
     const abort = () => waiter.reject(cancelled());
     const cancelTimer = timers.after(timeoutMs, () => waiter.reject(onTimeout()));
