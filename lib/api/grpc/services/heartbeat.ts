@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers";
 import { ConveyorError, GRPC_LIMITS } from "../../../base/mod.ts";
-import type { ControlPlane, Heartbeat, HeartbeatResult } from "../../../cluster/node/api.ts";
+import type { Heartbeat, HeartbeatResult } from "../../../cluster/node/api.ts";
 import type { HeartbeatCommands } from "../../../cluster/state/mod.ts";
 import type { HeartbeatRequest__Output } from "../../../../proto/gen/conveyor_etl/registry/HeartbeatRequest.ts";
 import type { HeartbeatResponse } from "../../../../proto/gen/conveyor_etl/registry/HeartbeatResponse.ts";
@@ -10,6 +10,7 @@ import type { BidiHandler, RequestFlow, RequestListener } from "../rpc/method_re
 import type { ResponseStream } from "../rpc/streams.ts";
 import { toDuration } from "../rpc/encoding/time.ts";
 import { DeliveredCommands } from "./delivered_commands.ts";
+import { HeartbeatBatcher } from "./heartbeat_batcher.ts";
 import { parseHeartbeat } from "./requests.ts";
 import { toRouterCommand } from "./responses.ts";
 
@@ -20,7 +21,8 @@ export function heartbeatHandler(
   method: HeartbeatMethod,
   { plane }: HandlerContext,
 ): BidiHandler<HeartbeatRequest__Output> {
-  return (stream, flow) => new HeartbeatSession(method, plane, stream, flow);
+  const batcher = new HeartbeatBatcher(plane);
+  return (stream, flow) => new HeartbeatSession(method, batcher, stream, flow);
 }
 
 /**
@@ -38,7 +40,7 @@ class HeartbeatSession implements RequestListener<HeartbeatRequest__Output> {
 
   constructor(
     private readonly method: HeartbeatMethod,
-    private readonly plane: ControlPlane,
+    private readonly batcher: HeartbeatBatcher,
     private readonly stream: ResponseStream,
     private readonly flow: RequestFlow,
   ) {}
@@ -68,7 +70,7 @@ class HeartbeatSession implements RequestListener<HeartbeatRequest__Output> {
     try {
       while (this.#queue.length > 0 && !this.stream.hasEnded) {
         const batch = this.#takeBatch();
-        this.#respond(batch, await this.plane.heartbeat(batch, this.stream));
+        this.#respond(batch, await this.batcher.submit(batch));
       }
       if (this.#end !== undefined) this.stream.end(this.#end.error);
     } catch (error) {
