@@ -31,8 +31,8 @@ import {
   parseServiceNamesQuery,
   parseServicePage,
 } from "./requests.ts";
-import { toEndpointInfo, toServiceName } from "./responses.ts";
-import { encodeServices } from "./service_writer.ts";
+import { toServiceName } from "./responses.ts";
+import { encodeEndpoints, encodeServices } from "./service_writer.ts";
 import { watchHandler } from "./watch.ts";
 
 export function addServiceRegistry(
@@ -135,10 +135,7 @@ function addQueries(
       call,
       encodeResponse(GetServiceEndpoints, { revision }),
       services,
-      (slice) =>
-        encodeResponse(GetServiceEndpoints, {
-          endpoints: slice.map((service) => toEndpointInfo(service, query.groupId)),
-        }),
+      (slice) => encodeEndpoints(slice, query.groupId),
     );
   });
 }

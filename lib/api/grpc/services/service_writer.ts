@@ -1,5 +1,5 @@
 /**
- * Encodes services for lists and watches without the generated types: a list may have 200,000
+ * Encodes services for lists, discovery and watches without the generated types: a list may have 200,000
  * services, and protobufjs would take several times as long.
  */
 import type { Buffer } from "node:buffer";
@@ -10,6 +10,7 @@ import {
   allOwnedPartitions,
   effectiveHealth,
   type HealthStatus,
+  ownedPartitionsIn,
   type Service,
   type ServiceType,
 } from "../../../cluster/state/mod.ts";
@@ -56,6 +57,27 @@ export function encodeServices(services: readonly ListedService[]): Buffer {
   return writer.finish();
 }
 
+/**
+ * Encodes a `registry.GetServiceEndpointsResponse` that has only `endpoints`. Includes the partitions
+ * in `groupId`, or in all groups if it is empty.
+ */
+export function encodeEndpoints(services: readonly Service[], groupId: string): Buffer {
+  const writer = new ProtobufWriter();
+  for (const service of services) {
+    const partitions = groupId === ""
+      ? allOwnedPartitions(service)
+      : ownedPartitionsIn(service, groupId);
+    writer.message(1, () => {
+      writer.string(1, service.serviceId);
+      writer.message(2, () => writeEndpoint(writer, service));
+      writer.number(3, service.weight);
+      writer.number(4, HEALTH_STATUS_NUMBERS[effectiveHealth(service)]);
+      writer.numbers(5, partitions);
+    });
+  }
+  return writer.finish();
+}
+
 /** Encodes a `registry.ServiceEvent`; a bookmark has no service. */
 export function encodeServiceEvent(
   kind: keyof typeof EVENT_TYPE_NUMBERS,
@@ -72,12 +94,7 @@ export function encodeServiceEvent(
 /** `registry.RegisteredService`. */
 function writeService(writer: ProtobufWriter, { service, lastHeartbeat }: ListedService): void {
   writer.message(1, () => writeIdentity(writer, service));
-  writer.message(2, () => {
-    const { host, port, useTls } = service.endpoint;
-    writer.string(1, host);
-    writer.number(2, port);
-    writer.number(3, useTls ? 1 : 0);
-  });
+  writer.message(2, () => writeEndpoint(writer, service));
   writer.message(3, () => {
     for (const [key, value] of service.labels) {
       writer.entry(1, key, value);
@@ -90,6 +107,12 @@ function writeService(writer: ProtobufWriter, { service, lastHeartbeat }: Listed
   writer.message(5, () => writeTimestamp(writer, service.registeredAt));
   if (lastHeartbeat !== undefined) writer.message(6, () => writeTimestamp(writer, lastHeartbeat));
   writer.numbers(7, allOwnedPartitions(service));
+}
+
+function writeEndpoint(writer: ProtobufWriter, { endpoint }: Service): void {
+  writer.string(1, endpoint.host);
+  writer.number(2, endpoint.port);
+  writer.number(3, endpoint.useTls ? 1 : 0);
 }
 
 function writeIdentity(writer: ProtobufWriter, service: Service): void {

@@ -11,9 +11,14 @@ import {
 } from "../../../cluster/state/mod.ts";
 import { loadProtos } from "../rpc/protos.ts";
 import { toTimestamp } from "../rpc/encoding/time.ts";
-import { encodeServiceEvent, encodeServices, type ListedService } from "./service_writer.ts";
+import {
+  encodeEndpoints,
+  encodeServiceEvent,
+  encodeServices,
+  type ListedService,
+} from "./service_writer.ts";
 
-const { ListServices, WatchServices } = loadProtos().registry;
+const { GetServiceEndpoints, ListServices, WatchServices } = loadProtos().registry;
 const AT = 1_700_000_000_123;
 
 /** Decodes a response as a client does. */
@@ -119,4 +124,26 @@ Deno.test("an event has a kind, a service and a revision; a bookmark has no serv
   const bookmark = WatchServices.responseDeserialize(encodeServiceEvent("bookmark", 7, undefined));
   const expected = { event_type: "EVENT_TYPE_BOOKMARK", service: null, revision: "7" };
   assert.deepEqual(plain(bookmark), expected);
+});
+
+Deno.test("an endpoint has the partitions of one group, or of all groups", () => {
+  const state = new ReplicatedState();
+  state.apply({ at: AT, command: { type: "register", service: FULL_SPEC } }, 1);
+  const service: Service = {
+    ...plainService(state.services.get(FULL_SPEC.serviceId)!),
+    memoryBytes: 0,
+    endpoint: { host: "example", port: 443, useTls: true },
+    weight: 7,
+    ownedPartitions: [{ groupId: "g", partitions: [0] }, { groupId: "h", partitions: [300] }],
+  };
+  for (const [groupId, partitions] of Object.entries({ "": [0, 300], h: [300], other: [] })) {
+    const bytes = encodeEndpoints([service], groupId);
+    assert.deepEqual(plain(GetServiceEndpoints.responseDeserialize(bytes).endpoints), [{
+      service_id: service.serviceId,
+      endpoint: { host: "example", port: 443, use_tls: true },
+      weight: 7,
+      health: "HEALTH_STATUS_HEALTHY",
+      assigned_partitions: partitions,
+    }]);
+  }
 });
