@@ -7,7 +7,10 @@ import { membersOf } from "./members.ts";
 
 export const CUT_OFF_WATCHES = "a watch ends when its node loses the majority";
 
-const ENDS_WITHIN_MS: Millis = 6_500;
+/** The manual promises 3 s plus four election timeouts. The node checks that twice a second. */
+const endsWithinMs = ({ cluster, drift }: World["settings"]): Millis =>
+  (3_500 + 4 * cluster.electionTimeout) * (1 + 2 * drift) + IN_FLIGHT_MS;
+
 /** Messages that were on their way at the cut have arrived by then. */
 const IN_FLIGHT_MS: Millis = 50;
 
@@ -41,7 +44,7 @@ export async function checkCutOffWatches(world: World, runUntil: RunUntil): Prom
   }
   const cutAt = world.now;
   world.coverage.count("watches cut off");
-  await runUntil(() => false, ENDS_WITHIN_MS);
+  await runUntil(() => false, endsWithinMs(world.settings));
 
   if (lost.lastBookmarkAt > cutAt + IN_FLIGHT_MS) fail(`${victim.name} sends a bookmark`);
   if (lost.codes.join() !== "unavailable,unavailable") {
