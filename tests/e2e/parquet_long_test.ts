@@ -113,6 +113,9 @@ open('damaged.parquet', 'wb').write(data)`,
       const back = `source: { s3: { ${s3} } }, sink: { stdout: {} }`;
       assert.equal(await job(back, ["--data-dir", "state"]), `${ROWS.join("\n")}\n`);
       assert.equal(await job(back, ["--data-dir", "state"]), "");
+      const encrypted = `${s3}, prefix: kms/, encryption: "aws:kms", kmsKeyId: lake-key`;
+      await job(`source: { file: snappy.parquet }, sink: { s3: { ${encrypted} } }`);
+      assert.equal(await job(back, ["--data-dir", "state"]), `${ROWS.join("\n")}\n`);
       await Deno.writeTextFile(
         join(folder, "in.jsonl"),
         '{"n":48,"s":"abc","e":{}}\n{"n":9007199254740993,"x":null}\n',

@@ -5,13 +5,16 @@ import {
   GetObjectCommand,
   ListObjectsV2Command,
   PutObjectCommand,
-  S3Client,
+  type PutObjectCommandInput,
+  type S3Client,
 } from "@aws-sdk/client-s3";
 import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { type StepContext, StepUnavailableError } from "../../steps/step.ts";
 import { withTimeLimit } from "../../steps/time_limit.ts";
-import { explain, ObjectError, statusOf } from "./errors.ts";
-import type { BucketOptions } from "./options.ts";
+import { Client } from "./client.ts";
+import { checksumOf, folderOf, isDirectoryBucket, sortListing } from "./directory_bucket.ts";
+import { type Action, explain, ObjectError, statusOf } from "./errors.ts";
+import type { BucketOptions, EncryptionOptions } from "./options.ts";
 
 /** One version of an object. */
 export type Listed = {
@@ -38,42 +41,44 @@ const MIN_BYTES_PER_MS = 100;
 /** Attempts in a row that get no byte of an object. */
 const READ_ATTEMPTS = 3;
 
+type Send<T> = (client: S3Client, options: { abortSignal: AbortSignal }) => Promise<T>;
+
 export class Bucket {
-  readonly #client: S3Client;
+  readonly #client: Client;
   /** For messages. */
   readonly name: string;
+  /** Part of every request. */
+  readonly #common: Pick<PutObjectCommandInput, "Bucket" | "RequestPayer">;
+  readonly #isDirectory: boolean;
   #hasConditions = true;
 
-  constructor(private readonly options: BucketOptions, private readonly context: StepContext) {
-    const { bucket, endpoint, region, pathStyle, credentials } = options;
-    const isOther = (endpoint ?? context.env("AWS_ENDPOINT_URL_S3") ??
-      context.env("AWS_ENDPOINT_URL")) !== undefined;
+  constructor(
+    private readonly options: BucketOptions & EncryptionOptions,
+    private readonly context: StepContext,
+  ) {
+    const { bucket, endpoint, requesterPays } = options;
     this.name = `bucket ${bucket}${endpoint ? ` at ${new URL(endpoint).host}` : ""}`;
-    const quiet = { debug() {}, info() {}, warn() {}, error() {} };
-    const usual = region === undefined ? new S3Client({ logger: quiet }).config.region : undefined;
-    this.#client = new S3Client({
-      ...endpoint && { endpoint },
-      ...credentials && { credentials: { ...credentials } as never },
-      region: region ?? (() => usual!().catch(() => "us-east-1")),
-      forcePathStyle: pathStyle ?? isOther,
-      // Compatible stores refuse the newer checksums and their chunked bodies. `Content-MD5` protects an upload.
-      requestChecksumCalculation: "WHEN_REQUIRED",
-      responseChecksumValidation: "WHEN_REQUIRED",
-      expectContinueHeader: false,
-      logger: quiet,
-    });
-    this.#client.middlewareStack.add((next) => async (args) => {
-      // Otherwise a store may unpack an object, whose ranges then do not fit its size.
-      (args.request as Http).headers["accept-encoding"] = "identity";
-      const result = await next(args);
-      const { date = "" } = (result.response as Http).headers;
-      Object.assign(result.output ?? {}, { dateMs: Date.parse(date) });
-      return result;
-    }, { step: "deserialize" });
+    this.#common = { Bucket: bucket, RequestPayer: requesterPays ? "requester" : undefined };
+    this.#isDirectory = isDirectoryBucket(bucket);
+    this.#client = new Client(options, context);
   }
 
-  /** In the order of the store. */
+  /** In the order of the keys. */
   async *list(
+    prefix: string,
+    after: string | undefined,
+    signal: AbortSignal,
+  ): AsyncGenerator<ListPage> {
+    if (!this.#isDirectory) return yield* this.#pages(prefix, after, signal);
+    yield* await sortListing(this.#pages(folderOf(prefix), undefined, signal), prefix, after);
+  }
+
+  /** Makes one small request, which fails if a setting is wrong. */
+  async probe(prefix: string, signal: AbortSignal): Promise<void> {
+    await this.#pages(this.#isDirectory ? folderOf(prefix) : prefix, undefined, signal, 1).next();
+  }
+
+  async *#pages(
     prefix: string,
     after: string | undefined,
     signal: AbortSignal,
@@ -83,12 +88,14 @@ export class Bucket {
     for (;;) {
       const startedAt = this.context.clock.monotonic();
       const command = new ListObjectsV2Command({
-        ...{ Bucket: this.options.bucket, Prefix: prefix, MaxKeys },
+        ...this.#common,
+        Prefix: prefix,
+        MaxKeys,
         ...token === undefined ? { StartAfter: after } : { ContinuationToken: token },
         // XML cannot have every key.
         EncodingType: "url",
       });
-      const page = await this.#send("list", 0, signal, (it) => this.#client.send(command, it));
+      const page = await this.#send("list", 0, signal, (client, it) => client.send(command, it));
       const decode = (key: string) =>
         page.EncodingType === "url" ? decodeURIComponent(key.replaceAll("+", " ")) : key;
       const { dateMs } = page as { dateMs?: number };
@@ -113,13 +120,15 @@ export class Bucket {
     for (let failures = 0; length < count;) {
       const [before, from] = [length, at + length];
       const command = new GetObjectCommand({
-        ...{ Bucket: this.options.bucket, Key: object.key, IfMatch: object.etag || undefined },
+        ...this.#common,
+        Key: object.key,
+        IfMatch: object.etag || undefined,
         Range: `bytes=${from}-${at + count - 1}`,
       });
       let hasBody = false;
       try {
-        await this.#send(`read ${object.key} in`, count, signal, async (options) => {
-          const { Body, ContentRange } = await this.#client.send(command, options);
+        await this.#send(`read ${object.key} in`, count, signal, async (client, options) => {
+          const { Body, ContentRange } = await client.send(command, options);
           hasBody = true;
           // A store can ignore the range.
           let skipped = from - Number(/\d+/.exec(ContentRange ?? "0")?.[0]);
@@ -141,53 +150,66 @@ export class Bucket {
 
   /** One request, so that a crash leaves no part of an upload. False if the key is taken. */
   async create(key: string, content: Upload, type: string, signal: AbortSignal): Promise<boolean> {
-    const hasCondition = this.#hasConditions;
-    const outcome = await this.#send(`write ${key} to`, content.size, signal, async (options) => {
-      const Body = Readable.from(content.read(), { objectMode: false });
-      const command = new PutObjectCommand({
-        ...{ Bucket: this.options.bucket, Key: key, Body, ContentType: type },
-        ...{ ContentLength: content.size, ContentMD5: content.md5 },
-        IfNoneMatch: hasCondition ? "*" : undefined,
-      });
+    const { encryption, kmsKeyId } = this.options;
+    const input: PutObjectCommandInput = {
+      ...this.#common,
+      Key: key,
+      ContentType: type,
+      ContentLength: content.size,
+      ...this.#isDirectory
+        ? { ChecksumCRC32: await checksumOf(content.read()) }
+        : { ContentMD5: content.md5 },
+      ServerSideEncryption: encryption,
+      SSEKMSKeyId: kmsKeyId,
+    };
+    return await this.#send(`write ${key} to`, content.size, signal, async (client, options) => {
+      const put = async (IfNoneMatch: "*" | undefined): Promise<void> => {
+        const Body = Readable.from(content.read(), { objectMode: false });
+        await client.send(new PutObjectCommand({ ...input, Body, IfNoneMatch }), options)
+          .finally(() => Body.destroy());
+      };
+      const hasCondition = this.#hasConditions;
       try {
-        return await this.#client.send(command, options).then(() => "created");
+        await put(hasCondition ? "*" : undefined);
       } catch (error) {
-        if (statusOf(error) === 412) return "taken";
-        if (statusOf(error) === 501 && hasCondition) return "no_conditions";
-        throw error;
-      } finally {
-        Body.destroy();
+        if (statusOf(error) === 412) return false;
+        if (statusOf(error) !== 501 || !hasCondition) throw error;
+        await put(undefined);
+        // Not before: what the store lacks can also be the encryption.
+        this.#hasConditions = false;
       }
+      return true;
     });
-    if (outcome !== "no_conditions") return outcome === "created";
-    this.#hasConditions = false;
-    return await this.create(key, content, type, signal);
   }
 
   close(): void {
-    this.#client.destroy();
+    this.#client.close();
   }
 
   async #send<T>(
-    action: string,
+    action: Action,
     bytes: number,
     signal: AbortSignal,
-    request: (options: { abortSignal: AbortSignal }) => Promise<T>,
+    request: Send<T>,
   ): Promise<T> {
     const extraMs = bytes / MIN_BYTES_PER_MS;
     const limit = {
-      ...{ waitsFor: this.name, signal, limitMs: STEP_LIMITS.callTimeoutMs + Math.round(extraMs) },
+      waitsFor: this.name,
+      signal,
+      limitMs: STEP_LIMITS.callTimeoutMs + Math.round(extraMs),
       slowMs: STEP_LIMITS.slowCallMs + extraMs / 10,
     };
     try {
-      return await withTimeLimit(this.context, limit, (abortSignal) => request({ abortSignal }));
+      return await withTimeLimit(
+        this.context,
+        limit,
+        (abortSignal) => this.#client.run((client) => request(client, { abortSignal })),
+      );
     } catch (error) {
       if (signal.aborted || error instanceof StepUnavailableError || error instanceof ObjectError) {
         throw error;
       }
-      throw explain(error as Error, `cannot ${action} ${this.name}`);
+      throw explain(error as Error, action, this.name, this.options);
     }
   }
 }
-
-type Http = { readonly headers: Record<string, string> };

@@ -1,5 +1,9 @@
 /** What the errors of the SDK mean for a stage. */
 import { PermanentError, StepUnavailableError } from "../../steps/step.ts";
+import type { BucketOptions, EncryptionOptions } from "./options.ts";
+
+/** Stands between `cannot` and the bucket. */
+export type Action = "list" | `read ${string} in` | `write ${string} to`;
 
 /** One object cannot be read, and others can. */
 export class ObjectError extends Error {
@@ -12,6 +16,8 @@ export class ObjectError extends Error {
 export class DeniedError extends PermanentError {}
 
 const CREDENTIALS = "check the option credentials, or the AWS credentials of the node";
+
+const EXPIRED: readonly string[] = ["ExpiredToken", "TokenRefreshRequired"];
 
 const REMEDIES: Readonly<Record<string, string>> = {
   InvalidAccessKeyId: CREDENTIALS,
@@ -36,8 +42,19 @@ export function statusOf(error: unknown): number | undefined {
   return (error as SdkError).$metadata?.httpStatusCode;
 }
 
-/** `action`: such as `cannot list bucket lake`. */
-export function explain(error: SdkError, action: string): Error {
+/** Whether other credentials could change the answer. */
+export function concernsCredentials(error: unknown): boolean {
+  const { name } = error as SdkError;
+  return name === "AccessDenied" || EXPIRED.includes(name) || REMEDIES[name] === CREDENTIALS;
+}
+
+export function explain(
+  error: SdkError,
+  action: Action,
+  bucket: string,
+  options: BucketOptions & EncryptionOptions,
+): Error {
+  const what = `cannot ${action} ${bucket}`;
   const [{ name, code = "" }, status] = [error, statusOf(error)];
   const text = (error.message.split("\n")[0] || code).replace(/\.$/, "").slice(0, 300);
   if (name === "NoSuchKey" || status === 412 || status === 416) {
@@ -48,16 +65,37 @@ export function explain(error: SdkError, action: string): Error {
   }
   if (name === "CredentialsProviderError") {
     return new StepUnavailableError(
-      `${action}: no credentials (${text}); set the option credentials, or AWS_ACCESS_KEY_ID and ` +
-        "AWS_SECRET_ACCESS_KEY where the node runs",
+      `${what}: no credentials (${text}); set the option credentials, or AWS_ACCESS_KEY_ID and ` +
+        "AWS_SECRET_ACCESS_KEY where the node runs, or anonymous: true for a public bucket",
     );
   }
-  const message = `${action}: ${text}${status === undefined ? "" : ` (${status} ${name})`}`;
-  if (name === "AccessDenied") return new DeniedError(`${message}; grant the permission`);
+  const message = `${what}: ${text}${status === undefined ? "" : ` (${status} ${name})`}`;
+  if (name === "AccessDenied") {
+    return new DeniedError(`${message}; ${remediesForDenial(action, options).join(", or ")}`);
+  }
+  if (EXPIRED.includes(name)) return new StepUnavailableError(`${message}; renew the credentials`);
+  // KMS also throttles, so this is no permanent error.
+  if (action.startsWith("write") && /kms|encryption/i.test(`${name} ${text}`)) {
+    return new StepUnavailableError(`${message}; check the options encryption and kmsKeyId`);
+  }
   if (!Object.hasOwn(REMEDIES, name)) return new StepUnavailableError(message);
   const region = error.Region ?? error.$response?.headers?.["x-amz-bucket-region"];
   const remedy = REMEDIES[name] === "set region" && region
     ? `set region: ${region}`
     : REMEDIES[name];
   return new PermanentError(`${message}; ${remedy}`);
+}
+
+/** S3 does not say which condition of a policy a request has failed. */
+function remediesForDenial(action: Action, options: BucketOptions & EncryptionOptions): string[] {
+  const encryption = options.encryption === undefined
+    ? "set encryption if the bucket's policy demands it"
+    : "check encryption and kmsKeyId against the policies of bucket and key";
+  return [
+    options.anonymous ? "remove anonymous" : "grant the permission",
+    ...action.startsWith("write") ? [encryption] : [],
+    ...options.requesterPays || options.anonymous
+      ? []
+      : ["set requesterPays: true for a requester-pays bucket"],
+  ];
 }

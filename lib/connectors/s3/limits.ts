@@ -6,4 +6,6 @@ export const S3_LIMITS = {
   settleMs: 10_000,
   /** New objects that it keeps of a listing. For more, it lists again while it reads. */
   listedObjects: 10_000,
+  /** Below the prefix of a directory bucket, whose listing is sorted in memory. */
+  directoryObjects: 500_000,
 } as const;

@@ -25,11 +25,43 @@ export const BUCKET_OPTIONS = {
   }).optional().meta({
     description: "`accessKeyId`, `secretAccessKey` and `sessionToken`, in place of the node's",
   }),
+  anonymous: z.boolean().optional().meta({
+    since: 5,
+    description: "Whether requests have no credentials, for a public bucket",
+  }),
+  requesterPays: z.boolean().optional().meta({
+    since: 5,
+    description: "Whether your account accepts the charges of a requester-pays bucket",
+  }),
 } as const;
+
+export const ENCRYPTION_OPTIONS = {
+  encryption: z.enum(["AES256", "aws:kms", "aws:kms:dsse"]).optional().meta({
+    since: 5,
+    description: "Server-side encryption; `AES256` is SSE-S3. By default that of the bucket",
+  }),
+  kmsKeyId: z.string().regex(/^[!-~]+$/, { error: "must be the id, ARN or alias of a KMS key" })
+    .optional().meta({ since: 5, description: "Id, ARN or alias of the key for `aws:kms`" }),
+} as const;
+
+export type EncryptionOptions = z.output<z.ZodObject<typeof ENCRYPTION_OPTIONS>>;
 
 export type BucketOptions = z.output<z.ZodObject<typeof BUCKET_OPTIONS>>;
 
 export const SECRETS = /^credentials\.(secretAccessKey|sessionToken)$/;
+
+export function checkAccess(written: Readonly<Record<string, unknown>>): Finding[] {
+  const { anonymous, credentials, requesterPays, encryption = "AES256", kmsKeyId } = written;
+  const findings: Finding[] = [];
+  if (anonymous === true && (credentials !== undefined || requesterPays === true)) {
+    const message = "cannot be combined with credentials or requesterPays; remove one";
+    findings.push({ severity: "error", path: "anonymous", message });
+  }
+  if (kmsKeyId !== undefined && encryption === "AES256") {
+    findings.push({ severity: "error", path: "kmsKeyId", message: "needs encryption: aws:kms" });
+  }
+  return findings;
+}
 
 export function checkPrefix({ prefix }: Readonly<Record<string, unknown>>): Finding[] {
   if (typeof prefix !== "string") return [];

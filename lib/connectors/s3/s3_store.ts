@@ -7,9 +7,9 @@ import type { StepContext } from "../../steps/step.ts";
 import { WriteError } from "../../steps/write_records.ts";
 import type { Bucket } from "./bucket.ts";
 import { DeniedError } from "./errors.ts";
-import type { BucketOptions } from "./options.ts";
+import type { BucketOptions, EncryptionOptions } from "./options.ts";
 
-export type S3StoreOptions = BucketOptions & {
+export type S3StoreOptions = BucketOptions & EncryptionOptions & {
   /** What all prefixes start with. */
   readonly root: string;
   readonly extension: string;
@@ -36,7 +36,7 @@ export class S3Store implements ObjectStore {
       );
     }
     if (this.#isChecked) return;
-    await (await this.#open()).list(this.options.root, undefined, signal, 1).next().catch(
+    await (await this.#open()).probe(this.options.root, signal).catch(
       (error) => {
         // Writing needs no permission to list.
         if (!(error instanceof DeniedError)) throw error;

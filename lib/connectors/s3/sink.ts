@@ -9,7 +9,13 @@ import { objectStep } from "../../steps/objects/object_sink.ts";
 import { checkOutput, outputOptions, size } from "../../steps/options/output_options.ts";
 import { duration } from "../../steps/options/schema.ts";
 import { checkTemplate, FILE_NAME, parseTemplate, template } from "../../steps/options/template.ts";
-import { BUCKET_OPTIONS, checkPrefix, SECRETS } from "./options.ts";
+import {
+  BUCKET_OPTIONS,
+  checkAccess,
+  checkPrefix,
+  ENCRYPTION_OPTIONS,
+  SECRETS,
+} from "./options.ts";
 import { S3Store } from "./s3_store.ts";
 import { toLine } from "../../steps/lines.ts";
 
@@ -32,6 +38,7 @@ const OPTIONS = z.strictObject({
     description: "Size at which an object is complete; estimated if it is compressed",
   }),
   ...CONNECTION,
+  ...ENCRYPTION_OPTIONS,
   ...outputOptions(4),
 });
 
@@ -75,6 +82,7 @@ control character or a leading dot. Slashes that are written in the expression m
   options: OPTIONS,
   check: (written) => [
     ...checkTemplate("prefix", written.prefix),
+    ...checkAccess(written),
     ...checkPrefix(written),
     ...checkOutput(written, written.format ?? "jsonl"),
   ],

@@ -4,7 +4,7 @@ import { source } from "../../steps/define_step.ts";
 import { restartRemedy } from "../../steps/job.ts";
 import { checkCsvOptions, formatOptions } from "../../steps/options/format_options.ts";
 import { duration } from "../../steps/options/schema.ts";
-import { BUCKET_OPTIONS, checkPrefix, keyFilter, SECRETS } from "./options.ts";
+import { BUCKET_OPTIONS, checkAccess, checkPrefix, keyFilter, SECRETS } from "./options.ts";
 import { decodePosition } from "./position.ts";
 import { PrefixReader } from "./prefix_reader.ts";
 import { PermanentError } from "../../steps/step.ts";
@@ -50,7 +50,13 @@ stopped gets a notice only if it was partly read.
 Without \`credentials\`, the AWS SDK uses those of the node: \`AWS_ACCESS_KEY_ID\` and \`AWS_SECRET_ACCESS_KEY\`, the
 files in \`~/.aws\` with \`AWS_PROFILE\`, or the role of its pod, task or instance. \`credential_process\` is not
 supported, since a node starts no programs. See [security](../security.md#cloud-credentials). The source needs
-\`s3:ListBucket\` and \`s3:GetObject\`, and the sink \`s3:PutObject\`.
+\`s3:ListBucket\` and \`s3:GetObject\`, and the sink \`s3:PutObject\`. After a refusal, the files are read
+again, so renewed credentials need no restart. A public bucket needs \`anonymous: true\`.
+
+A directory bucket (S3 Express One Zone) needs \`region\` and \`s3express:CreateSession\`. The source sorts its listing in
+memory, and blocks if the prefix has more than ${
+      S3_LIMITS.directoryObjects.toLocaleString("en")
+    } objects.
 
 ### Errors
 
@@ -77,7 +83,9 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
   example: "s3: { bucket: lake, prefix: orders/, follow: true }",
   secrets: SECRETS,
   options: OPTIONS,
-  check: (written) => [...checkPrefix(written), ...checkCsvOptions(written)],
+  check: (
+    written,
+  ) => [...checkAccess(written), ...checkPrefix(written), ...checkCsvOptions(written)],
   input: () => "rereadable",
   exactlyOnceSince: () => 5,
   checkLoop: checkBucketLoop,

@@ -1,6 +1,7 @@
 /** A bucket in memory, with the few requests of S3 that the steps use. */
 import { Buffer } from "node:buffer";
 import { hash } from "node:crypto";
+import { crc32 } from "node:zlib";
 
 // The SDK must never ask a metadata address, or read the credentials of the person who runs the tests.
 export const AWS_TEST_ENV = {
@@ -20,7 +21,13 @@ export function s3Error(status: number, code: string, more = ""): Response {
   });
 }
 
+const SESSION = "<CreateSessionResult><Credentials><SessionToken>session</SessionToken>" +
+  "<SecretAccessKey>s</SecretAccessKey><AccessKeyId>a</AccessKeyId>" +
+  "<Expiration>2999-01-01T00:00:00Z</Expiration></Credentials></CreateSessionResult>";
+
 export class MockS3 {
+  /** With the suffix `--x-s3`, it has the restrictions of a directory bucket. */
+  bucket = "lake";
   readonly objects = new Map<string, Stored>();
   readonly requests: Request[] = [];
   /** Answers in place of the bucket, unless it returns undefined. */
@@ -35,7 +42,7 @@ export class MockS3 {
   );
 
   get options(): { bucket: string; endpoint: string } {
-    return { bucket: "lake", endpoint: `http://127.0.0.1:${this.#server.addr.port}` };
+    return { bucket: this.bucket, endpoint: `http://127.0.0.1:${this.#server.addr.port}` };
   }
 
   /** As in S3, times are whole seconds. */
@@ -72,16 +79,24 @@ export class MockS3 {
     const [, bucket, ...rest] = pathname.split("/");
     const key = decodeURIComponent(rest.join("/"));
     const stored = this.objects.get(key);
-    if (bucket !== "lake") return s3Error(404, "NoSuchBucket");
+    if (bucket !== this.bucket) return s3Error(404, "NoSuchBucket");
+    if (this.#isDirectory) {
+      if (searchParams.has("session")) return new Response(SESSION);
+      if (headers.get("x-amz-s3session-token") !== "session") return s3Error(403, "AccessDenied");
+      const isUnsupported = headers.has("content-md5") || searchParams.has("start-after") ||
+        /[^/]$/.test(searchParams.get("prefix") ?? "");
+      if (isUnsupported) return s3Error(501, "NotImplemented");
+    }
     if (key === "") return this.#list(searchParams);
     if (method === "PUT") {
       const isNewer = [...headers].some((it) =>
         /^x-amz-(checksum|trailer)|aws-chunked/.test(it.join())
       );
-      if (isNewer) return s3Error(400, "InvalidArgument");
-      if (headers.get("content-md5") !== hash("md5", body, "base64")) {
-        return s3Error(400, "BadDigest");
-      }
+      if (isNewer && !this.#isDirectory) return s3Error(400, "InvalidArgument");
+      const isIntact = this.#isDirectory
+        ? Buffer.from(headers.get("x-amz-checksum-crc32")!, "base64").readUint32BE() === crc32(body)
+        : headers.get("content-md5") === hash("md5", body, "base64");
+      if (!isIntact) return s3Error(400, "BadDigest");
       if (stored && headers.get("if-none-match") === "*") return s3Error(412, "PreconditionFailed");
       this.put(key, body);
       return new Response();
@@ -96,11 +111,16 @@ export class MockS3 {
     return new Response(bytes, { status: 206, headers: { ...stored.headers, ...range } });
   }
 
+  get #isDirectory(): boolean {
+    return this.bucket.endsWith("--x-s3");
+  }
+
   #list(query: URLSearchParams): Response {
     const token = query.get("continuation-token");
     const after = token ? token.replace(/^\/\+=/, "") : query.get("start-after") ?? "";
-    const keys = this.keys.filter((key) =>
-      key.startsWith(query.get("prefix") ?? "") && key > after
+    const keys = (this.#isDirectory ? this.keys.reverse() : this.keys).filter((key) =>
+      key.startsWith(query.get("prefix") ?? "") &&
+      (this.#isDirectory && token ? key < after : key > after)
     );
     const page = keys.slice(0, Number(query.get("max-keys") ?? 1_000));
     const contents = page.map((key) => {

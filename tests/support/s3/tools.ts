@@ -27,7 +27,7 @@ export async function python(cwd: string, script: string): Promise<string> {
   return new TextDecoder().decode(stdout).trimEnd();
 }
 
-/** With the empty bucket `lake`. */
+/** With the empty bucket `lake`, and the KMS key `lake-key`. */
 export async function startMinio(
   folder: string,
   program: string = MINIO,
@@ -39,6 +39,7 @@ export async function startMinio(
     env: {
       MINIO_ROOT_USER: AWS_TEST_ENV.AWS_ACCESS_KEY_ID,
       MINIO_ROOT_PASSWORD: AWS_TEST_ENV.AWS_SECRET_ACCESS_KEY,
+      MINIO_KMS_SECRET_KEY: `lake-key:${btoa("k".repeat(32))}`,
       ...{ MINIO_UPDATE: "off", MINIO_BROWSER: "off", MINIO_CALLHOME_ENABLE: "off" },
     },
     ...{ stdout: "null", stderr: "null" },
