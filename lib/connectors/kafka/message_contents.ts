@@ -10,6 +10,7 @@ import {
 import { plainJson, unwrap } from "./registry/debezium.ts";
 import { type Decoded, type Message, MessageDecoder } from "./registry/message_decoder.ts";
 import type { ReadingOptions } from "./registry/options.ts";
+import { SkippedFields } from "./registry/skipped_fields.ts";
 import type { StepContext } from "../../steps/step.ts";
 
 export type ContentOptions = {
@@ -33,8 +34,10 @@ export class MessageContents {
     private readonly options: ContentOptions,
     private readonly topic: string,
     private readonly context: StepContext,
+    skipped: SkippedFields = new SkippedFields(),
   ) {
-    this.#decoder = options.registry && new MessageDecoder(options.registry, topic, context);
+    this.#decoder = options.registry &&
+      new MessageDecoder(options.registry, topic, context, skipped);
   }
 
   /** Must precede `decode`. Throws StepUnavailableError. */

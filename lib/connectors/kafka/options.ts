@@ -46,13 +46,27 @@ export function isPem(text: string): boolean {
 }
 
 export function checkConnection({ tls, registry }: Readonly<Record<string, unknown>>): Finding[] {
-  const { tls: own, username, password } = (registry ?? {}) as Readonly<Record<string, unknown>>;
+  const written = (registry ?? {}) as Readonly<Record<string, unknown>>;
+  const { tls: own, username, password } = written;
   const findings = checkTls(own);
   if (password !== undefined && username === undefined) {
     findings.push({
       severity: "error",
       path: "username",
       message: "is missing; password needs it",
+    });
+  }
+  for (
+    const [references, schema] of [["references", "schema"], [
+      "keyReferences",
+      "keySchema",
+    ]] as const
+  ) {
+    if (written[references] === undefined || written[schema] !== undefined) continue;
+    findings.push({
+      severity: "error",
+      path: schema,
+      message: `is missing; ${references} needs it`,
     });
   }
   return [...checkTls(tls), ...findings.map((it) => ({ ...it, path: `registry.${it.path}` }))];

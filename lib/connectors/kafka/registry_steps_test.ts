@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { type Admin, Producer } from "@platformatic/kafka";
+import { freeAddress } from "../../../scripts/ports.ts";
 import { startApicurio } from "../../../tests/support/kafka/apicurio.ts";
 import { until } from "../../../tests/support/until.ts";
 import { call, record, SourceRun, testContext, withSink } from "../../steps/fixtures_test.ts";
@@ -95,6 +96,14 @@ export async function testRegistry(
       assert.deepEqual(await write(topic, {}, [record(json)]), ["done"]);
       assert.deepEqual(await read(topic), [json]);
     }
+    const given = {
+      url: [`http://${freeAddress()}`, url],
+      register: true,
+      schema: avro("D", "B"),
+      references: to("B", "b"),
+    };
+    assert.deepEqual(await write("given", given, [record(json)]), ["done"]);
+    assert.deepEqual(await read("given"), [json]);
   });
 
   await test.step("a JSON Schema that the sink registers refuses a record", async () => {

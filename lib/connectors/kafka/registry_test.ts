@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
+import { freeAddress } from "../../../scripts/ports.ts";
 import { TestAuthority } from "../../../tests/support/certificates.ts";
 import { MockRegistry } from "../../../tests/support/kafka/mock_registry.ts";
 import { systemClock, systemTimers } from "../../base/system.ts";
 import { record, testContext, withFolder } from "../../steps/fixtures_test.ts";
 import { MessageEncoder } from "./registry/message_encoder.ts";
+import { StageNotices } from "../../steps/stage_notices.ts";
 import { PermanentError } from "../../steps/step.ts";
 import { type ContentOptions, MessageContents } from "./message_contents.ts";
 
@@ -37,7 +39,7 @@ function sourceOf(options: ContentOptions) {
   };
 }
 
-function sinkOf(options: { url: string; [name: string]: unknown }) {
+function sinkOf(options: { url: string | string[]; [name: string]: unknown }) {
   const encoder = new MessageEncoder({ register: false, ...options }, testContext());
   return async (...values: (string | readonly [key: string, value: string | null])[]) => {
     const messages = values.map((it) => {
@@ -139,6 +141,61 @@ Deno.test("a registry is reached with its CA and credentials", () =>
     const write = sinkOf({ url, tls: { ca }, username: "me", password: "p:w" });
     assert.deepEqual(await write("1"), ["- 000000000102"]);
   }));
+
+Deno.test("a registry is reached at any of its addresses, with the headers of Confluent Cloud", async () => {
+  await using failing = new MockRegistry();
+  await using registry = new MockRegistry();
+  failing.failure = { status: 503 };
+  registry.add("t-value", { schema: '"int"' });
+  const url = [`http://${freeAddress()}`, failing.url, registry.url];
+  const write = sinkOf({ url, logicalCluster: "lsrc-1", identityPool: "pool-2" });
+  assert.deepEqual(await write("1"), ["- 000000000102"]);
+  assert.equal(registry.lastHeaders.get("Target-SR-Cluster"), "lsrc-1");
+  assert.equal(registry.lastHeaders.get("Confluent-Identity-Pool-Id"), "pool-2");
+  failing.failure = { status: 401 };
+  assert.match(`${await write('"x"')}`, /does not fit/, "the address that has responded stays");
+  await assert.rejects(sinkOf({ url })("1"), PermanentError);
+  failing.failure = registry.failure = { status: 503 };
+  await assert.rejects(sinkOf({ url })("1"), /does not answer.*with 503.*with 503/);
+});
+
+Deno.test("a key subject that is forbidden names the option keys", async () => {
+  await using registry = new MockRegistry();
+  registry.add("t-value", { schema: '"int"' });
+  registry.forbidden.add("t-key");
+  const { url } = registry;
+  await assert.rejects(sinkOf({ url })(["a", "1"]), /403.*or set keys: false/);
+  await assert.rejects(sourceOf({ registry: { url } })("0000000041", null), /or set keys: false/);
+  assert.deepEqual(await sinkOf({ url, keys: false })(["a", "1"]), ["61 000000000102"]);
+});
+
+Deno.test("a schema of the manifest uses the types that it refers to", async () => {
+  await using registry = new MockRegistry();
+  registry.add("money", { schema: '{"type":"fixed","name":"Money","size":1}' });
+  const given = { url: registry.url, register: true, ...avro({ m: "Money" }) };
+  await assert.rejects(sinkOf(given)("{}"), /Money is not defined.*registry.references/);
+  const references = [{ name: "Money", subject: "money", version: 1 }];
+  assert.deepEqual(await sinkOf({ ...given, references })('{"m":"/w=="}'), ["- 0000000002ff"]);
+  assert.deepEqual(registry.schemas[1]?.references, references);
+});
+
+Deno.test("messages with fields that their schema lacks are read and counted", async () => {
+  await using registry = new MockRegistry();
+  const schema = 'syntax = "proto3"; message M { reserved 2; int32 a = 1; }';
+  registry.add("t-value", { schema, schemaType: "PROTOBUF" });
+  const status = new StageNotices(systemClock);
+  const options = { registry: { url: registry.url } };
+  const contents = new MessageContents(options, "t", testContext({ status }));
+  for (const fields of ["10050801", "0801", "08011005"]) {
+    const message = { key: null, value: Buffer.from(`000000000100${fields}`, "hex") };
+    await contents.prepare([message], signal);
+    assert.equal(`${contents.decode(message)?.value}`, '{"a":1}');
+  }
+  assert.match(
+    status.warnings.join(),
+    /in 2 of the values and keys of t, last field 2 of M in schema 1/,
+  );
+});
 
 Deno.test("the events of Debezium become changes", async () => {
   const read = sourceOf({ unwrap: "debezium" });

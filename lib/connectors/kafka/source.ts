@@ -10,7 +10,8 @@ import { checkConnection, CONNECTION, SECRETS, TOPIC } from "./options.ts";
 import { PartitionReader } from "./partition_reader.ts";
 import { withoutNext } from "./position.ts";
 import { blockOf, firstNumbers, locate } from "./topics.ts";
-import { READING, REGISTRY_META } from "./registry/options.ts";
+import { newerRegistryValues, READING, REGISTRY_META } from "./registry/options.ts";
+import { SkippedFields } from "./registry/skipped_fields.ts";
 import { PermanentError, type SourceStep, type StepContext } from "../../steps/step.ts";
 import { KAFKA_LIMITS } from "./limits.ts";
 
@@ -84,7 +85,10 @@ is empty instead of null. With these two, the sink makes an exact copy.`,
   topic: orders`,
   secrets: SECRETS,
   options: OPTIONS,
-  newerValues: ({ since }) => since === "latest" ? [{ name: "since: latest", since: 3 }] : [],
+  newerValues: (written) => [
+    ...written.since === "latest" ? [{ name: "since: latest", since: 3 }] : [],
+    ...newerRegistryValues(written),
+  ],
   check: checkConnection,
   input: () => "stable",
   rewind: ({ position }, sequence) => ({ sequence, position: withoutNext(position) }),
@@ -93,6 +97,8 @@ is empty instead of null. With these two, the sink makes an exact copy.`,
 });
 
 class KafkaSource implements SourceStep {
+  readonly #skipped = new SkippedFields();
+
   constructor(private readonly options: Options, private readonly context: StepContext) {}
 
   partitions(signal: AbortSignal): Promise<readonly number[]> {
@@ -130,7 +136,7 @@ class KafkaSource implements SourceStep {
     const since = text === undefined || text === "latest" ? text : Date.parse(text);
     const [connection, recordType] = [{ ...options, topic }, options.topics && topic];
     const contents = (options.registry ?? options.unwrap) &&
-      new MessageContents(options, topic, context);
+      new MessageContents(options, topic, context, this.#skipped);
     await this.#withConsumer((consumer) => {
       consumer.topics.track(topic);
       const reader = new PartitionReader({

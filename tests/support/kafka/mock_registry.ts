@@ -5,6 +5,9 @@ export class MockRegistry {
   /** Answers all requests, or all that register, if it is set. */
   failure: { readonly status: number; readonly isForWrites?: boolean } | undefined;
   authorization: string | null = null;
+  /** Subjects that get a 403. */
+  readonly forbidden = new Set<string>();
+  lastHeaders = new Headers();
   readonly schemas: Stored[] = [];
   readonly subjects = new Map<string, number[]>();
   readonly #server: Deno.HttpServer<Deno.NetAddr>;
@@ -32,6 +35,8 @@ export class MockRegistry {
     const refuse = (status: number) =>
       Response.json({ error_code: status * 100 + 1, message: "refused" }, { status });
     if (request.headers.get("authorization") !== this.authorization) return refuse(401);
+    this.lastHeaders = new Headers(request.headers);
+    if (this.forbidden.has(name)) return refuse(403);
     if (this.failure && (!this.failure.isForWrites || (body && part))) {
       return refuse(this.failure.status);
     }

@@ -21,13 +21,26 @@ const CONTENT_TYPE = "application/vnd.schemaregistry.v1+json";
 export type Schema = z.output<typeof SCHEMA>;
 export type Version = z.output<typeof VERSION>;
 
+class ForbiddenError extends PermanentError {}
+
+/** For the request that finds out whether keys have a schema. */
+export function adviseOnKeys(error: unknown): never {
+  if (!(error instanceof ForbiddenError)) throw error;
+  throw new PermanentError(
+    `${error.message}, or set keys: false in registry if keys have no schema`,
+  );
+}
+
 /** Methods return undefined for what the registry does not have. They throw StepUnavailableError. */
 export class RegistryClient {
   /** For messages. */
   readonly name: string;
+  /** The one that has last responded comes first. */
+  #urls: readonly URL[];
 
   constructor(private readonly options: ReadingOptions, private readonly context: StepContext) {
-    this.name = `the registry at ${new URL(options.url).host}`;
+    this.#urls = [options.url].flat().map((url) => new URL(url));
+    this.name = `the registry at ${this.#urls.map(({ host }) => host).join(", ")}`;
   }
 
   /** `subject` selects the context, and is what some registries authorize. */
@@ -64,7 +77,31 @@ export class RegistryClient {
     shape: z.ZodType<T>,
     signal: AbortSignal,
   ): Promise<T | undefined> {
-    const base = new URL(this.options.url);
+    const urls = this.#urls;
+    const outages: string[] = [];
+    for (const base of urls) {
+      try {
+        const answer = await this.#requestAt(base, path, body, shape, signal);
+        this.#urls = [base, ...urls.filter((url) => url !== base)];
+        return answer;
+      } catch (error) {
+        const isOutage = error instanceof StepUnavailableError &&
+          !(error instanceof PermanentError);
+        if (!isOutage || signal.aborted) throw error;
+        outages.push(error.message);
+      }
+    }
+    throw new StepUnavailableError(outages.join("; "));
+  }
+
+  async #requestAt<T>(
+    base: URL,
+    path: string,
+    body: Schema | undefined,
+    shape: z.ZodType<T>,
+    signal: AbortSignal,
+  ): Promise<T | undefined> {
+    const { logicalCluster, identityPool } = this.options;
     const url = `${base.origin}${base.pathname.replace(/\/+$/, "")}/${path}`;
     using client = this.#httpClient();
     const init = {
@@ -74,9 +111,12 @@ export class RegistryClient {
         accept: `${CONTENT_TYPE}, application/json`,
         ...body && { "content-type": CONTENT_TYPE },
         ...this.#authorization(base),
+        ...logicalCluster && { "target-sr-cluster": logicalCluster },
+        ...identityPool && { "confluent-identity-pool-id": identityPool },
       },
     };
-    const limit = { signal, limitMs: STEP_LIMITS.callTimeoutMs };
+    // An address that hangs leaves time for the others.
+    const limit = { signal, limitMs: Math.ceil(STEP_LIMITS.callTimeoutMs / this.#urls.length) };
     const { status, json } = await exchange(url, init, this.context, limit, readJson).catch(
       (error: Error) => {
         const hint = /UnknownIssuer/.test(error.message) ? "; set registry.tls.ca" : "";
@@ -92,9 +132,10 @@ export class RegistryClient {
     const remedy = REMEDIES[status] ?? (status < 405 ? REMEDIES[404] : "");
     const action = body ? `the schema for ${decodeURIComponent(path.split("/")[1] ?? "")}` : path;
     const isLasting = status < 500 && status !== 408 && status !== 429;
-    throw new (isLasting ? PermanentError : StepUnavailableError)(
-      `${this.name} responded to ${action} with ${status}${cause}${remedy && `; ${remedy}`}`,
-    );
+    const message = `the registry at ${base.host} responded to ${action} with ${status}${cause}` +
+      (remedy && `; ${remedy}`);
+    if (status === 403) throw new ForbiddenError(message);
+    throw new (isLasting ? PermanentError : StepUnavailableError)(message);
   }
 
   #authorization({ username: inUrl, password: passwordInUrl }: URL): Record<string, string> {
@@ -117,7 +158,8 @@ export class RegistryClient {
 }
 
 const REMEDIES: Readonly<Record<number, string>> = {
-  401: "check registry.username and password, or token",
+  401:
+    "check registry.username and password, or token; for OAuth in Confluent Cloud, also logicalCluster and identityPool",
   403: "give the user of registry the right to it",
   404: "check registry.url, which for Apicurio ends with /apis/ccompat/v7",
   409: "change the records or the compatibility of the subject",

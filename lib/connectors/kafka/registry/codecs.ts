@@ -1,6 +1,11 @@
 /** Makes the codec of a schema in a registry. */
 import { avroCodec } from "../../../steps/formats/schemas/avro.ts";
-import { type Codec, SchemaError, type SchemaText } from "../../../steps/formats/schemas/codec.ts";
+import {
+  type Codec,
+  type OnSkip,
+  SchemaError,
+  type SchemaText,
+} from "../../../steps/formats/schemas/codec.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import type { RegistryClient, Schema } from "./client.ts";
 
@@ -13,10 +18,11 @@ export async function codecOf(
   schema: Schema,
   what: string,
   signal: AbortSignal,
+  onSkip?: OnSkip,
 ): Promise<Codec> {
   const texts = [...await referencesOf(client, schema, signal), { name: "", text: schema.schema }];
   const create = await creatorOf(schema.schemaType ?? formatOf(schema.schema));
-  return explaining(what, () => create(texts));
+  return explaining(what, () => create(texts, onSkip));
 }
 
 /** Throws PermanentError in place of SchemaError. */
@@ -41,7 +47,9 @@ export function formatOf(text: string): "AVRO" | "PROTOBUF" | "JSON" {
 }
 
 /** The libraries of the other formats are loaded on first use. */
-async function creatorOf(format: string): Promise<(schemas: readonly SchemaText[]) => Codec> {
+async function creatorOf(
+  format: string,
+): Promise<(schemas: readonly SchemaText[], onSkip?: OnSkip) => Codec> {
   if (format === "PROTOBUF") {
     return (await import("../../../steps/formats/schemas/protobuf.ts")).protobufCodec;
   }

@@ -5,9 +5,10 @@ import { type FieldType, RecordError } from "../../../model/record/mod.ts";
 import { ByteReader } from "../../../steps/formats/schemas/bytes.ts";
 import type { Codec } from "../../../steps/formats/schemas/codec.ts";
 import { PermanentError, type StepContext } from "../../../steps/step.ts";
-import { RegistryClient } from "./client.ts";
+import { adviseOnKeys, RegistryClient } from "./client.ts";
 import { codecOf, HEADER_BYTES } from "./codecs.ts";
 import type { ReadingOptions } from "./options.ts";
+import type { SkippedFields } from "./skipped_fields.ts";
 import { KAFKA_LIMITS } from "../limits.ts";
 
 export type Decoded = { readonly json: string; readonly type: FieldType | undefined };
@@ -19,6 +20,9 @@ export class MessageDecoder {
   readonly #client: RegistryClient;
   /** Null for an id that the registry does not have. */
   readonly #codecs = new Map<number, Codec | null>();
+  /** Of the key or value that is being decoded. */
+  #skippedField: string | undefined;
+  readonly #onSkip = (field: string): void => void (this.#skippedField = field);
   #hasKeySchema: boolean | undefined;
   readonly #plainKeyIds = new Set<number>();
   /** Until when an unknown id is asked for again, after a registry has last known one. */
@@ -28,6 +32,7 @@ export class MessageDecoder {
     options: ReadingOptions,
     private readonly topic: string,
     private readonly context: StepContext,
+    private readonly skipped: SkippedFields,
   ) {
     this.#client = new RegistryClient(options, context);
     this.#hasKeySchema = options.keys;
@@ -59,12 +64,15 @@ export class MessageDecoder {
     const id = idOf(bytes);
     const codec = this.#codecs.get(id);
     if (!codec) throw new RecordError(`the ${part} names schema ${id}, which the registry lacks`);
+    this.#skippedField = undefined;
     try {
       const input = new ByteReader(bytes, HEADER_BYTES);
       const { type, read } = codec.open(input);
       const json = read(input);
-      if (input.isAtEnd) return { json, type };
-      throw new RecordError(`it has ${input.end - input.at} more bytes`);
+      if (!input.isAtEnd) throw new RecordError(`it has ${input.end - input.at} more bytes`);
+      const field = this.#skippedField;
+      if (field !== undefined) this.skipped.report(this.topic, id, field, this.context.status);
+      return { json, type };
     } catch (error) {
       if (!(error instanceof RecordError)) throw error;
       throw new RecordError(`the ${part} does not fit schema ${id}: ${error.message}`);
@@ -76,7 +84,7 @@ export class MessageDecoder {
     const known = this.#plainKeyIds;
     const ids = messages.map(({ key }) => idOf(key)).filter((id) => id >= 0 && !known.has(id));
     if (ids.length === 0) return;
-    if (await this.#hasSubject("key", signal)) this.#hasKeySchema = true;
+    if (await this.#hasSubject("key", signal).catch(adviseOnKeys)) this.#hasKeySchema = true;
     if (known.size > KAFKA_LIMITS.cachedSchemas) known.clear();
     for (const id of ids) known.add(id);
   }
@@ -95,7 +103,8 @@ export class MessageDecoder {
         const schema = await client.findId(id, subject, signal);
         if (schema !== undefined) {
           this.#waitsUntil = undefined;
-          return void this.#codecs.set(id, await codecOf(client, schema, `schema ${id}`, signal));
+          const codec = await codecOf(client, schema, `schema ${id}`, signal, this.#onSkip);
+          return void this.#codecs.set(id, codec);
         }
         // A replica of the registry can be behind.
         this.#waitsUntil ??= clock.monotonic() + KAFKA_LIMITS.unknownSchemaMs;

@@ -11,7 +11,7 @@ import {
 } from "../../../model/record/mod.ts";
 import { type Encoder, ValueError } from "../../../steps/formats/schemas/codec.ts";
 import type { StepContext } from "../../../steps/step.ts";
-import { RegistryClient } from "./client.ts";
+import { adviseOnKeys, RegistryClient } from "./client.ts";
 import type { WritingOptions } from "./options.ts";
 import { SubjectWriter, type Value } from "./subject_writer.ts";
 import { KAFKA_LIMITS } from "../limits.ts";
@@ -63,18 +63,21 @@ export class MessageEncoder {
     await replace("value", this.#writerOf(subject, "Value"));
     if (keys === false || messages.every(({ key }) => key === null)) return errors;
     const writer = this.#writerOf(keySubject ?? `${topic}-key`, "Key");
-    if (keys || keySubject || keySchema || await writer.exists(signal)) {
+    if (keys || keySubject || keySchema || await writer.exists(signal).catch(adviseOnKeys)) {
       await replace("key", writer);
     }
     return errors;
   }
 
   #writerOf(name: string, part: "Key" | "Value"): SubjectWriter {
-    const { schema, keySchema, message, register: mayRegister } = this.options;
+    const { schema, keySchema, references, keyReferences, message, register: mayRegister } =
+      this.options;
     const known = this.#writers.get(`${part} ${name}`);
     if (known !== undefined) return known;
     if (this.#writers.size >= KAFKA_LIMITS.cachedSchemas) this.#writers.clear();
-    const own = part === "Key" ? { schema: keySchema, message: undefined } : { schema, message };
+    const own = part === "Key"
+      ? { schema: keySchema, references: keyReferences, message: undefined }
+      : { schema, references, message };
     const writer = new SubjectWriter(
       this.#client,
       { name, part, mayRegister, ...own },

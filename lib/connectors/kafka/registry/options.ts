@@ -1,13 +1,24 @@
 /** The option `registry` of the Kafka source and sink. */
 import { z } from "zod";
+import type { Feature } from "../../../steps/step.ts";
+
+const ADDRESS_RULE = "must be the URL of the registry, such as http://registry:8081";
+const ADDRESS = z.string().refine((text) => /^https?:$/.test(URL.parse(text)?.protocol ?? ""), {
+  error: ADDRESS_RULE,
+});
+const CLOUD_ID = z.string().regex(/^[!-~]+$/, { error: "must be an id without spaces" }).optional()
+  .meta({ since: 5 });
+const REFERENCES = z.array(
+  z.strictObject({ name: z.string().min(1), subject: z.string().min(1), version: z.int().min(1) }),
+).optional().meta({ since: 5 });
 
 const CONNECTION = {
-  url: z.string().refine((text) => /^https?:$/.test(URL.parse(text)?.protocol ?? ""), {
-    error: "must be the URL of the registry, such as http://registry:8081",
-  }),
+  url: z.union([ADDRESS, z.array(ADDRESS).min(1)], { error: `${ADDRESS_RULE}, or a list of them` }),
   username: z.string().min(1).optional(),
   password: z.string().min(1).optional(),
   token: z.string().regex(/^[!-~]+$/, { error: "must be a token without spaces" }).optional(),
+  logicalCluster: CLOUD_ID,
+  identityPool: CLOUD_ID,
   tls: z.strictObject({
     ca: z.string().optional(),
     cert: z.string().optional(),
@@ -24,6 +35,8 @@ export const WRITING = z.strictObject({
   keySubject: z.string().min(1).optional(),
   schema: z.string().min(1).optional(),
   keySchema: z.string().min(1).optional(),
+  references: REFERENCES,
+  keyReferences: REFERENCES,
   message: z.string().min(1).optional(),
   register: z.boolean().default(false),
 });
@@ -36,3 +49,8 @@ export const REGISTRY_META = {
   description:
     "[Schema registry](../schema-registry.md) for Avro, Protobuf and JSON Schema: `url` and more",
 } as const;
+
+export function newerRegistryValues({ registry }: Readonly<Record<string, unknown>>): Feature[] {
+  const { url } = (registry ?? {}) as Readonly<Record<string, unknown>>;
+  return Array.isArray(url) ? [{ name: "registry.url with a list", since: 5 }] : [];
+}

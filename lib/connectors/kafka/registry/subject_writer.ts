@@ -20,6 +20,8 @@ export type Subject = {
   readonly part: "Key" | "Value";
   /** In place of the latest one. */
   readonly schema: string | undefined;
+  /** Of `schema`. */
+  readonly references: Schema["references"];
   readonly message: string | undefined;
   readonly mayRegister: boolean;
 };
@@ -109,7 +111,7 @@ export class SubjectWriter {
   }
 
   async #refresh(signal: AbortSignal): Promise<void> {
-    const { client, subject: { name, schema: text, mayRegister } } = this;
+    const { client, subject: { name, schema: text, references, mayRegister } } = this;
     if (text === undefined) {
       const latest = await client.findVersion(name, "latest", signal);
       if (latest === undefined) this.#current = undefined;
@@ -118,13 +120,23 @@ export class SubjectWriter {
         this.#current = { id, schema, encoder: await this.#encoderOf(schema, signal) };
       }
     } else if (this.#current === undefined) {
-      const schema = { schema: text, schemaType: formatOf(text) };
-      const encoder = await this.#encoderOf(schema, signal);
+      const schema = { schema: text, schemaType: formatOf(text), ...references && { references } };
+      const encoder = await this.#encoderOf(schema, signal).catch((error) => {
+        throw this.#adviseOnReferences(error);
+      });
       const id = await client.lookUp(name, schema, signal) ??
         (mayRegister ? await client.register(name, schema, signal) : undefined);
       if (id !== undefined) this.#current = { id, schema, encoder };
     }
     this.#checkedAt = this.context.clock.monotonic();
+  }
+
+  #adviseOnReferences(error: Error): Error {
+    if (!/is not defined|no such Type|can't resolve reference/.test(error.message)) return error;
+    const option = this.subject.part === "Key" ? "keyReferences" : "references";
+    return new PermanentError(
+      `${error.message}; if another subject has it, add it to registry.${option}`,
+    );
   }
 
   async #encoderOf(schema: Schema, signal: AbortSignal): Promise<Encoder> {

@@ -19,6 +19,9 @@ export type Encoder = {
   readonly write: (json: string, output: ByteWriter) => void;
 };
 
+/** Called for a field that a value has and its schema lacks, such as `field 9 of shop.Order`. */
+export type OnSkip = (field: string) => void;
+
 /** A schema with the name by which others refer to it. */
 export type SchemaText = { readonly name: string; readonly text: string };
 

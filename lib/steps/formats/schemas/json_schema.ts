@@ -6,9 +6,12 @@ import { Ajv2020 } from "ajv/dist/2020.js";
 import { parseJson } from "../../../model/expressions/mod.ts";
 import { type Field, type FieldType, RecordError } from "../../../model/record/mod.ts";
 import { type Codec, type Decoder, SchemaError, type SchemaText, ValueError } from "./codec.ts";
+import { compilePattern } from "./json_pattern.ts";
 
 type Schema = {
   readonly $schema?: string;
+  readonly title?: string;
+  readonly multipleOf?: number;
   readonly type?: string | readonly string[];
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly oneOf?: readonly Schema[];
@@ -17,10 +20,13 @@ type Schema = {
 
 const SCALARS: Readonly<Record<string, FieldType>> = {
   integer: { kind: "integer", bits: 64, isSigned: true },
-  number: { kind: "decimal" },
+  number: { kind: "float", bits: 64 },
   string: { kind: "string" },
   boolean: { kind: "boolean" },
 };
+
+const BOUNDS = [["exclusiveMinimum", "minimum"], ["exclusiveMaximum", "maximum"]] as const;
+const CONNECT_DECIMAL = "org.apache.kafka.connect.data.Decimal";
 
 /** The last of `schemas` can refer to those before it. Throws SchemaError. */
 export function jsonSchemaCodec(schemas: readonly SchemaText[]): Codec {
@@ -51,17 +57,34 @@ export function jsonSchemaCodec(schemas: readonly SchemaText[]): Codec {
 
 function parse(text: string): Schema {
   try {
-    return { ...JSON.parse(text) };
+    return { ...JSON.parse(text, upgradeBounds) };
   } catch {
     throw new SchemaError("it is not JSON");
   }
+}
+
+/** In draft 4, `exclusiveMinimum` is a boolean that modifies `minimum`. Later it is the bound itself. */
+function upgradeBounds(key: string, value: unknown): unknown {
+  if (key === "properties" || typeof value !== "object" || value === null) return value;
+  const schema = value as Record<string, unknown>;
+  for (const [flag, bound] of BOUNDS) {
+    if (typeof schema[flag] !== "boolean") continue;
+    if (schema[flag] && typeof schema[bound] === "number") schema[flag] = schema[bound];
+    else delete schema[flag];
+  }
+  return schema;
 }
 
 function compile(schemas: readonly SchemaText[]): ValidateFunction {
   const { $schema: draft = "" } = parse(schemas.at(-1)?.text ?? "");
   const Validator = draft.includes("2020-") ? Ajv2020 : draft.includes("2019-") ? Ajv2019 : Ajv;
   const ajv = new Validator({
-    ...{ strict: false, validateSchema: false, validateFormats: false, logger: false },
+    strict: false,
+    validateSchema: false,
+    validateFormats: false,
+    logger: false,
+    // `code` is only for validators that are written to files.
+    code: { regExp: Object.assign((pattern: string) => compilePattern(pattern), { code: "" }) },
     // Otherwise 0.07 is no multiple of 0.01.
     multipleOfPrecision: 9,
   });
@@ -90,14 +113,16 @@ function errorOf(error: ErrorObject | undefined): ValueError {
 function typeOf({ properties }: Schema): FieldType {
   if (typeof properties !== "object" || properties === null) return { kind: "json" };
   const fields = Object.entries(properties).map(([name, schema]): Field => {
-    const [only = "", other] = [schema?.oneOf ?? schema?.anyOf ?? schema].flat()
-      .flatMap((it) => it?.type ?? "").filter((name) => name !== "null");
-    const isScalar = other === undefined && Object.hasOwn(SCALARS, only);
-    return {
-      name,
-      type: isScalar ? SCALARS[only] as FieldType : { kind: "json" },
-      isNullable: true,
-    };
+    return { name, type: scalarOf(schema) ?? { kind: "json" }, isNullable: true };
   });
   return { kind: "object", fields };
+}
+
+function scalarOf(schema: Schema | undefined): FieldType | undefined {
+  const branches = [schema?.oneOf ?? schema?.anyOf ?? schema].flat();
+  const [only = "", other] = branches.flatMap((it) => it?.type ?? "").filter((it) => it !== "null");
+  if (other !== undefined || !Object.hasOwn(SCALARS, only)) return undefined;
+  // Any other number can have an exponent that no decimal column holds.
+  const isDecimal = branches.some((it) => it?.title === CONNECT_DECIMAL || it?.multipleOf);
+  return only === "number" && isDecimal ? { kind: "decimal" } : SCALARS[only];
 }

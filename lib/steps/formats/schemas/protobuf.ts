@@ -2,20 +2,27 @@
 import { type Field, type FieldType, RecordError } from "../../../model/record/mod.ts";
 import { TYPED_DEPTH } from "./avro_schema.ts";
 import type { ByteReader } from "./bytes.ts";
-import { checkDepth, type Codec, type Decoder, SchemaError, type SchemaText } from "./codec.ts";
+import {
+  checkDepth,
+  type Codec,
+  type Decoder,
+  type OnSkip,
+  SchemaError,
+  type SchemaText,
+} from "./codec.ts";
 import { MessageReader, scalarOf } from "./protobuf_reader.ts";
 import { parseProtobuf, type ProtoType } from "./protobuf_schema.ts";
 import { WELL_KNOWN } from "./protobuf_values.ts";
 import { MessageWriter } from "./protobuf_writer.ts";
 
 /** The last of `schemas` can import those before it. Throws SchemaError. */
-export function protobufCodec(schemas: readonly SchemaText[]): Codec {
+export function protobufCodec(schemas: readonly SchemaText[], onSkip: OnSkip = () => {}): Codec {
   const messages = parseProtobuf(schemas);
   const decoders = new Map<string, Decoder>();
   const decoderAt = (place: string): Decoder => {
     const { message } = messages.find(({ index }) => index.join() === place) ?? {};
     if (message === undefined) throw new RecordError(`the schema has no message ${place}`);
-    const reader = new MessageReader(message);
+    const reader = new MessageReader(message, onSkip);
     const decoder: Decoder = { type: typeOf(message, []), read: (input) => reader.read(input) };
     decoders.set(place, decoder);
     return decoder;
@@ -55,6 +62,8 @@ function readIndex(input: ByteReader): string {
 
 function typeOf(type: ProtoType, outer: readonly ProtoType[]): FieldType {
   if (type.kind !== "message") return scalarOf(type).type;
+  const { precision, scale = 0 } = type.decimal ?? {};
+  if (precision !== undefined) return { kind: "decimal", precision, scale };
   const wellKnown = WELL_KNOWN.get(type.name);
   if (wellKnown !== undefined) return wellKnown.type ?? typeOf(type.fields[0]?.type ?? type, outer);
   if (outer.includes(type) || outer.length >= TYPED_DEPTH) return { kind: "json" };

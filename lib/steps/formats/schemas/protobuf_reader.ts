@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import { WIRE_TYPE } from "../../../base/protobuf/mod.ts";
 import { quoteString, RecordError } from "../../../model/record/mod.ts";
 import { ByteReader } from "./bytes.ts";
-import { checkDepth, checkLength } from "./codec.ts";
+import { checkDepth, checkLength, type OnSkip } from "./codec.ts";
 import type { ProtoField, ProtoMessage, ProtoType } from "./protobuf_schema.ts";
 import { enumScalar, type Scalar, SCALARS, WELL_KNOWN } from "./protobuf_values.ts";
 
@@ -11,6 +11,8 @@ import { enumScalar, type Scalar, SCALARS, WELL_KNOWN } from "./protobuf_values.
 export function scalarOf(type: Exclude<ProtoType, ProtoMessage>): Scalar {
   return type.kind === "enum" ? enumScalar(type.numbers) : SCALARS.get(type.name) as Scalar;
 }
+
+const GROUP_START = 3;
 
 type Slot = ProtoField & {
   readonly index: number;
@@ -28,13 +30,14 @@ export class MessageReader {
   /** `known`: the readers that were made so far. */
   constructor(
     private readonly message: ProtoMessage,
+    private readonly onSkip: OnSkip,
     known: Map<ProtoMessage, MessageReader> = new Map(),
   ) {
     known.set(message, this);
     message.fields.forEach((field, index) => {
       const { type, name } = field;
       const value = type.kind === "message"
-        ? known.get(type) ?? new MessageReader(type, known)
+        ? known.get(type) ?? new MessageReader(type, onSkip, known)
         : scalarOf(type);
       const slot = { ...field, index, value, prefix: `${quoteString(name)}:` };
       this.#slots.push(slot);
@@ -58,7 +61,9 @@ export class MessageReader {
       const tag = Number(input.varint());
       const slot = this.#byNumber.get(Math.floor(tag / 8));
       if (slot === undefined) {
-        throw new RecordError(`${this.message.name} has no field ${Math.floor(tag / 8)}`);
+        skipField(tag, input, input.depth);
+        this.onSkip(`field ${Math.floor(tag / 8)} of ${this.message.name}`);
+        continue;
       }
       for (const { oneof, index } of slot.oneof === undefined ? [] : this.#slots) {
         if (oneof === slot.oneof && index !== slot.index) found[index] = undefined;
@@ -79,6 +84,29 @@ export class MessageReader {
     if (form !== "map") return found ? value.read(open(Buffer.concat(parts))) : "null";
     const entries = new Map(parts.map((part) => value.#readValues(open(part)) as [string, string]));
     return `{${[...entries].map(([key, item]) => `${key[0] === '"' ? key : `"${key}"`}:${item}`)}}`;
+  }
+}
+
+function skipField(tag: number, input: ByteReader, depth: number): void {
+  checkDepth(depth);
+  if (tag < 8 || tag >= 2 ** 32) throw new RecordError("it has a field without a valid number");
+  switch (tag % 8) {
+    case WIRE_TYPE.varint:
+      return void input.varint();
+    case WIRE_TYPE.fixed64:
+      return void input.skip(8);
+    case WIRE_TYPE.fixed32:
+      return void input.skip(4);
+    case WIRE_TYPE.bytes:
+      return void input.skip(input.varint());
+    case GROUP_START:
+      // The next wire type ends the group.
+      for (let inner; (inner = Number(input.varint())) !== tag + 1;) {
+        skipField(inner, input, depth + 1);
+      }
+      return;
+    default:
+      throw new RecordError(`its field ${Math.floor(tag / 8)} has no valid type`);
   }
 }
 

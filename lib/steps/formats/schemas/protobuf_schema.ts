@@ -2,7 +2,9 @@
 import { Buffer } from "node:buffer";
 import protobuf from "protobufjs";
 import { SchemaError, type SchemaText } from "./codec.ts";
+import { BUILT_IN } from "./protobuf_built_in.ts";
 import { descriptorText } from "./protobuf_descriptor.ts";
+import { type DecimalParams, decimalParamsOf, flattenOptions } from "./protobuf_options.ts";
 
 export type ProtoType =
   | { readonly kind: "scalar"; readonly name: string }
@@ -15,6 +17,8 @@ export type ProtoMessage = {
   /** With its package. */
   readonly name: string;
   readonly fields: ProtoField[];
+  /** Of the one field that has this copy of `confluent.type.Decimal`. */
+  readonly decimal?: DecimalParams | undefined;
 };
 
 export type ProtoField = {
@@ -29,24 +33,6 @@ export type ProtoField = {
 
 /** A message with its place among those of its file. */
 export type IndexedMessage = { readonly index: readonly number[]; readonly message: ProtoMessage };
-
-/** Confluent's serializers know these files, so schemas do not refer to them. */
-const BUILT_IN: ReadonlyMap<string, string> = new Map(
-  ([
-    ["confluent", "Decimal", "bytes value = 1; uint32 precision = 2; int32 scale = 3;"],
-    ["google", "Date", "int32 year = 1; int32 month = 2; int32 day = 3;"],
-    [
-      "google",
-      "TimeOfDay",
-      "int32 hours = 1; int32 minutes = 2; int32 seconds = 3; int32 nanos = 4;",
-    ],
-    ["google", "Money", "string currency_code = 1; int64 units = 2; int32 nanos = 3;"],
-    ["google", "LatLng", "double latitude = 1; double longitude = 2;"],
-  ] as const).map(([owner, name, fields]) => [
-    `${owner}/type/${name.toLowerCase()}.proto`,
-    `syntax = "proto3"; package ${owner}.type; message ${name} { ${fields} }`,
-  ]),
-);
 
 /** The messages of the last of `schemas`, which can import those before it. Throws SchemaError. */
 export function parseProtobuf(schemas: readonly SchemaText[]): IndexedMessage[] {
@@ -86,9 +72,11 @@ function load(
   }
   const source = /^[\w+/]+=*$/.test(text) ? descriptorText(Buffer.from(text, "base64")) : text;
   const before = new Set(outermostTypes(root));
-  const { imports = [] } = protobuf.parse(source, root, { keepCase: true });
+  const { imports = [], weakImports = [] } = protobuf.parse(flattenOptions(source), root, {
+    keepCase: true,
+  });
   const own = outermostTypes(root).filter((type) => !before.has(type));
-  for (const path of imports) {
+  for (const path of [...imports, ...weakImports]) {
     const builtIn = BUILT_IN.get(path) ?? (protobuf.common.get(path) ? "" : undefined);
     if (builtIn !== undefined) load(root, path, builtIn, loaded);
   }
@@ -114,11 +102,16 @@ function messageOf(type: protobuf.Type, known: Map<protobuf.Type, ProtoMessage>)
   return message;
 }
 
+function withParams(message: ProtoMessage, { parsedOptions }: protobuf.Field): ProtoMessage {
+  if (message.name !== "confluent.type.Decimal") return message;
+  return { ...message, decimal: decimalParamsOf(parsedOptions) };
+}
+
 function fieldOf(field: protobuf.Field, known: Map<protobuf.Type, ProtoMessage>): ProtoField {
   const { name, id: number, resolvedType: resolved, partOf } = field;
   if (field.delimited) throw new Error(`${name} is a group, which is not supported`);
   const type: ProtoType = resolved instanceof protobuf.Type
-    ? messageOf(resolved, known)
+    ? withParams(messageOf(resolved, known), field)
     : resolved instanceof protobuf.Enum
     ? { kind: "enum", numbers: new Map(Object.entries(resolved.values)) }
     : { kind: "scalar", name: field.type };

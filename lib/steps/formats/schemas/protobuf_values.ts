@@ -3,6 +3,7 @@ import { Buffer } from "node:buffer";
 import { WIRE_TYPE } from "../../../base/protobuf/mod.ts";
 import { type FieldType, quoteString } from "../../../model/record/mod.ts";
 import type { ByteReader, ByteWriter, Integer } from "./bytes.ts";
+import type { DecimalParams } from "./protobuf_options.ts";
 import { timeText, type TimeType, toCount, toTimeOfDay } from "./times.ts";
 import {
   bytesOf,
@@ -128,7 +129,7 @@ export type WellKnown = {
   /** That of the first field by default. */
   readonly type?: FieldType;
   readonly join: (values: readonly string[]) => string;
-  readonly split: (json: string) => readonly (string | undefined)[];
+  readonly split: (json: string, params?: DecimalParams) => readonly (string | undefined)[];
 };
 
 const NANOS = 1_000_000_000n;
@@ -200,9 +201,11 @@ export const WELL_KNOWN: ReadonlyMap<string, WellKnown> = new Map<string, WellKn
   ["confluent.type.Decimal", {
     type: { kind: "decimal" },
     join: ([value = "", , scale]) => decimalText(integerOf(toBytes(value)), Number(scale)),
-    split(json) {
-      const value = bytesOf(toUnscaled(json, scaleOf(json))) as Uint8Array;
-      return [bytesText(value), undefined, `${scaleOf(json)}`];
+    split(json, params) {
+      // Kafka Connect refuses a value with another scale than that of its field.
+      const scale = params?.scale ?? scaleOf(json);
+      const value = bytesOf(toUnscaled(json, scale, params?.precision)) as Uint8Array;
+      return [bytesText(value), undefined, `${scale}`];
     },
   }],
 ]);

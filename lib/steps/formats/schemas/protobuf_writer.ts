@@ -38,7 +38,7 @@ export class MessageWriter {
 
   #split(json: string): Values {
     const wellKnown = WELL_KNOWN.get(this.message.name);
-    if (wellKnown !== undefined) return wellKnown.split(json);
+    if (wellKnown !== undefined) return wellKnown.split(json, this.message.decimal);
     const values = new Array<string | undefined>(this.#slots.length);
     for (const member of membersIn(json, "an object")) {
       const [index, value] = [this.#indexes.get(member.key), valueOf(member)];

@@ -220,7 +220,6 @@ Deno.test("a value that a Protobuf type would change is refused with its field",
   }
   const partial = '{"d":"0000-02-29","t":"24:00:00"}';
   assert.equal(read(times, write(times, partial)), partial);
-  assert.throws(() => read(proto, "004801"), /shop.A has no field 9/);
 });
 
 Deno.test("JSON is validated by its schema and those it refers to, and keeps its text", () => {
