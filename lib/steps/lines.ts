@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
 import type { Lines, RecordList } from "../model/record/mod.ts";
-import { DONE, rejected, type StepResult } from "./step.ts";
+import { DONE, rejected, type StepResult, type StepStatus } from "./step.ts";
+import { warnOfTombstone } from "./tombstone.ts";
 
 const MAX_PARTS = 100;
 const NEWLINE = 0x0a;
@@ -9,7 +10,7 @@ const NEWLINE_BYTES = Uint8Array.of(NEWLINE);
 export const NO_LINE = rejected("the payload has several lines and is not JSON");
 
 /** The payloads as lines. What cannot be a line gets its result at once. */
-export function toLines(records: RecordList): {
+export function toLines(records: RecordList, status: StepStatus): {
   readonly lines: Buffer;
   readonly results: StepResult[];
 } {
@@ -23,6 +24,7 @@ export function toLines(records: RecordList): {
   const parts: Uint8Array[] = [];
   const results = Array.from(records, (record) => {
     const line = toLine(record.payload);
+    if (line?.length === 0) warnOfTombstone(record, status);
     if (line !== undefined) parts.push(line, NEWLINE_BYTES);
     return line === undefined ? NO_LINE : DONE;
   });

@@ -364,7 +364,7 @@ class FileSink implements Step {
     first: readonly string[] | undefined,
   ): Promise<Lines> {
     const csv = this.#csv;
-    if (csv === undefined) return toLines(records);
+    if (csv === undefined) return toLines(records, this.context.status);
     const header = await readHeader(file, csv);
     const { columns, rows, results } = await inSlices(
       this.context,

@@ -89,7 +89,7 @@ class Printer implements Step {
     return this.#turn.run(async () => {
       const { lines, results } = this.#csv
         ? await this.#toRows(this.#csv, records)
-        : toLines(records);
+        : toLines(records, this.context.status);
       const packed = outerCompression(this.options);
       const bytes = packed && lines.length > 0 ? await COMPRESSIONS[packed].pack(lines) : lines;
       // A write cannot be withdrawn, so a retry after a time limit would repeat its lines.

@@ -167,7 +167,7 @@ class HttpSink implements Step {
     const encoder = encoders?.get("", records.length > 0 ? records.at(0) : undefined);
     const parts = Array.from(records, (record, index): Part | undefined => {
       if (results[index] !== undefined) return undefined;
-      const line = encoder && encoders?.toLine(encoder, record);
+      const line = encoder && encoders?.toLine(encoder, record, context.status);
       const body = typeof line === "string"
         ? Buffer.from(line)
         : line ?? toBody(record.payload, batch);

@@ -4,7 +4,7 @@ import { source } from "../../steps/define_step.ts";
 import { callBrokers, clientOptions, closeClient, findTopic, loadKafka } from "./client.ts";
 import { GroupInUseError, unavailable } from "./errors.ts";
 import { MessageContents } from "./message_contents.ts";
-import { EMPTY_PARTS } from "../../steps/tombstone.ts";
+import { EMPTY_PARTS, TOMBSTONE_AS_OBJECT } from "../../steps/tombstone.ts";
 import { EXACT_HEADERS } from "./message_parts.ts";
 import { checkConnection, CONNECTION, SECRETS, TOPIC } from "./options.ts";
 import { PartitionReader } from "./partition_reader.ts";
@@ -74,7 +74,10 @@ their offsets when the list changes, or when \`topic\` becomes a list.
 | Retention deletes messages before they are read | Reading resumes at the oldest one; a [notice](../inspecting.md#input-that-has-vanished) counts the others |
 | The topic is created again                      | The source waits until its offsets are deleted                                                            |
 
-A tombstone has an empty payload; \`filter: size(record.payload) > 0\` leaves it out. \`record.key\` is bytes,
+A tombstone has an empty payload; \`filter: size(record.payload) > 0\` leaves it out. In JSON lines it becomes
+an empty line, with a warning; in CSV and Parquet it is a dead letter. To keep its key, use
+\`set: { ".": '${TOMBSTONE_AS_OBJECT}' }\`.
+\`record.key\` is bytes,
 which \`set\` writes as base64; \`string(record.key)\` makes it a string.
 
 The metadata have the last value of each header as a string. If a header is binary, null or repeated, the entry

@@ -10,7 +10,8 @@ import {
 import type { CreateEncoder, Encoder, FormatOutput, OutputOptions } from "../formats/output.ts";
 import { MissingFields } from "../missing_fields.ts";
 import { OpenTargets } from "../options/open_targets.ts";
-import { rejected, type StepResult } from "../step.ts";
+import { rejected, type StepResult, type StepStatus } from "../step.ts";
+import { isTombstone, NO_ROW, warnOfTombstone } from "../tombstone.ts";
 
 /** Undefined if the payload cannot be a line. */
 type ToLine = (payload: Uint8Array) => Uint8Array | undefined;
@@ -50,16 +51,21 @@ export class Encoders {
   }
 
   /** The line that the encoder needs later, or why it refuses the record. */
-  toLine(encoder: Encoder, record: StepRecord): string | Uint8Array | StepResult {
+  toLine(
+    encoder: Encoder,
+    record: StepRecord,
+    status: StepStatus,
+  ): string | Uint8Array | StepResult {
     try {
       encoder.accept(record);
     } catch (error) {
       if (error instanceof RecordError || error instanceof InvalidJsonError) {
-        return rejected(error.message);
+        return rejected(isTombstone(record) ? NO_ROW : error.message);
       }
       throw error;
     }
     const text = record.knownText;
+    if (!text) warnOfTombstone(record, status);
     if (text !== undefined && !text.includes("\n")) return text;
     return this.lineOf(record.payload) ?? rejected("the payload has several lines and is not JSON");
   }

@@ -140,7 +140,7 @@ class ObjectSink implements JobOutput {
       if (round?.isOpen === false) continue;
       if (refused.has(target)) results[index] = refused.get(target);
       else if (object !== undefined) {
-        const line = encoders.toLine(object.encoder, record);
+        const line = encoders.toLine(object.encoder, record, this.context.status);
         if (typeof line === "string" || line instanceof Uint8Array) objects.add(object, line);
         results[index] = typeof line === "object" && "kind" in line ? line : round?.result ?? DONE;
         if (round && object.bytes * (object.ratio ?? 1) >= maxBytes) {
