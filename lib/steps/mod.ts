@@ -17,6 +17,7 @@ export type {
   Original,
   ReadRequest,
 } from "./database/mirror/ports.ts";
+export { changeIn } from "./changed_values.ts";
 export { sendRequests } from "./database/mirror/requests.ts";
 export { sharesTarget } from "./database/mirror/shared_target.ts";
 export { newVerdict, type Verdict, Verification } from "./database/mirror/verify.ts";

@@ -1,4 +1,5 @@
 import type { Clock, Millis } from "../base/mod.ts";
+import { changeWarning } from "./changed_values.ts";
 import type { NoticeKey, PartitionLag, StepContext, StepStatus } from "./step.ts";
 
 export type Wait = { readonly reason: string; readonly since: Millis };
@@ -17,6 +18,7 @@ export function keepsNotices({ featureVersion }: Pick<StepContext, "featureVersi
 
 /** Warnings of one stage that are shown; the others are counted. */
 const SHOWN_WARNINGS = 10;
+const COUNTED_CHANGES = 1_000;
 
 /** What the built-in step of one stage has reported on this node. */
 export class StageNotices implements StepStatus {
@@ -26,6 +28,7 @@ export class StageNotices implements StepStatus {
     NoticeKey,
     { readonly count: number; readonly reason: string | undefined }
   >();
+  readonly #changed = new Map<string, { readonly count: number; readonly change: string }>();
   readonly #finished = new Set<number>();
   readonly #progress = new Map<number, InputProgress>();
   readonly #lags = new Map<number, PartitionLag>();
@@ -49,6 +52,14 @@ export class StageNotices implements StepStatus {
     if (message === undefined) return void this.#warnings.delete(key);
     if (!this.#warnings.has(key)) this.onWarning(message);
     this.#warnings.set(key, message);
+  }
+
+  addChanged(key: string, added: number, described: string): void {
+    const { count = 0, change = described } = this.#changed.get(key) ?? {};
+    // Records can have any number of fields.
+    if (count === 0 && this.#changed.size >= COUNTED_CHANGES) return;
+    this.#changed.set(key, { count: count + added, change });
+    this.setWarning(`changed ${key}`, changeWarning(count + added, change));
   }
 
   setSkipped(key: NoticeKey, count: number, reason: string | undefined): void {

@@ -246,6 +246,8 @@ export interface StepStatus {
   setWait(key: NoticeKey, reason: string | undefined): void;
   /** The stage works, but its results may not be what the user expects. */
   setWarning(key: NoticeKey, message: string | undefined): void;
+  /** A sink has changed more values. The warning has their total, and the first `change` of `key`. */
+  addChanged(key: string, count: number, change: string): void;
   /** Records that a source cannot read any more. `count` is the total for `key`. */
   setSkipped(key: NoticeKey, count: number, reason: string | undefined): void;
   /**

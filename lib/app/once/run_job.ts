@@ -1,7 +1,7 @@
 import type { Clock, Millis, Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { PipelineNotices } from "../../cluster/state/mod.ts";
-import type { JobContext } from "../../steps/mod.ts";
+import { changeIn, type JobContext } from "../../steps/mod.ts";
 import { StepRecord } from "../../model/record/mod.ts";
 import { findChangeWarnings } from "./change_warnings.ts";
 import { standardInputOf } from "./check_pipelines.ts";
@@ -146,6 +146,8 @@ class Job {
   readonly #before: ReadonlyMap<string, Ledger>;
   /** Of transforms and sinks, by `PIPELINE/STAGE`. */
   readonly #permanentErrors = new Map<string, string>();
+  /** Warnings that count values. They are printed at the end, with their totals. */
+  readonly #changes = new Map<string, string>();
 
   constructor(private readonly node: JobNode, private readonly parts: JobParts) {
     const { buffer } = node.records;
@@ -158,6 +160,7 @@ class Job {
     const context = { ...this.#context(), addOutput: outputs.add.bind(outputs) };
     const delivery = node.start(context, { readsSources: replay === undefined });
     const outcome = await this.#watch(delivery).finally(() => node.finish());
+    this.#changes.forEach((warning) => notify(warning));
     await this.#storeResults(true);
     const ledgers = this.#readLedgers();
     const hasDead = ledgers.values().some(({ dead }) => dead > 0);
@@ -184,7 +187,7 @@ class Job {
       listener.onProgress(progressOf([...this.#readLedgers().values()], inputs));
       for (const { pipelineId, stages } of stats) {
         for (const { stageId, warnings } of stages) {
-          for (const warning of warnings) notify(`${pipelineId}/${stageId}: ${warning}`);
+          for (const warning of warnings) this.#warn(`${pipelineId}/${stageId}`, warning);
         }
       }
       const running = [...delivery.sources?.running.values() ?? []];
@@ -226,6 +229,12 @@ class Job {
         notify(`${stage} is blocked: ${reason}`);
       }
     }
+  }
+
+  #warn(stage: string, warning: string): void {
+    const change = changeIn(warning);
+    if (change === undefined) this.parts.notify(`${stage}: ${warning}`);
+    else this.#changes.set(`${stage}: ${change}`, `${stage}: ${warning}`);
   }
 
   #context(): JobContext {

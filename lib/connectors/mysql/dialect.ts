@@ -4,6 +4,7 @@ import type { Field } from "../../model/record/mod.ts";
 import type { RowReader } from "../../steps/database/mirror/ports.ts";
 import type {
   Alteration,
+  Cells,
   Connection,
   Dialect,
   Note,
@@ -23,7 +24,7 @@ import { tableError, toWriteError, unavailable } from "./errors.ts";
 import { quoteText } from "./quote.ts";
 import { MysqlRows } from "./row_reader.ts";
 import { type MysqlColumn, type MysqlTable, NAME_RULES, readTable } from "./table.ts";
-import { columnTypeOf } from "./types.ts";
+import { columnTypeOf, valuesOf } from "./types.ts";
 import { Misfit, RowWriter } from "./write_rows.ts";
 import { MYSQL_LIMITS } from "./limits.ts";
 
@@ -39,6 +40,7 @@ export const MYSQL: Dialect<MysqlColumn> = {
     boolean: "tinyint(1)",
     json: "json",
   },
+  valuesOf,
   // Each value that would be rounded is refused.
   rounds: () => false,
   commitsAlterations: true,
@@ -249,8 +251,12 @@ class MysqlSession implements Session<MysqlColumn> {
     return await client.query<TextRow>(needsLock ? `${sql} lock in share mode` : sql);
   }
 
-  write(tables: ReadonlyMap<string, TableShape<MysqlColumn>>, rows: readonly Row[]): Promise<void> {
-    return new RowWriter(this.client, this.options).write(tables, rows);
+  write(
+    tables: ReadonlyMap<string, TableShape<MysqlColumn>>,
+    rows: readonly Row[],
+    cells: Cells<MysqlColumn>,
+  ): Promise<void> {
+    return new RowWriter(this.client, this.options, cells).write(tables, rows);
   }
 
   /** Leaves the connection as it was. */

@@ -1,5 +1,6 @@
 /** From a column to JSON. The text of a value is the same in a `select` and in the binary log. */
 import { isJson, quoteString } from "../../model/record/mod.ts";
+import { floatText } from "../../model/values/mod.ts";
 import type { DatabaseTraits, ToJson } from "../../steps/database/changes/row_format.ts";
 import type { MysqlType } from "./types.ts";
 
@@ -25,9 +26,9 @@ export function converterOf({ family }: MysqlType): ToJson {
       // `zerofill` adds zeros.
       return (text) => text[0] === "0" ? text.replace(/^0+(?=\d)/, "") : text;
     case "float":
-      return (text) => shortestFloat(Number(text));
+      return (text) => floatText(Math.fround(Number(text)), 32);
     case "double":
-      return (text) => String(Number(text));
+      return (text) => floatText(Number(text), 64);
     case "date":
       return (text) => `"${text}"`;
     case "time":
@@ -51,16 +52,6 @@ export function converterOf({ family }: MysqlType): ToJson {
       return rest;
     }
   }
-}
-
-/** The fewest digits that are the same float of 32 bits. */
-export function shortestFloat(value: number): string {
-  const float = Math.fround(value);
-  for (let digits = 1; digits < 9; digits++) {
-    const short = Number(float.toPrecision(digits));
-    if (Math.fround(short) === float) return String(short);
-  }
-  return String(Number(float.toPrecision(9)));
 }
 
 function withoutZeros(time: string): string {

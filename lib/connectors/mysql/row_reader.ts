@@ -9,7 +9,7 @@ import type {
   RowReader,
   View,
 } from "../../steps/database/mirror/ports.ts";
-import { parseDecimal } from "../../steps/database/sql/numbers.ts";
+import { parseDecimal } from "../../model/values/mod.ts";
 import { PermanentError } from "../../steps/step.ts";
 import { WriteError } from "../../steps/write_records.ts";
 import type { Database } from "./database.ts";

@@ -1,5 +1,6 @@
 /** The types of MySQL, and those of fields. */
 import type { Field, FieldType } from "../../model/record/mod.ts";
+import type { ColumnValues } from "../../steps/database/sql/dialect.ts";
 import type { Server } from "./link.ts";
 
 export type Family =
@@ -85,6 +86,19 @@ export function toField(name: string, type: MysqlType, isNullable: boolean, id?:
   return { name, id, isNullable, native, type: fieldTypeOf(type) };
 }
 
+/** A value that would be rounded is refused. */
+export function valuesOf(column: MysqlType): ColumnValues {
+  const { family, size, labels } = column;
+  const isText = ["string", "set", "bytes", "json"].includes(family);
+  return {
+    // In `tinyint(1)`, true and false are numbers.
+    type: column.type === "tinyint(1)" ? { kind: "boolean" } : fieldTypeOf(column),
+    maxChars: family === "string" ? size : undefined,
+    rounds: false,
+    hasEmptyString: isText || labels.includes(""),
+  };
+}
+
 function fieldTypeOf({ family, base, isUnsigned, size, scale }: MysqlType): FieldType {
   switch (family) {
     case "integer":
@@ -139,7 +153,7 @@ export function columnTypeOf({ native, type }: Field, { isMariaDb }: Server): st
   return isCopied && native.name !== "decimal" ? native.name : typeFor(type);
 }
 
-function typeFor(type: FieldType): string {
+export function typeFor(type: FieldType): string {
   switch (type.kind) {
     case "integer": {
       const name = { 8: "tinyint", 16: "smallint", 32: "int", 64: "bigint" }[type.bits];

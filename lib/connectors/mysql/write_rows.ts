@@ -1,5 +1,7 @@
 /** Writes rows to their tables, with the result of writing them one by one. */
 import { Buffer } from "node:buffer";
+import { valueIn } from "../../steps/database/sql/cells.ts";
+import type { Cells } from "../../steps/database/sql/dialect.ts";
 import { netChanges, splitByOperation, withKey } from "../../steps/database/sql/changes.ts";
 import {
   invalidValue,
@@ -18,15 +20,13 @@ import type { MysqlColumn, MysqlTable } from "./table.ts";
 import { exactly, matches, toLiteral, toText } from "./write_values.ts";
 
 type Shape = TableShape<MysqlColumn>;
-type Options = { readonly create: boolean; readonly deletes: boolean };
+type Options = { readonly deletes: boolean };
 /** Rows that share a statement. */
 type Batch = { readonly head: string; readonly tail: string; values: string };
 
 /** Of one statement: the server runs it while the next one is encoded. */
 const STATEMENT_CHARS = 128 * 1_024;
 const DELETED_KEYS = 500;
-/** Such as a postal code or a phone number. */
-const CODE = /^"\s*(\+|0\d)/;
 /** MySQL has no statement that raises an error within an insert. */
 const FAIL = "(select 1 union all select 2)";
 
@@ -37,7 +37,11 @@ export class RowWriter {
   #running: Promise<unknown> = Promise.resolve();
   #batch: Batch | undefined;
 
-  constructor(private readonly client: Client, private readonly options: Options) {}
+  constructor(
+    private readonly client: Client,
+    private readonly options: Options,
+    private readonly cells: Cells<MysqlColumn>,
+  ) {}
 
   /** `shapes`: by table. */
   async write(shapes: ReadonlyMap<string, Shape>, rows: readonly Row[]): Promise<void> {
@@ -164,12 +168,10 @@ export class RowWriter {
   }
 
   #literalOf(row: Row, shape: Shape, column: MysqlColumn): string {
-    const { name, family } = column;
-    let [field, json] = [name, row.object.get(name)];
-    if (json === undefined) {
-      field = row.names.find((it) => shape.find(it) === column) ?? name;
-      json = row.object.get(field) ?? "null";
-    }
+    const { family } = column;
+    const cell = this.cells.of(row, shape).get(column);
+    const field = cell?.name ?? column.name;
+    const json = valueIn(row.object, cell);
     if (json === "null") {
       if (
         family === "json" &&
@@ -179,18 +181,8 @@ export class RowWriter {
       if (!column.isNotNull || family !== "timestamp") return "null";
       throw invalidValue(field, json, "is not allowed in its column");
     }
-    if (family === "decimal" && this.options.create && CODE.test(json)) {
-      throw invalidValue(
-        field,
-        json,
-        "would lose its first character as a number; make the column `text`",
-      );
-    }
-    const given = family === "bytes"
-      ? row.shape?.fields.find((it) => it.name === field)?.type
-      : undefined;
     try {
-      return toLiteral(toText(json, column, given), column);
+      return toLiteral(toText(json, column, cell?.field?.type), column);
     } catch (error) {
       throw error instanceof WriteError ? new Misfit(error.message, "record") : error;
     }

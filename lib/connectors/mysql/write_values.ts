@@ -1,10 +1,18 @@
 /** From JSON to a column. MySQL rounds, pads and guesses even in strict mode, so such values are refused here. */
 import { Buffer } from "node:buffer";
 import type { FieldType } from "../../model/record/mod.ts";
-import { isSameNumber, parseDecimal } from "../../steps/database/sql/numbers.ts";
+import {
+  clockText,
+  isExactFloat,
+  parseBytes,
+  parseFloatOf,
+  plainDecimal,
+  splitDateTime,
+  splitTime,
+  toUtc,
+} from "../../model/values/mod.ts";
 import { invalidValue, parseString } from "../../steps/database/sql/rows.ts";
 import { quoteText } from "./quote.ts";
-import { shortestFloat } from "./read_values.ts";
 import { hasCollation, type MysqlType } from "./types.ts";
 
 export type Target = MysqlType & {
@@ -15,14 +23,9 @@ export type Target = MysqlType & {
 
 const PLAIN_INTEGER = /^(0|-?[1-9]\d{0,19})$/;
 const PLAIN_FRACTION = /^-?(0|[1-9]\d{0,19})\.\d{0,29}[1-9]$/;
-const DATE_TIME =
-  /^(\d{4}-\d\d-\d\d)(?:[Tt ](\d\d:\d\d)(?:(:\d\d)(?:\.(\d+))?)? ?(?:[Zz]|([+-]\d\d)(?::?(\d\d))?)?)?$/;
-const TIME = /^(-?)(\d{1,3})(:\d\d)(?:(:\d\d)(?:\.(\d+))?)?$/;
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 /** Of a decimal: more are out of range, whatever their exponent. */
 const MAX_DIGITS = 65;
-/** Some programs print floats with this many digits. */
-const [FLOAT_DIGITS, DOUBLE_DIGITS] = [9, 17];
 
 /**
  * One text for all notations of a value that is not null. Throws WriteError if the column would change it.
@@ -38,11 +41,11 @@ export function toText(json: string, column: Target, given?: FieldType): string 
     : json.slice(1, -1);
   const result = convert(text, column, given);
   if (result !== undefined) return result;
-  throw invalidValue(
-    name,
-    json,
-    `is not a value that ${column.type} holds exactly; change the column's type`,
-  );
+  const isOtherFormat = /^(date|timestamp)/.test(family) && splitDateTime(text) === undefined;
+  const remedy = isOtherFormat
+    ? "name its format in a `parse` step, or change the column's type"
+    : "change the column's type";
+  throw invalidValue(name, json, `is not a value that ${column.type} holds exactly; ${remedy}`);
 }
 
 export function toLiteral(text: string, { family }: MysqlType): string {
@@ -110,10 +113,9 @@ function convert(text: string, column: Target, given: FieldType | undefined): st
     case "timestamp":
       return toDateTime(text, column);
     case "time": {
-      const [all, sign, hours = "", minutes, seconds = ":00", digits] = TIME.exec(text) ?? [];
-      const fraction = toFraction(digits, size);
-      if (all === undefined || fraction === undefined) return undefined;
-      return `${sign}${hours.padStart(2, "0")}${minutes}${seconds}${fraction}`;
+      const time = splitTime(text);
+      if (time === undefined || time.fraction.length > (size ?? 0)) return undefined;
+      return `${time.isNegative ? "-" : ""}${clockText(time)}`;
     }
     case "string":
       return base === "char" && text.endsWith(" ") ? undefined : text;
@@ -130,7 +132,7 @@ function convert(text: string, column: Target, given: FieldType | undefined): st
     }
     case "bytes": {
       const hex = toHex(text, given);
-      return base === "binary" && hex.length !== 2 * (size ?? 1) ? undefined : hex;
+      return base === "binary" && hex?.length !== 2 * (size ?? 1) ? undefined : hex;
     }
     case "fixed":
     case "json":
@@ -145,57 +147,32 @@ function convert(text: string, column: Target, given: FieldType | undefined): st
 /** Without an exponent or needless zeros. */
 function toDecimal(text: string, scale: number): string | undefined {
   if (PLAIN_FRACTION.test(text) && text.length - text.indexOf(".") <= scale + 1) return text;
-  const decimal = parseDecimal(text);
-  if (decimal === undefined) return undefined;
-  const { sign, digits, exponent } = decimal;
-  if (-exponent > scale || digits.length + exponent > MAX_DIGITS) return undefined;
-  if (exponent >= 0) return `${sign}${digits || "0"}${"0".repeat(exponent)}`;
-  const padded = digits.padStart(1 - exponent, "0");
-  return `${sign}${padded.slice(0, exponent)}.${padded.slice(exponent)}`;
+  return plainDecimal(text, scale, MAX_DIGITS);
 }
 
 function toFloat(text: string, { family, scale }: Target): string | undefined {
-  const isSingle = family === "float";
-  const value = isSingle ? Math.fround(Number(text)) : Number(text);
-  if (!Number.isFinite(value)) return undefined;
-  if (scale === undefined && String(value) === text) return text;
-  if (parseDecimal(text) === undefined) return undefined;
+  const bits = family === "float" ? 32 : 64;
+  const value = parseFloatOf(text, bits);
+  if (value === undefined || !isExactFloat(text, bits)) return undefined;
   if (scale !== undefined && toDecimal(text, scale) === undefined) return undefined;
-  const isExact = isSameNumber(text, String(value)) ||
-    isSameNumber(text, value.toPrecision(DOUBLE_DIGITS)) ||
-    (isSingle &&
-      (isSameNumber(text, shortestFloat(value)) ||
-        isSameNumber(text, value.toPrecision(FLOAT_DIGITS))));
-  return isExact ? String(value) : undefined;
+  return Object.is(value, -0) ? "-0" : `${value}`;
 }
 
-/** In UTC, as the session is. */
-function toDateTime(text: string, { family, size }: Target): string | undefined {
-  const [, date, clock = "00:00", seconds = ":00", digits, hours = "+00", minutes = "00"] =
-    DATE_TIME.exec(text) ?? [];
-  const fraction = toFraction(digits, size);
-  if (date === undefined || fraction === undefined) return undefined;
-  let time = `${date}T${clock}${seconds}`;
-  if (Number(hours) !== 0 || minutes !== "00") {
-    const utc = new Date(`${time}${hours}:${minutes}`).toJSON() as string | null;
-    // `Date` takes February 30 for a day in March.
-    if (utc?.length !== 24 || !new Date(`${time}Z`).toJSON().startsWith(time)) return undefined;
-    time = utc.slice(0, 19);
-  }
-  if (family !== "date") return `${time.slice(0, 10)} ${time.slice(11)}${fraction}`;
-  return time.endsWith("00:00:00") ? time.slice(0, 10) : undefined;
+/** In UTC, as the session is. A day that does not exist, such as 0000-00-00, is left to the server. */
+function toDateTime(text: string, { family, size = 0 }: Target): string | undefined {
+  const given = splitDateTime(text);
+  const utc = given && toUtc(given);
+  if (utc === undefined || utc.isBeforeChrist || utc.date.length !== 10) return undefined;
+  const { date, clock = { seconds: 0, fraction: "" } } = utc;
+  if (clock.fraction.length > size) return undefined;
+  if (family !== "date") return `${date} ${clockText(clock)}`;
+  return clock.seconds === 0 ? date : undefined;
 }
 
-function toFraction(digits: string | undefined, precision = 0): string | undefined {
-  const needed = digits?.replace(/0+$/, "") ?? "";
-  return needed.length > precision ? undefined : needed && `.${needed}`;
-}
-
-function toHex(text: string, given: FieldType | undefined): string {
-  const isBase64 = given?.kind === "bytes" && given.encoding === "base64";
-  if (isBase64) return Buffer.from(text, "base64").toString("hex");
-  const isHex = given?.kind !== "string" && text.length % 2 === 0 && /^\\x[\da-f]*$/i.test(text);
-  return isHex ? text.slice(2).toLowerCase() : Buffer.from(text).toString("hex");
+function toHex(text: string, given: FieldType | undefined): string | undefined {
+  if (given?.kind === "bytes" && given.encoding === "base64") return parseBytes(text)?.toHex();
+  const isHex = given?.kind !== "string" && text.startsWith("\\x");
+  return ((isHex ? parseBytes(text) : undefined) ?? Buffer.from(text)).toHex();
 }
 
 /** MySQL keeps integers of 64 bits, and makes doubles of all other numbers. */
@@ -205,10 +182,7 @@ function checkNumbers(json: string, { name }: Target): string {
     if (token[0] === '"') continue;
     const integer = /^-?\d+$/.test(token) ? BigInt(token) : undefined;
     if (integer !== undefined && integer >= -(2n ** 63n) && integer < 2n ** 64n) continue;
-    const value = Number(token);
-    if (
-      isSameNumber(token, String(value)) || isSameNumber(token, value.toPrecision(DOUBLE_DIGITS))
-    ) continue;
+    if (isExactFloat(token, 64)) continue;
     throw invalidValue(
       name,
       token,

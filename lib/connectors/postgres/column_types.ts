@@ -1,6 +1,8 @@
 /** The types of PostgreSQL for the fields of a source. */
 import type { Field, FieldType } from "../../model/record/mod.ts";
+import type { ColumnValues } from "../../steps/database/sql/dialect.ts";
 import type { Query } from "./database.ts";
+import { builtInType } from "./fields.ts";
 import type { PostgresColumn } from "./table.ts";
 
 const MAX_TIME_DIGITS = 6;
@@ -19,7 +21,7 @@ export async function typesOf(query: Query, fields: readonly Field[]): Promise<s
 }
 
 /** As `format_type` writes it. */
-function typeOf(type: FieldType): string {
+export function typeOf(type: FieldType): string {
   switch (type.kind) {
     case "integer": {
       const bits = type.isSigned ? type.bits : 2 * type.bits;
@@ -55,6 +57,44 @@ function typeOf(type: FieldType): string {
       const rest: never = type;
       return rest;
     }
+  }
+}
+
+export function valuesOf(column: PostgresColumn): ColumnValues {
+  const { baseType, modifier, isArray, hasEmptyString } = column;
+  const item = itemTypeOf(column);
+  const hasDate = item?.kind === "date" || item?.kind === "timestamp";
+  const hasLength = /^(varchar|bpchar)$/.test(baseType) && modifier >= 0 && !isArray;
+  return {
+    type: item && isArray ? { kind: "list", items: item } : item,
+    maxChars: hasLength ? modifier - 4 : undefined,
+    // `char` ignores spaces at the end.
+    rounds: item?.kind !== "integer" && baseType !== "bpchar",
+    hasEmptyString,
+    dateOrder: !hasDate ? undefined : column.isDayFirst ? "day first" : "month first",
+  };
+}
+
+function itemTypeOf({ baseId, baseType, modifier }: PostgresColumn): FieldType | undefined {
+  switch (baseType) {
+    case "varchar":
+    case "bpchar":
+      return { kind: "string" };
+    case "money":
+      return { kind: "decimal", precision: 19, scale: 2 };
+    case "timetz":
+      return { kind: "time", precision: modifier < 0 ? MAX_TIME_DIGITS : modifier };
+    case "interval":
+      return { kind: "time", precision: Math.min(modifier & 0xffff, MAX_TIME_DIGITS) };
+    case "numeric": {
+      // A negative scale rounds to tens or hundreds.
+      const scale = (modifier - 4 & 0x7ff ^ 0x400) - 0x400;
+      return modifier < 0
+        ? { kind: "decimal" }
+        : { kind: "decimal", precision: modifier - 4 >> 16, scale };
+    }
+    default:
+      return builtInType(baseId, modifier);
   }
 }
 

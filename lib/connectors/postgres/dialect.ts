@@ -4,6 +4,7 @@ import { Database, type Query } from "./database.ts";
 import { quoteTable } from "../../steps/database/sql/column_types.ts";
 import {
   type Alteration,
+  type Cells,
   type Connection,
   type Dialect,
   type Note,
@@ -18,7 +19,7 @@ import type { Table, TableShape } from "../../steps/database/sql/table_shape.ts"
 import type { StepContext } from "../../steps/step.ts";
 import { WriteError } from "../../steps/write_records.ts";
 import { alter, attempt, statementOf } from "./alterations.ts";
-import { rounds, typesOf } from "./column_types.ts";
+import { rounds, typesOf, valuesOf } from "./column_types.ts";
 import { isMisfit, sqlState, tableError, toWriteError, unavailable } from "./errors.ts";
 import { PostgresRows } from "./row_reader.ts";
 import { planStatements } from "./statements.ts";
@@ -44,6 +45,7 @@ export const POSTGRES: Dialect<PostgresColumn> = {
     boolean: "boolean",
     json: "jsonb",
   },
+  valuesOf,
   rounds,
   convertsValues: true,
   statementOf,
@@ -192,13 +194,14 @@ class PostgresSession implements Session<PostgresColumn> {
     return this.query(statement.replaceAll("?", () => `$${++count}`), values);
   }
 
-  write(tables: Shapes, rows: readonly Row[]): Promise<void> {
-    return this.#run(tables, rows, false);
+  write(tables: Shapes, rows: readonly Row[], cells: Cells<PostgresColumn>): Promise<void> {
+    return this.#run(tables, rows, cells, false);
   }
 
   async writeIfUnchanged(
     tables: Shapes,
     rows: readonly Row[],
+    cells: Cells<PostgresColumn>,
     areChanges: boolean,
   ): Promise<boolean> {
     const isMuted = areChanges && !this.options.triggers && await this.#mute();
@@ -206,7 +209,7 @@ class PostgresSession implements Session<PostgresColumn> {
       tables,
       ([name, { table }]) => isUnchanged(this.query, name, table as PostgresTable, isMuted),
     );
-    const written = this.#run(tables, rows, false);
+    const written = this.#run(tables, rows, cells, false);
     // Its error counts only if the tables are unchanged, and no statement may follow the rollback.
     await Promise.allSettled([written, ...checks]);
     const areSame = await Promise.all(checks).catch((error: unknown) => {
@@ -217,15 +220,24 @@ class PostgresSession implements Session<PostgresColumn> {
     return true;
   }
 
-  async rehearse(tables: Shapes, rows: readonly Row[]): Promise<void> {
-    await this.#run(tables, rows, true);
+  async rehearse(
+    tables: Shapes,
+    rows: readonly Row[],
+    cells: Cells<PostgresColumn>,
+  ): Promise<void> {
+    await this.#run(tables, rows, cells, true);
     // Takes back the new columns.
     await this.query("rollback; begin");
   }
 
   /** Each statement is sent when it is encoded, so the server runs it while the next one is. */
-  async #run(tables: Shapes, rows: readonly Row[], isEmpty: boolean): Promise<void> {
-    const answers = planStatements(rows, { ...this.options, tables, isEmpty })
+  async #run(
+    tables: Shapes,
+    rows: readonly Row[],
+    cells: Cells<PostgresColumn>,
+    isEmpty: boolean,
+  ): Promise<void> {
+    const answers = planStatements(rows, { deletes: this.options.deletes, tables, cells, isEmpty })
       .map(({ text, parameters }) => this.query(text, parameters()));
     const [repeated] = await Promise.all([Promise.all(answers), checkTypes(this.query, tables)]);
     if (repeated.flat().length > 0) throw new WriteError("records have the same key", "unknown");

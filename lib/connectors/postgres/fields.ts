@@ -59,6 +59,11 @@ const BUILT_IN = new Map<number, (modifier: number) => FieldType>([
   [3802, () => ({ kind: "json" })],
 ]);
 
+/** Undefined unless it is one of the built-in types that have a counterpart. */
+export function builtInType(oid: number, modifier: number): FieldType | undefined {
+  return BUILT_IN.get(oid)?.(modifier);
+}
+
 /** `types` has those of the columns, and all that they consist of. */
 export async function readFields(
   query: Query,

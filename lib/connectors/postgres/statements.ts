@@ -1,4 +1,6 @@
 /** The statements that write rows to their tables, with the result of writing them one by one. */
+import { valueIn } from "../../steps/database/sql/cells.ts";
+import type { Cells } from "../../steps/database/sql/dialect.ts";
 import { netChanges, splitByOperation, withKey } from "../../steps/database/sql/changes.ts";
 import { quoteTable } from "../../steps/database/sql/column_types.ts";
 import { isPartial, type Row, type Run, splitIntoRuns } from "../../steps/database/sql/rows.ts";
@@ -19,7 +21,7 @@ const STATEMENT_ROWS = 500;
 export type Plan = {
   /** By name. */
   readonly tables: ReadonlyMap<string, TableShape<PostgresColumn>>;
-  readonly create: boolean;
+  readonly cells: Cells<PostgresColumn>;
   readonly deletes: boolean;
   /** The statements get no rows. */
   readonly isEmpty: boolean;
@@ -50,7 +52,7 @@ export function planStatements(rows: readonly Row[], plan: Plan): Statement[] {
 function planPart(
   rows: readonly [Row, ...Row[]],
   shape: TableShape<PostgresColumn>,
-  { create, isEmpty }: Plan,
+  { cells, isEmpty }: Plan,
 ): Statement[] {
   const [{ op, table }, { key }] = [rows[0], shape];
   const { canTruncate, isOnly, hasSpecialKey } = shape.table as PostgresTable;
@@ -58,7 +60,7 @@ function planPart(
   const withRows = (text: string, { columns, rows }: Run<PostgresColumn>): Statement[] =>
     Array.from({ length: isEmpty ? 1 : Math.ceil(rows.length / STATEMENT_ROWS) }, (_, i) => {
       const part = isEmpty ? [] : rows.slice(i * STATEMENT_ROWS, (i + 1) * STATEMENT_ROWS);
-      const parameters = () => [encodeRows({ columns, rows: part }, create)];
+      const parameters = () => [encodeRows({ columns, rows: part }, (row) => cells.of(row, shape))];
       return { text, parameters };
     });
   const columnsOf = (row: Row) => withLiterals(shape.columnsOf(row), row);
@@ -74,7 +76,11 @@ function planPart(
     const parts = key.length > 0 ? [rows] : rows.map((row) => [row] as const);
     return parts.flatMap((rows) => {
       const columns = key.length > 0 ? shape.keyColumns() : columnsOf(rows[0]);
-      const hasValue = (name: string) => rows[0].object.get(name) !== "null";
+      const hasValue = (name: string) =>
+        valueIn(
+          rows[0].object,
+          cells.of(rows[0], shape).get(shape.find(name) as PostgresColumn),
+        ) !== "null";
       return withRows(deleteStatement(target, columns, hasValue), { columns, rows });
     });
   }

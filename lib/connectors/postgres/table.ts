@@ -13,6 +13,12 @@ export type PostgresColumn = Column & {
   readonly definition: string;
   /** Name in `pg_type` of the type without domains; for an array, that of its items. */
   readonly baseType: string;
+  /** The id of that type, and its size as `pg_attribute` encodes it. */
+  readonly baseId: number;
+  readonly modifier: number;
+  readonly hasEmptyString: boolean;
+  /** The session reads 03/04/2026 as 3 April. */
+  readonly isDayFirst: boolean;
   readonly isArray: boolean;
   readonly isComposite: boolean;
   /** Its values come in the notation of PostgreSQL. */
@@ -81,6 +87,10 @@ const COLUMNS = `
       select format(' collate %s.%I', collnamespace::regnamespace, collname) from pg_collation
       where oid = attcollation and not collisdeterministic), '') as definition,
     base.name as "baseType", base.is_array as "isArray", base.kind = 'c' as "isComposite",
+    base.oid as "baseId", base.modifier, current_setting('DateStyle') like '%DMY' as "isDayFirst",
+    not base.is_array and base.name !~ '^(uuid|macaddr8?)$' and case base.category
+      when 'E' then exists (select from pg_enum where enumtypid = base.oid and enumlabel = '')
+      else base.category in ('S', 'U', 'V', 'X', 'Z') end as "hasEmptyString",
     attnotnull or base.not_null as "isNotNull", attidentity = 'a' as "isAlwaysIdentity",
     attgenerated = '' and (relchecks > 0 or relhastriggers or relkind <> 'r' or base.is_domain
       or relrowsecurity or (attnotnull and not atthasdef and attidentity = '')) as "isNeededToInsert",
@@ -93,13 +103,14 @@ const COLUMNS = `
     exists (select from (${KEY}) key
       where attnum = any((indkey::int2[])[0:indnkeyatts - 1])) as "isPrimaryKey"
   from pg_attribute join pg_class on pg_class.oid = attrelid, lateral (
-    with recursive types (oid, depth, is_array, not_null, is_domain) as (
-      select atttypid, 0, false, false, false
+    with recursive types (oid, depth, is_array, not_null, is_domain, modifier) as (
+      select atttypid, 0, false, false, false, atttypmod
       union all
       select case typtype when 'd' then typbasetype else typelem end, depth + 1,
-        is_array or typtype <> 'd', not_null or typnotnull, is_domain or typtype = 'd'
+        is_array or typtype <> 'd', not_null or typnotnull, is_domain or typtype = 'd',
+        greatest(modifier, typtypmod)
       from types join pg_type using (oid) where typtype = 'd' or (typcategory = 'A' and typelem <> 0))
-    select typname as name, typtype as kind, types.* from types join pg_type using (oid) order by depth desc limit 1
+    select typname as name, typtype as kind, typcategory as category, types.* from types join pg_type using (oid) order by depth desc limit 1
   ) base
   where attrelid = to_regclass($1) and attnum > 0 and not attisdropped order by attnum`;
 

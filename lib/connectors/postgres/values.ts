@@ -1,7 +1,7 @@
 /** PostgreSQL converts JSON to the types of columns itself. These values need help, or a refusal. */
-import { Buffer } from "node:buffer";
 import { type FieldType, InvalidJsonError, itemsOf, membersOf } from "../../model/record/mod.ts";
-import { toInteger } from "../../steps/database/sql/numbers.ts";
+import { bytesText, parseBytes, parseInteger } from "../../model/values/mod.ts";
+import type { Cell, RowCells } from "../../steps/database/sql/dialect.ts";
 import { invalidValue, parseString, type Row, type Run } from "../../steps/database/sql/rows.ts";
 import type { PostgresColumn } from "./table.ts";
 
@@ -9,43 +9,60 @@ import type { PostgresColumn } from "./table.ts";
 type Convert = (json: string, field: string) => string;
 
 const RELATIVE_TIME = /\b(now|today|tomorrow|yesterday)\b/i;
-/** Such as a postal code or a phone number. */
-const CODE = /^"\s*(\+|0\d)/;
 
-/** The rows as a JSON list. With `isGuessed`, the types of the columns may come from first values. */
-export function encodeRows({ columns, rows }: Run<PostgresColumn>, isGuessed: boolean): string {
-  const converters = columns.flatMap((column) => {
-    const convert = column.isGenerated || column.isLiteral
-      ? undefined
-      : converterFor(column.baseType, isGuessed);
-    if (convert === undefined) return [];
-    return [{ field: column.name, convert: column.isArray ? eachItem(convert) : convert }];
-  });
-  const exact = columns.filter(({ isLiteral }) => isLiteral);
-  const binary = columns.filter(({ baseType, isArray }) => baseType === "bytea" && !isArray);
-  const encode = ({ object, literals, shape }: Row) => {
-    let changes: Map<string, string> | undefined;
-    for (const { name } of binary) {
-      const [type, value] = [shape?.fields.find((it) => it.name === name)?.type, object.get(name)];
-      if (type?.kind !== "bytes" || type.encoding !== "base64" || value?.[0] !== '"') continue;
-      const hex = Buffer.from(parseString(value, name), "base64").toString("hex");
-      (changes ??= new Map()).set(name, `"\\\\x${hex}"`);
-    }
-    for (const { name } of exact) {
-      (changes ??= new Map()).set(name, JSON.stringify(literals?.get(name)?.literal));
-    }
-    for (const { field, convert } of converters) {
-      const value = object.get(field) ?? "null";
-      const converted = convertValid(convert, value, field);
-      if (converted !== value) (changes ??= new Map()).set(field, converted);
+/** What is done for one column of a row. */
+type Step = { readonly index: number; readonly name: string; readonly convert: Convert };
+type Plan = {
+  readonly cells: RowCells<PostgresColumn>;
+  /** Of the field for each column. */
+  readonly names: readonly string[];
+  readonly isRenamed: boolean;
+  readonly steps: readonly Step[];
+};
+
+/** The rows as a JSON list. */
+export function encodeRows(
+  { columns, rows }: Run<PostgresColumn>,
+  cellsOf: (row: Row) => RowCells<PostgresColumn>,
+): string {
+  let plan: Plan | undefined;
+  const encode = (row: Row) => {
+    const cells = cellsOf(row);
+    if (plan?.cells !== cells) plan = planFor(columns, cells);
+    const { object } = row;
+    let changes: string[] | undefined = plan.isRenamed ? [] : undefined;
+    for (const { index, name, convert } of plan.steps) {
+      const value = object.get(name) ?? "null";
+      const converted = convertValid(convert, value, name);
+      if (converted !== value) (changes ??= [])[index] = converted;
     }
     if (changes === undefined) return object.toString();
-    const fields = columns.map(({ name }) =>
-      `${JSON.stringify(name)}:${changes.get(name) ?? object.get(name)}`
+    const fields = plan.names.map((name, i) =>
+      `${JSON.stringify(columns[i]?.name)}:${changes[i] ?? object.get(name) ?? "null"}`
     );
     return `{${fields.join(",")}}`;
   };
   return `[${rows.map(encode).join(",")}]`;
+}
+
+function planFor(columns: readonly PostgresColumn[], cells: RowCells<PostgresColumn>): Plan {
+  // A column for a literal is a copy.
+  const byName = new Map(Array.from(cells, ([{ name }, cell]) => [name, cell]));
+  const names = columns.map(({ name }) => byName.get(name)?.name ?? name);
+  const steps = columns.flatMap((column, index) => {
+    const cell = byName.get(column.name);
+    const convert = cell && converterFor(column, cell);
+    return cell && convert ? [{ index, name: cell.name, convert }] : [];
+  });
+  return { cells, names, steps, isRenamed: names.some((name, i) => name !== columns[i]?.name) };
+}
+
+function converterFor(column: PostgresColumn, { field, check }: Cell): Convert | undefined {
+  if (column.isLiteral) return () => JSON.stringify(field?.literal);
+  if (column.isGenerated) return undefined;
+  const ofItem = itemConverterFor(column.baseType, field?.type);
+  const convert = ofItem && column.isArray ? eachItem(ofItem) : ofItem;
+  return check && convert ? (json, name) => convert(check(json), name) : check ?? convert;
 }
 
 const AS_LITERAL = new WeakMap<PostgresColumn, PostgresColumn>();
@@ -82,10 +99,11 @@ function convertValid(convert: Convert, json: string, field: string): string {
   }
 }
 
-function converterFor(type: string, isGuessed: boolean): Convert | undefined {
+function itemConverterFor(type: string, given: FieldType | undefined): Convert | undefined {
   if (/^int[248]$/.test(type)) return toPlainInteger;
   if (/^(date|time(stamp)?(tz)?)$/.test(type)) return refuseRelativeTime;
-  if (type === "numeric" && isGuessed) return refuseCode;
+  const item = given?.kind === "list" ? given.items : given;
+  if (type === "bytea" && item?.kind === "bytes" && item.encoding === "base64") return toHex;
   return type === "hstore" ? toHstore : undefined;
 }
 
@@ -103,7 +121,7 @@ function eachItem(convert: Convert, depth = 0): Convert {
 
 function toPlainInteger(json: string): string {
   if (!/[.eE]/.test(json)) return json;
-  return toInteger(json[0] === '"' ? json.slice(1, -1) : json)?.toString() ?? json;
+  return parseInteger(json[0] === '"' ? json.slice(1, -1) : json, 64, true)?.toString() ?? json;
 }
 
 function refuseRelativeTime(json: string, field: string): string {
@@ -111,13 +129,11 @@ function refuseRelativeTime(json: string, field: string): string {
   throw invalidValue(field, json, "is not a fixed time; send one, or make the column `text`");
 }
 
-function refuseCode(json: string, field: string): string {
-  if (!CODE.test(json)) return json;
-  throw invalidValue(
-    field,
-    json,
-    "would lose its first character as a number; make the column `text`",
-  );
+function toHex(json: string, field: string): string {
+  if (json[0] !== '"') return json;
+  const bytes = parseBytes(parseString(json, field));
+  if (bytes === undefined) throw invalidValue(field, json, "is not base64");
+  return bytesText(bytes, "hex");
 }
 
 function toHstore(json: string, field: string): string {

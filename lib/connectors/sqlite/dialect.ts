@@ -10,6 +10,7 @@ import { isBusy, isConflict, toWriteError, unavailable } from "./errors.ts";
 import { SqliteRows } from "./row_reader.ts";
 import { sessionOf } from "./session.ts";
 import { foldCase, NAME_RULES, type SqliteColumn } from "./table.ts";
+import { valuesOf } from "./values.ts";
 import { SQLITE_LIMITS } from "./limits.ts";
 
 /** How often another process is waited for, which may hold the lock for a moment. */
@@ -22,6 +23,7 @@ export const SQLITE: Dialect<SqliteColumn> = {
   names: NAME_RULES,
   // Without a type, SQLite does not round numbers that are stored as text.
   guessedTypes: { number: "", string: "text", timestamp: "text", boolean: "boolean", json: "text" },
+  valuesOf,
   rounds: ({ affinity }, { type }) =>
     affinity === "real" && type.kind === "decimal" && (type.precision ?? Infinity) > 15,
   convertsValues: false,

@@ -1,6 +1,5 @@
 import type { DatabaseSync } from "node:sqlite";
 import { Semaphore } from "../../base/concurrency.ts";
-import type { FieldType } from "../../model/record/mod.ts";
 import { inSlices, Slices, type Work } from "../../steps/in_slices.ts";
 import {
   type Note,
@@ -12,6 +11,7 @@ import type { SqlOptions } from "../../steps/database/sql/options.ts";
 import type { StepContext } from "../../steps/step.ts";
 import { alter } from "./alterations.ts";
 import { readTable, type SqliteColumn } from "./table.ts";
+import { typeOf } from "./values.ts";
 import { writeRows } from "./write_rows.ts";
 
 /** For an open transaction. */
@@ -56,12 +56,6 @@ export function sessionOf(
       }),
     execute: (statement, values) =>
       now(() => database.prepare(statement).all(...values) as TextRow[]),
-    write: (tables, rows) => run(writeRows(database, tables, rows, options.deletes)),
+    write: (tables, rows, cells) => run(writeRows(database, tables, rows, cells, options.deletes)),
   };
-}
-
-function typeOf(type: FieldType): string {
-  if (type.kind === "integer") return type.isSigned || type.bits < 64 ? "integer" : "";
-  if (type.kind === "decimal") return "";
-  return type.kind === "float" ? "real" : type.kind === "boolean" ? "boolean" : "text";
 }

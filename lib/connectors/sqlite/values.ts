@@ -1,12 +1,31 @@
 /** JSON values as SQLite stores them without a change. */
-import { isSameNumber, parseDecimal, toInteger } from "../../steps/database/sql/numbers.ts";
+import type { FieldType } from "../../model/record/mod.ts";
+import { isExactFloat, isSameNumber, parseDecimal, parseInteger } from "../../model/values/mod.ts";
+import type { ColumnValues } from "../../steps/database/sql/dialect.ts";
 import { invalidValue, parseString } from "../../steps/database/sql/rows.ts";
 import type { SqliteColumn } from "./table.ts";
 
 export type Value = null | string | number | bigint;
 
-/** Some programs print floats with this many digits. */
-const FLOAT_DIGITS = 17;
+/** The type of a new column. Without one, SQLite does not round numbers that are stored as text. */
+export function typeOf(type: FieldType): string {
+  if (type.kind === "integer") return type.isSigned || type.bits < 64 ? "integer" : "";
+  if (type.kind === "decimal") return "";
+  return type.kind === "float" ? "real" : type.kind === "boolean" ? "boolean" : "text";
+}
+
+export function valuesOf({ affinity }: SqliteColumn): ColumnValues {
+  switch (affinity) {
+    case "real":
+      return { type: { kind: "float", bits: 64 }, rounds: true, hasEmptyString: false };
+    case "numeric": {
+      const type = { kind: "integer", bits: 64, isSigned: true } as const;
+      return { type, rounds: false, hasEmptyString: false };
+    }
+    default:
+      return { type: undefined, rounds: false, hasEmptyString: true };
+  }
+}
 
 /** Throws WriteError if the column cannot hold the value. */
 export function toValue(json: string, column: SqliteColumn): Value {
@@ -45,7 +64,7 @@ function toNumber(text: string, { name, affinity, isKey }: SqliteColumn): Value 
   if (isSameNumber(text, String(float))) return float;
   // Rounding must not merge two keys.
   if (!isKey && Number.isFinite(float) && float !== 0) {
-    if (affinity === "real" || isSameNumber(text, float.toPrecision(FLOAT_DIGITS))) return float;
+    if (affinity === "real" || isExactFloat(text, 64)) return float;
   }
   throw invalidValue(name, text, "would be rounded; make the column `text`");
 }
@@ -58,4 +77,9 @@ function toExact(text: string): number | bigint | undefined {
   // Above 2^53 a float equals another integer than the one that it is printed as.
   if (isExact && Math.abs(float) <= Number.MAX_SAFE_INTEGER) return float;
   return toInteger(text) ?? (isExact ? float : undefined);
+}
+
+function toInteger(text: string): bigint | undefined {
+  const integer = parseInteger(text, 64, true);
+  return integer === undefined ? undefined : BigInt(integer);
 }

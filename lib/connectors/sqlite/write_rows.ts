@@ -1,5 +1,7 @@
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import type { Work } from "../../steps/in_slices.ts";
+import { valueIn } from "../../steps/database/sql/cells.ts";
+import type { Cells } from "../../steps/database/sql/dialect.ts";
 import { splitByOperation, withKey } from "../../steps/database/sql/changes.ts";
 import { onConflict, quoteName } from "../../steps/database/sql/column_types.ts";
 import { isPartial, type Row, splitIntoRuns } from "../../steps/database/sql/rows.ts";
@@ -15,6 +17,7 @@ export function* writeRows(
   database: DatabaseSync,
   shapes: ReadonlyMap<string, SqliteShape>,
   rows: readonly Row[],
+  cells: Cells<SqliteColumn>,
   deletes: boolean,
 ): Work<void> {
   const writers = new Map<string, WriteRow>();
@@ -42,12 +45,11 @@ export function* writeRows(
       const write = writers.get(id) ??
         create(database, quoteName(table), columns, shape.key, onlyUpdates);
       writers.set(id, write);
-      for (const { object, names } of rows) {
+      for (const row of rows) {
         yield;
-        const fieldOf = (column: SqliteColumn) => names.find((name) => shape.find(name) === column);
-        write((column) =>
-          toValue(object.get(column.name) ?? object.get(fieldOf(column) ?? "") ?? "null", column)
-        );
+        const own = cells.of(row, shape);
+        const { object } = row;
+        write((column) => toValue(valueIn(object, own.get(column)), column));
       }
     }
   }
@@ -113,8 +115,11 @@ function createWriter(
     ? undefined
     : prepare(database, `update ${table} set ${changes} where ${hasKey}`);
   return (valueOf) => {
-    const keyValues = keyValuesOf(key, valueOf);
-    if (!onlyUpdates && find.get(...keyValues) === undefined) insert.run(...inserted.map(valueOf));
+    // Each value is read once, since that counts its changes.
+    const known = key.map(valueOf);
+    const onceOf = (column: SqliteColumn) => known[key.indexOf(column)] ?? valueOf(column);
+    const keyValues = keyValuesOf(key, onceOf);
+    if (!onlyUpdates && find.get(...keyValues) === undefined) insert.run(...inserted.map(onceOf));
     else update?.run(...updated.map(valueOf), ...keyValues);
   };
 }

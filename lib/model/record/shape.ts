@@ -37,6 +37,8 @@ export type Field = {
   readonly id?: number | undefined;
   /** The value of this record in the notation of `native`, if the payload does not have it exactly. */
   readonly literal?: string | undefined;
+  /** A transform has made it. It is no column of the source, and gives a type only to a value that is there. */
+  readonly isDerived?: true | undefined;
 };
 
 /**
@@ -69,6 +71,15 @@ export type SourceTable = {
   /** The record is of an earlier definition. Only set with `isComplete`, so a sink can skip it. */
   readonly isOutdated: boolean;
 };
+
+export const NO_SHAPE: Shape = { fields: [], key: [] };
+
+/** For a transform that knows the types of what it makes. `shape` has none of these fields. */
+export function withDerived(shape: Shape, fields: readonly Field[]): Shape {
+  if (fields.length === 0) return shape;
+  const derived = fields.map((field): Field => ({ ...field, isDerived: true }));
+  return { ...shape, fields: [...shape.fields, ...derived] };
+}
 
 /** What a transform does to a shape. Undefined if it replaces the payload. */
 export type Reshape = (shape: Shape) => Shape | undefined;
@@ -131,6 +142,6 @@ function isWithin(path: string, { name, type }: Field): boolean {
   return path.startsWith(`${name}.`) && ["json", "list", "object"].includes(type.kind);
 }
 
-function asJson({ name, isNullable }: Field): Field {
-  return { name, isNullable, type: { kind: "json" } };
+function asJson({ name, isNullable, isDerived }: Field): Field {
+  return { name, isNullable, type: { kind: "json" }, ...isDerived && { isDerived } };
 }

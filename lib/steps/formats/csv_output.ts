@@ -1,5 +1,6 @@
 /** Records as rows of a CSV file. */
 import { STEP_LIMITS } from "../../base/mod.ts";
+import { OutputNotices, shortValue } from "../changed_values.ts";
 import { parseCsvRow } from "../csv.ts";
 import type { Work } from "../in_slices.ts";
 import {
@@ -13,7 +14,6 @@ import {
   stringOf,
 } from "../../model/record/mod.ts";
 import { DONE, rejected, type StepResult } from "../step.ts";
-import { MissingFields } from "../missing_fields.ts";
 
 export type CsvOutputOptions = {
   readonly columns?: readonly string[] | undefined;
@@ -45,7 +45,7 @@ export class CsvOutput {
   /** `missing`: those of `columns` that no record has had. */
   constructor(
     readonly options: CsvOutputOptions,
-    readonly missing: MissingFields = new MissingFields(),
+    readonly missing: OutputNotices = new OutputNotices(),
   ) {
     this.delimiter = options.delimiter ?? (options.decimalMark === "," ? ";" : ",");
   }
@@ -116,7 +116,7 @@ export class CsvOutput {
       if (this.options.columns !== undefined) this.missing.note(name, found !== undefined, record);
       const json = found ?? "null";
       if (json === "null") return "";
-      if (json[0] === '"') return this.#textOf(stringOf(json));
+      if (json[0] === '"') return this.#textOf(stringOf(json), name);
       if (this.options.decimalMark !== "," || !/^[-\d]/.test(json)) return this.#quote(json);
       const number = json.replace(".", ",");
       return this.delimiter === "," ? this.#quote(number) : number;
@@ -128,10 +128,19 @@ export class CsvOutput {
     return `${values.join(this.delimiter) || '""'}\n`;
   }
 
-  #textOf(text: string): string {
-    return this.#quote(
-      this.options.escapeFormulas !== false && isFormula(text) ? `'${text}` : text,
-    );
+  /** `column`: undefined for a name in the header. */
+  #textOf(text: string, column?: string): string {
+    if (this.options.escapeFormulas === false || !isFormula(text)) return this.#quote(text);
+    if (column !== undefined) {
+      this.missing.changed.note(
+        `formula ${column}`,
+        () =>
+          `given a leading ' in column ${JSON.stringify(column)}, such as ${
+            shortValue(JSON.stringify(text))
+          }, which a spreadsheet would run as a formula; to write them unchanged, set escapeFormulas: false`,
+      );
+    }
+    return this.#quote(`'${text}`);
   }
 
   #quote(text: string): string {

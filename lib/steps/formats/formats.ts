@@ -85,9 +85,9 @@ export const FORMATS: Readonly<Record<FormatName, Format>> = {
     open: async (file) => await (await import("./parquet/read.ts")).openParquet(file),
     output: {
       ...{ extension: ".parquet", contentType: "application/vnd.apache.parquet", isBinary: true },
-      async load(options) {
+      async load(options, notices) {
         const { ParquetEncoder } = await import("./parquet/write.ts");
-        return (shape) => new ParquetEncoder(options, shape);
+        return (shape) => new ParquetEncoder(options, shape, notices);
       },
     },
   },

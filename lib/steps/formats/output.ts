@@ -2,15 +2,16 @@
 import { Buffer } from "node:buffer";
 import { NO_BYTES } from "../../base/mod.ts";
 import { RecordError, RecordList, type Shape, StepRecord } from "../../model/record/mod.ts";
+import type { DeclaredTypes } from "../../model/values/mod.ts";
+import type { OutputNotices } from "../changed_values.ts";
 import type { Work } from "../in_slices.ts";
-import type { MissingFields } from "../missing_fields.ts";
 import { type Compression, COMPRESSIONS } from "./compression.ts";
 import { CsvOutput, type CsvOutputOptions } from "./csv_output.ts";
-import type { DeclaredTypes } from "./parquet/declared_types.ts";
 
 export type OutputOptions = CsvOutputOptions & {
   readonly compression?: Compression | "snappy" | "none" | undefined;
   readonly schema?: DeclaredTypes | undefined;
+  readonly types?: "all" | "spark" | undefined;
 };
 
 /** Payloads, each followed by a newline. A part has whole lines. */
@@ -31,7 +32,7 @@ export type FormatOutput = {
   readonly contentType: string;
   /** It compresses its own blocks, and stores the types of the source. */
   readonly isBinary: boolean;
-  load(options: OutputOptions, missing: MissingFields): Promise<CreateEncoder>;
+  load(options: OutputOptions, notices: OutputNotices): Promise<CreateEncoder>;
 };
 
 export const JSON_LINES_OUTPUT: FormatOutput = {
@@ -42,8 +43,8 @@ export const JSON_LINES_OUTPUT: FormatOutput = {
 
 export const CSV_OUTPUT: FormatOutput = {
   ...{ extension: ".csv", contentType: "text/csv", isBinary: false },
-  load: (options, missing) =>
-    Promise.resolve(() => new CsvEncoder(new CsvOutput(options, missing), options)),
+  load: (options, notices) =>
+    Promise.resolve(() => new CsvEncoder(new CsvOutput(options, notices), options)),
 };
 
 /** The compression around a text format. */

@@ -7,8 +7,8 @@ import {
   RecordError,
   type StepRecord,
 } from "../../model/record/mod.ts";
+import { OutputNotices } from "../changed_values.ts";
 import type { CreateEncoder, Encoder, FormatOutput, OutputOptions } from "../formats/output.ts";
-import { MissingFields } from "../missing_fields.ts";
 import { OpenTargets } from "../options/open_targets.ts";
 import { rejected, type StepResult, type StepStatus } from "../step.ts";
 import { isTombstone, NO_ROW, warnOfTombstone } from "../tombstone.ts";
@@ -21,7 +21,7 @@ const typesOf = cachedByShape(({ fields }) =>
 );
 
 export class Encoders {
-  readonly missing: MissingFields = new MissingFields();
+  readonly missing: OutputNotices = new OutputNotices();
   readonly #known = new OpenTargets<{ encoder?: Encoder }>(
     () => ({}),
     () => {},

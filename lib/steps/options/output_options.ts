@@ -1,6 +1,6 @@
 /** How records are written, whatever the transport. */
 import { z } from "zod";
-import { type DeclaredTypes, parseType, TYPE_NAMES } from "../formats/parquet/declared_types.ts";
+import { type DeclaredTypes, parseType, TYPE_NAMES } from "../../model/values/mod.ts";
 import type { Finding } from "../step.ts";
 import { fields, integer } from "./schema.ts";
 
@@ -10,6 +10,7 @@ type Shape = {
   readonly decimalMark: z.ZodType<"." | "," | undefined>;
   readonly escapeFormulas: z.ZodType<boolean>;
   readonly schema: z.ZodType<DeclaredTypes | undefined>;
+  readonly types: z.ZodType<"all" | "spark" | undefined>;
   readonly compression: z.ZodType<"none" | "gzip" | "zstd" | "snappy" | undefined>;
 };
 
@@ -44,6 +45,10 @@ export function outputOptions(csvSince: number): Shape {
         since: 4,
         description: "[Types](../formats.md#types-of-columns) of Parquet columns, by field",
       }),
+    types: z.enum(["all", "spark"]).optional().meta({
+      since: 5,
+      description: "`spark` writes only [Parquet types that Spark reads](../formats.md#spark)",
+    }),
     compression: z.enum(["none", "gzip", "zstd", "snappy"]).optional().meta({
       since: 4,
       description: "See [compression](../formats.md#compression)",
@@ -66,7 +71,7 @@ export function checkOutput(
       .map((path): Finding => ({ severity: "error", path, message: `needs ${option}: ${wanted}` }));
   return [
     ...needs("csv", ["columns", "delimiter", "decimalMark", "escapeFormulas"]),
-    ...needs("parquet", compression === "snappy" ? ["schema", "compression"] : ["schema"]),
+    ...needs("parquet", ["schema", "types", ...compression === "snappy" ? ["compression"] : []]),
   ];
 }
 

@@ -72,6 +72,7 @@ export class Redactor {
     return {
       setWait: (key, reason) => status.setWait(key, reason && this.redact(reason)),
       setWarning: (key, message) => status.setWarning(key, message && this.redact(message)),
+      addChanged: (key, count, change) => status.addChanged(key, count, this.redact(change)),
       setFinished: (partition, isFinished) => status.setFinished(partition, isFinished),
       setProgress: (...progress) => status.setProgress(...progress),
       setLag: (partition, lag) =>

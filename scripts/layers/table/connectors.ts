@@ -11,12 +11,14 @@ export const EVERY_CONNECTOR: Layer = impure({
     "model/expressions",
     "model/pipeline",
     "model/record",
+    "model/values",
   ],
   packages: ["@std/path", "zod"],
 });
 
 /** Files directly in `steps` that every connector may import. */
 export const STEP_HELPERS: readonly string[] = [
+  "changed_values.ts",
   "csv.ts",
   "define_step.ts",
   "hold.ts",

@@ -29,4 +29,8 @@ export const MODEL: Layers = {
       json: { purpose: "Changes JSON text without touching the rest", folders: [] },
     },
   }),
+  "model/values": pure({
+    purpose: "Parses, prints, compares and widens typed values, for all formats and databases",
+    folders: ["model/record"],
+  }),
 };

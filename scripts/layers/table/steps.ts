@@ -10,6 +10,7 @@ export const STEPS: Layers = {
       "model/expressions",
       "model/pipeline",
       "model/record",
+      "model/values",
     ],
     packages: [
       "@std/path",
@@ -66,6 +67,7 @@ export const STEPS: Layers = {
       },
     },
     shared: [
+      "changed_values.ts",
       "csv.ts",
       "define_step.ts",
       "hold.ts",

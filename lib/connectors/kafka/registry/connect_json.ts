@@ -14,15 +14,14 @@ import {
   VARIABLE_DECIMAL,
   ZONED_TIMESTAMP,
 } from "../../../steps/formats/schemas/logical_types.ts";
-import { timeText } from "../../../steps/formats/schemas/times.ts";
 import {
-  decimalText,
-  integerOf,
+  decimalOf,
   itemsIn,
   membersIn,
   toBytes,
-  toInteger,
   valueOf,
+  valueParser,
+  valuePrinter,
 } from "../../../steps/formats/schemas/values.ts";
 import type { Decoded } from "./message_decoder.ts";
 
@@ -52,6 +51,8 @@ const PLAIN: ReadonlyMap<string | undefined, FieldType> = new Map<string, FieldT
   ["io.debezium.data.Uuid", { kind: "uuid" }],
 ]);
 
+const toLong = valueParser({ kind: "integer", bits: 64, isSigned: true });
+
 /** By the text of the schema, which every message repeats. */
 const CONVERSIONS = new Map<string, Conversion>();
 const MAX_CONVERSIONS = 100;
@@ -77,7 +78,10 @@ function compile(schema: Schema | null | undefined, depth: number): Conversion {
   checkDepth(depth);
   const { type, name, fields, items, parameters } = schema ?? {};
   const time = TIME_TYPES.get(name);
-  if (time) return { type: time, convert: (json) => timeText(toInteger(json, 64), time) };
+  if (time) {
+    const print = valuePrinter(time);
+    return { type: time, convert: (json) => print(toLong(json)) };
+  }
   if (name === JSON_STRING) {
     return { type: { kind: "json" }, convert: (json) => inPlace(stringOf(json)) };
   }
@@ -123,5 +127,5 @@ function variableDecimal(json: string): string {
 
 function decimal(json: string, scale: number): string {
   if (!Number.isInteger(scale)) throw new RecordError("a decimal has no scale");
-  return decimalText(integerOf(toBytes(json)), scale);
+  return decimalOf(toBytes(json), scale);
 }

@@ -8,8 +8,7 @@ import {
   RecordError,
   stringOf,
 } from "../../../model/record/mod.ts";
-import { timeText } from "../../../steps/formats/schemas/times.ts";
-import { valueOf } from "../../../steps/formats/schemas/values.ts";
+import { valueOf, valuePrinter } from "../../../steps/formats/schemas/values.ts";
 import { connectPayload } from "./connect_json.ts";
 import type { Decoded } from "./message_decoder.ts";
 
@@ -91,7 +90,7 @@ function isPlaceholder(json: string, name: string, row: FieldType | undefined): 
   const isTime = type?.kind === "date" || type?.kind === "time" || type?.kind === "timestamp";
   return AS_COUNTS.every((count, i) => {
     const text = items[i]?.text;
-    return Number(text) === count || (isTime && text === timeText(count, type));
+    return Number(text) === count || (isTime && text === valuePrinter(type)(count));
   });
 }
 

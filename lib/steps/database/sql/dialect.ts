@@ -1,5 +1,5 @@
 /** What a database gives the SQL sink. `C` is its description of a column. */
-import type { Field } from "../../../model/record/mod.ts";
+import type { Field, FieldType } from "../../../model/record/mod.ts";
 import type { RowReader } from "../mirror/ports.ts";
 import type { StepUnavailableError } from "../../step.ts";
 import type { WriteError } from "../../write_records.ts";
@@ -24,10 +24,42 @@ export type Alteration =
   | { readonly kind: "drop"; readonly name: string }
   | { readonly kind: "rekey"; readonly key: readonly string[] };
 
+/** What a column does with values. */
+export type ColumnValues = {
+  /** Of those that it stores unchanged. Undefined if it has no counterpart. */
+  readonly type: FieldType | undefined;
+  /** Of a string. */
+  readonly maxChars?: number | undefined;
+  /** Whether it rounds or cuts another value. Otherwise that is refused, or stored as it is. */
+  readonly rounds: boolean;
+  /** Otherwise an empty cell of CSV is null. */
+  readonly hasEmptyString: boolean;
+  /** How the server reads 03/04/2026, if it does. */
+  readonly dateOrder?: "month first" | "day first" | undefined;
+};
+
+export type Cell = {
+  /** The name in the record, which can have another letter case. */
+  readonly name: string;
+  /** Undefined if its type is not known. */
+  readonly field: Field | undefined;
+  /** Returns the JSON to write. Throws WriteError, or NarrowColumn. Undefined if every value can be written. */
+  readonly check: ((json: string) => string) | undefined;
+};
+
+export type RowCells<C> = ReadonlyMap<C, Cell>;
+
+/** The values of rows, for one attempt to write them. */
+export interface Cells<C extends Column> {
+  /** Consecutive rows of one kind get the same map. */
+  of(row: Row, table: TableShape<C>): RowCells<C>;
+}
+
 export type Dialect<C extends Column> = ColumnRules & {
   readonly names: NameRules;
   /** For fields whose type is guessed from a value. */
   readonly guessedTypes: Readonly<Record<ValueType, string>>;
+  readonly valuesOf: (column: C) => ColumnValues;
   /** Whether the column would change values of the field without an error. */
   readonly rounds: (column: C, field: Field) => boolean;
   /** Whether a column that gets another type writes its values as that type does. */
@@ -95,7 +127,11 @@ export interface Session<C extends Column> {
   /** Runs a statement with a `?` for each value, after those that were started before it. */
   execute(statement: string, values: readonly string[]): Promise<readonly TextRow[]>;
   /** Has the result of writing the rows one by one. `tables`: by name. */
-  write(tables: ReadonlyMap<string, TableShape<C>>, rows: readonly Row[]): Promise<void>;
+  write(
+    tables: ReadonlyMap<string, TableShape<C>>,
+    rows: readonly Row[],
+    cells: Cells<C>,
+  ): Promise<void>;
   /**
    * As `write`, without waiting for the check that the tables are still as known. If it returns false, they are
    * not, and the transaction must be rolled back. `areChanges`: as `isMirror`, for all rows.
@@ -103,10 +139,15 @@ export interface Session<C extends Column> {
   writeIfUnchanged?(
     tables: ReadonlyMap<string, TableShape<C>>,
     rows: readonly Row[],
+    cells: Cells<C>,
     areChanges: boolean,
   ): Promise<boolean>;
   /** Runs the statements for `rows` without them, and takes the transaction back. */
-  rehearse?(tables: ReadonlyMap<string, TableShape<C>>, rows: readonly Row[]): Promise<void>;
+  rehearse?(
+    tables: ReadonlyMap<string, TableShape<C>>,
+    rows: readonly Row[],
+    cells: Cells<C>,
+  ): Promise<void>;
 }
 
 export const NOTES_TABLE = "conveyor_tables";

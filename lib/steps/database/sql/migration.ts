@@ -26,12 +26,19 @@ export const definitionOf: (shape: Shape) => string | undefined = cachedByShape(
     table && JSON.stringify(
       {
         ...{ v: 1, id: table.id, name: table.name, key: [...key] },
-        fields: fields.map(({ name, id, native, type, isNullable }) => {
-          return { name, id, type: native?.name ?? JSON.stringify(type), isNullable };
-        }),
+        fields: fields.filter(({ isDerived }) => !isDerived).map(
+          ({ name, id, native, type, isNullable }) => {
+            return { name, id, type: native?.name ?? JSON.stringify(type), isNullable };
+          },
+        ),
       } satisfies Definition,
     ),
 );
+
+/** With only the columns of the source. */
+export function asRead(shape: Shape): Shape {
+  return { ...shape, fields: shape.fields.filter(({ isDerived }) => !isDerived) };
+}
 
 export function parseDefinition(text: string | undefined): Definition | undefined {
   try {

@@ -9,6 +9,7 @@ import {
   type RecordList,
   type StepRecord,
 } from "../../../model/record/mod.ts";
+import { shortValue } from "../../changed_values.ts";
 import { isTombstone } from "../../tombstone.ts";
 import type { OpenTargets } from "../../options/open_targets.ts";
 import type { Template } from "../../options/template.ts";
@@ -19,7 +20,6 @@ import { Payloads, Row, type RowKind } from "./row.ts";
 
 export type { Row };
 
-const SHOWN_CHARS = 60;
 const NO_FIELDS = JsonObject.parse("{}") as JsonObject;
 
 export type SinkOptions = {
@@ -153,12 +153,18 @@ export function missingKey(name: string): string {
 function keyOf(object: JsonObject, key: readonly string[]): string | undefined {
   let text: string | undefined;
   for (const name of key) {
-    const value = object.get(name) ?? "null";
+    const value = object.get(name) ?? object.get(inAnyCase(object.names, name)) ?? "null";
     // Rows without a key would be added again whenever their record is repeated.
     if (value === "null") throw new RecordError(missingKey(name));
     text = text === undefined ? value : `${text},${value}`;
   }
   return text;
+}
+
+/** The one of `names` that differs from `name` at most in its letter case; otherwise `name`. */
+export function inAnyCase(names: readonly string[], name: string): string {
+  const [found, other] = names.filter((it) => it.toLowerCase() === name.toLowerCase());
+  return found === undefined || other !== undefined ? name : found;
 }
 
 /** Consecutive rows that have the same columns. */
@@ -208,8 +214,7 @@ export function parseString(json: string, field: string): string {
 }
 
 export function invalidValue(field: string, json: string, problem: string): WriteError {
-  const value = json.length > SHOWN_CHARS ? `${json.slice(0, SHOWN_CHARS).toWellFormed()}…` : json;
-  return new WriteError(`field "${field}": ${value} ${problem}`, "record");
+  return new WriteError(`field "${field}": ${shortValue(json)} ${problem}`, "record");
 }
 
 export function isSame<T>(a: readonly T[], b: readonly T[]): boolean {

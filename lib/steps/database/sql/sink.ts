@@ -22,12 +22,16 @@ import {
   type StepResult,
 } from "../../step.ts";
 import { WriteError, writeRecords } from "../../write_records.ts";
+import { CheckedCells } from "./cells.ts";
 import type { Connection, Dialect, Session } from "./dialect.ts";
 import { type Admitted, Progress } from "./exactly_once/progress.ts";
+import { asRead } from "./migration.ts";
 import type { SqlOptions } from "./options.ts";
+import { withField } from "./refusals.ts";
 import { maxRowsOf, type Row, type Rows, targetsOf, toRows, valueRuleOf } from "./rows.ts";
 import type { Column } from "./table_shape.ts";
 import { type Known, splitByDefinition, Tables } from "./tables.ts";
+import { NarrowColumn, Widening } from "./widening.ts";
 
 /** By which the size of writes recovers with each call, after the server was overloaded. */
 const GROWTH = 1.05;
@@ -38,6 +42,7 @@ export class SqlSink<C extends Column> implements Step {
   readonly #tables: Tables<C>;
   readonly #progress: Progress<C> | undefined;
   #maxRows = Infinity;
+  readonly #impossibleWidenings = new Set<string>();
   /** By table. */
   readonly #matchers = new OpenTargets(() => new LayoutMatcher());
 
@@ -136,22 +141,42 @@ export class SqlSink<C extends Column> implements Step {
     }
   }
 
-  /** One transaction, so that a record that fails leaves no column behind either. */
   async #write(rows: readonly Row[], signal: AbortSignal): Promise<void> {
+    const widening = this.#newWidening();
+    for (;;) {
+      try {
+        return await this.#attempt(rows, widening, signal);
+      } catch (error) {
+        if (!(error instanceof NarrowColumn)) throw error;
+      }
+    }
+  }
+
+  #newWidening(): Widening<C> {
+    return new Widening(this.dialect, this.context, this.#impossibleWidenings);
+  }
+
+  #newCells(widening: Widening<C>): CheckedCells<C> {
+    return new CheckedCells(this.dialect, this.options.create, widening);
+  }
+
+  /** One transaction, so that a record that fails leaves no column behind either. */
+  async #attempt(rows: readonly Row[], widening: Widening<C>, signal: AbortSignal): Promise<void> {
     const { known } = this.#tables;
     const prepared = new Map<string, Known<C>>();
     const lastWrite = this.#progress?.lastWrite;
     try {
-      if (await this.#writeAsExpected(rows, signal)) return;
-      const admitted = await this.connection.transaction(signal, async (session) => {
+      if (widening.isEmpty && await this.#writeAsExpected(rows, widening, signal)) return;
+      const { admitted, cells } = await this.connection.transaction(signal, async (session) => {
         prepared.clear();
+        const cells = this.#newCells(widening);
         const admitted: Admitted[] = [];
         for (const part of splitByDefinition(rows)) {
           // First, since MySQL commits at each change of a table.
-          const tables = await this.#prepare(session, part, prepared);
+          const tables = await this.#prepare(session, part, prepared, widening);
           const fresh = await this.#progress?.admit(session, part, lastWrite);
           if (fresh !== undefined) admitted.push(fresh);
-          if (fresh?.rows.length !== 0) await session.write(tables, fresh?.rows ?? part);
+          if (fresh?.rows.length !== 0) await session.write(tables, fresh?.rows ?? part, cells);
         }
         const lost = [...prepared].filter(([, it]) => it.hasLostRows)
           .flatMap(([name]) => rows.find((it) => it.table === name) ?? []);
@@ -162,26 +187,27 @@ export class SqlSink<C extends Column> implements Step {
           } was created again and lacks rows: ${error.message}`;
           this.context.status.setWarning("created", warning);
         });
-        return admitted;
+        return { admitted, cells };
       });
       for (const { onCommitted } of admitted) onCommitted();
+      cells.changed.report(this.context.status);
     } catch (thrown) {
-      const error = this.dialect.toWriteError(thrown);
-      if (error.cause === "load") this.#maxRows = Math.ceil(rows.length / 2);
+      if (thrown instanceof NarrowColumn) throw thrown;
       const [row] = rows;
+      const table = row && (prepared.get(row.table) ?? known.get(row.table).value);
+      let error = this.dialect.toWriteError(thrown);
+      if (error.cause === "load") this.#maxRows = Math.ceil(rows.length / 2);
+      const isOfValue = error.cause === "record" && !error.message.startsWith('field "');
+      if (error instanceof WriteError && isOfValue && row && table && rows.length === 1) {
+        error = withField(error, row, table.shape, this.dialect);
+      }
       const isOfChange = error instanceof WriteError && rows.length === 1 && row?.isChange;
       // No row has a key that its column cannot hold. Another sink of the pipeline may have one.
       if (
         isOfChange && row.op === "delete" && row.record.key.length > 0 &&
         this.dialect.isMisfit(thrown)
       ) return;
-      if (!isOfChange) throw error;
-      throw this.#refused(
-        row,
-        error,
-        thrown,
-        prepared.get(row.table) ?? known.get(row.table).value,
-      );
+      throw isOfChange ? this.#refused(row, error as WriteError, thrown, table) : error;
     }
     for (const [name, value] of prepared) {
       const entry = known.get(name);
@@ -195,7 +221,11 @@ export class SqlSink<C extends Column> implements Step {
   }
 
   /** Spares the database the wait between the check of the tables and the rows. False if nothing is written. */
-  async #writeAsExpected(rows: readonly Row[], signal: AbortSignal): Promise<boolean> {
+  async #writeAsExpected(
+    rows: readonly Row[],
+    widening: Widening<C>,
+    signal: AbortSignal,
+  ): Promise<boolean> {
     const { connection } = this;
     const areChanges = rows[0]?.isChange ?? false;
     const isPlain = connection.sendsAhead && this.#progress === undefined &&
@@ -203,9 +233,12 @@ export class SqlSink<C extends Column> implements Step {
     const tables = isPlain ? this.#tables.expect(rows) : undefined;
     if (tables === undefined) return false;
     try {
-      await connection.transaction(signal, async (session) => {
-        if (!await session.writeIfUnchanged?.(tables, rows, areChanges)) throw CHANGED;
+      const { changed } = await connection.transaction(signal, async (session) => {
+        const cells = this.#newCells(widening);
+        if (!await session.writeIfUnchanged?.(tables, rows, cells, areChanges)) throw CHANGED;
+        return cells;
       });
+      changed.report(this.context.status);
       return true;
     } catch (error) {
       if (error !== CHANGED) throw error;
@@ -233,7 +266,7 @@ export class SqlSink<C extends Column> implements Step {
   #refused(row: Row, error: WriteError, thrown: unknown, known: Known<C> | undefined): Error {
     const { dialect, context: { status, pipelineId } } = this;
     if (error.cause === "load" || error.cause === "transient") return error;
-    const fields = row.shape?.fields ?? [];
+    const fields = row.shape === undefined ? [] : asRead(row.shape).fields;
     // A repeated change can conflict with a newer row for ever, and a transform can make any value.
     const isAsRead = row.names.every((name) => fields.some((it) => it.name === name));
     if (dialect.isConflict(thrown) || !isAsRead) {
@@ -261,7 +294,8 @@ export class SqlSink<C extends Column> implements Step {
   async #rehearse(rows: readonly Row[], signal: AbortSignal): Promise<void> {
     const [part = []] = splitByDefinition(rows);
     await this.connection.transaction(signal, async (session) => {
-      await session.rehearse?.(await this.#prepare(session, part, new Map()), part);
+      const tables = await this.#prepare(session, part, new Map());
+      await session.rehearse?.(tables, part, this.#newCells(this.#newWidening()));
     }).catch((error: unknown) => {
       throw this.dialect.toTableError(error);
     });
@@ -271,10 +305,14 @@ export class SqlSink<C extends Column> implements Step {
     session: Session<C>,
     rows: readonly Row[],
     prepared: Map<string, Known<C>>,
+    widening?: Widening<C>,
   ): ReturnType<Tables<C>["prepare"]> {
-    const tables = await this.#tables.prepare(session, rows, prepared).catch((error: unknown) => {
-      throw error instanceof WriteError ? error : this.dialect.toTableError(error);
-    });
+    const tables = await this.#tables.prepare(session, rows, prepared, widening).catch(
+      (error: unknown) => {
+        const isKnown = error instanceof WriteError || error instanceof NarrowColumn;
+        throw isKnown ? error : this.dialect.toTableError(error);
+      },
+    );
     for (const [name, { table: { lacksTransactions } }] of this.options.exactlyOnce ? tables : []) {
       if (!lacksTransactions) continue;
       throw new PermanentError(

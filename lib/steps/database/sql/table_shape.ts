@@ -1,6 +1,6 @@
 import { TargetError, WriteError } from "../../write_records.ts";
 import { typeOfValue, type ValueType } from "./column_types.ts";
-import type { Row } from "./rows.ts";
+import { inAnyCase, isSame, type Row } from "./rows.ts";
 
 export type TableOptions = {
   readonly table: string;
@@ -45,6 +45,9 @@ export class TableShape<C extends Column> {
   readonly #positions: ReadonlyMap<string, number>;
   /** With those that were renamed or dropped since. */
   readonly #seenNames: ReadonlySet<string>;
+  #lastFields:
+    | { names: readonly string[]; isExact: boolean; fields: ReadonlyMap<C, string> }
+    | undefined;
 
   constructor(
     private readonly dialect: ColumnRules,
@@ -54,15 +57,47 @@ export class TableShape<C extends Column> {
   ) {
     const { columns, createdFields, primaryKey } = table;
     this.columns = columns;
-    this.key = options.key.length === 0 && options.deletes ? primaryKey : options.key;
     this.#positions = new Map(columns.map(({ name }, i) => [dialect.normalize(name), i]));
+    this.key = options.key.length === 0 && options.deletes
+      ? primaryKey
+      : options.key.map((name) => this.find(name)?.name ?? name);
     const earlier = previous !== undefined && columns.length > 0 ? previous.#seenNames : [];
     const created = createdFields.map(dialect.normalize);
     this.#seenNames = new Set([...earlier, ...created, ...this.#positions.keys()]);
   }
 
+  /** The column of that name, or else the only one that differs in its letter case. */
   find(field: string): C | undefined {
+    return this.#findExact(field) ??
+      this.#findExact(inAnyCase(this.columns.map(({ name }) => name), field));
+  }
+
+  #findExact(field: string): C | undefined {
     return this.columns[this.#positions.get(this.dialect.normalize(field)) ?? -1];
+  }
+
+  /** Whether `create` has made it. */
+  isCreated({ name }: C): boolean {
+    const { normalize } = this.dialect;
+    return this.table.createdFields.some((it) => normalize(it) === normalize(name));
+  }
+
+  /** The name of the field for each column that the record has one for, in the order of the table. */
+  fieldsOf({ names, shape }: Row): ReadonlyMap<C, string> {
+    // A mirror has the names of its source, where two can differ only in case.
+    const isExact = shape?.table !== undefined && this.options.create;
+    const last = this.#lastFields;
+    if (last?.isExact === isExact && isSame(last.names, names)) return last.fields;
+    const found = new Map(names.map((name) => [this.#findExact(name), name]));
+    for (const name of isExact || !found.has(undefined) ? [] : names) {
+      const column = this.find(name);
+      if (!found.has(column)) found.set(column, name);
+    }
+    const fields = new Map(
+      this.columns.filter((it) => found.has(it)).map((it) => [it, found.get(it) as string]),
+    );
+    this.#lastFields = { names, isExact, fields };
+    return fields;
   }
 
   /** Throws TargetError if the table lacks one. */
@@ -77,9 +112,8 @@ export class TableShape<C extends Column> {
   }
 
   /** The columns for which the record has a field, in the order of the table. */
-  columnsOf({ names }: Row): readonly C[] {
-    const found = new Set(names.map((name) => this.find(name)));
-    const columns = this.columns.filter((column) => found.has(column));
+  columnsOf(row: Row): readonly C[] {
+    const columns = [...this.fieldsOf(row).keys()];
     if (columns.some(({ isGenerated }) => !isGenerated)) return columns;
     throw new WriteError("the record has no values", "record");
   }
@@ -134,6 +168,7 @@ export class TableShape<C extends Column> {
       for (const name of names) {
         const normalized = this.dialect.normalize(name);
         if (this.#positions.has(normalized) || added.has(normalized)) continue;
+        if (this.fieldsOf(row).values().some((it) => it === name)) continue;
         const type = typeOfValue(row.object.get(name) ?? "null");
         // There is nothing to store for null.
         if (type === undefined) {

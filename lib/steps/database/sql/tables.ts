@@ -1,10 +1,11 @@
 /** The tables of a sink: what it knows of them, and how they get the columns that rows need. */
-import type { Shape } from "../../../model/record/mod.ts";
+import type { Field, Shape } from "../../../model/record/mod.ts";
 import { OpenTargets } from "../../options/open_targets.ts";
 import { PermanentError } from "../../step.ts";
 import { keyForNewTable } from "./changes.ts";
 import type { Alteration, Dialect, NewColumn, Session } from "./dialect.ts";
 import {
+  asRead,
   type Definition,
   definitionOf,
   parseDefinition,
@@ -12,8 +13,9 @@ import {
   unsettled,
 } from "./migration.ts";
 import type { SqlOptions } from "./options.ts";
-import type { Row } from "./rows.ts";
+import { inAnyCase, type Row } from "./rows.ts";
 import { type Column, TableShape } from "./table_shape.ts";
+import { narrowed, type Widening } from "./widening.ts";
 
 export type Known<C extends Column> = {
   readonly shape: TableShape<C>;
@@ -52,6 +54,7 @@ export class Tables<C extends Column> {
     session: Session<C>,
     rows: readonly Row[],
     prepared: Map<string, Known<C>>,
+    widening?: Widening<C>,
   ): Promise<ReadonlyMap<string, TableShape<C>>> {
     if (session.databaseId !== this.#databaseId) this.known.clear();
     this.#databaseId = session.databaseId;
@@ -67,7 +70,7 @@ export class Tables<C extends Column> {
     await Promise.all(preparations.map((it) => it.read()));
     const shapes = new Map<string, TableShape<C>>();
     for (const preparation of preparations) {
-      const known = await preparation.run();
+      const known = await preparation.run(widening);
       prepared.set(preparation.target.name, known);
       shapes.set(preparation.target.name, known.shape);
     }
@@ -116,20 +119,24 @@ class Preparation<C extends Column> {
     this.#table = new TableShape(dialect, { ...options, table: name }, table, seen);
   }
 
-  async run(): Promise<Known<C>> {
+  async run(widening: Widening<C> | undefined): Promise<Known<C>> {
     const { session, options, name } = this.target;
     const shape = this.#shape;
     const definition = shape && definitionOf(shape);
     const isCurrent = definition === this.known?.definition && this.#table.columns.length > 0;
     const hasLostRows = shape !== undefined && definition !== undefined && !isCurrent &&
-      await this.#migrate(shape, definition);
+      await this.#migrate(asRead(shape), definition);
     if (!options.create) await this.#refuseMissing();
-    if (this.#table.missingFor(this.rows).size > 0) {
+    // The types of the source suffice for a new table, also if all values are null.
+    const isNew = this.#table.columns.length === 0 && shape !== undefined &&
+      this.rows[0].op === "upsert";
+    if (this.#table.missingFor(this.rows).size > 0 || isNew) {
       // Other connections may be adding the same columns.
       await session.lock(name);
       await this.read();
       await this.#addMissing();
     }
+    await widening?.apply(session, name, () => this.read("altered").then(() => this.#table));
     return { shape: this.#table, definition: definition ?? this.known?.definition, hasLostRows };
   }
 
@@ -217,21 +224,26 @@ class Preparation<C extends Column> {
     const [shape, table, { rows }] = [this.#shape, this.#table, this];
     const isNew = table.columns.length === 0;
     const needed = options.create ? table.missingFor(rows) : table.missingColumns(rows);
-    const fields = new Map(isNew ? shape?.fields.map((it) => [it.name, it]) : []);
-    for (const some of needed.size === 0 ? [] : new Set(rows.map((row) => row.shape))) {
-      for (const it of some?.fields ?? []) if (needed.has(it.name)) fields.set(it.name, it);
+    const names = new Set(isNew && shape ? asRead(shape).fields.map(({ name }) => name) : []);
+    const fields = new Map<string, Field>();
+    for (const some of needed.size === 0 ? [shape] : new Set(rows.map((row) => row.shape))) {
+      for (const it of some?.fields ?? []) if (!fields.has(it.name)) fields.set(it.name, it);
     }
-    const types = await session.typesOf([...fields.values()]);
-    const columns: NewColumn[] = [
-      ...[...fields.keys()].map((name, i) => ({ name, type: types[i] as string })),
-      ...[...needed].filter(([name]) => !fields.has(name))
-        .map(([name, type]) => ({ name, type: dialect.guessedTypes[type] })),
-    ];
+    for (const name of isNew ? rows[0].names : []) {
+      if (needed.has(name) || fields.has(name)) names.add(name);
+    }
+    for (const name of needed.keys()) names.add(name);
+    const typed = [...names].flatMap((name) => fields.get(name) ?? []);
+    const types = await session.typesOf(typed.map(narrowed));
+    const columns = Array.from(names, (name): NewColumn => {
+      const type = types[typed.findIndex((it) => it.name === name)];
+      return { name, type: type ?? dialect.guessedTypes[needed.get(name) ?? "string"] };
+    });
     if (columns.length === 0) return;
     if (!isNew) return await this.#alter([{ kind: "add", columns }]);
     const isKnown = shape !== undefined && (shape.key.length > 0 || shape.table?.hasKey === false);
     const key = options.key.length > 0 || !options.deletes
-      ? options.key
+      ? options.key.map((name) => names.has(name) ? name : inAnyCase([...names], name))
       : isKnown
       ? shape.key
       : keyForNewTable(rows);

@@ -1,101 +1,160 @@
 /** The columns of the Parquet files of one target. They widen as far as no earlier value changes. */
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import {
+  type Field,
   type FieldType,
   itemsOf,
   membersOf,
   RecordError,
   type Shape,
 } from "../../../model/record/mod.ts";
-import { type DeclaredTypes, MAX_DECIMAL_DIGITS } from "./declared_types.ts";
-import {
-  digitsOf,
-  ONLY_BOOLEAN,
-  ONLY_NULL,
-  ONLY_STRING,
-  type Scalar,
-  scalarOf,
-  SHORT_INTEGER,
-  TEXT,
-} from "./scalars.ts";
-
-/** What all numbers of a field have in common. */
-type Numbers = {
-  readonly kind: "numbers";
-  readonly areIntegers: boolean;
-  readonly areDoubles: boolean;
-  /** The most digits before the point, and after it. */
-  readonly whole: number;
-  readonly scale: number;
-};
+import { type DeclaredTypes, typeName } from "../../../model/values/mod.ts";
+import { type ChangedValues, shortValue } from "../../changed_values.ts";
+import { type Leaf, leafOf, ONLY_NULL, rounds, type Typed, withType, withValue } from "./leaves.ts";
+import { NO_NUMBERS, typeOfNumbers, withNumber } from "./numbers.ts";
 
 export type Struct = { readonly kind: "object"; readonly fields: ReadonlyMap<string, Column> };
 
 /** Immutable. */
-export type Column = Scalar | Numbers | Struct | { readonly kind: "list"; readonly items: Column };
+export type Column = Leaf | Struct | { readonly kind: "list"; readonly items: Column };
 
-/** Of a decimal that most engines can read, and its least scale if it is not declared. */
-const [DECIMAL_DIGITS, DECIMAL_SCALE] = [38, 9];
-/** Every number with so many digits survives as a double. */
-const DOUBLE_DIGITS = 15;
-const NO_NUMBERS: Numbers = {
-  kind: "numbers",
-  areIntegers: true,
-  areDoubles: true,
-  whole: 0,
-  scale: 0,
+export type ColumnOptions = {
+  readonly declared: DeclaredTypes;
+  readonly isForSpark: boolean;
+  readonly changed: ChangedValues;
 };
-const INT64 = scalarOf({ kind: "integer", bits: 64, isSigned: true });
-const DOUBLE = scalarOf({ kind: "float", bits: 64 });
-const NO_FIELDS: Struct = { kind: "object", fields: new Map() };
 
-export function scalarOfNumbers({ areIntegers, areDoubles, whole, scale }: Numbers): Scalar {
-  if (areIntegers || areDoubles) return areIntegers ? INT64 : DOUBLE;
-  const padded = Math.max(scale, Math.min(DECIMAL_SCALE, DECIMAL_DIGITS - whole));
-  return scalarOf({ kind: "decimal", precision: DECIMAL_DIGITS, scale: padded });
-}
+/** What a shape means for the columns. */
+type Source = {
+  readonly shape: Shape | undefined;
+  /** They get a column only with a record that has them. */
+  readonly derived: ReadonlyMap<string, Field>;
+  /** Fields whose column has a type of another kind. They can only be null. */
+  readonly conflicts: readonly Field[];
+};
+
+const NO_FIELDS: Struct = { kind: "object", fields: new Map() };
+const NO_SOURCE: Source = { shape: undefined, derived: new Map(), conflicts: [] };
+const ONLY_STRING = leafOf({ kind: "string" }, "values", false);
+const ONLY_BOOLEAN = leafOf({ kind: "boolean" }, "values", false);
 
 export class Columns {
   root: Struct;
+  /** Of the last record that was added. */
+  #source: Source;
+  /** Of the record that is being added. */
+  #rounded: { readonly path: string; readonly json: string; readonly leaf: Typed }[] = [];
 
-  constructor(private readonly declared: DeclaredTypes, shape: Shape | undefined) {
-    const known = this.#columnOf({ kind: "object", fields: shape?.fields ?? [] }, "") as Struct;
-    const fields = new Map(known.fields);
-    for (const [name, type] of declared) {
-      if (!name.includes(".")) fields.set(name, this.#columnOf(type, name));
+  constructor(private readonly options: ColumnOptions, shape: Shape | undefined) {
+    const { root, source } = this.#withShape(NO_FIELDS, shape);
+    const fields = new Map(root.fields);
+    for (const name of options.declared.keys()) {
+      if (!name.includes(".")) fields.set(name, this.#columnOf(undefined, name));
     }
     this.root = { kind: "object", fields };
+    this.#source = source;
   }
 
   /** Throws RecordError, and then changes nothing. `values` are JSON. */
-  add(names: readonly string[], values: readonly string[]): void {
-    const root = this.#withFields(this.root, names, values, "", 0);
+  add(names: readonly string[], values: readonly string[], shape: Shape | undefined): void {
+    const known = shape === this.#source.shape ? undefined : this.#withShape(this.root, shape);
+    const source = known?.source ?? this.#source;
+    for (const { name, type } of source.conflicts) {
+      const json = values[names.indexOf(name)] ?? "null";
+      const column = this.root.fields.get(name) ?? ONLY_NULL;
+      if (json !== "null") misfit(name, `${json} of the type ${typeName(type)}`, column);
+    }
+    if (this.#rounded.length > 0) this.#rounded = [];
+    const root = this.#withFields(known?.root ?? this.root, names, values, "", 0, source.derived);
+    if (root !== this.root || root.fields.size === 0) this.#check(root);
+    this.root = root;
+    this.#source = source;
+    for (const { path, json, leaf } of this.#rounded) {
+      this.options.changed.note(
+        `rounded ${path}`,
+        () =>
+          `rounded in column ${path}, which is a ${typeName(leaf.type)}, such as ${
+            shortValue(json)
+          }; to keep all digits, give it a decimal type in schema`,
+      );
+    }
+  }
+
+  #check(root: Struct): void {
     if (root.fields.size === 0) {
       throw new RecordError("the payload has no field to make a column of");
     }
-    if (root === this.root) return;
-    const [count, { parquetColumns: limit }] = [countColumns(root), STEP_LIMITS];
-    if (count <= limit) return void (this.root = root);
+    if (this.options.isForSpark) checkCase(root, "");
+    const count = countColumns(root);
+    if (count <= STEP_LIMITS.parquetColumns) return;
     throw new RecordError(
-      `the file would have ${count} columns; the limit is ${limit}; remove fields, or give an ` +
-        "object the type json in schema",
+      `the file would have ${count} columns; the limit is ${STEP_LIMITS.parquetColumns}; remove ` +
+        "fields, or give an object the type json in schema",
     );
   }
 
-  #columnOf(type: FieldType, path: string): Column {
-    if (type.kind === "list") return { kind: "list", items: this.#columnOf(type.items, path) };
-    if (type.kind === "object") {
-      const fields = type.fields.map(({ name, type }) => {
-        const inner = join(path, name);
-        return [name, this.#columnOf(this.declared.get(inner) ?? type, inner)] as const;
-      });
-      return { kind: "object", fields: new Map(fields) };
+  #withShape(before: Struct, shape: Shape | undefined): { root: Struct; source: Source } {
+    if (shape === undefined) return { root: before, source: NO_SOURCE };
+    const fields = new Map(before.fields);
+    const derived = new Map<string, Field>();
+    const conflicts: Field[] = [];
+    for (const field of shape.fields) {
+      const { name } = field;
+      const column = fields.get(name);
+      if (field.isDerived) derived.set(name, field);
+      if (field.isDerived && column === undefined) continue;
+      const wide = column === undefined || column === ONLY_NULL
+        ? this.#columnFor(field)
+        : this.#withType(column, field.type, name);
+      if (wide === undefined) conflicts.push(field);
+      else fields.set(name, wide);
     }
-    if (type.kind !== "decimal") return scalarOf(type);
-    const { precision, scale = 0 } = type;
-    if (precision !== undefined && precision > MAX_DECIMAL_DIGITS) return TEXT;
-    const isStorable = precision !== undefined && scale >= 0 && scale <= precision;
-    return isStorable ? scalarOf(type) : { ...NO_NUMBERS, areIntegers: false, areDoubles: false };
+    const isSame = fields.entries().every(([name, it]) => it === before.fields.get(name));
+    const root: Struct = isSame ? before : { kind: "object", fields };
+    return { root, source: { shape, derived, conflicts } };
+  }
+
+  /** Undefined if no column has both. */
+  #withType(column: Column, type: FieldType, path: string): Column | undefined {
+    if (column === ONLY_NULL) return this.#columnOf(type, path);
+    if (this.options.declared.has(path)) return column;
+    if (column.kind === "list") {
+      const items = type.kind === "list"
+        ? this.#withType(column.items, type.items, path)
+        : undefined;
+      return items === column.items ? column : items && { kind: "list", items };
+    }
+    if (column.kind !== "object") return withType(column, type, this.options.isForSpark);
+    if (type.kind !== "object") return undefined;
+    const fields = new Map(column.fields);
+    for (const { name, type: inner } of type.fields) {
+      const wide = this.#withType(fields.get(name) ?? ONLY_NULL, inner, join(path, name));
+      if (wide === undefined) return undefined;
+      fields.set(name, wide);
+    }
+    return { kind: "object", fields };
+  }
+
+  #columnFor({ name, type, isDerived, native }: Field): Column {
+    // Text that was parsed as a number has the type that the same number would have in JSON.
+    const isParsed = isDerived && !native && type.kind === "decimal" && !type.precision;
+    return isParsed && !this.options.declared.has(name) ? NO_NUMBERS : this.#columnOf(type, name);
+  }
+
+  #columnOf(given: FieldType | undefined, path: string): Column {
+    const declared = this.options.declared.get(path);
+    const create = (type: FieldType): Column => {
+      if (type.kind === "list") return { kind: "list", items: create(type.items) };
+      if (type.kind !== "object") {
+        return leafOf(type, declared ? "schema" : "source", this.options.isForSpark);
+      }
+      const fields = type.fields.map(({ name, type }) =>
+        [name, this.#columnOf(type, join(path, name))] as const
+      );
+      return { kind: "object", fields: new Map(fields) };
+    };
+    const type = declared ?? given;
+    return type === undefined ? ONLY_NULL : create(type);
   }
 
   #withFields(
@@ -104,27 +163,29 @@ export class Columns {
     values: readonly string[],
     path: string,
     depth: number,
+    derived?: Source["derived"],
   ): Struct {
     let fields: Map<string, Column> | undefined;
     for (let i = 0; i < names.length; i++) {
       const name = names[i] as string;
-      const [before, inner] = [(fields ?? struct.fields).get(name), join(path, name)];
-      const type = before === undefined ? this.declared.get(inner) : undefined;
-      const start = before ?? (type === undefined ? ONLY_NULL : this.#columnOf(type, inner));
-      const after = this.#widen(start, values[i] as string, inner, depth);
+      const inner = join(path, name);
+      const before = (fields ?? struct.fields).get(name);
+      const field = before === undefined ? derived?.get(name) : undefined;
+      const start = before ?? (field ? this.#columnFor(field) : this.#columnOf(undefined, inner));
+      const after = this.#withValue(start, values[i] as string, inner, depth);
       if (after !== before) (fields ??= new Map(struct.fields)).set(name, after);
     }
     return fields === undefined ? struct : { kind: "object", fields };
   }
 
-  #widen(given: Column, json: string, path: string, depth: number): Column {
+  #withValue(given: Column, json: string, path: string, depth: number): Column {
     if (json === "null") return given;
-    const column = given === ONLY_NULL ? firstColumnFor(json) : given;
-    if (column.kind === "scalar") {
-      return column.parse(json) === undefined ? misfit(path, json, column.name) : column;
-    }
-    if (column.kind === "numbers") {
-      return withNumber(column, json) ?? misfit(path, json, scalarOfNumbers(column).name);
+    const column = given.kind === "null" ? firstColumnFor(json) : given;
+    if (column.kind === "numbers") return withNumber(column, json) ?? misfit(path, json, column);
+    if (column.kind === "typed") {
+      const leaf = withValue(column, json, this.options.isForSpark) ?? misfit(path, json, column);
+      if (leaf.origin === "schema" && rounds(leaf, json)) this.#rounded.push({ path, json, leaf });
+      return leaf;
     }
     if (depth >= STEP_LIMITS.parquetDepth) {
       throw new RecordError(
@@ -132,13 +193,14 @@ export class Columns {
       );
     }
     if (column.kind === "object") {
-      const members = membersOf(json) ?? misfit(path, json, "object");
+      const members = membersOf(json) ?? misfit(path, json, column);
       const values = members.map(({ text, valueAt }) => text.slice(valueAt));
       return this.#withFields(column, members.map(({ key }) => key), values, path, depth + 1);
     }
+    if (column.kind === "null") return column;
     let { items } = column;
-    for (const { text } of itemsOf(json) ?? misfit(path, json, "list")) {
-      items = this.#widen(items, text, path, depth + 1);
+    for (const { text } of itemsOf(json) ?? misfit(path, json, column)) {
+      items = this.#withValue(items, text, path, depth + 1);
     }
     return items === column.items ? column : { kind: "list", items };
   }
@@ -151,36 +213,36 @@ function firstColumnFor(json: string): Column {
   return json === "true" || json === "false" ? ONLY_BOOLEAN : NO_NUMBERS;
 }
 
-const SHORT_FRACTION = /^-?\d+\.\d+$/;
-
-/** Undefined if no type has the number together with the earlier ones. */
-function withNumber(before: Numbers, json: string): Numbers | undefined {
-  if (json.length <= before.whole && SHORT_INTEGER.test(json)) return before;
-  if (!before.areIntegers && json.length <= DOUBLE_DIGITS && SHORT_FRACTION.test(json)) {
-    const point = json.indexOf(".");
-    if (point <= before.whole && json.length - point - 1 <= before.scale) return before;
-  }
-  const number = digitsOf(json);
-  if (number === undefined) return undefined;
-  const { digits, exponent } = number;
-  const again = before.areDoubles ? digitsOf(`${+json}`) : undefined;
-  const whole = Math.max(before.whole, digits.length + exponent, 1);
-  const scale = Math.max(before.scale, -exponent);
-  const areIntegers = before.areIntegers && !/[.eE]/.test(json) && INT64.parse(json) !== undefined;
-  const areDoubles = again?.digits === digits && again.exponent === exponent &&
-    (/[.eE]/.test(json) || Number.isSafeInteger(+json));
-  if (!areIntegers && !areDoubles && whole + scale > DECIMAL_DIGITS) return undefined;
-  const isSame = whole === before.whole && scale === before.scale &&
-    areIntegers === before.areIntegers && areDoubles === before.areDoubles;
-  return isSame ? before : { kind: "numbers", areIntegers, areDoubles, whole, scale };
+function misfit(path: string, json: string, column: Column): never {
+  throw new RecordError(
+    `${path} is ${shortValue(json)}, but its column has the type ${nameOf(column)}; convert the ` +
+      "value, or give the field another type in schema, such as string",
+  );
 }
 
-function misfit(path: string, json: string, type: string): never {
-  const shown = json.length > 80 ? `${json.slice(0, 80)}…` : json;
-  throw new RecordError(
-    `${path} is ${shown}, but its column has the type ${type}; convert the value, or give the ` +
-      "field another type in schema, such as string",
-  );
+function nameOf(column: Column): string {
+  if (column.kind === "numbers") return typeName(typeOfNumbers(column));
+  if (column.kind !== "typed") return column.kind;
+  const { type } = column;
+  if (type.kind === "bytes") return `bytes in ${type.encoding}`;
+  if (type.kind !== "timestamp") return typeName(type);
+  return `${typeName(type)}, ${type.hasZone ? "with" : "without"} a zone`;
+}
+
+function checkCase(column: Column, path: string): void {
+  if (column.kind === "list") return checkCase(column.items, path);
+  const seen = new Map<string, string>();
+  for (const [name, inner] of column.kind === "object" ? column.fields : []) {
+    const other = seen.get(name.toLowerCase());
+    if (other !== undefined) {
+      throw new RecordError(
+        `${join(path, name)} and ${join(path, other)} differ only in case, which Spark ignores; ` +
+          "rename one",
+      );
+    }
+    seen.set(name.toLowerCase(), name);
+    checkCase(inner, join(path, name));
+  }
 }
 
 function join(path: string, name: string): string {

@@ -15,33 +15,91 @@ import { RowReader } from "./rows.ts";
 const MIB = 1024 ** 2;
 /** What all columns together read ahead. A smaller row group is read with one request. */
 const READ_BYTES = 16 * MIB;
+const AHEAD_BYTES = MIB;
+const SMALL_BYTES = MIB / 16;
 const BLOCK_CHARS = STEP_LIMITS.pushBytes / 4;
 
 export async function openParquet(file: ReadableFile): Promise<BlockFile> {
   const size = await file.readSize();
   const footer = await readFooter(file, size);
   const { metadata, reader } = parseFooter(footer);
+  const variant = metadata.schema.find((it) => it.logical_type?.type === "VARIANT");
+  if (variant !== undefined) {
+    throw new FileError(
+      `its column ${variant.name} has the type VARIANT, which is not supported; write it as JSON`,
+    );
+  }
   const shape: Shape = { fields: reader.fields, key: [] };
   return {
     checksum: crc32(footer),
     async *blocksFrom(from) {
+      const bytes = readingAhead(file, size);
+      const block = new OpenBlock(shape);
       let end = 0;
       for (const [i, group] of metadata.row_groups.entries()) {
         const start = end;
-        let row = Math.max(from, start);
-        if (row >= (end += Number(group.num_rows))) continue;
+        const first = Math.max(from, start);
+        if (first >= (end += Number(group.num_rows))) continue;
+        const countBefore = block.totalCount;
         try {
-          for await (const block of readGroup(file, size, group, reader, row - start)) {
-            row += block.rows.length;
-            yield { ...block, shape };
-          }
+          await openColumns(bytes, size, group, reader);
+          yield* readGroup(group, reader, first - start, block);
         } catch (error) {
           if (!(error instanceof GroupError)) throw error;
+          const row = first + block.totalCount - countBefore;
           const place = `rows ${row + 1} to ${end} in row group ${i + 1}`;
+          yield* block.take();
           yield { lostRows: end - row, error: `${place} cannot be read: ${error.message}` };
         }
       }
+      yield* block.take();
     },
+  };
+}
+
+/** Collects rows over pages and row groups, since each block costs a push. */
+class OpenBlock {
+  /** With the rows that were taken. */
+  totalCount = 0;
+  #rows: string[] = [];
+  #errors = new Map<number, string>();
+  #chars = 0;
+
+  constructor(private readonly shape: Shape) {}
+
+  get isFull(): boolean {
+    return this.#chars >= BLOCK_CHARS || this.#rows.length >= STEP_LIMITS.pushRecords;
+  }
+
+  add(json: string, error: string | undefined): void {
+    if (error !== undefined) this.#errors.set(this.#rows.length, error);
+    this.#rows.push(json);
+    this.#chars += json.length;
+    this.totalCount++;
+  }
+
+  /** None if it is empty. */
+  take(): Block[] {
+    if (this.#rows.length === 0) return [];
+    const block = { rows: this.#rows, errors: this.#errors, shape: this.shape };
+    this.#rows = [];
+    this.#errors = new Map();
+    this.#chars = 0;
+    return [block];
+  }
+}
+
+type Read = (at: number, count: number) => Promise<Buffer>;
+
+/** Small row groups share one request. */
+function readingAhead(file: ReadableFile, size: number): Read {
+  let ahead: { readonly at: number; readonly bytes: Buffer } | undefined;
+  return async (at, count) => {
+    if (count >= SMALL_BYTES) return await file.read(at, count);
+    if (ahead === undefined || at < ahead.at || at + count > ahead.at + ahead.bytes.length) {
+      ahead = { at, bytes: await file.read(at, Math.min(AHEAD_BYTES, size - at)) };
+    }
+    return ahead.bytes.subarray(at - ahead.at, at - ahead.at + count);
   };
 }
 
@@ -77,41 +135,41 @@ function parseFooter(footer: Buffer): { metadata: FileMetaData; reader: RowReade
   }
 }
 
+/** Yields the blocks that become full. */
 async function* readGroup(
-  file: ReadableFile,
-  size: number,
   group: RowGroup,
   reader: RowReader,
   skipped: number,
-): AsyncGenerator<Extract<Block, { rows: unknown }>> {
+  block: OpenBlock,
+): AsyncGenerator<Block> {
   const { leaves } = reader;
-  await openColumns(file, size, group, reader);
-  for (let [row, loaded, total] = [0, 0, Number(group.num_rows)]; row < total;) {
-    const [rows, errors] = [[] as string[], new Map<number, string>()];
+  const total = Number(group.num_rows);
+  let loaded = 0;
+  for (let row = 0; row < total;) {
     if (loaded === 0) {
       loaded = total - row;
       for (const leaf of leaves) loaded = Math.min(loaded, await leaf.load());
       if (loaded <= 0) throw new GroupError("a column has too few values");
     }
     let count = Math.min(loaded, Math.max(0, skipped - row));
+    const hasSkipped = count > 0;
     for (const leaf of leaves) for (let i = 0; i < count; i++) leaf.skipRow();
-    for (let chars = 0; count < loaded && chars < BLOCK_CHARS; count++) {
+    for (; count < loaded && !block.isFull; count++) {
       reader.error = undefined;
-      const json = reader.read();
-      if (reader.error !== undefined) errors.set(rows.length, reader.error);
-      chars += json.length;
-      if (rows.push(json) === STEP_LIMITS.pushRecords) chars = Infinity;
+      block.add(reader.read(), reader.error);
     }
     for (const leaf of leaves) leaf.onRowsRead(count);
-    [row, loaded] = [row + count, loaded - count];
-    if (rows.length > 0) yield { rows, errors };
+    row += count;
+    loaded -= count;
+    if (!block.isFull && !hasSkipped) continue;
+    yield* block.take();
     // Pages in memory need no I/O, which would let other work run.
     await yieldToIo(systemTimers);
   }
 }
 
 async function openColumns(
-  file: ReadableFile,
+  readFile: Read,
   size: number,
   { columns }: RowGroup,
   { leaves }: RowReader,
@@ -128,11 +186,11 @@ async function openColumns(
   if (!(from >= 0 && from <= to && to <= size)) {
     throw new GroupError("a column is not in this file");
   }
-  const whole = to - from <= READ_BYTES ? await file.read(from, to - from) : undefined;
+  const whole = to - from <= READ_BYTES ? await readFile(from, to - from) : undefined;
   // A copy, since the text of a column is made of its whole buffer.
   const read = async (at: number, count: number) =>
     whole === undefined
-      ? await file.read(at, count)
+      ? await readFile(at, count)
       : Uint8Array.prototype.slice.call(whole, at - from, at - from + count) as Buffer;
   const readBytes = Math.min(4 * MIB, Math.max(MIB / 16, Math.floor(READ_BYTES / leaves.length)));
   const reserve = pageBudget();

@@ -15,26 +15,50 @@ import {
   type StepRecord,
   TextRow,
 } from "../../../model/record/mod.ts";
+import type { ScalarType } from "../../../model/values/mod.ts";
+import type { OutputNotices } from "../../changed_values.ts";
 import { type Encoder, type Lines, type OutputOptions, splitLines } from "../output.ts";
-import { type Column, Columns, scalarOfNumbers, type Struct } from "./columns.ts";
-import { JSON_TEXT } from "./scalars.ts";
+import { type Column, Columns, type Struct } from "./columns.ts";
+import { typeOfNumbers } from "./numbers.ts";
+import { type Convert, converterOf, elementOf, NULL_ELEMENT } from "./scalars.ts";
 
 const CODECS = { none: "UNCOMPRESSED", snappy: "SNAPPY", gzip: "GZIP", zstd: "ZSTD" } as const;
 
 type Fields = { readonly names: readonly string[]; readonly values: readonly string[] };
-type Convert = (json: string) => unknown;
+type Stored = {
+  readonly convert: Convert;
+  readonly isText: boolean;
+  readonly hasFloats: boolean;
+  data: unknown[];
+};
 
 export class ParquetEncoder implements Encoder {
   readonly #columns: Columns;
   readonly #matcher = new LayoutMatcher();
 
-  constructor(private readonly options: OutputOptions, shape: Shape | undefined) {
-    this.#columns = new Columns(options.schema ?? new Map(), shape);
+  /** The names in `schema` that no record has had. */
+  readonly #unseen: Set<string>;
+
+  constructor(
+    private readonly options: OutputOptions,
+    shape: Shape | undefined,
+    private readonly notices: OutputNotices,
+  ) {
+    const declared = options.schema ?? new Map();
+    const isForSpark = options.types === "spark";
+    this.#columns = new Columns({ declared, isForSpark, changed: notices.changed }, shape);
+    this.#unseen = new Set(declared.keys());
   }
 
-  accept({ text }: StepRecord): void {
-    const { names, values } = this.#fieldsOf(text);
-    this.#columns.add(names, values);
+  accept(record: StepRecord): void {
+    const { names, values } = this.#fieldsOf(record.text);
+    this.#columns.add(names, values, record.shape);
+    for (const path of this.#unseen) {
+      const isFound = names.includes(path) ||
+        (path.includes(".") && record.object.edit(path, (value) => value));
+      this.notices.note(path, isFound, record);
+      if (isFound) this.#unseen.delete(path);
+    }
   }
 
   async *encode(lines: Lines): AsyncGenerator<Uint8Array> {
@@ -66,21 +90,25 @@ export class ParquetEncoder implements Encoder {
 class OutputFile {
   readonly #bytes = new ByteWriter();
   readonly #writer: ParquetWriter;
-  readonly #columns = new Map<
-    string,
-    { readonly convert: Convert; readonly isText: boolean; data: unknown[] }
-  >();
+  readonly #columns = new Map<string, Stored>();
   #rowCount = 0;
 
-  constructor({ fields }: Struct, { compression = "zstd" }: OutputOptions) {
+  constructor({ fields }: Struct, { compression = "zstd", types }: OutputOptions) {
     const schema: SchemaElement[] = [{ name: "schema", num_children: fields.size }];
     for (const [name, column] of fields) {
-      const isText = column.kind === "scalar" && column.element.converted_type === "UTF8";
-      this.#columns.set(name, { convert: describe(name, column, schema), isText, data: [] });
+      const start = schema.length;
+      const convert = describe(name, column, schema, types === "spark");
+      const isText = schema[start]?.converted_type === "UTF8";
+      const hasFloats = schema.slice(start).some(({ type }) =>
+        type === "FLOAT" || type === "DOUBLE"
+      );
+      this.#columns.set(name, { convert, isText, hasFloats, data: [] });
     }
     const compressors = { GZIP: gzipSync, ZSTD: zstdCompressSync };
     this.#writer = new ParquetWriter({
-      ...{ writer: this.#bytes, schema: schema as never, codec: CODECS[compression] },
+      writer: this.#bytes,
+      schema: schema as never,
+      codec: CODECS[compression],
       compressors: compressors as never,
     });
   }
@@ -109,7 +137,7 @@ class OutputFile {
       const { data } = column;
       column.data = [];
       while (data.length < rowGroupSize) data.push(null);
-      const plain = column.isText && isVaried(data) ? toUtf8(data as (string | null)[]) : undefined;
+      const plain = plainValuesOf(column, data);
       const values = plain === undefined ? { data } : { data: plain, encoding: "PLAIN" as const };
       writer.write({ columnData: [{ name, ...values, offsetIndex: false }], rowGroupSize });
       await yieldToIo(systemTimers);
@@ -144,6 +172,17 @@ class OutputFile {
   }
 }
 
+/** Undefined if the library may use a dictionary. In that, 0 and -0 would be one entry. */
+function plainValuesOf({ isText, hasFloats }: Stored, data: unknown[]): unknown[] | undefined {
+  if (isText) return isVaried(data) ? toUtf8(data as (string | null)[]) : undefined;
+  return hasFloats && data.some(hasNegativeZero) ? data : undefined;
+}
+
+function hasNegativeZero(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return Object.is(value, -0);
+  return !(value instanceof Uint8Array) && Object.values(value).some(hasNegativeZero);
+}
+
 const SAMPLE_VALUES = 1_000;
 
 /** Whether a dictionary would save little. */
@@ -166,19 +205,26 @@ function toUtf8(texts: readonly (string | null)[]): (Uint8Array | null)[] {
 }
 
 /** Appends the elements of a column to `schema`. Returns what makes its values of JSON. */
-function describe(name: string, column: Column, schema: SchemaElement[]): Convert {
+function describe(
+  name: string,
+  column: Column,
+  schema: SchemaElement[],
+  isForSpark: boolean,
+): Convert {
   const common = { name, repetition_type: "OPTIONAL" } as const;
   if (column.kind === "list") {
     schema.push(
       { ...common, num_children: 1, converted_type: "LIST", logical_type: { type: "LIST" } },
       { name: "list", repetition_type: "REPEATED", num_children: 1 },
     );
-    const convert = describe("element", column.items, schema);
+    const convert = describe("element", column.items, schema, isForSpark);
     return (json) => itemsOf(json)?.map(({ text }) => convert(text)) ?? null;
   }
   if (column.kind === "object" && column.fields.size > 0) {
     schema.push({ ...common, num_children: column.fields.size });
-    const fields = new Map([...column.fields].map(([key, it]) => [key, describe(key, it, schema)]));
+    const fields = new Map(
+      [...column.fields].map(([key, it]) => [key, describe(key, it, schema, isForSpark)]),
+    );
     return (json) => {
       if (json === "null") return null;
       const value: Record<string, unknown> = Object.create(null);
@@ -188,12 +234,17 @@ function describe(name: string, column: Column, schema: SchemaElement[]): Conver
       return value;
     };
   }
+  if (column.kind === "null") {
+    schema.push({ ...isForSpark ? elementOf({ kind: "string" }) : NULL_ELEMENT, ...common });
+    return () => null;
+  }
   // Parquet has no group without fields.
-  const { element, parse } = column.kind === "object"
-    ? JSON_TEXT
+  const type: ScalarType = column.kind === "object"
+    ? { kind: "json" }
     : column.kind === "numbers"
-    ? scalarOfNumbers(column)
-    : column;
-  schema.push({ ...element, ...common });
-  return (json) => json === "null" ? null : parse(json);
+    ? typeOfNumbers(column)
+    : column.type;
+  const convert = converterOf(type);
+  schema.push({ ...elementOf(type), ...common });
+  return (json) => json === "null" ? null : convert(json);
 }

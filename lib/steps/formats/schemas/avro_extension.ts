@@ -3,9 +3,10 @@
  * new schema reads all that the old one has written.
  */
 import { type FieldType, itemsOf, membersOf } from "../../../model/record/mod.ts";
+import { parseInteger } from "../../../model/values/mod.ts";
 import { checkDepth, ValueError, within } from "./codec.ts";
 import { JSON_STRING, NANO_TIME, VARIABLE_DECIMAL } from "./logical_types.ts";
-import { toInteger, valueOf } from "./values.ts";
+import { valueOf } from "./values.ts";
 
 /** As it is written. A field is `"null"` until a value shows its type. */
 type Schema = unknown;
@@ -35,16 +36,6 @@ function keepDigits(_: string, value: unknown, context?: { readonly source?: str
   return typeof value === "number" ? rawJSON(context?.source ?? `${value}`) : value;
 }
 
-function isLong(json: string): boolean {
-  try {
-    toInteger(json, 64);
-    return true;
-  } catch (error) {
-    if (error instanceof ValueError) return false;
-    throw error;
-  }
-}
-
 class Extension {
   /** A named type is defined once. */
   constructor(private hasVariableDecimal: boolean) {}
@@ -60,7 +51,7 @@ class Extension {
       return schema.map((it) => it === "null" ? it : this.extend(it, json, type, path));
     }
     if ((schema === "int" || schema === "long") && /^-?\d/.test(json)) {
-      if (!isLong(json)) return "double";
+      if (parseInteger(json, 64, true) === undefined) return "double";
       return Number(json) === (Number(json) | 0) ? schema : "long";
     }
     const definition = schema as Definition;

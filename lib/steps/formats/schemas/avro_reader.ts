@@ -1,11 +1,11 @@
 /** Turns Avro's binary encoding into JSON text, without objects in between. */
 import { parseJson } from "../../../model/expressions/mod.ts";
 import { quoteString, RecordError } from "../../../model/record/mod.ts";
+import { bytesText, floatText, uuidText } from "../../../model/values/mod.ts";
 import { type AvroRecord, type AvroType, twinsIn } from "./avro_schema.ts";
 import { ByteReader, type Integer } from "./bytes.ts";
 import { checkDepth, checkLength } from "./codec.ts";
-import { timeText } from "./times.ts";
-import { bytesText, decimalText, floatText, integerOf } from "./values.ts";
+import { decimalOf, valuePrinter } from "./values.ts";
 
 /** Throws RecordError. */
 export type Read = (input: ByteReader) => string;
@@ -18,8 +18,8 @@ export function avroReader(type: AvroType, known: Map<AvroType, Read> = new Map(
     case "boolean":
       return (input) => choose(BOOLEANS, input.byte(), "a boolean");
     case "integer": {
-      const { time } = type;
-      return time ? (input) => timeText(input.zigzag(), time) : (input) => `${input.zigzag()}`;
+      const print = type.time && valuePrinter(type.time);
+      return print ? (input) => print(input.zigzag()) : (input) => `${input.zigzag()}`;
     }
     case "float":
       return type.bits === 32
@@ -34,16 +34,16 @@ export function avroReader(type: AvroType, known: Map<AvroType, Read> = new Map(
       return (input) => toText(input.view(type.size ?? input.zigzag()));
     }
     case "decimal":
-      return (input) => decimalText(integerOf(input.view(type.size ?? input.zigzag())), type.scale);
+      return (input) => decimalOf(input.view(type.size ?? input.zigzag()), type.scale);
     case "variable_decimal":
       return (input) => {
         const scale = Number(input.zigzag());
-        return decimalText(integerOf(input.view(input.zigzag())), scale);
+        return decimalOf(input.view(input.zigzag()), scale);
       };
     case "big_decimal":
       return (outer) => {
         const input = new ByteReader(outer.view(outer.zigzag()));
-        return decimalText(integerOf(input.view(input.zigzag())), Number(input.zigzag()));
+        return decimalOf(input.view(input.zigzag()), Number(input.zigzag()));
       };
     case "enum": {
       const symbols = type.symbols.map(quoteString);
@@ -90,10 +90,6 @@ function choose<T>(choices: readonly T[], index: Integer, owner: string): T {
 
 function readString(input: ByteReader): string {
   return quoteString(input.string(input.zigzag()));
-}
-
-function uuidText(bytes: Uint8Array): string {
-  return `"${bytes.toHex().replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-")}"`;
 }
 
 function readBlocks(input: ByteReader, read: Read): string {

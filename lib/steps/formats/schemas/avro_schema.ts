@@ -3,7 +3,7 @@ import { parseJson } from "../../../model/expressions/mod.ts";
 import type { Field, FieldType } from "../../../model/record/mod.ts";
 import { SchemaError } from "./codec.ts";
 import { JSON_STRING, TIME_TYPES, VARIABLE_DECIMAL, ZONED_TIMESTAMP } from "./logical_types.ts";
-import type { TimeType } from "./times.ts";
+import type { TimeType } from "../../../model/values/mod.ts";
 
 /** `size` is that of a `fixed`. */
 export type AvroType =

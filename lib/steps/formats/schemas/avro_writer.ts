@@ -1,6 +1,7 @@
 /** Turns JSON text into Avro's binary encoding. A value is written exactly, or refused. */
 import { Buffer } from "node:buffer";
 import { jsonText } from "../../../model/expressions/mod.ts";
+import { bytesOfInteger } from "../../../model/values/mod.ts";
 import {
   type AvroDecimal,
   type AvroField,
@@ -11,21 +12,20 @@ import {
 import { type State, unionWriter, type Write } from "./avro_union.ts";
 import { ByteWriter } from "./bytes.ts";
 import { checkDepth, ValueError, within } from "./codec.ts";
-import { toCount, toTimeOfDay } from "./times.ts";
 import {
-  bytesOf,
   fail,
   itemsIn,
   membersIn,
-  scaleOf,
+  timeOfDayParser,
   toBoolean,
   toBytes,
-  toFloat,
-  toInteger,
   toString,
-  toUnscaled,
+  toVariableDecimal,
   valueOf,
+  valueParser,
 } from "./values.ts";
+
+const toUuid = valueParser({ kind: "uuid" });
 
 type Known = Map<AvroType, Write>;
 
@@ -43,11 +43,15 @@ function compile(type: AvroType, known: Known): Write {
       return (json, output) => output.byte(Number(toBoolean(json)));
     case "integer": {
       const { bits, time } = type;
-      const count = type.isTimeOfDay ? toTimeOfDay : toCount;
-      return (json, output) => output.zigzag(toInteger(time ? `${count(json, time)}` : json, bits));
+      const toInteger = valueParser({ kind: "integer", bits, isSigned: true });
+      if (time === undefined) return (json, output) => output.zigzag(toInteger(json));
+      const toCount = type.isTimeOfDay ? timeOfDayParser(time) : valueParser(time);
+      return (json, output) => output.zigzag(toInteger(`${toCount(json)}`));
     }
-    case "float":
-      return (json, output) => output.float(toFloat(json, type.bits), type.bits);
+    case "float": {
+      const toFloat = valueParser(type);
+      return (json, output) => output.float(toFloat(json), type.bits);
+    }
     case "string":
       return (json, output) => {
         if (type.holds?.kind === "uuid") toUuid(json);
@@ -62,17 +66,19 @@ function compile(type: AvroType, known: Known): Write {
         writeBytes(bytes, type.size, output);
       };
     case "decimal":
-      return (json, output) => writeDecimal(json, type, output);
+      return decimalWriter(type);
     case "variable_decimal":
       return (json, output) => {
-        output.zigzag(scaleOf(json));
-        writeUnscaled(json, output);
+        const { bytes, scale } = toVariableDecimal(json);
+        output.zigzag(scale);
+        writeBytes(bytes, undefined, output);
       };
     case "big_decimal":
       return (json, output) => {
+        const { bytes, scale } = toVariableDecimal(json);
         const inner = new ByteWriter(32);
-        writeUnscaled(json, inner);
-        inner.zigzag(scaleOf(json));
+        writeBytes(bytes, undefined, inner);
+        inner.zigzag(scale);
         writeBytes(inner.view(), undefined, output);
       };
     case "enum": {
@@ -106,18 +112,12 @@ function writeBytes(bytes: Uint8Array, size: number | undefined, output: ByteWri
   output.append(bytes);
 }
 
-function writeDecimal(json: string, type: AvroDecimal, output: ByteWriter): void {
-  const bytes = bytesOf(toUnscaled(json, type.scale, type.precision), type.size);
-  writeBytes(bytes ?? fail(json, `a decimal of ${type.size} bytes`), type.size, output);
-}
-
-function writeUnscaled(json: string, output: ByteWriter): void {
-  writeBytes(bytesOf(toUnscaled(json, scaleOf(json))) as Uint8Array, undefined, output);
-}
-
-function toUuid(json: string): Uint8Array {
-  if (!/^"[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}"$/i.test(json)) fail(json, "a UUID");
-  return Uint8Array.fromHex(json.replaceAll(/["-]/g, ""));
+function decimalWriter(type: AvroDecimal): Write {
+  const toUnscaled = valueParser(type);
+  return (json, output) => {
+    const bytes = bytesOfInteger(toUnscaled(json), type.size);
+    writeBytes(bytes ?? fail(json, `a decimal of ${type.size} bytes`), type.size, output);
+  };
 }
 
 function collectionWriter(kind: "array" | "map", write: Write): Write {

@@ -3,9 +3,10 @@ import { Buffer } from "node:buffer";
 import { ConveyorError } from "../../../base/mod.ts";
 import { decodeString, writeVarint } from "../../../base/protobuf/mod.ts";
 import { RecordError } from "../../../model/record/mod.ts";
+import type { Integer } from "../../../model/values/mod.ts";
 
 /** A number if that is exact. */
-export type Integer = number | bigint;
+export type { Integer };
 
 const SCRATCH = new DataView(new ArrayBuffer(8));
 const SCRATCH_BYTES = new Uint8Array(SCRATCH.buffer);

@@ -1,5 +1,5 @@
 /** What the logical types of Avro, and the names of Kafka Connect and Debezium, say about a value. */
-import type { TimeType } from "./times.ts";
+import type { TimeType } from "../../../model/values/mod.ts";
 
 export const VARIABLE_DECIMAL = "io.debezium.data.VariableScaleDecimal";
 export const JSON_STRING = "io.debezium.data.Json";

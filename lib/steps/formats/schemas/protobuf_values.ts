@@ -2,24 +2,20 @@
 import { Buffer } from "node:buffer";
 import { WIRE_TYPE } from "../../../base/protobuf/mod.ts";
 import { type FieldType, quoteString } from "../../../model/record/mod.ts";
+import { bytesText, decimalText, floatText, type TimeType } from "../../../model/values/mod.ts";
 import type { ByteReader, ByteWriter, Integer } from "./bytes.ts";
 import type { DecimalParams } from "./protobuf_options.ts";
-import { timeText, type TimeType, toCount, toTimeOfDay } from "./times.ts";
 import {
-  bytesOf,
-  bytesText,
-  decimalText,
+  decimalOf,
   fail,
-  floatText,
-  integerOf,
-  scaleOf,
+  timeOfDayParser,
   toBoolean,
   toBytes,
-  toFloat,
-  toInteger,
   toString,
-  toUnscaled,
+  toVariableDecimal,
   unquoted,
+  valueParser,
+  valuePrinter,
 } from "./values.ts";
 
 export type Scalar = {
@@ -42,14 +38,16 @@ function integer(
       : (isSigned ? BigInt.asIntN : BigInt.asUintN)(bits, BigInt(value));
   const readFixed = (input: ByteReader): Integer =>
     bits === 32 ? input.fixed(4).getUint32(0, true) : input.fixed(8).getBigUint64(0, true);
+  const type = { kind: "integer", bits, isSigned } as const;
+  const toInteger = valueParser(type);
   return {
-    type: { kind: "integer", bits, isSigned },
+    type,
     wireType: WIRE_TYPE[encoding === "fixed" ? `fixed${bits}` as const : "varint"],
     zero: "0",
     read: (input) => `${narrow(encoding === "fixed" ? readFixed(input) : input[encoding]())}`,
     write(json, output) {
       // Protobuf's own JSON has 64-bit integers as strings.
-      const value = toInteger(bits === 64 ? unquoted(json) : json, bits, isSigned);
+      const value = toInteger(bits === 64 ? unquoted(json) : json);
       if (encoding === "fixed") output.fixed(value, bits);
       else output[encoding](value);
     },
@@ -57,8 +55,10 @@ function integer(
 }
 
 function float(bits: 32 | 64): Scalar {
+  const type = { kind: "float", bits } as const;
+  const toFloat = valueParser(type);
   return {
-    type: { kind: "float", bits },
+    type,
     wireType: WIRE_TYPE[`fixed${bits}`],
     zero: "0",
     read: (input) =>
@@ -66,7 +66,7 @@ function float(bits: 32 | 64): Scalar {
         bits === 32 ? input.fixed(4).getFloat32(0, true) : input.fixed(8).getFloat64(0, true),
         bits,
       ),
-    write: (json, output) => output.float(toFloat(json, bits), bits),
+    write: (json, output) => output.float(toFloat(json), bits),
   };
 }
 
@@ -135,6 +135,12 @@ export type WellKnown = {
 const NANOS = 1_000_000_000n;
 const INSTANT: TimeType = { kind: "timestamp", hasZone: true, precision: 9 };
 const TIME_OF_DAY: TimeType = { kind: "time", precision: 9 };
+const printInstant = valuePrinter(INSTANT);
+const printTime = valuePrinter(TIME_OF_DAY);
+const toInstant = valueParser(INSTANT);
+const toTimeOfDay = timeOfDayParser(TIME_OF_DAY);
+const toDays = valueParser({ kind: "date" });
+const toNanos = valueParser({ kind: "decimal", scale: 9 });
 const WRAPPER: WellKnown = { join: ([value = ""]) => value, split: (json) => [json] };
 
 export const WELL_KNOWN: ReadonlyMap<string, WellKnown> = new Map<string, WellKnown>([
@@ -152,11 +158,10 @@ export const WELL_KNOWN: ReadonlyMap<string, WellKnown> = new Map<string, WellKn
   }],
   ["google.protobuf.Timestamp", {
     type: INSTANT,
-    join: ([seconds = "", nanos = ""]) =>
-      timeText(BigInt(seconds) * NANOS + BigInt(nanos), INSTANT),
+    join: ([seconds = "", nanos = ""]) => printInstant(BigInt(seconds) * NANOS + BigInt(nanos)),
     split(json) {
       // A number could have any unit.
-      const count = toCount(json[0] === '"' ? json : fail(json, "a timestamp as text"), INSTANT);
+      const count = BigInt(toInstant(json[0] === '"' ? json : fail(json, "a timestamp as text")));
       const nanos = (count % NANOS + NANOS) % NANOS;
       return [`${(count - nanos) / NANOS}`, `${nanos}`];
     },
@@ -167,7 +172,7 @@ export const WELL_KNOWN: ReadonlyMap<string, WellKnown> = new Map<string, WellKn
       `"${decimalText(BigInt(seconds) * NANOS + BigInt(nanos), 9).replace(/\.?0+$/, "")}s"`,
     split(json) {
       const [, seconds = fail(json, 'a duration, such as "1.5s"')] = /^"(.+)s"$/.exec(json) ?? [];
-      const count = toUnscaled(seconds, 9);
+      const count = toNanos(seconds);
       return [`${count / NANOS}`, `${count % NANOS}`];
     },
   }],
@@ -179,33 +184,31 @@ export const WELL_KNOWN: ReadonlyMap<string, WellKnown> = new Map<string, WellKn
         fail(json, "a date, such as 2026-03-01");
       // A part that is zero is not known.
       const known = parts.map((part, i) => Number(part) > 0 ? part : i === 0 ? "2000" : "01");
-      toCount(`"${known.join("-")}"`, { kind: "date" });
+      toDays(`"${known.join("-")}"`);
       return parts.map((part) => `${Number(part)}`);
     },
   }],
   ["google.type.TimeOfDay", {
     type: TIME_OF_DAY,
     join: ([hours = "", minutes = "", seconds = "", nanos = ""]) =>
-      timeText(
+      printTime(
         (BigInt(hours) * 3_600n + BigInt(minutes) * 60n + BigInt(seconds)) * NANOS + BigInt(nanos),
-        TIME_OF_DAY,
       ),
     split(json) {
       if (json[0] !== '"') fail(json, "a time as text");
       // This type allows the end of the day.
-      const count = (json === '"24:00:00"' ? toCount : toTimeOfDay)(json, TIME_OF_DAY);
+      const count = json === '"24:00:00"' ? 86_400n * NANOS : BigInt(toTimeOfDay(json));
       const seconds = count / NANOS;
       return [seconds / 3_600n, seconds / 60n % 60n, seconds % 60n, count % NANOS].map(String);
     },
   }],
   ["confluent.type.Decimal", {
     type: { kind: "decimal" },
-    join: ([value = "", , scale]) => decimalText(integerOf(toBytes(value)), Number(scale)),
+    join: ([value = "", , scale]) => decimalOf(toBytes(value), Number(scale)),
     split(json, params) {
       // Kafka Connect refuses a value with another scale than that of its field.
-      const scale = params?.scale ?? scaleOf(json);
-      const value = bytesOf(toUnscaled(json, scale, params?.precision)) as Uint8Array;
-      return [bytesText(value), undefined, `${scale}`];
+      const { bytes, scale } = toVariableDecimal(json, params);
+      return [bytesText(bytes), undefined, `${scale}`];
     },
   }],
 ]);

@@ -1,5 +1,5 @@
-/** The types that the option `schema` can name. */
-import type { FieldType } from "../../../model/record/mod.ts";
+/** The names of types, in options and messages. */
+import type { FieldType } from "../record/mod.ts";
 
 /** By the name of a field, or its path such as `address.zip`. */
 export type DeclaredTypes = ReadonlyMap<string, FieldType>;
@@ -37,4 +37,26 @@ export function parseType(text: string): FieldType | undefined {
   return name === "time"
     ? { kind: "time", precision }
     : { kind: "timestamp", hasZone: name === "timestamp", precision };
+}
+
+/** As `parseType` reads it, if it can. */
+export function typeName(type: FieldType): string {
+  switch (type.kind) {
+    case "integer":
+      return `${type.isSigned ? "" : "u"}int${type.bits}`;
+    case "decimal":
+      return type.precision === undefined
+        ? "decimal"
+        : `decimal(${type.precision},${type.scale ?? 0})`;
+    case "float":
+      return type.bits === 32 ? "float" : "double";
+    case "time":
+      return `time(${type.precision})`;
+    case "timestamp":
+      return `${type.hasZone ? "" : "local_"}timestamp(${type.precision})`;
+    case "list":
+      return `${typeName(type.items)}[]`;
+    default:
+      return type.kind;
+  }
 }

@@ -1,0 +1,82 @@
+/** Exact numbers in decimal notation. */
+import type { Integer } from "./notation.ts";
+
+const DECIMAL = /^\s*([+-]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d+))?\s*$/;
+/** A double has each of them exactly. */
+export const SHORT_INTEGER = /^-?\d{1,15}$/;
+/** No system has larger decimals, and a power of ten takes time to compute. */
+export const MAX_DIGITS = 1_000;
+/** Of the largest unsigned integer of 64 bits. */
+const INTEGER_DIGITS = 20;
+
+/** `digits` has no zero at either end, and is empty for 0. The value is digits × 10^exponent. */
+export type Decimal = { readonly sign: string; readonly digits: string; readonly exponent: number };
+
+/** Undefined if `text` is not a number. */
+export function parseDecimal(text: string): Decimal | undefined {
+  const match = DECIMAL.exec(text);
+  if (match === null) return undefined;
+  const [, sign, whole = "", fraction = "", power = "0"] = match;
+  const all = whole + fraction;
+  let end = all.length;
+  while (all[end - 1] === "0") end--;
+  if (end === 0) return { sign: "", digits: "", exponent: 0 };
+  let start = 0;
+  while (all[start] === "0") start++;
+  const exponent = Number(power) + whole.length - end;
+  return { sign: sign === "-" ? "-" : "", digits: all.slice(start, end), exponent };
+}
+
+export function isSameNumber(a: string, b: string): boolean {
+  if (a === b) return true;
+  const first = parseDecimal(a);
+  const second = parseDecimal(b);
+  return first !== undefined && first.sign === second?.sign && first.digits === second.digits &&
+    first.exponent === second.exponent;
+}
+
+/** The number times 10^scale. Undefined unless that is whole, and has at most `precision` digits. */
+export function unscaledOf(
+  text: string,
+  scale: number,
+  precision: number = MAX_DIGITS,
+): bigint | undefined {
+  const decimal = parseDecimal(text);
+  if (decimal === undefined) return undefined;
+  const { sign, digits, exponent } = decimal;
+  if (digits === "") return 0n;
+  const zeros = exponent + scale;
+  if (zeros < 0 || digits.length + zeros > precision) return undefined;
+  return BigInt(`${sign}${digits}${"0".repeat(zeros)}`);
+}
+
+/** The value of `3`, `3.0` or `3e2`. Undefined unless it is an integer of that size. */
+export function parseInteger(text: string, bits: number, isSigned: boolean): Integer | undefined {
+  const value = SHORT_INTEGER.test(text) ? Number(text) || 0 : unscaledOf(text, 0, INTEGER_DIGITS);
+  const end = 2 ** (isSigned ? bits - 1 : bits);
+  return value !== undefined && value < end && value >= (isSigned ? -end : 0) ? value : undefined;
+}
+
+/** The digits that are written after the point, with zeros at the end. */
+export function writtenScaleOf(text: string): number {
+  const [, , , fraction = "", exponent = "0"] = DECIMAL.exec(text) ?? [];
+  return Math.max(0, fraction.length - Number(exponent));
+}
+
+export function decimalText(unscaled: Integer, scale: number): string {
+  if (scale === 0) return `${unscaled}`;
+  if (scale < 0 || scale > MAX_DIGITS) return `${unscaled}e${-scale}`;
+  const digits = `${unscaled < 0 ? -unscaled : unscaled}`.padStart(scale + 1, "0");
+  return `${unscaled < 0 ? "-" : ""}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
+}
+
+/** Without an exponent or needless zeros. Undefined if it needs more digits after the point, or before it. */
+export function plainDecimal(text: string, scale: number, wholeDigits: number): string | undefined {
+  const decimal = parseDecimal(text);
+  if (decimal === undefined) return undefined;
+  const { sign, digits, exponent } = decimal;
+  if (-exponent > scale || digits.length + exponent > wholeDigits) return undefined;
+  if (exponent >= 0) return `${sign}${digits || "0"}${"0".repeat(exponent)}`;
+  const padded = digits.padStart(1 - exponent, "0");
+  return `${sign}${padded.slice(0, exponent)}.${padded.slice(exponent)}`;
+}

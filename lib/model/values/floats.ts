@@ -1,0 +1,53 @@
+import { isSameNumber, parseDecimal } from "./decimals.ts";
+
+type Bits = 32 | 64;
+
+const NOT_FINITE = /^(NaN|-?Infinity)$/;
+const WHOLE = /^[-+]?\d+$/;
+/** Some programs print floats with this many digits. */
+const PRINTED_DIGITS = { 32: 9, 64: 17 } as const;
+/** A number that is written with so few digits survives, unless it is close to the limits. */
+const SAFE_DIGITS = { 32: 6, 64: 15 } as const;
+const MIN_NORMAL_FLOAT = 2 ** -126;
+
+/**
+ * The nearest float. Undefined if the text is no number, is out of range, would become zero, or is a whole number,
+ * such as an id, that would change.
+ */
+export function parseFloatOf(text: string, bits: Bits): number | undefined {
+  const value = nearestFloat(text, bits);
+  if (!Number.isFinite(value)) return NOT_FINITE.test(text) ? value : undefined;
+  if (value === 0) return parseDecimal(text)?.digits === "" ? value : undefined;
+  // `Number` also reads 0x10, 0o7 and 0b1.
+  if (/[xob]/i.test(text)) return undefined;
+  const mayChange = Math.abs(value) >= 2 ** 24 && WHOLE.test(text);
+  return mayChange && !isExactFloat(text, bits) ? undefined : value;
+}
+
+export function nearestFloat(text: string, bits: Bits): number {
+  return bits === 32 ? Math.fround(Number(text)) : Number(text);
+}
+
+/** Whether the number is one of the usual ways to print its nearest float. */
+export function isExactFloat(text: string, bits: Bits): boolean {
+  const value = nearestFloat(text, bits);
+  if (!Number.isFinite(value)) return false;
+  if (text.length <= SAFE_DIGITS[bits] && Math.abs(value) >= MIN_NORMAL_FLOAT) return true;
+  return isSameNumber(text, floatText(value, bits)) || isSameNumber(text, `${value}`) ||
+    isSameNumber(text, value.toPrecision(PRINTED_DIGITS[bits])) ||
+    isSameNumber(text, value.toPrecision(PRINTED_DIGITS[64])) ||
+    (Number.isInteger(value) && isSameNumber(text, `${BigInt(value)}`));
+}
+
+/** The shortest JSON that gives the same float. */
+export function floatText(value: number, bits: Bits): string {
+  if (!Number.isFinite(value)) return `"${value}"`;
+  if (value === 0) return Object.is(value, -0) ? "-0.0" : "0";
+  if (bits === 64) return `${value}`;
+  const least = Math.abs(value) < MIN_NORMAL_FLOAT ? 1 : SAFE_DIGITS[32];
+  for (let digits = least; digits <= PRINTED_DIGITS[32]; digits++) {
+    const short = Number(value.toPrecision(digits));
+    if (Math.fround(short) === value) return `${short}`;
+  }
+  return `${value}`;
+}

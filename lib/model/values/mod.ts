@@ -1,0 +1,17 @@
+/**
+ * values: parses, prints, compares and widens typed values. A format or database only maps types and packs bytes.
+ *
+ * In:  a `FieldType`, and JSON text or a `Value`; a `Notation` for what differs between systems.
+ * Out: the exact value or none; its JSON text; how a value fits a type; a type that holds two others.
+ * Never: changes a value, except that a fraction becomes the nearest float, which `fitOf` reports.
+ */
+export * from "./bytes.ts";
+export * from "./decimals.ts";
+export * from "./fit.ts";
+export * from "./floats.ts";
+export * from "./notation.ts";
+export * from "./parse.ts";
+export * from "./print.ts";
+export * from "./times.ts";
+export * from "./type_names.ts";
+export * from "./widen.ts";

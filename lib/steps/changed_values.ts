@@ -1,0 +1,47 @@
+/** Values that a sink has changed, as its target demands. None is changed without a warning. */
+import { MissingFields } from "./missing_fields.ts";
+import type { StepStatus } from "./step.ts";
+
+const SHOWN_CHARS = 60;
+const COUNT = /^\d+ values? (?:was|were) /;
+
+export class ChangedValues {
+  readonly #counts = new Map<string, { count: number; readonly change: string }>();
+
+  /** `describe` is called for the first value of a key. Its result follows "3 values were". */
+  note(key: string, describe: () => string): void {
+    const known = this.#counts.get(key);
+    if (known === undefined) this.#counts.set(key, { count: 1, change: describe() });
+    else known.count++;
+  }
+
+  /** Call it once the values are written. */
+  report(status: StepStatus): void {
+    for (const [key, { count, change }] of this.#counts) status.addChanged(key, count, change);
+    this.#counts.clear();
+  }
+}
+
+/** What a format notices while it writes records. */
+export class OutputNotices extends MissingFields {
+  readonly changed: ChangedValues = new ChangedValues();
+
+  override report(status: StepStatus): void {
+    super.report(status);
+    this.changed.report(status);
+  }
+}
+
+export function changeWarning(count: number, change: string): string {
+  return `${count} ${count === 1 ? "value was" : "values were"} ${change}`;
+}
+
+/** What stays the same while the count of such a warning rises. Undefined for other warnings. */
+export function changeIn(warning: string): string | undefined {
+  return COUNT.test(warning) ? warning.replace(COUNT, "") : undefined;
+}
+
+/** For a message. */
+export function shortValue(json: string): string {
+  return json.length > SHOWN_CHARS ? `${json.slice(0, SHOWN_CHARS).toWellFormed()}…` : json;
+}

@@ -1,0 +1,191 @@
+/** The value that a row has for each column. No database changes one without a warning. */
+import type { Field, JsonObject } from "../../../model/record/mod.ts";
+import { type Fit, fitOf, parseDecimal, textOf, widen } from "../../../model/values/mod.ts";
+import { ChangedValues, shortValue } from "../../changed_values.ts";
+import type { Cell, Cells, ColumnValues, Dialect, RowCells } from "./dialect.ts";
+import { invalidValue, isSame, type Row } from "./rows.ts";
+import type { Column, TableShape } from "./table_shape.ts";
+import type { Widening } from "./widening.ts";
+
+type Place<C extends Column> = {
+  readonly row: Row;
+  readonly table: TableShape<C>;
+  readonly column: C;
+  readonly name: string;
+  readonly field: Field | undefined;
+};
+
+type Check = (json: string) => void;
+
+/** Such as a postal code or a phone number. */
+const CODE = /^"\s*(\+|0\d)/;
+const YEAR_LAST = /^"\s*(\d\d?)([./-])\s?(\d\d?)\2\s?\d{2,4}\b/;
+
+/** For one attempt to write rows. */
+export class CheckedCells<C extends Column> implements Cells<C> {
+  /** They count if the attempt is committed. */
+  readonly changed: ChangedValues = new ChangedValues();
+  readonly #last = new Map<TableShape<C>, { readonly row: Row; readonly cells: RowCells<C> }>();
+
+  constructor(
+    private readonly dialect: Dialect<C>,
+    private readonly creates: boolean,
+    private readonly widening: Widening<C>,
+  ) {}
+
+  of(row: Row, table: TableShape<C>): RowCells<C> {
+    const last = this.#last.get(table);
+    const isLike = last !== undefined && last.row.shape === row.shape && last.row.op === row.op &&
+      isSame(last.row.names, row.names);
+    if (isLike) return last.cells;
+    const fields = new Map(row.shape?.fields.map((it) => [it.name, it]));
+    const cells = new Map<C, Cell>();
+    for (const [column, name] of table.fieldsOf(row)) {
+      const field = fields.get(name);
+      cells.set(column, { name, field, check: this.#checkOf({ row, table, column, name, field }) });
+    }
+    this.#last.set(table, { row, cells });
+    return cells;
+  }
+
+  #checkOf(place: Place<C>): Cell["check"] {
+    const { row, table, column, name, field } = place;
+    if (column.isGenerated) return undefined;
+    const values = this.dialect.valuesOf(column);
+    const checks = row.op !== "upsert" ? [] : [
+      this.#checkCode(place, values),
+      this.#checkDate(place, values),
+      this.#checkFit(place, values),
+    ].filter((it) => it !== undefined);
+    const isKey = table.key.includes(column.name);
+    // A source with types has its own null.
+    const mayBeEmpty = field === undefined && (isKey || !values.hasEmptyString);
+    if (checks.length === 0 && !mayBeEmpty) return undefined;
+    return (json) => {
+      if (json === "null") return json;
+      if (mayBeEmpty && json === '""') {
+        if (values.hasEmptyString) {
+          this.#note(
+            place,
+            "empty",
+            (at) => `empty in ${at}, which is in the key, so their records replace each other`,
+          );
+          return json;
+        }
+        if (isKey) throw invalidValue(name, json, "is empty, but its column is in the key");
+        return "null";
+      }
+      for (const check of checks) check(json);
+      return json;
+    };
+  }
+
+  #checkCode(place: Place<C>, { type }: ColumnValues): Check | undefined {
+    const { table, column, name, field } = place;
+    const isNumeric = type?.kind === "integer" || type?.kind === "decimal" ||
+      type?.kind === "float";
+    if (!isNumeric || (field?.type.kind ?? "string") !== "string") return undefined;
+    const isGuessed = this.creates && (type.kind === "decimal" || table.isCreated(column));
+    return (json) => {
+      if (json[0] !== '"' || !CODE.test(json) || !parseDecimal(json.slice(1, -1))) return;
+      const remedy = "make the column `text`";
+      if (isGuessed) {
+        throw invalidValue(name, json, `would lose its first character as a number; ${remedy}`);
+      }
+      this.#note(
+        place,
+        "code",
+        (at) =>
+          `stored without a leading 0 or + in ${at}, such as ${
+            shortValue(json)
+          }; if they are codes, ${remedy}`,
+      );
+    };
+  }
+
+  #checkDate(place: Place<C>, { dateOrder }: ColumnValues): Check | undefined {
+    if (dateOrder === undefined || (place.field?.type.kind ?? "string") !== "string") {
+      return undefined;
+    }
+    return (json) => {
+      const match = json[5] === "-" && json[8] === "-" && json[3] !== "-"
+        ? null
+        : YEAR_LAST.exec(json);
+      if (match === null) return;
+      const [, first, mark, second] = match;
+      const remedy = (pattern: string) =>
+        `name the format, as in \`parse: { ${place.name}: { date: "${pattern}" } }\``;
+      if (mark === "." && dateOrder === "month first") {
+        throw invalidValue(place.name, json, `would be read month first; ${remedy("%d.%m.%Y")}`);
+      }
+      const isAmbiguous = Number(first) <= 12 && Number(second) <= 12 &&
+        Number(first) !== Number(second);
+      if (mark === "." || !isAmbiguous) return;
+      this.#note(
+        place,
+        "date",
+        (at) =>
+          `read ${dateOrder} in ${at}, such as ${shortValue(json)}; ${
+            remedy(`%d${mark}%m${mark}%Y`)
+          }`,
+      );
+    };
+  }
+
+  #checkFit(place: Place<C>, values: ColumnValues): Check | undefined {
+    const { row, table, column, field } = place;
+    const fit = fitOfColumn(values);
+    if (fit === undefined || isKnownToFit(field, values)) return undefined;
+    // A mirror follows the definition of its source.
+    const isMirrored = row.shape?.table !== undefined && field !== undefined && !field.isDerived;
+    const mayWiden = this.creates && !isMirrored && table.isCreated(column);
+    if (!mayWiden && !values.rounds) return undefined;
+    const change = values.maxChars === undefined ? "rounded" : "cut";
+    return (json) => {
+      const found = fit(json);
+      if (found === "exact") return;
+      if (mayWiden) this.widening.demand(row.table, column, field, json);
+      if (found === "tooLarge" || !values.rounds) return;
+      this.#note(
+        place,
+        "rounded",
+        (at) =>
+          `${change} to ${column.type} in ${at}, such as ${
+            shortValue(json)
+          }; to keep them, widen the column`,
+      );
+    };
+  }
+
+  #note({ row, column }: Place<C>, kind: string, describe: (at: string) => string): void {
+    const at = `column "${column.name}" of table ${row.table}`;
+    this.changed.note(`${kind} ${at}`, () => describe(at));
+  }
+}
+
+/** The JSON to write for a column. */
+export function valueIn(object: JsonObject, cell: Cell | undefined): string {
+  if (cell === undefined) return "null";
+  const json = object.get(cell.name) ?? "null";
+  return cell.check === undefined ? json : cell.check(json);
+}
+
+export function fitOfColumn({ type, maxChars }: ColumnValues): ((json: string) => Fit) | undefined {
+  if (maxChars === undefined) return type && fitOf(type);
+  return (json) => {
+    if (json.length <= maxChars) return "exact";
+    const excess = Array.from(textOf(json) ?? "").slice(maxChars);
+    return excess.length === 0
+      ? "exact"
+      : excess.every((it) => it === " ")
+      ? "rounded"
+      : "tooLarge";
+  };
+}
+
+/** A time can have more digits than its type says, unless it comes from a database. */
+function isKnownToFit(field: Field | undefined, { type, maxChars }: ColumnValues): boolean {
+  if (field === undefined || type === undefined || maxChars !== undefined) return false;
+  const isCertain = field.native !== undefined || !field.type.kind.startsWith("time");
+  return isCertain && widen(type, field.type) === type;
+}
