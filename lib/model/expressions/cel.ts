@@ -5,6 +5,7 @@
 import type { ASTNode, Environment, ParseResult } from "@marcbachmann/cel-js";
 import { PIPELINE_LIMITS } from "../../base/mod.ts";
 import { describeError } from "./cel_errors.ts";
+import type { Program } from "./cel_macros.ts";
 import { type Literals, METER } from "./cel_meter.ts";
 import { compileNode } from "./cel_program.ts";
 import { constantOf, nodesIn, parse } from "./cel_syntax.ts";
@@ -44,6 +45,7 @@ export function compileValue(
   expression: string,
   budget: PatternBudget,
   types?: readonly string[],
+  compile: (ast: ASTNode) => Program = (ast) => compileNode(ast, new Map()),
 ): Compiled<Evaluator<unknown>> {
   const { expressionLength } = PIPELINE_LIMITS;
   if (expression.trim() === "") return failed("is empty");
@@ -58,7 +60,9 @@ export function compileValue(
       return failed(`must return ${types[0]}, returns ${type}`);
     }
     const literals = compileLiterals(parsed.ast, budget);
-    return literals.ok ? createEvaluator(expression, parsed.ast, literals.value) : literals;
+    return literals.ok
+      ? createEvaluator(expression, compile(parsed.ast), literals.value)
+      : literals;
   } catch (error) {
     return failed(describeError(expression, error));
   }
@@ -66,10 +70,9 @@ export function compileValue(
 
 function createEvaluator(
   expression: string,
-  ast: ASTNode,
+  program: Program,
   literals: Literals,
 ): Compiled<Evaluator<unknown>> {
-  const program = compileNode(ast, new Map());
   const warning = `${expression} joins or compares numbers as text; ${PARSE_HINT}, or write ` +
     "string() around one of them if text is meant";
   const errorIn = (context: EvaluationContext, error: unknown): Error =>

@@ -1,14 +1,23 @@
-import { compileValue, type Evaluator } from "./cel.ts";
+import { compileValue, type Evaluator, parseExpression } from "./cel.ts";
+import { compileCopying, type Copy, copyOf, type ReadText } from "./cel_copies.ts";
 import { evaluationError } from "./evaluation_error.ts";
 import { jsonText } from "./json_text.ts";
 import type { Compiled, PatternBudget } from "./regex.ts";
 
-/** Compiles an expression whose result becomes JSON text. */
+export type JsonEvaluator = Evaluator<string> & { readonly copy?: Copy | undefined };
+
+/** Compiles an expression whose result becomes JSON text. With `readText`, copies stay as they are written. */
 export function compileJson(
   expression: string,
   budget: PatternBudget,
-): Compiled<Evaluator<string>> {
-  const compiled = compileValue(expression, budget);
+  readText?: ReadText,
+): Compiled<JsonEvaluator> {
+  const compiled = compileValue(
+    expression,
+    budget,
+    undefined,
+    readText && ((ast) => compileCopying(ast, readText)),
+  );
   if (!compiled.ok) return compiled;
   const evaluate = compiled.value;
   const value = (context: Parameters<typeof evaluate>[0]): string => {
@@ -19,5 +28,6 @@ export function compileJson(
       throw evaluationError(expression, error, () => undefined);
     }
   };
-  return { ok: true, value };
+  const ast = readText && parseExpression(expression);
+  return { ok: true, value: Object.assign(value, { copy: ast && copyOf(ast) }) };
 }

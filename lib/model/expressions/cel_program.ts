@@ -155,28 +155,39 @@ function select(target: unknown, key: unknown, isOptional: boolean): unknown {
   throw new RangeError(`index out of bounds, index ${index} ${limit}`);
 }
 
+/** For the operands that become a part of the result. */
+type Compile = (node: ASTNode, scope: Scope) => Program;
+
 /** The program returns undefined for an optional item without a value. */
-function compileItem(node: ASTNode, isOptional: boolean, scope: Scope): Program {
-  const item = compileNode(node, scope);
+function compileItem(node: ASTNode, isOptional: boolean, scope: Scope, compile: Compile): Program {
+  const item = compile(node, scope);
   if (!isOptional) return item;
   return (context) => toOptional(item(context), "the value after ?").orValue(undefined);
 }
 
-function compileList(nodes: readonly ASTNode[], scope: Scope): Program {
+export function compileList(
+  nodes: readonly ASTNode[],
+  scope: Scope,
+  compile: Compile = compileNode,
+): Program {
   const hasOptional = nodes.some(isOptionalItem);
   const constants = nodes.map(constantOf);
   if (!hasOptional && !constants.includes(undefined)) return () => constants;
-  const items = nodes.map((node) => compileItem(node, isOptionalItem(node), scope));
+  const items = nodes.map((node) => compileItem(node, isOptionalItem(node), scope, compile));
   return (context) => {
     const list = items.map((item) => item(context));
     return hasOptional ? list.filter((item) => item !== undefined) : list;
   };
 }
 
-function compileMap(nodes: readonly (readonly [ASTNode, ASTNode])[], scope: Scope): Program {
+export function compileMap(
+  nodes: readonly (readonly [ASTNode, ASTNode])[],
+  scope: Scope,
+  compile: Compile = compileNode,
+): Program {
   const entries = nodes.map(([key, value]) => ({
     key: compileNode(key, scope),
-    value: compileItem(value, isOptionalItem(key), scope),
+    value: compileItem(value, isOptionalItem(key), scope, compile),
   }));
   // `findMistake` refuses a literal key that is repeated, but a stored pipeline can have one.
   const mayRepeat = nodes.every(([key]) => constantOf(key) !== undefined);
@@ -199,9 +210,14 @@ function compileMap(nodes: readonly (readonly [ASTNode, ASTNode])[], scope: Scop
   return (context) => table ??= build(context);
 }
 
-function compileChoice(nodes: readonly [ASTNode, ASTNode, ASTNode], scope: Scope): Program {
+export function compileChoice(
+  nodes: readonly [ASTNode, ASTNode, ASTNode],
+  scope: Scope,
+  compile: Compile = compileNode,
+): Program {
   const condition = compileNode(nodes[0], scope);
-  const [yes, no] = [compileNode(nodes[1], scope), compileNode(nodes[2], scope)];
+  const yes = compile(nodes[1], scope);
+  const no = compile(nodes[2], scope);
   const choose: Program = (context) =>
     toBool(condition(context), "the condition before ?") ? yes(context) : no(context);
   if (!mixesNumbers(nodes[1], nodes[2])) return choose;

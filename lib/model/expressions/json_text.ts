@@ -3,6 +3,11 @@ import { UnsignedInt } from "@marcbachmann/cel-js/evaluator";
 import { isMap } from "./cel_values.ts";
 import { Duration, Time } from "./time/values.ts";
 
+/** JSON that stays as it is written. */
+export class Verbatim {
+  constructor(readonly text: string) {}
+}
+
 /**
  * Times are RFC 3339, durations seconds such as "1.5s", bytes base64. `isKey`: equal values get the same
  * text, with fields by name, and times with all their digits.
@@ -31,6 +36,7 @@ export function quoteString(text: string): string {
 }
 
 function objectText(value: unknown, isKey: boolean): string {
+  if (value instanceof Verbatim) return value.text;
   if (Array.isArray(value)) return `[${value.map((item) => jsonText(item, isKey)).join(",")}]`;
   if (isMap(value)) {
     const fields: string[] = [];

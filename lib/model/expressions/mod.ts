@@ -5,7 +5,8 @@
  * bound the cost of both.
  */
 export { compileExpression, type Evaluator, featureVersionOf } from "./cel.ts";
-export { compileJson } from "./cel_json.ts";
+export type { Copy, PayloadPath, ReadText } from "./cel_copies.ts";
+export { compileJson, type JsonEvaluator } from "./cel_json.ts";
 export { findMistake } from "./cel_mistakes.ts";
 export { EvaluationError } from "./evaluation_error.ts";
 export { explainPayload } from "./explain_payload.ts";

@@ -130,6 +130,11 @@ export class StepRecord implements ConditionRecord {
     return Number.isNaN(number) ? parseJson(text) : number;
   }
 
+  /** The text of a field, if that needs no search. */
+  findText(name: string): string | undefined {
+    return this.#object?.findInRow(name);
+  }
+
   get sourceId(): string {
     return this.#envelope.id.sourceId;
   }

@@ -1,7 +1,13 @@
 /** Common types of options. */
 import { z } from "zod";
 import { PIPELINE_LIMITS } from "../../base/mod.ts";
-import { compileExpression, compileJson, type Evaluator } from "../../model/expressions/mod.ts";
+import {
+  compileExpression,
+  compileJson,
+  type Evaluator,
+  type JsonEvaluator,
+  type ReadText,
+} from "../../model/expressions/mod.ts";
 
 const EXPRESSION = "a CEL expression on the variable `record`";
 
@@ -19,10 +25,12 @@ export function condition(): z.ZodType<Evaluator<boolean>, string> {
 }
 
 /** An expression whose result becomes JSON text. Numbers and booleans stand for themselves. */
-export function jsonExpression(): z.ZodType<Evaluator<string>, string | number | boolean> {
+export function jsonExpression(
+  readText?: ReadText,
+): z.ZodType<JsonEvaluator, string | number | boolean> {
   const error = `must be ${EXPRESSION}`;
   return z.union([z.string(), z.number(), z.boolean()], { error }).transform((value, context) => {
-    const compiled = compileJson(String(value), budget());
+    const compiled = compileJson(String(value), budget(), readText);
     if (compiled.ok) return compiled.value;
     const message = `${compiled.error}${quotingHint(String(value))}`;
     context.issues.push({ code: "custom", input: value, message });

@@ -131,7 +131,7 @@ Deno.test("a number in text is not silently different from that number", async (
 
 Deno.test("a payload that is too deep or has an invalid string costs its record only", async () => {
   const nested = "[".repeat(100_000) + "]".repeat(100_000);
-  const expressions = [[SET, { a: "record.json.x" }], [
+  const expressions = [[SET, { a: "dyn(record.json.x)" }], [
     FILTER,
     "record.json.x == record.json.x",
   ]] as const;

@@ -4,6 +4,7 @@ import { EvaluationError, isTimeZone, patternError } from "../../model/expressio
 import { csvObject, parseCsvRow } from "../csv.ts";
 import { transform } from "../define_step.ts";
 import {
+  type FieldType,
   quoteString,
   RecordError,
   type Shape,
@@ -16,27 +17,36 @@ import { checkKey, fieldPath, PAYLOAD } from "../options/field_paths.ts";
 import { parseAccessLog, parseLogfmt, regexParser } from "./parse_lines.ts";
 import { numberParser, parseBoolean, parseJson, parseNumber } from "./parse_values.ts";
 import { dateParser, isoParser, patternParser } from "./timestamps.ts";
-import { reshaping, transformEach } from "./transform_each.ts";
+import { PARSED_TYPES, ParsedShapes } from "./parsed_shapes.ts";
+import { transformEach } from "./transform_each.ts";
 
 /** Returns JSON text. Throws RecordError for text that is not in the format. */
 type Parser = ((text: string, nowMs: number) => string) & {
-  /** It also reads values that are not text. */
-  readonly isTime?: true;
+  /** Of its results, if they have one. */
+  readonly type?: FieldType;
   /** Its cost per character can be high. */
   readonly isRegex?: true;
   /** Texts that become null, in lower case. */
   readonly nulls?: ReadonlySet<string>;
 };
 
-const asTime = (parse: Parser): Parser => Object.assign(parse, { isTime: true as const });
+function typed(name: keyof typeof PARSED_TYPES, parse: Parser): Parser {
+  const type = PARSED_TYPES[name];
+  return Object.assign((text: string, nowMs: number) => parse(text, nowMs), { type });
+}
+
+/** It also reads values that are not text. */
+function isTime({ type }: Parser): boolean {
+  return type?.kind === "date" || type?.kind === "timestamp";
+}
 
 const PARSERS = {
   json: parseJson,
   csv: (text) => JSON.stringify(parseCsvRow(text, ",")),
-  number: parseNumber,
-  boolean: parseBoolean,
-  timestamp: asTime(isoParser()),
-  date: asTime(dateParser()),
+  number: typed("number", parseNumber),
+  boolean: typed("boolean", parseBoolean),
+  timestamp: typed("timestamp", isoParser()),
+  date: typed("date", dateParser()),
   access_log: parseAccessLog,
   logfmt: parseLogfmt,
 } as const satisfies Record<string, Parser>;
@@ -86,20 +96,23 @@ const format = z.union([
     { csv: z.array(z.string().min(1)).min(1), delimiter: z.string().length(1).default(",") },
     ({ csv, delimiter }) => (text) => csvObject(csv, parseCsvRow(text, delimiter)),
   ),
-  mapOf({ decimal: z.enum([",", "."]).meta({ since: 3 }) }, (it) => numberParser(it.decimal)),
-  mapOf({ zone }, ({ zone }) => asTime(isoParser(zone))),
+  mapOf(
+    { decimal: z.enum([",", "."]).meta({ since: 3 }) },
+    (it) => typed("number", numberParser(it.decimal)),
+  ),
+  mapOf({ zone }, ({ zone }) => typed("timestamp", isoParser(zone))),
   mapOf(
     { timestamp: z.string().min(1), zone: zone.optional() },
-    ({ timestamp, zone }) => asTime(patternParser(timestamp, zone)),
+    ({ timestamp, zone }) => typed("timestamp", patternParser(timestamp, zone)),
   ),
   mapOf(
     { date: z.string().min(1).meta({ since: 4 }), zone: zone.optional() },
-    ({ date, zone }) => asTime(dateParser(date, zone)),
+    ({ date, zone }) => typed("date", dateParser(date, zone)),
   ),
   mapOf({ regex: z.string().min(1).meta({ since: 3 }) }, ({ regex }) => matching(regex)),
   mapOf(
     { format: z.enum([...FORMATS, "text"]).meta({ since: 4 }) },
-    ({ format }) => format === "text" ? quoteString : PARSERS[format],
+    ({ format }) => format === "text" ? typed("text", quoteString) : PARSERS[format],
   ),
 ], { error: ({ input }) => formatError(input) });
 
@@ -171,7 +184,10 @@ Empty text and \`null\` become null. \`nulls\` names more such values, in upper 
 With \`nulls\`, write a simple format as \`{ format: number, nulls: [N/A] }\`; \`format: text\` keeps all other text.
 
 Values that are not text stay as they are, except for timestamps and dates. A record whose text is not in the format becomes
-a dead letter.`,
+a dead letter.
+
+A field that is parsed as a date, timestamp, number or boolean has that [type](../types.md) in a new SQL column, in Parquet
+and in a registered schema. A field within an object has none.`,
   example: `parse:
   net: number
   ordered_at: { timestamp: "%d/%m/%Y" }`,
@@ -186,12 +202,13 @@ a dead letter.`,
   create: (members, context, previous) => {
     const { [PAYLOAD]: parsePayload, ...rest } = members;
     const parsers = Object.entries(rest).map(([key, parse]) => [fieldPath(key), parse] as const);
-    const hasTimes = Object.values(members).some(({ isTime }) => isTime);
+    const hasTimes = Object.values(members).some(isTime);
     const hasRegex = Object.values(members).some(({ isRegex }) => isRegex);
+    const shapes = new ParsedShapes(parsers.map(([path, { type }]) => [path, type]));
     return transformEach(
       context,
       previous,
-      reshaping((shape) => parsedIn(shape, members), (record, missing, values) => {
+      (record, missing, values) => {
         if (hasRegex) values.consumeSteps(record.size / 2);
         const nowMs = hasTimes ? context.clock.wall() : 0;
         const parsed = parsePayload === undefined ? record : record.withPayload(
@@ -207,8 +224,10 @@ a dead letter.`,
           });
           if (!isFound) missing.note(path, false, parsed);
         }
-        return [parsed.withPayload(object)];
-      }),
+        const output = parsed.withPayload(object);
+        output.adoptShape(shapes.of(parsed.shape, object));
+        return [output];
+      },
     );
   },
 });
@@ -237,7 +256,7 @@ function parseMember(path: string, value: string, parse: Parser, nowMs: number):
   const isText = value.startsWith('"');
   const text = isText ? stringOf(value) : value;
   if (isNull(text, parse)) return "null";
-  if (!isText && !parse.isTime) return value;
+  if (!isText && !isTime(parse)) return value;
   if (text.trim() === "" || text === "null") return "null";
   try {
     return parse(text, nowMs);

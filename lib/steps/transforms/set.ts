@@ -2,7 +2,8 @@ import { transform } from "../define_step.ts";
 import { jsonExpression, nonEmptyMap } from "../options/schema.ts";
 import { RecordError, type Shape, withoutFields } from "../../model/record/mod.ts";
 import { fieldPath, PAYLOAD } from "../options/field_paths.ts";
-import { checkAssignments, setFields, toAssignments } from "./set_fields.ts";
+import { readText } from "./copies.ts";
+import { assignedShape, checkAssignments, setFields, toAssignments } from "./set_fields.ts";
 import { reshaping, transformEach } from "./transform_each.ts";
 
 export const SET = transform({
@@ -20,24 +21,25 @@ A YAML list or map is a literal, whose items are not evaluated. Write one with e
 The key \`.\` replaces the whole payload:
 \`".": '{"id": record.json.id}'\`. Other keys are set in the new one.
 
-A number with a fraction or an exponent becomes a double, also where it is only copied: \`12.50\` is set as \`12.5\`,
-and more than 15 digits can be rounded. [rename](rename.md) keeps a value as it was written.`,
+A value that is only copied keeps its digits, also within a list, a map or a choice with \`?\`. A field that is a plain copy,
+such as \`total: record.json.order.sum\`, keeps its [type](../types.md) too. In a calculation, a number with a fraction is a double.`,
   example: `set:
   gross: round(record.json.net * 1.19, 2)
   customer.name: record.json.first + " " + record.json.last`,
   fromReference: (text) => JSON.stringify(text),
   options: nonEmptyMap(
-    jsonExpression(),
+    jsonExpression(readText),
     "must be a map from fields to expressions, such as { gross: record.json.net * 1.19 }",
   ),
   check: (written) => checkAssignments(written),
   reshape: (shape, members) => setIn(shape, members),
   create: (members, context, previous) => {
-    const { payload, fields } = toAssignments(members);
+    const assignments = toAssignments(members);
+    const { payload, fields } = assignments;
     return transformEach(
       context,
       previous,
-      reshaping((shape) => setIn(shape, members), (record, _, values) => {
+      reshaping((shape) => assignedShape(assignments, shape), (record, _, values) => {
         const target = payload?.(values) ?? record.object;
         const changed = setFields(target, fields, fields.map((it) => it.evaluate(values)));
         if (changed !== undefined) return [record.withPayload(changed)];

@@ -2,11 +2,12 @@ import { hash } from "node:crypto";
 import { z } from "zod";
 import { DELIVERY_LIMITS } from "../../base/mod.ts";
 import { transform } from "../define_step.ts";
-import { itemsOf, RecordError, type StepRecord } from "../../model/record/mod.ts";
+import { cachedByShape, itemsOf, RecordError, type StepRecord } from "../../model/record/mod.ts";
 import { field, jsonExpression } from "../options/schema.ts";
 import { checkPath, fieldPath, PAYLOAD } from "../options/field_paths.ts";
 import type { MissingFields } from "../missing_fields.ts";
-import { checkAssignments, setFields, toAssignments } from "./set_fields.ts";
+import { itemFields, readText } from "./copies.ts";
+import { assignedShape, checkAssignments, setFields, toAssignments } from "./set_fields.ts";
 import { transformEach } from "./transform_each.ts";
 
 export const SPLIT = transform({
@@ -17,14 +18,15 @@ export const SPLIT = transform({
     `The items become the payloads. Fields of the record itself are gone, unless \`set\` adds them
 to each item; its expressions see the record as it was. \`field: .\` splits a payload that is a list.
 
-A path goes through lists: \`orders.items\` gives the items of all orders. An empty list drops the record.`,
+A path goes through lists: \`orders.items\` gives the items of all orders. An empty list drops the record.
+Items and copied fields keep their digits and [types](../types.md).`,
   example: `split:
   field: items
   set: { order_id: record.json.id }`,
   shorthand: "field",
   options: z.strictObject({
     field: field().meta({ description: "Field that holds the list" }),
-    set: z.record(z.string().min(1), jsonExpression(), {
+    set: z.record(z.string().min(1), jsonExpression(readText), {
       error: "must be a map from fields to expressions",
     }).default({}).meta({ description: "Fields to add to each item, as CEL expressions" }),
   }),
@@ -35,17 +37,26 @@ A path goes through lists: \`orders.items\` gives the items of all orders. An em
   splitsRecords: true,
   create: ({ field, set }, context, previous) => {
     const path = fieldPath(field);
-    const { payload, fields } = toAssignments(set);
+    const assignments = toAssignments(set);
+    const { payload, fields } = assignments;
+    const shapeOf = cachedByShape((shape) =>
+      assignedShape(assignments, shape, itemFields(path, shape))
+    );
     return transformEach(context, previous, (record, missing, ofRecord) => {
       const items = itemsAt(record, path, missing);
       if (items.length === 0) return [];
       const replacement = payload?.(ofRecord);
       const values = fields.map(({ evaluate }) => evaluate(ofRecord));
       const labels = labelsOf(items, record.delivery?.splitVersion);
+      const shape = record.shape && shapeOf(record.shape);
       return items.map((item, i) => {
         const text = setFields(replacement ?? item, fields, values);
-        if (text !== undefined) return record.withPayload(text, i + 1, labels[i]);
-        throw new RecordError("only items that are JSON objects can get fields");
+        if (text === undefined) {
+          throw new RecordError("only items that are JSON objects can get fields");
+        }
+        const output = record.withPayload(text, i + 1, labels[i]);
+        output.adoptShape(shape);
+        return output;
       });
     });
   },
