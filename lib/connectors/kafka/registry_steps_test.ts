@@ -7,6 +7,7 @@ import { startApicurio } from "../../../tests/support/kafka/apicurio.ts";
 import { until } from "../../../tests/support/until.ts";
 import { call, record, SourceRun, testContext, withSink } from "../../steps/fixtures_test.ts";
 import { openSource } from "../../engine/catalog/open_step.ts";
+import { MessageEncoder } from "./registry/message_encoder.ts";
 import { KAFKA_SINK } from "./sink.ts";
 import { KAFKA_SOURCE } from "./source.ts";
 import { createTopics } from "../../../tests/support/kafka/topics.ts";
@@ -72,6 +73,25 @@ export async function testRegistry(
       "{} the message at offset 3 of avro, partition 0, cannot be read: the value lacks the " +
       "registry's header, a zero and the id of a schema",
     ]);
+  });
+
+  await test.step("a real registry takes wider types, and keeps the mark of a key's schema", async () => {
+    const schemaOf = (fields: object[]) => JSON.stringify({ type: "record", name: "R", fields });
+    const price = { type: "bytes", logicalType: "decimal", precision: 3, scale: 2 };
+    const fields = [{ name: "f", type: "float" }, { name: "p", type: price }];
+    await register("wide-value", { schema: schemaOf(fields) });
+    await register("wide-key", { schema: '"int"' });
+    const rows = { 1: '{"f":0.5,"p":1.25}', 3000000000: '{"f":52.5200066123,"p":1000.25}' };
+    const calls = Object.entries(rows).map(([key, json]) => [record(json, { key })]);
+    assert.deepEqual(await write("wide", { register: true }, ...calls), ["done", "done"]);
+    assert.deepEqual(await read("wide"), Object.entries(rows).map((row) => row.join(" ")));
+    const keyOf = async (options: { keySchema?: string }) => {
+      const message = { record: record(""), keyJson: "1", key: Buffer.from("1"), value: null };
+      await new MessageEncoder({ url, register: false, ...options }, testContext())
+        .encode("wide", [message], new AbortController().signal);
+      return message.key;
+    };
+    assert.deepEqual(await keyOf({}), await keyOf({ keySchema: '"int"' }));
   });
 
   await test.step("references of a real registry are followed", async () => {

@@ -49,6 +49,8 @@ export class MockRegistry {
       : ids.find((it) => this.schemas[it - 1]?.schema === body.schema) ??
         (part === undefined ? undefined : this.add(decodeURIComponent(name), body));
     const schema = this.schemas[(id ?? 0) - 1];
-    return schema === undefined ? refuse(404) : Response.json({ id, ...schema });
+    return schema === undefined
+      ? refuse(404)
+      : Response.json({ id, version: ids.indexOf(id!) + 1, ...schema });
   }
 }

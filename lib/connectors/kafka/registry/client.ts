@@ -14,7 +14,10 @@ const SCHEMA = z.object({
   ).nullish(),
 });
 const ID = z.object({ id: z.number().int() });
-const VERSION = SCHEMA.extend(ID.shape);
+const VERSION = SCHEMA.extend({
+  ...ID.shape,
+  version: z.coerce.number().optional().catch(undefined),
+});
 const ERROR = z.object({ error_code: z.number(), message: z.string().nullish() });
 const CONTENT_TYPE = "application/vnd.schemaregistry.v1+json";
 
@@ -22,6 +25,9 @@ export type Schema = z.output<typeof SCHEMA>;
 export type Version = z.output<typeof VERSION>;
 
 class ForbiddenError extends PermanentError {}
+
+/** The compatibility of a subject does not allow a schema. */
+export class ConflictError extends PermanentError {}
 
 /** For the request that finds out whether keys have a schema. */
 export function adviseOnKeys(error: unknown): never {
@@ -134,6 +140,7 @@ export class RegistryClient {
     const isLasting = status < 500 && status !== 408 && status !== 429;
     const message = `the registry at ${base.host} responded to ${action} with ${status}${cause}` +
       (remedy && `; ${remedy}`);
+    if (status === 409) throw new ConflictError(message);
     if (status === 403) throw new ForbiddenError(message);
     throw new (isLasting ? PermanentError : StepUnavailableError)(message);
   }

@@ -13,7 +13,8 @@ import { type Encoder, ValueError } from "../../../steps/formats/schemas/codec.t
 import type { StepContext } from "../../../steps/step.ts";
 import { adviseOnKeys, RegistryClient } from "./client.ts";
 import type { WritingOptions } from "./options.ts";
-import { SubjectWriter, type Value } from "./subject_writer.ts";
+import type { Value } from "./schema_version.ts";
+import { SubjectWriter } from "./subject_writer.ts";
 import { KAFKA_LIMITS } from "../limits.ts";
 
 export type Unencoded = {
@@ -94,7 +95,7 @@ function valueOf({ record }: Unencoded): Value {
     if (encoder && !encoder.keepsAbsent) checkComplete(record, json, encoder.type);
     return json;
   };
-  return { toJson, type: () => typeOf(record.shape) };
+  return { toJson, type: () => typeOf(record.shape), shape: record.shape };
 }
 
 /** An update lacks the large values that did not change. Their default would erase them in a copy. */

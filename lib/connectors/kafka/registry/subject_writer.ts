@@ -1,17 +1,29 @@
 /** Encodes values by the schema of one subject, and registers schemas where it may. */
 import type { Buffer } from "node:buffer";
 import type { Millis } from "../../../base/mod.ts";
-import { parseJson } from "../../../model/expressions/mod.ts";
-import { type FieldType, InvalidJsonError, RecordError } from "../../../model/record/mod.ts";
+import { RecordError, type Shape } from "../../../model/record/mod.ts";
 import { inSlices, type Work } from "../../../steps/in_slices.ts";
-import { avroCodec } from "../../../steps/formats/schemas/avro.ts";
-import { extendAvro } from "../../../steps/formats/schemas/avro_extension.ts";
+import {
+  isMarkedExtension,
+  markExtension,
+  widenFloats,
+} from "../../../steps/formats/schemas/avro_extension.ts";
 import { ByteWriter } from "../../../steps/formats/schemas/bytes.ts";
-import type { Encoder, SchemaText } from "../../../steps/formats/schemas/codec.ts";
+import type { Encoder, Rounded } from "../../../steps/formats/schemas/codec.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { TargetError } from "../../../steps/write_records.ts";
-import type { RegistryClient, Schema } from "./client.ts";
-import { codecOf, explaining, formatOf, HEADER_BYTES, referencesOf } from "./codecs.ts";
+import { ConflictError, type RegistryClient, type Schema, type Version } from "./client.ts";
+import { codecOf, explaining, formatOf, referencesOf } from "./codecs.ts";
+import { deriveSchema } from "./derive_schema.ts";
+import {
+  nameOf,
+  RoundingError,
+  type SchemaVersion,
+  schemaVersion,
+  tryToWrite,
+  type Value,
+  writeExactly,
+} from "./schema_version.ts";
 import { KAFKA_LIMITS } from "../limits.ts";
 
 export type Subject = {
@@ -26,19 +38,25 @@ export type Subject = {
   readonly mayRegister: boolean;
 };
 
-export type Value = {
-  /** `encoder` is that of the schema; undefined without one. Throws RecordError. */
-  readonly toJson: (encoder: Encoder | undefined) => string;
-  /** What the source says of it. */
-  readonly type: () => FieldType | undefined;
+type Current = SchemaVersion & {
+  readonly schema: Schema;
+  /**
+   * The versions of a key that this one extends, oldest first. A key gets the first that it fits: its bytes
+   * include the id, and decide on its partition and on compaction.
+   */
+  readonly earlier: readonly SchemaVersion[];
+  /** Whether the sink extends it. It then rounds nothing. */
+  readonly isDerived: boolean;
+  readonly checkedShapes: WeakSet<Shape>;
 };
 
-type Current = { readonly id: number; readonly schema: Schema; readonly encoder: Encoder };
 type Encoded = Buffer | RecordError;
+type Attempt = { readonly encoded: Encoded[]; readonly rounded: Rounded[] };
 
 export class SubjectWriter {
   #current: Current | undefined;
   #checkedAt: Millis = -Infinity;
+  readonly #roundedCounts = new Map<string, number>();
 
   constructor(
     private readonly client: RegistryClient,
@@ -63,51 +81,93 @@ export class SubjectWriter {
 
   /** Throws StepUnavailableError if the schema is missing, or the registry would have to be asked. */
   async encode(values: readonly Value[], signal: AbortSignal): Promise<readonly Encoded[]> {
-    const { context, subject: { name, schema, mayRegister } } = this;
+    const { name, schema, mayRegister } = this.subject;
     const checkedAt = this.#checkedAt;
     await this.exists(signal);
-    const attempt = (): Promise<Encoded[]> => inSlices(context, this.#encodeAll(values));
-    let encoded = await attempt();
-    if (!encoded.some((it) => it instanceof RecordError)) return encoded;
+    let attempt = await this.#attempt(values, signal);
+    if (!attempt.encoded.some((it) => it instanceof RecordError)) return this.#accept(attempt);
     // A record is not refused by a schema that is outdated.
     const before = this.#current;
     if (checkedAt === this.#checkedAt && !(schema && before)) await this.#refresh(signal);
-    if (this.#current !== before) encoded = await attempt();
+    if (this.#current !== before) attempt = await this.#attempt(values, signal);
     if (this.#current === undefined && !mayRegister) {
       const missing = schema === undefined ? `no subject ${name}` : `not that schema in ${name}`;
       const remedy = "register it, or set register: true in registry";
       throw new TargetError(`${this.client.name} has ${missing}; ${remedy}`, "missing");
     }
-    if (!mayRegister || schema !== undefined) return encoded;
+    if (this.#current?.isDerived === false) return this.#accept(attempt);
+    const { encoded } = attempt;
     const misfits = values.filter((_, i) => encoded[i] instanceof RecordError);
-    const errors = await this.#extend(misfits, signal);
-    return (await attempt()).map((it, i) => errors.get(values[i] as Value) ?? it);
+    const errors = await this.#extend(misfits, signal).catch((error) => {
+      // If the subject allows no wider float, only the records that need one are refused.
+      const others = values.filter((_, i) =>
+        encoded[i] instanceof RecordError && !(encoded[i] instanceof RoundingError)
+      );
+      if (!(error instanceof ConflictError) || others.length === misfits.length) throw error;
+      return this.#extend(others, signal);
+    });
+    return this.#accept(await this.#attempt(values, signal)).map((it, i) => {
+      const error = errors.get(values[i] as Value);
+      return error ? this.#explain(error, "a schema for") : it;
+    });
   }
 
-  *#encodeAll(values: readonly Value[]): Work<Encoded[]> {
-    const { id = 0, encoder } = this.#current ?? {};
-    if (encoder === undefined) return values.map(() => NO_SCHEMA);
-    const header = new DataView(new ArrayBuffer(HEADER_BYTES));
-    header.setUint32(1, id);
-    const [output, headerBytes] = [
-      new ByteWriter(256 * values.length),
-      new Uint8Array(header.buffer),
-    ];
-    const encoded: Encoded[] = [];
+  async #attempt(values: readonly Value[], signal: AbortSignal): Promise<Attempt> {
+    for (const value of this.#current?.isDerived ? values : []) {
+      const { shape } = value;
+      if (shape && !this.#current?.checkedShapes.has(shape)) await this.#follow(value, signal);
+    }
+    return await inSlices(this.context, this.#encodeAll(values));
+  }
+
+  *#encodeAll(values: readonly Value[]): Work<Attempt> {
+    const current = this.#current;
+    if (current === undefined) return { encoded: values.map(() => NO_SCHEMA), rounded: [] };
+    const versions = [...current.earlier, current];
+    const output = new ByteWriter(256 * values.length);
+    const attempt: Attempt = { encoded: [], rounded: [] };
+    const write = (version: SchemaVersion, value: Value): void => {
+      const { header, encoder } = version;
+      output.append(header);
+      if (current.isDerived || version !== current) return writeExactly(encoder, value, output);
+      const rounded = encoder.write(value.toJson(encoder), output);
+      if (rounded !== undefined) attempt.rounded.push(rounded);
+    };
     for (const value of values) {
-      if (encoded.length % 16 === 0) yield;
+      if (attempt.encoded.length % 16 === 0) yield;
       const start = output.length;
-      output.append(headerBytes);
-      const error = tryToWrite(() => encoder.write(value.toJson(encoder), output));
-      encoded.push(error ? this.#explain(error, `schema ${id} of`) : output.view(start));
-      if (error) output.length = start;
+      let error: RecordError | undefined;
+      for (const version of versions) {
+        error = tryToWrite(() => write(version, value));
+        if (error === undefined) break;
+        output.length = start;
+      }
+      attempt.encoded.push(
+        error ? this.#explain(error, `schema ${current.id} of`) : output.view(start),
+      );
+    }
+    return attempt;
+  }
+
+  /** Warns of what a schema of the user has rounded. */
+  #accept({ encoded, rounded }: Attempt): Encoded[] {
+    const { name } = this.subject;
+    for (const [field, own] of Map.groupBy(rounded, nameOf)) {
+      const count = (this.#roundedCounts.get(field) ?? 0) + own.length;
+      this.#roundedCounts.set(field, count);
+      this.context.status.setWarning(
+        `rounded ${name} ${field}`,
+        `the schema of ${name} has rounded ${field} in ${count} of the records, such as ` +
+          `${own[0]?.json.slice(0, 60)}; give it a wider type there`,
+      );
     }
     return encoded;
   }
 
-  #explain({ message }: RecordError, schema: string): RecordError {
+  #explain(error: RecordError, schema: string): RecordError {
     const { part, name } = this.subject;
-    return new RecordError(`the ${part.toLowerCase()} does not fit ${schema} ${name}: ${message}`);
+    const Kind = error instanceof RoundingError ? RoundingError : RecordError;
+    return new Kind(`the ${part.toLowerCase()} does not fit ${schema} ${name}: ${error.message}`);
   }
 
   async #refresh(signal: AbortSignal): Promise<void> {
@@ -116,8 +176,8 @@ export class SubjectWriter {
       const latest = await client.findVersion(name, "latest", signal);
       if (latest === undefined) this.#current = undefined;
       else if (latest.id !== this.#current?.id) {
-        const { id, ...schema } = latest;
-        this.#current = { id, schema, encoder: await this.#encoderOf(schema, signal) };
+        const encoder = await this.#encoderOf(latest, signal);
+        this.#use(latest.id, latest, encoder, await this.#findEarlier(latest, signal));
       }
     } else if (this.#current === undefined) {
       const schema = { schema: text, schemaType: formatOf(text), ...references && { references } };
@@ -126,9 +186,29 @@ export class SubjectWriter {
       });
       const id = await client.lookUp(name, schema, signal) ??
         (mayRegister ? await client.register(name, schema, signal) : undefined);
-      if (id !== undefined) this.#current = { id, schema, encoder };
+      if (id !== undefined) this.#use(id, schema, encoder, []);
     }
     this.#checkedAt = this.context.clock.monotonic();
+  }
+
+  #use(id: number, schema: Schema, encoder: Encoder, earlier: readonly SchemaVersion[]): void {
+    const isDerived = this.subject.mayRegister && this.subject.schema === undefined &&
+      (schema.schemaType ?? formatOf(schema.schema)) === "AVRO";
+    const checkedShapes = new WeakSet<Shape>();
+    this.#current = { ...schemaVersion(id, encoder), schema, earlier, isDerived, checkedShapes };
+  }
+
+  /** Stops at a version without the mark: all keys were written with that one. */
+  async #findEarlier(latest: Version, signal: AbortSignal): Promise<SchemaVersion[]> {
+    const earlier: SchemaVersion[] = [];
+    let isMarked = this.subject.part === "Key" && isMarkedExtension(latest.schema);
+    for (let number = (latest.version ?? 1) - 1; isMarked && number > 0; number--) {
+      const found = await this.client.findVersion(this.subject.name, number, signal);
+      if (found === undefined) continue;
+      earlier.unshift(schemaVersion(found.id, await this.#encoderOf(found, signal)));
+      isMarked = isMarkedExtension(found.schema);
+    }
+    return earlier;
   }
 
   #adviseOnReferences(error: Error): Error {
@@ -146,60 +226,48 @@ export class SubjectWriter {
   }
 
   /** Registers one Avro schema for all values that can fit. Returns the errors of the others. */
-  async #extend(values: readonly Value[], signal: AbortSignal): Promise<Map<Value, RecordError>> {
-    const { client, context, subject: { name } } = this;
-    const old = this.#current?.schema;
-    const errors = new Map<Value, RecordError>();
-    if (old && (old.schemaType ?? formatOf(old.schema)) !== "AVRO") return errors;
-    const references = old ? await referencesOf(client, old, signal) : [];
-    const extended = await inSlices(context, this.#fit(values, references, errors));
-    if (extended === undefined) return errors;
-    const schema = { schema: extended.text, ...old?.references && { references: old.references } };
-    const id = await client.register(name, schema, signal);
-    this.#current = { id, schema, encoder: extended.encoder };
+  async #extend(
+    values: readonly Value[],
+    signal: AbortSignal,
+  ): Promise<ReadonlyMap<Value, RecordError>> {
+    const old = this.#current;
+    const references = old ? await referencesOf(this.client, old.schema, signal) : [];
+    const usable = old && { text: old.schema.schema, encoder: old.encoder };
+    const work = deriveSchema(usable, references, values, this.subject.part);
+    const { text, errors } = await inSlices(this.context, work);
+    if (text !== undefined) await this.#register(text, old, signal);
     return errors;
   }
 
-  /** A value that does not fit the schema that it asks for leaves no trace in it. */
-  *#fit(
-    values: readonly Value[],
-    references: readonly SchemaText[],
-    errors: Map<Value, RecordError>,
-  ): Work<{ readonly text: string; readonly encoder: Encoder } | undefined> {
-    let found: { readonly text: string; readonly encoder: Encoder } | undefined;
-    for (const value of values) {
-      yield;
-      const { encoder } = found ?? this.#current ?? {};
-      const write = (by: Encoder): void => by.write(value.toJson(by), new ByteWriter());
-      if (encoder !== undefined && tryToWrite(() => write(encoder)) === undefined) continue;
-      const error = tryToWrite(() => {
-        const [old, json] = [
-          found?.text ?? this.#current?.schema.schema,
-          value.toJson(encoder),
-        ];
-        if (parseJson(json) === undefined) throw new RecordError("it is not JSON");
-        if (json === "null" && old === undefined) throw new RecordError("null has no type");
-        const text = extendAvro(old, json, value.type(), this.subject.part);
-        const next = avroCodec([...references, { name: "", text }]).encoder();
-        write(next);
-        found = { text, encoder: next };
-      });
-      if (error) errors.set(value, this.#explain(error, "a schema for"));
+  /** 0.1 fits a float, but a reader then gets another number than the source's double. */
+  async #follow({ shape, type }: Value, signal: AbortSignal): Promise<void> {
+    const old = this.#current;
+    const text = old && widenFloats(old.schema.schema, type());
+    try {
+      if (text !== undefined) await this.#register(text, old, signal);
+    } catch (error) {
+      if (!(error instanceof ConflictError)) throw error;
     }
-    return found;
+    if (shape !== undefined) this.#current?.checkedShapes.add(shape);
+  }
+
+  /** `text` extends `old`. */
+  async #register(text: string, old: Current | undefined, signal: AbortSignal): Promise<void> {
+    const extendsKey = old !== undefined && this.subject.part === "Key";
+    const references = old?.schema.references;
+    const schema = {
+      schema: extendsKey ? markExtension(text) : text,
+      ...references && { references },
+    };
+    const encoder = await this.#encoderOf({ ...schema, schemaType: "AVRO" }, signal);
+    const id = await this.client.register(this.subject.name, schema, signal);
+    this.#use(
+      id,
+      { ...schema, schemaType: "AVRO" },
+      encoder,
+      extendsKey ? [...old.earlier, old] : [],
+    );
   }
 }
 
 const NO_SCHEMA = new RecordError("there is no schema");
-
-function tryToWrite(write: () => void): RecordError | undefined {
-  try {
-    return void write();
-  } catch (error) {
-    if (error instanceof RecordError) return error;
-    if (error instanceof InvalidJsonError || error instanceof SyntaxError) {
-      return new RecordError("it is not JSON");
-    }
-    throw error;
-  }
-}

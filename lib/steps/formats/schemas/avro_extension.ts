@@ -3,18 +3,33 @@
  * new schema reads all that the old one has written.
  */
 import { type FieldType, itemsOf, membersOf } from "../../../model/record/mod.ts";
-import { parseInteger } from "../../../model/values/mod.ts";
+import {
+  fitOf,
+  isExactFloat,
+  parseDecimal,
+  parseInteger,
+  widen,
+} from "../../../model/values/mod.ts";
 import { checkDepth, ValueError, within } from "./codec.ts";
 import { JSON_STRING, NANO_TIME, VARIABLE_DECIMAL } from "./logical_types.ts";
 import { valueOf } from "./values.ts";
 
 /** As it is written. A field is `"null"` until a value shows its type. */
 type Schema = unknown;
-type Definition = { readonly type?: unknown; readonly items?: Schema; readonly fields?: Entry[] };
+type Definition = {
+  readonly type?: unknown;
+  readonly logicalType?: unknown;
+  readonly items?: Schema;
+  readonly fields?: Entry[];
+};
 type Entry = { readonly name: string; readonly type: Schema; readonly default?: unknown };
 
 /** One record with odd keys must not spoil a subject for good. */
 const MAX_FIELDS = 1_000;
+/** As in PostgreSQL. */
+const MAX_PRECISION = 1_000;
+/** A property of a schema, which Avro ignores. */
+const MARK = "conveyor.extendsPrevious";
 
 /** `type`: what the source says of the value. `name`: for a new record. Throws RecordError. */
 export function extendAvro(
@@ -29,6 +44,66 @@ export function extendAvro(
     .extend(old ?? "null", json, type, [name]);
   const [, only] = text === undefined && Array.isArray(extended) ? extended : [];
   return JSON.stringify(only ?? extended);
+}
+
+/** Makes a double of each float that is one in `type`. Undefined if there is none. */
+export function widenFloats(text: string, type: FieldType | undefined): string | undefined {
+  if (!text.includes("float")) return undefined;
+  const old: Schema = JSON.parse(text, keepDigits);
+  const wide = JSON.stringify(withDoubles(old, type));
+  return wide === JSON.stringify(old) ? undefined : wide;
+}
+
+function withDoubles(schema: Schema, type: FieldType | undefined): Schema {
+  if (Array.isArray(schema)) {
+    return schema.includes("double") ? schema : schema.map((it) => withDoubles(it, type));
+  }
+  if (schema === "float" && type?.kind === "float" && type.bits === 64) return "double";
+  const definition = schema as Definition;
+  if (definition.type === "array" && type?.kind === "list") {
+    return { ...definition, items: withDoubles(definition.items, type.items) };
+  }
+  if (definition.type !== "record" || type?.kind !== "object") return schema;
+  const fields = definition.fields?.map((field) => {
+    const known = type.fields.find(({ name }) => name === field.name);
+    return { ...field, type: withDoubles(field.type, known?.type) };
+  });
+  return { ...definition, fields };
+}
+
+/** Says in a schema that it extends the version before it. */
+export function markExtension(text: string): string {
+  const mark = (schema: Schema): Schema => {
+    if (Array.isArray(schema)) return schema.map((it) => it === "null" ? it : mark(it));
+    return {
+      ...typeof schema === "string" ? { type: schema } : schema as Definition,
+      [MARK]: true,
+    };
+  };
+  return JSON.stringify(mark(JSON.parse(text, keepDigits)));
+}
+
+export function isMarkedExtension(text: string): boolean {
+  return text.includes(`"${MARK}"`);
+}
+
+/** As `markExtension` writes it. Any other property can give the number a meaning. */
+function isPlainNumber(definition: Definition): boolean {
+  return ["int", "long", "float"].some((it) => it === definition.type) &&
+    Object.keys(definition).every((key) => key === "type" || key === MARK);
+}
+
+/** Only the digits before the point can grow: a reader would apply a new scale to the old bytes. */
+function extendDecimal(old: Definition, json: string, type: FieldType | undefined): Schema {
+  const { precision, scale = 0 } = JSON.parse(JSON.stringify(old));
+  const own: FieldType = { kind: "decimal", precision, scale };
+  if (fitOf(own)?.(json) !== "tooLarge") return old;
+  // The type of the source saves a version for each further digit.
+  const wide = type && widen(own, type);
+  const declared = wide?.kind === "decimal" ? (wide.precision ?? 0) - (wide.scale ?? 0) : 0;
+  const { digits = "", exponent = 0 } = parseDecimal(json.replaceAll('"', "")) ?? {};
+  const needed = Math.max(declared, digits.length + exponent) + scale;
+  return needed > MAX_PRECISION ? old : { ...old, precision: needed };
 }
 
 function keepDigits(_: string, value: unknown, context?: { readonly source?: string }): unknown {
@@ -54,7 +129,16 @@ class Extension {
       if (parseInteger(json, 64, true) === undefined) return "double";
       return Number(json) === (Number(json) | 0) ? schema : "long";
     }
+    if (schema === "float") {
+      return /^-?\d/.test(json) && !isExactFloat(json, 32) ? "double" : schema;
+    }
     const definition = schema as Definition;
+    if (isPlainNumber(definition)) {
+      return { ...definition, type: this.extend(definition.type, json, type, path) };
+    }
+    if (definition.type === "bytes" && definition.logicalType === "decimal") {
+      return extendDecimal(definition, json, type);
+    }
     if (definition.type === "record") return this.#extendRecord(definition, json, type, path);
     if (definition.type !== "array") return schema;
     const itemType = type?.kind === "list" ? type.items : undefined;

@@ -2,11 +2,11 @@
 import { membersOf, quoteString, RecordError } from "../../../model/record/mod.ts";
 import { type AvroType, twinsIn } from "./avro_schema.ts";
 import type { ByteWriter } from "./bytes.ts";
-import { mismatch, ValueError, within } from "./codec.ts";
+import { mismatch, type Rounded, ValueError, within } from "./codec.ts";
 import { valueOf } from "./values.ts";
 
 /** `depth`: of the value. `misses`: the branches of unions that were tried in vain. */
-export type State = { depth: number; misses: number };
+export type State = { depth: number; misses: number; rounded: Rounded | undefined };
 export type Write = (json: string, output: ByteWriter, state: State) => void;
 type Branch = { readonly type: AvroType; readonly index: number; readonly write: Write };
 
@@ -26,7 +26,8 @@ export function unionWriter(types: readonly AvroType[], compile: (type: AvroType
   const candidatesOf = branches.length > 1 ? chooser(branches) : () => branches;
   return (json, output, state) => {
     if (json === "null" && nullIndex >= 0) return output.zigzag(nullIndex);
-    const [length, depth] = [output.length, state.depth];
+    const { length } = output;
+    const { depth, rounded } = state;
     let first: ValueError | undefined;
     for (const { index, write } of candidatesOf(json)) {
       try {
@@ -35,7 +36,9 @@ export function unionWriter(types: readonly AvroType[], compile: (type: AvroType
       } catch (error) {
         if (!(error instanceof ValueError)) throw error;
         if (++state.misses > MAX_MISSES) throw new RecordError("its unions are too ambiguous");
-        [output.length, state.depth] = [length, depth];
+        output.length = length;
+        state.depth = depth;
+        state.rounded = rounded;
         first ??= error;
       }
     }

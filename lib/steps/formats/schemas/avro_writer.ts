@@ -11,7 +11,7 @@ import {
 } from "./avro_schema.ts";
 import { type State, unionWriter, type Write } from "./avro_union.ts";
 import { ByteWriter } from "./bytes.ts";
-import { checkDepth, ValueError, within } from "./codec.ts";
+import { checkDepth, type Encoder, roundingOf, ValueError, within } from "./codec.ts";
 import {
   fail,
   itemsIn,
@@ -30,9 +30,13 @@ const toUuid = valueParser({ kind: "uuid" });
 type Known = Map<AvroType, Write>;
 
 /** The function throws RecordError. */
-export function avroWriter(type: AvroType): (json: string, output: ByteWriter) => void {
+export function avroWriter(type: AvroType): Encoder["write"] {
   const write = compile(type, new Map());
-  return (json, output) => write(json, output, { depth: 0, misses: 0 });
+  return (json, output) => {
+    const state: State = { depth: 0, misses: 0, rounded: undefined };
+    write(json, output, state);
+    return state.rounded;
+  };
 }
 
 function compile(type: AvroType, known: Known): Write {
@@ -50,7 +54,10 @@ function compile(type: AvroType, known: Known): Write {
     }
     case "float": {
       const toFloat = valueParser(type);
-      return (json, output) => output.float(toFloat(json), type.bits);
+      return (json, output, state) => {
+        output.float(toFloat(json), type.bits);
+        state.rounded ??= roundingOf(json, type.bits);
+      };
     }
     case "string":
       return (json, output) => {
@@ -159,6 +166,7 @@ function recordWriter(type: AvroRecord, known: Known): Write {
       try {
         if (value === undefined) writeDefault(field, writers[i] as Write, output, state);
         else (writers[i] as Write)(value, output, state);
+        if (state.rounded?.field === "") state.rounded.field = field.name;
       } catch (error) {
         throw within(field.name, error);
       }
@@ -176,7 +184,11 @@ function writeDefault(field: AvroField, write: Write, output: ByteWriter, state:
   const first = type.kind === "union" ? type.branches[0] : type;
   // The default of bytes has one character per byte.
   if (typeof value !== "string" || (first?.kind !== "bytes" && first?.kind !== "decimal")) {
-    return write(jsonText(value), output, state);
+    // A default is no value of the record, so its rounding does not count.
+    const { rounded } = state;
+    write(jsonText(value), output, state);
+    state.rounded = rounded;
+    return;
   }
   if (first !== type) output.zigzag(0);
   writeBytes(Buffer.from(value, "latin1"), first.size, output);

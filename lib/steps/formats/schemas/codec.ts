@@ -1,5 +1,6 @@
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import { type FieldType, RecordError } from "../../../model/record/mod.ts";
+import { isExactFloat } from "../../../model/values/mod.ts";
 import type { ByteReader, ByteWriter } from "./bytes.ts";
 
 /** Converts between JSON text and the values of one schema. Both directions throw RecordError. */
@@ -16,8 +17,11 @@ export type Encoder = {
   readonly type: FieldType;
   /** Whether a field that the value lacks stays absent. Otherwise it gets a default. */
   readonly keepsAbsent?: true;
-  readonly write: (json: string, output: ByteWriter) => void;
+  readonly write: (json: string, output: ByteWriter) => Rounded | undefined;
 };
+
+/** The first number that was written as the nearest float. `field` is empty if that is the whole value. */
+export type Rounded = { field: string; readonly json: string };
 
 /** Called for a field that a value has and its schema lacks, such as `field 9 of shop.Order`. */
 export type OnSkip = (field: string) => void;
@@ -45,6 +49,11 @@ export function within(name: string | number, error: unknown): unknown {
 export function mismatch(json: string, expected: string): ValueError {
   const shown = json.length > 60 ? `${json.slice(0, 57)}...` : json;
   return new ValueError(`is ${shown}, but the schema has ${expected}`);
+}
+
+/** `json` is a number, or the string of NaN or an infinity. */
+export function roundingOf(json: string, bits: 32 | 64): Rounded | undefined {
+  return json[0] === '"' || isExactFloat(json, bits) ? undefined : { field: "", json };
 }
 
 export function checkDepth(depth: number): void {

@@ -49,6 +49,7 @@ export function jsonSchemaCodec(schemas: readonly SchemaText[]): Codec {
         write(json, output) {
           if (!validate(JSON.parse(json))) throw errorOf(validate.errors?.[0]);
           output.text(json, Buffer.byteLength(json));
+          return undefined;
         },
       };
     },

@@ -46,7 +46,7 @@ export function protobufCodec(schemas: readonly SchemaText[], onSkip: OnSkip = (
         type: typeOf(message, []),
         write(json, output) {
           for (const number of prefix) output.zigzag(number);
-          writer.write(json, output);
+          return writer.write(json, output);
         },
       };
     },

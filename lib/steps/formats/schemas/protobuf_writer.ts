@@ -2,7 +2,7 @@
 import { tagOf, WIRE_TYPE } from "../../../base/protobuf/mod.ts";
 import { quoteString } from "../../../model/record/mod.ts";
 import { ByteWriter } from "./bytes.ts";
-import { checkDepth, ValueError, within } from "./codec.ts";
+import { checkDepth, type Rounded, roundingOf, ValueError, within } from "./codec.ts";
 import { scalarOf } from "./protobuf_reader.ts";
 import type { ProtoField, ProtoMessage } from "./protobuf_schema.ts";
 import { type Scalar, WELL_KNOWN } from "./protobuf_values.ts";
@@ -10,6 +10,7 @@ import { itemsIn, membersIn, valueOf } from "./values.ts";
 
 type Slot = ProtoField & { readonly value: Scalar | MessageWriter };
 type Values = readonly (string | undefined)[];
+type State = { rounded: Rounded | undefined };
 
 export class MessageWriter {
   readonly #slots: Slot[] = [];
@@ -32,8 +33,10 @@ export class MessageWriter {
   }
 
   /** Throws RecordError. */
-  write(json: string, output: ByteWriter, depth = 0): void {
-    this.#writeValues(this.#split(json), output, depth);
+  write(json: string, output: ByteWriter): Rounded | undefined {
+    const state: State = { rounded: undefined };
+    this.#writeValues(this.#split(json), output, 0, state);
+    return state.rounded;
   }
 
   #split(json: string): Values {
@@ -48,7 +51,7 @@ export class MessageWriter {
     return values;
   }
 
-  #writeValues(values: Values, output: ByteWriter, depth: number): void {
+  #writeValues(values: Values, output: ByteWriter, depth: number, state: State): void {
     checkDepth(depth);
     const oneofs = new Map<string, string>();
     this.#slots.forEach((slot, i) => {
@@ -59,14 +62,23 @@ export class MessageWriter {
         const other = oneof && oneofs.get(oneof);
         if (other) throw new ValueError(`and ${other} are both set, but the schema allows one`);
         if (oneof !== undefined) oneofs.set(oneof, name);
-        MessageWriter.#writeField(slot, json, output, depth + 1);
+        MessageWriter.#writeField(slot, json, output, depth + 1, state);
+        if (state.rounded?.field === "" && !WELL_KNOWN.has(this.message.name)) {
+          state.rounded.field = name;
+        }
       } catch (error) {
         throw WELL_KNOWN.has(this.message.name) ? error : within(name, error);
       }
     });
   }
 
-  static #writeField(slot: Slot, json: string, output: ByteWriter, depth: number): void {
+  static #writeField(
+    slot: Slot,
+    json: string,
+    output: ByteWriter,
+    depth: number,
+    state: State,
+  ): void {
     const { form, number, value } = slot;
     const items = (): string[] => form === "repeated" ? itemsIn(json, "a list") : [json];
     if (value instanceof MessageWriter) {
@@ -74,16 +86,16 @@ export class MessageWriter {
         ? value.#entriesOf(json)
         : items().map((it) => value.#split(it));
       for (const values of messages) {
-        writeDelimited(number, output, (inner) => value.#writeValues(values, inner, depth));
+        writeDelimited(number, output, (inner) => value.#writeValues(values, inner, depth, state));
       }
     } else if (form === "packed") {
       writeDelimited(number, output, (inner) => {
-        for (const item of itemsIn(json, "a list")) value.write(item, inner);
+        for (const item of itemsIn(json, "a list")) writeScalar(value, item, inner, state);
       });
     } else if (form !== "implicit" || json !== value.zero) {
       for (const item of items()) {
         output.varint(tagOf(number, value.wireType));
-        value.write(item, output);
+        writeScalar(value, item, output, state);
       }
     }
   }
@@ -102,6 +114,11 @@ export class MessageWriter {
       return [key === "string" ? quoteString(member.key) : member.key, isUnset ? undefined : value];
     });
   }
+}
+
+function writeScalar(scalar: Scalar, json: string, output: ByteWriter, state: State): void {
+  scalar.write(json, output);
+  if (scalar.type.kind === "float") state.rounded ??= roundingOf(json, scalar.type.bits);
 }
 
 function writeDelimited(
