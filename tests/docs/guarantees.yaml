@@ -487,6 +487,8 @@ docs/schema-registry.md:
         name: a value that a Protobuf type would change is refused with its field
       - file: lib/steps/formats/schemas/lenient_values_test.ts
         name: a fraction is rounded to the nearest float
+      - file: lib/connectors/kafka/widening_test.ts
+        name: a schema of the user rounds with a warning that names field and count
     has a value for a union:
       - file: lib/steps/formats/schemas/schemas_test.ts
         name: Avro values are exact in both directions
@@ -497,8 +499,30 @@ docs/schema-registry.md:
       # Not asserted: Protobuf.
       - file: lib/connectors/kafka/registry_test.ts
         name: an update is not written with null for a value that it lacks
+    a new field, a larger integer, a fraction for an integer:
+      - file: lib/connectors/kafka/widening_test.ts
+        name: a derived schema widens, or refuses the record
+      - file: lib/steps/formats/schemas/schemas_test.ts
+        name: an extended Avro schema takes the new value and the old ones
+    a decimal with more digits before the point:
+      - file: lib/connectors/kafka/widening_test.ts
+        name: a derived schema widens, or refuses the record
+    a double for a float:
+      - file: lib/connectors/kafka/widening_test.ts
+        name: a derived schema widens, or refuses the record
+      - file: lib/connectors/kafka/widening_test.ts
+        name: a subject that allows no double refuses only the records that need one
+    more digits after the point of a decimal, or a finer time:
+      - file: lib/connectors/kafka/widening_test.ts
+        name: a derived schema widens, or refuses the record
+    more digits than a double has:
+      - file: lib/connectors/kafka/widening_test.ts
+        name: a derived schema widens, or refuses the record
 
   Errors:
+    The registry forbids the subject `TOPIC-key`:
+      - file: lib/connectors/kafka/registry_test.ts
+        name: a key subject that is forbidden names the option keys
     The registry is unreachable, or refuses the login or a schema:
       - file: lib/connectors/kafka/registry_test.ts
         name: a message is at fault only if the registry is not

@@ -23,7 +23,7 @@ import {
 } from "../../steps/options/template.ts";
 import type { ValueRule } from "../../steps/options/value_rule.ts";
 import { MessageEncoder, type Unencoded } from "./registry/message_encoder.ts";
-import { newerRegistryValues, REGISTRY_META, WRITING } from "./registry/options.ts";
+import { REGISTRY_META, WRITING } from "./registry/options.ts";
 import { RecordError, type RecordList, type StepRecord } from "../../model/record/mod.ts";
 import { DONE, rejected, type Step, type StepContext, type StepResult } from "../../steps/step.ts";
 import { TargetError, WriteError, writeRecords } from "../../steps/write_records.ts";
@@ -92,7 +92,6 @@ ${TEMPLATE_DETAILS}`,
   key: record.json.customer`,
   secrets: SECRETS,
   options: OPTIONS,
-  newerValues: newerRegistryValues,
   check: (
     written,
   ) => [

@@ -10,7 +10,7 @@ import { checkConnection, CONNECTION, SECRETS, TOPIC } from "./options.ts";
 import { PartitionReader } from "./partition_reader.ts";
 import { withoutNext } from "./position.ts";
 import { blockOf, firstNumbers, locate } from "./topics.ts";
-import { newerRegistryValues, READING, REGISTRY_META } from "./registry/options.ts";
+import { READING, REGISTRY_META } from "./registry/options.ts";
 import { SkippedFields } from "./registry/skipped_fields.ts";
 import { PermanentError, type SourceStep, type StepContext } from "../../steps/step.ts";
 import { KAFKA_LIMITS } from "./limits.ts";
@@ -88,10 +88,7 @@ is empty instead of null. With these two, the sink makes an exact copy.`,
   topic: orders`,
   secrets: SECRETS,
   options: OPTIONS,
-  newerValues: (written) => [
-    ...written.since === "latest" ? [{ name: "since: latest", since: 3 }] : [],
-    ...newerRegistryValues(written),
-  ],
+  newerValues: ({ since }) => since === "latest" ? [{ name: "since: latest", since: 3 }] : [],
   check: checkConnection,
   input: () => "stable",
   rewind: ({ position }, sequence) => ({ sequence, position: withoutNext(position) }),

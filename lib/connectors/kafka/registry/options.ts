@@ -1,6 +1,5 @@
 /** The option `registry` of the Kafka source and sink. */
 import { z } from "zod";
-import type { Feature } from "../../../steps/step.ts";
 
 const ADDRESS_RULE = "must be the URL of the registry, such as http://registry:8081";
 const ADDRESS = z.string().refine((text) => /^https?:$/.test(URL.parse(text)?.protocol ?? ""), {
@@ -13,7 +12,9 @@ const REFERENCES = z.array(
 ).optional().meta({ since: 5 });
 
 const CONNECTION = {
-  url: z.union([ADDRESS, z.array(ADDRESS).min(1)], { error: `${ADDRESS_RULE}, or a list of them` }),
+  url: z.union([ADDRESS, z.array(ADDRESS.meta({ since: 5 })).min(1)], {
+    error: `${ADDRESS_RULE}, or a list of them`,
+  }),
   username: z.string().min(1).optional(),
   password: z.string().min(1).optional(),
   token: z.string().regex(/^[!-~]+$/, { error: "must be a token without spaces" }).optional(),
@@ -49,8 +50,3 @@ export const REGISTRY_META = {
   description:
     "[Schema registry](../schema-registry.md) for Avro, Protobuf and JSON Schema: `url` and more",
 } as const;
-
-export function newerRegistryValues({ registry }: Readonly<Record<string, unknown>>): Feature[] {
-  const { url } = (registry ?? {}) as Readonly<Record<string, unknown>>;
-  return Array.isArray(url) ? [{ name: "registry.url with a list", since: 5 }] : [];
-}

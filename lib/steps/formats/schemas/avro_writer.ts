@@ -27,6 +27,9 @@ import {
 
 const toUuid = valueParser({ kind: "uuid" });
 
+/** A double keeps every number of this length. */
+const SHORT_CHARS = 15;
+
 type Known = Map<AvroType, Write>;
 
 /** The function throws RecordError. */
@@ -55,7 +58,10 @@ function compile(type: AvroType, known: Known): Write {
     case "float": {
       const toFloat = valueParser(type);
       return (json, output, state) => {
-        output.float(toFloat(json), type.bits);
+        const value = toFloat(json);
+        output.float(value, type.bits);
+        // Most doubles are short, or printed as JavaScript prints them.
+        if (type.bits === 64 && (json.length <= SHORT_CHARS || `${value}` === json)) return;
         state.rounded ??= roundingOf(json, type.bits);
       };
     }
