@@ -276,7 +276,14 @@ export async function start(
     },
   });
   const { records, dispatcher } = components;
-  components.sources = SourceManager.start({ ...system, records, plane, stepAccess, logger });
+  components.sources = SourceManager.start({
+    ...system,
+    records,
+    plane,
+    stepAccess,
+    logger,
+    held: dispatcher.held,
+  });
   const stats = new PipelineStatsReader(records, dispatcher);
   const { buffer: recordBuffer, intake } = records;
   metrics.attach({

@@ -97,6 +97,8 @@ export interface Progress {
    * gets these records once that position is stored.
    */
   rebase(): void;
+  /** The source waits for a commit. If only the open objects of sinks delay it, they are written now. */
+  flush?(): void;
 }
 
 export interface SourceStep {

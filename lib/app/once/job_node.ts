@@ -123,7 +123,7 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
         },
       });
       const sources = readsSources
-        ? SourceManager.start({ ...common, records, stepAccess })
+        ? SourceManager.start({ ...common, records, stepAccess, held: dispatcher.held })
         : undefined;
       stopDelivery = async () => {
         await sources?.stop();

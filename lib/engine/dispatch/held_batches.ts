@@ -111,8 +111,13 @@ export class HeldBatches {
 
   /** A disabled pipeline gets no more records for its objects. */
   flushIfDrained(pipelineId: string): void {
-    const { pipelines, buffer } = this.options.records;
-    if (pipelines.get(pipelineId)?.spec.enabled !== false) return;
+    const { pipelines } = this.options.records;
+    if (pipelines.get(pipelineId)?.spec.enabled === false) this.flushIfAllHeld(pipelineId);
+  }
+
+  /** Does nothing while other records are on their way, since they would get small objects. */
+  flushIfAllHeld(pipelineId: string): void {
+    const { buffer } = this.options.records;
     if (buffer.backlog(pipelineId).waiting <= this.countOf(pipelineId)) this.flush(pipelineId);
   }
 

@@ -24,6 +24,8 @@ export type PartitionRunOptions = {
   /** See `sealPosition` and `stateFor`. */
   readonly seal: (state: Uint8Array) => Uint8Array;
   readonly unseal: (bytes: Uint8Array) => Uint8Array;
+  /** See `Progress.flush`. */
+  readonly flush: () => void;
   /** Whether this failure of the source ends the run. */
   readonly failsForGood: (error: unknown) => boolean;
 };
@@ -131,6 +133,7 @@ export class PartitionRun {
     const progress: Progress = {
       usedUpTo: partition.nextNumber - 1n,
       rebase: () => void (isRebased = true),
+      flush: this.options.flush,
       committed: () => {
         const current = plane.localState.offsets.get(sourceId)?.get(this.number);
         return {

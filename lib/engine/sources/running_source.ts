@@ -24,11 +24,14 @@ export type RunningSourceOptions =
     | "storesFirst"
     | "seal"
     | "unseal"
+    | "flush"
     | "failsForGood"
   >
   & {
     readonly stepAccess: StepAccess;
     readonly rng: Rng;
+    /** The records that sinks hold for their objects. */
+    readonly held?: { flushIfAllHeld(pipelineId: string): void };
   };
 
 const LOG_INTERVAL_MS = 10_000;
@@ -121,6 +124,7 @@ export class RunningSource {
       storesFirst,
       seal: (state) => sealPosition(stage, state, context.featureVersion()),
       unseal: (bytes) => stateFor(kind, input === "stable", bytes, restartRemedy(context)),
+      flush: () => options.held?.flushIfAllHeld(pipelineId),
       failsForGood,
     };
   }

@@ -160,6 +160,7 @@ export class Outbox<P extends LogPosition = LogPosition> {
     this.position = { ...this.position, run: `${this.#runId}.${count}` };
     await this.mark();
     while (progress !== undefined && Number(this.#committed?.run.split(".")[1] ?? 0) < count) {
+      progress.flush?.();
       await sleep(context.timers, COMMIT_POLL_MS, signal);
     }
   }
