@@ -435,6 +435,8 @@ export type SinkKind<Options = unknown> = Kind<"sink", Step, Options> & {
   readonly targetRules?: TargetRules;
   /** Has the options `key` and `deletes`, and so `withReplica`. */
   readonly appliesDeletes?: boolean;
+  /** True if it writes each change with its operation and order; false if it writes rows without them. */
+  readonly logsChanges?: (config: Stage["config"]) => boolean | undefined;
   /** Gives all spellings of a table the same name. By default it removes the schema `public`. */
   readonly normalizeTable?: (name: string) => string;
   /** The path of the file that it writes, with a sample for each `${…}`. */

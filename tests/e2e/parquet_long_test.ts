@@ -9,6 +9,7 @@ import type { ResumePoint } from "../../lib/steps/mod.ts";
 import { once, writeManifest } from "../support/jobs.ts";
 import { withTempDir } from "../support/nodes.ts";
 import { python, startMinio, testWithLakeTools } from "../support/s3/tools.ts";
+import { testReadPartitions, testWritePartitions } from "./data_sets_steps.ts";
 
 const IMPORTS = `import duckdb, pyarrow as pa, pyarrow.fs, pyarrow.parquet as pq
 from decimal import Decimal as D
@@ -104,7 +105,9 @@ open('damaged.parquet', 'wb').write(data)`,
       );
     });
 
-    await t.step("types and values survive the way through MinIO", async () => {
+    await t.step("partitions are read", () => testReadPartitions(folder));
+
+    await t.step("types, values and partitions survive the way through MinIO", async () => {
       await using minio = await startMinio(folder);
       const s3 = `bucket: lake, endpoint: "${minio.endpoint}"`;
       await job(
@@ -135,5 +138,6 @@ print(duckdb.sql("select n, s, typeof(n), typeof(e), x from 'out.parquet' where 
         printed,
         "[(0,)]\n[(48, 'abc', 'BIGINT', 'JSON', None), (9007199254740993, None, 'BIGINT', 'JSON', None)]",
       );
+      await testWritePartitions(folder, minio.endpoint);
     });
   }));

@@ -2,6 +2,7 @@ import { join } from "@std/path";
 import { Minimatch } from "minimatch";
 import type { Clock, Millis } from "../../base/mod.ts";
 import { type FileState, isMissing, isSameState, readState } from "../../steps/files/open_file.ts";
+import { isWorkFolder, namesHidden } from "../../steps/formats/data_sets.ts";
 import { PATTERN_OPTIONS } from "../../steps/files/would_read.ts";
 
 /** A folder that has changed within this time may change again without a new time. */
@@ -65,7 +66,7 @@ export class FilePattern {
       const path = join(folder, name);
       if (typeof part === "symbol") {
         // Links can form a cycle.
-        if (isDirectory && name[0] !== "." && await this.#mayList(path)) {
+        if (isDirectory && name[0] !== "." && !isWorkFolder(name) && await this.#mayList(path)) {
           await this.#walk(path, [first, ...rest], found);
         }
         continue;
@@ -73,6 +74,7 @@ export class FilePattern {
       // A name such as `export [1].csv` also matches itself.
       if (name !== text && !(typeof part === "string" ? part === name : part.test(name))) continue;
       if (rest.length > 0) {
+        if (isWorkFolder(name) && !namesHidden(text)) continue;
         if (!isFile && await this.#mayList(path)) await this.#walk(path, rest, found);
       } else if (isFile || (isSymlink && await isLinkToFile(path))) found.add(path);
     }

@@ -11,6 +11,7 @@ import {
 import { type FileState, isSameState, type OpenFile } from "../../steps/files/open_file.ts";
 import { advance, FileRecords } from "../../steps/formats/file_records.ts";
 import type { FileEnding, RecordReader, Records } from "../../steps/formats/input.ts";
+import type { Extend, PathColumns } from "../../steps/formats/path_columns.ts";
 import { openReader, type ReadOptions } from "../../steps/formats/record_reader.ts";
 import { FileChangedError } from "../../steps/formats/text_stream.ts";
 import { FILE_LIMITS } from "./limits.ts";
@@ -19,6 +20,7 @@ export type ReadingOptions = ReadOptions & {
   /** Checksum of the options that decide which lines are dead letters. */
   readonly optionsChecksum: number;
   readonly clock: Clock;
+  readonly pathColumns: PathColumns;
   /** For the positions before the end of the file. */
   readonly more: () => More;
 };
@@ -38,6 +40,7 @@ export class FileReading {
   /** More text would continue a line that was returned, so only a new reading may read it. */
   #isAtOpenEnd = false;
   #failedOptions = 0;
+  readonly #extend: Extend;
 
   private constructor(
     private readonly options: ReadingOptions,
@@ -46,6 +49,7 @@ export class FileReading {
     private readonly base: bigint,
     public state: FileState,
   ) {
+    this.#extend = options.pathColumns.open(options.name, reader.pathTypes);
     this.#seenAt = options.clock.monotonic();
     this.#isSettled = options.clock.wall() - state.changedMs > SETTLE_MS;
   }
@@ -154,7 +158,7 @@ export class FileReading {
     // Only the next read finds the end of a file that is not plain.
     const end = this.reader.isPlain ? position.file.size : Infinity;
     const more = this.options.more();
-    return records.toSourceRecords({
+    const read = records.toSourceRecords({
       ...{ name: this.options.name, base: this.base, detected: position.detected },
       positionAt: (mark, openBytes) =>
         encodeFilePosition(
@@ -162,6 +166,7 @@ export class FileReading {
           mark.offset + TRAILING_BYTES < end ? more : undefined,
         ),
     });
+    return this.#extend(read);
   }
 }
 

@@ -1,8 +1,11 @@
 import type { Stage } from "../../model/pipeline/mod.ts";
+import { sampleTarget } from "../../steps/objects/file_layout.ts";
+import { partitionsIn } from "../../steps/options/layout_options.ts";
 import { parseTemplate } from "../../steps/options/template.ts";
 
-/** The path of a sink, with a sample for each `${…}`. */
+/** The path of a sink, with a sample for each `${…}` and partition. */
 export function samplePath(config: Stage["config"]): string | undefined {
   const path = config.get("path");
-  return path === undefined ? undefined : parseTemplate(path).sample("x");
+  if (path === undefined) return undefined;
+  return sampleTarget(parseTemplate(path), "path", partitionsIn(config), "x");
 }

@@ -19,7 +19,9 @@ import { OUTPUT_NAMES, outputOf } from "../../steps/formats/formats.ts";
 import { outerCompression } from "../../steps/formats/output.ts";
 import { Encoders } from "../../steps/objects/encoders.ts";
 import { explained, FileStore } from "./file_store.ts";
+import { FileLayout, optionsOfFiles } from "../../steps/objects/file_layout.ts";
 import { objectStep } from "../../steps/objects/object_sink.ts";
+import { checkLayout, LAYOUT_OPTIONS, logsChanges } from "../../steps/options/layout_options.ts";
 import { checkOutput, outputOptions, size } from "../../steps/options/output_options.ts";
 import { inSlices } from "../../steps/in_slices.ts";
 import { OpenTargets } from "../../steps/options/open_targets.ts";
@@ -27,8 +29,6 @@ import { duration, integer } from "../../steps/options/schema.ts";
 import {
   checkTemplate,
   FILE_NAME,
-  findTargets,
-  type Template,
   template,
   TEMPLATE_DETAILS,
 } from "../../steps/options/template.ts";
@@ -57,6 +57,7 @@ const OPTIONS = z.strictObject({
       "See [formats](../formats.md#writing); `parquet` if the name says so, else `jsonl`",
   }),
   ...outputOptions(3),
+  ...LAYOUT_OPTIONS,
   replace: z.boolean().default(false).meta({
     since: 4,
     description: "For `once`: whether the job replaces the file, and only if it succeeds",
@@ -120,7 +121,7 @@ With \`path: out/\${record.json.country}.jsonl\`, each value is one name, or a p
 backslash, a control character or a leading dot becomes a dead letter, and so does one that leads to a file which steps
 may not use. Slashes in the expression itself create folders: \`\${formatTime(record.json.at, "%Y/%m/%d")}\`.
 Beyond ${STEP_LIMITS.openTargets} files the sink continues and warns, since each costs a write to disk per batch.
-${TEMPLATE_DETAILS}`,
+${TEMPLATE_DETAILS} For folders such as \`country=DE/\`, use [\`partitionBy\`](../lake.md#write-partitions).`,
   example: "file: { path: out/orders.jsonl, every: day, keep: 30 }",
   shorthand: "path",
   isLocal: true,
@@ -131,6 +132,7 @@ ${TEMPLATE_DETAILS}`,
     ...checkTemplate("path", written.path),
     ...checkStream(written.path),
     ...checkFormat(written),
+    ...checkLayout(written, "path"),
   ],
   newerValues: ({ path, format, every }) => [
     ...format === "parquet" ? [{ name: "format: parquet", since: 4 }] : [],
@@ -145,6 +147,8 @@ ${TEMPLATE_DETAILS}`,
   targetRules: { value: FILE_NAME },
   outputPath: samplePath,
   replacesFile: (config) => config.get("replace") === "true",
+  logsChanges: (config) =>
+    logsChanges(config, formatOf({ format: config.get("format"), path: config.get("path") })),
   create: createSink,
 });
 
@@ -189,10 +193,14 @@ function checkFormat(written: Readonly<Record<string, unknown>>): Finding[] {
 function createSink(given: Options, context: StepContext, previous: Step | undefined): Step {
   const { path, replace, keep, maxBytes = STEP_LIMITS.objectBytes, every = STEP_LIMITS.objectMs } =
     given;
-  const output = outputOf(formatOf({ ...given, path: path.source }) as "jsonl");
-  const options = { ...given, compression: given.compression ?? compressionOfName(path.source) };
+  const format = formatOf({ ...given, path: path.source }) as "jsonl";
+  const output = outputOf(format);
+  const compression = given.compression ?? compressionOfName(path.source);
+  const options = optionsOfFiles({ ...given, compression });
+  const hasColumns = format !== "jsonl";
+  const layout = new FileLayout({ ...given, target: path, kind: "path", hasColumns });
   if (!replace && !output.isBinary && !outerCompression(options)) {
-    return new FileSink(options, context, previous);
+    return new FileSink(options, layout, context, previous);
   }
   if (replace && context.job === undefined) {
     throw new PermanentError(
@@ -200,12 +208,15 @@ function createSink(given: Options, context: StepContext, previous: Step | undef
     );
   }
   const store = new FileStore(
-    { resolve: (name) => resolveTarget(path, name, context), keep },
+    { resolve: (name) => resolveTarget(layout, name, context), keep },
     context,
   );
   return objectStep(
     {
-      ...{ target: path, rule: FILE_NAME, store, maxBytes, everyMs: Math.min(every, PERIODS.day) },
+      layout,
+      store,
+      maxBytes,
+      everyMs: Math.min(every, PERIODS.day),
       encoders: new Encoders(output, options, toLine),
       stage: replace ? (name, content) => store.stage(name, content) : undefined,
     },
@@ -230,6 +241,7 @@ class FileSink implements Step {
 
   constructor(
     private readonly options: Options,
+    private readonly layout: FileLayout,
     private readonly context: StepContext,
     previous: Step | undefined,
   ) {
@@ -242,16 +254,13 @@ class FileSink implements Step {
     );
   }
 
-  async call(...[records, signal]: Parameters<Step["call"]>): Promise<readonly StepResult[]> {
-    const [{ path }, { context }] = [this.options, this];
+  async call(...[given, signal]: Parameters<Step["call"]>): Promise<readonly StepResult[]> {
+    const { layout, context } = this;
     // Without records it still says whether the path may be used.
-    if (path.fixed !== undefined && records.length === 0) {
-      await resolveTarget(path, path.fixed, context);
+    if (layout.fixed !== undefined && given.length === 0) {
+      await resolveTarget(layout, layout.fixed, context);
     }
-    const { targetAt, results } = await inSlices(
-      context,
-      findTargets(records, path, FILE_NAME, context.clock),
-    );
+    const { records, targetAt, results } = await inSlices(context, layout.place(given, context));
     try {
       return await writeRecords(results, {
         write: async (group) => {
@@ -263,13 +272,13 @@ class FileSink implements Step {
           );
           group.forEach((position, i) => results[position] = written[i]);
         },
-        targets: path.fixed === undefined ? { of: targetAt, areSeparate: true } : undefined,
+        targets: layout.fixed === undefined ? { of: targetAt, areSeparate: true } : undefined,
         concurrency: FILE_LIMITS.filesWrittenAtOnce,
         isStopping: context.isStopping,
       });
     } finally {
       this.#csv?.missing.report(context.status);
-      if (path.fixed === undefined) {
+      if (layout.fixed === undefined) {
         this.#files.warnOfOverflow(
           context.status,
           "path",
@@ -290,7 +299,7 @@ class FileSink implements Step {
     const [checked, now] = [this.#checked, this.context.clock.monotonic()];
     const isRecent = checked?.name === name && now - checked.at < FILE_LIMITS.checkMs;
     if (isRecent && await Deno.realPath(name).catch(() => "") === checked.path) return checked.path;
-    const path = await resolveTarget(this.options.path, name, this.context);
+    const path = await resolveTarget(this.layout, name, this.context);
     this.#checked = { name, path, at: now };
     return path;
   }
@@ -399,11 +408,11 @@ async function appendDurably(file: Deno.FsFile, lines: Uint8Array, size: number)
 
 /** The real path. Throws WriteError if only the values of records make it unusable. */
 async function resolveTarget(
-  path: Template,
+  layout: FileLayout,
   name: string,
   { files }: StepContext,
 ): Promise<string> {
-  if (path.fixed !== undefined) return await files.resolve(name, "write");
+  if (layout.fixed !== undefined) return await files.resolve(name, "write");
   const { nameBytes } = FILE_LIMITS;
   const bytes = Math.max(...name.split("/").map((part) => Buffer.byteLength(part)));
   try {
@@ -414,7 +423,7 @@ async function resolveTarget(
     );
   } catch (error) {
     if (!(error instanceof StepUnavailableError)) throw error;
-    await files.resolve(path.sample("VALUE"), "write");
+    await files.resolve(layout.sample("VALUE"), "write");
     throw new WriteError(error.message, "record");
   }
 }

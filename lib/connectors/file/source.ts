@@ -8,9 +8,16 @@ import { source } from "../../steps/define_step.ts";
 import { FilePattern, isPattern } from "./file_pattern.ts";
 import { describeFormats } from "../../steps/formats/formats.ts";
 import { decodeFilePosition, isUnfinished, withPending } from "./file_position.ts";
+import { TableWarnings } from "./find_tables.ts";
+import { PathColumns } from "../../steps/formats/path_columns.ts";
 import { FileWatcher } from "./file_watcher.ts";
 import { PathReader } from "./path_reader.ts";
-import { checkCsvOptions, formatOptions, newerFormat } from "../../steps/options/format_options.ts";
+import {
+  checkCsvOptions,
+  formatOptions,
+  newerFormat,
+  PARTITIONS,
+} from "../../steps/options/format_options.ts";
 import { readStandardInput } from "./read_standard_input.ts";
 import { isStandardInput } from "../../steps/files/standard_input.ts";
 import {
@@ -32,6 +39,7 @@ const OPTIONS = z.strictObject({
   follow: z.boolean().default(false).meta({
     description: "Whether the file is a log, which grows line by line and can be rotated",
   }),
+  partitions: PARTITIONS,
   ...formatOptions({ encoding: 3, skipRows: 3, header: 3 }),
 });
 
@@ -74,7 +82,7 @@ a [notice](../inspecting.md#input-that-has-vanished) says that its last lines ma
 replaced, cut or removed before its end is read gets a notice too.
 
 Every file that matches a pattern is a partition of its own, so the order between files is not kept. A pattern
-must not match the names that rotated files get.`,
+must not match the names that rotated files get. A wildcard skips [folders of unfinished work](../lake.md#what-is-not-read).`,
   example: "file: { path: orders.jsonl, follow: true }",
   shorthand: "path",
   isLocal: true,
@@ -125,6 +133,8 @@ type Shared = {
 class FileSource implements SourceStep {
   readonly #shared: Shared;
   readonly #pattern: FilePattern | undefined;
+  readonly #pathColumns: PathColumns;
+  readonly #tables: TableWarnings;
   #matched: readonly string[] = [];
   #hasMatched = false;
   /** Partitions whose files were unfinished at the start, and that have not run since. */
@@ -140,6 +150,8 @@ class FileSource implements SourceStep {
     previous: SourceStep | undefined,
   ) {
     const { path } = options;
+    this.#pathColumns = new PathColumns(options.partitions, context.status);
+    this.#tables = new TableWarnings(context);
     this.#shared = previous instanceof FileSource ? previous.#shared : {
       slots: new Semaphore(FILE_LIMITS.filesAtOnce),
       watcher: new FileWatcher(context.timers),
@@ -152,8 +164,15 @@ class FileSource implements SourceStep {
   }
 
   async partitions(): Promise<readonly number[]> {
-    if (this.#pattern === undefined) return this.#partitions ??= [0];
+    if (this.#pattern === undefined) {
+      if (this.#partitions === undefined) await this.#tables.check([this.options.path]);
+      return this.#partitions ??= [0];
+    }
     const matched = await this.#pattern.match();
+    if (matched !== this.#matched) {
+      for (const path of matched) this.#pathColumns.note(path);
+      await this.#tables.check(matched);
+    }
     const unfinished = this.#unfinished ??= new Set(
       this.context.positions?.().entries().filter(([, it]) => isUnfinished(it)).map(([number]) =>
         number
@@ -207,6 +226,7 @@ class FileSource implements SourceStep {
           clock: this.context.clock,
         },
         ...format,
+        pathColumns: this.#pathColumns,
         optionsChecksum: crc32(JSON.stringify(format)),
         isOther: (path) => this.#matched.some((one) => resolve(one) === path),
         progress,

@@ -11,6 +11,7 @@ import { OUTPUT_NAMES, outputOf } from "../../steps/formats/formats.ts";
 import { outerCompression } from "../../steps/formats/output.ts";
 import { inSlices } from "../../steps/in_slices.ts";
 import { Encoders } from "../../steps/objects/encoders.ts";
+import { FileLayout } from "../../steps/objects/file_layout.ts";
 import { objectStep, type Stage } from "../../steps/objects/object_sink.ts";
 import { checkOutput, outputOptions } from "../../steps/options/output_options.ts";
 import { parseTemplate } from "../../steps/options/template.ts";
@@ -63,7 +64,8 @@ a dead letter. Parquet and compression are for [\`once\`](../once.md); Parquet i
     };
     return objectStep(
       {
-        ...{ target: parseTemplate(""), rule: { refuse: () => undefined }, stage },
+        layout: new FileLayout({ target: parseTemplate(""), kind: "prefix", hasColumns: true }),
+        stage,
         ...{ encoders: new Encoders(output, options, toLine), store: { check: done, put: done } },
         ...{ maxBytes: Infinity, everyMs: Infinity },
       },

@@ -207,6 +207,7 @@ Deno.test("the events of Debezium become changes", async () => {
   assert.equal(update?.value, '{"id":1,"n":9007199254740993}');
   assert.deepEqual(Object.fromEntries(update.metadata!), {
     ...{ op: "update", schema: "shop", table: "t", commit_time: "1970-01-01T00:00:01.000Z" },
+    unchanged: '["text"]',
   });
   const deleted = await read('{"id":1}', `{"before":null,${source},"op":"d"}`);
   assert.deepEqual([deleted?.value, deleted?.metadata?.get("op")], ['{"id":1}', "delete"]);

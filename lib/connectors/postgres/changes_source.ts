@@ -62,6 +62,7 @@ which is also the event time. Changes come in the order of their commits.
 | \`delete\`   | the primary key; with \`replica identity full\`, the whole row               |
 | \`truncate\` | \`{}\`                                                                       |
 
+The metadata \`unchanged\` lists the absent columns of an update, such as \`["note"]\`.
 A changed key is a \`delete\` and an \`insert\`, and so is every update of a table without a primary key. Generated
 columns are absent unless the publication has them. The partitions of a table have its name.
 

@@ -3,7 +3,8 @@
  * object can arrive under an earlier key, and has the time at which its upload began.
  *
  * The newest objects are known by their digests. All up to a time count as finished, and a sketch of them
- * shows one that has appeared since.
+ * shows one that has appeared since. A second sketch has those that an edit of `match` has excluded, so
+ * undoing the edit repeats none.
  */
 import { hash } from "node:crypto";
 import type { Millis } from "../../base/mod.ts";
@@ -22,6 +23,10 @@ export type Finished = {
   readonly sketch: Sketch;
   /** Of newer objects. */
   readonly known: readonly Digest[];
+  /** The option with which `sketch` was made; "" for none. Undefined if it is not known. */
+  readonly match?: string | undefined;
+  /** Of finished objects up to that time that no longer fit `match`. */
+  readonly excluded?: Sketch | undefined;
 };
 
 /** One way through the listing. It reads what is not in `from`, and ends with `upToMs` and `sketch`. */
@@ -47,10 +52,14 @@ export function digestOf({ key, etag, timeMs }: Listed): Digest {
   return Number.parseInt(hash("sha1", `${timeMs}\n${etag}\n${key}`, "hex").slice(0, 12), 16);
 }
 
-function add({ counts, sums }: Sketch, digest: Digest, sign: 1 | -1): void {
-  const cell = digest % CELLS;
-  counts[cell]! += sign;
-  sums[cell] = (sums[cell]! + sign * digest + RANGE) % RANGE;
+function add(sketch: Sketch, digest: Digest, sign: 1 | -1): void {
+  addToCell(sketch, digest % CELLS, sign, sign * digest);
+}
+
+/** Adds `count` digests with this `sum` to a cell; both can be negative. */
+function addToCell({ counts, sums }: Sketch, cell: number, count: number, sum: number): void {
+  counts[cell]! += count;
+  sums[cell] = (sums[cell]! + sum + RANGE) % RANGE;
 }
 
 /** Takes a whole listing, and plans the next pass. */
@@ -63,19 +72,41 @@ export class Survey {
   readonly #listedKnown = new Map<Digest, Millis>();
   readonly #finished = emptySketch();
   readonly #settled = emptySketch();
+  /** Of the objects up to `upToMs` that an edit of `match` has brought in. */
+  readonly #included = emptySketch();
+  readonly #excluded: Sketch;
+  /** Known objects that no longer fit `match`. */
+  readonly #unwanted = new Set<Digest>();
   /** Of the settled objects that are newer than `upToMs`; at least the newest. */
   #newest: { readonly digest: Digest; readonly timeMs: Millis }[] = [];
   #freshCount = 0;
 
-  /** `settledMs`: an object that is not newer has had time to appear. */
-  constructor(private readonly from: Finished, private readonly settledMs: Millis) {
+  /** `settledMs`: an object that is not newer has had time to appear. `match`: for the pass. */
+  constructor(
+    private readonly from: Finished,
+    private readonly settledMs: Millis,
+    private readonly match?: string,
+  ) {
+    this.#excluded = structuredClone(from.excluded) ?? emptySketch();
     this.#known = new Set(from.known);
   }
 
-  add(object: Listed): void {
+  /** For an object that does not fit `match`. `wasWanted`: it fits that of `from`. */
+  addUnwanted(object: Listed, wasWanted: boolean): void {
+    if (object.timeMs <= this.from.upToMs) {
+      if (!wasWanted) return;
+      add(this.#finished, digestOf(object), 1);
+      return add(this.#excluded, digestOf(object), 1);
+    }
+    if (this.#known.size === 0 || !this.#known.has(digestOf(object))) return;
+    this.#unwanted.add(digestOf(object));
+    this.add(object);
+  }
+
+  add(object: Listed, wasWanted = true): void {
     const [{ timeMs }, digest] = [object, digestOf(object)];
     if (timeMs <= this.from.upToMs) {
-      add(this.#finished, digest, 1);
+      add(wasWanted ? this.#finished : this.#included, digest, 1);
       return add(this.#settled, digest, 1);
     }
     if (timeMs > this.settledMs) this.#freshCount++;
@@ -102,15 +133,40 @@ export class Survey {
     }
     const [aging, known, late] = [new Set<Digest>(), new Set<Digest>(), new Set<Digest>()];
     for (const [digest, timeMs] of this.#listedKnown) (timeMs > upToMs ? known : aging).add(digest);
-    let missedCount = 0;
-    this.#finished.counts.forEach((count, cell) => {
-      const added = count - from.sketch.counts[cell]!;
-      const digest = (this.#finished.sums[cell]! - from.sketch.sums[cell]! + RANGE) % RANGE;
-      if (added === 1) late.add(digest);
-      else if (added > 1) missedCount += added;
-    });
-    const pass = { fromMs: from.upToMs, upToMs, sketch: this.#settled, aging, known, late };
+    for (const digest of aging.intersection(this.#unwanted)) {
+      add(this.#settled, digest, -1);
+      add(this.#excluded, digest, 1);
+    }
+    const missedCount = this.#findLate(late);
+    const { match } = this;
+    const isKept = match !== undefined && this.#excluded.counts.some((count) => count > 0);
+    const excluded = isKept ? this.#excluded : undefined;
+    const sketch = this.#settled;
+    const pass = { fromMs: from.upToMs, upToMs, sketch, aging, known, late, match, excluded };
     return { pass, missedCount };
+  }
+
+  /** Adds the objects up to `upToMs` that are not finished to `late`. Returns how many it cannot identify. */
+  #findLate(late: Set<Digest>): number {
+    const { sketch, excluded } = this.from;
+    let missedCount = 0;
+    const note = (count: number, sum: number): void => {
+      if (count === 1) late.add((sum + RANGE) % RANGE);
+      else if (count > 1) missedCount += count;
+    };
+    for (let cell = 0; cell < CELLS; cell++) {
+      const lateCount = this.#finished.counts[cell]! - sketch.counts[cell]!;
+      const lateSum = this.#finished.sums[cell]! - sketch.sums[cell]!;
+      note(lateCount, lateSum);
+      const count = this.#included.counts[cell]!;
+      const sum = this.#included.sums[cell]!;
+      const isUndone = count === excluded?.counts[cell] && sum === excluded.sums[cell];
+      if (isUndone) addToCell(this.#excluded, cell, -count, -sum);
+      else note(count, sum);
+      // The late object may be among the excluded ones, and was not read.
+      if (lateCount > 0) this.#excluded.counts[cell] = this.#excluded.sums[cell] = 0;
+    }
+    return missedCount;
   }
 
   #trim(): void {

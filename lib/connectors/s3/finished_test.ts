@@ -4,21 +4,26 @@ import { digestOf, type Finished, needOf, NOTHING_FINISHED, Survey } from "./fin
 import { decodePosition, encodePosition } from "./position.ts";
 import { S3_LIMITS } from "./limits.ts";
 
-/** Reads what is due, and goes through a stored position. */
-function poll(from: Finished, objects: readonly Listed[]) {
-  const survey = new Survey(from, Infinity);
-  for (const object of objects) survey.add(object);
+/** Reads what is due, and goes through a stored position. `match` is the start of the wanted keys. */
+function poll(from: Finished, objects: readonly Listed[], match = "") {
+  const survey = new Survey(from, Infinity, match);
+  const isWanted = ({ key }: Listed): boolean => key.startsWith(match);
+  for (const object of objects) {
+    const wasWanted = object.key.startsWith(from.match ?? match);
+    if (isWanted(object)) survey.add(object, wasWanted);
+    else survey.addUnwanted(object, wasWanted);
+  }
   const { pass, missedCount } = survey.plan();
-  const read = objects.filter((it) => needOf(pass, it) !== "nothing");
+  const read = objects.filter((it) => isWanted(it) && needOf(pass, it) !== "nothing");
   for (const it of read) if (it.timeMs > pass.upToMs) pass.known.add(digestOf(it));
   assert(pass.known.size <= S3_LIMITS.knownObjects);
   const bytes = encodePosition({ scope: "", pass }, pass.known.size);
-  const { upToMs, sketch, known } = decodePosition(bytes)!.pass;
+  const stored = decodePosition(bytes)!.pass;
   return {
     read,
     missedCount,
     bytes: bytes.length,
-    finished: { upToMs, sketch, known: [...known] },
+    finished: { ...stored, known: [...stored.known] },
   };
 }
 
@@ -40,4 +45,24 @@ Deno.test("many finished objects take a small position, and late ones are read o
     ...objects.slice(0, 300).map(({ key }) => object(key, 1)),
   ]);
   assert.equal(fourth.read.length + fourth.missedCount, 300);
+});
+
+Deno.test("objects that an edit of match has excluded stay finished, and no others", () => {
+  const many = (key: string, count: number, fromMs: number): Listed[] =>
+    Array.from({ length: count }, (_, i) => object(`${key}${i}`, fromMs + i));
+  const objects = [...many("a", 3_000, 0), ...many("b", 3_000, 0)];
+  const first = poll(NOTHING_FINISHED, objects);
+  // These make the known objects old.
+  objects.push(...many("a-new", 3_000, 10_000));
+  const narrowed = poll(first.finished, objects, "a");
+  assert.deepEqual([narrowed.read.length, narrowed.missedCount], [3_000, 0]);
+  const later = poll(narrowed.finished, objects, "a").finished;
+  const undone = poll(later, objects);
+  assert.deepEqual([undone.read, undone.missedCount], [[], 0]);
+  assert.equal(undone.finished.excluded, undefined);
+  const others = poll(later, [...objects, ...many("c", 300, 0)], "c");
+  assert.equal(others.read.length + others.missedCount, 300);
+  const meanwhile = object("b-new", 9_000);
+  const withNew = poll(later, [...objects, meanwhile]);
+  assert(withNew.read.includes(meanwhile) || withNew.missedCount > 0);
 });

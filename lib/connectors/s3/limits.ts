@@ -8,4 +8,6 @@ export const S3_LIMITS = {
   listedObjects: 10_000,
   /** Below the prefix of a directory bucket, whose listing is sorted in memory. */
   directoryObjects: 500_000,
+  /** Characters of `match` up to which the position has it, to recognize an edit. */
+  storedMatchChars: 1_000,
 } as const;

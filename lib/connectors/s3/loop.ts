@@ -1,6 +1,8 @@
 /** A pipeline that reads its own objects would write new ones without end. */
 import { COMPRESSIONS } from "../../steps/formats/compression.ts";
 import { OUTPUT_NAMES, outputOf } from "../../steps/formats/formats.ts";
+import { sampleTarget } from "../../steps/objects/file_layout.ts";
+import { partitionsIn } from "../../steps/options/layout_options.ts";
 import { fromStageConfig } from "../../steps/options/stage_config.ts";
 import { parseTemplate } from "../../steps/options/template.ts";
 import type { ConfiguredStep, Finding } from "../../steps/step.ts";
@@ -32,6 +34,7 @@ function sampleKey({ config }: ConfiguredStep): string | undefined {
   if (typeof prefix !== "string" || name === undefined) return undefined;
   const { extension, isBinary } = outputOf(name);
   const isPacked = !isBinary && (compression === "gzip" || compression === "zstd");
-  return `${parseTemplate(prefix).sample("x")}20261217T101500000Z-9f86d081884c7d65${extension}` +
+  const folder = sampleTarget(parseTemplate(prefix), "prefix", partitionsIn(config), "x");
+  return `${folder}20261217T101500000Z-9f86d081884c7d65${extension}` +
     (isPacked ? COMPRESSIONS[compression].extension : "");
 }

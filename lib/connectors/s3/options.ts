@@ -1,6 +1,7 @@
 /** What the `s3` source and sink have in common. */
 import { Minimatch } from "minimatch";
 import { z } from "zod";
+import { isWorkFolder, namesHidden } from "../../steps/formats/data_sets.ts";
 import type { Finding } from "../../steps/step.ts";
 
 export const BUCKET_OPTIONS = {
@@ -80,8 +81,14 @@ export function checkPrefix({ prefix }: Readonly<Record<string, unknown>>): Find
 export function keyFilter(prefix: string, match: string | undefined): (key: string) => boolean {
   const pattern = match && new Minimatch(match, { dot: true, matchBase: true });
   const hidden = /(^|\/)$/.test(prefix) ? /(^|\/)[_.][^/=]*(\/|$)/ : /\/[_.][^/=]*(\/|$)/;
+  if (!pattern) return (key) => !hidden.test(key.slice(prefix.length));
+  const named = pattern.globParts.flatMap((parts) => parts.slice(0, -1)).filter(namesHidden)
+    .map((part) => new Minimatch(part, { dot: true }));
+  const isSkipped = (folder: string): boolean =>
+    isWorkFolder(folder) && !named.some((it) => it.match(folder));
   return (key) => {
     const rest = key.slice(prefix.length);
-    return pattern ? pattern.match(rest.replace(/^\//, "")) : !hidden.test(rest);
+    if (!pattern.match(rest.replace(/^\//, ""))) return false;
+    return !hidden.test(rest) || !rest.split("/").slice(0, -1).some(isSkipped);
   };
 }

@@ -24,6 +24,9 @@ const STORED = z.object({
   times: z.tuple([z.number(), z.number()]),
   lists: z.tuple([z.string(), z.string(), z.string(), z.string()]),
   counts: z.array(z.int()),
+  // From feature version 5 on.
+  match: z.string().optional(),
+  excluded: z.tuple([z.array(z.int()).length(CELLS), z.string()]).optional(),
   place: z.object({
     object: z.object({ key: z.string(), etag: z.string(), size: z.int(), timeMs: z.number() }),
     offset: z.int().optional(),
@@ -33,12 +36,14 @@ const STORED = z.object({
 
 /** `knownCount`: how many of the known digests it had at that place. */
 export function encodePosition({ scope, pass, place }: Position, knownCount: number): Uint8Array {
-  const { fromMs, upToMs, sketch, known, aging, late } = pass;
+  const { fromMs, upToMs, sketch, known, aging, late, match, excluded } = pass;
   const hasSketch = upToMs >= 0;
   const lists = [[...known].slice(0, knownCount), place ? [...aging] : [], place ? [...late] : []];
   return Buffer.from(JSON.stringify({
     ...{ v: 1, scope, times: [fromMs, upToMs], counts: hasSketch ? sketch.counts : [], place },
     lists: [...lists, hasSketch ? sketch.sums : []].map(pack),
+    match: hasSketch ? match : undefined,
+    excluded: excluded && [excluded.counts, pack(excluded.sums)],
   }));
 }
 
@@ -46,7 +51,7 @@ export function encodePosition({ scope, pass, place }: Position, knownCount: num
 export function decodePosition(bytes: Uint8Array): Position | undefined {
   const stored = STORED.safeParse(parseJson(bytes)).data;
   if (stored === undefined) return undefined;
-  const { scope, times: [fromMs, upToMs], counts, place } = stored;
+  const { scope, times: [fromMs, upToMs], counts, place, match, excluded } = stored;
   const [known, aging, late, sums = []] = stored.lists.map(unpack);
   const sketch: Sketch = counts.length === CELLS ? { counts, sums } : emptySketch();
   return {
@@ -58,6 +63,8 @@ export function decodePosition(bytes: Uint8Array): Position | undefined {
       known: new Set(known),
       aging: new Set(aging),
       late: new Set(late),
+      ...match !== undefined && { match },
+      ...excluded && { excluded: { counts: excluded[0], sums: unpack(excluded[1]) } },
     },
     ...place && { place: { ...place, offset: place.offset } },
   };

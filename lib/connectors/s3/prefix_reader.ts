@@ -6,6 +6,7 @@ import type { SourceRecord, SourceRecords } from "../../model/record/mod.ts";
 import { FileError } from "../../steps/formats/file_text.ts";
 import type { FileOrigin } from "../../steps/formats/input.ts";
 import { openReader, type ReadOptions } from "../../steps/formats/record_reader.ts";
+import { PathColumns } from "../../steps/formats/path_columns.ts";
 import { keepsNotices } from "../../steps/stage_notices.ts";
 import type { Progress, Push, StepContext } from "../../steps/step.ts";
 import type { Bucket, Listed } from "./bucket.ts";
@@ -18,7 +19,9 @@ import {
   type Pass,
   Survey,
 } from "./finished.ts";
+import { TableWarnings } from "./find_tables.ts";
 import { ObjectFile } from "./object_file.ts";
+import { keyFilter } from "./options.ts";
 import { encodePosition, type Place, type Position } from "./position.ts";
 import { S3_LIMITS } from "./limits.ts";
 
@@ -27,7 +30,8 @@ export type PrefixOptions = Omit<ReadOptions, "name"> & {
   readonly prefix: string;
   /** Identifies what the position belongs to. */
   readonly scope: string;
-  readonly isWanted: (key: string) => boolean;
+  readonly match?: string | undefined;
+  readonly partitions?: boolean | undefined;
   /** Undefined to end with the objects that are there. */
   readonly intervalMs: Millis | undefined;
 };
@@ -58,6 +62,9 @@ export class PrefixReader {
   /** Set while no record follows a finished object. Its last record does not say that it is the last. */
   #finishedPosition: (() => Uint8Array) | undefined;
   #bytes = { read: 0, total: 0 };
+  readonly #fits: (key: string) => boolean;
+  readonly #pathColumns: PathColumns;
+  readonly #tables: TableWarnings;
 
   constructor(
     private readonly bucket: Bucket,
@@ -65,6 +72,9 @@ export class PrefixReader {
     private readonly run: PrefixRun,
   ) {
     this.#number = run.firstNumber;
+    this.#fits = keyFilter(options.prefix, options.match);
+    this.#pathColumns = new PathColumns(options.partitions, run.context.status);
+    this.#tables = new TableWarnings(options.bucket, run.context.status);
   }
 
   async read(from: Position | undefined): Promise<void> {
@@ -72,8 +82,8 @@ export class PrefixReader {
       options: { intervalMs, prefix, bucket },
       run: { context: { timers, status }, signal },
     } = this;
-    if (from?.place !== undefined) await this.#pass(from.pass, undefined, from.place);
-    let finished = from === undefined ? NOTHING_FINISHED : finishedBy(from.pass);
+    await this.#tables.searchAbove(this.bucket, prefix, signal);
+    let finished = from === undefined ? NOTHING_FINISHED : await this.#resume(from);
     for (let endMs = Infinity;;) {
       const { survey, nowMs, pageCount, count } = await this.#survey(finished);
       const { pass, missedCount } = survey.plan();
@@ -95,23 +105,52 @@ export class PrefixReader {
     }
   }
 
+  /** Ends the pass that was interrupted. */
+  async #resume({ pass, place }: Position): Promise<Finished> {
+    if (place === undefined) return finishedBy(pass);
+    const { match = "", partitions } = this.options;
+    // The types of the columns depend on all paths.
+    if (partitions) await this.#survey(finishedBy(pass));
+    // It has planned objects as finished that it now leaves out.
+    const resumed = pass.match === match ? pass : { ...pass, match: undefined };
+    await this.#pass(resumed, undefined, place);
+    return finishedBy(resumed);
+  }
+
   async #survey(
     finished: Finished,
   ): Promise<{ survey: Survey; nowMs: Millis; pageCount: number; count: number }> {
-    const { options: { prefix }, run: { signal } } = this;
+    const { options: { prefix, match = "" }, run: { signal, context } } = this;
+    const isEdited = finished.match !== undefined && finished.match !== match;
+    const fitted = isEdited ? keyFilter(prefix, finished.match || undefined) : undefined;
+    const stored = keepsNotices(context) && match.length <= S3_LIMITS.storedMatchChars
+      ? match
+      : undefined;
     let survey: Survey | undefined;
     let [nowMs, pageCount, count] = [0, 0, 0];
     for await (const page of this.bucket.list(prefix, undefined, signal)) {
-      survey ??= new Survey(finished, (nowMs = page.nowMs) - S3_LIMITS.settleMs);
-      const wanted = page.objects.filter((it) => this.#isWanted(it));
-      for (const object of wanted) survey.add(object);
+      survey ??= new Survey(finished, (nowMs = page.nowMs) - S3_LIMITS.settleMs, stored);
+      const wanted: Listed[] = [];
+      for (const object of page.objects.filter(hasContent)) {
+        const isWanted = this.#fits(object.key);
+        const wasWanted = fitted?.(object.key) ?? isWanted;
+        if (!isWanted) {
+          survey.addUnwanted(object, wasWanted);
+          continue;
+        }
+        survey.add(object, wasWanted);
+        wanted.push(object);
+        this.#pathColumns.note(object.key);
+      }
+      this.#tables.note(page.objects, wanted);
       [pageCount, count] = [pageCount + 1, count + wanted.length];
     }
+    this.#tables.report();
     return { survey: survey as Survey, nowMs, pageCount, count };
   }
 
-  #isWanted({ key, size }: Listed): boolean {
-    return size > 0 && !key.endsWith("/") && this.options.isWanted(key);
+  #isWanted(object: Listed): boolean {
+    return hasContent(object) && this.#fits(object.key);
   }
 
   /** Returns the time of the oldest object that has to wait for room among the known ones. */
@@ -152,11 +191,14 @@ export class PrefixReader {
     try {
       const options = { ...this.options, follow: false, name: object.key };
       const reader = await openReader(file, options, from?.detected || undefined);
+      const extend = this.#pathColumns.open(object.key, reader.pathTypes);
       await reader.skipTo(from?.offset ?? 0);
       for (let records; (records = await reader.read("final")).length > 0; isStarted = true) {
         const { detected = "", mark } = reader;
         const positionAt = positionsIn({ scope, pass }, { object, detected }, knownCount);
-        const read = records.toSourceRecords({ name, metadata, base, detected, positionAt });
+        const read = extend(
+          records.toSourceRecords({ name, metadata, base, detected, positionAt }),
+        );
         this.#number = base + BigInt(mark.offset);
         if (object.size < SMALL_BYTES && mark.offset < SMALL_BYTES) this.#gather(read);
         else await this.#push(read);
@@ -256,11 +298,16 @@ function positionsIn(
   return ({ offset }) => encodePosition({ ...position, place: { ...place, offset } }, knownCount);
 }
 
-function finishedBy({ upToMs, sketch, known }: Pass): Finished {
-  return { upToMs, sketch, known: [...known] };
+function hasContent({ key, size }: Listed): boolean {
+  return size > 0 && !key.endsWith("/");
+}
+
+function finishedBy({ upToMs, sketch, known, match, excluded }: Pass): Finished {
+  return { upToMs, sketch, known: [...known], match, excluded };
 }
 
 function isSame(a: Finished, b: Finished): boolean {
   return a.upToMs === b.upToMs && a.known.length === b.known.length &&
+    (a.upToMs < 0 || a.match === b.match) &&
     a.sketch.sums.every((sum, i) => sum === b.sketch.sums[i]);
 }

@@ -197,3 +197,60 @@ Deno.test("s3 source: Parquet or Avro within gzip is not called incomplete", asy
   const errors = (await read(s3)).records.map(({ error }) => error);
   assert.match(errors.join(), /avro within zstd; unpack it,.*parquet within gzip; unpack it$/);
 });
+
+Deno.test("s3 source: an ORC object is one dead letter, and text that starts alike is read", async () => {
+  await using s3 = new MockS3();
+  s3.put("a.orc", Buffer.from("4f52430a061204080350000a0a0a0a0a", "hex"));
+  s3.put("b.orc", Buffer.from("4f52431100000a06120408030a0a", "hex"));
+  s3.put("c.csv", "ORC\n\n1\n");
+  const { records, payloads } = await read(s3);
+  assert.match(
+    records.map(({ error }) => error).join(),
+    /^\S+a.orc is ORC.*Parquet,\S+b.orc is ORC.*,$/,
+  );
+  assert.deepEqual(payloads.slice(2), ['{"ORC":"1"}']);
+});
+
+Deno.test("s3 source: all keys decide the types of partitions, also after a restart", async () => {
+  await using s3 = new MockS3();
+  s3.put("t/a=1/zip=10115/x.jsonl", '{"id":1}\n{"id":2}\n');
+  s3.put("t/a=2/zip=01067/x.jsonl", '{"id":3}\n');
+  const { payloads, records } = await read(s3, undefined, { partitions: true });
+  assert.deepEqual(payloads, [
+    '{"id":1,"a":1,"zip":"10115"}',
+    '{"id":2,"a":1,"zip":"10115"}',
+    '{"id":3,"a":2,"zip":"01067"}',
+  ]);
+  assert.deepEqual((await read(s3, records[0], { partitions: true })).payloads, payloads.slice(1));
+  assert.match((await read(s3)).warnings.join(), /lack a, zip.*partitions: true/);
+});
+
+Deno.test("s3 source: unfinished work is read only if match names it, and a table is named", async () => {
+  await using s3 = new MockS3();
+  const folders = ["_2024", "_temporary/0", ".spark-staging-1", "_delta_log"];
+  folders.forEach((folder, i) => s3.put(`t/${folder}/x.json`, `${i}`));
+  const matching = async (match: string) => (await read(s3, undefined, { match })).payloads;
+  assert.deepEqual(await matching("*.json"), ["0"]);
+  assert.deepEqual(await matching("**/_temporary/**"), ["1"]);
+  assert.deepEqual((await read(s3)).warnings.filter((it) => /Delta/.test(it)), []);
+  s3.put("t/k=1/x.parquet", "PAR1");
+  s3.put("u/data/x.parquet", "PAR1");
+  s3.put("u/metadata/00001-a.metadata.json", "{}");
+  const tables = { "t/": "Delta Lake", "t/k=1/": "Delta Lake", u: "Iceberg", "u/data": "Iceberg" };
+  for (const [prefix, format] of Object.entries(tables)) {
+    const { warnings } = await read(s3, undefined, { prefix, match: "*.parquet" });
+    assert.match(warnings.join(), new RegExp(`s3://lake/${prefix[0]}/ is a table of ${format}`));
+  }
+});
+
+Deno.test("s3 source: narrowing match and undoing that reads only what is new", async () => {
+  await using s3 = new MockS3();
+  s3.put("a.json", "1");
+  s3.put("b.jsonl", "2");
+  const first = await read(s3);
+  s3.put("c.json", "3");
+  s3.put("d.jsonl", "4");
+  const narrowed = await read(s3, first.point, { match: "*.json" });
+  const undone = await read(s3, narrowed.point);
+  assert.deepEqual([narrowed.payloads, undone.payloads], [["3"], ["4"]]);
+});

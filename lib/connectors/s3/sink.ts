@@ -5,7 +5,9 @@ import { COMPRESSIONS } from "../../steps/formats/compression.ts";
 import { OUTPUT_NAMES, outputOf } from "../../steps/formats/formats.ts";
 import { outerCompression } from "../../steps/formats/output.ts";
 import { Encoders } from "../../steps/objects/encoders.ts";
+import { FileLayout, optionsOfFiles } from "../../steps/objects/file_layout.ts";
 import { objectStep } from "../../steps/objects/object_sink.ts";
+import { checkLayout, LAYOUT_OPTIONS, logsChanges } from "../../steps/options/layout_options.ts";
 import { checkOutput, outputOptions, size } from "../../steps/options/output_options.ts";
 import { duration } from "../../steps/options/schema.ts";
 import { checkTemplate, FILE_NAME, parseTemplate, template } from "../../steps/options/template.ts";
@@ -37,6 +39,7 @@ const OPTIONS = z.strictObject({
   maxBytes: size().prefault(`${STEP_LIMITS.objectBytes / 1e6}MB`).meta({
     description: "Size at which an object is complete; estimated if it is compressed",
   }),
+  ...LAYOUT_OPTIONS,
   ...CONNECTION,
   ...ENCRYPTION_OPTIONS,
   ...outputOptions(4),
@@ -73,10 +76,10 @@ they are then in the bucket twice.
 
 ### A prefix per value
 
-With \`prefix: orders/country=\${record.json.country}/\`, each value is one name, or a part of one. A record becomes a dead
+With \`prefix: orders/\${record.json.country}/\`, each value is one name, or a part of one. A record becomes a dead
 letter if the [expression](../expressions.md) fails, or returns null, an empty string, or a value with a slash, a backslash, a
 control character or a leading dot. Slashes that are written in the expression make folders:
-\`\${formatTime(record.json.at, "%Y/%m/%d")}/\`.`,
+\`\${formatTime(record.json.at, "%Y/%m/%d")}/\`. For folders such as \`country=DE/\`, use [\`partitionBy\`](../lake.md#write-partitions).`,
   example: 's3: { bucket: lake, prefix: "${record.metadata.table}/", format: parquet, every: 5m }',
   secrets: SECRETS,
   options: OPTIONS,
@@ -84,10 +87,12 @@ control character or a leading dot. Slashes that are written in the expression m
     ...checkTemplate("prefix", written.prefix),
     ...checkAccess(written),
     ...checkPrefix(written),
+    ...checkLayout(written, "prefix"),
     ...checkOutput(written, written.format ?? "jsonl"),
   ],
   isBulk: true,
   targetRules: { value: FILE_NAME },
+  logsChanges: (config) => logsChanges(config, config.get("format")),
   create(options, context, previous) {
     const { prefix: target = parseTemplate(""), format, maxBytes, every: everyMs } = options;
     const output = outputOf(format);
@@ -97,9 +102,11 @@ control character or a leading dot. Slashes that are written in the expression m
       extension: output.extension + (packed ? COMPRESSIONS[packed].extension : ""),
       contentType: packed ? `application/${packed}` : output.contentType,
     }, context);
-    const encoders = new Encoders(output, options, toLine);
+    const encoders = new Encoders(output, optionsOfFiles(options), toLine);
+    const hasColumns = format !== "jsonl";
+    const layout = new FileLayout({ ...options, target, kind: "prefix", hasColumns });
     return objectStep(
-      { target, rule: FILE_NAME, encoders, store, maxBytes, everyMs },
+      { layout, encoders, store, maxBytes, everyMs },
       context,
       previous,
     );

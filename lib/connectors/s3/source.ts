@@ -2,9 +2,9 @@ import { hash } from "node:crypto";
 import { z } from "zod";
 import { source } from "../../steps/define_step.ts";
 import { restartRemedy } from "../../steps/job.ts";
-import { checkCsvOptions, formatOptions } from "../../steps/options/format_options.ts";
+import { checkCsvOptions, formatOptions, PARTITIONS } from "../../steps/options/format_options.ts";
 import { duration } from "../../steps/options/schema.ts";
-import { BUCKET_OPTIONS, checkAccess, checkPrefix, keyFilter, SECRETS } from "./options.ts";
+import { BUCKET_OPTIONS, checkAccess, checkPrefix, SECRETS } from "./options.ts";
 import { decodePosition } from "./position.ts";
 import { PrefixReader } from "./prefix_reader.ts";
 import { PermanentError } from "../../steps/step.ts";
@@ -24,6 +24,7 @@ const OPTIONS = z.strictObject({
   interval: duration().prefault("10s").meta({
     description: "Time between two listings, with `follow`",
   }),
+  partitions: PARTITIONS,
   ...CONNECTION,
   ...formatOptions({}),
 });
@@ -35,7 +36,7 @@ export const S3_SOURCE = source({
   details:
     `Each object is read once, in any [format](../formats.md) that a file can have. One that is overwritten is read
 again. The metadata \`bucket\`, \`key\` and \`line\` say where a record is from. Without \`match\`, names that start
-with \`_\` or \`.\` after the prefix are left out, such as \`_SUCCESS\`. A source that would read the objects of its own
+with \`_\` or \`.\` after the prefix are left out, such as \`_SUCCESS\`. With it, [folders of unfinished work](../lake.md#what-is-not-read) are. A source that would read the objects of its own
 pipeline is refused.
 
 Without \`follow\`, the source ends with the objects that are there, and its next start reads the new ones. So does
@@ -92,7 +93,7 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
   create: (options, context) => ({
     partitions: () => Promise.resolve([0]),
     async run(_partition, from, push, signal, progress) {
-      const { bucket: name, prefix, match, follow, interval } = options;
+      const { bucket: name, prefix, follow, interval } = options;
       const scope = hash("sha256", `${name}/${prefix}`, "hex").slice(0, 16);
       const position = from?.position.length ? decodePosition(from.position) : undefined;
       if (from?.position.length && position?.scope !== scope) {
@@ -101,14 +102,13 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
             restartRemedy(context),
         );
       }
-      const isWanted = keyFilter(prefix, match);
       const firstNumber = baseNumber("bytes", context.clock.wall(), from, progress);
       const intervalMs = follow && !context.endsWithInput ? interval : undefined;
       const bucket = new (await import("./bucket.ts")).Bucket(options, context);
       const ended = new AbortController();
       context.status.setFinished(0, false);
       try {
-        await new PrefixReader(bucket, { ...options, scope, isWanted, intervalMs }, {
+        await new PrefixReader(bucket, { ...options, scope, intervalMs }, {
           ...{ context, push, progress, firstNumber },
           signal: AbortSignal.any([signal, ended.signal]),
         }).read(position);

@@ -99,9 +99,15 @@ export class Mirrors implements MirrorAccess {
     }).catch(throwForClient);
   }
 
-  hasCopies(pipelineId: string): boolean {
+  sinksOf(pipelineId: string): ReturnType<MirrorAccess["sinksOf"]> {
     const spec = this.#specOf(pipelineId);
-    return spec !== undefined && replicasOf(spec).length > 0;
+    const logs = (spec?.stages ?? []).filter(({ stageType }) => stageType === "sink")
+      .map(({ builtin, config }) => findStep("sink", builtin)?.logsChanges?.(config));
+    return {
+      hasReplica: spec !== undefined && replicasOf(spec).length > 0,
+      hasLog: logs.includes(true),
+      hasPlainFiles: logs.includes(false),
+    };
   }
 
   openCopies(pipelineId: string, signal: AbortSignal): Copies {

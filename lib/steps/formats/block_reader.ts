@@ -19,6 +19,8 @@ export type Block =
 export type BlockFile = {
   /** Differs between files, such as the CRC-32 of a footer, or of a header with its sync marker. */
   readonly checksum: number;
+  /** Its entry `PATH_TYPES_KEY`. */
+  readonly pathTypes?: string | undefined;
   /** The first row is 0. Errors of the transport pass through. */
   blocksFrom(row: number): AsyncIterator<Block>;
 };
@@ -39,6 +41,10 @@ export class BlockReader implements RecordReader {
 
   get mark(): Mark {
     return markAt(this.#row, this.file.checksum);
+  }
+
+  get pathTypes(): string | undefined {
+    return this.file.pathTypes;
   }
 
   skipTo(row: number): Promise<boolean> {
@@ -102,31 +108,36 @@ class BlockRecords implements Records {
 
   toSourceRecords(origin: FileOrigin): SourceRecords {
     const { block: { rows, errors, shape }, from, checksum } = this;
-    const text = `${rows.join("\n")}\n`;
-    const length = Buffer.byteLength(text);
-    const content = length === text.length ? text : new TextEncoder().encode(text);
-    const [ranges, numbers] = [new Uint32Array(2 * rows.length), new Float64Array(rows.length)];
-    let at = 0;
-    for (let i = 0; i < rows.length; i++) {
-      const end = typeof content === "string"
-        ? at + (rows[i] as string).length
-        : content.indexOf(0x0a, at);
-      ranges[2 * i] = at;
-      ranges[2 * i + 1] = end;
-      numbers[i] = i + 1;
-      at = end + 1;
-    }
+    const { content, ranges } = payloadsOf(rows);
+    const numbers = new Float64Array(rows.length);
+    for (let i = 0; i < rows.length; i++) numbers[i] = i + 1;
     const batch = new SourceBatch({
-      ...{
-        payloads: { content, ranges, areLines: !errors?.size },
-        base: origin.base + BigInt(from),
-        numbers,
-      },
-      ...{ failed: new Set(errors?.keys()), detailBytes: 0 },
+      payloads: { content, ranges, areLines: !errors?.size },
+      base: origin.base + BigInt(from),
+      numbers,
+      failed: new Set(errors?.keys()),
+      detailBytes: 0,
       ...describeRows(origin, { from, checksum, errors, shape }),
     });
-    return length > LARGE_BYTES ? [...batch] : batch;
+    return content.length > LARGE_BYTES ? [...batch] : batch;
   }
+}
+
+/** No row has a line break. */
+export function payloadsOf(rows: readonly string[]): SourceBatch["parts"]["payloads"] {
+  const text = `${rows.join("\n")}\n`;
+  const content = Buffer.byteLength(text) === text.length ? text : new TextEncoder().encode(text);
+  const ranges = new Uint32Array(2 * rows.length);
+  let at = 0;
+  for (let i = 0; i < rows.length; i++) {
+    const end = typeof content === "string"
+      ? at + (rows[i] as string).length
+      : content.indexOf(0x0a, at);
+    ranges[2 * i] = at;
+    ranges[2 * i + 1] = end;
+    at = end + 1;
+  }
+  return { content, ranges };
 }
 
 /** Outside `toSourceRecords`, where the closures would keep the rows. */

@@ -65,6 +65,8 @@ export interface RecordReader {
   readonly isPacked: boolean;
   /** Whether offsets are those in the file. */
   readonly isPlain: boolean;
+  /** The entry `PATH_TYPES_KEY` of the file. */
+  readonly pathTypes?: string | undefined;
   /** Passes what is before `offset`. False if the file is shorter. */
   skipTo(offset: number): Promise<boolean>;
   /** Continues at a mark that is known to be right. Requires `isPlain`. */

@@ -21,8 +21,10 @@ export type Lines = AsyncIterable<Buffer> | Iterable<Buffer>;
 export interface Encoder {
   /** The first pass. Throws RecordError or InvalidJsonError if the format cannot have the record. */
   accept(record: StepRecord): void;
-  /** The file with records that were accepted. */
-  encode(lines: Lines): AsyncIterable<Uint8Array>;
+  /** Of the columns of a file that is encoded now, by their paths. */
+  types?(): ReadonlyMap<string, string>;
+  /** The file with records that were accepted. `pathTypes`: for the entry `PATH_TYPES_KEY`, if the format has one. */
+  encode(lines: Lines, pathTypes?: string): AsyncIterable<Uint8Array>;
 }
 
 export type CreateEncoder = (shape: Shape | undefined) => Encoder;

@@ -35,6 +35,9 @@ const BINARY_FORMATS: readonly (readonly [RegExp, string])[] = [
   [/^1f8b08|^28b52ffd/, "compressed twice; unpack it once"],
   [/^5041523115/, "Parquet within gzip or zstd; unpack it"],
   [/^4f626a01/, "Avro; convert it to JSON lines or CSV"],
+  // Text can start with the letters too, but has no control character after them.
+  [/^4f5243(..){0,4}(0[0-8]|1[0-2])/, "ORC, which is not supported; convert it to Parquet"],
+  [/^4152524f5731/, "an Arrow file, which is not supported; convert it to Parquet"],
   [/^255044462d/, "a PDF document"],
   [/^53514c69746520666f726d61/, "an SQLite database"],
   [/^fffe0000|^0000feff/, "UTF-32; convert it to UTF-8"],

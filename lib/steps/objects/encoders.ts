@@ -8,9 +8,12 @@ import {
   type StepRecord,
 } from "../../model/record/mod.ts";
 import { OutputNotices } from "../changed_values.ts";
+import { withoutValues } from "../formats/hive_paths.ts";
 import type { CreateEncoder, Encoder, FormatOutput, OutputOptions } from "../formats/output.ts";
 import { OpenTargets } from "../options/open_targets.ts";
+import type { LayoutOptions } from "../options/layout_options.ts";
 import { rejected, type StepResult, type StepStatus } from "../step.ts";
+import { SharingEncoder } from "./sharing_encoder.ts";
 import { isTombstone, NO_ROW, warnOfTombstone } from "../tombstone.ts";
 
 /** Undefined if the payload cannot be a line. */
@@ -21,33 +24,80 @@ const typesOf = cachedByShape(({ fields }) =>
 );
 
 export class Encoders {
-  readonly missing: OutputNotices = new OutputNotices();
+  readonly #notices = new OutputNotices();
   readonly #known = new OpenTargets<{ encoder?: Encoder }>(
     () => ({}),
     () => {},
     STEP_LIMITS.openObjects,
   );
   #create: CreateEncoder | undefined;
+  /** For an encoder whose records another one has seen. */
+  #createSilent: CreateEncoder | undefined;
+  /** The types of the last file of each. */
+  readonly #written = new WeakMap<Encoder, ReadonlyMap<string, string>>();
+  /** Why the folders of a template cannot share their types. */
+  #conflict: string | undefined;
 
   constructor(
     private readonly output: FormatOutput,
-    private readonly options: OutputOptions,
+    private readonly options: OutputOptions & LayoutOptions,
     private readonly lineOf: ToLine,
   ) {}
 
   /** Before any other call. */
   async load(): Promise<void> {
-    this.#create ??= await this.output.load(this.options, this.missing);
+    this.#create ??= await this.output.load(this.options, this.#notices);
+    this.#createSilent ??= await this.output.load(this.options, new OutputNotices());
   }
 
   /** Records with the same key can be in one object. */
   keyOf(target: string, record: StepRecord | undefined): string {
-    const shape = this.output.isBinary ? record?.shape : undefined;
+    const { partitionBy, changes } = this.options;
+    // The query of a log of changes skips the files of earlier definitions.
+    const keepsTypes = this.output.isBinary && (partitionBy === undefined || changes);
+    const shape = keepsTypes ? record?.shape : undefined;
     return shape === undefined ? target : `${typesOf(shape)}\0${target}`;
   }
 
+  /** The partitions of a data set share their columns. */
   get(target: string, record: StepRecord | undefined): Encoder {
-    return this.#known.get(this.keyOf(target, record)).encoder ??= this.#create!(record?.shape);
+    const create = (): Encoder => this.#create!(record?.shape);
+    const find = (name: string, open: () => Encoder): Encoder =>
+      this.#known.get(this.keyOf(name, record)).encoder ??= open();
+    const dataSet = withoutValues(target);
+    if (this.options.partitionBy !== undefined) return find(dataSet, create);
+    if (dataSet === target || !this.output.isBinary) return find(target, create);
+    const shared = find(`\0${dataSet}`, () => this.#createSilent!(record?.shape));
+    const onConflict = ({ message }: RecordError): void => {
+      this.#conflict ??= `${target} has other types than the folders beside it: ${message}`;
+    };
+    return find(target, () => new SharingEncoder(create(), shared, onConflict));
+  }
+
+  /** Call before a file is encoded. Warns if it gets other types than the last one of its encoder. */
+  checkTypes(encoder: Encoder, target: string, status: StepStatus): void {
+    const writer = encoder instanceof SharingEncoder ? encoder.writer : encoder;
+    const types = writer.types?.();
+    if (types === undefined) return;
+    const before = this.#written.get(writer);
+    this.#written.set(writer, types);
+    for (const [name, type] of types) {
+      const old = before?.get(name) ?? type;
+      if (old === type) continue;
+      status.setWarning(
+        `type ${name}`,
+        `column ${name} is ${type} in ${
+          target || "the new files"
+        }, but ${old} in earlier files, to which a ` +
+          "reader can round it; read them with union_by_name, and give the column its type in schema",
+      );
+    }
+  }
+
+  /** After each call. */
+  report(status: StepStatus): void {
+    this.#notices.report(status);
+    status.setWarning("types", this.#conflict);
   }
 
   /** The line that the encoder needs later, or why it refuses the record. */

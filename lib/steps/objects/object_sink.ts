@@ -3,8 +3,6 @@ import { Semaphore } from "../../base/concurrency.ts";
 import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import type { RecordList, StepRecord } from "../../model/record/mod.ts";
 import { inSlices } from "../in_slices.ts";
-import { findTargets, type Targeted, type Template } from "../options/template.ts";
-import type { ValueRule } from "../options/value_rule.ts";
 import {
   DONE,
   type JobOutput,
@@ -17,6 +15,7 @@ import {
 } from "../step.ts";
 import { WriteError } from "../write_records.ts";
 import type { Encoders } from "./encoders.ts";
+import type { FileLayout, Placed } from "./file_layout.ts";
 import { type Content, type OpenObject, OpenObjects } from "./open_objects.ts";
 import { type Put, Round } from "./round.ts";
 
@@ -36,8 +35,7 @@ export type Stage = (target: string, content: Content) => Promise<Staged>;
 export type Staged = { commit(): Promise<void>; discard(): Promise<void> };
 
 export type ObjectSinkOptions = {
-  readonly target: Template;
-  readonly rule: ValueRule;
+  readonly layout: FileLayout;
   readonly encoders: Encoders;
   readonly store: ObjectStore;
   readonly maxBytes: number;
@@ -70,19 +68,19 @@ class ObjectSink implements JobOutput {
 
   call(records: RecordList, signal: AbortSignal): ReturnType<Step["call"]> {
     return this.#turn.run(async () => {
-      const { options: { target, rule, encoders, store }, context } = this;
+      const { options: { layout, encoders, store }, context } = this;
       await encoders.load();
-      const found = await inSlices(context, findTargets(records, target, rule, context.clock));
+      const found = await inSlices(context, layout.place(records, context));
       try {
         this.#throwIfFailing();
-        if (records.length === 0) await store.check(target.sample("x"), signal);
-        await this.#addAll(records, found, signal);
+        if (records.length === 0) await store.check(layout.sample("x"), signal);
+        await this.#addAll(found, signal);
         return found.results as StepResult[];
       } catch (error) {
         const Kind = error instanceof PermanentError ? PermanentError : StepUnavailableError;
         throw new Kind((error as Error).message, found.results);
       } finally {
-        encoders.missing.report(context.status);
+        encoders.report(context.status);
       }
     });
   }
@@ -95,11 +93,11 @@ class ObjectSink implements JobOutput {
   }
 
   async prepare(): Promise<void> {
-    const { options: { target: { fixed }, stage, encoders } } = this;
+    const { options: { layout: { fixed }, stage, encoders } } = this;
     const [objects, { signal }] = [this.#ofJob as OpenObjects, new AbortController()];
     if (fixed !== undefined && !objects.byKey.has(fixed)) {
       await encoders.load();
-      objects.byKey.set(fixed, this.#open(fixed, undefined));
+      objects.byKey.set(fixed, this.#open(fixed, undefined, ""));
     }
     for (const object of objects.byKey.values()) {
       if (object.bytes === 0 && fixed === undefined) continue;
@@ -119,8 +117,7 @@ class ObjectSink implements JobOutput {
   }
 
   async #addAll(
-    records: RecordList,
-    { targetAt, results }: Targeted,
+    { records, targetAt, pathTypesAt, results }: Placed,
     signal: AbortSignal,
   ): Promise<void> {
     const { encoders, store, maxBytes } = this.options;
@@ -134,7 +131,8 @@ class ObjectSink implements JobOutput {
       const round = this.#ofJob ? undefined : this.#openRound ?? await this.#startRound(signal);
       const objects = round?.objects ?? this.#ofJob as OpenObjects;
       const [record, target] = [records.at(index), targetAt(index)];
-      const key = round ? encoders.keyOf(target, record) : target;
+      const pathTypes = pathTypesAt(index);
+      const key = round ? pathTypes + encoders.keyOf(target, record) : target;
       const object = objects.byKey.get(key);
       // A round can end during any pause.
       if (round?.isOpen === false) continue;
@@ -150,7 +148,9 @@ class ObjectSink implements JobOutput {
         if (round && objects.byKey.size >= STEP_LIMITS.openObjects) this.#overflow(round);
         try {
           await store.check(target, signal);
-          if (round === this.#openRound) objects.byKey.set(key, this.#open(target, record));
+          if (round === this.#openRound) {
+            objects.byKey.set(key, this.#open(target, record, pathTypes));
+          }
         } catch (error) {
           if (!(error instanceof WriteError)) throw error;
           refused.set(target, rejected(error.message));
@@ -169,9 +169,11 @@ class ObjectSink implements JobOutput {
     });
   }
 
-  #open(target: string, record: StepRecord | undefined): OpenObject {
-    const encoder = this.options.encoders.get(target, record);
-    return { target, encoder, bytes: 0, ratio: undefined, texts: [] };
+  #open(target: string, record: StepRecord | undefined, pathTypes: string): OpenObject {
+    const { encoders } = this.options;
+    const encoder = encoders.get(target, record);
+    const onEncode = (): void => encoders.checkTypes(encoder, target, this.context.status);
+    return { target, encoder, pathTypes, onEncode, bytes: 0, ratio: undefined, texts: [] };
   }
 
   /** Ends the round if the object is full also after encoding. */

@@ -16,6 +16,10 @@ export type OpenObject = {
   /** A prefix or path. */
   readonly target: string;
   readonly encoder: Encoder;
+  /** See `Placed`. */
+  readonly pathTypes: string;
+  /** Called before the complete object is encoded. */
+  readonly onEncode: () => void;
   /** Of its lines. */
   bytes: number;
   /** Its size for each byte of its lines; undefined until it is measured. */
@@ -68,10 +72,11 @@ export class OpenObjects {
     use: (content: Content) => Promise<void>,
   ): Promise<void> {
     this.#pack(object);
+    object.onEncode();
     const [spool, hash] = [new Spool<0>(this.folder), createHash("md5")];
     try {
       let size = 0;
-      for await (const part of object.encoder.encode(this.#spool.read(object))) {
+      for await (const part of object.encoder.encode(this.#spool.read(object), object.pathTypes)) {
         signal.throwIfAborted();
         hash.update(part);
         size += part.length;

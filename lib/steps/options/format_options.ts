@@ -48,6 +48,12 @@ export function formatOptions(versions: Partial<Record<Name, number>>): Shape {
   };
 }
 
+export const PARTITIONS: z.ZodType<boolean | undefined> = z.boolean().optional().meta({
+  since: 5,
+  description:
+    "Whether records get the [columns in their path](../lake.md#read-partitions), such as `country=DE/`",
+});
+
 export function newerFormat({ format }: Readonly<Record<string, unknown>>): Feature[] {
   const name = FORMAT_NAMES.find((it) => it === format);
   const since = name === undefined ? 1 : FORMATS[name].since;

@@ -2,12 +2,13 @@ import assert from "node:assert/strict";
 import { testMirrors } from "../../support/postgres/mirror.ts";
 import { runTool } from "../../support/postgres/programs.ts";
 import { runCases, T } from "./cases.ts";
+import { LAKE_CASES } from "./lake_cases.ts";
 import { testDeletedRows, testReadAgain } from "./read_again_steps.ts";
 import { CASES_OF_18, READING_CASES } from "./reading_cases.ts";
 import { SCHEMA_CASES } from "./schema_cases.ts";
 
 testMirrors("a mirror becomes equal, or says why not", "installed", async (t, mirrors) => {
-  await runCases(t, mirrors, { ...READING_CASES, ...SCHEMA_CASES });
+  await runCases(t, mirrors, { ...READING_CASES, ...SCHEMA_CASES, ...LAKE_CASES });
 
   await t.step("rows that are read again count once", () => testReadAgain(mirrors));
 

@@ -1,11 +1,12 @@
-// Changes, migrations and faults at random. Afterwards plain SQL must find each table equal, at the latest
-// after the command that the status names. SEED=N and STEPS=N choose another run.
+// Changes, migrations and faults at random. Afterwards plain SQL must find each table equal, in a mirror
+// and in a lake, at the latest after the command that the status names. SEED=N and STEPS=N choose another run.
 
 import assert from "node:assert/strict";
 import { seededRng } from "../../../lib/base/mod.ts";
 import { testMirrors } from "../../support/postgres/mirror.ts";
 import { sleep } from "../../support/until.ts";
 import { RequiredFaults } from "../../support/required_faults.ts";
+import { TestLake } from "./lake.ts";
 import { Workload } from "./workload.ts";
 
 const STEPS = Number(Deno.env.get("STEPS") ?? 240);
@@ -21,6 +22,7 @@ for (const [version, defaultSeed] of [["installed", 1], ["18", 2]] as const) {
     await using holder = await mirrors.connect("seeded_to");
     await source.run(workload.setUp());
     await m.apply({ publication: "p" });
+    const lake = await TestLake.start(m, { publication: "p" });
     const required = new RequiredFaults();
     const faults = [
       required.add("a crash", async () => {
@@ -41,7 +43,11 @@ for (const [version, defaultSeed] of [["installed", 1], ["18", 2]] as const) {
         await holder.run(`rollback; begin; set local lock_timeout = 100; ${lock}`).catch(() => {});
       },
       () => holder.run("rollback"),
-      () => m.post("reread", { table: workload.pick(workload.tables).name }),
+      async () => {
+        const table = workload.pick(workload.tables).name;
+        await m.post("reread", { table });
+        await lake.reread(table);
+      },
     ];
     for (let step = 1; step <= STEPS; step++) {
       const kind = rng.next();
@@ -58,13 +64,16 @@ for (const [version, defaultSeed] of [["installed", 1], ["18", 2]] as const) {
         if (key.length === 0) {
           await m.says(new RegExp(`no primary key in public.${name}.*reread seeded`));
           await m.post("reread", { table: name });
+          await lake.reread(name);
         }
         await m.equal(
           `select row(id, shop, ${columns.map((it) => it.name)})::text from ${name} order by 1`,
         );
+        await lake.equal(name, key);
       }
     }
     assert.equal((await mirrors.api("pipelines/seeded")).dead_letters, 0);
+    assert.equal(await lake.countDeadLetters(), 0);
     const verification = await m.post("verify");
     assert(verification.equal, JSON.stringify(verification));
   });

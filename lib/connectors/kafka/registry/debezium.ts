@@ -78,6 +78,7 @@ export function unwrap({ json, type }: Decoded, keyJson: string | undefined): Ch
     absent.push(field.key);
     return [];
   });
+  if (op === "update" && absent.length > 0) metadata.set("unchanged", JSON.stringify(absent));
   return { json: `{${kept.join()}}`, type: rowType, metadata, absent };
 }
 

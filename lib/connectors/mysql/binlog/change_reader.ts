@@ -235,8 +235,7 @@ export class ChangeReader {
     for (;;) {
       await sleep(context.timers, INSPECT_MS, signal);
       await this.#logged.use(readSettings);
-      const hasCopies = context.mirrors?.hasCopies(context.pipelineId) ?? false;
-      if (hasCopies !== this.#tables.hasCopies) this.#tables.isOutdated = true;
+      if (this.#tables.hasOtherSinks) this.#tables.isOutdated = true;
     }
   }
 

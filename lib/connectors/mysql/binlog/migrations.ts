@@ -110,6 +110,7 @@ export class Migrations {
 
   #alter(table: Table): void {
     if (this.ports.tables.hasCopies) this.miss(table);
+    else this.ports.tables.warnOfPlainFiles(table);
   }
 
   /** Returns the tables that have lost their aliases. */

@@ -231,7 +231,7 @@ export class ChangeReader {
       else if (difference === "missed" || (difference === "altered" && tables.hasCopies)) {
         if (snapshot) rereads.schedule(table);
         else tables.warn(table, "was altered or republished, so its copies can differ");
-      }
+      } else if (difference === "altered") tables.warnOfPlainFiles(table);
       const isAskedFor = rereads.scheduled.has(oid) ||
         outbox.position.copy?.table.startsWith(`${oid} `);
       if (!snapshot && !read.includes(oid) && !isAskedFor) {

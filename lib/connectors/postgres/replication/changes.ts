@@ -204,13 +204,18 @@ export class Changes {
     positions?: readonly number[],
     old?: string,
   ): void {
-    const { details, eventTimeMs, lsn } = this.#transaction;
+    const { eventTimeMs, lsn } = this.#transaction;
+    let { details } = this.#transaction;
+    if (old !== undefined) details = { ...details, old };
+    if (op === "update" && row.includes(undefined)) {
+      details = { ...details, unchanged: format.absentIn(row) };
+    }
     const { within } = this.#outbox.position;
     this.#outbox.add({
       isWithinEvent: within?.lsn !== lsn || within.count < this.#count,
       payload: format.payloadOf(row, positions),
       key: format.keyOf(row),
-      metadata: new ChangeMetadata(op, table, old === undefined ? details : { ...details, old }),
+      metadata: new ChangeMetadata(op, table, details),
       shape: format.shapeOf(row),
       eventTimeMs,
     });

@@ -41,7 +41,13 @@ export async function readFirst<T extends LoggedTable>(read: FirstRead<T>): Prom
       startMs + QUIET_MS,
     );
     const result = await copyTable({
-      ...{ database, scanner, run, outbox, table, format, replaces: false },
+      database,
+      scanner,
+      run,
+      outbox,
+      table,
+      format,
+      replaces: tables.truncatesFirst,
       patienceMs: snapshot === "alone" ? Infinity : STEP_LIMITS.snapshotStallMs,
       onRows: (count) => progress.add(count),
     });

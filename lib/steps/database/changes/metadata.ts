@@ -1,7 +1,13 @@
 import type { LoggedTable } from "./ports.ts";
 
 export type Op = "read" | "insert" | "update" | "delete" | "truncate";
-export type Details = { readonly lsn: string; readonly commitTime?: string; readonly old?: string };
+export type Details = {
+  readonly lsn: string;
+  readonly commitTime?: string;
+  readonly old?: string;
+  /** The columns that an update leaves out, as a JSON list. */
+  readonly unchanged?: string;
+};
 
 /** The metadata of a change. A `Map` for each would be larger than most rows. */
 export class ChangeMetadata implements ReadonlyMap<string, string> {
@@ -12,13 +18,14 @@ export class ChangeMetadata implements ReadonlyMap<string, string> {
   ) {}
 
   forEach(visit: (value: string, name: string, map: this) => void): void {
-    const { lsn, commitTime, old } = this.details;
+    const { lsn, commitTime, old, unchanged } = this.details;
     visit(this.op, "op", this);
     visit(this.table.schema, "schema", this);
     visit(this.table.name, "table", this);
     visit(lsn, "lsn", this);
     if (commitTime !== undefined) visit(commitTime, "commit_time", this);
     if (old !== undefined) visit(old, "old", this);
+    if (unchanged !== undefined) visit(unchanged, "unchanged", this);
   }
 
   get size(): number {
@@ -28,6 +35,8 @@ export class ChangeMetadata implements ReadonlyMap<string, string> {
   get(name: string): string | undefined {
     if (name === "op") return this.op;
     if (name === "table") return this.table.name;
+    if (name === "schema") return this.table.schema;
+    if (name === "unchanged") return this.details.unchanged;
     let found: string | undefined;
     this.forEach((value, key) => found = key === name ? value : found);
     return found;

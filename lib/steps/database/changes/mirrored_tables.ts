@@ -1,21 +1,22 @@
 /** The tables of one run of a source: their catalog as it was last read, their formats and their copies. */
 import type { SourceTable } from "../../../model/record/mod.ts";
 import { rereadCommand } from "../mirror/keys.ts";
-import type { Copies, Copy, MirroredTable } from "../mirror/ports.ts";
+import type { ChangeSinks, Copies, Copy, MirroredTable } from "../mirror/ports.ts";
 import { PermanentError } from "../../step.ts";
 import { CatalogChanged, hasKey, type LoggedTable, type Run } from "./ports.ts";
 import type { RowFormat } from "./row_format.ts";
+
+const NO_SINKS: ChangeSinks = { hasReplica: false, hasLog: false, hasPlainFiles: false };
 
 export abstract class MirroredTables<
   T extends LoggedTable,
   C extends { readonly tables: readonly T[] } = { readonly tables: readonly T[] },
 > {
-  /** The pipeline has a sink that applies the changes to tables. */
-  hasCopies = false;
   /** The catalog has changed since `refresh`. */
   isOutdated = false;
   /** Identifies the database. */
   origin = 0;
+  #sinks: ChangeSinks = NO_SINKS;
   #seen = "";
   #merged = new Set<number>();
   /** By the JSON of a table. */
@@ -28,6 +29,24 @@ export abstract class MirroredTables<
   protected abstract readCatalog(): Promise<C>;
 
   protected abstract loadFormat(table: T, described: SourceTable): Promise<RowFormat>;
+
+  /** Whether a sink has to give the rows that the tables have now. */
+  get hasCopies(): boolean {
+    return this.#sinks.hasReplica || this.#sinks.hasLog;
+  }
+
+  /**
+   * Whether every read of a table starts with a `truncate`. A log of changes cannot be searched for the
+   * rows that are gone. A replica can, and must not be emptied.
+   */
+  get truncatesFirst(): boolean {
+    return this.#sinks.hasLog && !this.#sinks.hasReplica;
+  }
+
+  /** Whether the pipeline has been edited since `refresh`. */
+  get hasOtherSinks(): boolean {
+    return JSON.stringify(this.#readSinks()) !== JSON.stringify(this.#sinks);
+  }
 
   /** Whether the source reads a table again when its definition has changed. */
   get isComplete(): boolean {
@@ -42,11 +61,13 @@ export abstract class MirroredTables<
   async refresh(adopt: (before: C) => void = () => {}): Promise<C> {
     const [before, now] = [this.catalog, await this.#read()];
     this.#merged = await this.#findMerged(now.catalog);
-    const kept = now.hasCopies === this.hasCopies
+    const kept = JSON.stringify(now.sinks) === JSON.stringify(this.#sinks)
       ? now.catalog.tables.map((it) => JSON.stringify(it))
       : [];
     this.#formats = new Map([...this.#formats].filter(([text]) => kept.includes(text)));
-    ({ catalog: this.catalog, hasCopies: this.hasCopies } = now);
+    this.catalog = now.catalog;
+    this.#sinks = now.sinks;
+    this.#warnOfMixedSinks();
     [this.#seen, this.isOutdated] = [JSON.stringify(now), false];
     adopt(before);
     return this.catalog;
@@ -117,6 +138,22 @@ export abstract class MirroredTables<
     status.setWarning(`differs ${oid}`, problem && `table ${sqlName} ${problem}; ${remedy}`);
   }
 
+  /** For a table that is not read again, although its rows may have changed. */
+  warnOfPlainFiles(table: T): void {
+    if (!this.#sinks.hasPlainFiles) return;
+    this.warn(
+      table,
+      "was altered, which its rows in earlier files do not show, since the sink lacks changes: true",
+    );
+  }
+
+  #warnOfMixedSinks(): void {
+    const warning = "a sink with changes cannot tell when a table is read again, since the " +
+      "pipeline also has a sink with deletes; give each its own pipeline";
+    const isMixed = this.#sinks.hasLog && this.#sinks.hasReplica;
+    this.run.context.status.setWarning("sinks", isMixed ? warning : undefined);
+  }
+
   /** A sink may then skip changes, and delete rows that do not fit a new definition. */
   protected isRefilled(table: T): boolean {
     return this.isComplete && !this.isMerged(table);
@@ -137,10 +174,13 @@ export abstract class MirroredTables<
     };
   }
 
-  async #read(): Promise<{ readonly catalog: C; readonly hasCopies: boolean }> {
+  async #read(): Promise<{ readonly catalog: C; readonly sinks: ChangeSinks }> {
+    return { catalog: await this.readCatalog(), sinks: this.#readSinks() };
+  }
+
+  #readSinks(): ChangeSinks {
     const { mirrors, pipelineId } = this.run.context;
-    const catalog = await this.readCatalog();
-    return { catalog, hasCopies: mirrors?.hasCopies(pipelineId) ?? false };
+    return mirrors?.sinksOf(pipelineId) ?? NO_SINKS;
   }
 }
 

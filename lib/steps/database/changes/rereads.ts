@@ -174,7 +174,7 @@ export class Rereads<T extends LoggedTable> {
       const swept = copies.filter((copy) => !isShared && canSweep(mirrored, copy));
       const isReplaced = this.ports.isListed() &&
         (all.length === 0 || (swept.length === 0 && !isShared && !this.scheduled.has(table.oid)));
-      const replaces = isReplaced || (!hasKey(table) && !isShared);
+      const replaces = tables.truncatesFirst || isReplaced || (!hasKey(table) && !isShared);
       await this.#readRows(job, progress, replaces);
       if (!hasKey(table)) await this.#waitForStream(job);
       progress.show("rows that are gone are deleted");

@@ -67,6 +67,13 @@ export class RowFormat {
     return this.key.length === 0 ? "" : this.payloadOf(tuple, this.key);
   }
 
+  /** The names of the columns that the tuple leaves out, as a JSON list. */
+  absentIn(tuple: Tuple): string {
+    return JSON.stringify(
+      this.columns.flatMap(({ name }, i) => tuple[i] === undefined ? name : []),
+    );
+  }
+
   shapeOf(tuple: Tuple): Shape {
     const shape = tuple.includes(undefined) ? this.#partial : this.shape;
     let { fields } = shape;

@@ -99,9 +99,19 @@ export interface Copies extends AsyncDisposable {
   of(table: MirroredTable): Promise<readonly (Copy | string)[]>;
 }
 
+/** What the sinks of a pipeline make of its changes. */
+export type ChangeSinks = {
+  /** One applies them to tables. */
+  readonly hasReplica: boolean;
+  /** One writes them to files, from which a query gives the table. */
+  readonly hasLog: boolean;
+  /** One writes them to Parquet files as plain rows. */
+  readonly hasPlainFiles: boolean;
+};
+
 /** What a node lends the steps of a mirror. */
 export interface MirrorAccess {
-  hasCopies(pipelineId: string): boolean;
+  sinksOf(pipelineId: string): ChangeSinks;
   openCopies(pipelineId: string, signal: AbortSignal): Copies;
   /** Whether the record is a change that later ones may have passed. */
   isReplayed(record: StepRecord): boolean;

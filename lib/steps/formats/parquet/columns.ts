@@ -220,6 +220,13 @@ function misfit(path: string, json: string, column: Column): never {
   );
 }
 
+/** The path and type of each leaf. */
+export function typesIn(column: Column, path: string): [string, string][] {
+  if (column.kind === "list") return typesIn(column.items, path);
+  if (column.kind !== "object") return [[path, nameOf(column)]];
+  return [...column.fields].flatMap(([name, inner]) => typesIn(inner, join(path, name)));
+}
+
 function nameOf(column: Column): string {
   if (column.kind === "numbers") return typeName(typeOfNumbers(column));
   if (column.kind !== "typed") return column.kind;

@@ -8,6 +8,7 @@ import { yieldToIo } from "../../../base/wait.ts";
 import type { Shape } from "../../../model/record/mod.ts";
 import type { Block, BlockFile } from "../block_reader.ts";
 import { FileError } from "../file_text.ts";
+import { PATH_TYPES_KEY } from "../hive_paths.ts";
 import type { ReadableFile } from "../input.ts";
 import { GroupError, pageBudget, readPages } from "./pages.ts";
 import { RowReader } from "./rows.ts";
@@ -32,6 +33,7 @@ export async function openParquet(file: ReadableFile): Promise<BlockFile> {
   const shape: Shape = { fields: reader.fields, key: [] };
   return {
     checksum: crc32(footer),
+    pathTypes: metadata.key_value_metadata?.find(({ key }) => key === PATH_TYPES_KEY)?.value,
     async *blocksFrom(from) {
       const bytes = readingAhead(file, size);
       const block = new OpenBlock(shape);

@@ -17,8 +17,9 @@ import {
 } from "../../../model/record/mod.ts";
 import type { ScalarType } from "../../../model/values/mod.ts";
 import type { OutputNotices } from "../../changed_values.ts";
+import { PATH_TYPES_KEY } from "../hive_paths.ts";
 import { type Encoder, type Lines, type OutputOptions, splitLines } from "../output.ts";
-import { type Column, Columns, type Struct } from "./columns.ts";
+import { type Column, Columns, type Struct, typesIn } from "./columns.ts";
 import { typeOfNumbers } from "./numbers.ts";
 import { type Convert, converterOf, elementOf, NULL_ELEMENT } from "./scalars.ts";
 
@@ -61,7 +62,11 @@ export class ParquetEncoder implements Encoder {
     }
   }
 
-  async *encode(lines: Lines): AsyncGenerator<Uint8Array> {
+  types(): ReadonlyMap<string, string> {
+    return new Map(typesIn(this.#columns.root, ""));
+  }
+
+  async *encode(lines: Lines, pathTypes?: string): AsyncGenerator<Uint8Array> {
     const file = new OutputFile(this.#columns.root, this.options);
     let bytes = 0;
     for await (const part of lines) {
@@ -74,7 +79,7 @@ export class ParquetEncoder implements Encoder {
       await yieldToIo(systemTimers);
     }
     if (bytes > 0) yield await file.writeGroup();
-    yield file.finish();
+    yield file.finish(pathTypes);
   }
 
   #fieldsOf(text: string): Fields {
@@ -156,7 +161,8 @@ class OutputFile {
     return this.#take();
   }
 
-  finish(): Uint8Array {
+  finish(pathTypes: string | undefined): Uint8Array {
+    if (pathTypes) this.#writer.kvMetadata = [{ key: PATH_TYPES_KEY, value: pathTypes }];
     // With this mark, the library would have taken the text for a value, and quoted it.
     this.#writer.schema = this.#writer.schema.map((it) =>
       it.logical_type?.type === "JSON" ? { ...it, converted_type: "JSON" } : it
