@@ -7,7 +7,8 @@ import { until } from "../../tests/support/until.ts";
 import { AllowedFiles } from "./files/allowed_files.ts";
 import { holdOf } from "./hold.ts";
 import { openSource, openStep } from "../engine/catalog/open_step.ts";
-import { RecordList, StepRecord } from "../model/record/mod.ts";
+import { type FieldType, RecordList, StepRecord } from "../model/record/mod.ts";
+import { parseType } from "../model/values/mod.ts";
 import { StageNotices } from "./stage_notices.ts";
 import type {
   HttpHandler,
@@ -90,6 +91,19 @@ export function record(
   writer.bytes(4, Buffer.from(text));
   for (const [name, value] of Object.entries(metadata)) writer.entry(5, name, value);
   return new StepRecord(writer.finish());
+}
+
+/** By field: a type, or its name as in the option `schema`. */
+export type FieldTypes = Readonly<Record<string, string | FieldType>>;
+
+/** A record of a source that knows these types. */
+export function typedRecord(payload: string, types?: FieldTypes): StepRecord {
+  const result = record(payload);
+  const fields = types && Object.entries(types).map(([name, type]) => {
+    return { name, type: typeof type === "string" ? parseType(type)! : type, isNullable: true };
+  });
+  result.adoptShape(fields && { fields, key: [] });
+  return result;
 }
 
 const NEVER = new AbortController().signal;

@@ -3,7 +3,7 @@
 
 import postgres from "postgres";
 import { TestKafka } from "./kafka/start.ts";
-import { createTopics } from "./kafka/topics.ts";
+import { createTopics as createOn } from "./kafka/topics.ts";
 import { isMet } from "./needs/mod.ts";
 import { TestPostgres } from "./postgres/start.ts";
 
@@ -12,6 +12,7 @@ const KAFKA_VARIABLE = "SHARED_KAFKA";
 
 export type TestDatabase = AsyncDisposable & { readonly url: string };
 export type TestTopic = AsyncDisposable & { readonly broker: string; readonly name: string };
+export type TestTopics = AsyncDisposable & { readonly broker: string; readonly names: string[] };
 
 /** Returns the environment variables that name the servers. */
 export async function startSharedServers(
@@ -35,16 +36,20 @@ export async function createDatabase(): Promise<TestDatabase> {
 
 /** An empty topic of Kafka. */
 export async function createTopic(partitions = 1): Promise<TestTopic> {
+  const { names: [name = ""], ...rest } = await createTopics(1, partitions);
+  return { ...rest, name };
+}
+
+/** On one broker. */
+export async function createTopics(count: number, partitions = 1): Promise<TestTopics> {
   // The runner and the tests of PostgreSQL do not load the client.
   const { Admin } = await import("@platformatic/kafka");
   const stack = new AsyncDisposableStack();
   const broker = Deno.env.get(KAFKA_VARIABLE) ?? await startKafka(stack);
-  const name = uniqueName();
+  const names = Array.from({ length: count }, uniqueName);
   const admin = new Admin({ clientId: "test", bootstrapBrokers: [broker] });
-  await createTopics(admin, { topics: [name], partitions, replicas: 1 }).finally(() =>
-    admin.close()
-  );
-  return { broker, name, [Symbol.asyncDispose]: () => stack.disposeAsync() };
+  await createOn(admin, { topics: names, partitions, replicas: 1 }).finally(() => admin.close());
+  return { broker, names, [Symbol.asyncDispose]: () => stack.disposeAsync() };
 }
 
 export function uniqueName(): string {

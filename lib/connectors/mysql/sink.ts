@@ -39,7 +39,7 @@ Times are in ISO 8601 and stored in UTC; one without an offset is stored as it i
 column takes \`"\\\\x00ff"\` as hex. A field for a generated column is ignored. \`null\` is SQL null, also in a JSON column,
 unless that column is \`not null\`.
 
-\`create\` uses the [types that the source knows](../mysql.md#types). Otherwise it makes columns of the types \`decimal(65,30)\`,
+\`create\` uses the [types of the fields](../types.md), and widens its columns when needed. For other fields it makes columns of the types \`decimal(65,30)\`,
 \`longtext\`, \`tinyint(1)\`, \`datetime(6)\` and \`json\`, by the first value that is not null; in the key, \`decimal(65,0)\` and
 \`varchar(255)\`. A new column stays even if its record is refused.
 

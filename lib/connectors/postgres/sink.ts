@@ -31,12 +31,13 @@ their value. Without a \`key\` or \`exactlyOnce\`, a repeated record adds anothe
 records one by one.
 
 - A time with an offset is converted to UTC for a column without a time zone.
-- A column with a precision, such as \`numeric(10, 2)\` or \`real\`, rounds to it.
+- A column with a precision, such as \`numeric(10, 2)\` or \`real\`, rounds to it, with a warning. [Types](../types.md) has the rules
+  for values that do not fit, and for empty cells.
 - A field for a generated column is ignored. An identity column takes the value of the record when its row
   is inserted, which does not advance its sequence.
 - \`null\` is SQL null, also in a JSON column, unless that column is \`not null\`.
 
-\`create\` uses the types of the source, if it has any. Otherwise the first value that is not null decides: \`numeric\`, \`text\`,
+\`create\` uses the [types of the fields](../types.md), and widens its columns when needed. For a field without a type, the first value that is not null decides: \`numeric\`, \`text\`,
 \`boolean\`, \`timestamptz\` or \`jsonb\`. Later strings are converted to that type: \`"12"\` to 12, \`"no"\` to false. \`"01067"\` and
 \`"tomorrow"\` are dead letters. A created column has a comment that names its field, so it is not created again after a
 rename. A column that is dropped while the step runs is not created again either.

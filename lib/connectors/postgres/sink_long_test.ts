@@ -7,6 +7,7 @@ import { call, readAll, record, testContext, withSink } from "../../steps/fixtur
 import { openStep } from "../../engine/catalog/open_step.ts";
 import { POSTGRES_SOURCE } from "./source.ts";
 import { testChanges } from "../../steps/database/sql/changes_steps_test.ts";
+import { testValues } from "../../steps/database/sql/values_steps_test.ts";
 import { POSTGRES_SINK } from "./sink.ts";
 
 Deno.test("the postgres sink on a server", async (test) => {
@@ -232,5 +233,15 @@ Deno.test("the postgres sink applies changes", async (t) => {
     run: async (statement) => (await sql.unsafe(statement).values()).map(String),
     withSink: (options, body) =>
       withSink(POSTGRES_SINK, { url: server.url, ...options }, testContext(), body),
+  }).finally(() => sql.end());
+});
+
+Deno.test("the postgres sink changes no value in silence", async (t) => {
+  await using server = await createDatabase();
+  const sql = postgres(server.url, { onnotice() {}, prepare: false });
+  await testValues(t, {
+    kind: POSTGRES_SINK,
+    options: { url: server.url },
+    run: async (statement) => (await sql.unsafe(statement).values()).map(String),
   }).finally(() => sql.end());
 });

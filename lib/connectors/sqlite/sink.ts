@@ -22,8 +22,8 @@ not have keep their value. Without a \`key\` or \`exactlyOnce\`, a repeated reco
 order. A field for a generated column is ignored.
 
 Numbers keep their digits. A number that fits neither a 64-bit integer nor a double is stored as text if \`create\` has made
-the column. In an \`integer\` or \`numeric\` column, it is a dead letter. A \`real\` column rounds,
-unless it is in the key. In a key, \`1\` and \`"1"\` are the same.
+the column. In an \`integer\` or \`numeric\` column of yours, it is a dead letter. A \`real\` column rounds, with a
+[warning](../types.md#what-a-sink-does-with-a-value), unless it is in the key. In a key, \`1\` and \`"1"\` are the same.
 
 A missing table or column blocks the stage, as do [other errors](README.md#errors-and-warnings) that every record gets.
 If you rename a column that \`create\` has made, it is not created again. If the file is deleted or replaced, the sink

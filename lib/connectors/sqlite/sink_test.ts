@@ -4,6 +4,7 @@ import { DatabaseSync } from "node:sqlite";
 import { call, record, testContext, withFolder, withSink } from "../../steps/fixtures_test.ts";
 import type { Step } from "../../steps/step.ts";
 import { testChanges } from "../../steps/database/sql/changes_steps_test.ts";
+import { testValues } from "../../steps/database/sql/values_steps_test.ts";
 import { SQLITE_SINK } from "./sink.ts";
 
 /** A sink for the table `orders`, and a second connection to its database. */
@@ -255,5 +256,18 @@ Deno.test("the sqlite sink applies changes", (t) =>
         Promise.resolve(database.prepare(statement).all().map((row) => Object.values(row).join())),
       withSink: (options, body) =>
         withSink(SQLITE_SINK, { path, ...options }, testContext({ folder }), body),
+    });
+  }));
+
+Deno.test("the sqlite sink changes no value in silence", (t) =>
+  withFolder(async (folder) => {
+    const path = `${folder}/values.db`;
+    using database = new DatabaseSync(path);
+    await testValues(t, {
+      kind: SQLITE_SINK,
+      options: { path },
+      folder,
+      run: (statement) =>
+        Promise.resolve(database.prepare(statement).all().map((row) => Object.values(row).join())),
     });
   }));

@@ -4,6 +4,7 @@ import { call, record, testContext, withSink } from "../../../lib/steps/fixtures
 import { openStep } from "../../../lib/engine/catalog/open_step.ts";
 import { MYSQL_SINK } from "../../../lib/connectors/mysql/sink.ts";
 import { testChanges } from "../../../lib/steps/database/sql/changes_steps_test.ts";
+import { testValues } from "../../../lib/steps/database/sql/values_steps_test.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
 
 export async function testSink(t: Deno.TestContext, server: TestMysql): Promise<void> {
@@ -57,7 +58,7 @@ export async function testSink(t: Deno.TestContext, server: TestMysql): Promise<
       "text character set utf8mb3": [{ '"ä"': "ä" }, ['"a😀b"']],
       "varchar(5)": [{ '"€"': "€" }, ['"abcdefghijklmnopqrst"', '"abcde  "', '"ő"']],
       "char(5)": [{ '"a"': "a" }, ['"a "']],
-      "int": [{ "3.0": "3", '"7"': "7", true: "1" }, ["1.5", '"1x"', '""', "3e9"]],
+      "int": [{ "3.0": "3", '"7"': "7", true: "1" }, ["1.5", '"1x"', '" "', "3e9"]],
       "bigint unsigned": [{ "18446744073709551615": "18446744073709551615" }, [
         "-1",
         "18446744073709551616",
@@ -79,7 +80,7 @@ export async function testSink(t: Deno.TestContext, server: TestMysql): Promise<
         '"1960-01-01T00:00Z"',
       ]],
       "time": [{ '"-838:59:59"': "-838:59:59" }, ['"839:00:00"', '"1:00:00.5"']],
-      "enum('a', 'b''c')": [{ '"b\'c"': "b'c" }, ["1", '"A"', '""']],
+      "enum('a', 'b''c')": [{ '"b\'c"': "b'c" }, ["1", '"A"']],
       "binary(2)": [{ '"\\\\x4142"': "AB", '"cd"': "cd" }, ['"a"']],
       "json": [
         { '{"a": 18446744073709551615}': '{"a": 18446744073709551615}' },
@@ -170,6 +171,7 @@ export async function testSink(t: Deno.TestContext, server: TestMysql): Promise<
     );
   });
 
+  await testValues(t, { kind: MYSQL_SINK, options: { url }, run });
   await testChanges(t, {
     run: async (statement) => (await run(statement)).map((row) => row.replaceAll(/\.0{30}/g, "")),
     testsNames: false,

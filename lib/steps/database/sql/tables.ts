@@ -249,7 +249,7 @@ class Preparation<C extends Column> {
       : keyForNewTable(rows);
     // A delete or truncate lacks the fields that a transform adds to the key.
     const isComplete = key.every((name) => columns.some((it) => it.name === name)) &&
-      (isKnown || key.length > 0);
+      (isKnown || key.length > 0 || !options.deletes);
     if (needed.size > 0 || isComplete) await this.#alter([{ kind: "create", columns, key }]);
   }
 

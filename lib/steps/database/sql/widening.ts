@@ -105,7 +105,12 @@ function widerType(
   field: Field | undefined,
   json: string,
 ): FieldType | undefined {
-  const declared = field && [narrowed(field).type, field.type].map((it) => widen(current, it));
+  // A database converts between a time with a zone and one without.
+  const inZone = (type: FieldType): FieldType =>
+    type.kind === "timestamp" && current.kind === "timestamp"
+      ? { ...type, hasZone: current.hasZone }
+      : type;
+  const declared = field && [narrowed(field), field].map((it) => widen(current, inZone(it.type)));
   return [...declared ?? [], ...guessesFor(current, json)].find((type) =>
     type !== undefined && !isSameType(type, current) && (fitOf(type)?.(json) ?? "exact") === "exact"
   );

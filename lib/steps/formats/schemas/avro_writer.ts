@@ -50,10 +50,19 @@ function compile(type: AvroType, known: Known): Write {
       return (json, output) => output.byte(Number(toBoolean(json)));
     case "integer": {
       const { bits, time } = type;
-      const toInteger = valueParser({ kind: "integer", bits, isSigned: true });
-      if (time === undefined) return (json, output) => output.zigzag(toInteger(json));
+      if (time === undefined) {
+        const toInteger = valueParser({ kind: "integer", bits, isSigned: true });
+        return (json, output) => output.zigzag(toInteger(json));
+      }
       const toCount = type.isTimeOfDay ? timeOfDayParser(time) : valueParser(time);
-      return (json, output) => output.zigzag(toInteger(`${toCount(json)}`));
+      const end = 2 ** (bits - 1);
+      return (json, output) => {
+        const count = toCount(json);
+        if (count < -end || count >= end) {
+          fail(json, `a ${time.kind} whose ${bits} bits do not reach it`);
+        }
+        output.zigzag(count);
+      };
     }
     case "float": {
       const toFloat = valueParser(type);
