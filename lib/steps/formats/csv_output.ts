@@ -34,7 +34,7 @@ type Fields = { readonly names: readonly string[]; readonly values: readonly str
 
 /** The characters that OWASP lists, also in their full-width forms. */
 const FORMULA = /^(?:[\t\r]|\s*[-=+@＝＋－＠])/;
-const NUMBER = /^[-+]?\d+(?:[.,]\d+)*(?:[eE][-+]?\d+)?$/;
+const NUMBER = /^(?:[-+]?\d+(?:[.,]\d+)*(?:[eE][-+]?\d+)?|-Infinity)$/;
 /** A spreadsheet may split at another delimiter than the file's, and find a formula behind it. */
 const NEEDS_QUOTES = /["\r\n,;\t]|^ | $/;
 

@@ -147,7 +147,11 @@ export function normalize(text: Cell, type: FieldType): Cell {
         .replace(/(\.\d*?)0*$/, "$1").replace(/\.$/, "");
     case "json":
     case "list":
-      return JSON.stringify(JSON.parse(text));
+      return JSON.stringify(
+        JSON.parse(text),
+        (_, value) =>
+          value?.constructor === Object ? Object.fromEntries(Object.entries(value).sort()) : value,
+      );
     default:
       return text;
   }
