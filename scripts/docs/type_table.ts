@@ -12,9 +12,9 @@ export type TypeRow = {
   readonly type: FieldType;
   readonly name: string;
   readonly example: string;
-  readonly postgres: string;
-  readonly mysql: string;
-  readonly sqlite: string;
+  readonly inPostgres: string;
+  readonly inMysql: string;
+  readonly inSqlite: string;
   /** A schema, as JSON would be parsed. */
   readonly avro: unknown;
   /** No sink derives a Protobuf schema. This type has the values. */
@@ -57,9 +57,9 @@ export const TYPE_ROWS: readonly TypeRow[] = DECLARATIONS.map(([type, example, p
   type,
   name: typeName(type),
   example,
-  postgres: postgresTypeOf(type),
-  mysql: mysqlTypeOf(type),
-  sqlite: sqliteTypeOf(type),
+  inPostgres: postgresTypeOf(type),
+  inMysql: mysqlTypeOf(type),
+  inSqlite: sqliteTypeOf(type),
   avro: JSON.parse(extendAvro(undefined, "null", type, "value")),
   protobuf,
 }));

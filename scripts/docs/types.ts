@@ -16,8 +16,8 @@ type AvroSchema = string | readonly AvroSchema[] | {
 
 /** Returns the page with the current table. */
 export function updateTypesPage(page: string): string {
-  const rows = TYPE_ROWS.map(({ name, example, postgres, mysql, sqlite, avro, protobuf }) =>
-    [name, example, shorten(postgres), mysql, sqlite, avroName(avro as AvroSchema), protobuf]
+  const rows = TYPE_ROWS.map(({ name, example, inPostgres, inMysql, inSqlite, avro, protobuf }) =>
+    [name, example, shorten(inPostgres), inMysql, inSqlite, avroName(avro as AvroSchema), protobuf]
       .map((text) => text === "" ? "no type" : `\`${text}\``)
   );
   const head = [

@@ -94,6 +94,45 @@ open('damaged.parquet', 'wb').write(data)`,
       },
     );
 
+    await t.step("Spark's INT96, an interval, a variant and small row groups", async () => {
+      await python(
+        folder,
+        `${IMPORTS}import datetime
+far = pa.table({'t': [datetime.datetime(9999, 12, 31, 23, 59, 59, 999999)]})
+pq.write_table(far, 'int96.parquet', use_deprecated_int96_timestamps=True)
+duckdb.sql("copy (select interval '1 month 2 days 3.5 seconds' as i) to 'interval.parquet'")
+duckdb.sql("copy (select {'a': 1}::variant as v) to 'variant.parquet'")
+pq.write_table(pa.table({'id': range(500)}), 'small.parquet', row_group_size=1)`,
+      );
+      await job("source: { file: int96.parquet }, sink: { file: far.parquet }");
+      assert.deepEqual((await read("far.parquet")).payloads, [
+        '{"t":"9999-12-31T23:59:59.999999"}',
+      ]);
+      assert.deepEqual((await read("interval.parquet")).payloads, ['{"i":"P1M2DT3.5S"}']);
+      await assert.rejects(read("variant.parquet"), /column v has the type VARIANT/);
+      const small = await read("small.parquet");
+      assert.deepEqual(small.payloads, Array.from({ length: 500 }, (_, id) => `{"id":${id}}`));
+      assert.deepEqual(
+        (await read("small.parquet", small.resumeAfter(249))).payloads,
+        small.payloads.slice(250),
+      );
+    });
+
+    await t.step("a job prints each count of changed values once, with its total", async () => {
+      await Deno.writeTextFile(
+        join(folder, "phones.jsonl"),
+        '{"phone":"+49 30 1234"}\n'.repeat(30_000),
+      );
+      await writeManifest(
+        folder,
+        "source: { file: phones.jsonl }, sink: { file: { path: phones.csv, format: csv } }",
+      );
+      const { err } = await once(folder);
+      assert.deepEqual(err.match(/\d+ values? w.* column "phone"/g), [
+        `30000 values were given a leading ' in column "phone"`,
+      ]);
+    });
+
     await t.step("a footer beyond the limit is refused without reading it", async () => {
       const bytes = Buffer.alloc(17 << 20, "PAR1\x15", "latin1");
       bytes.writeUint32LE(bytes.length - 12, bytes.length - 8);

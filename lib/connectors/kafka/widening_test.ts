@@ -135,7 +135,7 @@ Deno.test("a schema of the user rounds with a warning that names field and count
     await sink.write(undefined, '{"v":0.123456789012}', '{"junk":1}');
     assert.match(
       sink.status.warnings.join(),
-      /t-value has rounded the field v in 2 of the records/,
+      /2 values were rounded in the field v by the schema of t-value/,
     );
   }
 });

@@ -5,7 +5,13 @@ export type FieldType =
   /** A number with all its digits. */
   | { readonly kind: "integer"; readonly bits: 8 | 16 | 32 | 64; readonly isSigned: boolean }
   /** A number with all its digits, or as a float that is not finite. Without `precision`, any number. */
-  | { readonly kind: "decimal"; readonly precision?: number; readonly scale?: number }
+  | {
+    readonly kind: "decimal";
+    readonly precision?: number;
+    readonly scale?: number;
+    /** For a number of JSON: a format without such a decimal starts with this type, and widens it by the values. */
+    readonly start?: "integer" | "float";
+  }
   /** A number, `"NaN"`, `"Infinity"` or `"-Infinity"`. */
   | { readonly kind: "float"; readonly bits: 32 | 64 }
   /** Also the text of a type that has no case here. */

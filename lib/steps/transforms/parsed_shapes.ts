@@ -9,7 +9,7 @@ import {
 } from "../../model/record/mod.ts";
 
 export const PARSED_TYPES = {
-  number: { kind: "decimal" },
+  number: { kind: "decimal", start: "integer" },
   boolean: { kind: "boolean" },
   text: { kind: "string" },
   date: { kind: "date" },

@@ -148,19 +148,19 @@ Deno.test("every type goes from every source to every sink", async (t) => {
     await t.step("new columns have the types that the manual lists", async () => {
       const columns = await sql`select format_type(atttypid, atttypmod) from pg_attribute
         where attrelid = 'from_parquet'::regclass and attnum > 1 order by attnum`.values();
-      assert.deepEqual(columns.flat(), TYPE_ROWS.map((it) => it.postgres));
+      assert.deepEqual(columns.flat(), TYPE_ROWS.map((it) => it.inPostgres));
       const inMysql = await mysql.run(`select column_type from information_schema.columns
         where table_name = 'from_parquet' and ordinal_position > 1 order by ordinal_position`);
       // MariaDB shows the width of an integer, and has text for JSON.
       const plain = (type: string) =>
         type.replace(/(?<!tiny)int\(\d+\)/, "int").replace("json", "longtext");
-      assert.deepEqual(inMysql.map(plain), TYPE_ROWS.map((it) => plain(it.mysql)));
+      assert.deepEqual(inMysql.map(plain), TYPE_ROWS.map((it) => plain(it.inMysql)));
       const { DatabaseSync } = await import("node:sqlite");
       using database = new DatabaseSync(join(folder, "parquet.db"));
       const inSqlite = database.prepare(
         "select lower(type) as type from pragma_table_info('t') where cid > 0",
       ).all();
-      assert.deepEqual(inSqlite.map(({ type }) => type), TYPE_ROWS.map((it) => it.sqlite));
+      assert.deepEqual(inSqlite.map(({ type }) => type), TYPE_ROWS.map((it) => it.inSqlite));
     });
   });
 });
@@ -177,7 +177,9 @@ function createTable(dialect: "postgres" | "mysql", rows: readonly Cell[][]): st
     }
     return type.kind === "bytes" ? `x'${text.slice(2)}'` : `'${text.replaceAll("\\", "\\\\")}'`;
   };
-  const columns = TYPE_ROWS.map((row, i) => `${NAMES[i]} ${row[dialect]}`);
+  const columns = TYPE_ROWS.map((row, i) =>
+    `${NAMES[i]} ${dialect === "mysql" ? row.inMysql : row.inPostgres}`
+  );
   const options = dialect === "mysql" ? "character set utf8mb4" : "";
   return `create table source (id int primary key, ${columns}) ${options};
     insert into source values ${rows.map((row, id) => `(${id}, ${row.map(literalOf)})`)}`;
@@ -212,7 +214,7 @@ async function consume(broker: string, topic: string, count: number): Promise<st
   const found: string[] = [];
   try {
     const options = {
-      topics: [topic],
+      topics: [topic] as string[],
       mode: "earliest",
       autocommit: false,
       maxWaitTime: 50,

@@ -103,8 +103,8 @@ function checkComplete(record: StepRecord, json: string, type: FieldType): void 
   const { shape } = record;
   if (!shape || type.kind !== "object" || record.metadata.get("op") !== "update") return;
   const present = new Set(membersOf(json)?.map(({ key }) => key));
-  const absent = shape.fields.find(({ name }) =>
-    !present.has(name) && type.fields.some((it) => it.name === name)
+  const absent = shape.fields.find(({ name, isDerived }) =>
+    !isDerived && !present.has(name) && type.fields.some((it) => it.name === name)
   );
   if (absent === undefined) return;
   throw new ValueError(
@@ -137,6 +137,9 @@ function checked(json: string): string {
 }
 
 function typeOf(shape: Shape | undefined, names?: readonly string[]): FieldType | undefined {
-  const fields = shape?.fields.filter(({ name }) => names?.includes(name) ?? true);
+  // A parsed number gets the type of its value.
+  const fields = shape?.fields.filter(({ name, type }) =>
+    (names?.includes(name) ?? true) && !(type.kind === "decimal" && type.start === "integer")
+  );
   return fields && { kind: "object", fields };
 }

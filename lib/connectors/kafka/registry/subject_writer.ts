@@ -1,6 +1,7 @@
 /** Encodes values by the schema of one subject, and registers schemas where it may. */
 import type { Buffer } from "node:buffer";
 import type { Millis } from "../../../base/mod.ts";
+import { shortValue } from "../../../steps/changed_values.ts";
 import { RecordError, type Shape } from "../../../model/record/mod.ts";
 import { inSlices, type Work } from "../../../steps/in_slices.ts";
 import {
@@ -56,7 +57,6 @@ type Attempt = { readonly encoded: Encoded[]; readonly rounded: Rounded[] };
 export class SubjectWriter {
   #current: Current | undefined;
   #checkedAt: Millis = -Infinity;
-  readonly #roundedCounts = new Map<string, number>();
 
   constructor(
     private readonly client: RegistryClient,
@@ -153,13 +153,9 @@ export class SubjectWriter {
   #accept({ encoded, rounded }: Attempt): Encoded[] {
     const { name } = this.subject;
     for (const [field, own] of Map.groupBy(rounded, nameOf)) {
-      const count = (this.#roundedCounts.get(field) ?? 0) + own.length;
-      this.#roundedCounts.set(field, count);
-      this.context.status.setWarning(
-        `rounded ${name} ${field}`,
-        `the schema of ${name} has rounded ${field} in ${count} of the records, such as ` +
-          `${own[0]?.json.slice(0, 60)}; give it a wider type there`,
-      );
+      const change = `rounded in ${field} by the schema of ${name}, such as ` +
+        `${shortValue(own[0]?.json ?? "")}; give it a wider type there`;
+      this.context.status.addChanged(`rounded ${name} ${field}`, own.length, change);
     }
     return encoded;
   }

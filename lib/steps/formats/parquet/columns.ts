@@ -104,7 +104,7 @@ export class Columns {
       if (field.isDerived) derived.set(name, field);
       if (field.isDerived && column === undefined) continue;
       const wide = column === undefined || column === ONLY_NULL
-        ? this.#columnFor(field)
+        ? this.#columnOf(field.type, name)
         : this.#withType(column, field.type, name);
       if (wide === undefined) conflicts.push(field);
       else fields.set(name, wide);
@@ -133,12 +133,6 @@ export class Columns {
       fields.set(name, wide);
     }
     return { kind: "object", fields };
-  }
-
-  #columnFor({ name, type, isDerived, native }: Field): Column {
-    // Text that was parsed as a number has the type that the same number would have in JSON.
-    const isParsed = isDerived && !native && type.kind === "decimal" && !type.precision;
-    return isParsed && !this.options.declared.has(name) ? NO_NUMBERS : this.#columnOf(type, name);
   }
 
   #columnOf(given: FieldType | undefined, path: string): Column {
@@ -171,7 +165,7 @@ export class Columns {
       const inner = join(path, name);
       const before = (fields ?? struct.fields).get(name);
       const field = before === undefined ? derived?.get(name) : undefined;
-      const start = before ?? (field ? this.#columnFor(field) : this.#columnOf(undefined, inner));
+      const start = before ?? this.#columnOf(field?.type, inner);
       const after = this.#withValue(start, values[i] as string, inner, depth);
       if (after !== before) (fields ??= new Map(struct.fields)).set(name, after);
     }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { systemClock } from "../../../base/system.ts";
-import { RecordError } from "../../../model/record/mod.ts";
+import { type FieldType, RecordError } from "../../../model/record/mod.ts";
 import { parseType, typeName } from "../../../model/values/mod.ts";
 import { OutputNotices } from "../../changed_values.ts";
 import { typedRecord } from "../../fixtures_test.ts";
@@ -11,7 +11,10 @@ import { openParquet } from "./read.ts";
 import { ParquetEncoder } from "./write.ts";
 
 /** Writes values of the field `v` with their types into one file, and reads it. */
-async function oneFile(given: readonly (readonly [json: string, type?: string])[], options = {}) {
+async function oneFile(
+  given: readonly (readonly [json: string, type?: string | FieldType])[],
+  options = {},
+) {
   const notices = new OutputNotices();
   const records = given.map(([json, v]) =>
     typedRecord(json[0] === "{" ? json : `{"v":${json}}`, v ? { v } : undefined)
@@ -82,6 +85,17 @@ Deno.test("parquet: a value of another kind is refused, not converted", async ()
   );
   const both = ['"9999-12-31T00:00:00Z"', '"2026-03-01T00:00:00.123456789Z"'];
   assert.match((await oneFile(both.map((it) => [it, "timestamp(9)"])))[2]!, /^v is "2026/);
+});
+
+Deno.test("parquet: a number of JSON Schema is a double, unless that loses digits", async () => {
+  const type = { kind: "decimal", start: "float" } as const;
+  const of = (...values: string[]) => oneFile(values.map((it) => [it, type]));
+  assert.deepEqual(await of("10"), ["double", "10"]);
+  assert.deepEqual(await of("1234567.5", "5.551115123125783e-17"), [
+    "double",
+    "1234567.5 5.551115123125783e-17",
+  ]);
+  assert.deepEqual(await of("9007199254740993"), ["decimal(38,9)", "9007199254740993.000000000"]);
 });
 
 Deno.test("parquet: a zero keeps its sign", async () => {

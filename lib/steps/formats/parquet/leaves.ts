@@ -33,7 +33,8 @@ const isRoundedTo = {
 export function leafOf(given: ScalarType, origin: Typed["origin"], isForSpark: boolean): Leaf {
   const type = storedType(given, isForSpark);
   if (type.kind === "decimal") {
-    const { precision, scale = 0 } = type;
+    const { precision, scale = 0, start } = type;
+    if (start !== undefined) return { ...NO_NUMBERS, areIntegers: start === "integer" };
     if (precision === undefined || scale < 0 || scale > precision) return NO_DECIMALS;
   }
   const isCounted = origin === "source" && (type.kind === "integer" || type.kind === "decimal");

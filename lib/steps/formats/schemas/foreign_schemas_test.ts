@@ -108,7 +108,7 @@ Deno.test("the bounds of JSON Schema's draft 4 are checked", () => {
   assert.throws(() => write(codec, '{"n":10}'), /the field n must be <= 9/);
 });
 
-Deno.test("a number of JSON Schema is a double, unless its schema says that it is a decimal", () => {
+Deno.test("a number of JSON Schema starts as a double, unless its schema says that it is a decimal", () => {
   const title = "org.apache.kafka.connect.data.Decimal";
   const properties = {
     plain: { type: "number" },
@@ -116,7 +116,7 @@ Deno.test("a number of JSON Schema is a double, unless its schema says that it i
     connect: { oneOf: [{ type: "null" }, { type: "number", title }] },
   };
   assert.deepEqual(typesOf(jsonSchema({ properties })), [
-    { kind: "float", bits: 64 },
+    { kind: "decimal", start: "float" },
     { kind: "decimal" },
     { kind: "decimal" },
   ]);

@@ -20,7 +20,7 @@ type Schema = {
 
 const SCALARS: Readonly<Record<string, FieldType>> = {
   integer: { kind: "integer", bits: 64, isSigned: true },
-  number: { kind: "float", bits: 64 },
+  number: { kind: "decimal", start: "float" },
   string: { kind: "string" },
   boolean: { kind: "boolean" },
 };
