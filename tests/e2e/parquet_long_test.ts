@@ -118,6 +118,21 @@ pq.write_table(pa.table({'id': range(500)}), 'small.parquet', row_group_size=1)`
       );
     });
 
+    await t.step(
+      "parsed fields have their types, in one file also if some records lack them",
+      async () => {
+        const lines = '{"id":1,"day":"04.03.2026","n":"10"}\n{"id":2,"n":"10.5"}\n';
+        await Deno.writeTextFile(join(folder, "text.jsonl"), lines);
+        await job(`source: { file: text.jsonl }, sink: { file: parsed/a.parquet },
+        steps: [{ parse: { day: { date: "%d.%m.%Y" }, n: number } }]`);
+        const printed = await python(
+          folder,
+          `${IMPORTS}print(duckdb.sql("select count(distinct filename), sum(n), typeof(max(day)) from 'parsed/*'").fetchall())`,
+        );
+        assert.equal(printed, "[(1, 20.5, 'DATE')]");
+      },
+    );
+
     await t.step("a job prints each count of changed values once, with its total", async () => {
       await Deno.writeTextFile(
         join(folder, "phones.jsonl"),

@@ -19,9 +19,11 @@ import { isTombstone, NO_ROW, warnOfTombstone } from "../tombstone.ts";
 /** Undefined if the payload cannot be a line. */
 type ToLine = (payload: Uint8Array) => Uint8Array | undefined;
 
-const typesOf = cachedByShape(({ fields }) =>
-  hash("sha256", JSON.stringify(fields.map(({ name, type }) => [name, type])), "base64")
-);
+/** Of the source. What a transform has typed can differ from record to record, and widens its column. */
+const typesOf = cachedByShape(({ fields }) => {
+  const types = fields.filter(({ isDerived }) => !isDerived).map(({ name, type }) => [name, type]);
+  return types.length === 0 ? "" : `${hash("sha256", JSON.stringify(types), "base64")}\0`;
+});
 
 export class Encoders {
   readonly #notices = new OutputNotices();
@@ -56,7 +58,7 @@ export class Encoders {
     // The query of a log of changes skips the files of earlier definitions.
     const keepsTypes = this.output.isBinary && (partitionBy === undefined || changes);
     const shape = keepsTypes ? record?.shape : undefined;
-    return shape === undefined ? target : `${typesOf(shape)}\0${target}`;
+    return shape === undefined ? target : typesOf(shape) + target;
   }
 
   /** The partitions of a data set share their columns. */
