@@ -127,7 +127,7 @@ pq.write_table(pa.table({'id': range(500)}), 'small.parquet', row_group_size=1)`
         steps: [{ parse: { day: { date: "%d.%m.%Y" }, n: number } }]`);
         const printed = await python(
           folder,
-          `${IMPORTS}print(duckdb.sql("select count(distinct filename), sum(n), typeof(max(day)) from 'parsed/*'").fetchall())`,
+          `${IMPORTS}print(duckdb.sql("select count(distinct filename), sum(n), typeof(max(day)) from 'parsed/*.parquet'").fetchall())`,
         );
         assert.equal(printed, "[(1, 20.5, 'DATE')]");
       },

@@ -1,6 +1,6 @@
 /** From a column to JSON. The text of a value is the same in a `select` and in the binary log. */
 import { isJson, quoteString } from "../../model/record/mod.ts";
-import { floatText } from "../../model/values/mod.ts";
+import { floatText, nearestFloat } from "../../model/values/mod.ts";
 import type { DatabaseTraits, ToJson } from "../../steps/database/changes/row_format.ts";
 import type { MysqlType } from "./types.ts";
 
@@ -26,9 +26,11 @@ export function converterOf({ family }: MysqlType): ToJson {
       // `zerofill` adds zeros.
       return (text) => text[0] === "0" ? text.replace(/^0+(?=\d)/, "") : text;
     case "float":
-      return (text) => floatText(Math.fround(Number(text)), 32);
-    case "double":
-      return (text) => floatText(Number(text), 64);
+    case "double": {
+      const bits = family === "float" ? 32 : 64;
+      // Not every server keeps the sign of a zero, and `verify` must find them equal.
+      return (text) => floatText(nearestFloat(text, bits) || 0, bits);
+    }
     case "date":
       return (text) => `"${text}"`;
     case "time":

@@ -155,7 +155,7 @@ function toFloat(text: string, { family, scale }: Target): string | undefined {
   const value = parseFloatOf(text, bits);
   if (value === undefined || !isExactFloat(text, bits)) return undefined;
   if (scale !== undefined && toDecimal(text, scale) === undefined) return undefined;
-  return Object.is(value, -0) ? "-0" : `${value}`;
+  return `${value}`;
 }
 
 /** In UTC, as the session is. A day that does not exist, such as 0000-00-00, is left to the server. */

@@ -67,6 +67,7 @@ export function valuesOf(column: PostgresColumn): ColumnValues {
   const hasLength = /^(varchar|bpchar)$/.test(baseType) && modifier >= 0 && !isArray;
   return {
     type: item && isArray ? { kind: "list", items: item } : item,
+    isSpecial: /^(money|timetz|interval)$/.test(baseType),
     maxChars: hasLength ? modifier - 4 : undefined,
     // `char` ignores spaces at the end.
     rounds: item?.kind !== "integer" && baseType !== "bpchar",

@@ -138,7 +138,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     if (fit === undefined || isKnownToFit(field, values)) return undefined;
     // A mirror follows the definition of its source.
     const isMirrored = row.shape?.table !== undefined && field !== undefined && !field.isDerived;
-    const mayWiden = this.creates && !isMirrored && table.isCreated(column);
+    const mayWiden = this.creates && !isMirrored && !values.isSpecial && table.isCreated(column);
     if (!mayWiden && !values.rounds) return undefined;
     const change = values.maxChars === undefined ? "rounded" : "cut";
     return (json) => {

@@ -28,6 +28,8 @@ export type Alteration =
 export type ColumnValues = {
   /** Of those that it stores unchanged. Undefined if it has no counterpart. */
   readonly type: FieldType | undefined;
+  /** It only has the digits of `type`, and would mean something else as a wider one. */
+  readonly isSpecial?: boolean;
   /** Of a string. */
   readonly maxChars?: number | undefined;
   /** Whether it rounds or cuts another value. Otherwise that is refused, or stored as it is. */

@@ -210,6 +210,13 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
     ]);
   });
 
+  await t.step("a created interval does not become a time of day", async () => {
+    await reset("id int primary key, c interval(0)");
+    await run("comment on column v.c is 'Created for the field c'");
+    const { warnings } = await write({ create: true }, [['{"id":1,"c":"00:00:01.5"}']]);
+    assert.match(warnings.join(), /^1 value was rounded to interval\(0\)/);
+  });
+
   await t.step("a column that a view uses goes on rounding, with warnings", async () => {
     await reset();
     await write({ create: true }, [['{"id":1,"p":1.25}', { id: "int32", p: "decimal(9,2)" }]]);
