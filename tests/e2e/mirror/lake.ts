@@ -65,7 +65,7 @@ export class TestLake {
   /** Waits until the query gives the rows and columns of the source's table. */
   async equal(table: string, key: readonly string[]): Promise<void> {
     const { mirror: { from, mirrors }, id } = this;
-    const query = queryFor(await Deno.readTextFile(RECIPES), `${id}/public/${table}`, key);
+    const query = await queryFor(`${id}/public/${table}`, key);
     const columns = await from(
       `select attname, attndims > 0 or format_type(atttypid, null) like '%[]' from pg_attribute
        where attrelid = '${table}'::regclass and attnum > 0 and not attisdropped order by attnum`,
@@ -92,7 +92,8 @@ export class TestLake {
 }
 
 /** Of the recipe; for a table without a key, with the last statement as the manual describes it. */
-function queryFor(page: string, folder: string, key: readonly string[]): string {
+export async function queryFor(folder: string, key: readonly string[]): Promise<string> {
+  const page = await Deno.readTextFile(RECIPES);
   const [, recipe = ""] = /```sql\n([^`]*_unchanged[^`]*)```/.exec(page) ?? [];
   const query = recipe.replace("s3://lake/public/orders", folder);
   if (key.length > 0) return query.replace("group by id", `group by ${key}`);

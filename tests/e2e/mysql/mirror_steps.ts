@@ -12,6 +12,7 @@ import { TestPostgres } from "../../support/postgres/start.ts";
 import { until } from "../../support/until.ts";
 import { waitForEndOfRead } from "../mirror/cases.ts";
 import { openChanges } from "./changes_steps.ts";
+import { checkLake } from "./lake_steps.ts";
 import { runSeeded } from "./seeded_steps.ts";
 import { createHardRow, hardValues } from "./values.ts";
 
@@ -276,6 +277,7 @@ const CASES: Record<string, Case> = {
       c17: "0000-00-00",
     });
   }],
+  "a job keeps a lake through a migration, and waits for no file": ["mysql", "mysql", checkLake],
   "once writes Parquet with the types of the table": ["mysql", "mysql", async (m) => {
     await createHardRow(m.from, "t", portableValues(m));
     await withTempDir(async (folder) => {
