@@ -132,6 +132,13 @@ Deno.test("a value that no folder can have is a dead letter", () =>
     }
   }));
 
+Deno.test("a field of partitionBy that no record has is reported", () =>
+  withFolder(async (folder) => {
+    const options = { path: "x.jsonl", partitionBy: ["contry"] };
+    const { warnings } = await write(folder, options, recordsOf({ country: "DE" }));
+    assert.match(warnings, /contry was in no record.*country/);
+  }));
+
 Deno.test("partitions share their types, also those of a template", () =>
   withFolder(async (folder) => {
     const records = recordsOf({ k: "a", price: 10 }, { k: "b", price: 10.5 }, {

@@ -222,7 +222,7 @@ Deno.test("s3 source: all keys decide the types of partitions, also after a rest
     '{"id":3,"a":2,"zip":"01067"}',
   ]);
   assert.deepEqual((await read(s3, records[0], { partitions: true })).payloads, payloads.slice(1));
-  assert.match((await read(s3)).warnings.join(), /lack a, zip.*partitions: true/);
+  assert.match((await read(s3)).warnings.join(), /lack a, zip.*a=1.*partitions: true/);
 });
 
 Deno.test("s3 source: unfinished work is read only if match names it, and a table is named", async () => {

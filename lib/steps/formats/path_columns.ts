@@ -39,6 +39,7 @@ const STORED_TYPES = z.record(
 export class PathColumns {
   /** By column: the type that all its values so far have. */
   readonly #inferred = new Map<string, FieldType>();
+  #hasWarned = false;
 
   /** `isOn`: the option. Undefined warns of the columns. */
   constructor(private readonly isOn: boolean | undefined, private readonly status: StepStatus) {}
@@ -69,9 +70,10 @@ export class PathColumns {
   }
 
   #warn(path: string, names: readonly string[], records: SourceRecords): SourceRecords {
-    const first = records.at(0);
+    const first = this.#hasWarned ? undefined : records.at(0);
     const lacked = first === undefined || first.error ? [] : lackedBy(first.payload, names);
     if (lacked.length === 0) return records;
+    this.#hasWarned = true;
     this.status.setWarning(
       "partitions",
       `the records lack ${lacked.join(", ")}, which only the path has, as in ${

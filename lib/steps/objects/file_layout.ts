@@ -64,7 +64,7 @@ export class FileLayout {
       if (results[i] !== undefined) continue;
       try {
         const { object } = record;
-        const partition = this.#folders?.takeFrom(object, record.shape);
+        const partition = this.#folders?.takeFrom(object, record);
         this.#log?.addTo(object, record, this.options.partitionBy);
         this.#log?.checkTable(targetAt(i), record, status);
         records[i] = this.#rewrite(record, object);
@@ -75,6 +75,7 @@ export class FileLayout {
         results[i] = rejected(isTombstone(record) ? NO_ROW : error.message);
       }
     }
+    this.#folders?.missing.report(status);
     return {
       records: RecordList.of(records),
       results,

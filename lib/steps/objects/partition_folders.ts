@@ -5,11 +5,13 @@ import {
   type JsonObject,
   RecordError,
   type Shape,
+  type StepRecord,
   stringOf,
   withoutFields,
 } from "../../model/record/mod.ts";
 import { NULL_FOLDER, toFolder } from "../formats/hive_paths.ts";
 import type { OutputOptions } from "../formats/output.ts";
+import { MissingFields } from "../missing_fields.ts";
 
 export type Partition = {
   /** Such as `country=DE/year=2025/`. */
@@ -26,6 +28,7 @@ const [STRING, BOOLEAN, INTEGER, NUMBER] = ([
 ] satisfies FieldType[]).map((type) => JSON.stringify(type));
 
 export class PartitionFolders {
+  readonly missing: MissingFields = new MissingFields();
   readonly shapeInFile: (shape: Shape) => Shape;
   /** As JSON, in the order of `names`. */
   readonly #declared: readonly (string | undefined)[];
@@ -40,14 +43,15 @@ export class PartitionFolders {
     );
   }
 
-  /** Removes the fields from `object`. Throws RecordError. */
-  takeFrom(object: JsonObject, shape: Shape | undefined): Partition {
+  /** Removes the fields from `object`, which is that of `record`. Throws RecordError. */
+  takeFrom(object: JsonObject, record: StepRecord): Partition {
+    const { shape } = record;
     const known = shape && this.#typesIn(shape);
     let folders = "";
     let types = "";
     for (const [i, name] of this.names.entries()) {
       const json = object.get(name)?.trim() ?? "null";
-      object.edit(name, () => undefined);
+      this.missing.note(name, object.edit(name, () => undefined), record);
       folders += toFolder(name, textOf(name, json));
       const type = this.#declared[i] ?? known?.[i] ?? typeOf(json);
       if (type !== undefined) types += `,"${name}":${type}`;
