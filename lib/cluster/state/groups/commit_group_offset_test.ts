@@ -95,6 +95,16 @@ Deno.test("a member commits a partition only from its assignment to its release"
   assert.deepEqual([commitAs("a", 900n), commitAs("b", 12n)], ["aborted", "ok"]);
 });
 
+Deno.test("a commit with half of the fence is aborted, and names the missing field", () => {
+  const { replica, generation } = groupOfTwo(5);
+  const errorOf = (fence: Partial<CommitGroupOffset>) => {
+    const { outcome } = replica.apply(commit(5n, fence));
+    return outcome.ok ? "" : `${outcome.code}: ${outcome.message}`;
+  };
+  assert.match(errorOf({ serviceId: "a" }), /^aborted: generation is missing; .* together/);
+  assert.match(errorOf({ generation: BigInt(generation) }), /^aborted: service_id is missing; /);
+});
+
 Deno.test("a commit in the log of 0.4.0 is applied as that release has applied it", () => {
   assert.equal(groupOfTwo(4).commitAs("b", 900n), "ok");
 });

@@ -194,6 +194,16 @@ export function checkGroupFence(
   serviceId: string,
   generation: bigint,
 ): CommandRefusal | undefined {
+  if (serviceId === "" || generation === 0n) {
+    return refuse(
+      "aborted",
+      `${
+        serviceId === "" ? "service_id" : "generation"
+      } is missing; service_id and generation go ` +
+        "together: send the member's id and the generation from its last JoinGroup or Heartbeat " +
+        "response, or neither for a commit without fencing",
+    );
+  }
   const group = groups.get(groupId);
   if (group === undefined || getMember(group, serviceId) === undefined) {
     return { ...notMember(groupId, serviceId), code: "aborted" };
