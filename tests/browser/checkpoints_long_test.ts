@@ -26,6 +26,18 @@ testInBrowser(
       await page.getByRole("button", { name: `Delete the checkpoint of ${service_id}` }).click();
       await page.getByRole("button", { name: "Delete checkpoint", exact: true }).click();
       await page.getByText("No service has saved a checkpoint.").waitFor();
+
+      const reversing = { service_id: "a\u202eb", checkpoint_id: "c\u2066d" };
+      await node.call(PROTOS.checkpoint.SaveCheckpoint, reversing);
+      await page.getByText("a\\u202eb").waitFor();
+      assert.doesNotMatch(await page.content(), /\p{Bidi_Control}/u);
+
+      await node.call(PROTOS.checkpoint.CommitOffset, { source_id: "other", offset: 1 });
+      await page.getByRole("table", { name: "Offsets" }).waitFor();
+      await page.getByRole("searchbox", { name: "Pipeline or id" }).fill("shop");
+      await page.getByText("No offset matches “shop”.").waitFor();
+      await page.getByText("No checkpoint matches “shop”.").waitFor();
+      await page.getByRole("table", { name: "Watermarks" }).waitFor();
       assert.deepEqual(errors, []);
     }),
 );

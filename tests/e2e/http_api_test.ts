@@ -163,6 +163,7 @@ Deno.test("an operator does everything with the HTTP API, as its document descri
 
       await api.call("POST /api/pipelines/{id}/disable", { id: "orders" });
       const { offsets: [offset] } = await api.call("GET /api/offsets", {});
+      assert.deepEqual((await api.call("GET /api/offsets", { name: "none" })).offsets, []);
       assert.ok(offset);
       const { source_id } = offset;
       await until("all records are finished", async () => {

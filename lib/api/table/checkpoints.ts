@@ -11,7 +11,7 @@ const CHECKPOINT_READERS = [...READERS, "source", "worker"] as const;
 const SHOWN_OFFSETS = 3;
 
 const selection = () =>
-  z.object({ name: z.string().optional().describe("An id, or a pipeline for its steps"), ...page });
+  z.object({ name: z.string().optional().describe("An id, or a pipeline"), ...page });
 const service = () => z.object({ service_id: z.string() });
 const checkpoint = () =>
   service().extend({
@@ -126,6 +126,11 @@ export const CHECKPOINT_OPERATIONS = [
     },
   }),
 ] as const;
+
+/** Whether `id` is `name`, or that of a step of the pipeline `name`. "" selects all. */
+export function isUnderName(id: string, name: string): boolean {
+  return name === "" || id === name || id.startsWith(`${name}/`);
+}
 
 export function checkpointNotFound(serviceId: string): ConveyorError {
   return new ConveyorError("not_found", `service ${JSON.stringify(serviceId)} has no checkpoint`);

@@ -5,7 +5,7 @@
  * Owns: the rows, and the permissions of the methods that have none.
  * Never: loads gRPC or a server, since every command reads this table at its start.
  */
-export { checkpointNotFound } from "./checkpoints.ts";
+export { checkpointNotFound, isUnderName } from "./checkpoints.ts";
 export * as fields from "./fields.ts";
 export { formatCount, formatTime } from "./format.ts";
 export type { ActionCommand, AnyOperation, ListCommand } from "./operation.ts";

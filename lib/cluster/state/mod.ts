@@ -14,6 +14,7 @@ export type { Checkpoint } from "./checkpoints/checkpoint_table.ts";
 export type * from "./checkpoints/commands.ts";
 export type { CommittedOffset } from "./checkpoints/offset_table.ts";
 export {
+  findPipelineIds,
   getPipelineCheckpoints,
   type PipelineCheckpoints,
 } from "./checkpoints/pipeline_checkpoints.ts";

@@ -1,4 +1,4 @@
-import { ConveyorError, type Revision } from "../../../base/mod.ts";
+import { ConveyorError } from "../../../base/mod.ts";
 import type { ClusterOffsets } from "../../../engine/mod.ts";
 import {
   getCheckpoint,
@@ -6,8 +6,6 @@ import {
   getPipelineCheckpoints,
   getPublicPartitions,
   getSourceWatermarks,
-  listSources,
-  type SourcePage,
 } from "../../../cluster/state/mod.ts";
 import type { CheckpointServiceDefinition } from "../../../../proto/gen/conveyor_etl/checkpoint/CheckpointService.ts";
 import type { GetCheckpointResponse } from "../../../../proto/gen/conveyor_etl/checkpoint/GetCheckpointResponse.ts";
@@ -15,7 +13,6 @@ import type { GetGroupOffsetsResponse } from "../../../../proto/gen/conveyor_etl
 import type { GetOffsetResponse } from "../../../../proto/gen/conveyor_etl/checkpoint/GetOffsetResponse.ts";
 import type { GetPipelineCheckpointsResponse } from "../../../../proto/gen/conveyor_etl/checkpoint/GetPipelineCheckpointsResponse.ts";
 import type { GetWatermarkResponse } from "../../../../proto/gen/conveyor_etl/checkpoint/GetWatermarkResponse.ts";
-import type { ListSourcesResponse } from "../../../../proto/gen/conveyor_etl/checkpoint/ListSourcesResponse.ts";
 import type { SaveCheckpointResponse } from "../../../../proto/gen/conveyor_etl/checkpoint/SaveCheckpointResponse.ts";
 import type { WatermarkResponse } from "../../../../proto/gen/conveyor_etl/checkpoint/WatermarkResponse.ts";
 import * as requests from "./requests.ts";
@@ -80,15 +77,6 @@ function addOffsets(
   methods.unary(service.DeleteOffsets, async (request, call) => {
     const { sourceId, partition } = requests.parsePartitionQuery(request);
     return { deleted: await offsets.deleteOffsets(sourceId, partition, call) };
-  });
-
-  methods.unary(service.ListSources, async (request, call): Promise<ListSourcesResponse> => {
-    const query = requests.parseSourcesQuery(request);
-    const [{ sourceIds, next }, revision] = await plane.read(
-      (state, revision): [SourcePage, Revision] => [listSources(state, query), revision],
-      call.readOptions(),
-    );
-    return { source_ids: [...sourceIds], next, revision };
   });
 }
 

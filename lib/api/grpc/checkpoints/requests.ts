@@ -48,7 +48,7 @@ export function parseCommitOffset(request: CommitOffsetRequest__Output): CommitO
   };
 }
 
-export function parseSourcesQuery({ limit, after }: ListSourcesRequest__Output): {
+export function parseSourcesQuery({ limit, after }: Omit<ListSourcesRequest__Output, "name">): {
   readonly limit: number;
   readonly after: string;
 } {

@@ -284,7 +284,11 @@ export const ROUTES = {
   "GET /api/offsets": {
     summary: "List committed offsets by source and partition",
     roles: checkpoint.ListSources.roles,
-    input: z.object({ source_id: z.string().optional(), ...page }),
+    input: z.object({
+      source_id: z.string().optional(),
+      name: z.string().optional().describe("An id, or a pipeline; ignored with `source_id`"),
+      ...page,
+    }),
     output: z.object({ offsets: z.array(services.partitionOffset), next }),
     command: COMMANDS.listOffsets,
     isWatchable: true,

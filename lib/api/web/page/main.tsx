@@ -1,6 +1,7 @@
 import { render } from "preact";
 import { call } from "./api/client.ts";
 import { App } from "./app.tsx";
+import { escapeBidiOnRender } from "./escape_bidi.ts";
 import { report } from "./state/actions.ts";
 import { arrivalText } from "./state/other_node.ts";
 import { session } from "./state/session.ts";
@@ -17,6 +18,7 @@ if (arrival !== undefined) {
   history.replaceState(null, "", location.pathname + location.search);
 }
 
+escapeBidiOnRender();
 render(<App />, document.body);
 
 session.value = await call("GET /api/session", {}).catch(() => undefined);

@@ -57,7 +57,8 @@ async function list(
   const lists = await Promise.all(
     selections.map((name) => readAllPages((after) => readPage(name, after), (page) => page.items)),
   );
-  const items = lists.flat();
+  // Several names can select the same item.
+  const items = [...new Map(lists.flat().map((item) => [JSON.stringify(item), item])).values()];
   const rows = () => items.map((item) => Object.values(columns).map((cell) => cell(item)));
   return {
     data: { [resource]: items },

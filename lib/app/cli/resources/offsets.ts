@@ -1,6 +1,7 @@
 import { mapConcurrently } from "../../../base/concurrency.ts";
 import { CLI_LIMITS } from "../../../base/mod.ts";
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
+import { isUnderName } from "../../../api/table/mod.ts";
 import type { ClusterClient } from "../client.ts";
 import { formatTime } from "../format.ts";
 import { formatTable } from "../output.ts";
@@ -23,13 +24,8 @@ export async function getOffsets(
   client: ClusterClient,
   names: readonly string[],
 ): Promise<ResourceList> {
-  const { ListSources } = loadProtos().checkpoint;
-  const found = names.length > 0
-    ? await Promise.all(names.map((name) => findSources(client, name)))
-    : await readAllPages(
-      (after) => client.call(ListSources, { after }),
-      (page) => page.source_ids,
-    );
+  const selections = names.length === 0 ? [""] : names;
+  const found = await Promise.all(selections.map((name) => findSources(client, name)));
   const sources = [...new Set(found.flat())];
   const offsets = (await mapConcurrently(
     CLI_LIMITS.concurrentCalls,
@@ -52,12 +48,14 @@ export async function getOffsets(
   return { data: { offsets }, text };
 }
 
-/** The source `name`, and the built-in sources of the pipeline `name`. */
+/** The source `name`, and the sources of the pipeline `name`. */
 async function findSources(client: ClusterClient, name: string): Promise<string[]> {
-  const prefix = `${name}/`;
   const { ListSources } = loadProtos().checkpoint;
-  const { source_ids } = await client.call(ListSources, { after: prefix });
-  return [name, ...source_ids.filter((id) => id.startsWith(prefix))];
+  return await readAllPages(
+    (after) => client.call(ListSources, { name, after }),
+    // Nodes up to 0.4.0 ignore the name.
+    (page) => page.source_ids.filter((id) => page.name === name || isUnderName(id, name)),
+  );
 }
 
 async function offsetsOf(client: ClusterClient, source: string): Promise<PartitionOffset[]> {

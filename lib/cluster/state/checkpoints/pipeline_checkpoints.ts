@@ -10,15 +10,30 @@ export type PipelineCheckpoints = {
   readonly watermarks: ReadonlyMap<string, SourceWatermarks>;
 };
 
-/**
- * Returns the checkpoints of all services that the stages select by name, and the progress of the
- * sources: a source stage selects them by source id, or by the name of the service with that id.
- * Returns undefined for an unknown pipeline.
- */
+export type PipelineIds = {
+  readonly serviceIds: ReadonlySet<string>;
+  readonly sourceIds: ReadonlySet<string>;
+};
+
+/** Returns undefined for an unknown pipeline. */
 export function getPipelineCheckpoints(
   state: ReplicatedState,
   pipelineId: string,
 ): PipelineCheckpoints | undefined {
+  const ids = findPipelineIds(state, pipelineId);
+  if (ids === undefined) return undefined;
+  const checkpoints = findCheckpoints(state, ids.serviceIds);
+  return { checkpoints, ...findProgress(state, ids.sourceIds) };
+}
+
+/**
+ * Returns all services that the stages select by name, and the sources: a source stage selects them
+ * by source id, or by the name of the service with that id. Returns undefined for an unknown pipeline.
+ */
+export function findPipelineIds(
+  state: ReplicatedState,
+  pipelineId: string,
+): PipelineIds | undefined {
   const spec = state.pipelines.get(pipelineId)?.spec;
   if (spec === undefined) return undefined;
   const serviceIds = new Set<string>();
@@ -31,7 +46,7 @@ export function getPipelineCheckpoints(
       if (stageType === "source") sourceIds.add(serviceId);
     }
   }
-  return { checkpoints: findCheckpoints(state, serviceIds), ...findProgress(state, sourceIds) };
+  return { serviceIds, sourceIds };
 }
 
 function findCheckpoints(state: ReplicatedState, serviceIds: ReadonlySet<string>): Checkpoint[] {

@@ -25,12 +25,13 @@ export type SourcePage = {
 export function listSources(
   state: ReplicatedState,
   { limit, after }: { readonly limit: number; readonly after: string },
+  isSelected: (sourceId: string) => boolean = () => true,
 ): SourcePage {
   const sourceIds: string[] = [];
   for (const entry of state.offsets.values()) {
     // An internal source follows its public one.
     const sourceId = publicSourceOf(entry.sourceId);
-    if (sourceId <= after || sourceId === sourceIds.at(-1)) continue;
+    if (sourceId <= after || sourceId === sourceIds.at(-1) || !isSelected(sourceId)) continue;
     if (sourceIds.length === limit) return { sourceIds, next: sourceIds.at(-1) ?? "" };
     sourceIds.push(sourceId);
   }

@@ -21,7 +21,7 @@ export interface CommitGroupOffsetRequest {
   "reset"?: boolean;
   /**
    * Fencing: with service_id and generation, the commit fails unless the service owns the
-   * partition in this generation. Both are optional.
+   * partition in this generation. Set both or neither.
    */
   "service_id"?: string;
   "generation"?: number | string | Long;
@@ -42,7 +42,7 @@ export interface CommitGroupOffsetRequest__Output {
   "reset": boolean;
   /**
    * Fencing: with service_id and generation, the commit fails unless the service owns the
-   * partition in this generation. Both are optional.
+   * partition in this generation. Set both or neither.
    */
   "service_id": string;
   "generation": string;

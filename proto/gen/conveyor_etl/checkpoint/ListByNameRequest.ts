@@ -10,7 +10,8 @@ export interface ListByNameRequest {
    */
   "after"?: string;
   /**
-   * Selects this id and those that start with `NAME/`, as the steps of a pipeline do. Empty for all.
+   * Selects this id, those that start with `NAME/` as the steps of a pipeline do, and those that
+   * GetPipelineCheckpoints returns to the client for this pipeline. Empty for all.
    */
   "name"?: string;
 }
@@ -25,7 +26,8 @@ export interface ListByNameRequest__Output {
    */
   "after": string;
   /**
-   * Selects this id and those that start with `NAME/`, as the steps of a pipeline do. Empty for all.
+   * Selects this id, those that start with `NAME/` as the steps of a pipeline do, and those that
+   * GetPipelineCheckpoints returns to the client for this pipeline. Empty for all.
    */
   "name": string;
 }

@@ -9,6 +9,10 @@ export interface ListSourcesRequest {
    * `next` of the previous response.
    */
   "after"?: string;
+  /**
+   * As in ListByNameRequest.
+   */
+  "name"?: string;
 }
 
 export interface ListSourcesRequest__Output {
@@ -20,4 +24,8 @@ export interface ListSourcesRequest__Output {
    * `next` of the previous response.
    */
   "after": string;
+  /**
+   * As in ListByNameRequest.
+   */
+  "name": string;
 }

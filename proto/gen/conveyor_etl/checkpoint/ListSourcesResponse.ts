@@ -15,6 +15,10 @@ export interface ListSourcesResponse {
    * Revision of the state that the response reflects.
    */
   "revision"?: number | string | Long;
+  /**
+   * `name` of the request. Empty from nodes up to 0.4.0, which list all sources.
+   */
+  "name"?: string;
 }
 
 /**
@@ -30,4 +34,8 @@ export interface ListSourcesResponse__Output {
    * Revision of the state that the response reflects.
    */
   "revision": string;
+  /**
+   * `name` of the request. Empty from nodes up to 0.4.0, which list all sources.
+   */
+  "name": string;
 }

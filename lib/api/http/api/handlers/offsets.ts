@@ -12,10 +12,10 @@ type OffsetRoute =
   | "DELETE /api/offsets/{source_id}";
 
 export const OFFSET_HANDLERS: Handlers<OffsetRoute> = {
-  "GET /api/offsets": async ({ source_id, limit, after = "" }, { grpc }) => {
+  "GET /api/offsets": async ({ source_id, name = "", limit, after = "" }, { grpc }) => {
     const { ListSources } = loadProtos().checkpoint;
     const { source_ids, next } = source_id === undefined
-      ? await grpc.call(ListSources, { after, ...(limit !== undefined && { limit }) })
+      ? await grpc.call(ListSources, { name, after, ...(limit !== undefined && { limit }) })
       : { source_ids: [source_id], next: "" };
     const offsets = await mapConcurrently(
       CLI_LIMITS.concurrentCalls,

@@ -11,8 +11,11 @@ import { canChange } from "../../state/session.ts";
 
 const SHOWN = 200;
 
-export function CheckpointsPanel(): JSX.Element {
-  const { data, error } = useLive("GET /api/checkpoints", { limit: SHOWN });
+export function CheckpointsPanel({ name }: { readonly name: string }): JSX.Element {
+  const { data, error } = useLive("GET /api/checkpoints", {
+    name: name || undefined,
+    limit: SHOWN,
+  });
   return (
     <section class="panel" aria-labelledby="checkpoints">
       <header>
@@ -22,7 +25,13 @@ export function CheckpointsPanel(): JSX.Element {
       {data === undefined
         ? error === undefined ? <Bones count={3} /> : <p class="body">{error}</p>
         : data.checkpoints.length === 0
-        ? <p class="body muted">No service has saved a checkpoint.</p>
+        ? (
+          <p class="body muted">
+            {name === ""
+              ? "No service has saved a checkpoint."
+              : `No checkpoint matches “${name}”.`}
+          </p>
+        )
         : (
           <List
             labelledBy="checkpoints"

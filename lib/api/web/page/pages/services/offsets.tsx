@@ -11,8 +11,8 @@ import { canChange } from "../../state/session.ts";
 
 const SHOWN = 200;
 
-export function OffsetsPanel(): JSX.Element {
-  const { data, error } = useLive("GET /api/offsets", { limit: SHOWN });
+export function OffsetsPanel({ name }: { readonly name: string }): JSX.Element {
+  const { data, error } = useLive("GET /api/offsets", { name: name || undefined, limit: SHOWN });
   return (
     <section class="panel" aria-labelledby="offsets">
       <header>
@@ -22,7 +22,11 @@ export function OffsetsPanel(): JSX.Element {
       {data === undefined
         ? error === undefined ? <Bones count={3} /> : <p class="body">{error}</p>
         : data.offsets.length === 0
-        ? <p class="body muted">No source has committed an offset.</p>
+        ? (
+          <p class="body muted">
+            {name === "" ? "No source has committed an offset." : `No offset matches “${name}”.`}
+          </p>
+        )
         : (
           <List
             labelledBy="offsets"

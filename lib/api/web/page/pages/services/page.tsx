@@ -5,7 +5,7 @@ import { Badge, Notice } from "../../components/basics.tsx";
 import { Filter } from "../../components/filter.tsx";
 import { Bones, type Column, List } from "../../components/list.tsx";
 import { formatCount, plural } from "../../format.ts";
-import { addressOf, query } from "../../state/address.ts";
+import { addressOf, query, setQuery } from "../../state/address.ts";
 import { GroupsPanel } from "./groups.tsx";
 import { InstancesPanel } from "./instances.tsx";
 import { OffsetsPanel } from "./offsets.tsx";
@@ -38,9 +38,28 @@ export function ServicesPage(): JSX.Element {
         <GroupsPanel />
         <SidecarsPanel />
       </div>
-      <OffsetsPanel />
-      <CheckpointsPanel />
-      <WatermarksPanel />
+      <ProgressPanels />
+    </>
+  );
+}
+
+function ProgressPanels(): JSX.Element {
+  const name = query.value.get("of") ?? "";
+  return (
+    <>
+      <label class="field">
+        <span>Pipeline or id</span>
+        <input
+          type="search"
+          placeholder="Selects offsets, checkpoints and watermarks"
+          value={name}
+          onInput={({ currentTarget }) =>
+            setQuery({ of: currentTarget.value || undefined }, { replace: true })}
+        />
+      </label>
+      <OffsetsPanel name={name} />
+      <CheckpointsPanel name={name} />
+      <WatermarksPanel name={name} />
     </>
   );
 }

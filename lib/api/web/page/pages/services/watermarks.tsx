@@ -5,8 +5,8 @@ import { Bones, type Column, List } from "../../components/list.tsx";
 
 const SHOWN = 200;
 
-export function WatermarksPanel(): JSX.Element {
-  const { data, error } = useLive("GET /api/watermarks", { limit: SHOWN });
+export function WatermarksPanel({ name }: { readonly name: string }): JSX.Element {
+  const { data, error } = useLive("GET /api/watermarks", { name: name || undefined, limit: SHOWN });
   return (
     <section class="panel" aria-labelledby="watermarks">
       <header>
@@ -16,7 +16,13 @@ export function WatermarksPanel(): JSX.Element {
       {data === undefined
         ? error === undefined ? <Bones count={3} /> : <p class="body">{error}</p>
         : data.watermarks.length === 0
-        ? <p class="body muted">No source has reported a watermark.</p>
+        ? (
+          <p class="body muted">
+            {name === ""
+              ? "No source has reported a watermark."
+              : `No watermark matches “${name}”.`}
+          </p>
+        )
         : (
           <List
             labelledBy="watermarks"
