@@ -60,6 +60,9 @@ function createIo(command: { readonly name: string }): Io {
   return {
     // The reader of a pipe, such as `head`, has seen enough. A job has an exit code of its own.
     out: lineWriter(Deno.stdout, () => command.name !== "once" && Deno.exit(EXIT.ok)),
+    outBytes: async (bytes) => {
+      for (let at = 0; at < bytes.length;) at += await Deno.stdout.write(bytes.subarray(at));
+    },
     err: lineWriter(Deno.stderr),
     env: Deno.env.toObject(),
     readFile,

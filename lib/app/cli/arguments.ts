@@ -29,7 +29,7 @@ export function parseArguments(
   const flags = flagsOf(command).map((name) => COMMAND_FLAGS[name]);
   const errors: string[] = [];
   const onUnknownFlag = (name: string, message: string) => errors.push(`${name}: ${message}`);
-  const { args: givenArgs, flagValues } = parseFlags(flags, rawArgs, onUnknownFlag);
+  const { args: givenArgs, flagValues } = parseFlags(flags, attachStdout(rawArgs), onUnknownFlag);
   for (const { name, value } of flags) {
     if (!flagValues.get(name)?.includes("")) continue;
     errors.push(`--${name}: requires a value: --${name} ${value}`);
@@ -170,4 +170,10 @@ function parseLimit(value: string | undefined, errors: string[]): number {
   if (/^[1-9]\d{0,8}$/.test(value)) return Number(value);
   errors.push(`--limit: must be a positive integer, got ${JSON.stringify(value)}`);
   return Infinity;
+}
+
+/** Changes `--save -` to `--save=-`: the parser does not accept a dash as a value. */
+function attachStdout(args: readonly string[]): readonly string[] {
+  const at = args.findIndex((arg, i) => arg === "--save" && args[i + 1] === "-");
+  return at < 0 ? args : args.toSpliced(at, 2, "--save=-");
 }

@@ -42,6 +42,10 @@ export async function run(
   let [out, err] = ["", ""];
   const code = await runCommand(program.command, program.args, {
     out: (text) => out += text,
+    outBytes: (bytes) => {
+      out += new TextDecoder().decode(bytes);
+      return Promise.resolve();
+    },
     err: (text) => err += text,
     env: {},
     readFile: () => undefined,

@@ -161,7 +161,11 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
     isRepeatable: true,
     help: "Metadata of the call; can be repeated",
   },
-  save: { name: "save", value: "FILE", help: "Write the data of one checkpoint to this file" },
+  save: {
+    name: "save",
+    value: "FILE",
+    help: "Write the data of one checkpoint to this file; - for standard output",
+  },
   input: { name: "input", value: "FILE", help: "Sample records: JSON lines, or CSV" },
   limit: { name: "limit", value: "COUNT", help: "Stop after this many results" },
   expect: { name: "expect", value: "FILE", help: "Expected results of --input, as JSON" },

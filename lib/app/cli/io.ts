@@ -5,6 +5,8 @@ import type { Connection } from "./connection.ts";
 export type Io = {
   /** Writes to stdout. */
   readonly out: (text: string) => void;
+  /** Writes data to stdout. Unlike `out`, it fails if a part is lost. */
+  readonly outBytes: (bytes: Uint8Array) => Promise<void>;
   /** Writes to stderr. */
   readonly err: (text: string) => void;
   readonly env: Readonly<Record<string, string>>;

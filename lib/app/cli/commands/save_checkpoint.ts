@@ -1,13 +1,14 @@
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import { checkpointNotFound } from "../../../api/table/mod.ts";
-import { saveFile } from "../../../cluster/storage/mod.ts";
-import { asCommand } from "../backup_info.ts";
 import { withClient } from "../client.ts";
 import type { Invocation } from "../command.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import { formatCount } from "../format.ts";
 import type { Io } from "../io.ts";
 import { printResult } from "../output.ts";
+import { canReplace, saveOutputFile, toWriteError } from "../output_file.ts";
+
+const STDOUT = "-";
 
 /** `get checkpoints ID --save FILE`. */
 export async function saveCheckpoint(
@@ -21,11 +22,7 @@ export async function saveCheckpoint(
       "--save: writes the checkpoint of one service: get checkpoints ID --save FILE",
     );
   }
-  // Saving replaces the file, which must not happen to a device or to a link such as /dev/stdout.
-  const existing = await Deno.lstat(file).catch(() => undefined);
-  if (file === "-" || existing?.isFile === false) {
-    throw new UsageError(`--save: must be a regular file, got ${JSON.stringify(file)}`);
-  }
+  await checkTarget(file, io);
   const { GetCheckpoint } = loadProtos().checkpoint;
   const { found, checkpoint_id, data } = await withClient(
     servers,
@@ -33,7 +30,13 @@ export async function saveCheckpoint(
     (client) => client.call(GetCheckpoint, { service_id }),
   );
   if (!found) throw checkpointNotFound(service_id);
-  await asCommand(() => saveFile(file, [data]));
+  if (file === STDOUT) {
+    await io.outBytes(data).catch((error: unknown) => {
+      throw toWriteError("to standard output", error);
+    });
+    return EXIT.ok;
+  }
+  await saveOutputFile(file, [data]);
   const text = `checkpoint ${checkpoint_id} saved to ${file}: ${formatCount(data.length, "byte")}`;
   printResult(
     io,
@@ -42,4 +45,16 @@ export async function saveCheckpoint(
     () => text,
   );
   return EXIT.ok;
+}
+
+async function checkTarget(file: string, { isTerminal }: Io): Promise<void> {
+  if (file === STDOUT) {
+    if (!isTerminal) return;
+    throw new UsageError("--save -: standard output is a terminal; redirect it, or give a file");
+  }
+  const existing = await Deno.lstat(file).catch(() => undefined);
+  if (file !== "" && !existing?.isSymlink && await canReplace(file)) return;
+  throw new UsageError(
+    `--save: must be a regular file, or - for standard output, got ${JSON.stringify(file)}`,
+  );
 }

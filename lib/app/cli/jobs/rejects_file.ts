@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 import { type FileHandle, open } from "node:fs/promises";
 import type { RejectedRecord } from "../../once/mod.ts";
-import { readFileChunks, saveFile } from "../../../cluster/storage/mod.ts";
+import { readFileChunks, saveUserFile } from "../../../cluster/storage/mod.ts";
 import { CommandError } from "../errors.ts";
 import { parseReject } from "./reject_line.ts";
 
@@ -73,7 +73,9 @@ export class RejectsFile implements Disposable {
     }
     const { mode } = await this.file.stat();
     await Deno.realPath(this.path)
-      .then((path) => saveFile(path, keptLines(), (partial) => Deno.chmod(partial, mode & 0o777)))
+      .then((path) =>
+        saveUserFile(path, keptLines(), (partial) => Deno.chmod(partial, mode & 0o777))
+      )
       .catch(cannotWrite(this.path));
     return keptCount;
   }

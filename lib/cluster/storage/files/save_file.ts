@@ -4,16 +4,41 @@ import { syncDirectory } from "./replace_file.ts";
 /** Suffix of a file that is not complete yet. */
 export const PARTIAL_SUFFIX = ".part";
 
+type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+type Verify = (partial: string) => Promise<unknown>;
+
 /**
  * Writes a file of any size, which only its owner can read. It appears under its name once it is
  * complete and on disk, unless `verify` throws for it, and replaces an older one. Returns its size.
+ * Only for the program's own directories: it overwrites the partial file that a crash has left.
  */
-export async function saveFile(
+export function saveFile(path: string, chunks: Chunks, verify?: Verify): Promise<number> {
+  return saveThrough(path + PARTIAL_SUFFIX, path, chunks, verify);
+}
+
+/** As `saveFile`, in a directory of the user: no other file is changed. */
+export async function saveUserFile(path: string, chunks: Chunks, verify?: Verify): Promise<number> {
+  return await saveThrough(await createPartial(path), path, chunks, verify);
+}
+
+async function createPartial(path: string): Promise<string> {
+  for (let number = 0;; number++) {
+    const partial = `${path}${number === 0 ? "" : `.${number}`}${PARTIAL_SUFFIX}`;
+    try {
+      await Deno.writeFile(partial, new Uint8Array(), { createNew: true, mode: 0o600 });
+      return partial;
+    } catch (error) {
+      if (!(error instanceof Deno.errors.AlreadyExists)) throw error;
+    }
+  }
+}
+
+async function saveThrough(
+  partial: string,
   path: string,
-  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-  verify: (partial: string) => Promise<unknown> = () => Promise.resolve(),
+  chunks: Chunks,
+  verify?: Verify,
 ): Promise<number> {
-  const partial = path + PARTIAL_SUFFIX;
   const options = { write: true, create: true, truncate: true, mode: 0o600 };
   let bytes = 0;
   try {
@@ -23,12 +48,12 @@ export async function saveFile(
       bytes += chunk.length;
     }
     await file.sync();
-    await verify(partial);
+    await verify?.(partial);
+    await Deno.rename(partial, path);
   } catch (error) {
     await Deno.remove(partial).catch(() => {});
     throw error;
   }
-  await Deno.rename(partial, path);
   syncDirectory(dirname(path));
   return bytes;
 }

@@ -2,13 +2,13 @@ import { type BackupInfo, verifyBackup } from "../../../../cluster/backup/mod.ts
 import { CLI_LIMITS } from "../../../../base/mod.ts";
 import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
 import { readBackupFile } from "../../../restore/mod.ts";
-import { saveFile } from "../../../../cluster/storage/mod.ts";
 import { asCommand, formatBackupInfo, toBackupData } from "../../backup_info.ts";
 import { type ClusterClient, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";
 import type { Io } from "../../io.ts";
 import { printResult } from "../../output.ts";
+import { canReplace, saveOutputFile } from "../../output_file.ts";
 
 const NOT_SAVED = "they are not part of the backup";
 
@@ -28,10 +28,13 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
 
 /** The file appears, or replaces an older one, only once it is complete and verified. */
 async function save(client: ClusterClient, file: string): Promise<BackupInfo> {
+  if (!await canReplace(file)) {
+    throw new CommandError(`cannot write ${file}: not a regular file; give the path of a file`);
+  }
   const { CreateSnapshot, DeleteSnapshot } = loadProtos().backup;
   const { snapshot_id } = await client.call(CreateSnapshot, {}, CLI_LIMITS.snapshotTimeoutMs);
   try {
-    await saveFile(
+    await saveOutputFile(
       file,
       download(client, snapshot_id),
       (partial) => verifyBackup(readBackupFile(partial), "the download"),

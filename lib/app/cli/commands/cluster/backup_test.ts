@@ -43,3 +43,17 @@ Deno.test("a failed backup keeps the older file", () =>
     assert.match(err, /RESOURCE_EXHAUSTED: the disk of this node is nearly full/);
     assert.match((await run(["backup", "verify", file])).err, /x\.backup is not a backup/);
   }));
+
+Deno.test("a backup touches no other file, and its errors name the given one", () =>
+  withServer(Infinity, async (server, dir) => {
+    const save = (file: string) => run(["backup", "save", file, "--server", server]);
+    const file = join(dir, "x.backup");
+    await Deno.writeTextFile(`${file}.part`, "mine", { mode: 0o644 });
+    assert.equal((await save(file)).code, 0);
+    assert.equal(await Deno.readTextFile(`${file}.part`), "mine");
+    assert.equal(((await Deno.stat(file)).mode ?? 0) & 0o777, 0o600);
+    assert.match((await save(join(dir, "no/x"))).err, /^cannot write \S+no\/x: its directory/);
+    assert.match((await save(join(dir, "node"))).err, /node: not a regular file/);
+    const names = await Array.fromAsync(Deno.readDir(dir), ({ name }) => name);
+    assert.deepEqual(names.sort(), ["node", "x.backup", "x.backup.part"]);
+  }));
