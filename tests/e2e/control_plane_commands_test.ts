@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { parse } from "@std/yaml";
 import { run } from "../../lib/app/cli/fixtures_test.ts";
-import { PROTOS } from "../support/nodes.ts";
+import { PROTOS, runProgram } from "../support/nodes.ts";
 import { ADMIN_TOKEN, withSecureNode } from "../support/secure_node.ts";
 
 const LAST = "18446744073709551615";
@@ -107,6 +107,67 @@ Deno.test("the commands of the control plane", (t) =>
         ...early,
         is_lowest: true,
       }]);
+    });
+
+    await t.step("a pipeline selects what its services have stored", async () => {
+      const manifest = `${node.dir}/orders.yaml`;
+      await Deno.writeTextFile(
+        manifest,
+        `apiVersion: conveyor.etl/v1
+kind: Pipeline
+metadata: { name: orders }
+spec: { source: { service: shop }, steps: [{ service: vat }], sink: { service: lake } }`,
+      );
+      await ok("apply", "-f", manifest);
+      await call("CommitOffset", { source_id: "other", offset: 1 });
+      const idsOf = (...args: string[]) =>
+        Promise.all(
+          ["checkpoints", "offsets", "watermarks"].map(async (resource) =>
+            (await list(resource, "orders", ...args)).map((it) => it.service_id ?? it.source_id)
+          ),
+        );
+      const all = [["vat-1"], ["shop"], ["shop"]];
+      assert.deepEqual(await idsOf(), all);
+      assert.deepEqual(await idsOf("vat-1", "shop"), all);
+
+      const tokens = [
+        { name: "own", role: "ROLE_VIEWER", only: ["orders"], expected: all },
+        { name: "foreign", role: "ROLE_VIEWER", only: ["other"], expected: [[], [], []] },
+        { name: "source", role: "ROLE_SOURCE", only: [], expected: [[], [], []] },
+      ] as const;
+      for (const { name, role, only, expected } of tokens) {
+        const token = await node.createToken({ name, role, only: [...only] });
+        assert.deepEqual(await idsOf("--token", token), expected, name);
+      }
+    });
+
+    await t.step("saving a checkpoint touches no other file", async () => {
+      const file = `${node.dir}/state`;
+      await Deno.writeTextFile(file, "old", { mode: 0o600 });
+      await Deno.writeTextFile(`${file}.part`, "mine", { mode: 0o644 });
+      await ok("get", "checkpoints", "vat-1", "--save", file);
+      assert.equal(await Deno.readTextFile(file), "state");
+      assert.equal(await Deno.readTextFile(`${file}.part`), "mine");
+      assert.equal(((await Deno.stat(file)).mode ?? 0) & 0o777, 0o600);
+      const { code, err } = await cli("get", "checkpoints", "vat-1", "--save", `${node.dir}/no/x`);
+      assert.equal(code, 1);
+      assert.equal(err, `cannot write ${node.dir}/no/x: its directory does not exist; create it\n`);
+    });
+
+    await t.step("--save - writes only the data, and not to a terminal", async () => {
+      const args = ["get", "checkpoints", "vat-1", "--save", "-"];
+      assert.equal(await ok(...args), "state");
+      const refused = await run(args, { isTerminal: true });
+      assert.deepEqual([refused.code, refused.out], [2, ""]);
+      assert.match(refused.err, /standard output is a terminal/);
+      const special = await runProgram(["get", "checkpoints", "vat-1", "--save", "/dev/stdout"]);
+      assert.match(special.stderr, /^--save: must be a regular file, or - for standard output/);
+    });
+
+    await t.step("call checks the health, and reports a deadline in plain words", async () => {
+      assert.equal(JSON.parse(await ok("call", "grpc.health.v1.Health/Check")).status, "SERVING");
+      const { err } = await cli("call", "WatchServices", "--timeout", "0.3");
+      assert.match(err, /^DEADLINE_EXCEEDED: deadline exceeded( after [\d.]+ s)?\n$/i);
     });
 
     await t.step("no output has a character that controls a terminal", async () => {

@@ -1,5 +1,4 @@
 /** Writes the manifest of a stored pipeline, so that it can be edited and applied again. */
-import { stringify } from "@std/yaml";
 import { parseStageOptions } from "../grpc/pipelines/stage_options.ts";
 import { loadProtos } from "../grpc/rpc/protos.ts";
 import { changedOptions, nestValues } from "../../model/pipeline/mod.ts";
@@ -7,6 +6,7 @@ import { findStep } from "../../engine/catalog/mod.ts";
 import type { DeadLetter__Output } from "../../../proto/gen/conveyor_etl/router/DeadLetter.ts";
 import type { PipelineConfig__Output } from "../../../proto/gen/conveyor_etl/router/PipelineConfig.ts";
 import type { Stage__Output } from "../../../proto/gen/conveyor_etl/router/Stage.ts";
+import { formatYaml } from "./format_yaml.ts";
 import { loadPipelines } from "./load_pipelines.ts";
 import { diffPipelines } from "./pipeline_diff.ts";
 import { toStoredPipeline } from "./proto_pipeline.ts";
@@ -24,7 +24,7 @@ const API_VERSION = "conveyor.etl/v1";
 /** Undefined if no manifest says exactly the same: the gRPC interface can express more. */
 export function formatManifest(config: PipelineConfig__Output): string | undefined {
   const content = documentsOf(config)
-    .map((document) => stringify(withoutUndefined(document), { lineWidth: -1 }))
+    .map((document) => formatYaml(withoutUndefined(document)))
     .join("---\n");
   const { pipelines: [compiled], errors } = loadPipelines([{ name: config.id, content }]);
   if (compiled === undefined || errors.length > 0) return undefined;

@@ -16,7 +16,7 @@ import {
   tlsChannel,
 } from "../../base/credentials/channel.ts";
 import type { Connection } from "./connection.ts";
-import { CommandError } from "./errors.ts";
+import { CommandError, TLS_HINT } from "./errors.ts";
 import { TOKEN_VARIABLE } from "./flags.ts";
 import type { Io } from "./io.ts";
 
@@ -49,6 +49,8 @@ export class NoNodeError extends CommandError {}
 export class ClusterClient {
   #client: Client | undefined;
   #serverIndex = 0;
+  /** Finds a node. Other calls wait for it: each failure would skip a server. */
+  #firstCall: Promise<unknown> | undefined;
   #pings: ChannelOptions = {};
 
   constructor(
@@ -74,10 +76,15 @@ export class ClusterClient {
     request: Request,
     timeoutMs: number = CLI_LIMITS.callTimeoutMs,
   ): Promise<Response> {
-    return this.tryNodes((client, metadata) => {
-      const deadline = this.clock.wall() + timeoutMs;
-      return callUnary(client, method, request, metadata, deadline);
-    });
+    const send = () =>
+      this.tryNodes((client, metadata) => {
+        const deadline = this.clock.wall() + timeoutMs;
+        return callUnary(client, method, request, metadata, deadline);
+      });
+    if (this.#firstCall !== undefined) return this.#firstCall.then(send);
+    const response = send();
+    this.#firstCall = response.catch(() => {});
+    return response;
   }
 
   /**
@@ -149,9 +156,9 @@ export class ClusterClient {
     if (reason.startsWith("the proxy ")) return reason;
     const { tls } = this.connection;
     if (tls === undefined) {
-      // The server has accepted the connection, but does not speak HTTP/2 without TLS.
-      const mayUseTls = reason.startsWith("Failed to connect");
-      return mayUseTls ? `${CONNECTION_FAILED}; if it uses TLS, set --tls-ca` : CONNECTION_FAILED;
+      // A server with TLS accepts the connection and closes it. The error depends on the timing.
+      const mayUseTls = /^Failed to connect|ECONNRESET|EPIPE/.test(reason);
+      return mayUseTls ? `${CONNECTION_FAILED}; ${TLS_HINT}` : CONNECTION_FAILED;
     }
     // A server that requires a certificate closes the connection after the handshake.
     const isClosed = /EPIPE|ECONNRESET|socket hang up|CertificateRequired/.test(reason);
@@ -294,8 +301,13 @@ export function detailsOf({ code, details, metadata }: Status): string {
   const isOutcomeUnknown = code === Code.CANCELLED || code === Code.DEADLINE_EXCEEDED ||
     metadata.get(OUTCOME_TRAILER).length > 0;
   return isOutcomeUnknown
-    ? `${details}; outcome unknown, check the state before you retry`
+    ? `${withoutInternals(details)}; outcome unknown, check the state before you retry`
     : details;
+}
+
+/** grpc-js appends the timings of its own stages to an exceeded deadline. */
+export function withoutInternals(details: string): string {
+  return details.replace(/^Deadline exceeded after ([\d.]+)s.*/s, "deadline exceeded after $1 s");
 }
 
 function noNodeAvailable(failures: readonly string[]): string {

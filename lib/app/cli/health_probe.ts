@@ -14,6 +14,7 @@ import {
 } from "../../base/mod.ts";
 import type { Address } from "../../base/config/mod.ts";
 import type { ClientCertificates } from "./connection.ts";
+import { TLS_HINT } from "./errors.ts";
 
 const FRAME = { data: 0, headers: 1, reset: 3, settings: 4, goAway: 7 } as const;
 const FLAG = { ack: 1, endStream: 1, endHeaders: 4, padded: 8 } as const;
@@ -56,8 +57,10 @@ export function checkHealth(
       const result = reader.read(bytes, socket);
       if (result !== undefined) finish(result.error);
     });
-    socket.on("error", () => finish("connection failed"));
-    socket.on("close", () => finish("connection closed without a response"));
+    let hint = "";
+    if (tls === undefined) socket.on("connect", () => hint = `; ${TLS_HINT}`);
+    socket.on("error", () => finish(`connection failed${hint}`));
+    socket.on("close", () => finish(`connection closed without a response${hint}`));
   });
 }
 

@@ -1,5 +1,5 @@
-import { stringify } from "@std/yaml";
 import stringWidth from "string-width";
+import { formatYaml } from "../../api/operations/format_yaml.ts";
 import type { Invocation } from "./command.ts";
 import { escapeControlCharacters, escapeForTerminal, formatJson } from "./format.ts";
 import type { Io } from "./io.ts";
@@ -37,12 +37,6 @@ export function printItem(
   printResult(io, { output }, data, text);
 }
 
-/** The library leaves some control characters as they are. JSON, which is YAML too, escapes them. */
-function formatYaml(data: unknown): string {
-  const yaml = stringify(data, { lineWidth: -1 });
-  return escapeForTerminal(yaml) === yaml ? yaml : `${formatJson(data, 2)}\n`;
-}
-
 function withNewline(text: string): string {
   return text.endsWith("\n") ? text : `${text}\n`;
 }
@@ -55,24 +49,36 @@ export function formatTable(
   rows: readonly (readonly string[])[],
   emptyText: string,
 ): string {
-  return rows.length === 0 ? emptyText : new Columns().format([head, ...rows]);
+  return rows.length === 0 ? emptyText : alignRows([head, ...rows], []).join("\n");
 }
 
-/** Aligns rows with those that it has formatted before. A column only grows. */
-export class Columns {
+/** A table that is printed in parts. A column only grows, and the head is then printed again. */
+export class GrowingTable {
   readonly #widths: number[] = [];
+  #printedHead: string | undefined;
 
+  constructor(private readonly head: readonly string[]) {}
+
+  /** Returns whole lines. */
   format(rows: readonly (readonly string[])[]): string {
-    const widths = this.#widths;
-    const lines = rows.map((row) =>
-      row.map(escapeControlCharacters).map((text) => ({ text, width: stringWidth(text) }))
-    );
-    for (const row of lines) {
-      for (const [i, { width }] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, width);
-    }
-    return lines.map((row) =>
-      row.map(({ text, width }, i) => text + " ".repeat((widths[i] ?? width) - width + COLUMN_GAP))
-        .join("").trimEnd()
-    ).join("\n");
+    if (rows.length === 0) return "";
+    const lines = alignRows([this.head, ...rows], this.#widths);
+    const isHeadCurrent = lines[0] === this.#printedHead;
+    this.#printedHead = lines[0];
+    return `${lines.slice(isHeadCurrent ? 1 : 0).join("\n")}\n`;
   }
+}
+
+/** Raises `widths` to those of the rows. */
+function alignRows(rows: readonly (readonly string[])[], widths: number[]): string[] {
+  const lines = rows.map((row) =>
+    row.map(escapeControlCharacters).map((text) => ({ text, width: stringWidth(text) }))
+  );
+  for (const row of lines) {
+    for (const [i, { width }] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, width);
+  }
+  return lines.map((row) =>
+    row.map(({ text, width }, i) => text + " ".repeat((widths[i] ?? width) - width + COLUMN_GAP))
+      .join("").trimEnd()
+  );
 }

@@ -16,6 +16,7 @@ export const ENTRIES: readonly string[] = [
   // The gRPC method definitions without the server, for clients.
   "api/grpc/rpc/protos.ts",
   "api/grpc/standard/descriptor_set.ts",
+  "api/grpc/standard/health_proto.ts",
   "api/grpc/pipelines/requests.ts",
   "api/grpc/pipelines/pipeline_config.ts",
   "api/grpc/pipelines/stage_options.ts",
@@ -23,6 +24,7 @@ export const ENTRIES: readonly string[] = [
   "api/operations/load_pipelines.ts",
   "api/operations/manifest_schema.ts",
   "api/operations/format_manifest.ts",
+  "api/operations/format_yaml.ts",
   "api/operations/run_operation.ts",
   "api/operations/verification.ts",
   // What the web page needs of the HTTP API, without the server.

@@ -1,7 +1,8 @@
 /** The gRPC methods of a node, read from proto/*.proto. */
-import { join } from "@std/path";
+import { resolve } from "@std/path";
 import protobuf from "protobufjs";
 import { PROTO_FILES } from "../../../api/grpc/rpc/protos.ts";
+import { HEALTH_PROTO } from "../../../api/grpc/standard/health_proto.ts";
 import { METHOD_PERMISSIONS } from "../../../api/table/mod.ts";
 import { closestMatch, didYouMean, formatColumns } from "../../../base/config/mod.ts";
 import { PROTO_DIR } from "../../../base/mod.ts";
@@ -26,11 +27,12 @@ export type Method = {
 /** All methods, in the order of the files. */
 export function loadMethods(): Method[] {
   const root = new protobuf.Root();
-  root.resolvePath = (_origin, target) => join(PROTO_DIR, target);
-  root.loadSync([...PROTO_FILES], { keepCase: true, alternateCommentMode: true });
+  root.resolvePath = (_origin, target) => resolve(PROTO_DIR, target);
+  root.loadSync([...PROTO_FILES, HEALTH_PROTO], { keepCase: true, alternateCommentMode: true });
   root.resolveAll();
-  return PROTO_FILES.flatMap((file) => {
-    const found = root.lookup(`conveyor_etl.${file.replace(".proto", "")}`);
+  const packages = PROTO_FILES.map((file) => `conveyor_etl.${file.replace(".proto", "")}`);
+  return [...packages, "grpc.health.v1"].flatMap((name) => {
+    const found = root.lookup(name);
     const items = found instanceof protobuf.Namespace ? found.nestedArray : [];
     return items.flatMap((item) => item instanceof protobuf.Service ? methodsOf(item) : []);
   });

@@ -5,7 +5,7 @@ import { exchange } from "../call/exchange.ts";
 import { readRequests } from "../call/input.ts";
 import { findMethod, formatMethods, loadMethods, type Method } from "../call/methods.ts";
 import { plainValue } from "../call/response.ts";
-import { detailsOf, formatStatus, NoNodeError, withClient } from "../client.ts";
+import { detailsOf, formatStatus, NoNodeError, withClient, withoutInternals } from "../client.ts";
 import type { Invocation } from "../command.ts";
 import { commandLine } from "../command_line.ts";
 import { CommandError, EXIT, UsageError } from "../errors.ts";
@@ -83,7 +83,7 @@ function parseMetadata(pairs: readonly string[]): Metadata {
 function formatFailure({ responseStream }: Method, status: StatusObject): string {
   // grpc-js reports CANCELLED if the connection is lost.
   const isLost = status.code === Code.CANCELLED;
-  const details = isLost ? "connection lost" : status.details;
+  const details = isLost ? "connection lost" : withoutInternals(status.details);
   const trailers = Object.entries(status.metadata.getMap())
     .filter(([key]) => !/^(date|content-type|grpc-.*)$/.test(key))
     .map(([key, value]) => `${key}: ${value}`);

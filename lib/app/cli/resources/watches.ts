@@ -7,7 +7,7 @@ import type { ClusterClient } from "../client.ts";
 import type { Invocation } from "../command.ts";
 import { toPlainData } from "../format.ts";
 import type { Io } from "../io.ts";
-import { Columns, printItem } from "../output.ts";
+import { GrowingTable, printItem } from "../output.ts";
 import { follow } from "./follow.ts";
 import { isSelected } from "./resource.ts";
 import { SERVICE_COLUMNS, serviceRow } from "./services.ts";
@@ -66,7 +66,6 @@ export function watchSidecars(
   }, io);
 }
 
-/** The first call prints the head of the table, also without changes. */
 function changePrinter<Item>(
   field: string,
   head: readonly string[],
@@ -81,13 +80,12 @@ function changePrinter<Item>(
       }
     };
   }
-  const columns = new Columns();
-  const unprinted = [["EVENT".padEnd("modified".length), ...head]];
+  const table = new GrowingTable(["EVENT".padEnd("modified".length), ...head]);
+  let isFirst = true;
   return (changes) => {
-    const rows = [
-      ...unprinted.splice(0),
-      ...changes.map(({ event, item }) => [event, ...toRow(item)]),
-    ];
-    if (rows.length > 0) io.out(`${columns.format(rows)}\n`);
+    if (changes.length > 0) {
+      io.out(table.format(changes.map(({ event, item }) => [event, ...toRow(item)])));
+    } else if (isFirst) io.err(`no ${field}s; waiting for changes\n`);
+    isFirst = false;
   };
 }

@@ -88,7 +88,10 @@ Deno.test("health fails after a timeout", async () => {
 Deno.test("other responses are errors", async () => {
   const http1 = [...new TextEncoder().encode("HTTP/1.1 400 Bad Request\r\n\r\n")];
   assert.equal(await errorFor(http1), "unexpected response; not a node?");
-  assert.equal(await errorFor([]), "connection closed without a response");
+  assert.equal(
+    await errorFor([]),
+    "connection closed without a response; if it uses TLS, set --tls-ca",
+  );
   assert.equal(await errorFor([0, 0, 0, 7, 0, 0, 0, 0, 0]), "node is stopping");
   assert.equal(await errorFor(response(0x08, 2)), "not serving");
   assert.equal(await errorFor(response()), "not serving");
