@@ -1,5 +1,5 @@
 import type { Clock, Millis } from "../base/mod.ts";
-import { changeWarning } from "./changed_values.ts";
+import { changeIn, changeWarning } from "./changed_values.ts";
 import type { NoticeKey, PartitionLag, StepContext, StepStatus } from "./step.ts";
 
 export type Wait = { readonly reason: string; readonly since: Millis };
@@ -18,6 +18,8 @@ export function keepsNotices({ featureVersion }: Pick<StepContext, "featureVersi
 
 /** Warnings of one stage that are shown; the others are counted. */
 const SHOWN_WARNINGS = 10;
+/** Each names a column, so more of them are shown. */
+const SHOWN_CHANGES = 200;
 const COUNTED_CHANGES = 1_000;
 
 /** What the built-in step of one stage has reported on this node. */
@@ -126,7 +128,10 @@ export class StageNotices implements StepStatus {
       reason === undefined ? [] : [reason]
     );
     const all = [...new Set([...reasons, ...this.#warnings.values()])];
-    if (all.length <= SHOWN_WARNINGS) return all;
-    return [...all.slice(0, SHOWN_WARNINGS), `and ${all.length - SHOWN_WARNINGS} more warnings`];
+    const counts = all.filter(changeIn);
+    const others = all.filter((it) => !counts.includes(it));
+    const shown = [...others.slice(0, SHOWN_WARNINGS), ...counts.slice(0, SHOWN_CHANGES)];
+    const hiddenCount = all.length - shown.length;
+    return hiddenCount === 0 ? shown : [...shown, `and ${hiddenCount} more warnings`];
   }
 }

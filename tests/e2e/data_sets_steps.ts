@@ -57,3 +57,26 @@ for t in [pq.read_table('lake/ours', filesystem=s3), pq.read_table('ours'), duck
   const back = `source: { s3: { ${s3}, partitions: true } }, sink: { stdout: {} }`;
   assert.deepEqual(await job(folder, back), ROWS);
 }
+
+/** Each run of a job is a restart. */
+export async function testTypesOverRuns(folder: string, endpoint: string): Promise<void> {
+  const run = async (line: string) => {
+    await Deno.writeTextFile(join(folder, "run.jsonl"), `${line}\n`);
+    await writeManifest(
+      folder,
+      `source: { file: run.jsonl }, sinks: [
+        { id: s3, s3: { bucket: lake, endpoint: "${endpoint}", prefix: runs, format: parquet, partitionBy: [k] } },
+        { id: file, file: { path: runs/part.parquet, partitionBy: [k] } }]`,
+    );
+    const { code, err } = await once(folder);
+    assert.equal(code, 0, err);
+    return (err.match(/\w+: column \w+ is \w+/g) ?? []).sort();
+  };
+  assert.deepEqual(await run('{"k":"a","whole":10,"part":0.5,"none":null}'), []);
+  assert.deepEqual(await run('{"k":"b","whole":10.5,"part":1,"none":null}'), [
+    "file: column whole is double",
+    "s3: column whole is double",
+  ]);
+  const type = `${IMPORTS}print(pq.read_schema('runs/k=b/part.parquet').field('part').type)`;
+  assert.equal(await python(folder, type), "double");
+}

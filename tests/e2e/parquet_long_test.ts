@@ -9,7 +9,7 @@ import type { ResumePoint } from "../../lib/steps/mod.ts";
 import { once, writeManifest } from "../support/jobs.ts";
 import { withTempDir } from "../support/nodes.ts";
 import { python, startMinio, testWithLakeTools } from "../support/s3/tools.ts";
-import { testReadPartitions, testWritePartitions } from "./data_sets_steps.ts";
+import { testReadPartitions, testTypesOverRuns, testWritePartitions } from "./data_sets_steps.ts";
 
 const IMPORTS = `import duckdb, pyarrow as pa, pyarrow.fs, pyarrow.parquet as pq
 from decimal import Decimal as D
@@ -193,5 +193,6 @@ print(duckdb.sql("select n, s, typeof(n), typeof(e), x from 'out.parquet' where 
         "[(0,)]\n[(48, 'abc', 'BIGINT', 'JSON', None), (9007199254740993, None, 'BIGINT', 'JSON', None)]",
       );
       await testWritePartitions(folder, minio.endpoint);
+      await testTypesOverRuns(folder, minio.endpoint);
     });
   }));

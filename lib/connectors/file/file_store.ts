@@ -2,6 +2,8 @@
 import { basename, dirname, join } from "@std/path";
 import { hash } from "node:crypto";
 import { append, pruneRotated, rotatedName } from "../../steps/files/line_file.ts";
+import { OpenFile } from "../../steps/files/open_file.ts";
+import type { ReadFile } from "../../steps/objects/encoders.ts";
 import { type StepContext, StepUnavailableError } from "../../steps/step.ts";
 import { TargetError } from "../../steps/write_records.ts";
 import type { ObjectStore, PutState, Staged } from "../../steps/objects/object_sink.ts";
@@ -44,6 +46,18 @@ export class FileStore implements ObjectStore {
       // The new file is not among the earlier ones.
       await pruneRotated(path, keep === undefined ? keep : keep + 1, files);
     });
+  }
+
+  async readFirst(dataSet: string, _: AbortSignal, read: ReadFile): Promise<void> {
+    const parts = dataSet.split("/");
+    for (const [i, part] of parts.slice(0, -1).entries()) {
+      if (!part.endsWith("=")) continue;
+      const entries = await Array.fromAsync(Deno.readDir(`${parts.slice(0, i).join("/") || "."}/`));
+      parts[i] = entries.map(({ name }) => name).filter((it) => it.startsWith(part)).sort()[0] ??
+        part;
+    }
+    const file = await OpenFile.open(await this.options.resolve(parts.join("/")));
+    if (file !== undefined) await read(file).finally(() => file.release());
   }
 
   /** For a job that replaces the file. */

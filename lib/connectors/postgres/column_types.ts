@@ -7,6 +7,8 @@ import type { PostgresColumn } from "./table.ts";
 
 const MAX_TIME_DIGITS = 6;
 const MAX_PRECISION = 1_000;
+/** `char` is the internal type of one byte. */
+const FIXED_LENGTHS: ReadonlyMap<string, number> = new Map([["char", 1], ["name", 63]]);
 
 /** The native type of a field if this database has it. */
 export async function typesOf(query: Query, fields: readonly Field[]): Promise<string[]> {
@@ -67,8 +69,8 @@ export function valuesOf(column: PostgresColumn): ColumnValues {
   const hasLength = /^(varchar|bpchar)$/.test(baseType) && modifier >= 0 && !isArray;
   return {
     type: item && isArray ? { kind: "list", items: item } : item,
-    isSpecial: /^(money|timetz|interval)$/.test(baseType),
-    maxChars: hasLength ? modifier - 4 : undefined,
+    isSpecial: /^(money|timetz|interval|char|name)$/.test(baseType),
+    maxChars: hasLength ? modifier - 4 : isArray ? undefined : FIXED_LENGTHS.get(baseType),
     // `char` ignores spaces at the end.
     rounds: item?.kind !== "integer" && baseType !== "bpchar",
     hasEmptyString,

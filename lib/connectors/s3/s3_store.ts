@@ -1,12 +1,15 @@
 /** Writes each object under a new key. */
 import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
+import { withoutValues } from "../../steps/formats/hive_paths.ts";
+import type { ReadFile } from "../../steps/objects/encoders.ts";
 import type { ObjectStore, PutState } from "../../steps/objects/object_sink.ts";
 import type { Content } from "../../steps/objects/open_objects.ts";
 import type { StepContext } from "../../steps/step.ts";
 import { WriteError } from "../../steps/write_records.ts";
-import type { Bucket } from "./bucket.ts";
+import type { Bucket, ListPage } from "./bucket.ts";
 import { DeniedError } from "./errors.ts";
+import { ObjectFile } from "./object_file.ts";
 import type { BucketOptions, EncryptionOptions } from "./options.ts";
 
 export type S3StoreOptions = BucketOptions & EncryptionOptions & {
@@ -18,6 +21,7 @@ export type S3StoreOptions = BucketOptions & EncryptionOptions & {
 
 /** A key has 1,024 bytes, and in some stores a part between slashes has 255. Both include the name. */
 const [PREFIX_BYTES, PART_BYTES] = [960, 200];
+const OWN_NAME = /\d{8}T\d{9}Z-[\da-f]{16}\.\w+$/;
 
 export class S3Store implements ObjectStore {
   #bucket: Promise<Bucket> | undefined;
@@ -57,6 +61,15 @@ export class S3Store implements ObjectStore {
       if (await bucket.create(state.name, content, contentType, signal) || isRepeat) return;
       delete state.name;
     }
+  }
+
+  async readFirst(dataSet: string, signal: AbortSignal, read: ReadFile): Promise<void> {
+    const bucket = await this.#open();
+    const { value } = await bucket.list(dataSet.replace(/=\/.*/s, "="), undefined, signal).next();
+    const first = (value as ListPage | undefined)?.objects.find(({ key }) =>
+      key.endsWith(this.options.extension) && withoutValues(key).replace(OWN_NAME, "") === dataSet
+    );
+    if (first !== undefined) await read(new ObjectFile(first, bucket, signal));
   }
 
   close(): void {

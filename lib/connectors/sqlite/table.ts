@@ -11,7 +11,11 @@ import type {
 
 /** How SQLite converts the values of a column. `numeric` includes `integer`. */
 export type Affinity = "none" | "text" | "numeric" | "real";
-export type SqliteColumn = Column & { readonly affinity: Affinity; readonly isKey: boolean };
+export type SqliteColumn = Column & {
+  readonly affinity: Affinity;
+  readonly isKey: boolean;
+  readonly isCreated: boolean;
+};
 export type SqliteShape = TableShape<SqliteColumn>;
 
 /** A created column has an empty constraint, whose name stays when the column is renamed. */
@@ -48,16 +52,17 @@ export function readTable(
   const key = (options.key.length === 0 && options.deletes ? primaryKey : options.key).map(
     foldCase,
   );
+  const createdFields = [...String(schema?.sql).matchAll(CREATED_FOR)]
+    .map(([, field = ""]) => field.replaceAll('""', '"'));
   const columns = described.map((column) => ({
     name: String(column.name),
     type: String(column.type).toLowerCase(),
     isNotNull: column.notnull === 1,
     isGenerated: Number(column.hidden) > 1,
     isKey: key.includes(foldCase(String(column.name))),
+    isCreated: createdFields.includes(String(column.name)),
     affinity: affinityOf(String(column.type), schema?.strict === 1),
   }));
-  const createdFields = [...String(schema?.sql).matchAll(CREATED_FOR)]
-    .map(([, field = ""]) => field.replaceAll('""', '"'));
   return { columns, createdFields, primaryKey };
 }
 

@@ -14,7 +14,7 @@ export function typeOf(type: FieldType): string {
   return type.kind === "float" ? "real" : type.kind === "boolean" ? "boolean" : "text";
 }
 
-export function valuesOf({ affinity }: SqliteColumn): ColumnValues {
+export function valuesOf({ affinity, isCreated }: SqliteColumn): ColumnValues {
   switch (affinity) {
     case "real":
       return { type: { kind: "float", bits: 64 }, rounds: true, hasEmptyString: false };
@@ -23,7 +23,8 @@ export function valuesOf({ affinity }: SqliteColumn): ColumnValues {
       return { type, rounds: false, hasEmptyString: false };
     }
     default:
-      return { type: undefined, rounds: false, hasEmptyString: true };
+      // A created column without a type is for numbers.
+      return { type: undefined, rounds: false, hasEmptyString: affinity === "text" || !isCreated };
   }
 }
 

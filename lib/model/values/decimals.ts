@@ -2,12 +2,15 @@
 import type { Integer } from "./notation.ts";
 
 const DECIMAL = /^\s*([+-]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d+))?\s*$/;
+/** Such as a postal code or a phone number, as JSON. */
+const CODE = /^"\s*(\+|0\d)/;
 /** A double has each of them exactly. */
 export const SHORT_INTEGER = /^-?\d{1,15}$/;
 /** No system has larger decimals, and a power of ten takes time to compute. */
 export const MAX_DIGITS = 1_000;
 /** Of the largest unsigned integer of 64 bits. */
 const INTEGER_DIGITS = 20;
+const POWERS_OF_TWO = Array.from({ length: 65 }, (_, i) => 2 ** i);
 
 /** `digits` has no zero at either end, and is empty for 0. The value is digits × 10^exponent. */
 export type Decimal = { readonly sign: string; readonly digits: string; readonly exponent: number };
@@ -25,6 +28,11 @@ export function parseDecimal(text: string): Decimal | undefined {
   while (all[start] === "0") start++;
   const exponent = Number(power) + whole.length - end;
   return { sign: sign === "-" ? "-" : "", digits: all.slice(start, end), exponent };
+}
+
+/** Whether the JSON is a string that would lose a leading 0 or + as a number. */
+export function isCode(json: string): boolean {
+  return json[0] === '"' && CODE.test(json) && parseDecimal(json.slice(1, -1)) !== undefined;
 }
 
 export function isSameNumber(a: string, b: string): boolean {
@@ -52,9 +60,15 @@ export function unscaledOf(
 
 /** The value of `3`, `3.0` or `3e2`. Undefined unless it is an integer of that size. */
 export function parseInteger(text: string, bits: number, isSigned: boolean): Integer | undefined {
-  const value = SHORT_INTEGER.test(text) ? Number(text) || 0 : unscaledOf(text, 0, INTEGER_DIGITS);
-  const end = 2 ** (isSigned ? bits - 1 : bits);
+  const value = SHORT_INTEGER.test(text) ? Number(text) || 0 : longInteger(text);
+  const end = POWERS_OF_TWO[isSigned ? bits - 1 : bits] as number;
   return value !== undefined && value < end && value >= (isSigned ? -end : 0) ? value : undefined;
+}
+
+/** A number if that is exact. */
+function longInteger(text: string): Integer | undefined {
+  const value = unscaledOf(text, 0, INTEGER_DIGITS);
+  return Number.isSafeInteger(Number(value)) ? Number(value) : value;
 }
 
 /** The digits that are written after the point, with zeros at the end. */

@@ -4,10 +4,12 @@ import { parseDecimal, parseInteger, SHORT_INTEGER } from "./decimals.ts";
 import { isExactFloat, nearestFloat } from "./floats.ts";
 import type { TypeOf } from "./notation.ts";
 
-/** `rounded`: it loses digits, or its time of day. `tooLarge`: it is outside the range. */
+/** `rounded`: it loses digits, its time of day, or its day. `tooLarge`: it is outside the range. */
 export type Fit = "exact" | "rounded" | "tooLarge";
 
-const FRACTION_OF_SECOND = /:\d\d\.(\d+)/;
+/** After minutes, or before the unit, as in an interval. */
+const FRACTION_OF_SECOND = /(?<=:\d\d\.)\d+|(?<=\.)\d+(?= ?s)/i;
+const DAY_AND_TIME = /^"\d+[-./]\d+[-./]\d+[T ]/i;
 /** In any notation of dates. */
 const TIME_OF_DAY = /(?:T|\s)(\d\d?:\d\d(?::\d\d(?:\.\d+)?)?)/i;
 
@@ -31,7 +33,8 @@ export function fitOf(type: FieldType): ((json: string) => Fit) | undefined {
     case "time":
     case "timestamp":
       return (json) => {
-        const digits = json.includes(".") ? FRACTION_OF_SECOND.exec(json)?.[1] ?? "" : "";
+        if (type.kind === "time" && DAY_AND_TIME.test(json)) return "rounded";
+        const digits = json.includes(".") ? FRACTION_OF_SECOND.exec(json)?.[0] ?? "" : "";
         const isCut = digits.length > type.precision && /[1-9]/.test(digits.slice(type.precision));
         return isCut ? "rounded" : "exact";
       };
@@ -76,8 +79,11 @@ function fitFloat(text: string, bits: 32 | 64): Fit {
 const MAX_DEPTH = 6;
 
 function fitItems(json: string, fitItem: (json: string) => Fit, depth = 0): Fit {
-  if (json[0] !== "[" || depth === MAX_DEPTH) return fitItem(json);
-  for (const { text } of itemsOf(json) ?? []) {
+  // A string can be a list in the notation of SQL.
+  const isLiteral = depth === 0 && json.startsWith('"{');
+  if ((json[0] !== "[" && !isLiteral) || depth === MAX_DEPTH) return fitItem(json);
+  const items = isLiteral ? json.split(/[{},"\\]+/) : itemsOf(json)?.map(({ text }) => text);
+  for (const text of items ?? []) {
     const fit = fitItems(text, fitItem, depth + 1);
     if (fit !== "exact") return fit;
   }

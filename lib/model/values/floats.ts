@@ -19,7 +19,7 @@ export function parseFloatOf(text: string, bits: Bits): number | undefined {
   if (!Number.isFinite(value)) return NOT_FINITE.test(text) ? value : undefined;
   if (value === 0) return parseDecimal(text)?.digits === "" ? value : undefined;
   // `Number` also reads 0x10, 0o7 and 0b1.
-  if (/[xob]/i.test(text)) return undefined;
+  if (text.charCodeAt(0) <= 0x30 && /[xob]/i.test(text)) return undefined;
   const mayChange = Math.abs(value) >= 2 ** 24 && WHOLE.test(text);
   return mayChange && !isExactFloat(text, bits) ? undefined : value;
 }

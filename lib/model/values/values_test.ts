@@ -136,7 +136,8 @@ Deno.test("a value is exact, rounded or too large for a type", () => {
       exact: ['"2026-03-01T12:00:00.123000Z"'],
       rounded: ['"2026-03-01 12:00:00.1234"'],
     },
-    "decimal(3,1)[]": { exact: ["[1.5,null]"], rounded: ["[[1],[1.25]]"] },
+    "time(0)": { exact: ['"1.5 days"'], rounded: ['"2026-03-01 12:00:00"', '"PT1.6S"'] },
+    "decimal(3,1)[]": { exact: ["[1.5,null]"], rounded: ["[[1],[1.25]]", '"{1,1.25}"'] },
   };
   for (const [name, fits] of Object.entries(cases)) {
     for (const [fit, values] of Object.entries(fits)) {

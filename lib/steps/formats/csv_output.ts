@@ -130,6 +130,15 @@ export class CsvOutput {
 
   /** `column`: undefined for a name in the header. */
   #textOf(text: string, column?: string): string {
+    if (column !== undefined && !text.isWellFormed()) {
+      this.missing.changed.note(
+        `surrogate ${column}`,
+        () =>
+          `given U+FFFD for half of a surrogate pair in column ${
+            JSON.stringify(column)
+          }, since UTF-8 has none`,
+      );
+    }
     if (this.options.escapeFormulas === false || !isFormula(text)) return this.#quote(text);
     if (column !== undefined) {
       this.missing.changed.note(

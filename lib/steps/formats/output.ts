@@ -7,10 +7,12 @@ import type { OutputNotices } from "../changed_values.ts";
 import type { Work } from "../in_slices.ts";
 import { type Compression, COMPRESSIONS } from "./compression.ts";
 import { CsvOutput, type CsvOutputOptions } from "./csv_output.ts";
+import type { ReadableFile } from "./input.ts";
 
 export type OutputOptions = CsvOutputOptions & {
   readonly compression?: Compression | "snappy" | "none" | undefined;
   readonly schema?: DeclaredTypes | undefined;
+  readonly changes?: boolean | undefined;
   readonly types?: "all" | "spark" | undefined;
 };
 
@@ -23,6 +25,8 @@ export interface Encoder {
   accept(record: StepRecord): void;
   /** Of the columns of a file that is encoded now, by their paths. */
   types?(): ReadonlyMap<string, string>;
+  /** Before any record: keeps to the types of an earlier file where it can, and returns them. */
+  follow?(earlier: ReadableFile): Promise<ReadonlyMap<string, string>>;
   /** The file with records that were accepted. `pathTypes`: for the entry `PATH_TYPES_KEY`, if the format has one. */
   encode(lines: Lines, pathTypes?: string): AsyncIterable<Uint8Array>;
 }

@@ -9,6 +9,7 @@ import {
 } from "../../model/record/mod.ts";
 import { OutputNotices } from "../changed_values.ts";
 import { withoutValues } from "../formats/hive_paths.ts";
+import type { ReadableFile } from "../formats/input.ts";
 import type { CreateEncoder, Encoder, FormatOutput, OutputOptions } from "../formats/output.ts";
 import { OpenTargets } from "../options/open_targets.ts";
 import type { LayoutOptions } from "../options/layout_options.ts";
@@ -18,6 +19,8 @@ import { isTombstone, NO_ROW, warnOfTombstone } from "../tombstone.ts";
 
 /** Undefined if the payload cannot be a line. */
 type ToLine = (payload: Uint8Array) => Uint8Array | undefined;
+
+export type ReadFile = (file: ReadableFile) => Promise<void>;
 
 /** Of the source. What a transform has typed can differ from record to record, and widens its column. */
 const typesOf = cachedByShape(({ fields }) => {
@@ -76,16 +79,32 @@ export class Encoders {
     return find(target, () => new SharingEncoder(create(), shared, onConflict));
   }
 
+  /** Before the first record of an encoder: learns the types of the files from before a restart. */
+  async follow(
+    target: string,
+    record: StepRecord,
+    readFirst: (dataSet: string, read: ReadFile) => Promise<void>,
+  ): Promise<void> {
+    const writer = writerOf(this.get(target, record));
+    // A log of changes has the files of each definition.
+    if (writer.follow === undefined || this.options.changes || this.#written.has(writer)) return;
+    this.#written.set(writer, new Map());
+    // A sink needs no permission to read.
+    await readFirst(withoutValues(target), async (file) => {
+      this.#written.set(writer, await writer.follow!(file));
+    }).catch(() => {});
+  }
+
   /** Call before a file is encoded. Warns if it gets other types than the last one of its encoder. */
   checkTypes(encoder: Encoder, target: string, status: StepStatus): void {
-    const writer = encoder instanceof SharingEncoder ? encoder.writer : encoder;
+    const writer = writerOf(encoder);
     const types = writer.types?.();
     if (types === undefined) return;
     const before = this.#written.get(writer);
     this.#written.set(writer, types);
     for (const [name, type] of types) {
       const old = before?.get(name) ?? type;
-      if (old === type) continue;
+      if (old === type || type === "null") continue;
       status.setWarning(
         `type ${name}`,
         `column ${name} is ${type} in ${
@@ -121,4 +140,8 @@ export class Encoders {
     if (text !== undefined && !text.includes("\n")) return text;
     return this.lineOf(record.payload) ?? rejected("the payload has several lines and is not JSON");
   }
+}
+
+function writerOf(encoder: Encoder): Encoder {
+  return encoder instanceof SharingEncoder ? encoder.writer : encoder;
 }

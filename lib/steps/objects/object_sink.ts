@@ -14,7 +14,7 @@ import {
   StepUnavailableError,
 } from "../step.ts";
 import { WriteError } from "../write_records.ts";
-import type { Encoders } from "./encoders.ts";
+import type { Encoders, ReadFile } from "./encoders.ts";
 import type { FileLayout, Placed } from "./file_layout.ts";
 import { type Content, type OpenObject, OpenObjects } from "./open_objects.ts";
 import { type Put, Round } from "./round.ts";
@@ -24,6 +24,11 @@ export interface ObjectStore {
   check(target: string, signal: AbortSignal): Promise<void>;
   /** `state` is the same for all attempts at one object. */
   put(target: string, content: Content, state: PutState, signal: AbortSignal): Promise<void>;
+  /**
+   * Calls `read` with the first file that a sink has written into a data set, if there is one. Readers take their
+   * types from it. `dataSet`: a target without the values of its partitions.
+   */
+  readFirst?(dataSet: string, signal: AbortSignal, read: ReadFile): Promise<void>;
   close?(): void;
 }
 
@@ -148,6 +153,13 @@ class ObjectSink implements JobOutput {
         if (round && objects.byKey.size >= STEP_LIMITS.openObjects) this.#overflow(round);
         try {
           await store.check(target, signal);
+          if (round) {
+            await encoders.follow(
+              target,
+              record,
+              async (it, read) => await store.readFirst?.(it, signal, read),
+            );
+          }
           if (round === this.#openRound) {
             objects.byKey.set(key, this.#open(target, record, pathTypes));
           }

@@ -1,6 +1,6 @@
 /** The value that a row has for each column. No database changes one without a warning. */
-import type { Field, JsonObject } from "../../../model/record/mod.ts";
-import { type Fit, fitOf, parseDecimal, textOf, widen } from "../../../model/values/mod.ts";
+import { type Field, isJson, type JsonObject } from "../../../model/record/mod.ts";
+import { type Fit, fitOf, isCode, textOf, widen } from "../../../model/values/mod.ts";
 import { ChangedValues, shortValue } from "../../changed_values.ts";
 import type { Cell, Cells, ColumnValues, Dialect, RowCells } from "./dialect.ts";
 import { invalidValue, isSame, type Row } from "./rows.ts";
@@ -17,8 +17,6 @@ type Place<C extends Column> = {
 
 type Check = (json: string) => void;
 
-/** Such as a postal code or a phone number. */
-const CODE = /^"\s*(\+|0\d)/;
 const YEAR_LAST = /^"\s*(\d\d?)([./-])\s?(\d\d?)\2\s?\d{2,4}\b/;
 
 /** For one attempt to write rows. */
@@ -55,6 +53,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     const checks = row.op !== "upsert" ? [] : [
       this.#checkCode(place, values),
       this.#checkDate(place, values),
+      this.#checkJson(place, values),
       this.#checkFit(place, values),
     ].filter((it) => it !== undefined);
     const isKey = table.key.includes(column.name);
@@ -87,7 +86,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     if (!isNumeric || (field?.type.kind ?? "string") !== "string") return undefined;
     const isGuessed = this.creates && (type.kind === "decimal" || table.isCreated(column));
     return (json) => {
-      if (json[0] !== '"' || !CODE.test(json) || !parseDecimal(json.slice(1, -1))) return;
+      if (!isCode(json)) return;
       const remedy = "make the column `text`";
       if (isGuessed) {
         throw invalidValue(name, json, `would lose its first character as a number; ${remedy}`);
@@ -113,8 +112,10 @@ export class CheckedCells<C extends Column> implements Cells<C> {
         : YEAR_LAST.exec(json);
       if (match === null) return;
       const [, first, mark, second] = match;
-      const remedy = (pattern: string) =>
-        `name the format, as in \`parse: { ${place.name}: { date: "${pattern}" } }\``;
+      const remedy = (day: string) => {
+        const format = json.includes(":") ? `timestamp: "${day} %H:%M"` : `date: "${day}"`;
+        return `name the format, as in \`parse: { ${place.name}: { ${format} } }\``;
+      };
       if (mark === "." && dateOrder === "month first") {
         throw invalidValue(place.name, json, `would be read month first; ${remedy("%d.%m.%Y")}`);
       }
@@ -128,6 +129,24 @@ export class CheckedCells<C extends Column> implements Cells<C> {
           `read ${dateOrder} in ${at}, such as ${shortValue(json)}; ${
             remedy(`%d${mark}%m${mark}%Y`)
           }`,
+      );
+    };
+  }
+
+  #checkJson(place: Place<C>, { type }: ColumnValues): Check | undefined {
+    if (type?.kind !== "json" || (place.field?.type.kind ?? "string") !== "string") {
+      return undefined;
+    }
+    return (json) => {
+      if (!/^"\s*[[{]/.test(json) || !isJson(textOf(json) ?? "")) return;
+      this.#note(
+        place,
+        "json",
+        (at) =>
+          `stored as JSON strings in ${at}, such as ${
+            shortValue(json)
+          }; to store their content, add ` +
+          `\`parse: { ${place.name}: json }\``,
       );
     };
   }
@@ -170,14 +189,15 @@ export function valueIn(object: JsonObject, cell: Cell | undefined): string {
   return cell.check === undefined ? json : cell.check(json);
 }
 
-export function fitOfColumn({ type, maxChars }: ColumnValues): ((json: string) => Fit) | undefined {
+export function fitOfColumn(values: ColumnValues): ((json: string) => Fit) | undefined {
+  const { type, maxChars, isSpecial } = values;
   if (maxChars === undefined) return type && fitOf(type);
   return (json) => {
     if (json.length <= maxChars) return "exact";
     const excess = Array.from(textOf(json) ?? "").slice(maxChars);
     return excess.length === 0
       ? "exact"
-      : excess.every((it) => it === " ")
+      : isSpecial || excess.every((it) => it === " ")
       ? "rounded"
       : "tooLarge";
   };

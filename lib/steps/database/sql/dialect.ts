@@ -30,7 +30,7 @@ export type ColumnValues = {
   readonly type: FieldType | undefined;
   /** It only has the digits of `type`, and would mean something else as a wider one. */
   readonly isSpecial?: boolean;
-  /** Of a string. */
+  /** Of a string. Spaces beyond it are cut, and in a special type all characters. */
   readonly maxChars?: number | undefined;
   /** Whether it rounds or cuts another value. Otherwise that is refused, or stored as it is. */
   readonly rounds: boolean;

@@ -54,7 +54,12 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
     const untyped: Given = ['{"id":3,"p":0.123456789,"f":1,"n":123456789012345678901234.5}'];
     for (const calls of [[[first], [second], [untyped]], [[first, second, untyped]]]) {
       await reset();
-      assert.deepEqual(await write({ create: true }, ...calls), NONE);
+      const { errors, warnings } = await write({ create: true }, ...calls);
+      assert.deepEqual(errors, []);
+      assert.match(
+        warnings.join(),
+        dialect === "mysql" ? /^column "f" .* widened to double/ : /^$/,
+      );
       const digits = async (name: string) =>
         (await column(name)).map((it) => it.replace(/(\.\d*?)0*$/, "$1").replace(/\.$/, ""));
       assert.deepEqual(await digits("p"), ["1.25", "1.2345", "0.123456789"]);
@@ -140,6 +145,15 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
     );
   });
 
+  await t.step("an empty cell is null in a created column of numbers too", async () => {
+    await reset();
+    const { errors } = await write({ create: true }, [['{"id":1,"n":5}']], [['{"id":"2","n":""}'], [
+      '{"id":"","n":"3"}',
+    ]]);
+    assert.match(errors.join(), /^field "id": "" is empty/);
+    assert.deepEqual(await run("select count(*), count(n) from v"), ["2,1"]);
+  });
+
   await t.step("a header in another letter case finds its columns", async () => {
     for (const options of [{}, { create: true, key: ["ID"] }, { key: [], deletes: true }]) {
       await reset("id int primary key, city varchar(9)");
@@ -187,6 +201,15 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
     ]);
   });
 
+  await t.step("text that is JSON does not become a JSON string in silence", async () => {
+    await reset("id int primary key, j json");
+    const rows = ['{"a": 1}', "[sic]"].map((j, id): Given => [JSON.stringify({ id, j })]);
+    assert.match(
+      (await write({}, rows)).warnings.join(),
+      /^1 value was stored as JSON strings in column "j"/,
+    );
+  });
+
   if (dialect !== "postgres") return;
   await t.step("the server reads a date with slashes, and the sink warns", async () => {
     await reset("id int primary key, d date");
@@ -200,13 +223,13 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
   await t.step("a domain, an array, an interval and a length do not round in silence", async () => {
     await run("create domain price as numeric(9,2)");
     await reset(
-      "id int primary key, a price, b numeric(3,1)[], c interval(0), d varchar(2), e money",
+      'id int primary key, a price, b numeric(3,1)[], c interval(0), d varchar(2), e money, f "char", g time',
     );
     const { warnings } = await write({}, [[
-      '{"id":1,"a":1.239,"b":[1.25],"c":"00:00:01.5","d":"ab ","e":"1.239"}',
+      '{"id":1,"a":1.239,"b":[1.25],"c":"00:00:01.5","d":"ab ","e":"1.239","f":"abc","g":"2026-03-01 12:00"}',
     ]]);
     assert.deepEqual(warnings.map((it) => /^1 value was .* column "(.)"/.exec(it)?.[1]), [
-      ..."abcde",
+      ..."abcdefg",
     ]);
   });
 

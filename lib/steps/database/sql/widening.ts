@@ -67,6 +67,14 @@ export class Widening<C extends Column> {
         .catch((error: unknown) => this.#giveUp(demand, type, error));
       const fields = { pipeline: this.context.pipelineId, table: name, column: column.name, type };
       this.context.logger.info("widening a column", fields);
+      const { type: old, rounds } = this.dialect.valuesOf(column);
+      if (old?.kind === "float" && !rounds) {
+        this.context.status.setWarning(
+          `widened ${idOf(demand)}`,
+          `column "${column.name}" of table ${name} was widened to ${type}, where an earlier 0.1 ` +
+            "shows as 0.10000000149011612; to correct such rows, load them again",
+        );
+      }
       shape = await read();
     }
   }

@@ -10,8 +10,8 @@ import {
 } from "../../../model/record/mod.ts";
 import { type DeclaredTypes, typeName } from "../../../model/values/mod.ts";
 import { type ChangedValues, shortValue } from "../../changed_values.ts";
-import { type Leaf, leafOf, ONLY_NULL, rounds, type Typed, withType, withValue } from "./leaves.ts";
-import { NO_NUMBERS, typeOfNumbers, withNumber } from "./numbers.ts";
+import { changeOf, type Leaf, leafOf, ONLY_NULL, withType, withValue } from "./leaves.ts";
+import { NO_DOUBLES, NO_NUMBERS, typeOfNumbers, withNumber } from "./numbers.ts";
 
 export type Struct = { readonly kind: "object"; readonly fields: ReadonlyMap<string, Column> };
 
@@ -21,6 +21,8 @@ export type Column = Leaf | Struct | { readonly kind: "list"; readonly items: Co
 export type ColumnOptions = {
   readonly declared: DeclaredTypes;
   readonly isForSpark: boolean;
+  /** All files must have the same types, so a decimal without a size is a string. */
+  readonly hasFixedTypes: boolean;
   readonly changed: ChangedValues;
 };
 
@@ -43,7 +45,8 @@ export class Columns {
   /** Of the last record that was added. */
   #source: Source;
   /** Of the record that is being added. */
-  #rounded: { readonly path: string; readonly json: string; readonly leaf: Typed }[] = [];
+  #changes: { readonly path: string; readonly change: string }[] = [];
+  #earlier: ReadonlyMap<string, string> | undefined;
 
   constructor(private readonly options: ColumnOptions, shape: Shape | undefined) {
     const { root, source } = this.#withShape(NO_FIELDS, shape);
@@ -64,20 +67,19 @@ export class Columns {
       const column = this.root.fields.get(name) ?? ONLY_NULL;
       if (json !== "null") misfit(name, `${json} of the type ${typeName(type)}`, column);
     }
-    if (this.#rounded.length > 0) this.#rounded = [];
+    if (this.#changes.length > 0) this.#changes = [];
     const root = this.#withFields(known?.root ?? this.root, names, values, "", 0, source.derived);
     if (root !== this.root || root.fields.size === 0) this.#check(root);
     this.root = root;
     this.#source = source;
-    for (const { path, json, leaf } of this.#rounded) {
-      this.options.changed.note(
-        `rounded ${path}`,
-        () =>
-          `rounded in column ${path}, which is a ${typeName(leaf.type)}, such as ${
-            shortValue(json)
-          }; to keep all digits, give it a decimal type in schema`,
-      );
+    for (const { path, change } of this.#changes) {
+      this.options.changed.note(`${change.split(" ")[0]} ${path}`, () => change);
     }
+  }
+
+  /** Numbers stay doubles where an earlier file has them, also if all new ones are whole. */
+  followTypes(earlier: ReadonlyMap<string, string>): void {
+    this.#earlier = earlier;
   }
 
   #check(root: Struct): void {
@@ -140,7 +142,11 @@ export class Columns {
     const create = (type: FieldType): Column => {
       if (type.kind === "list") return { kind: "list", items: create(type.items) };
       if (type.kind !== "object") {
-        return leafOf(type, declared ? "schema" : "source", this.options.isForSpark);
+        const hasAnySize = type.kind === "decimal" && type.precision === undefined;
+        const stored = hasAnySize && this.options.hasFixedTypes
+          ? { kind: "string" } as const
+          : type;
+        return leafOf(stored, declared ? "schema" : "source", this.options.isForSpark);
       }
       const fields = type.fields.map(({ name, type }) =>
         [name, this.#columnOf(type, join(path, name))] as const
@@ -175,10 +181,14 @@ export class Columns {
   #withValue(given: Column, json: string, path: string, depth: number): Column {
     if (json === "null") return given;
     const column = given.kind === "null" ? firstColumnFor(json) : given;
-    if (column.kind === "numbers") return withNumber(column, json) ?? misfit(path, json, column);
+    if (column.kind === "numbers") {
+      const isDouble = column === NO_NUMBERS && this.#earlier?.get(path) === "double";
+      return withNumber(isDouble ? NO_DOUBLES : column, json) ?? misfit(path, json, column);
+    }
     if (column.kind === "typed") {
       const leaf = withValue(column, json, this.options.isForSpark) ?? misfit(path, json, column);
-      if (leaf.origin === "schema" && rounds(leaf, json)) this.#rounded.push({ path, json, leaf });
+      const change = leaf.origin === "schema" ? changeOf(leaf, json, path) : undefined;
+      if (change !== undefined) this.#changes.push({ path, change });
       return leaf;
     }
     if (depth >= STEP_LIMITS.parquetDepth) {
@@ -217,6 +227,7 @@ function misfit(path: string, json: string, column: Column): never {
 /** The path and type of each leaf. */
 export function typesIn(column: Column, path: string): [string, string][] {
   if (column.kind === "list") return typesIn(column.items, path);
+  if (column.kind === "typed") return [[path, typeName(column.type)]];
   if (column.kind !== "object") return [[path, nameOf(column)]];
   return [...column.fields].flatMap(([name, inner]) => typesIn(inner, join(path, name)));
 }

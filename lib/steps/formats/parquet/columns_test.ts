@@ -119,6 +119,18 @@ Deno.test("parquet: schema warns of what it rounds, and of a name that no record
   assert.match(misspelled[2]!, /^the field amuont was in no record so far; did you mean amount/);
 });
 
+Deno.test("parquet: schema takes an integer in any notation, and warns of a leading zero", async () => {
+  const schema = new Map([["v", parseType("int32")]]);
+  const [, values, warning] = await oneFile([['"300.0"'], ["1e3"], ['"01067"']], { schema });
+  assert.equal(values, "300 1000 1067");
+  assert.match(warning!, /^1 value was stored without a leading 0 or \+ in column v/);
+});
+
+Deno.test("parquet: in a log of changes, a decimal without a size is a string", async () => {
+  const values = await oneFile([["0.0000000001234", { kind: "decimal" }]], { changes: true });
+  assert.deepEqual(values, ["string", '"0.0000000001234"']);
+});
+
 Deno.test("parquet: types: spark writes only what Spark reads", async () => {
   const options = { types: "spark" };
   const uuid = '"123e4567-e89b-12d3-a456-426614174000"';

@@ -1,7 +1,15 @@
 /** A column of scalars, and how it widens as far as no earlier value changes. */
 import type { FieldType } from "../../../model/record/mod.ts";
-import { fitOf, isSameType, type ScalarType, widen } from "../../../model/values/mod.ts";
-import { NO_DECIMALS, NO_NUMBERS, type Numbers, withNumber } from "./numbers.ts";
+import {
+  fitOf,
+  isCode,
+  isSameType,
+  type ScalarType,
+  typeName,
+  widen,
+} from "../../../model/values/mod.ts";
+import { shortValue } from "../../changed_values.ts";
+import { NO_DECIMALS, NO_DOUBLES, NO_NUMBERS, type Numbers, withNumber } from "./numbers.ts";
 import { type Convert, converterOf, DECIMAL_DIGITS, storedType } from "./scalars.ts";
 
 /** Immutable. */
@@ -22,8 +30,6 @@ export type Leaf = Typed | Numbers | { readonly kind: "null" };
 
 export const ONLY_NULL: Leaf = { kind: "null" };
 
-/** Such as a postal code or a phone number. */
-const CODE = /^"\s*(\+|0\d)/;
 const NANOS = /\.\d{6}0{0,2}[1-9]/;
 const isRoundedTo = {
   32: fitOf({ kind: "float", bits: 32 }),
@@ -34,7 +40,7 @@ export function leafOf(given: ScalarType, origin: Typed["origin"], isForSpark: b
   const type = storedType(given, isForSpark);
   if (type.kind === "decimal") {
     const { precision, scale = 0, start } = type;
-    if (start !== undefined) return { ...NO_NUMBERS, areIntegers: start === "integer" };
+    if (start !== undefined) return start === "integer" ? NO_NUMBERS : NO_DOUBLES;
     if (precision === undefined || scale < 0 || scale > precision) return NO_DECIMALS;
   }
   const isCounted = origin === "source" && (type.kind === "integer" || type.kind === "decimal");
@@ -69,8 +75,19 @@ export function withValue(leaf: Typed, json: string, isForSpark: boolean): Typed
   return next?.convert(json) === undefined ? undefined : next;
 }
 
-/** Whether the column would store another number. */
-export function rounds({ type }: Typed, json: string): boolean {
+/** What a type of `schema` does to a value that it takes, to follow "3 values were"; undefined for nothing. */
+export function changeOf(leaf: Typed, json: string, path: string): string | undefined {
+  const { kind } = leaf.type;
+  if (kind !== "integer" && kind !== "decimal" && kind !== "float") return undefined;
+  const isRounded = rounds(leaf, json);
+  if (!isRounded && !isCode(json)) return undefined;
+  const at = `in column ${path}, which is a ${typeName(leaf.type)}, such as ${shortValue(json)}`;
+  return isRounded
+    ? `rounded ${at}; to keep all digits, give it a decimal type in schema`
+    : `stored without a leading 0 or + ${at}; if they are codes, make it a string in schema`;
+}
+
+function rounds({ type }: Typed, json: string): boolean {
   return type.kind === "float" && isRoundedTo[type.bits]?.(json) !== "exact";
 }
 
@@ -83,12 +100,12 @@ function adapt(leaf: Typed, json: string, isForSpark: boolean): Typed | undefine
       return origin === "source" || json[0] !== '"' ? leaf : undefined;
     case "integer":
     case "decimal": {
-      if (json[0] === '"' && CODE.test(json)) return undefined;
+      if (isCode(json)) return undefined;
       const numbers = leaf.numbers && withNumber(leaf.numbers, json);
       return numbers === leaf.numbers ? leaf : { ...leaf, numbers };
     }
     case "float":
-      if (json[0] === '"' && CODE.test(json)) return undefined;
+      if (isCode(json)) return undefined;
       if (!rounds(leaf, json)) return leaf;
       return type.bits === 32
         ? adapt(retyped(leaf, { ...type, bits: 64 }), json, false)

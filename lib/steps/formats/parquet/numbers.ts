@@ -26,6 +26,8 @@ export const NO_NUMBERS: Numbers = {
   scale: 0,
 };
 
+export const NO_DOUBLES: Numbers = { ...NO_NUMBERS, areIntegers: false };
+
 /** For a decimal of any size. */
 export const NO_DECIMALS: Numbers = { ...NO_NUMBERS, areIntegers: false, areDoubles: false };
 

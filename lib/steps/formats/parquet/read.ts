@@ -20,6 +20,12 @@ const AHEAD_BYTES = MIB;
 const SMALL_BYTES = MIB / 16;
 const BLOCK_CHARS = STEP_LIMITS.pushBytes / 4;
 
+/** Throws FileError. */
+export async function readShape(file: ReadableFile): Promise<Shape> {
+  const { reader } = parseFooter(await readFooter(file, await file.readSize()));
+  return { fields: reader.fields, key: [] };
+}
+
 export async function openParquet(file: ReadableFile): Promise<BlockFile> {
   const size = await file.readSize();
   const footer = await readFooter(file, size);

@@ -18,6 +18,7 @@ import {
 import type { ScalarType } from "../../../model/values/mod.ts";
 import type { OutputNotices } from "../../changed_values.ts";
 import { PATH_TYPES_KEY } from "../hive_paths.ts";
+import type { ReadableFile } from "../input.ts";
 import { type Encoder, type Lines, type OutputOptions, splitLines } from "../output.ts";
 import { type Column, Columns, type Struct, typesIn } from "./columns.ts";
 import { typeOfNumbers } from "./numbers.ts";
@@ -46,14 +47,22 @@ export class ParquetEncoder implements Encoder {
     private readonly notices: OutputNotices,
   ) {
     const declared = options.schema ?? new Map();
-    const isForSpark = options.types === "spark";
-    this.#columns = new Columns({ declared, isForSpark, changed: notices.changed }, shape);
+    this.#columns = new Columns({
+      declared,
+      isForSpark: options.types === "spark",
+      hasFixedTypes: options.changes === true,
+      changed: notices.changed,
+    }, shape);
     this.#unseen = new Set(declared.keys());
   }
 
   accept(record: StepRecord): void {
     const { names, values } = this.#fieldsOf(record.text);
     this.#columns.add(names, values, record.shape);
+    if (this.#unseen.size > 0) this.#noteSeen(names, record);
+  }
+
+  #noteSeen(names: readonly string[], record: StepRecord): void {
     for (const path of this.#unseen) {
       const isFound = names.includes(path) ||
         (path.includes(".") && record.object.edit(path, (value) => value));
@@ -64,6 +73,18 @@ export class ParquetEncoder implements Encoder {
 
   types(): ReadonlyMap<string, string> {
     return new Map(typesIn(this.#columns.root, ""));
+  }
+
+  async follow(earlier: ReadableFile): Promise<ReadonlyMap<string, string>> {
+    const shape = await (await import("./read.ts")).readShape(earlier);
+    const { changed } = this.notices;
+    const options = { declared: new Map(), isForSpark: false, hasFixedTypes: false, changed };
+    // A column with only nulls is read as JSON too.
+    const types = new Map(
+      typesIn(new Columns(options, shape).root, "").filter(([, it]) => it !== "json"),
+    );
+    this.#columns.followTypes(types);
+    return types;
   }
 
   async *encode(lines: Lines, pathTypes?: string): AsyncGenerator<Uint8Array> {
