@@ -1,6 +1,7 @@
 /** PostgreSQL converts JSON to the types of columns itself. These values need help, or a refusal. */
 import { type FieldType, InvalidJsonError, itemsOf, membersOf } from "../../model/record/mod.ts";
 import { bytesText, parseBytes, parseInteger } from "../../model/values/mod.ts";
+import { hasOddString } from "../../steps/database/sql/cells.ts";
 import type { Cell, RowCells } from "../../steps/database/sql/dialect.ts";
 import { invalidValue, parseString, type Row, type Run } from "../../steps/database/sql/rows.ts";
 import type { PostgresColumn } from "./table.ts";
@@ -18,6 +19,8 @@ type Plan = {
   readonly names: readonly string[];
   readonly isRenamed: boolean;
   readonly steps: readonly Step[];
+  /** Those that a row without odd strings needs. */
+  readonly usualSteps: readonly Step[];
 };
 
 /** The rows as a JSON list. */
@@ -30,8 +33,9 @@ export function encodeRows(
     const cells = cellsOf(row);
     if (plan?.cells !== cells) plan = planFor(columns, cells);
     const { object } = row;
+    const isUsual = plan.usualSteps.length < plan.steps.length && !hasOddString(object.toString());
     let changes: string[] | undefined = plan.isRenamed ? [] : undefined;
-    for (const { index, name, convert } of plan.steps) {
+    for (const { index, name, convert } of isUsual ? plan.usualSteps : plan.steps) {
       const value = object.get(name) ?? "null";
       const converted = convertValid(convert, value, name);
       if (converted !== value) (changes ??= [])[index] = converted;
@@ -49,12 +53,15 @@ function planFor(columns: readonly PostgresColumn[], cells: RowCells<PostgresCol
   // A column for a literal is a copy.
   const byName = new Map(Array.from(cells, ([{ name }, cell]) => [name, cell]));
   const names = columns.map(({ name }) => byName.get(name)?.name ?? name);
-  const steps = columns.flatMap((column, index) => {
-    const cell = byName.get(column.name);
-    const convert = cell && converterFor(column, cell);
-    return cell && convert ? [{ index, name: cell.name, convert }] : [];
-  });
-  return { cells, names, steps, isRenamed: names.some((name, i) => name !== columns[i]?.name) };
+  const stepsFor = (isUsual: boolean) =>
+    columns.flatMap((column, index) => {
+      const cell = byName.get(column.name);
+      const check = isUsual && cell?.isForOddStrings ? undefined : cell?.check;
+      const convert = cell && converterFor(column, { ...cell, check });
+      return cell && convert ? [{ index, name: cell.name, convert }] : [];
+    });
+  const isRenamed = names.some((name, i) => name !== columns[i]?.name);
+  return { cells, names, isRenamed, steps: stepsFor(false), usualSteps: stepsFor(true) };
 }
 
 function converterFor(column: PostgresColumn, { field, check }: Cell): Convert | undefined {

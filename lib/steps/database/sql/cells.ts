@@ -17,6 +17,7 @@ type Place<C extends Column> = {
 
 type Check = (json: string) => void;
 
+const NO_CHECK = { check: undefined, isForOddStrings: false } as const;
 const YEAR_LAST = /^"\s*(\d\d?)([./-])\s?(\d\d?)\2\s?\d{2,4}\b/;
 
 /** For one attempt to write rows. */
@@ -40,18 +41,19 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     const cells = new Map<C, Cell>();
     for (const [column, name] of table.fieldsOf(row)) {
       const field = fields.get(name);
-      cells.set(column, { name, field, check: this.#checkOf({ row, table, column, name, field }) });
+      cells.set(column, { name, field, ...this.#checkOf({ row, table, column, name, field }) });
     }
     this.#last.set(table, { row, cells });
     return cells;
   }
 
-  #checkOf(place: Place<C>): Cell["check"] {
+  #checkOf(place: Place<C>): Pick<Cell, "check" | "isForOddStrings"> {
     const { row, table, column, name, field } = place;
-    if (column.isGenerated) return undefined;
+    if (column.isGenerated) return NO_CHECK;
     const values = this.dialect.valuesOf(column);
+    const checkCode = this.#checkCode(place, values);
     const checks = row.op !== "upsert" ? [] : [
-      this.#checkCode(place, values),
+      checkCode,
       this.#checkDate(place, values),
       this.#checkJson(place, values),
       this.#checkFit(place, values),
@@ -59,8 +61,8 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     const isKey = table.key.includes(column.name);
     // A source with types has its own null.
     const mayBeEmpty = field === undefined && (isKey || !values.hasEmptyString);
-    if (checks.length === 0 && !mayBeEmpty) return undefined;
-    return (json) => {
+    if (checks.length === 0 && !mayBeEmpty) return NO_CHECK;
+    const check = (json: string): string => {
       if (json === "null") return json;
       if (mayBeEmpty && json === '""') {
         if (values.hasEmptyString) {
@@ -77,6 +79,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
       for (const check of checks) check(json);
       return json;
     };
+    return { check, isForOddStrings: checks.every((it) => it === checkCode) };
   }
 
   #checkCode(place: Place<C>, { type }: ColumnValues): Check | undefined {
@@ -180,6 +183,11 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     const at = `column "${column.name}" of table ${row.table}`;
     this.changed.note(`${kind} ${at}`, () => describe(at));
   }
+}
+
+/** False if no string in the JSON is empty or a code. */
+export function hasOddString(json: string): boolean {
+  return /"(?:"|\s*(?:\+|0\d))/.test(json);
 }
 
 /** The JSON to write for a column. */

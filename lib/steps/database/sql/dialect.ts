@@ -47,6 +47,8 @@ export type Cell = {
   readonly field: Field | undefined;
   /** Returns the JSON to write. Throws WriteError, or NarrowColumn. Undefined if every value can be written. */
   readonly check: ((json: string) => string) | undefined;
+  /** Unless `hasOddString`, the row needs no check of this value, which saves the search for it. */
+  readonly isForOddStrings: boolean;
 };
 
 export type RowCells<C> = ReadonlyMap<C, Cell>;
