@@ -66,11 +66,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
       if (json === "null") return json;
       if (mayBeEmpty && json === '""') {
         if (values.hasEmptyString) {
-          this.#note(
-            place,
-            "empty",
-            (at) => `empty in ${at}, which is in the key, so their records replace each other`,
-          );
+          this.#note(place, json, "empty", "it is in the key, so their records replace each other");
           return json;
         }
         if (isKey) throw invalidValue(name, json, "is empty, but its column is in the key");
@@ -94,14 +90,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
       if (isGuessed) {
         throw invalidValue(name, json, `would lose its first character as a number; ${remedy}`);
       }
-      this.#note(
-        place,
-        "code",
-        (at) =>
-          `stored without a leading 0 or + in ${at}, such as ${
-            shortValue(json)
-          }; if they are codes, ${remedy}`,
-      );
+      this.#note(place, json, "stored without a leading 0 or +", `if they are codes, ${remedy}`);
     };
   }
 
@@ -125,14 +114,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
       const isAmbiguous = Number(first) <= 12 && Number(second) <= 12 &&
         Number(first) !== Number(second);
       if (mark === "." || !isAmbiguous) return;
-      this.#note(
-        place,
-        "date",
-        (at) =>
-          `read ${dateOrder} in ${at}, such as ${shortValue(json)}; ${
-            remedy(`%d${mark}%m${mark}%Y`)
-          }`,
-      );
+      this.#note(place, json, `read ${dateOrder}`, remedy(`%d${mark}%m${mark}%Y`));
     };
   }
 
@@ -140,17 +122,10 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     if (type?.kind !== "json" || (place.field?.type.kind ?? "string") !== "string") {
       return undefined;
     }
+    const remedy = `to store their content, add \`parse: { ${place.name}: json }\``;
     return (json) => {
       if (!/^"\s*[[{]/.test(json) || !isJson(textOf(json) ?? "")) return;
-      this.#note(
-        place,
-        "json",
-        (at) =>
-          `stored as JSON strings in ${at}, such as ${
-            shortValue(json)
-          }; to store their content, add ` +
-          `\`parse: { ${place.name}: json }\``,
-      );
+      this.#note(place, json, "stored as JSON strings", remedy);
     };
   }
 
@@ -162,26 +137,19 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     const isMirrored = row.shape?.table !== undefined && field !== undefined && !field.isDerived;
     const mayWiden = this.creates && !isMirrored && !values.isSpecial && table.isCreated(column);
     if (!mayWiden && !values.rounds) return undefined;
-    const change = values.maxChars === undefined ? "rounded" : "cut";
+    const change = `${values.maxChars === undefined ? "rounded" : "cut"} to ${column.type}`;
     return (json) => {
       const found = fit(json);
       if (found === "exact") return;
       if (mayWiden) this.widening.demand(row.table, column, field, json);
       if (found === "tooLarge" || !values.rounds) return;
-      this.#note(
-        place,
-        "rounded",
-        (at) =>
-          `${change} to ${column.type} in ${at}, such as ${
-            shortValue(json)
-          }; to keep them, widen the column`,
-      );
+      this.#note(place, json, change, "to keep them, widen the column");
     };
   }
 
-  #note({ row, column }: Place<C>, kind: string, describe: (at: string) => string): void {
-    const at = `column "${column.name}" of table ${row.table}`;
-    this.changed.note(`${kind} ${at}`, () => describe(at));
+  #note({ row, column }: Place<C>, json: string, change: string, remedy: string): void {
+    const place = `${change} in column "${column.name}" of table ${row.table}`;
+    this.changed.note(place, () => `${place}, such as ${shortValue(json)}; ${remedy}`);
   }
 }
 

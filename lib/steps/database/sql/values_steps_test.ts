@@ -141,7 +141,7 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
     const { warnings } = await write({}, [['{"id":""}'], ['{"id":""}']]);
     assert.match(
       warnings.join(),
-      /^2 values were empty in column "id" of table v, which is in the key/,
+      /^2 values were empty in column "id" of table v, .* in the key/,
     );
   });
 
@@ -239,6 +239,24 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
     const { warnings } = await write({ create: true }, [['{"id":1,"c":"00:00:01.5"}']]);
     assert.match(warnings.join(), /^1 value was rounded to interval\(0\)/);
   });
+
+  await t.step(
+    "a column whose comment is removed keeps its type, also while the sink runs",
+    async () => {
+      await reset();
+      await withSink(
+        kind,
+        { ...system.options, table: "v", create: true },
+        testContext(),
+        async (sink) => {
+          await call(sink, [typedRecord('{"id":1,"p":1.25}', { id: "int32", p: "decimal(9,2)" })]);
+          await run("comment on column v.p is null");
+          await call(sink, [typedRecord('{"id":2,"p":1.2345}')]);
+        },
+      );
+      assert.deepEqual(await column("p"), ["1.25", "1.23"]);
+    },
+  );
 
   await t.step("a column that a view uses goes on rounding, with warnings", async () => {
     await reset();

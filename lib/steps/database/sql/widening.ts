@@ -59,7 +59,8 @@ export class Widening<C extends Column> {
       const column = shape.find(demand.column);
       const current = column && this.dialect.valuesOf(column).type;
       const wide = current && widen(current, demand.type);
-      if (column === undefined || wide === undefined) continue;
+      // The user can have taken the column over since the table was last read.
+      if (column === undefined || wide === undefined || !shape.isCreated(column)) continue;
       const [type = ""] = await session.typesOf([{ name, type: wide, isNullable: true }]);
       const isNeeded = wide !== current || wide.kind === "string";
       if (!isNeeded || type === column.type) continue;
