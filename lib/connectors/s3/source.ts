@@ -51,7 +51,8 @@ stopped gets a notice only if it was partly read.
 Without \`credentials\`, the AWS SDK uses those of the node: \`AWS_ACCESS_KEY_ID\` and \`AWS_SECRET_ACCESS_KEY\`, the
 files in \`~/.aws\` with \`AWS_PROFILE\`, or the role of its pod, task or instance. \`credential_process\` is not
 supported, since a node starts no programs. See [security](../security.md#cloud-credentials). The source needs
-\`s3:ListBucket\` and \`s3:GetObject\`, and the sink \`s3:PutObject\`. After a refusal, the files are read
+\`s3:ListBucket\` and \`s3:GetObject\`, and the sink \`s3:PutObject\`. With the first two as well, a Parquet sink
+[compares its types](../formats.md#types-of-columns) with those of earlier objects. After a refusal, the files are read
 again, so renewed credentials need no restart. A public bucket needs \`anonymous: true\`.
 
 A directory bucket (S3 Express One Zone) needs \`region\` and \`s3express:CreateSession\`. The source sorts its listing in
