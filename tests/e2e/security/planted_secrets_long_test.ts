@@ -137,6 +137,7 @@ function* variantsOf({ options }: Case): Generator<unknown> {
   if (registry) {
     const pair = { cert: OTHER, key: OTHER, ...registry.tls };
     yield { ...options as object, registry: { username: OTHER, ...registry, tls: pair } };
+    yield { ...options as object, registry: { schema: OTHER, keySchema: OTHER, ...registry } };
   }
   if (tls) yield { ...options as object, tls: { cert: OTHER, key: OTHER, ...tls } };
   const entries = Object.entries(options as object);
@@ -145,7 +146,7 @@ function* variantsOf({ options }: Case): Generator<unknown> {
   for (const format of ["csv", "parquet"]) {
     for (const name of ["format", "batch"]) yield { ...options as object, [name]: format };
   }
-  for (const more of [{ body: { a: "${since}" } }, { with: "last" }]) {
+  for (const more of [{ body: { a: "${since}" } }, { with: "last" }, { encryption: "aws:kms" }]) {
     yield { ...options as object, ...more };
   }
 }
