@@ -47,6 +47,10 @@ export const STEP_LIMITS = {
   pushRecords: 4_000,
   /** Bytes that a source pushes at once, unless a single record is larger. */
   pushBytes: 1 * MIB,
+  /** Changes of a transaction that a mirror applies at once. A larger one is applied in parts. */
+  transactionRecords: 10_000,
+  /** The same for the bytes of their rows. */
+  transactionBytes: 8 * MIB,
   /** How many times its size a compressed file may unpack to, beyond `gzipFreeBytes`. */
   gzipRatio: 500,
   gzipFreeBytes: 1_024 * MIB,

@@ -21,6 +21,8 @@ export type SourceRecord = SourceDetails & {
   readonly shape?: Shape | undefined;
   /** Its position does not pass it yet, so it is accepted together with the next record. */
   readonly isWithinEvent?: boolean;
+  /** Its transaction has further records, which follow in the same push. */
+  readonly isWithinTransaction?: boolean;
 };
 
 export type SourceDetails = {

@@ -276,7 +276,8 @@ export class ChangeReader {
         if (isAllRead && outbox.position.listed !== this.#listed) {
           outbox.position = { ...outbox.position, listed: this.#listed };
         }
-        const isAtEnd = isAllRead && untilLsn !== undefined && outbox.position.lsn >= untilLsn;
+        const isAtEnd = isAllRead && untilLsn !== undefined && outbox.position.lsn >= untilLsn &&
+          !outbox.isHolding;
         if (!isAtEnd && clock.monotonic() - markedAt < MARK_MS) continue;
         warnOfLostGtids(outbox.position, this.#settings, run.context);
         if (isAtEnd) return await outbox.commit();

@@ -134,12 +134,14 @@ export class Changes {
     this.#skippedCount = last?.lsn === lsn && last.checksum === checksum ? last.count ?? 0 : 0;
     this.#count = this.#passedCount = 0;
     this.#touched.clear();
+    if (this.ports.tables.hasCopies) outbox.beginTransaction();
   }
 
   #end(): void {
     const { outbox, transactions } = this.ports;
     const [{ position }, begin, { lsn }] = [outbox, transactions.current, this.#reader];
     transactions.abandon();
+    outbox.endTransaction();
     if (begin === undefined) return;
     outbox.position = {
       ...position,

@@ -58,6 +58,8 @@ export class Changes {
         return this.#begin(message);
       case "commit":
         this.#isInTransaction = false;
+        // A new connection can repeat earlier transactions before one that is held back.
+        if (this.#skippedCount < Infinity) this.#outbox.endTransaction();
         return this.#advance(message.endLsn);
       case "relation":
         return this.#describe(message);
@@ -83,6 +85,7 @@ export class Changes {
     const { within, lsn: readLsn } = this.#outbox.position;
     this.#skippedCount = lsn < readLsn ? Infinity : within?.lsn === lsn ? within.count : 0;
     [this.#count, this.#isInTransaction] = [0, true];
+    if (this.ports.tables.hasCopies) this.#outbox.beginTransaction();
   }
 
   #advance(lsn: bigint): void {

@@ -61,7 +61,7 @@ export async function follow(following: Following): Promise<"done" | "interrupte
         await outbox.flush();
       }).finally(cancel);
       if (isStalled || isOutdated()) return "interrupted";
-      if (isDone()) return await finish(following);
+      if (isDone() && !outbox.isHolding) return await finish(following);
       if (clock.monotonic() - markedAt < STATUS_MS) continue;
       markedAt = clock.monotonic();
       await outbox.mark();

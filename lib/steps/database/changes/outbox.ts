@@ -51,6 +51,7 @@ class ChangeRecord implements SourceRecord {
   readonly metadata: ReadonlyMap<string, string>;
   readonly shape: Shape | undefined;
   readonly isWithinEvent: boolean;
+  isWithinTransaction = false;
   declare readonly eventTimeMs?: number;
 
   constructor(
@@ -73,9 +74,13 @@ class ChangeRecord implements SourceRecord {
   }
 }
 
+/** A transaction whose records are held back. They are the last ones of the outbox. */
+type Open<P> = { readonly before: P; count: number; bytes: number };
+
 /** Numbers the records of a run, pushes them, and stores the positions between them. Calls can overlap. */
 export class Outbox<P extends LogPosition = LogPosition> {
   #records: ChangeRecord[] = [];
+  #open: Open<P> | undefined;
   readonly #texts = new Texts();
   readonly #order = new Semaphore(1);
   /** The last one that the node has got. */
@@ -101,9 +106,25 @@ export class Outbox<P extends LogPosition = LogPosition> {
     return this.format.formatLsn(this.position.lsn);
   }
 
-  /** Records that are not pushed yet. */
+  /** Records that `flush` would push. */
   get size(): number {
-    return this.#records.length;
+    return this.#records.length - (this.#open?.count ?? 0);
+  }
+
+  /** Whether records wait for the end of their transaction. */
+  get isHolding(): boolean {
+    return this.#open !== undefined && this.#open.count > 0;
+  }
+
+  /** Holds the next records back until `endTransaction`. One that is open goes on, as after a new connection. */
+  beginTransaction(): void {
+    if (!this.isHolding) this.#open = { before: this.position, count: 0, bytes: 0 };
+  }
+
+  endTransaction(): void {
+    const records = this.#records;
+    for (let i = this.size; i < records.length - 1; i++) records[i]!.isWithinTransaction = true;
+    this.#open = undefined;
   }
 
   /** Call after `position` was set. */
@@ -116,12 +137,26 @@ export class Outbox<P extends LogPosition = LogPosition> {
       this.#encode,
     );
     this.#records.push(record);
+    if (this.#open !== undefined) this.#hold(this.#open, record);
     if (record.payload.length <= STEP_LIMITS.sourceRecordBytes) return;
     const [{ status, pipelineId }, table] = [this.run.context, change.metadata.get("table")];
     status.setWarning(
       `large ${table}`,
       `a row of table ${table} exceeds ${STEP_LIMITS.sourceRecordBytes} bytes and is a dead letter; ` +
         `shorten it or leave its column out, then run \`verify ${pipelineId} --repair\``,
+    );
+  }
+
+  #hold(open: Open<P>, { payload }: ChangeRecord): void {
+    const { transactionRecords, transactionBytes } = STEP_LIMITS;
+    open.count++;
+    open.bytes += payload.length;
+    if (open.count <= transactionRecords && open.bytes <= transactionBytes) return;
+    this.#open = undefined;
+    this.run.context.status.setWarning(
+      "large transaction",
+      `a transaction after ${this.lsn} has more than ${transactionRecords} changes or ` +
+        `${transactionBytes} bytes, so readers of the sink could see it in parts`,
     );
   }
 
@@ -142,23 +177,28 @@ export class Outbox<P extends LogPosition = LogPosition> {
     return this.#order.run(() => this.#push());
   }
 
-  /** Has `position` committed after the records before it. */
+  /** Has `position` committed after the records before it, unless some are held back. */
   mark(): Promise<void> {
-    return this.#order.run(async () => {
-      const { position } = this;
-      await this.#push();
-      if (this.#stored === position) return;
-      this.#stored = position;
-      this.run.progress?.mark(this.#encode(position));
-    });
+    return this.#order.run(() => this.#mark());
   }
 
-  /** Resolves when `position` or a later one is committed. */
+  async #mark(): Promise<void> {
+    const { position, isHolding } = this;
+    await this.#push();
+    if (isHolding || this.#stored === position) return;
+    this.#stored = position;
+    this.run.progress?.mark(this.#encode(position));
+  }
+
+  /** Resolves when `position` or a later one is committed. It cuts a transaction that is held back. */
   async commit(): Promise<void> {
     const { progress, context, signal } = this.run;
     const count = ++this.#commitCount;
     this.position = { ...this.position, run: `${this.#runId}.${count}` };
-    await this.mark();
+    await this.#order.run(() => {
+      this.#open = undefined;
+      return this.#mark();
+    });
     while (progress !== undefined && Number(this.#committed?.run.split(".")[1] ?? 0) < count) {
       progress.flush?.();
       await sleep(context.timers, COMMIT_POLL_MS, signal);
@@ -181,11 +221,11 @@ export class Outbox<P extends LogPosition = LogPosition> {
   }
 
   async #push(): Promise<void> {
+    const { size, isHolding } = this;
+    if (size === 0) return;
     const records = this.#records;
-    const last = records.at(-1);
-    if (last === undefined) return;
-    this.#records = [];
-    this.#stored = last.after = this.position;
+    this.#records = records.splice(size);
+    this.#stored = records[size - 1]!.after = isHolding ? this.#open!.before : this.position;
     while (records.length > 0) await this.run.push(records.splice(0, countForPush(records)));
   }
 }
@@ -194,5 +234,8 @@ export class Outbox<P extends LogPosition = LogPosition> {
 function countForPush(records: readonly ChangeRecord[]): number {
   const { pushRecords } = STEP_LIMITS;
   if (records.length <= pushRecords) return records.length;
-  return records.slice(0, pushRecords).findLastIndex((it) => !it.isWithinEvent) + 1 || pushRecords;
+  const isEnd = (it: ChangeRecord) => !it.isWithinEvent && !it.isWithinTransaction;
+  let count = records.slice(0, pushRecords).findLastIndex(isEnd) + 1 || pushRecords;
+  while (records[count - 1]?.isWithinTransaction) count++;
+  return count;
 }

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { STEP_LIMITS } from "../../../base/mod.ts";
+import type { SourceRecord } from "../../step.ts";
 import { Outbox } from "./outbox.ts";
 
 async function pushesOf(eventRows: number, eventCount: number) {
@@ -17,4 +18,42 @@ async function pushesOf(eventRows: number, eventCount: number) {
 Deno.test("a push ends with an event, unless that is larger than a push", async () => {
   assert.deepEqual(await pushesOf(300, 30), [3_900, 3_900, 1_200]);
   assert.deepEqual(await pushesOf(STEP_LIMITS.pushRecords + 1, 1), [STEP_LIMITS.pushRecords, 1]);
+});
+
+function transactions() {
+  const pushes: SourceRecord[][] = [];
+  const warnings: string[] = [];
+  const run = {
+    push: (records: SourceRecord[]) => pushes.push(records),
+    context: { status: { setWarning: (_: string, text: string) => warnings.push(text) } },
+  };
+  const outbox = new Outbox(run as never, { formatLsn: String } as never, { run: "" } as never, 0n);
+  const begin = (count: number) => {
+    outbox.beginTransaction();
+    for (let i = 0; i < count; i++) {
+      outbox.add({ payload: "{}", key: "", metadata: new Map(), shape: undefined });
+    }
+  };
+  return { outbox, begin, pushes, warnings };
+}
+
+Deno.test("a transaction is held back until its end, and is pushed whole", async () => {
+  const { outbox, begin, pushes } = transactions();
+  begin(2);
+  outbox.endTransaction();
+  begin(STEP_LIMITS.transactionRecords);
+  await outbox.mark();
+  assert.deepEqual(pushes.flat().map((it) => it.isWithinTransaction), [true, false]);
+  outbox.endTransaction();
+  await outbox.flush();
+  assert.deepEqual(pushes.map((it) => it.length), [2, STEP_LIMITS.transactionRecords]);
+});
+
+Deno.test("a transaction above the limit is pushed in parts, with a warning", async () => {
+  const { outbox, begin, pushes, warnings } = transactions();
+  begin(STEP_LIMITS.transactionRecords + 1);
+  await outbox.flush();
+  assert.equal(pushes.flat().length, STEP_LIMITS.transactionRecords + 1);
+  assert.ok(pushes.flat().every((it) => !it.isWithinTransaction));
+  assert.match(warnings.join(), /more than 10000 changes/);
 });
