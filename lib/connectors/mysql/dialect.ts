@@ -126,6 +126,7 @@ class MysqlSession implements Session<MysqlColumn> {
   #hasLocks = false;
   #isMuted = false;
   #hasIdleLimit = false;
+  #hasSavepoint = false;
   /** A deadlock ends the transaction, so no statement may follow an error. */
   #last: Promise<unknown> = Promise.resolve();
 
@@ -152,6 +153,29 @@ class MysqlSession implements Session<MysqlColumn> {
       `enable the pipeline and run \`verify ${this.context.pipelineId} --repair\``;
     if (mayMute && table.hasTriggers) this.context.status.setWarning(`triggers ${name}`, warning);
     return table;
+  }
+
+  async attempt<T>(body: (session: Session<MysqlColumn>) => Promise<T>): Promise<T> {
+    const { execute } = this.client;
+    await execute("savepoint part");
+    this.#hasSavepoint = true;
+    try {
+      return await body(this);
+    } catch (error) {
+      // It fails after a deadlock, which has ended the transaction.
+      await execute("rollback to part").catch(() => {
+        throw unavailable(error);
+      });
+      throw error;
+    } finally {
+      this.#hasSavepoint = false;
+    }
+  }
+
+  /** After a statement that has committed. */
+  async #begin(): Promise<void> {
+    await this.client.execute("begin");
+    if (this.#hasSavepoint) await this.client.execute("savepoint part");
   }
 
   async lock(name: string): Promise<void> {
@@ -192,7 +216,7 @@ class MysqlSession implements Session<MysqlColumn> {
       if (note !== undefined && isFirst && link.isOpen) await this.writeNote(owner, note, name);
       throw error;
     });
-    await this.client.execute("begin");
+    await this.#begin();
   }
 
   async readNotes(owner: string): Promise<readonly Note[]> {
@@ -227,7 +251,7 @@ class MysqlSession implements Session<MysqlColumn> {
     } catch (error) {
       if (![NO_DATABASE, ...DENIED].includes(errorNumber(error))) throw error;
     }
-    await execute("begin");
+    await this.#begin();
   }
 
   execute(statement: string, values: readonly string[]): Promise<readonly TextRow[]> {

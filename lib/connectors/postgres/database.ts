@@ -29,8 +29,9 @@ export type Query = <Row = unknown>(
   parameters?: readonly string[],
 ) => Promise<readonly Row[]>;
 
-/** The one statement that can follow an error. */
-export const ROLL_BACK_ATTEMPT = "rollback to attempt";
+/** Only such a statement can follow an error. */
+const ROLL_BACK_TO = "rollback to ";
+export const ROLL_BACK_ATTEMPT: string = `${ROLL_BACK_TO}attempt`;
 
 type ResultField = {
   readonly name: string;
@@ -124,7 +125,7 @@ export class Database {
           throw error;
         }
       };
-      const answered = statement === ROLL_BACK_ATTEMPT ? last.then(wait, wait) : last.then(wait);
+      const answered = statement.startsWith(ROLL_BACK_TO) ? last.then(wait, wait) : last.then(wait);
       // After an error, the later statements are not awaited.
       for (const promise of [sent, answered]) promise.catch(() => {});
       last = answered;

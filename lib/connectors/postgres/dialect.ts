@@ -148,6 +148,22 @@ class PostgresSession implements Session<PostgresColumn> {
     return table;
   }
 
+  async attempt<T>(body: (session: Session<PostgresColumn>) => Promise<T>): Promise<T> {
+    const { query, options, context, role } = this;
+    await query("savepoint part");
+    try {
+      // The rollback takes back the settings of a session too.
+      const result = await body(new PostgresSession(query, options, context, role));
+      await query("release part");
+      return result;
+    } catch (error) {
+      await query("rollback to part; release part").catch(() => {
+        throw unavailable(error);
+      });
+      throw error;
+    }
+  }
+
   async lock(name: string): Promise<void> {
     await this.query("select pg_advisory_xact_lock(hashtext($1))", [`conveyor table ${name}`]);
   }

@@ -10,6 +10,7 @@ import {
 import type { SqlOptions } from "../../steps/database/sql/options.ts";
 import type { StepContext } from "../../steps/step.ts";
 import { alter } from "./alterations.ts";
+import { unavailable } from "./errors.ts";
 import { readTable, type SqliteColumn } from "./table.ts";
 import { typeOf } from "./values.ts";
 import { writeRows } from "./write_rows.ts";
@@ -31,8 +32,22 @@ export function sessionOf(
       return task();
     });
   const hasNotes = () => readTable(database, { ...options, table: NOTES_TABLE }).columns.length > 0;
-  return {
+  const session: Session<SqliteColumn> = {
     databaseId,
+    async attempt(body) {
+      await now(() => database.exec("savepoint part"));
+      try {
+        const result = await body(session);
+        await now(() => database.exec("release part"));
+        return result;
+      } catch (error) {
+        // It fails after an error that has ended the transaction, such as a full disk.
+        await now(() => database.exec("rollback to part; release part")).catch(() => {
+          throw unavailable(error);
+        });
+        throw error;
+      }
+    },
     readTable: (table) => now(() => readTable(database, { ...options, table })),
     lock: () => Promise.resolve(),
     typesOf: (fields) => Promise.resolve(fields.map(({ type }) => typeOf(type))),
@@ -58,4 +73,5 @@ export function sessionOf(
       now(() => database.prepare(statement).all(...values) as TextRow[]),
     write: (tables, rows, cells) => run(writeRows(database, tables, rows, cells, options.deletes)),
   };
+  return session;
 }

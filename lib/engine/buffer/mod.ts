@@ -22,3 +22,4 @@ export { type BufferSettings, RecordBuffer } from "./record_buffer.ts";
 export type { RecordLog, RunPart, Slice } from "./record_log.ts";
 export * from "./record_run.ts";
 export type { SourceState } from "./source.ts";
+export { IndexSet } from "./index_set.ts";

@@ -22,6 +22,7 @@ export type Slice = {
   readonly generation: number;
 };
 
+/** A slice exceeds `records` and `bytes` in order to end with a transaction. */
 export type SliceLimits = {
   readonly records: number;
   readonly bytes: number;
@@ -351,7 +352,7 @@ function takeFrom(
       const size = run.sizes[index] ?? 0;
       const isFull = slice.count >= limits.records ||
         (slice.count > 0 && slice.bytes + size > limits.bytes);
-      if (isFull) break;
+      if (isFull && !endsWithinTransaction(slice, run, start, index)) break;
       slice.count++;
       slice.bytes += size;
     }
@@ -359,6 +360,18 @@ function takeFrom(
     slice.parts.push({ run, from: start, to: index });
   }
   return index;
+}
+
+/** The slice is about to get the records of `run` from `start` up to and excluding `end`. */
+function endsWithinTransaction(
+  { parts }: NewSlice,
+  run: RecordRun,
+  start: number,
+  end: number,
+): boolean {
+  if (end > start) return run.isWithinTransaction(end - 1);
+  const last = parts.at(-1);
+  return last !== undefined && last.run.isWithinTransaction(last.to - 1);
 }
 
 function stateChangesOf({ run, from, to }: RunPart): StateChange[] {

@@ -1,5 +1,6 @@
 import type { Millis, Revision } from "../../base/mod.ts";
 import type { ReadBatch } from "../../model/record/mod.ts";
+import type { IndexSet } from "./index_set.ts";
 
 /** What became of a record in one pipeline. */
 export const STATUS = { waiting: 0, delivered: 1, filtered: 2, dead: 3 } as const;
@@ -81,6 +82,8 @@ export class RecordRun {
   memory: { readonly batch: ReadBatch; readonly from: number } | undefined;
   /** Where its built-in source continues after it. Undefined unless this process has read it. */
   sourcePosition: (() => Uint8Array) | undefined;
+  /** The indexes of the records whose transaction goes on with the next one. */
+  withinTransactions: IndexSet | undefined;
   /** Position of the first record in the store, or all positions if they aren't consecutive. */
   #positions: number | Float64Array | undefined;
   /** Two bits per record and pipeline; a number while all records are alike. */
@@ -143,6 +146,10 @@ export class RecordRun {
     const from = this.countUpTo(sequence);
     if (from === this.count || this.numberAt(from) !== sequence + 1n) return sequence;
     return sequence + BigInt(this.countConsecutive(from, this.count));
+  }
+
+  isWithinTransaction(index: number): boolean {
+    return this.withinTransactions?.has(index) === true;
   }
 
   /** Whether the records can be delivered. */

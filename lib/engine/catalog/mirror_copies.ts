@@ -22,9 +22,11 @@ export function sourceOfChanges({ stages }: PipelineSpec): Stage | undefined {
 
 /** The sinks that apply changes. */
 export function replicasOf({ stages }: PipelineSpec): Stage[] {
-  return stages.filter(({ stageType, builtin, config }) =>
-    stageType === "sink" && builtin !== "" && (config.get("deletes") ?? "false") !== "false"
-  );
+  return stages.filter(isReplica);
+}
+
+export function isReplica({ stageType, builtin, config }: Stage): boolean {
+  return stageType === "sink" && builtin !== "" && (config.get("deletes") ?? "false") !== "false";
 }
 
 export class PipelineCopies implements Copies {

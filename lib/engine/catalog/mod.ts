@@ -27,3 +27,4 @@ export {
 export { Mirrors, type TableVerdict } from "./mirrors.ts";
 export { findBuiltInSource, inputOf, splitVersionOf } from "./delivery_ids.ts";
 export { openPosition, sealPosition, stateFor } from "./position_envelope.ts";
+export { isReplica } from "./mirror_copies.ts";

@@ -7,7 +7,7 @@ import {
   type Stage,
   STAGE_DEFAULTS,
 } from "../../model/pipeline/mod.ts";
-import { findStep } from "../catalog/mod.ts";
+import { findStep, isReplica } from "../catalog/mod.ts";
 import type { PipelineRoutes } from "../routing/pipeline_routes.ts";
 
 /** The stages that get calls, by their ids in the plan. */
@@ -82,6 +82,7 @@ function stagePlanOf(
     serviceName: selector.serviceName || id,
     isSink: stageType === "sink",
     isOrdered: isOrdered(stage),
+    keepsTransactions: isReplica(stage),
     maxCalls: Math.min(parallelism || limits.concurrentCalls, limits.concurrentCallsMax),
     batchRecords: Math.min(
       batch.maxRecords || limits.batchRecords * (isBulk ? limits.bulkFactor : 1),

@@ -2,6 +2,7 @@ import { appendTo, type Millis, RECORD_LIMITS } from "../../base/mod.ts";
 import {
   type Audience,
   fitInRun,
+  IndexSet,
   type Partition,
   type RecordBuffer,
   RecordRun,
@@ -25,6 +26,8 @@ type OpenRun = {
   /** Distance of each number from the first. */
   readonly distances: number[];
   readonly sizes: number[];
+  /** Indexes. */
+  readonly withinTransactions: number[];
   /** Only of an internal source. */
   readonly keys: string[];
 };
@@ -248,6 +251,7 @@ export class PushAdmitter {
         last: first,
         distances: [],
         sizes: [],
+        withinTransactions: [],
         keys: [],
       };
     }
@@ -258,6 +262,7 @@ export class PushAdmitter {
     const distance = Number(sequence - open.first);
     for (let i = 0; i < count; i++) {
       open.distances.push(distance + distanceIn(range, i));
+      if (records.isWithinTransaction(from + i)) open.withinTransactions.push(open.sizes.length);
       open.sizes.push(records.recordBytes(from + i));
     }
     if (sequence > 0n) open.last = last;
@@ -272,6 +277,7 @@ export class PushAdmitter {
     const hasGaps = first > 0n && last - first !== BigInt(sizes.length - 1);
     const distances = hasGaps ? new Float64Array(open.distances) : undefined;
     const run = new RecordRun(audience, { first, distances }, new Uint32Array(sizes));
+    run.withinTransactions = IndexSet.of(open.withinTransactions);
     if (open.keys.length > 0) run.keys = open.keys;
     partition.add(run);
     write.runs.push({ partition, run });

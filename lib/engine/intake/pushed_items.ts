@@ -38,7 +38,12 @@ export class PushedItems implements PackedItems {
   }
 
   copyHead(index: number, target: Uint8Array, at: number): void {
-    writeHeadPrefix(target, at, this.audienceId);
+    writeHeadPrefix(
+      target,
+      at,
+      this.audienceId,
+      this.records.isWithinTransaction(this.from + index),
+    );
     if (this.ownId !== undefined) target.set(this.ownId, at + HEAD_PREFIX_BYTES);
     else this.records.copyId(this.from + index, target, at + HEAD_PREFIX_BYTES);
   }

@@ -29,7 +29,9 @@ export function toItems(run: RecordRun, position: Uint8Array | undefined): Packe
   for (let i = 0; i < run.count; i++) {
     const shape = shapeAt?.(from + i);
     if (position && i === run.count - 1) writeAnnotation(writer, { shape, position });
-    else if (shape !== undefined) writeAnnotation(writer, { shape });
+    else if (position && run.isWithinTransaction(i)) {
+      writeAnnotation(writer, { shape, isWithinTransaction: true });
+    } else if (shape !== undefined) writeAnnotation(writer, { shape });
     const start = writer.length;
     const idBytes = batch.write(writer, from + i);
     // After the tag and the length of the id.

@@ -14,7 +14,7 @@ import {
   type SourceRecords,
   toSourceBatch,
 } from "../../model/record/mod.ts";
-import { type Audience, type Partition, RecordRun } from "../buffer/mod.ts";
+import { type Audience, IndexSet, type Partition, RecordRun } from "../buffer/mod.ts";
 import type { Intake } from "../intake/intake.ts";
 import type { NodeParts } from "../node_parts.ts";
 import type { SourcePositions } from "../progress/source_positions.ts";
@@ -92,6 +92,7 @@ export class ReadIntake {
       }
       const run = toRun(batch, from, to, audiences.get(pipelineIds));
       run.provisional = { epoch: partition.epoch, storesFirst, phase: "memory" };
+      run.withinTransactions = findWithinTransactions(given, from, to);
       run.sourcePosition = positionAt(given, to - 1, reading);
       run.storedAt = clock.monotonic();
       buffer.addProvisional(
@@ -146,12 +147,27 @@ export class ReadIntake {
   }
 }
 
-/** The index after the records that take up `room`, and after the rest of their event. */
+/** The index after the records that take up `room`, and after the rest of their event and transaction. */
 function findEnd(records: SourceRecords, from: number, room: number): number {
   let to = Math.min(records.length, from + room);
   if (to === from || records instanceof SourceBatch) return to;
-  while (to < records.length && records[to - 1]?.isWithinEvent) to++;
+  while (to < records.length && isFollowed(records[to - 1] as SourceRecord)) to++;
   return to;
+}
+
+function isFollowed({ isWithinEvent, isWithinTransaction }: SourceRecord): boolean {
+  return isWithinEvent === true || isWithinTransaction === true;
+}
+
+function findWithinTransactions(
+  records: SourceRecords,
+  from: number,
+  to: number,
+): IndexSet | undefined {
+  if (records instanceof SourceBatch) return undefined;
+  const indexes: number[] = [];
+  for (let i = from; i < to; i++) if (records[i]?.isWithinTransaction) indexes.push(i - from);
+  return IndexSet.of(indexes);
 }
 
 /** A position within a batch is costly, and most are never needed. A list is not kept for it. */

@@ -6,9 +6,15 @@ import { decodeJson, encodeJson } from "./notes.ts";
 export const HEAD_PREFIX_BYTES = 5;
 const KIND = 2;
 const COPY_KIND = 3;
+/** A record whose transaction goes on. It is annotated, so it is not written before `ANNOTATIONS_VERSION`. */
+const TRANSACTION_KIND = 4;
 
 /** What the store returns of an item when it is recovered, besides its size. */
-export type ItemHead = { readonly audienceId: number; readonly id: RecordId };
+export type ItemHead = {
+  readonly audienceId: number;
+  readonly id: RecordId;
+  readonly isWithinTransaction: boolean;
+};
 
 export function encodeItemHead(recordId: Uint8Array, audienceId: number): Uint8Array {
   const head = new Uint8Array(HEAD_PREFIX_BYTES + recordId.length);
@@ -18,8 +24,13 @@ export function encodeItemHead(recordId: Uint8Array, audienceId: number): Uint8A
 }
 
 /** Writes everything before the record id. */
-export function writeHeadPrefix(target: Uint8Array, at: number, audienceId: number): void {
-  target[at] = KIND;
+export function writeHeadPrefix(
+  target: Uint8Array,
+  at: number,
+  audienceId: number,
+  isWithinTransaction = false,
+): void {
+  target[at] = isWithinTransaction ? TRANSACTION_KIND : KIND;
   target[at + 1] = audienceId >>> 24;
   target[at + 2] = audienceId >>> 16;
   target[at + 3] = audienceId >>> 8;
@@ -29,12 +40,14 @@ export function writeHeadPrefix(target: Uint8Array, at: number, audienceId: numb
 /** Throws FatalError if another version has written it. */
 export function decodeItemHead(head: Uint8Array): ItemHead {
   const view = new DataView(head.buffer, head.byteOffset, head.byteLength);
-  if (head.length < HEAD_PREFIX_BYTES || view.getUint8(0) !== KIND) {
+  const isWithinTransaction = head[0] === TRANSACTION_KIND;
+  if (head.length < HEAD_PREFIX_BYTES || (head[0] !== KIND && !isWithinTransaction)) {
     throw new FatalError(
       "the record store was written by another version, which is newer than this one: use that version",
     );
   }
-  return { audienceId: view.getUint32(1), id: decodeRecordId(head.subarray(HEAD_PREFIX_BYTES)) };
+  const id = decodeRecordId(head.subarray(HEAD_PREFIX_BYTES));
+  return { audienceId: view.getUint32(1), id, isWithinTransaction };
 }
 
 /** Describes records of another node that are stored as one item. */

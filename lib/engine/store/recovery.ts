@@ -2,6 +2,7 @@ import { ConveyorError, FatalError, type Millis, type Revision } from "../../bas
 import {
   type Audience,
   fitInRun,
+  IndexSet,
   type Partition,
   PendingWatermarks,
   type RecordBuffer,
@@ -38,6 +39,8 @@ type StoredRecords = {
   readonly numbers: bigint[];
   readonly sizes: number[];
   readonly states: number[];
+  /** Indexes. */
+  readonly withinTransactions: number[];
   /** Only of an internal source. */
   readonly keys: string[];
 };
@@ -148,12 +151,13 @@ export async function recoverRecords(
     item(position, head, state, payloadBytes) {
       const copy = decodeCopyHead(head);
       if (copy !== undefined) return void copies.push({ ...copy, position, bytes: payloadBytes });
-      const { audienceId, id } = decodeItemHead(head);
+      const { audienceId, id, isWithinTransaction } = decodeItemHead(head);
       const partition = buffer.source(id.sourceId).partition(id.partition);
       const lists = records.get(partition) ?? [];
       records.set(partition, lists);
-      addRecord(lists, audienceId, position, id, state, payloadBytes);
-      if (isInternalSource(id.sourceId)) lists.at(-1)?.keys.push(toBinaryString(id.key));
+      const list = addRecord(lists, audienceId, position, id, state, payloadBytes);
+      if (isWithinTransaction) list.withinTransactions.push(list.sizes.length - 1);
+      if (isInternalSource(id.sourceId)) list.keys.push(toBinaryString(id.key));
       else restoreKey(buffer, id);
       count++;
     },
@@ -213,7 +217,7 @@ export async function recoverRecords(
   };
 }
 
-/** Extends the last list if the record belongs behind it. */
+/** Extends the last list if the record belongs behind it. Returns its list. */
 function addRecord(
   lists: StoredRecords[],
   audienceId: number,
@@ -221,24 +225,33 @@ function addRecord(
   { sequence }: RecordId,
   state: number,
   size: number,
-): void {
+): StoredRecords {
   let list = lists.at(-1);
   const last = list?.numbers.at(-1) ?? 0n;
   const isNext = list?.audienceId === audienceId &&
     (sequence === 0n ? last === 0n : last > 0n && sequence > last) &&
     fitInRun(list.numbers[0] ?? 0n, sequence);
   if (list === undefined || !isNext) {
-    list = { audienceId, positions: [], numbers: [], sizes: [], states: [], keys: [] };
+    list = {
+      audienceId,
+      positions: [],
+      numbers: [],
+      sizes: [],
+      states: [],
+      withinTransactions: [],
+      keys: [],
+    };
     lists.push(list);
   }
   list.positions.push(position);
   list.numbers.push(sequence);
   list.sizes.push(size);
   list.states.push(state);
+  return list;
 }
 
 function runOf(
-  { positions, numbers, sizes, states, keys }: StoredRecords,
+  { positions, numbers, sizes, states, withinTransactions, keys }: StoredRecords,
   audience: Audience,
   now: Millis,
 ): RecordRun {
@@ -250,6 +263,7 @@ function runOf(
   const run = new RecordRun(audience, { first, distances }, Uint32Array.from(sizes));
   run.markStored(positions, now);
   run.restoreStates(states);
+  run.withinTransactions = IndexSet.of(withinTransactions);
   if (keys.length > 0) run.keys = keys;
   return run;
 }

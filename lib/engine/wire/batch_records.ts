@@ -1,6 +1,6 @@
 import { copyBytes } from "../../base/mod.ts";
 import type { ProtobufWriter } from "../../base/protobuf/mod.ts";
-import { isAnnotated, type RecordId } from "../../model/record/mod.ts";
+import { hasTransactionMark, isAnnotated, type RecordId } from "../../model/record/mod.ts";
 
 /**
  * Records of a batch that differ only in their sequence numbers, which rise: same partition, no
@@ -53,6 +53,10 @@ export class BatchRecords {
       if (isAnnotated(this.bytes, this.#offset(i, 0))) return true;
     }
     return false;
+  }
+
+  isWithinTransaction(index: number): boolean {
+    return hasTransactionMark(this.bytes, this.#offset(index, 0));
   }
 
   copyRecord(index: number, target: Uint8Array, at: number): void {

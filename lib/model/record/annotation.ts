@@ -11,12 +11,16 @@ export type Annotation = {
   readonly shape?: Shape | undefined;
   /** Where a built-in source continues after this record. Only the last of a batch has one. */
   readonly position?: Uint8Array | undefined;
+  /** As in `SourceRecord`. `hasTransactionMark` reads it. */
+  readonly isWithinTransaction?: boolean;
 };
 
 export const ANNOTATION_FIELD = 1_001;
 const TAG = tagOf(ANNOTATION_FIELD, WIRE_TYPE.bytes);
 const SHAPE_FIELD = 1;
 const POSITION_FIELD = 2;
+/** It comes first, so that it is found without decoding. */
+const TRANSACTION_FIELD = 3;
 /** Sinks cache by the identity of a shape, so equal ones are decoded once. */
 const CACHED_SHAPES = 1_000;
 
@@ -30,9 +34,19 @@ export function isAnnotated(bytes: Uint8Array, at = 0): boolean {
   return bytes[at] === (TAG & 0x7f | 0x80) && bytes[at + 1] === TAG >>> 7;
 }
 
+/** Whether the record that starts `at` this index is annotated with `isWithinTransaction`. */
+export function hasTransactionMark(bytes: Uint8Array, at: number): boolean {
+  if (!isAnnotated(bytes, at) || bytes[at + 2] === 0) return false;
+  let lengthEnd = at + 2;
+  while ((bytes[lengthEnd] ?? 0) >= 0x80) lengthEnd++;
+  return bytes[lengthEnd + 1] === tagOf(TRANSACTION_FIELD, WIRE_TYPE.varint);
+}
+
 /** The fields of the record have to follow. */
-export function writeAnnotation(writer: ProtobufWriter, { shape, position }: Annotation): void {
+export function writeAnnotation(writer: ProtobufWriter, annotation: Annotation): void {
+  const { shape, position, isWithinTransaction } = annotation;
   const start = writer.begin(ANNOTATION_FIELD);
+  if (isWithinTransaction) writer.number(TRANSACTION_FIELD, 1);
   if (shape !== undefined) writer.bytes(SHAPE_FIELD, encodeShape(shape));
   if (position !== undefined) writer.message(POSITION_FIELD, () => writer.append(position));
   writer.end(start);

@@ -164,6 +164,12 @@ export class StepRecord implements ConditionRecord {
     return this.#envelope.metadata;
   }
 
+  /** Equal for the changes of one transaction of a database; undefined for other records. */
+  get transaction(): string | undefined {
+    const { metadata } = this;
+    return metadata.has("commit_time") ? metadata.get("lsn") : undefined;
+  }
+
   get eventTime(): Timestamp | undefined {
     return this.#envelope.eventTime;
   }

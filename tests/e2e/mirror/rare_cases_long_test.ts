@@ -4,6 +4,7 @@ import { read } from "../../support/jobs.ts";
 import { testMirrors } from "../../support/postgres/mirror.ts";
 import { until } from "../../support/until.ts";
 import { type Cases, runCases, T, waitForEndOfRead } from "./cases.ts";
+import { testStoredTransactions, TRANSACTION_CASES } from "./transaction_cases.ts";
 
 const CASES: Cases = {
   async "a dropped table stays in the sink, and blocks until it leaves tables"(m) {
@@ -62,7 +63,13 @@ const CASES: Cases = {
 };
 
 testMirrors(
-  "rows that the source has lost",
+  "rows that the source has lost, and whole transactions",
   "installed",
-  (t, mirrors) => runCases(t, mirrors, CASES),
+  async (t, mirrors) => {
+    await runCases(t, mirrors, { ...CASES, ...TRANSACTION_CASES });
+    await t.step(
+      "stored transactions stay whole after a restart",
+      () => testStoredTransactions(mirrors),
+    );
+  },
 );

@@ -11,6 +11,7 @@ import { ROUTED, TestMirrors } from "../../support/postgres/mirror.ts";
 import { TestPostgres } from "../../support/postgres/start.ts";
 import { until } from "../../support/until.ts";
 import { waitForEndOfRead } from "../mirror/cases.ts";
+import { ACCOUNT_TABLES, checkSums, checkTransfers, createAccounts } from "../mirror/transfers.ts";
 import { openChanges } from "./changes_steps.ts";
 import { checkLake } from "./lake_steps.ts";
 import { runSeeded } from "./seeded_steps.ts";
@@ -160,6 +161,19 @@ const CASES: Record<string, Case> = {
       await m.equal(ALL);
     },
   ],
+  "readers see whole transactions": ["mysql", "mysql", async (m) => {
+    await createAccounts(m);
+    await m.apply(ACCOUNT_TABLES);
+    await using reader = await m.server.connect(`${m.name}_to`);
+    await checkTransfers(m, (select) => reader.run(select));
+    await m.to(
+      "alter table a add u int default 1, add w int as (if(id >= 5000, u, null)) stored unique",
+    );
+    await m.from(`begin; insert into a values (5000, -1, 41), (5001, 0, 41);
+      insert into b values (5000, 1, 41); commit`);
+    await checkSums((select) => reader.run(select), 41);
+    assert.deepEqual(await m.to("select max(id) from a"), ["5000"]);
+  }],
   "verify finds and repairs differences in PostgreSQL": ["mysql", "postgres", checkVerify],
   "verify finds and repairs differences in MySQL": ["postgres", "mysql", checkVerify],
   "verify finds and repairs differences in the same kind of server": [

@@ -9,6 +9,7 @@ export type DeliveryStage = {
   readonly health: StageHealth;
   readonly retry: RetryPolicy;
   readonly isOrdered: boolean;
+  readonly keepsTransactions?: boolean;
   /** Records that a call may have now. */
   readonly callRecords: number;
   readonly limits: DeliveryLimits;
@@ -208,7 +209,18 @@ export class Delivery<R extends Item> {
       if (i > 0 && bytes > batchBytes) indexes.length = i;
     }
     assertInvariant(indexes.length > 0, "a call has records");
+    if (this.stage.keepsTransactions && !this.#search.isNarrow) this.#addRestOfTransaction(indexes);
     this.#state = { kind: "sending", indexes };
+  }
+
+  #addRestOfTransaction(indexes: number[]): void {
+    if (indexes.length === this.#search.openCount) return;
+    const { transaction } = this.records.at(indexes.at(-1) as number);
+    if (transaction === undefined) return;
+    for (const index of this.#search.open.slice(indexes.length)) {
+      if (this.records.at(index).transaction !== transaction) return;
+      indexes.push(index);
+    }
   }
 
   /** After a call whose records all have a verdict. */

@@ -7,6 +7,8 @@ import type { Listed, RecordList, Result } from "../../../model/record/mod.ts";
 export type Item = Listed & {
   /** The stage of the tail at which a replayed record enters a pass. */
   readonly entry?: string | undefined;
+  /** Equal for the changes of one transaction. */
+  readonly transaction?: string | undefined;
 };
 
 export type Instant = { readonly monotonic: Millis; readonly wall: Millis };
@@ -25,6 +27,8 @@ export type StagePlan = {
   readonly isSink: boolean;
   /** Whether the records of a partition must reach it in order. */
   readonly isOrdered: boolean;
+  /** Whether a call exceeds its limits in order to end with a transaction. */
+  readonly keepsTransactions?: boolean;
   readonly upstreamIds: readonly string[];
   readonly maxCalls: number;
   readonly batchRecords: number;

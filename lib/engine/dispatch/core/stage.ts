@@ -77,6 +77,10 @@ export class Stage<R extends Item> implements DeliveryStage {
     return this.plan.isOrdered;
   }
 
+  get keepsTransactions(): boolean {
+    return this.plan.keepsTransactions === true;
+  }
+
   /** The stage of the pass that its records wait for. */
   get holderId(): string {
     const { plan } = this;

@@ -119,6 +119,11 @@ export interface Session<C extends Column> {
   readonly databaseId: number;
   /** Returns `known` itself if the table has not changed. `isMirror`: for changes of another database. */
   readTable(name: string, known: Table<C> | undefined, isMirror: boolean): Promise<Table<C>>;
+  /**
+   * Runs `body` behind a savepoint, and takes back what it has written if it throws. The transaction then goes on,
+   * unless the error is a StepUnavailableError.
+   */
+  attempt<T>(body: (session: Session<C>) => Promise<T>): Promise<T>;
   /** Keeps other sinks from altering the table until the transaction ends. */
   lock(name: string): Promise<void>;
   /** As `Column.type` would be for columns that hold the fields. */

@@ -42,6 +42,8 @@ export type NameRules = {
 export type Rows = {
   readonly rows: readonly (Row | undefined)[];
   readonly results: (StepResult | undefined)[];
+  /** Of the changes that have one. */
+  readonly transactions: readonly (string | undefined)[];
 };
 
 export function* toRows(
@@ -53,6 +55,7 @@ export function* toRows(
 ): Work<Rows> {
   const results = new Array<StepResult | undefined>(records.length).fill(undefined);
   const rows = new Array<Row | undefined>(records.length).fill(undefined);
+  const transactions = new Array<string | undefined>(deletes ? records.length : 0).fill(undefined);
   const rule = valueRuleOf(template, rules);
   const tableOf = tableFinder(template, rule, clock.wall());
   const isMirrored = rule === rules.mirrored;
@@ -78,6 +81,7 @@ export function* toRows(
     const { shape } = record;
     const { layout } = object;
     const isChange = deletes && (shape?.table !== undefined || record.metadata.has("lsn"));
+    if (isChange) transactions[index] = record.transaction;
     const isLike = last?.names === names && last.op === op && last.shape === shape &&
       last.layout === layout && last.isChange === isChange;
     const kind = known.last = isLike
@@ -101,7 +105,7 @@ export function* toRows(
       results[index] = rejected((error as Error).message);
     }
   }
-  return { rows, results };
+  return { rows, results, transactions };
 }
 
 export function valueRuleOf({ expressions }: Template, rules: NameRules): ValueRule {

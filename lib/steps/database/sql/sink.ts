@@ -20,6 +20,7 @@ import {
   type Step,
   type StepContext,
   type StepResult,
+  StepUnavailableError,
 } from "../../step.ts";
 import { WriteError, writeRecords } from "../../write_records.ts";
 import { CheckedCells } from "./cells.ts";
@@ -31,12 +32,16 @@ import { withField } from "./refusals.ts";
 import { maxRowsOf, type Row, type Rows, targetsOf, toRows, valueRuleOf } from "./rows.ts";
 import type { Column } from "./table_shape.ts";
 import { type Known, splitByDefinition, Tables } from "./tables.ts";
+import { withResults, writeTransactions } from "./transactions.ts";
 import { NarrowColumn, Widening } from "./widening.ts";
 
 /** By which the size of writes recovers with each call, after the server was overloaded. */
 const GROWTH = 1.05;
 /** Rolls a transaction back. */
 const CHANGED = new Error("a table has changed");
+
+/** Runs `body` in a transaction, or behind a savepoint. */
+type Transact<C extends Column> = <T>(body: (session: Session<C>) => Promise<T>) => Promise<T>;
 
 export class SqlSink<C extends Column> implements Step {
   readonly #tables: Tables<C>;
@@ -75,12 +80,15 @@ export class SqlSink<C extends Column> implements Step {
       if (options.deletes) await this.#skipReread(found, signal);
       let last: readonly Row[] = [];
       this.#maxRows *= GROWTH;
-      return await writeRecords(found.results, {
+      // Its progress counts as committed after each write.
+      const transactions = options.exactlyOnce ? [] : found.transactions;
+      return await writeTransactions(found.results, transactions, {
         maxItems: Math.max(1, Math.min(maxRowsOf(found), Math.floor(this.#maxRows))),
         targets: targetsOf(options, found),
         isStopping: context.isStopping,
         write: (part) => this.#write(last = part.map((i) => found.rows[i] as Row), signal),
         writeNothing: () => this.#rehearse(last, signal),
+        writeAround: (items) => this.#writeAround(items, found, signal),
       });
     });
   }
@@ -141,11 +149,43 @@ export class SqlSink<C extends Column> implements Step {
     }
   }
 
-  async #write(rows: readonly Row[], signal: AbortSignal): Promise<void> {
+  /** Searches for the refused changes of a transaction behind savepoints, and commits the others together. */
+  async #writeAround(items: readonly number[], found: Rows, signal: AbortSignal): Promise<void> {
+    const rows = items.map((i) => found.rows[i] as Row);
+    const search = (session?: Session<C>) =>
+      writeRecords(rows.map(() => undefined), {
+        write: (part) => this.#write(part.map((i) => rows[i] as Row), signal, session),
+      });
+    const results = await this.connection.transaction(signal, search).catch((thrown: unknown) => {
+      // What it has learned was not committed.
+      this.#tables.known.clear();
+      const error = this.dialect.toWriteError(thrown);
+      if (error.cause !== "record") throw withResults(this.dialect.toTableError(thrown), []);
+      // A deferred constraint refuses only the commit, which names no change.
+      this.context.status.setWarning(
+        "parts",
+        `a transaction was applied in parts, since its commit failed: ${error.message}`,
+      );
+      return search().catch((error: unknown) => {
+        if (error instanceof StepUnavailableError) adopt(error.results);
+        throw error;
+      });
+    });
+    adopt(results);
+
+    function adopt(results: readonly (StepResult | undefined)[]): void {
+      items.forEach((item, i) => found.results[item] = results[i]);
+    }
+  }
+
+  /** `within`: an open transaction. */
+  async #write(rows: readonly Row[], signal: AbortSignal, within?: Session<C>): Promise<void> {
+    const transact: Transact<C> = (body) =>
+      within?.attempt(body) ?? this.connection.transaction(signal, body);
     const widening = this.#newWidening();
     for (;;) {
       try {
-        return await this.#attempt(rows, widening, signal);
+        return await this.#attempt(rows, widening, transact, signal);
       } catch (error) {
         if (!(error instanceof NarrowColumn)) throw error;
       }
@@ -161,13 +201,18 @@ export class SqlSink<C extends Column> implements Step {
   }
 
   /** One transaction, so that a record that fails leaves no column behind either. */
-  async #attempt(rows: readonly Row[], widening: Widening<C>, signal: AbortSignal): Promise<void> {
+  async #attempt(
+    rows: readonly Row[],
+    widening: Widening<C>,
+    transact: Transact<C>,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { known } = this.#tables;
     const prepared = new Map<string, Known<C>>();
     const lastWrite = this.#progress?.lastWrite;
     try {
-      if (widening.isEmpty && await this.#writeAsExpected(rows, widening, signal)) return;
-      const { admitted, cells } = await this.connection.transaction(signal, async (session) => {
+      if (widening.isEmpty && await this.#writeAsExpected(rows, widening, transact)) return;
+      const { admitted, cells } = await transact(async (session) => {
         prepared.clear();
         const cells = this.#newCells(widening);
         const admitted: Admitted[] = [];
@@ -224,7 +269,7 @@ export class SqlSink<C extends Column> implements Step {
   async #writeAsExpected(
     rows: readonly Row[],
     widening: Widening<C>,
-    signal: AbortSignal,
+    transact: Transact<C>,
   ): Promise<boolean> {
     const { connection } = this;
     const areChanges = rows[0]?.isChange ?? false;
@@ -233,7 +278,7 @@ export class SqlSink<C extends Column> implements Step {
     const tables = isPlain ? this.#tables.expect(rows) : undefined;
     if (tables === undefined) return false;
     try {
-      const { changed } = await connection.transaction(signal, async (session) => {
+      const { changed } = await transact(async (session) => {
         const cells = this.#newCells(widening);
         if (!await session.writeIfUnchanged?.(tables, rows, cells, areChanges)) throw CHANGED;
         return cells;

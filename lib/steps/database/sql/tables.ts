@@ -276,7 +276,20 @@ function isRenamed(before: Definition | undefined, { table }: Shape): boolean {
   return before !== undefined && before.id === table?.id && before.name !== table.name;
 }
 
-/** Splits rows where a table of the source gets another definition or target, or a target another table. */
+/** The first row of the transaction of the row `at`, if that is behind `start`; otherwise `at`. */
+function startOfTransaction(rows: readonly Row[], at: number, start: number): number {
+  const { transaction } = (rows[at] as Row).record;
+  let first = at;
+  while (transaction && first > start && rows[first - 1]?.record.transaction === transaction) {
+    first--;
+  }
+  return first > start ? first : at;
+}
+
+/**
+ * Splits rows where a table of the source gets another definition or target, or a target another table. MySQL
+ * commits there, so it prefers the start of a transaction.
+ */
 export function splitByDefinition(rows: readonly Row[]): readonly (readonly Row[])[] {
   const parts: (readonly Row[])[] = [];
   const definitions = new Map<string, string | undefined>();
@@ -293,9 +306,12 @@ export function splitByDefinition(rows: readonly Row[]): readonly (readonly Row[
       (definitions.get(table) ?? definition) !== definition ||
       (targets.get(shape.table.id) ?? shape.table.name) !== shape.table.name
     ) {
-      parts.push(rows.slice(start, start = i));
+      parts.push(rows.slice(start, start = startOfTransaction(rows, i, start)));
       definitions.clear();
       targets.clear();
+      last = undefined;
+      i = start - 1;
+      continue;
     }
     definitions.set(table, definition);
     targets.set(shape.table.id, shape.table.name);
