@@ -423,7 +423,7 @@ export type TransformKind<Options = unknown> = Kind<"transform", Step, Options> 
   reshape?(shape: Shape, options: Options): Shape | undefined;
   /** Can make several records of one. */
   readonly splitsRecords?: boolean;
-  /** Whether a condition on the payload decides which records pass. */
+  /** Whether a condition on the payload decides which records pass, and no delete takes the place of the others. */
   readonly filtersByPayload?: (config: Stage["config"]) => boolean;
   /** Remembers the values of its option `key`. A job keeps them for its next run (`KeptKeys`). */
   readonly keepsKeys?: boolean;

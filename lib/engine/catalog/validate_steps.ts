@@ -136,7 +136,7 @@ function checkDeletes({ stages }: PipelineSpec, stage: Stage): Finding[] {
       : [],
     ...filter
       ? warn(
-        `a row that stops passing stage ${filter.id} stays in the table; use a row filter in the publication`,
+        `a row that stops passing stage ${filter.id} stays in the table; give that stage \`deletes: true\``,
       )
       : [],
   ];

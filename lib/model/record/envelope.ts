@@ -3,7 +3,7 @@ import { type Millis, NO_BYTES, type Timestamp } from "../../base/mod.ts";
 import {
   MergedMessage,
   ProtobufReader,
-  type ProtobufWriter,
+  ProtobufWriter,
   tagOf,
   WIRE_TYPE,
 } from "../../base/protobuf/mod.ts";
@@ -152,6 +152,20 @@ export function findPayload(
     }
   }
   return found;
+}
+
+/** An encoded record with other metadata. */
+export function withMetadata(bytes: Uint8Array, metadata: ReadonlyMap<string, string>): Uint8Array {
+  const reader = new ProtobufReader(bytes);
+  const writer = new ProtobufWriter(bytes.length);
+  while (!reader.isAtEnd) {
+    const start = reader.offset;
+    const tag = reader.tag();
+    reader.skip(tag);
+    if (tag !== tagOf(5, BYTES)) writer.append(bytes, start, reader.offset);
+  }
+  metadata.forEach((value, name) => writer.entry(5, name, value));
+  return writer.finish();
 }
 
 /** Costs less than decoding the envelope. */

@@ -8,7 +8,7 @@
  */
 export * from "./annotation.ts";
 export * from "./delivery_id.ts";
-export { type Origin, ReadBatch } from "./envelope.ts";
+export { type Origin, ReadBatch, withMetadata } from "./envelope.ts";
 export { FaultSearch } from "./fault_search.ts";
 export * from "./json/find_error.ts";
 export { JsonObject } from "./json/json_object.ts";

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { transform } from "../define_step.ts";
 import { checkExpression } from "../options/check_expression.ts";
 import { condition } from "../options/schema.ts";
+import { filterChanges } from "./filter_changes.ts";
 import { transformEach } from "./transform_each.ts";
 
 export const FILTER = transform({
@@ -11,16 +12,29 @@ export const FILTER = transform({
   details: "If the expression cannot be evaluated, the record becomes a dead letter. " +
     '`record.json.status != "new"` fails if `status` is missing: write ' +
     "`has(record.json.status) && …` for an optional field. Comparing a number with a " +
-    'string such as `"5"` fails too: the values of a CSV file need [parse](parse.md) first.',
+    'string such as `"5"` fails too: the values of a CSV file need [parse](parse.md) first.' + `
+
+With \`deletes\`, a [mirror](../mirror.md) has only the rows that pass. An \`update\` or \`read\` that does not pass becomes a
+\`delete\` of its key. Deletes and truncates pass without a guard; in a table without a key, a delete is filtered as its
+row was. If an update lacks large values, the source reads its row again, which needs PostgreSQL 14;
+\`replica identity full\` avoids that. After an edit of \`where\`, run \`reread\` for each table. \`verify\` cannot compare a
+table behind a filter.`,
   example: `filter: record.json.status != "cancelled"`,
   shorthand: "where",
   options: z.strictObject({
     where: condition().meta({
       description: "CEL expression; records for which it is false are dropped",
     }),
+    deletes: z.boolean().default(false).meta({
+      since: 5,
+      description: "Whether a changed row that does not pass is deleted in the sink",
+    }),
   }),
   check: ({ where }) => checkExpression("where", where),
-  filtersByPayload: (config) => /record\.json/.test([...config.values()].join()),
-  create: ({ where }, context, previous) =>
-    transformEach(context, previous, (record, _, values) => where(values) ? [record] : []),
+  filtersByPayload: (config) =>
+    config.get("deletes") !== "true" && /record\.json/.test([...config.values()].join()),
+  create: ({ where, deletes }, context, previous) =>
+    deletes
+      ? filterChanges(where, context, previous)
+      : transformEach(context, previous, (record, _, values) => where(values) ? [record] : []),
 });
