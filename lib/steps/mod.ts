@@ -18,6 +18,7 @@ export type {
   ReadRequest,
 } from "./database/mirror/ports.ts";
 export { changeIn } from "./changed_values.ts";
+export { listNames } from "./database/changes/selection.ts";
 export { sendRequests } from "./database/mirror/requests.ts";
 export { sharesTarget } from "./database/mirror/shared_target.ts";
 export { newVerdict, type Verdict, Verification } from "./database/mirror/verify.ts";

@@ -1,6 +1,6 @@
 import type { Clock, Millis } from "../base/mod.ts";
 import { changeIn, changeWarning } from "./changed_values.ts";
-import type { NoticeKey, PartitionLag, StepContext, StepStatus } from "./step.ts";
+import type { LogDistance, NoticeKey, PartitionLag, StepContext, StepStatus } from "./step.ts";
 
 export type Wait = { readonly reason: string; readonly since: Millis };
 
@@ -35,6 +35,7 @@ export class StageNotices implements StepStatus {
   readonly #progress = new Map<number, InputProgress>();
   readonly #lags = new Map<number, PartitionLag>();
   retainedBytes: number | undefined;
+  logLag: LogDistance | undefined;
   /** All partitions of a source, also those that other nodes read. */
   partitions: readonly number[] = [];
 
@@ -100,6 +101,10 @@ export class StageNotices implements StepStatus {
 
   setRetainedBytes(bytes: number | undefined): void {
     this.retainedBytes = bytes;
+  }
+
+  setLogLag(lag: LogDistance | undefined): void {
+    this.logLag = lag;
   }
 
   get lags(): PartitionLag[] {

@@ -264,7 +264,11 @@ export interface StepStatus {
   setLag(partition: number, lag: Omit<PartitionLag, "partition"> | undefined): void;
   /** Bytes of its log that the other system keeps for a source. */
   setRetainedBytes(bytes: number | undefined): void;
+  setLogLag(lag: LogDistance | undefined): void;
 }
+
+/** From the committed position of a source of changes to the end of the log. `ms`: the age of the oldest change. */
+export type LogDistance = { readonly bytes: number; readonly ms: Millis };
 
 /** Distance from the committed offset of a source to the end of a partition. */
 export type PartitionLag = {

@@ -208,6 +208,10 @@ import type {
   ListWaitingRecordsResponse__Output as _conveyor_etl_router_ListWaitingRecordsResponse__Output,
 } from "./conveyor_etl/router/ListWaitingRecordsResponse.ts";
 import type {
+  LogLag as _conveyor_etl_router_LogLag,
+  LogLag__Output as _conveyor_etl_router_LogLag__Output,
+} from "./conveyor_etl/router/LogLag.ts";
+import type {
   MetadataMatch as _conveyor_etl_router_MetadataMatch,
   MetadataMatch__Output as _conveyor_etl_router_MetadataMatch__Output,
 } from "./conveyor_etl/router/MetadataMatch.ts";
@@ -580,6 +584,10 @@ export interface ProtoGrpcType {
         _conveyor_etl_router_ListWaitingRecordsResponse__Output
       >;
       LoadBalanceStrategy: EnumTypeDefinition;
+      LogLag: MessageTypeDefinition<
+        _conveyor_etl_router_LogLag,
+        _conveyor_etl_router_LogLag__Output
+      >;
       MetadataMatch: MessageTypeDefinition<
         _conveyor_etl_router_MetadataMatch,
         _conveyor_etl_router_MetadataMatch__Output

@@ -161,6 +161,18 @@ function addStages(families: MetricFamilies, getPipelines: () => readonly Pipeli
     read: ofStages(({ lags = [] }) => lags.map(({ name, records }) => [{ input: name }, records])),
   });
   families.gauge({
+    name: "conveyor_source_log_lag_bytes",
+    help: "Bytes of a database's log after the committed offset of a source of changes.",
+    labels: STAGE_LABELS,
+    read: ofStages(({ logLag }) => single(logLag?.bytes)),
+  });
+  families.gauge({
+    name: "conveyor_source_log_lag_seconds",
+    help: "Age of the oldest change in a database's log that is not delivered.",
+    labels: STAGE_LABELS,
+    read: ofStages(({ logLag }) => single(logLag && logLag.ms / 1_000)),
+  });
+  families.gauge({
     name: "conveyor_stage_last_error_timestamp_seconds",
     help: "When a call or a record last failed in a stage; 0 if none has since the start.",
     labels: STAGE_LABELS,

@@ -8,6 +8,8 @@ export const STEP_LIMITS = {
   pemSearchBytes: 1024 * 1024,
   /** Bytes of a source's position, which is part of the replicated state. That of `poll` has its own limits. */
   positionBytes: 1 * KIB,
+  /** The same for a source of changes, which has up to 7 bytes for each table. */
+  changePositionBytes: 48 * KIB,
   /** UTF-8 bytes of a resolved secret, environment variable or file. */
   secretBytes: 64 * KIB,
   /** Time between two checks of a referenced file, and for which a new content must stay the same. */

@@ -1,9 +1,10 @@
 import { z } from "zod";
 import { ConveyorError } from "../../base/mod.ts";
-import { ChangeReader } from "./binlog/change_reader.ts";
+import { type LogPorts, MysqlLog } from "./binlog/log.ts";
 import { namesOf } from "./binlog/names.ts";
 import { MysqlOriginal } from "./binlog/original.ts";
-import { runTasks } from "../../steps/database/changes/run_tasks.ts";
+import { readChanges } from "../../steps/database/changes/change_reader.ts";
+import { EXCLUDE_OPTION, selectionFeatures } from "../../steps/database/changes/selection.ts";
 import { source } from "../../steps/define_step.ts";
 import { Database } from "./database.ts";
 import { unavailable } from "./errors.ts";
@@ -12,8 +13,10 @@ import { checkOptions, URL_OPTION } from "./options.ts";
 const OPTIONS = z.strictObject({
   url: URL_OPTION,
   tables: z.array(z.string().min(1)).min(1).optional().meta({
-    description: "Names of the tables, or `database.table`; all of the URL's database by default",
+    description:
+      "Names such as `orders` and `shop.orders`, or patterns such as `order*`; all of the URL's database by default",
   }),
+  exclude: EXCLUDE_OPTION,
   snapshot: z.boolean().default(true).meta({
     description: "Whether to read the existing rows before the changes",
   }),
@@ -50,6 +53,7 @@ A changed key is a \`delete\` and an \`insert\`, and so is every update of a tab
   tables: [orders, customers]`,
   options: OPTIONS,
   check: checkOptions,
+  newerValues: selectionFeatures,
   input: () => "rereadable",
   hasChanges: true,
   create(options, context) {
@@ -64,20 +68,16 @@ A changed key is a \`delete\` and an \`insert\`, and so is every update of a tab
       partitions: () => Promise.resolve([0]),
       run: (_partition, from, push, stop, progress) =>
         withDatabase((database) =>
-          runTasks(stop, (signal) => {
-            const reader = new ChangeReader(options, names, database, {
-              push,
-              progress,
-              context,
-              signal,
-            });
-            return context.job?.keepsPositions === false ? [reader.readRows()] : reader.tasks(from);
-          })
+          readChanges(
+            (run, cursor: LogPorts["cursor"]) =>
+              new MysqlLog({ options, names, database, run, cursor }),
+            options,
+            from,
+            { push, progress, context, signal: stop },
+          )
         ),
       withOriginal: (signal, task) =>
-        withDatabase((database) =>
-          task(new MysqlOriginal(database, names, options.tables, signal))
-        ),
+        withDatabase((database) => task(new MysqlOriginal(database, names, options, signal))),
     };
   },
 });

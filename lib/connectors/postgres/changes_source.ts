@@ -1,15 +1,21 @@
 import { z } from "zod";
 import { ConveyorError } from "../../base/mod.ts";
-import { runTasks } from "../../steps/database/changes/run_tasks.ts";
+import { type OpenLog, readChanges } from "../../steps/database/changes/change_reader.ts";
+import {
+  EXCLUDE_OPTION,
+  SELECTION_SINCE,
+  selectionFeatures,
+} from "../../steps/database/changes/selection.ts";
 import { source } from "../../steps/define_step.ts";
 import type { Original } from "../../steps/database/mirror/ports.ts";
 import { checkOptions, isTooLong } from "./checks.ts";
 import { Database, type Query } from "./database.ts";
 import { unavailable } from "./errors.ts";
 import { READER_NAME } from "./open_transactions.ts";
-import { ChangeReader } from "./replication/change_reader.ts";
+import { PostgresLog } from "./replication/log.ts";
 import { dropSlotStatement, type Names, namesOf } from "./replication/names.ts";
 import { PostgresOriginal, rowsOf } from "./replication/original.ts";
+import type { Position } from "./replication/position.ts";
 import { readFreeSlot, readSlot } from "./replication/slot.ts";
 import type { Table } from "./replication/tables.ts";
 import { type SourceStep, type StepContext } from "../../steps/step.ts";
@@ -20,8 +26,10 @@ const OPTIONS = z.strictObject({
     error: "must be a URL such as postgres://user@host:5432/database",
   }).meta({ description: "Connection URL; with a password it must be a reference" }),
   tables: z.array(z.string().min(1)).min(1).optional().meta({
-    description: "Names of the tables, or `schema.table`; all of `publication` by default",
+    description:
+      "Names such as `orders` and `shop.orders`, or patterns such as `order*`; all by default",
   }),
+  exclude: EXCLUDE_OPTION,
   publication: z.string().min(1).refine((name) => !isTooLong(name), {
     error: `must be a name of at most ${POSTGRES_LIMITS.nameBytes} bytes`,
   }).optional().meta({ description: "Name of a publication that you manage" }),
@@ -36,8 +44,6 @@ const OPTIONS = z.strictObject({
     description:
       "Whether an update has the old row as JSON in the metadata `old`; needs `replica identity full`",
   }),
-}).refine(({ tables, publication }) => tables !== undefined || publication !== undefined, {
-  error: "needs tables or publication",
 });
 
 type Options = z.output<typeof OPTIONS>;
@@ -66,14 +72,19 @@ The metadata \`unchanged\` lists the absent columns of an update, such as \`["no
 A changed key is a \`delete\` and an \`insert\`, and so is every update of a table without a primary key. Generated
 columns are absent unless the publication has them. The partitions of a table have its name.
 
-Without \`slot\` and \`publication\`, the source creates both, keeps the publication equal to \`tables\`, and drops both
+Without \`slot\` and \`publication\`, the source creates both, keeps the publication equal to its tables, and drops both
 when the pipeline is deleted. Named ones are created if they are missing at the first start, and never changed or
-dropped. The column lists and row filters of a publication apply to the existing rows too.`,
+dropped. With \`publication\`, the default and the patterns select among its tables. The column lists and row filters of a publication apply to the existing rows too.`,
   example: `postgres_changes:
   url: { env: DATABASE_URL }
   tables: [orders, customers]`,
   options: OPTIONS,
   check: checkOptions,
+  newerValues(written) {
+    const isAll = written.tables === undefined && written.publication === undefined;
+    const all = { name: "url without tables or publication", since: SELECTION_SINCE };
+    return isAll ? [all] : selectionFeatures(written);
+  },
   manualCleanUp({ slot, publication }, sourceId) {
     const text = (name: unknown) => name === undefined || typeof name === "string" ? name : "NAME";
     const names = namesOf({ slot: text(slot), publication: text(publication) }, sourceId);
@@ -102,20 +113,31 @@ class ChangesSource implements SourceStep {
 
   async run(...[_, from, push, stop, progress]: Parameters<SourceStep["run"]>): Promise<void> {
     const { options, context } = this;
-    await this.#withDatabase(stop, (_, database) =>
-      runTasks(stop, (signal) => {
-        const rows = (tables: readonly Table[]) => rowsOf(database, signal, () => tables);
-        const run = { push, progress, context, signal };
-        const reader = new ChangeReader(options, this.#names, queryOf(database, signal), rows, run);
-        return context.job?.keepsPositions === false ? [reader.readRows()] : reader.tasks(from);
-      }));
+    const names = this.#names;
+    const openLog = (database: Database): OpenLog<Table, Position> => (run, cursor) => {
+      const { signal } = run;
+      const rows = (tables: readonly Table[]) => rowsOf(database, signal, () => tables);
+      return new PostgresLog({
+        options,
+        names,
+        query: queryOf(database, signal),
+        rows,
+        run,
+        cursor,
+      });
+    };
+    const run = { push, progress, context, signal: stop };
+    await this.#withDatabase(
+      stop,
+      (_, database) => readChanges(openLog(database), options, from, run),
+    );
   }
 
   withOriginal<T>(signal: AbortSignal, task: (original: Original) => Promise<T>): Promise<T> {
     return this.#withDatabase(
       signal,
       (query, database) =>
-        task(new PostgresOriginal(database, query, this.#names, this.options.tables, signal)),
+        task(new PostgresOriginal(database, query, this.#names, this.options, signal)),
     );
   }
 

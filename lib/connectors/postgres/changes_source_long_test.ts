@@ -276,7 +276,9 @@ testChanges("postgres_changes is blocked with a remedy", async (t, { server, run
         parts: "has no primary key",
       })
     ) await assert.rejects(changesOf(table).read(), new RegExp(remedy));
-    await run("create table part partition of parts default");
+    await run(
+      "alter table parts add primary key (n); create table part partition of parts default",
+    );
     await assert.rejects(
       changesOf("parts", { tables: ["parts", "part"] }).read(),
       /part is a partition of another/,

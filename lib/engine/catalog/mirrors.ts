@@ -8,6 +8,7 @@ import {
   type Copies,
   type Copy,
   fromStageConfig,
+  listNames,
   type MirrorAccess,
   type MirroredTable,
   newVerdict,
@@ -54,7 +55,7 @@ export class Mirrors implements MirrorAccess {
   async reread(pipelineId: string, name: string, signal: AbortSignal): Promise<string> {
     const spec = this.#mirror(pipelineId);
     return await this.#withOriginal(spec, signal, async (original) => {
-      const [table] = choose(await original.tables(), name) as [MirroredTable];
+      const [table] = choose(original, await original.tables(), name) as [MirroredTable];
       await original.request({ schema: table.schema, name: table.name });
       return table.sqlName;
     }).catch(throwForClient);
@@ -78,7 +79,7 @@ export class Mirrors implements MirrorAccess {
       const isMerged = ({ stageId, table }: Copy) =>
         all.filter((it) => typeof it !== "string" && it.stageId === stageId && it.table === table)
           .length > 1;
-      for (const table of choose(tables, name)) {
+      for (const table of choose(original, tables, name)) {
         const catchUp = () => this.#catchUp(spec, original, table, stall, signal);
         for (const [i, found] of (await copies.of(table)).entries()) {
           const copy = typeof found !== "string" && isMerged(found)
@@ -94,6 +95,9 @@ export class Mirrors implements MirrorAccess {
           });
           verdicts.push({ ...verdict, table: table.sqlName, stageId: replicas[i]?.id ?? "" });
         }
+      }
+      for (const { sqlName, problem } of name === "" ? original.skipped : []) {
+        verdicts.push({ ...newVerdict(problem), table: sqlName, stageId: replicas[0]?.id ?? "" });
       }
       return verdicts;
     }).catch(throwForClient);
@@ -212,13 +216,19 @@ export class Mirrors implements MirrorAccess {
 }
 
 /** All tables for an empty name. */
-function choose(tables: readonly MirroredTable[], name: string): readonly MirroredTable[] {
+function choose(
+  { skipped }: Original,
+  tables: readonly MirroredTable[],
+  name: string,
+): readonly MirroredTable[] {
   if (name === "") return tables;
   const found = tables.filter((it) =>
     [it.name, it.sqlName, `${it.schema}.${it.name}`].includes(name)
   );
   if (found.length === 1) return found;
-  const names = (found.length > 0 ? found : tables).map(({ sqlName }) => sqlName).join(", ");
+  const left = skipped.find(({ sqlName }) => `.${sqlName}`.endsWith(`.${name}`));
+  if (left !== undefined) throw new ConveyorError("failed_precondition", left.problem);
+  const names = listNames(found.length > 0 ? found : tables);
   const problem = found.length > 0 ? "several tables are named" : "the source reads no table";
   throw new ConveyorError(
     "invalid_argument",

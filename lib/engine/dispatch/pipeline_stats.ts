@@ -161,9 +161,10 @@ export class PipelineStatsReader {
     if (stage?.stageType !== "source" || stage.builtin === "") return {};
     const notices = this.records.sourceNotices.get(stage.selector.serviceName);
     if (notices === undefined) return {};
-    const { wait, warnings, skippedCount: skipped, isFinished, lags, retainedBytes } = notices;
+    const { wait, warnings, skippedCount: skipped, isFinished, lags, retainedBytes, logLag } =
+      notices;
     const blockage = wait && { blockedBy: wait.reason, blockedSince: wait.since };
-    return { warnings, skipped, isFinished, lags, retainedBytes, ...blockage };
+    return { warnings, skipped, isFinished, lags, retainedBytes, logLag, ...blockage };
   }
 
   /** The stage that unread records wait for. If that depends on the record, it is the source stage. */

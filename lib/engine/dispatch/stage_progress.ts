@@ -1,5 +1,5 @@
 import { mergeFigures, type Millis, type StageFigures } from "../../base/mod.ts";
-import type { PartitionLag } from "../../steps/mod.ts";
+import type { LogDistance, PartitionLag } from "../../steps/mod.ts";
 
 /** State of a stage on one node. Nodes exchange this type as JSON. */
 export type StageProgress = StageFigures & {
@@ -18,6 +18,7 @@ export type StageProgress = StageFigures & {
   /** Its built-in source has read its input to the end. */
   readonly isFinished?: boolean | undefined;
   readonly lags?: readonly PartitionLag[] | undefined;
+  readonly logLag?: LogDistance | undefined;
 };
 
 export function addStages(a: StageProgress, b: StageProgress): StageProgress {
@@ -35,6 +36,7 @@ export function addStages(a: StageProgress, b: StageProgress): StageProgress {
     blockedSince: blocked.blockedSince,
     recordsSent: addNumbers(a.recordsSent ?? {}, b.recordsSent ?? {}),
     warnings: [...new Set([...a.warnings ?? [], ...b.warnings ?? []])],
+    ...((a.logLag ?? b.logLag) && { logLag: a.logLag ?? b.logLag }),
     ...((a.lags || b.lags) && { lags: [...a.lags ?? [], ...b.lags ?? []] }),
     // One node reads all files of a source.
     ...((a.isFinished || b.isFinished) && { isFinished: true }),

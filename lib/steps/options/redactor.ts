@@ -78,6 +78,7 @@ export class Redactor {
       setLag: (partition, lag) =>
         status.setLag(partition, lag && { ...lag, name: this.redact(lag.name) }),
       setRetainedBytes: (bytes) => status.setRetainedBytes(bytes),
+      setLogLag: (lag) => status.setLogLag(lag),
       setSkipped: (key, count, reason) =>
         status.setSkipped(key, count, reason && this.redact(reason)),
       reportVanished: (key, message) => status.reportVanished(key, this.redact(message)),

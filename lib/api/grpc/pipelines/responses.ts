@@ -88,7 +88,7 @@ function toLedger(ledger: RecordLedger): Ledger {
 
 function toStageStatus(progress: StageProgress & StageDetails | undefined): StageStatus {
   if (progress === undefined) return {};
-  const { lastErrorAt, blockedSince } = progress;
+  const { lastErrorAt, blockedSince, logLag } = progress;
   return {
     ...mapFigures("wire", (_, name) => Math.round(progress[name] ?? 0)),
     avg_latency_ms: progress.averageLatency,
@@ -98,6 +98,7 @@ function toStageStatus(progress: StageProgress & StageDetails | undefined): Stag
     blocked_since: blockedSince === undefined ? null : toTimestamp(blockedSince),
     records_sent: progress.recordsSent ?? {},
     lag: [...progress.lags ?? []].sort((a, b) => a.partition - b.partition),
+    log_lag: logLag === undefined ? null : { bytes: logLag.bytes, ms: Math.round(logLag.ms) },
     finished: progress.isFinished ?? false,
   };
 }

@@ -84,8 +84,12 @@ export function formatLag(status: PipelineStatus__Output | null): string[] {
   );
   const retained = stages.filter(([, { retained_bytes }]) => Number(retained_bytes) > 0)
     .map(([id, { retained_bytes }]) => [id, `${(Number(retained_bytes) / 1e6).toFixed(1)} MB`]);
+  const behind = stages.flatMap(([id, { log_lag: lag }]) =>
+    lag ? [[id, `${(Number(lag.ms) / 1e3).toFixed(1)} s`, `${lag.bytes} bytes`]] : []
+  );
   return [
     formatTable(["SOURCE", "PARTITION", "INPUT", "LAG"], lags, ""),
+    formatTable(["SOURCE", "BEHIND THE LOG", "DISTANCE"], behind, ""),
     formatTable(["SOURCE", "RETAINED WAL"], retained, ""),
   ].filter((table) => table !== "");
 }

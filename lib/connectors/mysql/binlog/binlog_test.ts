@@ -9,7 +9,7 @@ import { GtidSet } from "./gtids.ts";
 import { type Position, POSITION_FORMAT } from "./position.ts";
 import { readRows } from "./rows.ts";
 import { columnHash, idOf, limit, withRenamedColumns, withRenamedTable } from "./stable_ids.ts";
-import { effectsOf } from "./statements.ts";
+import { parseStatement } from "./statements.ts";
 import { readTableMap } from "./table_map.ts";
 
 const rng = seededRng(40);
@@ -64,7 +64,7 @@ Deno.test("a position fits, and loses only its key and then its GTIDs", () => {
       copy: { table: "16777215 zzzzzzz", after: ["ä\n".repeat(below(200))] },
       isRereading: true,
     };
-    const bytes = POSITION_FORMAT.encode(position);
+    const bytes = POSITION_FORMAT.encode(position, 4);
     assert(bytes.length <= STEP_LIMITS.positionBytes);
     const decoded = POSITION_FORMAT.decode(bytes)!;
     assert.deepEqual({ ...decoded, gtids: 0, copy: 0 }, { ...position, gtids: 0, copy: 0 });
@@ -77,18 +77,27 @@ Deno.test("a position fits, and loses only its key and then its GTIDs", () => {
 });
 
 Deno.test("statements that can change rows are distinguished from those that cannot", () => {
-  const kinds = (statement: string) =>
-    effectsOf(statement, "d").map((it) =>
-      "table" in it ? `${it.kind} ${it.table.schema}.${it.table.name}` : it.kind
-    ).join();
+  const kinds = (statement: string, session = {}) => {
+    const { writesRows, effects } = parseStatement(statement, { database: "d", ...session });
+    return writesRows
+      ? "written"
+      : effects.map((it) =>
+        "table" in it ? `${it.kind} ${it.table.schema}.${it.table.name}` : it.kind
+      ).join();
+  };
   for (
     const [statement, expected] of Object.entries({
       "/* a */ TRUNCATE `x`.`a``b`": "truncate x.a`b",
       "alter table t add index (a, b), algorithm = inplace": "kept d.t,kept d.t",
-      "alter table t add `default` decimal(5,2) default null comment 'not null'": "extended d.t",
+      "alter table t add `default` decimal(5,2) default null comment 'not null'": "visible d.t",
       "create unique index i on t (a)": "reindexed d.t",
       "alter table t drop index `PRIMARY`": "reindexed d.t",
-      "alter table t add a int not null": "altered d.t",
+      "alter table t add partition_no int not null": "visible d.t",
+      "alter table t alter a drop default": "visible d.t",
+      "alter table t modify a int": "altered d.t",
+      "alter table t drop tablespace_id": "altered d.t",
+      "alter table t reorganize partition p into (partition p values in (1, 2))":
+        "repartitioned d.t",
       "alter table t add constraint p primary key (a)": "altered d.t",
       "alter table t convert to character set utf8mb4": "altered d.t",
       "alter ignore table t add unique (a)": "replaced d.t",
@@ -105,6 +114,9 @@ Deno.test("statements that can change rows are distinguished from those that can
       "-- x\nupdate t set a = 1": "written",
     })
   ) assert.equal(kinds(statement), expected, statement);
+  const escaped = String.raw`alter table t add d text comment 'C:\', drop x, comment 'n'`;
+  assert.equal(kinds(escaped, { sqlMode: 1 << 20 }), "visible d.t,altered d.t,kept d.t");
+  assert.equal(kinds("truncate t", { hasTemporaryTables: true }), "replaced d.t");
 });
 
 Deno.test("ids follow renames, and a name that is used again has another", () => {

@@ -1,15 +1,22 @@
 /** The tables of a source, and what the catalog says about them. */
-import { STEP_LIMITS } from "../../../base/mod.ts";
+import type { TableCatalog } from "../../../steps/database/changes/mirrored_tables.ts";
 import type { LoggedTable } from "../../../steps/database/changes/ports.ts";
+import {
+  needsListing,
+  select,
+  type Selected,
+  type Selection,
+  type SkippedTable,
+  type TableName,
+} from "../../../steps/database/changes/selection.ts";
 import type { Client } from "../database.ts";
 import { DENIED, errorNumber } from "../errors.ts";
+import type { Server } from "../link.ts";
 import { partsOf, quoteTable } from "../quote.ts";
 import { type MysqlColumn, type MysqlTable, readTable } from "../table.ts";
 import { DOT_IN_NAME } from "../../../steps/database/sql/column_types.ts";
 import { PermanentError } from "../../../steps/step.ts";
-import { fitInPosition } from "./position.ts";
-import { type Aliases, columnHash, idOf, tableHash } from "./stable_ids.ts";
-import type { TableName } from "./statements.ts";
+import { type Aliases, columnHash, idOf, longTableHash, tableHash } from "./stable_ids.ts";
 
 export type Table = Omit<LoggedTable, "columns"> & {
   /** Without virtual ones. */
@@ -18,51 +25,115 @@ export type Table = Omit<LoggedTable, "columns"> & {
   readonly facts: MysqlTable;
 };
 
-export type Catalog = { readonly tables: readonly Table[] };
+export type Catalog = TableCatalog<Table> & {
+  /** Of MariaDB, among the selected names. No source reads them. */
+  readonly sequences: readonly { readonly sqlName: string }[];
+};
 
-const OWN_TABLES = /^conveyor_(tables|requests|progress)$/;
+/** What saves statements. `names`: the tables that can have changed, in lower case; all by default. */
+export type Earlier = {
+  readonly tables: readonly Table[];
+  readonly names?: ReadonlySet<string> | undefined;
+};
 
-/** `listed`: the option `tables`. `before` saves statements. */
+type Candidate = TableName & { readonly isNamed: boolean };
+
 export async function readCatalog(
   client: Client,
-  listed: readonly string[] | undefined,
+  selection: Selection,
   aliases: Aliases,
-  before: Catalog = { tables: [] },
+  earlier: Earlier = { tables: [] },
 ): Promise<Catalog> {
-  const tables = new Map<number, Table>();
-  for (const name of await namesOf(client, listed)) {
-    const [oid, sqlName] = [tableHash(name), sqlNameOf(name)];
-    const known = before.tables.find((it) => it.sqlName === sqlName)?.facts;
-    const facts = await readTable(client, sqlName, known).catch(explainUnreadable(client, sqlName));
-    if (facts.columns.length === 0 && listed === undefined) continue;
-    check(sqlName, facts);
-    const other = tables.get(oid)?.sqlName ?? sqlName;
-    if (other !== sqlName) {
-      throw new PermanentError(
-        `tables ${other} and ${sqlName} have the same hash; read them in two pipelines`,
-      );
-    }
-    const columns = facts.columns.filter(({ isVirtual }) => !isVirtual)
-      .map((it) => ({
-        ...it,
-        id: idOf(aliases, oid, columnHash(it.name)),
-        isNullable: !it.isNotNull,
-      }));
-    tables.set(oid, {
-      ...name,
-      oid,
-      stableId: idOf(aliases, oid),
-      sqlName,
-      key: keyOf(facts),
-      columns,
-      facts,
-    });
+  const { server } = client;
+  const all = needsListing(selection) ? await listTables(client, selection) : [];
+  const selected = selectAmong(selection, all, server);
+  const sequences = all.filter((it) => it.isSequence && selected.matched.includes(it));
+  const known = new Map(earlier.tables.map(({ sqlName, facts }) => [sqlName, facts]));
+  const found: (TableName & { readonly facts: MysqlTable })[] = [];
+  const skipped: SkippedTable[] = [];
+  for (const [sqlName, { isNamed, ...name }] of candidatesOf(selected, sequences, server)) {
+    const before = known.get(sqlName);
+    const isUnchanged = before !== undefined &&
+      earlier.names?.has(name.name.toLowerCase()) === false;
+    const facts = isUnchanged ? before : await readTable(client, sqlName, before).catch(
+      (error: unknown) => {
+        if (!DENIED.includes(errorNumber(error))) throw error;
+        return undefined;
+      },
+    );
+    // It was dropped just now.
+    if (facts?.columns.length === 0 && !isNamed) continue;
+    const problem = facts ? whyUnreadable(sqlName, facts) : whyDenied(server, sqlName);
+    if (problem !== undefined) skipped.push({ sqlName, problem, isNamed });
+    else found.push({ ...name, facts: facts as MysqlTable });
   }
-  if (fitInPosition([...tables.keys()])) return { tables: [...tables.values()] };
-  throw new PermanentError(
-    `${tables.size} tables exceed the ${STEP_LIMITS.positionBytes} bytes of a position; divide them among ` +
-      "several pipelines with the option tables",
-  );
+  const byHash = Map.groupBy(found, tableHash);
+  return {
+    tables: found.map((it) => toTable(it, aliases, byHash.get(tableHash(it))?.length === 1)),
+    skipped: [...skipped, ...selected.unmatched],
+    sequences: sequences.map((it) => ({ sqlName: sqlNameOf(it) })),
+  };
+}
+
+export function selectAmong(
+  selection: Selection,
+  all: readonly TableName[],
+  { database, ignoresCase }: Server,
+): Selected {
+  const fold = (name: string): string => ignoresCase ? name.toLowerCase() : name;
+  const isNear = ({ schema }: TableName): boolean => fold(schema) === fold(database ?? "");
+  return select(selection, all, { isNear, ignoresCase });
+}
+
+/** By their names in SQL. */
+function candidatesOf(
+  { names, matched, isExcluded }: Selected,
+  sequences: readonly TableName[],
+  server: Server,
+): Map<string, Candidate> {
+  const named = names.map(partsOf).map(([name, schema = defaultSchemaOf(server)]) => {
+    return { schema, name, isNamed: true };
+  });
+  const others = matched.filter((it) => !sequences.includes(it))
+    .map(({ schema, name }) => ({ schema, name, isNamed: false }));
+  const candidates = new Map<string, Candidate>();
+  for (const given of [...named, ...others].filter((it) => !isExcluded(it))) {
+    const candidate = { ...given, ...foldName(given, server) };
+    if (!candidates.has(sqlNameOf(candidate))) candidates.set(sqlNameOf(candidate), candidate);
+  }
+  return candidates;
+}
+
+/** As the catalog has it. */
+export function foldName({ schema, name }: TableName, { ignoresCase }: Server): TableName {
+  return ignoresCase
+    ? { schema: schema.toLowerCase(), name: name.toLowerCase() }
+    : { schema, name };
+}
+
+function toTable(
+  { schema, name, facts }: TableName & { readonly facts: MysqlTable },
+  aliases: Aliases,
+  hasOwnHash: boolean,
+): Table {
+  const oid = (hasOwnHash ? tableHash : longTableHash)({ schema, name });
+  const columns = facts.columns.filter(({ isVirtual }) => !isVirtual)
+    .map((it) => ({
+      ...it,
+      id: idOf(aliases, oid, columnHash(it.name)),
+      isNullable: !it.isNotNull,
+    }));
+  return {
+    schema,
+    name,
+    oid,
+    stableId: idOf(aliases, oid),
+    sqlName: sqlNameOf({ schema, name }),
+    key: keyOf(facts),
+    lacksSnapshots: !facts.hasTransactions,
+    columns,
+    facts,
+  };
 }
 
 export function sqlNameOf({ schema, name }: TableName): string {
@@ -71,42 +142,50 @@ export function sqlNameOf({ schema, name }: TableName): string {
 
 export function explainUnreadable({ server }: Client, sqlName: string): (error: unknown) => never {
   return (error) => {
-    if (!DENIED.includes(errorNumber(error))) throw error;
-    throw new PermanentError(
-      `the user may not read table ${sqlName}; run \`grant select on ${
-        quoteTable(sqlName)
-      } to ${server.account}\``,
-    );
+    throw DENIED.includes(errorNumber(error))
+      ? new PermanentError(whyDenied(server, sqlName))
+      : error;
   };
 }
 
-async function namesOf(
+function whyDenied({ account }: Server, sqlName: string): string {
+  return `the user may not read table ${sqlName}; run ` +
+    `\`grant select on ${quoteTable(sqlName)} to ${account}\``;
+}
+
+/** Only a pattern with a dot reaches other databases. */
+async function listTables(
   { rows, server }: Client,
-  listed: readonly string[] | undefined,
-): Promise<TableName[]> {
-  const all = "select table_name from information_schema.tables where table_schema = database() " +
-    "and table_type in ('BASE TABLE', 'SYSTEM VERSIONED') order by 1";
-  const parts = listed?.map(partsOf) ??
-    (server.database === null ? [[""] as [string]] : (await rows(all))
-      .flatMap(([name]): [string][] => OWN_TABLES.test(name ?? "") ? [] : [[name ?? ""]]));
-  const fold = (name: string) => server.ignoresCase ? name.toLowerCase() : name;
-  return parts.map(([name, schema = server.database]: [string, (string | null)?]) => {
-    if (schema !== null) return { schema: fold(schema), name: fold(name) };
-    throw new PermanentError(
-      "the URL names no database; add it, or write database.table in tables",
-    );
+  { tables }: Selection,
+): Promise<(TableName & { readonly isSequence: boolean })[]> {
+  const patterns = tables?.filter((it) => it.includes("*")) ?? ["*"];
+  if (patterns.some((it) => !it.includes("."))) defaultSchemaOf(server);
+  const where = patterns.some((it) => it.includes("."))
+    ? "table_schema not in ('mysql', 'sys', 'performance_schema', 'information_schema')"
+    : "table_schema = database()";
+  const found = await rows(
+    `select table_schema, table_name, table_type from information_schema.tables
+    where ${where} and table_type in ('BASE TABLE', 'SYSTEM VERSIONED', 'SEQUENCE') order by 1, 2`,
+  );
+  return found.map(([schema, name, type]) => {
+    return { schema: schema ?? "", name: name ?? "", isSequence: type === "SEQUENCE" };
   });
 }
 
-function check(sqlName: string, { columns, isView, version }: MysqlTable): void {
-  const problem = columns.length === 0
-    ? `there is no table ${sqlName}; create it, or remove it from tables; if it was renamed, write its new name there`
-    : isView
-    ? `${sqlName} is not a table; remove it from tables`
-    : /^\).* WITH SYSTEM VERSIONING/m.test(version)
-    ? `table ${sqlName} is system-versioned, so its log has its history in place of its changes; list the others in tables`
-    : undefined;
-  if (problem !== undefined) throw new PermanentError(problem);
+function defaultSchemaOf({ database }: Server): string {
+  if (database !== null) return database;
+  throw new PermanentError("the URL names no database; add it, or write database.table in tables");
+}
+
+function whyUnreadable(sqlName: string, facts: MysqlTable): string | undefined {
+  if (facts.columns.length === 0) {
+    return `there is no table ${sqlName}; create it, or remove it from tables; ` +
+      "if it was renamed, write its new name there";
+  }
+  if (facts.isView) return `${sqlName} is not a table; remove it from tables`;
+  if (!/^\).* WITH SYSTEM VERSIONING/m.test(facts.version)) return undefined;
+  return `table ${sqlName} is system-versioned, so its log has its history in place of its changes; ` +
+    `add it to exclude, or run \`alter table ${quoteTable(sqlName)} drop system versioning\``;
 }
 
 /** The primary key, or else a unique index without nulls. */

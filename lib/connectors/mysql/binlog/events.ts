@@ -1,8 +1,9 @@
 /** The events of a binary log, and where each is. */
-import { Buffer, isUtf8 } from "node:buffer";
+import { Buffer, isAscii, isUtf8 } from "node:buffer";
 import { crc32, inflateSync, zstdDecompressSync } from "node:zlib";
 import { Bytes, Undecodable } from "./bytes.ts";
 import { type Gtid, GtidSet } from "./gtids.ts";
+import type { Session } from "./statements.ts";
 import { MYSQL_LIMITS } from "../limits.ts";
 
 export type RowsEvent = {
@@ -26,10 +27,18 @@ export type Begin = {
   readonly opens: "nothing" | "transaction" | "xa";
 };
 
+export type QueryEvent = Session & {
+  readonly type: "query";
+  /** Right if it is ASCII or UTF-8. */
+  readonly text: string;
+  /** Set if it is not ASCII. `collation`: that of the client. */
+  readonly foreign?: { readonly hex: string; readonly collation: number } | undefined;
+};
+
 export type Event =
   | Begin
   | RowsEvent
-  | { readonly type: "query"; readonly database: string; readonly text: string }
+  | QueryEvent
   | { readonly type: "table"; readonly tableId: number; readonly body: Buffer }
   | { readonly type: "commit" }
   | { readonly type: "prepare"; readonly commits: boolean }
@@ -41,6 +50,13 @@ export type Event =
 
 const [HEADER_BYTES, CHECKSUM_BYTES] = [19, 4];
 const [ARTIFICIAL, IGNORABLE] = [0x20, 0x80];
+const THREAD_SPECIFIC = 0x04;
+/** Codes of the variables in a query event. */
+const SQL_MODE = 1;
+const CHARSET = 4;
+const CATALOG = 6;
+/** Bytes of the other variables that can precede `CHARSET`. */
+const VARIABLE_BYTES: Readonly<Record<number, number>> = { 0: 4, 3: 4 };
 const [ROTATE, FORMAT, HEARTBEAT] = [4, 15, 27];
 const [STANDALONE, PREPARED_XA] = [1, 64];
 const OTHER: Event = { type: "other" };
@@ -183,15 +199,39 @@ function decodeBegin(
   };
 }
 
-function decodeQuery(type: number, body: Bytes): Event {
+function decodeQuery(type: number, body: Bytes): QueryEvent {
   body.skip(8);
   const nameBytes = body.byte();
   body.skip(2);
-  body.skip(body.uint(2) + (type === 18 ? 13 : 0));
+  const variableBytes = body.uint(2);
+  body.skip(type === 18 ? 13 : 0);
+  const { sqlMode, collation } = readVariables(new Bytes(body.slice(variableBytes)));
   const database = body.text(nameBytes);
   body.skip(1);
-  const text = type === 165 ? inflate(body) : body.slice();
-  return { type: "query", database, text: text.toString(isUtf8(text) ? "utf8" : "latin1") };
+  const bytes = type === 165 ? inflate(body) : body.slice();
+  const isForeign = collation !== undefined && !isAscii(bytes);
+  return {
+    type: "query",
+    database,
+    sqlMode,
+    hasTemporaryTables: (body.buffer.readUInt16LE(17) & THREAD_SPECIFIC) !== 0,
+    text: bytes.toString(isUtf8(bytes) ? "utf8" : "latin1"),
+    foreign: isForeign ? { hex: bytes.toString("hex"), collation } : undefined,
+  };
+}
+
+/** Servers write them in a fixed order, and an unknown one has an unknown length. */
+function readVariables(variables: Bytes): { sqlMode?: number; collation?: number } {
+  const found: { sqlMode?: number; collation?: number } = {};
+  while (variables.hasMore) {
+    const code = variables.byte();
+    if (code === CHARSET) return { ...found, collation: variables.uint(2) };
+    if (code === SQL_MODE) found.sqlMode = Number(BigInt.asUintN(32, variables.uint64()));
+    else if (code === CATALOG) variables.skip(variables.byte());
+    else if (VARIABLE_BYTES[code] !== undefined) variables.skip(VARIABLE_BYTES[code]);
+    else break;
+  }
+  return found;
 }
 
 /** The rest of an event that MariaDB has compressed. */

@@ -26,12 +26,13 @@ const DEFINITION_CHANGED = 1412;
 export class MysqlDatabase implements LoggedDatabase<Table> {
   readonly locksView = "`show processlist`";
   readonly toError = unavailable;
-  /** The last transaction that the stream has begun. */
-  streamed: () => { readonly lsn: bigint; readonly gtids?: GtidSet | undefined } = () => ({
-    lsn: 0n,
-  });
 
-  constructor(private readonly database: Database, private readonly run: Run) {}
+  /** `streamed`: the last transaction that the stream has begun. */
+  constructor(
+    private readonly database: Database,
+    private readonly run: Run,
+    private readonly streamed: () => { readonly lsn: bigint; readonly gtids?: GtidSet | undefined },
+  ) {}
 
   markOf({ key, columns }: Table): string {
     return crc32(
@@ -91,41 +92,43 @@ export class MysqlDatabase implements LoggedDatabase<Table> {
 }
 
 export class MysqlScanner implements Scanner<Table> {
+  /** The connection holds the lock of a table, in place of a transaction. */
+  #isLocking = false;
+
   constructor(readonly client: Client, private readonly database: Database) {}
 
   /** A table without a key needs the place of its snapshot in the log. A busy MySQL shows it only while the table is locked. */
-  async begin(table: Table | undefined, isHurried: boolean): Promise<IsVisible> {
+  async begin(table: Table): Promise<IsVisible> {
     const { execute } = this.client;
-    if (isHurried) await execute("set lock_wait_timeout = 1");
-    if (table === undefined || hasKey(table)) {
-      return await execute("start transaction read only"), () => true;
-    }
-    const start = await startSnapshot(this.client, false);
-    const lsn = start.isExact ? start.lsn : await this.#startUnderLock(table);
+    await execute("set lock_wait_timeout = 1");
+    if (hasKey(table)) return await execute("start transaction read only"), () => true;
+    const lsn = await (table.lacksSnapshots ? this.#lockRows(table) : this.#startSnapshot(table));
     return (transaction) => transaction < lsn;
   }
 
-  async #startUnderLock(table: Table): Promise<bigint> {
-    const { server, wait } = this.client;
+  /** Writers wait until the rows are read, as they do for every `select` of such a table. */
+  async #lockRows(table: Table): Promise<bigint> {
+    const name = quoteTable(table.sqlName);
+    await lockTables(this.client, table, `${name} read, ${name} as t read`);
+    this.#isLocking = true;
+    return (await readEnd(this.client)).lsn;
+  }
+
+  async #startSnapshot(table: Table): Promise<bigint> {
+    const start = await startSnapshot(this.client, false);
+    if (start.isExact) return start.lsn;
+    const { wait } = this.client;
     using link = await this.database.connect(wait.signal);
     const holder = new Client(link, wait);
     await holder.execute("set lock_wait_timeout = 1");
-    await holder.execute(`lock tables ${quoteTable(table.sqlName)} read`).catch(
-      (error: unknown) => {
-        if (!DENIED.includes(errorNumber(error))) throw error;
-        throw new PermanentError(
-          `it has no key, so its snapshot needs a short lock; add a primary key, or run \`grant lock tables on ` +
-            `${quoteName(table.schema)}.* to ${server.account}\``,
-        );
-      },
-    );
+    await lockTables(holder, table, `${quoteTable(table.sqlName)} read`);
     await takeSnapshot(this.client);
     return (await readEnd(holder)).lsn;
   }
 
   async lock({ sqlName, facts }: Table): Promise<void> {
     const { client } = this;
-    await client.execute("savepoint copy");
+    if (!this.#isLocking) await client.execute("savepoint copy");
     await client.rows(`select * from ${quoteTable(sqlName)} limit 0`).catch((error: unknown) => {
       if ([NO_TABLE, DEFINITION_CHANGED].includes(errorNumber(error))) throw new CatalogChanged();
       explainUnreadable(client, sqlName)(error);
@@ -158,7 +161,8 @@ export class MysqlScanner implements Scanner<Table> {
   }
 
   async unlock(): Promise<void> {
-    await this.client.execute("rollback to savepoint copy");
+    await this.client.execute(this.#isLocking ? "unlock tables" : "rollback to savepoint copy");
+    this.#isLocking = false;
   }
 
   async commit(): Promise<void> {
@@ -168,6 +172,16 @@ export class MysqlScanner implements Scanner<Table> {
   [Symbol.dispose](): void {
     this.client.link[Symbol.dispose]();
   }
+}
+
+async function lockTables({ execute, server }: Client, table: Table, list: string): Promise<void> {
+  await execute(`lock tables ${list}`).catch((error: unknown) => {
+    if (!DENIED.includes(errorNumber(error))) throw error;
+    throw new PermanentError(
+      "it has no key, so its snapshot needs a lock; add a primary key, or run " +
+        `\`grant lock tables on ${quoteName(table.schema)}.* to ${server.account}\``,
+    );
+  });
 }
 
 function keyColumns({ key, columns }: Table): Table["columns"] {

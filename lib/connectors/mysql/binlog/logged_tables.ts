@@ -1,58 +1,82 @@
 /** The tables of a source, and the formats of their rows in the catalog and in the log. */
 import type { Buffer } from "node:buffer";
 import type { SourceTable } from "../../../model/record/mod.ts";
+import type { Relation } from "../../../steps/database/changes/change_log.ts";
+import type { ReaderOptions as SharedOptions } from "../../../steps/database/changes/change_reader.ts";
+import type { TableName } from "../../../steps/database/changes/selection.ts";
 import { MirroredTables } from "../../../steps/database/changes/mirrored_tables.ts";
 import type { Run } from "../../../steps/database/changes/ports.ts";
 import { RowFormat } from "../../../steps/database/changes/row_format.ts";
 import type { Database } from "../database.ts";
 import type { Server } from "../link.ts";
+import { partsOf } from "../quote.ts";
 import { converterOf, ROW_TRAITS } from "../read_values.ts";
 import type { NamedColumn } from "../result_columns.ts";
 import { toField } from "../types.ts";
-import { type Catalog, readCatalog, type Table } from "./catalog.ts";
+import {
+  type Catalog,
+  foldName,
+  readCatalog,
+  selectAmong,
+  sqlNameOf,
+  type Table,
+} from "./catalog.ts";
 import { type Charset, fitsIn, type LoggedColumn, toLogged } from "./columns.ts";
 import type { Layout } from "./rows.ts";
 import { readCharsets } from "./server.ts";
 import type { Aliases } from "./stable_ids.ts";
-import type { TableName } from "./statements.ts";
 import { readTableMap } from "./table_map.ts";
 
-export type ReaderOptions = {
-  readonly url: string;
-  readonly tables?: readonly string[] | undefined;
-  readonly snapshot: boolean;
-  readonly oldValues: boolean;
-};
+export type ReaderOptions = SharedOptions & { readonly url: string };
 
 /** How the rows that follow a table map become records. */
-export type Relation = Layout & { readonly table: Table; readonly format: RowFormat };
+export type LoggedRelation = Layout & Relation<Table>;
 
 /** Columns for indexes of expressions and of long values. */
 const HIDDEN = /^(!hidden!|DB_ROW_HASH_\d+$)/;
 
 export class LoggedTables extends MirroredTables<Table, Catalog> {
   server!: Server;
-  aliases: () => Aliases = () => [];
   #charsets: ReadonlyMap<number, Charset> | undefined;
 
   constructor(
     private readonly options: ReaderOptions,
     private readonly database: Database,
     run: Run,
+    private readonly aliases: () => Aliases,
   ) {
-    super({ tables: [] }, options.snapshot, run);
+    super({ tables: [], skipped: [], sequences: [] }, options.snapshot, run);
   }
 
-  /** As the catalog has it. */
-  fold({ schema, name }: TableName): TableName {
-    return this.server.ignoresCase
-      ? { schema: schema.toLowerCase(), name: name.toLowerCase() }
-      : { schema, name };
+  fold(name: TableName): TableName {
+    return foldName(name, this.server);
   }
 
   named(given: TableName): Table | undefined {
     const { schema, name } = this.fold(given);
     return this.catalog.tables.find((it) => it.name === name && it.schema === schema);
+  }
+
+  /** Whether the options select a table, which need not exist. */
+  selects(given: TableName): boolean {
+    const table = this.fold(given);
+    const { names, matched, isExcluded } = selectAmong(this.options, [table], this.server);
+    const isNamed = names.map(partsOf).some(([name, schema = this.server.database ?? ""]) =>
+      sqlNameOf(this.fold({ schema, name })) === sqlNameOf(table)
+    );
+    return matched.length > 0 || (isNamed && !isExcluded(table));
+  }
+
+  /** Whether a statement about this table, or about its database if the name is empty, can matter. */
+  isNear(given: TableName): boolean {
+    if (given.name !== "") return this.selects(given);
+    const { schema } = this.fold(given);
+    return this.catalog.tables.some((it) => it.schema === schema);
+  }
+
+  /** By the ids of their collations. */
+  async charsets(): Promise<ReadonlyMap<number, Charset>> {
+    return this.#charsets ??= await this.database.use({ signal: this.run.signal }, readCharsets);
   }
 
   /** Throws Undecodable. */
@@ -61,10 +85,7 @@ export class LoggedTables extends MirroredTables<Table, Catalog> {
     table?: Table,
   ): Promise<{ readonly columns: LoggedColumn[]; readonly key: readonly string[] }> {
     const { columns, key } = readTableMap(map, this.server.isMariaDb);
-    const charsets = this.#charsets ??= await this.database.use(
-      { signal: this.run.signal },
-      readCharsets,
-    );
+    const charsets = await this.charsets();
     const known = (name: string) => table?.facts.columns.find((it) => it.name === name);
     return {
       key,
@@ -73,7 +94,7 @@ export class LoggedTables extends MirroredTables<Table, Catalog> {
   }
 
   /** The map can be older than the catalog. Throws Undecodable. */
-  async relationOf(table: Table, map: Buffer): Promise<Relation> {
+  async relationOf(table: Table, map: Buffer): Promise<LoggedRelation> {
     const { columns, key: loggedKey } = await this.columnsOf(map, table);
     const isVirtual = (name: string) =>
       table.facts.columns.some((it) => it.name === name && it.isVirtual);
@@ -101,20 +122,18 @@ export class LoggedTables extends MirroredTables<Table, Catalog> {
         ROW_TRAITS,
       )
       : own;
-    return {
-      table,
-      format,
-      columns,
-      places,
-      identity: format.key.length > 0 ? format.key : shown.map((_, i) => i),
-    };
+    const all = shown.map((_, i) => i);
+    const identity = format.key.length > 0 ? format.key : all;
+    const oldColumns = this.options.oldValues ? all : identity;
+    return { table, format, columns, places, identity, oldColumns };
   }
 
-  protected readCatalog(): Promise<Catalog> {
+  protected readCatalog(names: ReadonlySet<string> | undefined): Promise<Catalog> {
     const { options, run: { signal } } = this;
     return this.database.use(
       { signal },
-      (client) => readCatalog(client, options.tables, this.aliases(), this.catalog),
+      (client) =>
+        readCatalog(client, options, this.aliases(), { tables: this.catalog.tables, names }),
     );
   }
 

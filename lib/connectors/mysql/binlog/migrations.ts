@@ -1,136 +1,131 @@
-/** Follows the statements of the log that define tables. */
-import { ChangeMetadata, type Details } from "../../../steps/database/changes/metadata.ts";
-import type { Outbox } from "../../../steps/database/changes/outbox.ts";
-import type { Rereads } from "../../../steps/database/changes/rereads.ts";
+/**
+ * What has happened to a table. The catalog decides that; a statement only says which tables to look at, and
+ * where the catalog cannot be trusted to show it.
+ */
+import type { Difference, Operation } from "../../../steps/database/changes/change_log.ts";
+import type { TableName } from "../../../steps/database/changes/selection.ts";
 import type { Table } from "./catalog.ts";
 import type { LoggedTables, ReaderOptions } from "./logged_tables.ts";
 import type { Position } from "./position.ts";
-import { limit, tableHash, withRenamedColumns, withRenamedTable } from "./stable_ids.ts";
-import type { Effect, TableName } from "./statements.ts";
+import {
+  type Aliases,
+  limit,
+  tableHash,
+  withRenamedColumns,
+  withRenamedTable,
+} from "./stable_ids.ts";
+import type { Effect } from "./statements.ts";
 
-export type MigrationPorts = {
-  readonly options: ReaderOptions;
-  readonly outbox: Outbox<Position>;
-  readonly tables: LoggedTables;
-  readonly rereads: Rereads<Table>;
-  /** Reads the catalog again, and makes the position match it. */
-  readonly refresh: () => Promise<void>;
-};
+type Migration = Pick<Operation<Table, Position> & { type: "schema" }, "place" | "doubts">;
 
-/** Its transaction. */
-export type Commit = {
-  readonly lsn: bigint;
-  readonly details: Details;
-  readonly eventTimeMs: number;
-};
+const NONE: Difference = { kind: "none" };
+const ALTERED: Difference = { kind: "altered" };
+const MISSED: Difference = { kind: "missed" };
+const LIST_PARTITIONS = /\bPARTITION BY LIST\b/;
 
-export class Migrations {
-  /** Columns that the sinks have yet to get, by table. */
-  readonly #added = new Map<number, string[]>();
+/** Without `before`, the statements in the log show the differences. */
+export function compare(
+  _mark: string | undefined,
+  before: Table | undefined,
+  table: Table,
+): Difference {
+  if (before === undefined || before.facts === table.facts) return NONE;
+  const isOld = ({ name }: Table["columns"][number]): boolean =>
+    before.columns.some((it) => it.name === name);
+  const describe = ({ name, type, collation, id }: Table["columns"][number]): unknown => {
+    return [name, type, collation, id];
+  };
+  const isSame = JSON.stringify([before.key, before.columns.map(describe)]) ===
+    JSON.stringify([table.key, table.columns.filter(isOld).map(describe)]);
+  const added = table.columns.filter((it) => !isOld(it));
+  // The rows that exist have got a value.
+  const isFilled = added.some((it) => it.hasDefault || it.isNotNull || it.isGenerated);
+  if (!isSame || isFilled) return ALTERED;
+  return added.length > 0 ? { kind: "extended", added: added.map(({ name }) => name) } : NONE;
+}
 
-  constructor(private readonly ports: MigrationPorts) {}
-
-  /** Call in the turn. */
-  async follow(effects: readonly Effect[], commit: Commit): Promise<void> {
-    const { outbox, tables, rereads, refresh, options } = this.ports;
-    const schemas = new Set([
-      tables.server.database,
-      ...tables.catalog.tables.map(({ schema }) => schema),
-    ]);
-    const isNear = (it: TableName) => schemas.has(tables.fold(it).schema);
-    const isOurs = (it: Effect) =>
-      "table" in it
-        ? isNear(it.table) || ("to" in it && isNear(it.to))
-        : "schema" in it && schemas.has(it.schema);
-    if (!effects.some(isOurs)) return;
-    const { aliases } = outbox.position;
-    const dropped = this.#rename(effects, commit.lsn);
-    for (const table of tables.catalog.tables) if (dropped.includes(table.oid)) this.#alter(table);
-    await refresh().catch((error: unknown) => {
-      // The statement is read again.
-      outbox.position = { ...outbox.position, aliases };
-      throw error;
-    });
+/** Undefined if the statement defines no table near those of the source. `seed`: see `withRenamedColumns`. */
+export function planMigration(
+  effects: readonly Effect[],
+  tables: LoggedTables,
+  options: ReaderOptions,
+  aliases: Aliases,
+  seed: bigint,
+): Migration | undefined {
+  const isOurs = (effect: Effect): boolean =>
+    effect.kind !== "truncate" && namesOf(effect).some((it) => tables.isNear(it));
+  if (!effects.some(isOurs)) return undefined;
+  const renamed = limit(tables.isComplete ? rename(effects, tables, aliases, seed) : aliases);
+  function* doubts(before: readonly Table[]): Generator<readonly [Table, Difference]> {
+    const { tables: now } = tables.catalog;
+    for (const table of now) if (renamed.dropped.includes(table.oid)) yield [table, ALTERED];
     for (const effect of effects) {
-      if (effect.kind === "written") continue;
-      const names = effect.kind === "renamed"
-        ? [effect.table, effect.to]
-        : "table" in effect
-        ? [effect.table]
-        : [];
       const found = effect.kind === "droppedSchema"
-        ? tables.catalog.tables.filter(({ schema }) => schema === effect.schema)
-        : names.flatMap((name) => tables.named(name) ?? []);
+        ? now.filter(({ schema }) => schema === effect.schema)
+        : namesOf(effect).flatMap((name) => tables.named(name) ?? []);
       for (const table of found) {
-        if (effect.kind === "truncate") {
-          if (rereads.covers(table, commit.lsn)) continue;
-          const [metadata, { shape }] = [
-            new ChangeMetadata("truncate", table, commit.details),
-            await tables.formatOf(table),
-          ];
-          outbox.add({ payload: "{}", key: "", metadata, shape, eventTimeMs: commit.eventTimeMs });
-        } else if (effect.kind === "extended") {
-          if (tables.isComplete) {
-            this.#added.set(table.oid, [...this.#added.get(table.oid) ?? [], effect.column]);
-          }
-        } else if (effect.kind === "reindexed") {
-          if (table.facts.primaryKey.length === 0) this.#alter(table);
-        } else if (effect.kind === "altered" || effect.kind === "renamedColumns") {
-          this.#alter(table);
-        } else if (effect.kind !== "kept" && (options.tables !== undefined || options.snapshot)) {
-          this.miss(table);
-        }
+        const doubt = doubtOf(effect, before.find(({ oid }) => oid === table.oid), table);
+        // Without the existing rows, a new table lacks nothing.
+        const isNew = doubt === MISSED && !options.snapshot && options.tables === undefined;
+        if (!isNew) yield [table, doubt];
       }
     }
   }
+  return { place: { aliases: renamed.aliases }, doubts };
+}
 
-  /** `announce` has to come before the next event. */
-  get hasNews(): boolean {
-    return this.#added.size > 0;
+function doubtOf(effect: Effect, before: Table | undefined, table: Table): Difference {
+  switch (effect.kind) {
+    case "truncate":
+    case "kept":
+      return NONE;
+    case "reindexed":
+      return table.facts.primaryKey.length === 0 ? ALTERED : NONE;
+    case "repartitioned":
+      // Ranges must cover all rows, but a list can lose a value.
+      return LIST_PARTITIONS.test(table.facts.version + before?.facts.version) ? MISSED : NONE;
+    case "visible":
+      return isVisible(before, table) ? NONE : ALTERED;
+    case "altered":
+    case "renamedColumns":
+      return ALTERED;
+    case "replaced":
+    case "renamed":
+    case "droppedSchema":
+      return MISSED;
   }
+}
 
-  /** Call outside of the turn. */
-  async announce(): Promise<void> {
-    const { tables, rereads } = this.ports;
-    for (const [oid, added] of this.#added) {
-      const table = tables.find(oid);
-      if (table !== undefined) {
-        await rereads.announce(table, added).catch(() => rereads.schedule(table));
-      }
+/**
+ * False if the catalog was ahead of the log already. The difference can also be that of a later statement, but
+ * then the last of them finds none.
+ */
+function isVisible(before: Table | undefined, table: Table): boolean {
+  const columnsOf = ({ facts }: Table): string =>
+    facts.version.split("\n").filter((line) => /^ +[`"]/.test(line))
+      .map((line) => line.replace(/,$/, "")).join("\n");
+  return before !== undefined && columnsOf(before) !== columnsOf(table);
+}
+
+function namesOf(effect: Effect): TableName[] {
+  if (effect.kind === "droppedSchema") return [{ schema: effect.schema, name: "" }];
+  return effect.kind === "renamed" ? [effect.table, effect.to] : [effect.table];
+}
+
+function rename(
+  effects: readonly Effect[],
+  tables: LoggedTables,
+  aliases: Aliases,
+  seed: bigint,
+): Aliases {
+  const hashOf = (name: TableName): number => tableHash(tables.fold(name));
+  let all = aliases;
+  for (const effect of effects.filter((it) => namesOf(it).some((name) => tables.selects(name)))) {
+    if (effect.kind === "renamedColumns") {
+      all = withRenamedColumns(all, hashOf(effect.table), effect.names, seed);
+    } else if (effect.kind === "renamed") {
+      all = withRenamedTable(all, hashOf(effect.table), hashOf(effect.to), seed);
     }
-    this.#added.clear();
   }
-
-  /** The table has changes that are in no record. */
-  miss(table: Table): void {
-    const { options, tables, rereads } = this.ports;
-    if (options.snapshot) rereads.schedule(table);
-    else tables.warn(table, "has changed without rows in the binary log, so its copies can differ");
-  }
-
-  #alter(table: Table): void {
-    if (this.ports.tables.hasCopies) this.miss(table);
-    else this.ports.tables.warnOfPlainFiles(table);
-  }
-
-  /** Returns the tables that have lost their aliases. */
-  #rename(effects: readonly Effect[], seed: bigint): readonly number[] {
-    const { outbox, tables, options } = this.ports;
-    const hashOf = (name: TableName) => tableHash(tables.fold(name));
-    // Without `tables`, the new name can be that of a table which the catalog does not have yet.
-    const isRead = (name: TableName) =>
-      tables.named(name) !== undefined ||
-      (options.tables === undefined && name.schema === tables.server.database);
-    let all = outbox.position.aliases;
-    for (const effect of tables.isComplete ? effects : []) {
-      if (effect.kind === "renamedColumns" && isRead(effect.table)) {
-        all = withRenamedColumns(all, hashOf(effect.table), effect.names, seed);
-      } else if (effect.kind === "renamed" && (isRead(effect.to) || isRead(effect.table))) {
-        all = withRenamedTable(all, hashOf(effect.table), hashOf(effect.to), seed);
-      }
-    }
-    const { aliases, dropped } = limit(all);
-    outbox.position = { ...outbox.position, aliases };
-    return dropped;
-  }
+  return all;
 }

@@ -1,34 +1,38 @@
 /** A `mysql_changes` source as `reread` and `verify` see it. Requests reach the running one through the log. */
 import { toMirrored } from "../../../steps/database/changes/mirrored_tables.ts";
+import type { Selection, SkippedTable } from "../../../steps/database/changes/selection.ts";
 import type { MirroredTable, Original, ReadRequest } from "../../../steps/database/mirror/ports.ts";
 import type { Client, Database } from "../database.ts";
 import { DENIED, errorNumber, messageOf, NO_TABLE, READ_ONLY } from "../errors.ts";
 import { quoteName, quoteText } from "../quote.ts";
 import { MysqlRows } from "../row_reader.ts";
 import { PermanentError } from "../../../steps/step.ts";
-import { readCatalog } from "./catalog.ts";
+import { readCatalog, type Table } from "./catalog.ts";
 import { type Names, REQUESTS_TABLE } from "./names.ts";
 import { POSITION_FORMAT } from "./position.ts";
 import { serverHash } from "./resume.ts";
 import { readEnd } from "./server.ts";
-import { tableHash } from "./stable_ids.ts";
 
 export class MysqlOriginal implements Original {
   readonly reader: MysqlRows;
+  skipped: readonly SkippedTable[] = [];
+  #tables: readonly Table[] = [];
 
   constructor(
     private readonly database: Database,
     private readonly names: Names,
-    private readonly listed: readonly string[] | undefined,
+    private readonly selection: Selection,
     private readonly signal: AbortSignal,
   ) {
     this.reader = new MysqlRows(database, signal);
   }
 
   async tables(): Promise<readonly MirroredTable[]> {
-    return (await this.#use((client) => readCatalog(client, this.listed, []))).tables.map(
-      toMirrored,
-    );
+    const earlier = { tables: this.#tables };
+    const catalog = await this.#use((client) => readCatalog(client, this.selection, [], earlier));
+    this.#tables = catalog.tables;
+    this.skipped = catalog.skipped;
+    return catalog.tables.map(toMirrored);
   }
 
   /** The table stays empty. */
@@ -67,11 +71,10 @@ export class MysqlOriginal implements Original {
 
   barrier(table: MirroredTable): Promise<(position: Uint8Array) => boolean> {
     return this.#use(async (client) => {
-      const [{ lsn }, server, oid] = [
-        await readEnd(client),
-        serverHash(client.server),
-        tableHash(table),
-      ];
+      const { lsn } = await readEnd(client);
+      const server = serverHash(client.server);
+      const oid = this.#tables.find(({ sqlName }) => sqlName === table.sqlName)?.oid;
+      if (oid === undefined) throw new PermanentError(`table ${table.sqlName} is no longer read`);
       return (bytes: Uint8Array) => {
         const position = POSITION_FORMAT.decode(bytes);
         return position?.server === server && position.lsn >= lsn && position.tables.includes(oid);

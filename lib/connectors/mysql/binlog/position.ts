@@ -1,9 +1,12 @@
 /** The position of a `mysql_changes` source: a line of JSON, then the ids of the tables that were read. */
 import { Buffer } from "node:buffer";
 import { z } from "zod";
-import { STEP_LIMITS } from "../../../base/mod.ts";
 import { packIds, unpackIds } from "../../../steps/database/changes/packed_ids.ts";
-import type { LogPosition, PositionFormat } from "../../../steps/database/changes/ports.ts";
+import {
+  type LogPosition,
+  type PositionFormat,
+  positionLimit,
+} from "../../../steps/database/changes/ports.ts";
 import { formatLsn } from "./events.ts";
 import { GtidSet } from "./gtids.ts";
 import type { Aliases } from "./stable_ids.ts";
@@ -21,8 +24,6 @@ export type Position = LogPosition & {
   } | undefined;
   /** Stands in for `last` until there is one: where the source began, and the second in which that file was made. */
   readonly start?: { readonly lsn: bigint; readonly created: number } | undefined;
-  /** The server was seen while it did not log the changes of the tables. */
-  readonly hasGap?: boolean | undefined;
   /** Of the oldest XA transaction whose outcome is open. */
   readonly prepared?: bigint | undefined;
   readonly aliases: Aliases;
@@ -50,7 +51,7 @@ const HEAD_BYTES = 512;
 export const POSITION_FORMAT: PositionFormat<Position> = { encode, decode, formatLsn };
 
 /** What does not fit is left out: first the key, so that a restart reads its table again; then the GTIDs. */
-function encode(position: Position): Uint8Array {
+function encode(position: Position, featureVersion?: number): Uint8Array {
   const { server, run, lsn, gtids, last, prepared, aliases, listed, copy, isRereading, tables } =
     position;
   const start = last === undefined ? position.start : undefined;
@@ -61,9 +62,11 @@ function encode(position: Position): Uint8Array {
     ...{ aliases, listed, copy, isRereading },
   });
   const bytes = Buffer.concat([Buffer.from(`${head}\n`), packIds(tables)]);
-  if (bytes.length <= STEP_LIMITS.positionBytes) return bytes;
-  if (copy?.after.length) return encode({ ...position, copy: { ...copy, after: [] } });
-  return gtids === undefined ? bytes : encode({ ...position, gtids: undefined });
+  if (bytes.length <= positionLimit(featureVersion)) return bytes;
+  if (copy?.after.length) {
+    return encode({ ...position, copy: { ...copy, after: [] } }, featureVersion);
+  }
+  return gtids === undefined ? bytes : encode({ ...position, gtids: undefined }, featureVersion);
 }
 
 function decode(position: Uint8Array): Position | undefined {
@@ -77,6 +80,6 @@ function decode(position: Uint8Array): Position | undefined {
   }
 }
 
-export function fitInPosition(tables: readonly number[]): boolean {
-  return HEAD_BYTES + packIds(tables).length <= STEP_LIMITS.positionBytes;
+export function fitInPosition(tables: readonly number[], limit: number): boolean {
+  return HEAD_BYTES + packIds(tables).length <= limit;
 }

@@ -112,6 +112,23 @@ export async function readEnd({ rows, server }: Client): Promise<LogEnd> {
   };
 }
 
+/** The end of the log, and the bytes from `lsn` to there. */
+export async function measureLog(
+  client: Client,
+  lsn: bigint,
+): Promise<{ readonly end: bigint; readonly bytes: number }> {
+  const end = (await readEnd(client)).lsn;
+  const offsetOf = (place: bigint): number => Number(BigInt.asUintN(32, place));
+  const files = end >> 32n > lsn >> 32n
+    ? await client.rows("show binary logs").catch(explainDenied(client.server))
+    : [];
+  const between = files.filter(([name]) => {
+    const file = lsnOf(name ?? "", 0) >> 32n;
+    return file >= lsn >> 32n && file < end >> 32n;
+  }).reduce((sum, [, size]) => sum + Number(size), 0);
+  return { end, bytes: Math.max(0, between + offsetOf(end) - offsetOf(lsn)) };
+}
+
 /** The name of the file that has `lsn`; undefined if it is gone. */
 export async function findFile({ rows, server }: Client, lsn: bigint): Promise<string | undefined> {
   const files = await rows("show binary logs").catch(explainDenied(server));

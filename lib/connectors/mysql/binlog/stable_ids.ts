@@ -3,8 +3,9 @@
  * a position lists the names whose id is another. A wrong id costs a rename in the sink, and never a value:
  * the table is read again after each of these statements.
  */
+import { hash } from "node:crypto";
 import { crc32 } from "node:zlib";
-import type { TableName } from "./statements.ts";
+import type { TableName } from "../../../steps/database/changes/selection.ts";
 
 /** The hash of a table's name, that of a column's name or 0, and the id. The oldest come first. */
 export type Aliases = readonly (readonly [table: number, column: number, id: number])[];
@@ -13,6 +14,11 @@ const MAX_ALIASES = 10;
 
 export function tableHash({ schema, name }: TableName): number {
   return crc32(`${schema}\0${name}`) >>> 8;
+}
+
+/** For a table whose hash is that of another one. It is above all of those. */
+export function longTableHash({ schema, name }: TableName): number {
+  return (hash("sha256", `${schema}\0${name}`, "buffer").readUInt32LE() | 1 << 31) >>> 0;
 }
 
 export function columnHash(name: string): number {

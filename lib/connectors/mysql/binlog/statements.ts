@@ -1,13 +1,24 @@
-/** What a statement in the log does to tables. What is not known to keep rows is taken to change them. */
+/** Which tables a statement in the log names, and whether their catalog can show all that it has done. */
+import type { TableName } from "../../../steps/database/changes/selection.ts";
 
-export type TableName = { readonly schema: string; readonly name: string };
+/**
+ * - `kept`: it changes no row and no column. `reindexed`: the same, but the table can have another key.
+ * - `repartitioned`: it moves rows between partitions.
+ * - `visible`: it adds columns or changes their defaults, and the catalog shows how.
+ * - `altered`: the rows can have other values. Every clause that is not known counts as this.
+ * - `replaced`: the table can have other rows.
+ */
+type Kind =
+  | "kept"
+  | "reindexed"
+  | "repartitioned"
+  | "visible"
+  | "altered"
+  | "replaced"
+  | "truncate";
 
 export type Effect =
-  | { readonly kind: "truncate"; readonly table: TableName }
-  /** `replaced`: it has other rows. `altered`: they can have other values. `reindexed`: it can have another key. */
-  | { readonly kind: "replaced" | "altered" | "reindexed" | "kept"; readonly table: TableName }
-  /** By columns that are null. */
-  | { readonly kind: "extended"; readonly table: TableName; readonly column: string }
+  | { readonly kind: Kind; readonly table: TableName }
   | { readonly kind: "renamed"; readonly table: TableName; readonly to: TableName }
   /** All at once, as pairs of the old and the new name. */
   | {
@@ -15,34 +26,65 @@ export type Effect =
     readonly table: TableName;
     readonly names: readonly Renaming[];
   }
-  | { readonly kind: "droppedSchema"; readonly schema: string }
-  /** It writes rows. `names`: all words that can be a table. */
-  | { readonly kind: "written"; readonly names: ReadonlySet<string> };
+  | { readonly kind: "droppedSchema"; readonly schema: string };
+
+export type Statement = {
+  /** All words that can be a table, in lower case. */
+  readonly names: ReadonlySet<string>;
+  readonly writesRows: boolean;
+  readonly effects: readonly Effect[];
+};
+
+/** What the log says about the connection of a statement. */
+export type Session = {
+  /** The default one. */
+  readonly database: string;
+  readonly sqlMode?: number | undefined;
+  /** A name can be that of a temporary table, which hides the real one. */
+  readonly hasTemporaryTables?: boolean | undefined;
+};
 
 type Renaming = readonly [from: string, to: string];
 /** `word`: in lower case; empty if it was quoted. */
 type Token = { readonly text: string; readonly word: string };
 
-const TOKEN =
-  /\/\*M?!\d*|\/\*.*?\*\/|\*\/|(?:#|--\s)[^\n]*|`((?:[^`]|``)*)`|"((?:[^"\\]|""|\\.)*)"|'((?:[^'\\]|''|\\.)*)'|([\w$\u0080-\uffff]+|\S)/gs;
+/** Bits of `sql_mode`. */
+const ANSI_QUOTES = 1 << 2;
+const NO_BACKSLASH_ESCAPES = 1 << 20;
+const COMMENT = String.raw`/\*M?!\d*|/\*.*?\*/|\*/|(?:#|--\s)[^\n]*`;
+const BARE = String.raw`([\w$\u0080-\uffff]+|\S)`;
 const WRITES = /^(insert|update|delete|replace|load|select|with|call|do)$/;
 const INDEXES = "index|key|unique|fulltext|spatial|foreign|check|constraint";
 const KEEPS_ROWS = new RegExp(
-  `^((add|drop|alter|rename) (${INDEXES})|alter .*(default|visible|invisible)|(disable|enable) keys|` +
-    "(add|coalesce|reorganize|rebuild|analyze|optimize|check|remove) partition\\w*|partition by|" +
+  `^((add|drop|alter|rename) (${INDEXES})|(disable|enable) keys|` +
+    "(add|coalesce|rebuild|analyze|optimize|check) partition|remove partitioning|partition by|" +
     "(default )?(character set|charset|collate)|" +
-    "algorithm|lock|force|comment|auto_increment|row_format|key_block_size|stats_\\w+|engine = innodb)\\b",
+    "algorithm|lock|force|comment|auto_increment|row_format|key_block_size|stats_\\w+|engine = innodb)( |$)",
 );
-/** With these, existing rows get a value. */
-const FILLS =
-  /\b(not null|default (?!null\b)|auto_increment|serial|as|primary|key|timestamp)\b|^add (column )?\(/;
+const VISIBLE = /^(add (?!(system|period) )|alter .* (default|visible|invisible)( |$))/;
 
-/** `database`: the default of its session. */
-export function effectsOf(statement: string, database: string): Effect[] {
-  const tokens = new Tokens(tokenize(statement), database);
+export function parseStatement(text: string, session: Session): Statement {
+  const tokens = new Tokens(tokenize(text, session.sqlMode ?? 0), session.database);
+  const names = tokens.names();
   // MariaDB: `set statement a = 1 for …`.
   if (tokens.take("set", "statement")) { while (tokens.hasMore && tokens.next().word !== "for"); }
-  if (WRITES.test(tokens.peek)) return [{ kind: "written", names: tokens.names() }];
+  if (WRITES.test(tokens.peek)) return { names, writesRows: true, effects: [] };
+  const effects = effectsOf(tokens);
+  return {
+    names,
+    writesRows: false,
+    effects: session.hasTemporaryTables ? effects.flatMap(doubt) : effects,
+  };
+}
+
+/** It may have hit a temporary table or the real one. */
+function doubt(effect: Effect): Effect[] {
+  if (effect.kind === "droppedSchema" || effect.kind === "kept") return [effect];
+  const tables = effect.kind === "renamed" ? [effect.table, effect.to] : [effect.table];
+  return tables.map((table) => ({ kind: "replaced", table }));
+}
+
+function effectsOf(tokens: Tokens): Effect[] {
   const verb = tokens.next().word;
   if (verb === "truncate") {
     return tokens.take("table"), [{ kind: "truncate", table: tokens.table() }];
@@ -78,11 +120,15 @@ function alterationsOf(table: TableName, tokens: Tokens, isLossy: boolean): Effe
     if (KEEPS_ROWS.test(words) && !/\bprimary key\b/.test(words) && !isLossy) {
       return [{ kind: /^drop |\bunique\b/.test(words) ? "reindexed" : "kept", table }];
     }
+    if (/^reorganize partition/.test(words) && !isLossy) return [{ kind: "repartitioned", table }];
     if (clause.take("exchange")) {
       while (clause.hasMore && clause.next().word !== "table");
       return [{ kind: "replaced", table }, { kind: "replaced", table: clause.table() }];
     }
-    if (/^(drop|truncate|import|discard|convert) (partition|table)/.test(words) || isLossy) {
+    if (
+      /^(drop|truncate|import|discard|convert) (partition|table|tablespace)( |$)/.test(words) ||
+      isLossy
+    ) {
       return [{ kind: "replaced", table }];
     }
     if (clause.take("rename", "column") || clause.take("change")) {
@@ -94,23 +140,33 @@ function alterationsOf(table: TableName, tokens: Tokens, isLossy: boolean): Effe
     } else if (clause.take("rename")) {
       clause.skip("to", "as");
       return [{ kind: "renamed", table, to: clause.table() }];
-    } else if (clause.take("add") && !FILLS.test(words) && !/^add (system|period)\b/.test(words)) {
-      clause.skip("column");
-      clause.skipCondition();
-      return [{ kind: "extended", table, column: clause.next().text }];
+    } else if (VISIBLE.test(words) && !/\bprimary key\b/.test(words)) {
+      return [{ kind: "visible", table }];
     }
     return [{ kind: "altered", table }];
   });
   return names.length > 0 ? [{ kind: "renamedColumns", table, names }, ...effects] : effects;
 }
 
-function tokenize(statement: string): Token[] {
-  return statement.matchAll(TOKEN).flatMap(([, name, quoted, string, bare]): Token[] => {
-    if (bare !== undefined) return [{ text: bare, word: bare.toLowerCase() }];
-    const text = name?.replaceAll("``", "`") ?? quoted?.replaceAll('""', '"') ??
-      (string === undefined ? undefined : "");
-    return text === undefined ? [] : [{ text, word: "" }];
-  }).toArray();
+function tokenize(statement: string, sqlMode: number): Token[] {
+  const hasEscapes = (sqlMode & NO_BACKSLASH_ESCAPES) === 0;
+  const within = (quote: string, escapes: boolean): string =>
+    `${quote}((?:${escapes ? `[^${quote}\\\\]|\\\\.` : `[^${quote}]`}|${quote}${quote})*)${quote}`;
+  const parts = [
+    COMMENT,
+    within("`", false),
+    within('"', hasEscapes && (sqlMode & ANSI_QUOTES) === 0),
+    within("'", hasEscapes),
+    BARE,
+  ];
+  return statement.matchAll(new RegExp(parts.join("|"), "gs")).flatMap(
+    ([, name, quoted, string, bare]): Token[] => {
+      if (bare !== undefined) return [{ text: bare, word: bare.toLowerCase() }];
+      const text = name?.replaceAll("``", "`") ?? quoted?.replaceAll('""', '"') ??
+        (string === undefined ? undefined : "");
+      return text === undefined ? [] : [{ text, word: "" }];
+    },
+  ).toArray();
 }
 
 class Tokens {

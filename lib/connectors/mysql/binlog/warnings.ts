@@ -1,7 +1,9 @@
 /** What a source says about its server and tables. */
-import type { StepContext } from "../../../steps/step.ts";
+import { positionLimit } from "../../../steps/database/changes/ports.ts";
+import { listNames } from "../../../steps/database/changes/selection.ts";
+import { PermanentError, type StepContext } from "../../../steps/step.ts";
 import type { Catalog, Table } from "./catalog.ts";
-import { type Position, POSITION_FORMAT } from "./position.ts";
+import { fitInPosition, type Position, POSITION_FORMAT } from "./position.ts";
 import { type LogEnd, type Settings, Unlogged } from "./server.ts";
 
 const CASCADE = /^ *CONSTRAINT .* FOREIGN KEY .* ON (DELETE|UPDATE) (CASCADE|SET NULL)/m;
@@ -12,9 +14,9 @@ const REPLICA =
 export function warnOfLostGtids(
   position: Position,
   { hasGtids }: Settings,
-  { status }: StepContext,
+  { status, featureVersion }: StepContext,
 ): void {
-  const stored = POSITION_FORMAT.decode(POSITION_FORMAT.encode(position));
+  const stored = POSITION_FORMAT.decode(POSITION_FORMAT.encode(position, featureVersion?.()));
   status.setWarning(
     "gtids",
     hasGtids && stored?.gtids === undefined
@@ -26,11 +28,17 @@ export function warnOfLostGtids(
 
 /** Throws if the log cannot have the changes of a table. */
 export function checkCatalog(
-  { tables }: Catalog,
+  { tables, sequences }: Catalog,
   { logsCascades, hidesReplicated }: Settings,
   { hasSchema, isFiltered }: LogEnd,
-  { status, pipelineId }: StepContext,
+  { status, pipelineId, featureVersion }: StepContext,
 ): void {
+  const limit = positionLimit(featureVersion?.());
+  if (!fitInPosition(tables.map(({ oid }) => oid), limit)) {
+    throw new PermanentError(
+      `${tables.length} tables exceed the ${limit} bytes of a position; divide them among several pipelines`,
+    );
+  }
   const hidden = tables.filter(({ schema }) => !hasSchema(schema));
   const [first] = hidden;
   if (first !== undefined) {
@@ -51,15 +59,9 @@ export function checkCatalog(
       : undefined,
   );
   const warn = (key: string, has: (table: Table) => boolean, text: (names: string) => string) => {
-    const names = tables.filter(has).map(({ sqlName }) => sqlName).join(", ");
+    const names = listNames(tables.filter(has));
     status.setWarning(key, names === "" ? undefined : text(names));
   };
-  warn(
-    "keys",
-    ({ key }) => key.length === 0,
-    (names) =>
-      `no primary key in ${names}: after a crash, a sink can have rows twice; then run \`reread ${pipelineId} TABLE\``,
-  );
   warn(
     "cascades",
     ({ facts }) => !logsCascades && CASCADE.test(facts.version),
@@ -67,8 +69,17 @@ export function checkCatalog(
       `foreign keys of ${names} delete or change rows that the binary log does not show; run ` +
       `\`verify ${pipelineId} --repair\` after such changes, or use MySQL 9.6 without innodb_native_foreign_keys`,
   );
-  status.setWarning(
-    "empty",
-    tables.length === 0 ? "the database has no tables that the user may read" : undefined,
+  const virtual = tables.flatMap(({ sqlName, facts }) =>
+    facts.columns.filter((it) => it.isVirtual).map(({ name }) => ({
+      sqlName: `${sqlName}.${name}`,
+    }))
   );
+  const absent = `records lack the virtual columns ${
+    listNames(virtual)
+  }; make them stored to copy them`;
+  status.setWarning("virtual", virtual.length > 0 ? absent : undefined);
+  const unread = `the sequences ${
+    listNames(sequences)
+  } are not read; add them to exclude to hide this`;
+  status.setWarning("sequences", sequences.length > 0 ? unread : undefined);
 }

@@ -1,5 +1,6 @@
 /** Whether the rows of a table have to be read again after its definition or its publication has changed. */
 import { crc32 } from "node:zlib";
+import type { Difference } from "../../../steps/database/changes/change_log.ts";
 import type { Table } from "./tables.ts";
 
 /** Two checksums in hex, of equal length: of how the table is published, and of its definition. */
@@ -17,19 +18,23 @@ export function shorten(mark: Mark, bytes: number): Mark {
   return mark.slice(0, bytes) + mark.slice(mark.length / 2).slice(0, bytes);
 }
 
-/** `missed`: changes may not have been published. `altered`: rows may have changed without a change. */
-export type Difference = "none" | "missed" | "altered" | "extended";
-
-/** `before`: the table that `mark` was made of, if this run has seen it. */
-export function compare(mark: Mark, before: Table | undefined, table: Table): Difference {
+/** `before`: the table in the previous catalog, which `mark` may have been made of. */
+export function compare(
+  mark: Mark | undefined,
+  before: Table | undefined,
+  table: Table,
+): Difference {
+  if (mark === undefined) return { kind: "none" };
   const half = mark.length / 2;
   const now = shorten(markOf(table), half);
   if (before === undefined || shorten(markOf(before), half) !== mark) {
-    return now === mark ? "none" : now.startsWith(mark.slice(0, half)) ? "altered" : "missed";
+    if (now === mark) return { kind: "none" };
+    return { kind: now.startsWith(mark.slice(0, half)) ? "altered" : "missed" };
   }
-  if (before.membership !== table.membership) return "missed";
-  if (isAltered(before, table)) return "altered";
-  return table.columns.length > before.columns.length ? "extended" : "none";
+  if (before.membership !== table.membership) return { kind: "missed" };
+  if (isAltered(before, table)) return { kind: "altered" };
+  const added = table.columns.slice(before.columns.length).map(({ name }) => name);
+  return added.length > 0 ? { kind: "extended", added } : { kind: "none" };
 }
 
 function isAltered(before: Table, table: Table): boolean {

@@ -1,13 +1,14 @@
 /** A `postgres_changes` source as `reread` and `verify` see it. Requests reach the running one through the log. */
 import { toMirrored } from "../../../steps/database/changes/mirrored_tables.ts";
+import type { Selection, SkippedTable } from "../../../steps/database/changes/selection.ts";
 import type { MirroredTable, Original, ReadRequest } from "../../../steps/database/mirror/ports.ts";
 import type { Database, Query } from "../database.ts";
 import { PostgresRows } from "../row_reader.ts";
 import { PermanentError } from "../../../steps/step.ts";
+import { readCatalog } from "./catalog.ts";
 import { compare } from "./marks.ts";
 import type { Names } from "./names.ts";
 import { decodePosition, parseLsn } from "./position.ts";
-import { readCatalog } from "./publication.ts";
 import { readServer } from "./slot.ts";
 import { checkVisible, type Table } from "./tables.ts";
 import { emit } from "./visibility.ts";
@@ -27,20 +28,24 @@ export function rowsOf(
 
 export class PostgresOriginal implements Original {
   readonly reader: PostgresRows;
+  skipped: readonly SkippedTable[] = [];
   #tables: readonly Table[] = [];
 
   constructor(
     database: Database,
     private readonly query: Query,
     private readonly names: Names,
-    private readonly listed: readonly string[] | undefined,
+    private readonly selection: Selection,
     signal: AbortSignal,
   ) {
     this.reader = rowsOf(database, signal, () => this.#tables);
   }
 
   async tables(): Promise<readonly MirroredTable[]> {
-    this.#tables = (await readCatalog(this.query, this.names, this.listed)).tables;
+    const needs = { changes: true, rows: () => false };
+    const catalog = await readCatalog(this.query, this.names, this.selection, needs);
+    this.#tables = catalog.tables;
+    this.skipped = catalog.skipped;
     return this.#tables.map(toMirrored);
   }
 
@@ -62,7 +67,7 @@ export class PostgresOriginal implements Original {
       const position = decodePosition(bytes);
       const mark = position?.marks?.get(table.oid);
       return position !== undefined && position.lsn >= lsn && position.tables.includes(table.oid) &&
-        (mark === undefined || compare(mark, undefined, table) === "none");
+        compare(mark, undefined, table).kind === "none";
     };
   }
 }

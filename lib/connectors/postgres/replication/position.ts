@@ -1,9 +1,12 @@
 /** The position of a `postgres_changes` source: a line of JSON, the ids of the tables that were read, their marks. */
 import { Buffer } from "node:buffer";
 import { z } from "zod";
-import { STEP_LIMITS } from "../../../base/mod.ts";
 import { packIds, unpackIds } from "../../../steps/database/changes/packed_ids.ts";
-import type { LogPosition, PositionFormat } from "../../../steps/database/changes/ports.ts";
+import {
+  type LogPosition,
+  type PositionFormat,
+  positionLimit,
+} from "../../../steps/database/changes/ports.ts";
 import { shorten } from "./marks.ts";
 
 export type Position = LogPosition & {
@@ -36,6 +39,15 @@ const LONG_HEAD_BYTES = 400;
 /** The first feature version that reads version 2. */
 const MARKS_VERSION = 4;
 
+type Packed = {
+  readonly of: Position["marks"];
+  readonly limit: number;
+  readonly ids: Uint8Array;
+  readonly marks: Uint8Array;
+};
+
+const PACKED = new WeakMap<readonly number[], Packed>();
+
 export const POSITION_FORMAT: PositionFormat<Position> = {
   encode: encodePosition,
   decode: decodePosition,
@@ -53,10 +65,11 @@ export function formatLsn(lsn: bigint): string {
 }
 
 /** A key that does not fit is left out: a restart reads its table again. */
-export function encodePosition(position: Position, featureVersion = MARKS_VERSION): Uint8Array {
+export function encodePosition(position: Position, featureVersion = Infinity): Uint8Array {
   const { origin, run, lsn, within, listed, copy, tables, isRereading, witness, marks } = position;
   const hasMarks = featureVersion >= MARKS_VERSION;
-  const ids = packIds(tables);
+  const limit = positionLimit(featureVersion);
+  const { ids, marks: packedMarks } = packTables(tables, hasMarks ? marks : undefined, limit);
   const head = JSON.stringify({
     ...{ v: hasMarks ? 2 : 1, origin, run, lsn: formatLsn(lsn), listed },
     copy: hasMarks || !isRereading ? copy : undefined,
@@ -67,13 +80,25 @@ export function encodePosition(position: Position, featureVersion = MARKS_VERSIO
       ids: ids.length,
     },
   });
-  const sorted = tables.toSorted((a, b) => a - b).map((oid) => marks?.get(oid) ?? "");
-  const width = hasMarks ? Math.min(markBytesOf(tables), ...sorted.map((it) => it.length / 2)) : 0;
-  const hex = sorted.map((mark) => shorten(mark, width)).join("");
-  const bytes = Buffer.concat([Buffer.from(`${head}\n`), ids, Buffer.from(hex, "hex")]);
-  if (bytes.length <= STEP_LIMITS.positionBytes) return bytes;
+  const bytes = Buffer.concat([Buffer.from(`${head}\n`), ids, packedMarks]);
+  if (bytes.length <= limit) return bytes;
   if (!copy?.after.length) return hasMarks ? encodePosition(position, MARKS_VERSION - 1) : bytes;
   return encodePosition({ ...position, copy: { ...copy, after: [] } }, featureVersion);
+}
+
+/** Most positions have the tables of the one before, and packing thousands takes milliseconds. */
+function packTables(tables: readonly number[], marks: Position["marks"], limit: number): Packed {
+  const known = PACKED.get(tables);
+  if (known !== undefined && known.of === marks && known.limit === limit) return known;
+  const sorted = tables.toSorted((a, b) => a - b).map((oid) => marks?.get(oid) ?? "");
+  const width = sorted.reduce(
+    (min, it) => Math.min(min, it.length / 2),
+    markBytesOf(tables, limit),
+  );
+  const hex = sorted.map((mark) => shorten(mark, width)).join("");
+  const packed = { of: marks, limit, ids: packIds(tables), marks: Buffer.from(hex, "hex") };
+  PACKED.set(tables, packed);
+  return packed;
 }
 
 /** Undefined for the position of another source. */
@@ -95,11 +120,11 @@ export function decodePosition(position: Uint8Array): Position | undefined {
 }
 
 /** What a position has room for, per table. */
-export function markBytesOf(tables: readonly number[]): number {
-  const free = STEP_LIMITS.positionBytes - LONG_HEAD_BYTES - packIds(tables).length;
+export function markBytesOf(tables: readonly number[], limit: number): number {
+  const free = limit - LONG_HEAD_BYTES - packIds(tables).length;
   return [4, 2].find((bytes) => bytes * tables.length <= free) ?? 0;
 }
 
-export function fitInPosition(tables: readonly number[]): boolean {
-  return HEAD_BYTES + packIds(tables).length <= STEP_LIMITS.positionBytes;
+export function fitInPosition(tables: readonly number[], limit: number): boolean {
+  return HEAD_BYTES + packIds(tables).length <= limit;
 }

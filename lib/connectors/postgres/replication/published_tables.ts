@@ -1,22 +1,18 @@
 /** The tables of a publication, and the formats of their rows. */
 import type { SourceTable } from "../../../model/record/mod.ts";
+import type { ReaderOptions as SharedOptions } from "../../../steps/database/changes/change_reader.ts";
 import { MirroredTables } from "../../../steps/database/changes/mirrored_tables.ts";
 import type { Run } from "../../../steps/database/changes/ports.ts";
 import { RowFormat } from "../../../steps/database/changes/row_format.ts";
 import type { Query } from "../database.ts";
 import { readFields, type TypedColumn } from "../fields.ts";
+import { type Catalog, readCatalog } from "./catalog.ts";
 import { converterOf } from "./json_values.ts";
 import type { Names } from "./names.ts";
 import type { WireColumn } from "./pgoutput.ts";
-import { type Catalog, readCatalog } from "./publication.ts";
 import type { Table } from "./tables.ts";
 
-export type ReaderOptions = {
-  readonly url: string;
-  readonly tables?: readonly string[] | undefined;
-  readonly snapshot: boolean;
-  readonly oldValues: boolean;
-};
+export type ReaderOptions = SharedOptions & { readonly url: string };
 
 export class PublishedTables extends MirroredTables<Table, Catalog> {
   constructor(
@@ -24,8 +20,10 @@ export class PublishedTables extends MirroredTables<Table, Catalog> {
     private readonly names: Names,
     private readonly query: Query,
     run: Run,
+    /** The tables whose rows were read. */
+    private readonly read: () => readonly number[],
   ) {
-    super({ tables: [], published: undefined, omitted: [] }, options.snapshot, run);
+    super({ tables: [], skipped: [], published: undefined, omitted: [] }, options.snapshot, run);
   }
 
   /** For the changes that follow a description in the stream, which can be older or newer than the catalog. */
@@ -49,7 +47,11 @@ export class PublishedTables extends MirroredTables<Table, Catalog> {
   }
 
   protected readCatalog(): Promise<Catalog> {
-    return readCatalog(this.query, this.names, this.options.tables);
+    const { query, names, options, run } = this;
+    const read = new Set(this.read());
+    const changes = run.context.job?.keepsPositions !== false;
+    const rows = ({ oid }: Table): boolean => options.snapshot && !read.has(oid);
+    return readCatalog(query, names, options, { changes, rows });
   }
 
   protected loadFormat(table: Table, described: SourceTable): Promise<RowFormat> {

@@ -62,6 +62,11 @@ export async function readServer(query: Query): Promise<Server> {
   throw new PermanentError(problem);
 }
 
+export async function readFlushedLsn(query: Query): Promise<bigint> {
+  const [now] = await query<{ lsn: string }>("select pg_current_wal_flush_lsn()::text as lsn");
+  return parseLsn(now?.lsn ?? "");
+}
+
 export async function readSlot(query: Query, { slot }: Names): Promise<Slot | undefined> {
   return (await query<Slot>(SLOT, [slot]))[0];
 }

@@ -21,9 +21,10 @@ const LONG_WAIT = { limitMs: POSTGRES_LIMITS.readMs };
 export class PostgresScanner implements Scanner<Table> {
   constructor(private readonly link: Link) {}
 
-  async begin(_table: Table, isHurried: boolean): Promise<IsVisible> {
-    const limit = isHurried ? "; set local lock_timeout = 100" : "";
-    await this.link.query(`begin read only isolation level repeatable read${limit}`);
+  async begin(): Promise<IsVisible> {
+    await this.link.query(
+      "begin read only isolation level repeatable read; set local lock_timeout = 100",
+    );
     const [now] = await this.link.query<{ readonly snapshot: string }>(SNAPSHOT);
     const isVisible = parseSnapshot(now?.snapshot ?? "");
     return (xid) => isVisible(Number(xid));
@@ -68,7 +69,16 @@ export function isEncodingError(error: unknown): boolean {
   return ["22021", "22P05"].includes(sqlState(error) ?? "");
 }
 
-export function encodingError({ sqlName }: Table, error: unknown): PermanentError {
+/** Throws if a row has text that cannot be sent. */
+export async function checkEncoding(link: Link, table: Table): Promise<void> {
+  const columns = table.columns.map(({ name }) => `t.${quoteName(name)}`);
+  const check = `select count(convert_to(row(${columns})::text, 'UTF8')) from ${fromOf(table)} t`;
+  await link.query(check, LONG_WAIT).catch((error: unknown) => {
+    throw isEncodingError(error) ? encodingError(table, error) : error;
+  });
+}
+
+function encodingError({ sqlName }: Table, error: unknown): PermanentError {
   return new PermanentError(
     `table ${sqlName} has text without a UTF-8 form (${
       messageOf(error)

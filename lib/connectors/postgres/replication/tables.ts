@@ -1,7 +1,7 @@
 /** The tables of a source, and what the catalog says about them. */
 import type { Query } from "../database.ts";
 import type { TypedColumn } from "../fields.ts";
-import { quoteTable } from "../../../steps/database/sql/column_types.ts";
+import type { TableName } from "../../../steps/database/changes/selection.ts";
 import { PermanentError } from "../../../steps/step.ts";
 
 export type TableColumn = Required<TypedColumn> & {
@@ -26,6 +26,8 @@ export type Table = {
   readonly withOtherIdentity: string | null;
   readonly hasGeneratedKey: boolean;
   readonly isReadable: boolean;
+  /** The role may publish it. */
+  readonly isOwned: boolean;
   /** Of the connection, quoted. */
   readonly role: string;
   /** Tables that its foreign keys refer to. */
@@ -81,6 +83,7 @@ const TABLES = `
         and not (p.indkey::int2[])[0:p.indnkeyatts - 1] <@ (i.indkey::int2[])[0:i.indnkeyatts - 1]
     )) as "withOtherIdentity",
     has_any_column_privilege(c.oid, 'select') as "isReadable", quote_ident(current_user) as role,
+    pg_has_role(c.relowner, 'usage') as "isOwned",
     to_json(array(select confrelid::bigint from pg_constraint
       where conrelid = c.oid and contype = 'f' order by 1)) as parents,
     to_json(array(select relid::oid::bigint from pg_partition_ancestors(c.oid) where relid <> c.oid)) as wholes,
@@ -118,34 +121,27 @@ const TABLES = `
     order by indisprimary desc limit 1) key on true
   order by position`;
 
-/** For the option `tables`. Throws if one does not exist. */
-export async function findListed(query: Query, names: readonly string[]): Promise<Table[]> {
-  const tables = await lookUp(query, names.map(quoteTable));
-  const missing = names.find((_, i) => tables[i] === undefined);
-  if (missing !== undefined) {
-    throw new PermanentError(
-      `there is no table ${missing}; create it, or remove it from tables; if it was renamed, write its new name there`,
-    );
-  }
-  const oids = new Set(tables.map((table) => table?.oid));
-  const part = names.find((_, i) => tables[i]?.wholes.some((oid) => oids.has(oid)));
-  if (part === undefined) return parentsFirst(tables);
-  throw new PermanentError(
-    `${part} is a partition of another of the tables; remove it from tables`,
-  );
+/** Those of the user. A partition is read with its table. */
+export function listTables(query: Query): Promise<readonly TableName[]> {
+  return query<TableName>(`
+    select nspname as schema, relname as name from pg_class c join pg_namespace n on n.oid = relnamespace
+    where relkind in ('r', 'p') and not relispartition and relpersistence <> 't'
+      and nspname <> 'information_schema' and nspname !~ '^pg_'
+      and not exists (select from pg_depend where classid = 'pg_class'::regclass and objid = c.oid and deptype = 'e')
+    order by 1, 2`);
 }
 
-export async function findExisting(query: Query, sqlNames: readonly string[]): Promise<Table[]> {
-  return parentsFirst(await lookUp(query, sqlNames));
-}
-
-async function lookUp(query: Query, names: readonly string[]): Promise<(Table | undefined)[]> {
+/** `names`: as in a statement. */
+export async function lookUp(
+  query: Query,
+  names: readonly string[],
+): Promise<(Table | undefined)[]> {
   const rows = await query<Table>(TABLES, [JSON.stringify(names)]);
   return rows.map((row) => row.oid === null ? undefined : row);
 }
 
 /** The order in which a sink with the same foreign keys accepts their rows. */
-function parentsFirst(tables: readonly (Table | undefined)[]): Table[] {
+export function parentsFirst(tables: readonly (Table | undefined)[]): Table[] {
   const rest = new Map(tables.flatMap((table) => table ? [[table.oid, table]] : []));
   const sorted: Table[] = [];
   const visit = (oid: number) => {
@@ -159,39 +155,28 @@ function parentsFirst(tables: readonly (Table | undefined)[]): Table[] {
   return sorted;
 }
 
-/** Throws if the changes of the table cannot be applied to a copy. */
-export function checkReadable({ sqlName, withOtherIdentity, hasGeneratedKey }: Table): void {
+/** Why the changes of the table cannot be applied to a copy, with the remedy. */
+export function whyChangesFail(table: Table): string | undefined {
+  const { sqlName, withOtherIdentity, hasGeneratedKey } = table;
   if (hasGeneratedKey) {
-    throw new PermanentError(
-      `the key of table ${sqlName} has a generated column, which PostgreSQL does not replicate; ` +
-        "give it another primary key, or remove it from tables",
-    );
+    return `the key of table ${sqlName} has a generated column, which PostgreSQL does not replicate; ` +
+      "give it another primary key, or add it to exclude";
   }
-  if (withOtherIdentity === null) return;
-  throw new PermanentError(
-    `the replica identity of table ${withOtherIdentity} lacks its primary key, so a delete would ` +
-      `not name its row; run \`alter table ${withOtherIdentity} replica identity default\``,
-  );
+  if (withOtherIdentity === null) return undefined;
+  return `the replica identity of table ${withOtherIdentity} lacks its primary key, so a delete would ` +
+    `not name its row; run \`alter table ${withOtherIdentity} replica identity default\``;
 }
 
-/** Throws if a publication cannot have the table, or would make writes to it fail. */
-export function checkPublishable(table: Table): void {
+/** Why a publication cannot have the table, or would make writes to it fail. */
+export function whyUnpublishable(table: Table): string | undefined {
   const { sqlName, kind, key } = table;
-  const refuse = (problem: string) => {
-    throw new PermanentError(problem);
-  };
   if (kind === "u") {
-    refuse(`table ${sqlName} is unlogged; run \`alter table ${sqlName} set logged\``);
+    return `table ${sqlName} is unlogged; run \`alter table ${sqlName} set logged\``;
   }
-  if (kind !== "r" && kind !== "p") refuse(`${sqlName} is not a table; remove it from tables`);
-  if (kind === "p" && key.length === 0) {
-    refuse(
-      `table ${sqlName} has no primary key, so PostgreSQL would refuse updates and deletes in new ` +
-        "partitions; add one",
-    );
-  }
-  const problem = whyWritesFail(table);
-  if (problem !== undefined) refuse(problem);
+  if (kind !== "r" && kind !== "p") return `${sqlName} is not a table; remove it from tables`;
+  if (kind === "r" || key.length > 0) return whyWritesFail(table);
+  return `table ${sqlName} has no primary key, so PostgreSQL would refuse updates and deletes in new ` +
+    "partitions; add one, or list its partitions in tables and add it to exclude";
 }
 
 /** Why a publication makes the updates and deletes of the table fail, with the remedy. */
@@ -211,9 +196,16 @@ export function whyWritesFail(table: Table): string | undefined {
   return `table ${withoutIdentity} has no replica identity, ${refuses}; ${remedy}`;
 }
 
-export function checkVisible({ sqlName, isHidden, role }: Table): void {
-  if (!isHidden) return;
-  throw new PermanentError(
-    `row level security hides rows of table ${sqlName}; run \`alter role ${role} bypassrls\``,
-  );
+export function whyRowsAreHidden(
+  { sqlName, isHidden, isReadable, role }: Table,
+): string | undefined {
+  if (isHidden) {
+    return `row level security hides rows of table ${sqlName}; run \`alter role ${role} bypassrls\``;
+  }
+  if (isReadable) return undefined;
+  return `the role may not read table ${sqlName}; run \`grant select on ${sqlName} to ${role}\``;
+}
+
+export function checkVisible(table: Table): void {
+  if (table.isHidden) throw new PermanentError(whyRowsAreHidden(table));
 }

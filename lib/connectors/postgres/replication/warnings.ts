@@ -1,29 +1,23 @@
 /** What a source says about its tables before it reads them. */
-import { STEP_LIMITS } from "../../../base/mod.ts";
+import { positionLimit } from "../../../steps/database/changes/ports.ts";
+import { listNames } from "../../../steps/database/changes/selection.ts";
 import { PermanentError, type StepContext } from "../../../steps/step.ts";
 import type { Names } from "./names.ts";
 import { fitInPosition, markBytesOf } from "./position.ts";
-import type { Catalog } from "./publication.ts";
+import type { Catalog } from "./catalog.ts";
 import type { ReaderOptions } from "./published_tables.ts";
-import { checkVisible, type Table, whyWritesFail } from "./tables.ts";
+import { type Table, whyWritesFail } from "./tables.ts";
 
 export function warnOfCatalog(
   { tables, omitted }: Catalog,
   { publication }: Names,
   { oldValues }: ReaderOptions,
-  { status, pipelineId }: StepContext,
+  { status, pipelineId, featureVersion }: StepContext,
 ): void {
   const warn = (key: string, has: (table: Table) => unknown, text: (names: string) => string) => {
-    const names = tables.filter(has).map(({ sqlName }) => sqlName).join(", ");
+    const names = listNames(tables.filter(has));
     status.setWarning(key, names === "" ? undefined : text(names));
   };
-  warn(
-    "keys",
-    ({ key }) => key.length === 0,
-    (names) =>
-      `no primary key in ${names}: after a crash, a sink can have rows twice; then run ` +
-      `\`reread ${pipelineId} TABLE\``,
-  );
   warn(
     "old values",
     ({ isIdentityFull }) => oldValues && !isIdentityFull,
@@ -48,22 +42,14 @@ export function warnOfCatalog(
   const unmarked =
     `with ${tables.length} tables, a migration is missed if it runs while the source ` +
     `is stopped; then run \`verify ${pipelineId} --repair\`, or divide them among several pipelines`;
-  status.setWarning("marks", markBytesOf([...oids]) === 0 ? unmarked : undefined);
+  const markBytes = markBytesOf([...oids], positionLimit(featureVersion?.()));
+  status.setWarning("marks", markBytes === 0 ? unmarked : undefined);
 }
 
-/** `unread`: the tables whose rows are to be read. */
-export function checkTables({ tables }: Catalog, unread: readonly Table[]): void {
-  if (!fitInPosition(tables.map(({ oid }) => oid))) {
-    throw new PermanentError(
-      `${tables.length} tables exceed the ${STEP_LIMITS.positionBytes} bytes of a position; ` +
-        "divide them among several pipelines",
-    );
-  }
-  unread.forEach(checkVisible);
-  const denied = unread.find(({ isReadable }) => !isReadable);
-  if (denied === undefined) return;
+export function checkTableCount({ tables }: Catalog, { featureVersion }: StepContext): void {
+  const limit = positionLimit(featureVersion?.());
+  if (fitInPosition(tables.map(({ oid }) => oid), limit)) return;
   throw new PermanentError(
-    `the role may not read table ${denied.sqlName}; run \`grant select on ${denied.sqlName} to ` +
-      `${denied.role}\``,
+    `${tables.length} tables exceed the ${limit} bytes of a position; divide them among several pipelines`,
   );
 }

@@ -3,8 +3,18 @@
  * standby that was behind. A stream starts at the last transaction that was read, unless the slot proves
  * that the server has it. That one must come again, and no other before the position.
  */
-import type { PermanentError } from "../../../steps/step.ts";
+import { listNames } from "../../../steps/database/changes/selection.ts";
+import { PermanentError } from "../../../steps/step.ts";
+import type { Catalog } from "./catalog.ts";
+import { type Names, startAgain } from "./names.ts";
 import type { Position } from "./position.ts";
+
+export function wentBack({ tables }: Catalog, names: Names): PermanentError {
+  return new PermanentError(
+    "the server has lost transactions that were read: it was restored, or was a standby that was " +
+      `behind; the copies of ${listNames(tables)} can differ; ${startAgain(names)}`,
+  );
+}
 
 export class Witness {
   readonly startLsn: bigint;

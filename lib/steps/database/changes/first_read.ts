@@ -31,8 +31,9 @@ export async function readFirst<T extends LoggedTable>(read: FirstRead<T>): Prom
     const { tables: done, copy } = outbox.position;
     const isChanged = copy?.table.startsWith(`${table.oid} `) &&
       copy.table !== copyIdOf(table, database);
-    // These are read later, between the changes.
-    if (done.includes(table.oid) || isChanged || (snapshot === "newer" && !hasKey(table))) continue;
+    const isRepeated = snapshot === "newer" || (snapshot === "exact" && table.lacksSnapshots);
+    // These are read later, between the changes. A table without a key cannot bear repeated ones.
+    if (done.includes(table.oid) || isChanged || (isRepeated && !hasKey(table))) continue;
     const format = await tables.formatOf(table);
     using progress = new ReadProgress(
       run,

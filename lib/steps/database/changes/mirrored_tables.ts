@@ -5,12 +5,19 @@ import type { ChangeSinks, Copies, Copy, MirroredTable } from "../mirror/ports.t
 import { PermanentError } from "../../step.ts";
 import { CatalogChanged, hasKey, type LoggedTable, type Run } from "./ports.ts";
 import type { RowFormat } from "./row_format.ts";
+import { listNames, type SkippedTable } from "./selection.ts";
 
 const NO_SINKS: ChangeSinks = { hasReplica: false, hasLog: false, hasPlainFiles: false };
 
+export type TableCatalog<T> = {
+  /** Those that the source reads. */
+  readonly tables: readonly T[];
+  readonly skipped: readonly SkippedTable[];
+};
+
 export abstract class MirroredTables<
   T extends LoggedTable,
-  C extends { readonly tables: readonly T[] } = { readonly tables: readonly T[] },
+  C extends TableCatalog<T> = TableCatalog<T>,
 > {
   /** The catalog has changed since `refresh`. */
   isOutdated = false;
@@ -18,6 +25,7 @@ export abstract class MirroredTables<
   origin = 0;
   #sinks: ChangeSinks = NO_SINKS;
   #seen = "";
+  #byOid = new Map<number, T>();
   #merged = new Set<number>();
   /** By the JSON of a table. */
   #formats = new Map<string, RowFormat>();
@@ -26,7 +34,8 @@ export abstract class MirroredTables<
   /** `snapshot`: the option. */
   constructor(public catalog: C, private readonly snapshot: boolean, protected readonly run: Run) {}
 
-  protected abstract readCatalog(): Promise<C>;
+  /** `names`: in lower case; other tables can be taken from `catalog`. */
+  protected abstract readCatalog(names: ReadonlySet<string> | undefined): Promise<C>;
 
   protected abstract loadFormat(table: T, described: SourceTable): Promise<RowFormat>;
 
@@ -54,35 +63,73 @@ export abstract class MirroredTables<
   }
 
   find(oid: number): T | undefined {
-    return this.catalog.tables.find((table) => table.oid === oid);
+    return this.#byOid.get(oid);
   }
 
   /** `adopt` gets the new catalog in the same turn in which others can see it. */
-  async refresh(adopt: (before: C) => void = () => {}): Promise<C> {
-    const [before, now] = [this.catalog, await this.#read()];
+  async refresh(names?: ReadonlySet<string>, adopt?: (before: C) => void): Promise<C> {
+    const before = this.catalog;
+    const now = await this.#read(names);
+    this.#checkSkipped(now.catalog, now.sinks);
     this.#merged = await this.#findMerged(now.catalog);
-    const kept = JSON.stringify(now.sinks) === JSON.stringify(this.#sinks)
-      ? now.catalog.tables.map((it) => JSON.stringify(it))
-      : [];
-    this.#formats = new Map([...this.#formats].filter(([text]) => kept.includes(text)));
+    const hasSameSinks = JSON.stringify(now.sinks) === JSON.stringify(this.#sinks);
+    const kept = new Set(hasSameSinks ? now.catalog.tables.map((it) => JSON.stringify(it)) : []);
+    this.#formats = new Map([...this.#formats].filter(([text]) => kept.has(text)));
+    this.#current = new WeakMap();
     this.catalog = now.catalog;
+    this.#byOid = new Map(now.catalog.tables.map((it) => [it.oid, it]));
     this.#sinks = now.sinks;
     this.#warnOfMixedSinks();
+    this.#warnOfTables(before);
     [this.#seen, this.isOutdated] = [JSON.stringify(now), false];
-    adopt(before);
+    adopt?.(before);
     return this.catalog;
   }
 
-  /** Sets `isOutdated`, and returns the catalog as it is now. */
-  async inspect(): Promise<C> {
-    const [seen, now] = [this.#seen, await this.#read()];
+  /** Sets `isOutdated`, and returns the catalog as it is now. `only`: the table that matters. */
+  async inspect(only?: Pick<T, "name">): Promise<C> {
+    const seen = this.#seen;
+    const now = await this.#read(only && new Set([only.name.toLowerCase()]));
     if (seen === this.#seen && JSON.stringify(now) !== seen) this.isOutdated = true;
     return now.catalog;
   }
 
-  async throwIfChanged(): Promise<void> {
-    await this.inspect();
+  async throwIfChanged(only?: Pick<T, "name">): Promise<void> {
+    await this.inspect(only);
     if (this.isOutdated) throw new CatalogChanged();
+  }
+
+  /** For the end of a job, which has not done all that it was asked to. */
+  throwIfSkipped(): void {
+    const { skipped } = this.catalog;
+    if (skipped.length === 0) return;
+    throw new PermanentError(
+      `all tables were read but ${listNames(skipped)}: ${skipped[0]?.problem}`,
+    );
+  }
+
+  /** Only a mirror makes up for the changes that it has left out, so others wait for a table that they name. */
+  #checkSkipped({ tables, skipped }: C, { hasReplica, hasLog }: ChangeSinks): void {
+    const catchesUp = this.snapshot && (hasReplica || hasLog) && !this.run.context.endsWithInput;
+    const needed = skipped.find(({ isNamed }) => tables.length === 0 || (isNamed && !catchesUp));
+    if (needed !== undefined) throw new PermanentError(needed.problem);
+  }
+
+  #warnOfTables(before: C): void {
+    const { status, pipelineId } = this.run.context;
+    const { tables, skipped } = this.catalog;
+    const gone = before.skipped.filter((old) => !skipped.some((it) => it.sqlName === old.sqlName));
+    for (const { sqlName } of gone) status.setWarning(`skipped ${sqlName}`, undefined);
+    for (const { sqlName, problem } of skipped) {
+      status.setWarning(`skipped ${sqlName}`, `${sqlName} is left out: ${problem}`);
+    }
+    const keyless = listNames(tables.filter(({ key }) => key.length === 0));
+    const twice = `no primary key in ${keyless}: after a crash, a sink can have rows twice; ` +
+      `then run \`reread ${pipelineId} TABLE\``;
+    const hasChanges = this.run.context.job?.keepsPositions !== false;
+    status.setWarning("keys", keyless !== "" && hasChanges ? twice : undefined);
+    const empty = "there are no tables that the source may read";
+    status.setWarning("empty", tables.length === 0 ? empty : undefined);
   }
 
   async formatOf(table: T): Promise<RowFormat> {
@@ -174,8 +221,10 @@ export abstract class MirroredTables<
     };
   }
 
-  async #read(): Promise<{ readonly catalog: C; readonly sinks: ChangeSinks }> {
-    return { catalog: await this.readCatalog(), sinks: this.#readSinks() };
+  async #read(
+    names: ReadonlySet<string> | undefined,
+  ): Promise<{ readonly catalog: C; readonly sinks: ChangeSinks }> {
+    return { catalog: await this.readCatalog(names), sinks: this.#readSinks() };
   }
 
   #readSinks(): ChangeSinks {

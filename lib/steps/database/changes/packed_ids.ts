@@ -1,5 +1,12 @@
+/** Most positions have the tables of the one before. */
+const PACKED = new WeakMap<readonly number[], Uint8Array>();
+
 /** The differences between the sorted ids, as varints. */
 export function packIds(ids: readonly number[]): Uint8Array {
+  return PACKED.getOrInsertComputed(ids, pack);
+}
+
+function pack(ids: readonly number[]): Uint8Array {
   const bytes: number[] = [];
   let previous = 0;
   for (const id of ids.toSorted((a, b) => a - b)) {

@@ -1,6 +1,8 @@
 /** What a database gives a source of changes. */
+import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { Key, RowReader } from "../mirror/ports.ts";
 import { type Progress, type Push, type StepContext, StepUnavailableError } from "../../step.ts";
+import { SELECTION_SINCE } from "./selection.ts";
 
 export type Run = {
   readonly push: Push;
@@ -22,6 +24,8 @@ export type LoggedTable = {
   /** With its schema. */
   readonly sqlName: string;
   readonly key: readonly string[];
+  /** A transaction sees its latest rows, as with MyISAM. */
+  readonly lacksSnapshots?: boolean;
   readonly columns: readonly {
     readonly name: string;
     readonly id: number;
@@ -44,7 +48,19 @@ export type LogPosition = {
   readonly isRereading?: boolean | undefined;
   /** Of `tables`, as they were read. */
   readonly marks?: ReadonlyMap<number, string> | undefined;
+  /** The server was seen while it did not log the changes of the tables. */
+  readonly hasGap?: boolean | undefined;
 };
+
+export function isFirstRead({ copy, isRereading }: LogPosition): boolean {
+  return copy !== undefined && !isRereading;
+}
+
+/** Bytes of a position. Nodes before `SELECTION_SINCE` refuse the tables that need more. */
+export function positionLimit(featureVersion = SELECTION_SINCE): number {
+  const { positionBytes, changePositionBytes } = STEP_LIMITS;
+  return featureVersion < SELECTION_SINCE ? positionBytes : changePositionBytes;
+}
 
 export type PositionFormat<P extends LogPosition> = {
   encode(position: P, featureVersion?: number): Uint8Array;
@@ -58,11 +74,8 @@ export type IsVisible = (transaction: number | bigint) => boolean;
 
 /** A connection that reads the rows of tables. */
 export interface Scanner<T> extends Disposable {
-  /**
-   * Starts a transaction that sees all that is committed. With `isHurried`, others wait for it, so it does not
-   * wait long for a lock.
-   */
-  begin(table: T, isHurried: boolean): Promise<IsVisible>;
+  /** Starts a transaction that sees all that is committed. Changes wait for it, so its locks time out soon. */
+  begin(table: T): Promise<IsVisible>;
   /** Keeps the table from being altered until `unlock`. Throws CatalogChanged if it was. */
   lock(table: T): Promise<void>;
   /** In the order of their key, if there is one. */
@@ -80,7 +93,7 @@ export interface LoggedDatabase<T> {
   /** Whether the log has its changes. */
   isLogged(table: T): boolean;
   estimateRows(table: T): Promise<number>;
-  /** For those whose changes are in no stream. */
+  /** Waits for transactions that began before the log had the changes of the table. */
   waitForWriters(table: T, onWait: (names: string) => void): Promise<void>;
   /** A read that starts afterwards has no row that is older than the stream. */
   waitUntilVisible(): Promise<void>;

@@ -17,7 +17,8 @@ import { ChangeMetadata } from "./metadata.ts";
 import { type MirroredTables, toMirrored } from "./mirrored_tables.ts";
 import type { Outbox } from "./outbox.ts";
 import type { IsVisible, LoggedDatabase, LoggedTable, Run, Scanner } from "./ports.ts";
-import { CatalogChanged, hasKey } from "./ports.ts";
+import { CatalogChanged, hasKey, isFirstRead } from "./ports.ts";
+import { listNames } from "./selection.ts";
 
 export type RereadPorts<T extends LoggedTable> = {
   readonly database: LoggedDatabase<T>;
@@ -39,20 +40,30 @@ const [POLL_MS, RETRY_MS] = [50, 1_000];
 const [TURN_ROWS, LOOKUP_KEYS] = [5_000, 200];
 
 export class Rereads<T extends LoggedTable> {
-  /** Held while records are added to the outbox. */
+  /** The stream lock: it is held while records are added to the outbox. */
   readonly turn: Semaphore = new Semaphore(1);
   /** Tables that were scheduled in this run. The others that the position lacks may be new. */
   readonly scheduled: Set<number> = new Set();
   #job: Job<T> | undefined;
+  /** The last result of `pending`, which is asked after every batch of changes. */
+  #pending:
+    | { readonly oids: unknown; readonly catalog: unknown; readonly unread: readonly T[] }
+    | undefined;
   /** Doubles when a table without a key has to start again. */
   #patienceMs: number = STEP_LIMITS.snapshotStallMs;
 
   constructor(private readonly ports: RereadPorts<T>) {}
 
-  get pending(): T[] {
+  get pending(): readonly T[] {
     const { outbox, tables, database } = this.ports;
-    const read = new Set(outbox.position.tables);
-    return tables.catalog.tables.filter((it) => database.isLogged(it) && !read.has(it.oid));
+    const { tables: oids } = outbox.position;
+    const { catalog } = tables;
+    if (this.#pending?.oids !== oids || this.#pending.catalog !== catalog) {
+      const read = new Set(oids);
+      const unread = catalog.tables.filter((it) => database.isLogged(it) && !read.has(it.oid));
+      this.#pending = { oids, catalog, unread };
+    }
+    return this.#pending.unread;
   }
 
   /** Has the table read from its beginning. */
@@ -92,11 +103,11 @@ export class Rereads<T extends LoggedTable> {
     return job?.isVisible?.(transaction) ?? true;
   }
 
-  /** Call in the turn. */
+  /** The caller must hold the stream lock. */
   async carryOut({ schema, name, keys }: ReadRequest): Promise<void> {
     const table = this.ports.tables.catalog.tables
       .find((it) => it.schema === schema && it.name === name);
-    if (table === undefined) return await this.ports.tables.throwIfChanged();
+    if (table === undefined) return await this.ports.tables.throwIfChanged({ name });
     const found = keys?.flatMap((key) => fromRecordKey(table.key, key) ?? []);
     if (!hasKey(table) || found === undefined || found.length !== keys?.length) {
       this.schedule(table);
@@ -105,7 +116,7 @@ export class Rereads<T extends LoggedTable> {
 
   /**
    * Sends one row, which carries the `added` columns to the sinks. A copy that has one already can have
-   * the values of a dropped column in it, and needs all rows.
+   * the values of a dropped column in it, and needs all rows. The caller must hold the stream lock.
    */
   async announce(table: T, added: readonly string[]): Promise<void> {
     const hasOne = await this.ports.tables.withCopies(async (copiesOf) => {
@@ -120,24 +131,27 @@ export class Rereads<T extends LoggedTable> {
     const view = { table: table.sqlName, key: table.key, columns: [] };
     const [first] = hasKey(table) ? await this.ports.database.rows().list(view, {}, 1) : [];
     if (first === undefined) return this.schedule(table);
-    await this.turn.run(() => this.#readKeys(table, [first.key]));
+    await this.#readKeys(table, [first.key]);
   }
 
   /** Ends only with an error. A table that cannot be read holds up no other. */
   async run(): Promise<never> {
     const { outbox, tables, database, run: { context, signal } } = this.ports;
-    for (let failures = 0;; await sleep(context.timers, POLL_MS, signal)) {
-      const { copy, isRereading } = outbox.position;
-      const pending = copy === undefined || isRereading ? this.pending : [];
+    for (let failures = 0;;) {
+      const { copy } = outbox.position;
+      const pending = isFirstRead(outbox.position) ? [] : this.pending;
       const begun = failures === 0 && pending.find((it) => copy?.table === this.#idOf(it));
       const table = begun || pending[failures % pending.length];
-      const waiting = pending.filter((it) => it !== table).map(({ sqlName }) => sqlName).join(", ");
+      const waiting = listNames(pending.filter((it) => it !== table));
       context.status.setWarning(
         "pending",
         waiting ? `tables wait to be read: ${waiting}` : undefined,
       );
       if (table === undefined) [failures] = [0, context.status.setWait("reading", undefined)];
-      if (table === undefined || tables.isOutdated) continue;
+      if (table === undefined || tables.isOutdated) {
+        await sleep(context.timers, POLL_MS, signal);
+        continue;
+      }
       try {
         await this.#read(this.#job = { table, isCancelled: false });
         context.status.setWait("reading", undefined);
@@ -145,8 +159,11 @@ export class Rereads<T extends LoggedTable> {
       } catch (thrown) {
         this.#job = undefined;
         signal.throwIfAborted();
-        await tables.inspect();
-        if (tables.isOutdated || thrown instanceof CatalogChanged) continue;
+        await tables.inspect(table);
+        if (tables.isOutdated || thrown instanceof CatalogChanged) {
+          await sleep(context.timers, POLL_MS, signal);
+          continue;
+        }
         const error = database.toError(thrown);
         if (context.endsWithInput && error instanceof PermanentError) throw error;
         context.status.setWait("reading", `cannot read table ${table.sqlName}: ${error.message}`);
@@ -214,7 +231,7 @@ export class Rereads<T extends LoggedTable> {
     const format = await tables.formatOf(table);
     const readPart = async (scanner: Scanner<T>) => {
       await database.waitUntilVisible();
-      const isVisible = await scanner.begin(table, true);
+      const isVisible = await scanner.begin(table);
       outbox.position = { ...outbox.position, isRereading: true };
       const result = await copyTable({
         ...{ database, scanner, run, outbox, table, format, replaces, maxRows: TURN_ROWS },
@@ -259,7 +276,7 @@ export class Rereads<T extends LoggedTable> {
     });
   }
 
-  /** Adds the rows as they are now, and deletes for those that do not exist. Call in the turn. */
+  /** Adds the rows as they are now, and deletes for those that do not exist. It needs the stream lock. */
   async #readKeys(table: T, keys: readonly Key[], job?: Job<T>): Promise<void> {
     const { database, outbox, tables } = this.ports;
     const [format, details] = [await tables.formatOf(table), { lsn: outbox.lsn }];
@@ -267,7 +284,7 @@ export class Rereads<T extends LoggedTable> {
     for (let from = 0; from < keys.length; from += LOOKUP_KEYS) {
       const some = keys.slice(from, from + LOOKUP_KEYS);
       const found = await database.find(table, some)
-        .finally(() => tables.throwIfChanged());
+        .finally(() => tables.throwIfChanged(table));
       if (job?.isCancelled) return;
       for (const [i, key] of some.entries()) {
         const row = found[i];

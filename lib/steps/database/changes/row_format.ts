@@ -74,12 +74,14 @@ export class RowFormat {
     );
   }
 
-  shapeOf(tuple: Tuple): Shape {
+  /** `positions`: as for `payloadOf`. */
+  shapeOf(tuple: Tuple, positions?: readonly number[]): Shape {
     const shape = tuple.includes(undefined) ? this.#partial : this.shape;
     let { fields } = shape;
     for (const [i, isInexact] of this.#inexact) {
       const [literal, field] = [tuple[i], fields[i]];
-      if (field && literal && isInexact(literal)) fields = fields.with(i, { ...field, literal });
+      if (!field || !literal || positions?.includes(i) === false) continue;
+      if (isInexact(literal)) fields = fields.with(i, { ...field, literal });
     }
     return fields === shape.fields ? shape : { ...shape, fields };
   }

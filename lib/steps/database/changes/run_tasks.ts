@@ -1,10 +1,8 @@
-/** Ends as the first of the tasks does, once the others have stopped. */
+/** Ends as the first of the tasks does, once `ended` has stopped the others. */
 export async function runTasks(
-  stop: AbortSignal,
-  start: (signal: AbortSignal) => readonly Promise<void>[],
+  ended: AbortController,
+  tasks: readonly Promise<void>[],
 ): Promise<void> {
-  const ended = new AbortController();
-  const tasks = start(AbortSignal.any([stop, ended.signal]));
   try {
     await Promise.race(tasks);
   } finally {

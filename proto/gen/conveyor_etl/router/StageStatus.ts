@@ -8,6 +8,10 @@ import type {
   PartitionLag as _conveyor_etl_router_PartitionLag,
   PartitionLag__Output as _conveyor_etl_router_PartitionLag__Output,
 } from "../../conveyor_etl/router/PartitionLag.ts";
+import type {
+  LogLag as _conveyor_etl_router_LogLag,
+  LogLag__Output as _conveyor_etl_router_LogLag__Output,
+} from "../../conveyor_etl/router/LogLag.ts";
 import type { Long } from "@grpc/proto-loader";
 
 export interface StageStatus {
@@ -73,6 +77,10 @@ export interface StageStatus {
    * WAL that PostgreSQL keeps for the slot of a `postgres_changes` source; 0 if it is not known.
    */
   "retained_bytes"?: number | string | Long;
+  /**
+   * Of a source of changes; absent while it does not run.
+   */
+  "log_lag"?: _conveyor_etl_router_LogLag | null;
 }
 
 export interface StageStatus__Output {
@@ -138,4 +146,8 @@ export interface StageStatus__Output {
    * WAL that PostgreSQL keeps for the slot of a `postgres_changes` source; 0 if it is not known.
    */
   "retained_bytes": string;
+  /**
+   * Of a source of changes; absent while it does not run.
+   */
+  "log_lag": _conveyor_etl_router_LogLag__Output | null;
 }

@@ -83,6 +83,9 @@ function toStage(
       : { message: status.last_error, at: errorAt, is_past: status.last_error_is_past },
     warnings: status?.warnings ?? [],
     lag: (status?.lag ?? []).map((it) => ({ ...it, records: Number(it.records) })),
+    log_lag: status?.log_lag
+      ? { bytes: Number(status.log_lag.bytes), ms: Number(status.log_lag.ms) }
+      : null,
     ...mapFigures("api", ({ wire }) => Number(status?.[wire] ?? 0)),
     processed_per_second: rates.read(JSON.stringify([pipelineId, id]), processed),
     latency_ms: status?.avg_latency_ms ?? 0,

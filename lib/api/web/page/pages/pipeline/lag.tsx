@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import type { Pipeline } from "../../../../http/api/contract.ts";
 import { type Column, List } from "../../components/list.tsx";
-import { formatBytes, plural } from "../../format.ts";
+import { formatBytes, formatDuration, plural } from "../../format.ts";
 
 type Row = { readonly stage: string; readonly name: string; readonly amount: string };
 
@@ -13,8 +13,13 @@ const COLUMNS: readonly Column<Row>[] = [
 
 /** What waits for the sources in the systems that they read. */
 export function LagPanel({ pipeline }: { readonly pipeline: Pipeline }): JSX.Element | null {
-  const rows = pipeline.stages.flatMap(({ id: stage, lag, retained_bytes: bytes }): Row[] => [
+  const rows = pipeline.stages.flatMap((
+    { id: stage, lag, retained_bytes: bytes, log_lag: log },
+  ): Row[] => [
     ...lag.map(({ name, records }) => ({ stage, name, amount: plural(records, "record") })),
+    ...(log
+      ? [{ stage, name: "Log", amount: `${formatDuration(log.ms)}, ${formatBytes(log.bytes)}` }]
+      : []),
     ...(bytes > 0 ? [{ stage, name: "Retained WAL", amount: formatBytes(bytes) }] : []),
   ]);
   if (rows.length === 0) return null;

@@ -1,0 +1,62 @@
+/** The table maps of one dump: what the rows that follow each are. */
+import { Buffer } from "node:buffer";
+import { Undecodable } from "./bytes.ts";
+import type { Table } from "./catalog.ts";
+import type { LoggedRelation, LoggedTables } from "./logged_tables.ts";
+import { REQUESTS_TABLE } from "./names.ts";
+import type { Layout } from "./rows.ts";
+import { readName } from "./table_map.ts";
+
+export type Mapped =
+  | { readonly kind: "table"; readonly relation: LoggedRelation }
+  | { readonly kind: "undecodable"; readonly table: Table; readonly error: Undecodable }
+  | { readonly kind: "requests"; readonly layout: Layout }
+  | { readonly kind: "other" };
+
+type Known = { readonly body: Buffer; readonly catalog: unknown; readonly mapped: Mapped };
+
+const KNOWN_MAPS = 16_384;
+
+export class TableMaps {
+  /** The oldest come first. */
+  readonly #known = new Map<number, Known>();
+
+  constructor(private readonly tables: LoggedTables) {}
+
+  /** Returns a promise only for a map that is new. */
+  add(tableId: number, body: Buffer): Promise<void> | undefined {
+    const { catalog } = this.tables;
+    const known = this.#known.get(tableId);
+    if (known?.catalog === catalog && known.body.equals(body)) return undefined;
+    return this.#read(body).then((mapped) => {
+      this.#known.delete(tableId);
+      this.#known.set(tableId, { body: Buffer.from(body), catalog, mapped });
+      if (this.#known.size <= KNOWN_MAPS) return;
+      this.#known.delete(this.#known.keys().next().value as number);
+    });
+  }
+
+  get(tableId: number): Mapped {
+    const known = this.#known.get(tableId);
+    if (known === undefined) throw new Undecodable("has rows without a table map");
+    return known.mapped;
+  }
+
+  async #read(body: Buffer): Promise<Mapped> {
+    const { tables } = this;
+    const name = readName(body);
+    const table = tables.named(name);
+    try {
+      if (table !== undefined) {
+        return { kind: "table", relation: await tables.relationOf(table, body) };
+      }
+      if (name.name !== REQUESTS_TABLE) return { kind: "other" };
+      const { columns } = await tables.columnsOf(body);
+      const layout = { columns, places: columns.map((_, i) => i), identity: [] };
+      return { kind: "requests", layout };
+    } catch (error) {
+      if (!(error instanceof Undecodable)) throw error;
+      return table === undefined ? { kind: "other" } : { kind: "undecodable", table, error };
+    }
+  }
+}

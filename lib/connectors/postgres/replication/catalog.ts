@@ -1,0 +1,121 @@
+/** Which tables a source reads, and why it cannot read others. */
+import type { TableCatalog } from "../../../steps/database/changes/mirrored_tables.ts";
+import {
+  needsListing,
+  select,
+  type Selection,
+  type SkippedTable,
+  type TableName,
+} from "../../../steps/database/changes/selection.ts";
+import { quoteName, quoteTable } from "../../../steps/database/sql/column_types.ts";
+import { PermanentError } from "../../../steps/step.ts";
+import type { Query } from "../database.ts";
+import type { Names } from "./names.ts";
+import { type Publication, type Published, readPublication } from "./publication.ts";
+import {
+  listTables,
+  lookUp,
+  parentsFirst,
+  type Table,
+  whyChangesFail,
+  whyRowsAreHidden,
+  whyUnpublishable,
+} from "./tables.ts";
+
+export type Catalog = TableCatalog<Table> & Publication;
+
+export type Needs = {
+  /** False for a job that reads only rows. */
+  readonly changes: boolean;
+  /** Whether the rows of a table have yet to be read. */
+  readonly rows: (table: Table) => boolean;
+};
+
+export async function readCatalog(
+  query: Query,
+  names: Names,
+  selection: Selection,
+  needs: Needs,
+): Promise<Catalog> {
+  const publication = await readPublication(query, names);
+  const all = await listCandidates(query, names, selection, publication);
+  const { names: listed, matched, unmatched, isExcluded } = select(selection, all);
+  const found = await lookUp(query, [...listed.map(quoteTable), ...matched.map(quotedNameOf)]);
+  const skipped: SkippedTable[] = listed.filter((_, i) => found[i] === undefined).map((name) => ({
+    sqlName: name,
+    problem: `there is no table ${name}; create it, or remove it from tables; ` +
+      "if it was renamed, write its new name there",
+    isNamed: true,
+  }));
+  const named = new Set(found.slice(0, listed.length).map((table) => table?.oid));
+  const selected = parentsFirst(found).filter((table) => !isExcluded(table));
+  const oids = new Set(selected.map(({ oid }) => oid));
+  const byName = new Map(publication.published?.map((it) => [it.sqlName, it]));
+  const tables: Table[] = [];
+  for (const whole of selected) {
+    const table = asPublished(whole, byName.get(whole.sqlName));
+    const problem = table.wholes.some((oid) => oids.has(oid))
+      ? `${table.sqlName} is a partition of another of the tables; remove it from tables`
+      : whyUnreadable(table, publication, names, needs);
+    if (problem === undefined) tables.push(table);
+    else skipped.push({ sqlName: table.sqlName, problem, isNamed: named.has(table.oid) });
+  }
+  return { ...publication, tables, skipped: [...skipped, ...unmatched] };
+}
+
+/** A publication of the user decides which tables there are. */
+async function listCandidates(
+  query: Query,
+  names: Names,
+  selection: Selection,
+  { published }: Publication,
+): Promise<readonly TableName[]> {
+  if (!needsListing(selection)) return [];
+  if (!names.ownsPublication && published !== undefined) return published;
+  if (names.ownsPublication || selection.tables !== undefined) return await listTables(query);
+  throw new PermanentError(
+    `there is no publication ${quoteName(names.publication)}; create it, or set tables`,
+  );
+}
+
+function quotedNameOf({ schema, name }: TableName): string {
+  return `${quoteName(schema)}.${quoteName(name)}`;
+}
+
+function asPublished(table: Table, published: Published | undefined): Table {
+  const columns = table.columns
+    .filter(({ name, isGenerated }) => published?.columns?.includes(name) ?? !isGenerated);
+  return {
+    ...table,
+    columns,
+    filter: published?.filter ?? null,
+    membership: published?.membership ?? "",
+  };
+}
+
+function whyUnreadable(
+  table: Table,
+  publication: Publication,
+  names: Names,
+  needs: Needs,
+): string | undefined {
+  const ofChanges = needs.changes
+    ? whyChangesFail(table) ?? whyUnpublished(table, publication, names)
+    : undefined;
+  return ofChanges ?? (needs.rows(table) ? whyRowsAreHidden(table) : undefined);
+}
+
+/** Undefined if the table is published, or the source can publish it. */
+function whyUnpublished(table: Table, publication: Publication, names: Names): string | undefined {
+  if (table.membership !== "") return undefined;
+  const problem = whyUnpublishable(table);
+  if (problem !== undefined || publication.published === undefined) return problem;
+  if (names.ownsPublication && publication.isOwned && table.isOwned) return undefined;
+  const name = quoteName(names.publication);
+  if (table.kind === "p" && !publication.viaRoot) {
+    return `publication ${name} does not publish table ${table.sqlName} as a whole; run ` +
+      `\`alter publication ${name} set (publish_via_partition_root = true)\``;
+  }
+  return `publication ${name} lacks table ${table.sqlName}; as the owner of both, run ` +
+    `\`alter publication ${name} add table only ${table.sqlName}\``;
+}

@@ -1,0 +1,291 @@
+/**
+ * One run of a source of changes, for every database.
+ *
+ * The first snapshot has exactly the rows before the first change, if the database can tell its place. Every
+ * later one is newer than the position. Changes are then repeated on rows that have them already, which gives
+ * the same result as long as none in between is missing. So the position says that rows are being read before
+ * the first one is pushed, and stays at its place in the log meanwhile.
+ */
+import { sleep } from "../../../base/wait.ts";
+import { baseNumber } from "../../numbering.ts";
+import { PermanentError, type ResumePoint } from "../../step.ts";
+import type { ChangeLog, LogCursor } from "./change_log.ts";
+import { ChangeEmitter, type EmitterPorts } from "./emitter.ts";
+import { type FirstRead, inspectCopies, NOT_STARTED, readFirst } from "./first_read.ts";
+import { LogLag } from "./log_lag.ts";
+import { Outbox } from "./outbox.ts";
+import {
+  CatalogChanged,
+  isFirstRead,
+  type LoggedTable,
+  type LogPosition,
+  type Run,
+  type Scanner,
+} from "./ports.ts";
+import { Rereads } from "./rereads.ts";
+import { Review } from "./review.ts";
+import { runTasks } from "./run_tasks.ts";
+import { checksumOf, type Selection } from "./selection.ts";
+
+export type ReaderOptions = Selection & {
+  readonly snapshot: boolean;
+  readonly oldValues: boolean;
+};
+
+export type Phase<T> =
+  /** There is no position: it chooses where the changes start. */
+  | { readonly name: "starting" }
+  /** It makes catalog, position and log agree. Every interruption leads here. */
+  | { readonly name: "aligning" }
+  /** It reads the existing rows, before any change. Without `exact`, it takes a newer snapshot. */
+  | { readonly name: "firstRead"; readonly exact?: Scanner<T> }
+  /** It reads changes, and between them the tables that the position lacks. */
+  | { readonly name: "following" }
+  /** A job has reached the end of the log. */
+  | { readonly name: "done" };
+
+/** Between two positions without a record: each is an entry in the Raft log. */
+const MARK_MS = 1_000;
+const INSPECT_MS = 2_000;
+/** The pause is so many times as long as the last inspection, which grows with the tables. */
+const INSPECT_FACTOR = 10;
+
+export type OpenLog<T extends LoggedTable, P extends LogPosition> = (
+  run: Run,
+  cursor: () => LogCursor<P>,
+) => ChangeLog<T, P>;
+
+/** Ends with `run.signal`, or at the end of the log if the context `endsWithInput`. */
+export async function readChanges<T extends LoggedTable, P extends LogPosition>(
+  openLog: OpenLog<T, P>,
+  options: ReaderOptions,
+  from: ResumePoint | undefined,
+  given: Run,
+): Promise<void> {
+  const ended = new AbortController();
+  const run = { ...given, signal: AbortSignal.any([given.signal, ended.signal]) };
+  const log: ChangeLog<T, P> = openLog(run, () => outbox);
+  const needsLog = run.context.job?.keepsPositions !== false;
+  const { position, micros } = await (needsLog ? log.open(from?.position) : log.openWithoutLog());
+  const copy = from === undefined && options.snapshot ? NOT_STARTED : position.copy;
+  const sequence = baseNumber("records", Number(micros / 1_000n), from, run.progress);
+  const outbox = new Outbox(
+    run,
+    log.format,
+    { ...position, copy, run: micros.toString(36) },
+    sequence,
+  );
+  const reader = new ChangeReader(log, outbox, options, run, micros);
+  await runTasks(ended, needsLog ? reader.tasks(from === undefined) : [reader.readRows()]);
+  log.tables.throwIfSkipped();
+}
+
+class ChangeReader<T extends LoggedTable, P extends LogPosition> {
+  readonly #ports: EmitterPorts<T, P>;
+  /** The checksum of the options that select tables. */
+  readonly #listed: number;
+  /** Added to the monotonic clock, it gives the time of the server. */
+  readonly #serverOffsetMs: number;
+  /** Where this run has started in the log. */
+  #startLsn: bigint;
+  /** Where a job ends. */
+  #untilLsn: bigint | undefined;
+  /** This run has made the position, and has not looked at the sinks yet. */
+  #isNew = false;
+
+  constructor(
+    private readonly log: ChangeLog<T, P>,
+    private readonly outbox: Outbox<P>,
+    options: ReaderOptions,
+    private readonly run: Run,
+    micros: bigint,
+  ) {
+    const { database, tables } = log;
+    const { snapshot, oldValues } = options;
+    const isListed = (): boolean =>
+      options.tables !== undefined && outbox.position.listed === this.#listed;
+    const rereads = new Rereads({ database, run, outbox, tables, isListed });
+    const ports = { log, outbox, rereads, run, snapshot };
+    this.#ports = { ...ports, review: new Review(ports), lag: new LogLag(), oldValues };
+    this.#listed = checksumOf(options);
+    this.#serverOffsetMs = Number(micros / 1_000n) - run.context.clock.monotonic();
+    this.#startLsn = outbox.position.lsn;
+  }
+
+  /** The run ends with the first of them. */
+  tasks(isNew: boolean): Promise<void>[] {
+    const first = { name: isNew ? "starting" : "aligning" } as const;
+    return [this.#advance(first), this.#ports.rereads.run(), this.#watch()];
+  }
+
+  /** Reads the existing rows alone, and creates nothing: no later run would continue. */
+  async readRows(): Promise<void> {
+    await this.log.tables.refresh();
+    using scanner = await this.log.openSnapshot();
+    await this.#readTables(scanner, "alone");
+  }
+
+  async #advance(first: Phase<T>): Promise<void> {
+    for (let phase = first; phase.name !== "done";) {
+      phase = await this.#pass(phase).catch((error: unknown): Phase<T> => {
+        if (error instanceof CatalogChanged) return { name: "aligning" };
+        throw error;
+      });
+    }
+  }
+
+  #pass(phase: Exclude<Phase<T>, { name: "done" }>): Promise<Phase<T>> {
+    switch (phase.name) {
+      case "starting":
+        return this.#start();
+      case "aligning":
+        return this.#align();
+      case "firstRead":
+        return this.#readFirst(phase.exact);
+      case "following":
+        return this.#follow();
+    }
+  }
+
+  async #start(): Promise<Phase<T>> {
+    const { log, outbox, review, snapshot: readsRows } = this.#ports;
+    const { place, snapshot } = await log.start(() => review.refresh());
+    using cleanUp = new DisposableStack();
+    cleanUp.use(snapshot);
+    outbox.position = { ...outbox.position, ...place };
+    this.#startLsn = outbox.position.lsn;
+    this.#isNew = true;
+    await outbox.commit();
+    if (snapshot === undefined || !readsRows) return { name: "aligning" };
+    cleanUp.move();
+    return { name: "firstRead", exact: snapshot };
+  }
+
+  async #align(): Promise<Phase<T>> {
+    const { log, outbox, review, rereads } = this.#ports;
+    await log.checkPosition();
+    await review.refresh();
+    if (outbox.position.hasGap) this.#closeGap();
+    const enableLogging = await log.planLogging();
+    if (enableLogging !== undefined) {
+      // The position must forget a table before the log hides that it was missing.
+      await outbox.commit();
+      await enableLogging();
+      return { name: "aligning" };
+    }
+    if (isFirstRead(outbox.position)) return { name: "firstRead" };
+    await rereads.turn.run(() => review.announce());
+    return { name: "following" };
+  }
+
+  #closeGap(): void {
+    const { log, outbox, review } = this.#ports;
+    review.closeGap({
+      tables: log.tables.catalog.tables,
+      cause: "the server has run without logging the changes",
+      remedy: "",
+    });
+    outbox.position = {
+      ...outbox.position,
+      hasGap: undefined,
+      copy: undefined,
+      isRereading: undefined,
+    };
+  }
+
+  async #readFirst(exact: Scanner<T> | undefined): Promise<Phase<T>> {
+    using scanner = exact ?? await this.#openNewerSnapshot();
+    await this.#readTables(scanner, exact === undefined ? "newer" : "exact");
+    return { name: "aligning" };
+  }
+
+  async #openNewerSnapshot(): Promise<Scanner<T>> {
+    const { log, rereads, run } = this.#ports;
+    for (const table of rereads.pending) {
+      await log.database.waitForWriters(table, (names) => {
+        const text = `table ${table.sqlName} waits for ${names} to commit`;
+        run.context.status.setWarning("reading", text);
+      });
+    }
+    await log.database.waitUntilVisible();
+    return await log.openSnapshot();
+  }
+
+  async #readTables(scanner: Scanner<T>, snapshot: FirstRead<T>["snapshot"]): Promise<void> {
+    const { log: { database, tables }, outbox, run } = this;
+    const missing = await inspectCopies(tables, this.#isNew);
+    this.#isNew = false;
+    await readFirst({ database, scanner, run, outbox, tables, snapshot, missing });
+  }
+
+  async #follow(): Promise<Phase<T>> {
+    const { log, outbox, rereads, run: { context } } = this.#ports;
+    if (context.endsWithInput) this.#untilLsn ??= (await log.measure(outbox.position.lsn)).end;
+    const stream = log.openStream();
+    const emitter = new ChangeEmitter(this.#ports, stream);
+    let markedAt = context.clock.monotonic();
+    this.#noteAllRead();
+    try {
+      for await (const events of stream.batches()) {
+        await rereads.turn.run(() => emitter.emit(events));
+        if (log.tables.isOutdated) break;
+        if (this.#noteAllRead() && this.#isAtEnd) {
+          await outbox.commit();
+          await stream.confirm?.();
+          return { name: "done" };
+        }
+        if (context.clock.monotonic() - markedAt < MARK_MS) continue;
+        markedAt = context.clock.monotonic();
+        await outbox.mark();
+      }
+    } catch (error) {
+      // The changes before an event that blocks the source are delivered.
+      if (error instanceof PermanentError) await outbox.mark();
+      throw error;
+    }
+    return { name: "aligning" };
+  }
+
+  get #isAtEnd(): boolean {
+    const { position, isHolding } = this.outbox;
+    return this.#untilLsn !== undefined && position.lsn >= this.#untilLsn && !isHolding;
+  }
+
+  /** Returns whether all tables are read. */
+  #noteAllRead(): boolean {
+    const { outbox, rereads } = this.#ports;
+    if (rereads.pending.length > 0) return false;
+    if (outbox.position.listed !== this.#listed) {
+      outbox.position = { ...outbox.position, listed: this.#listed };
+    }
+    return true;
+  }
+
+  /** Runs also while the others wait for the pipeline. Ends only with an error. */
+  async #watch(): Promise<never> {
+    const { context: { clock, timers, status }, signal } = this.run;
+    try {
+      for (let inspectAt = clock.monotonic() + INSPECT_MS;;) {
+        await this.#measureLag();
+        await sleep(timers, MARK_MS, signal);
+        const startMs = clock.monotonic();
+        if (startMs < inspectAt) continue;
+        await this.log.inspect();
+        inspectAt = startMs + Math.max(INSPECT_MS, INSPECT_FACTOR * (clock.monotonic() - startMs));
+      }
+    } finally {
+      status.setLogLag(undefined);
+    }
+  }
+
+  async #measureLag(): Promise<void> {
+    const { log, outbox, lag, run: { context } } = this.#ports;
+    const committedLsn = outbox.committedLsn || this.#startLsn;
+    // Also after a failover, until the new server has sent its place.
+    if (committedLsn === 0n) return;
+    const { end, bytes } = await log.measure(committedLsn);
+    const nowMs = context.clock.monotonic() + this.#serverOffsetMs;
+    lag.addEnd(end, nowMs);
+    context.status.setLogLag({ bytes, ms: lag.takeMs(committedLsn, nowMs) });
+  }
+}
