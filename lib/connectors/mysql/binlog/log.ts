@@ -146,7 +146,10 @@ export class MysqlLog implements ChangeLog<Table, Position> {
 
   /** Notices settings that have changed, and an edit of the pipeline. */
   async inspect(): Promise<void> {
+    const { cursor, run } = this.ports;
     await this.database.use(readSettings);
+    const { position } = cursor();
+    if (position.last ?? position.start) warnOfLostGtids(position, this.#settings, run.context);
     if (this.tables.hasOtherSinks) this.tables.isOutdated = true;
     // A grant is in no statement about the table.
     else if (this.tables.catalog.skipped.length > 0) await this.tables.inspect({ name: "" });
@@ -155,16 +158,12 @@ export class MysqlLog implements ChangeLog<Table, Position> {
   async *#dump(decoder: Decoder): AsyncGenerator<LogEvents<Table, Position>> {
     const { database, cursor, run } = this.ports;
     const from = startOf(cursor().position, this.tables.server);
-    let checked: Position["gtids"] | null = null;
     try {
-      for await (const events of dumpLog(database, from, true, run)) {
-        yield decoder.decode(events);
-        const { position } = cursor();
-        if (position.gtids !== checked) warnOfLostGtids(position, this.#settings, run.context);
-        checked = position.gtids;
-      }
+      for await (const events of dumpLog(database, from, true, run)) yield decoder.decode(events);
     } catch (error) {
       throw this.#resumption.explain(error);
+    } finally {
+      warnOfLostGtids(cursor().position, this.#settings, run.context);
     }
     throw new StepUnavailableError("MySQL has ended the binary log; it may be shutting down");
   }
