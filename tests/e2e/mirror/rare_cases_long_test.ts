@@ -8,17 +8,53 @@ import { FILTER_CASES } from "./filter_cases.ts";
 import { testStoredTransactions, TRANSACTION_CASES } from "./transaction_cases.ts";
 
 const CASES: Cases = {
-  async "a dropped table stays in the sink, and blocks until it leaves tables"(m) {
+  async "a dropped table stays in the sink, and is named while the others flow"(m) {
     await m.from(`${T}; create table u (id int primary key); insert into u values (1)`);
     await m.apply({ tables: ["t", "u"] });
     await m.equal("table u");
     await waitForEndOfRead(m);
     await m.from("drop table u");
     await m.says(/there is no table u/);
-    await m.apply();
     await m.from("insert into t values (4, 'd')");
     await m.equal();
     assert.deepEqual(await m.to("table u"), ["1"]);
+  },
+
+  async "all tables are read by default, and none is published whose writes would fail"(m) {
+    await m.from(`${T}; create table bare (n int); insert into bare values (1);
+      create table log_1 (id int primary key); create extension pg_stat_statements`);
+    await m.apply({ tables: undefined, exclude: ["log_*"] });
+    await m.equal();
+    const remedy = await m.says(/public.bare is left out: .*run `(alter table [^`]+)`/);
+    assert.match((await m.post("verify")).tables.at(-1).problem, /bare has no replica identity/);
+    await m.from(`update bare set n = 2; create table later (id int primary key);
+      insert into later values (1); alter table t drop constraint t_pkey`);
+    await m.equal("table later");
+    await m.says(/public.t is left out/);
+    await m.from(`update t set v = 'x'; ${remedy}; alter table t add primary key (id)`);
+    await m.equal("table bare");
+    await m.equal();
+    assert.doesNotMatch(await m.status(), /left out/);
+    assert.deepEqual(await m.to("select to_regclass('log_1')"), [""]);
+  },
+
+  async "the lag is the distance to the end of the log, also while the sink waits"(m) {
+    const waitForLag = (what: string, holds: (lag: { bytes: number; ms: number }) => boolean) =>
+      until(what, async () => {
+        const { stages: [{ log_lag: lag }] } = await m.mirrors.api(`pipelines/${m.name}`);
+        return (lag !== null && holds(lag)) || undefined;
+      }, { everyMs: 200 });
+    await m.from(T);
+    await m.apply();
+    await m.equal();
+    await using holder = await m.mirrors.connect(`${m.name}_to`);
+    await holder.run("begin; lock table t");
+    await m.from("insert into t select i, md5(i::text) from generate_series(4, 5000) i");
+    await waitForLag("a lag", ({ bytes, ms }) => bytes > 500_000 && ms > 3_000);
+    const { stdout } = await m.mirrors.cli("describe", "pipeline", m.name);
+    assert.match(stdout, /BEHIND THE LOG.*\nsource +\d+\.\d s +\d{6,} bytes/);
+    await holder.run("commit");
+    await waitForLag("no lag", ({ ms }) => ms < 3_000);
   },
 
   async "the rows of a detached partition are deleted"(m) {

@@ -7,9 +7,12 @@ import { testMirrors } from "../../support/postgres/mirror.ts";
 import { until } from "../../support/until.ts";
 import { T, waitForEndOfRead } from "../mirror/cases.ts";
 import { openChanges } from "./changes_steps.ts";
+import { testStatements } from "./statement_cases.ts";
 
 testMirrors("changes that MariaDB does not log", "installed", async (t, mirrors) => {
   await using server = await TestMysql.start("MariaDB");
+
+  await t.step("the catalog shows what statements do", (t) => testStatements(t, mirrors, server));
 
   await t.step(
     "only verify finds writes with sql_log_bin = 0, or with the log off during a stop",

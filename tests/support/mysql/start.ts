@@ -105,11 +105,11 @@ export class TestMysql {
     return await session.run(statements);
   }
 
-  async connect(database = "test"): Promise<MysqlSession> {
+  async connect(database = "test", charset = "UTF8MB4_GENERAL_CI"): Promise<MysqlSession> {
     const connection = await mysql.createConnection({
       ...{ host: "127.0.0.1", port: this.port, user: "root", database, multipleStatements: true },
       ...{ dateStrings: true, jsonStrings: true, supportBigNumbers: true, bigNumberStrings: true },
-      ...{ rowsAsArray: true, charset: "UTF8MB4_GENERAL_CI" },
+      ...{ rowsAsArray: true, charset },
     });
     connection.on("error", () => {});
     return {

@@ -89,11 +89,11 @@ Deno.test("statements that can change rows are distinguished from those that can
     const [statement, expected] of Object.entries({
       "/* a */ TRUNCATE `x`.`a``b`": "truncate x.a`b",
       "alter table t add index (a, b), algorithm = inplace": "kept d.t,kept d.t",
-      "alter table t add `default` decimal(5,2) default null comment 'not null'": "visible d.t",
+      "alter table t add `default` decimal(5,2) default null comment 'not null'": "added d.t",
       "create unique index i on t (a)": "reindexed d.t",
       "alter table t drop index `PRIMARY`": "reindexed d.t",
-      "alter table t add partition_no int not null": "visible d.t",
-      "alter table t alter a drop default": "visible d.t",
+      "alter table t add partition_no int not null": "added d.t",
+      "alter table t alter a drop default": "lostDefault d.t",
       "alter table t modify a int": "altered d.t",
       "alter table t drop tablespace_id": "altered d.t",
       "alter table t reorganize partition p into (partition p values in (1, 2))":
@@ -115,7 +115,7 @@ Deno.test("statements that can change rows are distinguished from those that can
     })
   ) assert.equal(kinds(statement), expected, statement);
   const escaped = String.raw`alter table t add d text comment 'C:\', drop x, comment 'n'`;
-  assert.equal(kinds(escaped, { sqlMode: 1 << 20 }), "visible d.t,altered d.t,kept d.t");
+  assert.equal(kinds(escaped, { sqlMode: 1 << 20 }), "added d.t,altered d.t,kept d.t");
   assert.equal(kinds("truncate t", { hasTemporaryTables: true }), "replaced d.t");
 });
 
@@ -166,9 +166,9 @@ Deno.test("damaged bytes are undecodable, and cause no other error", () => {
         () => jsonTextOf(damage(json)),
         () => new EventReader().read(event),
         () =>
-          effectsOf(
+          parseStatement(
             String(damage(Buffer.from("alter table `a`.b change c d int, rename to e"))),
-            "",
+            { database: "" },
           ),
       ]
     ) {

@@ -4,6 +4,7 @@
  */
 import type { Difference, Operation } from "../../../steps/database/changes/change_log.ts";
 import type { TableName } from "../../../steps/database/changes/selection.ts";
+import type { MysqlColumn } from "../table.ts";
 import type { Table } from "./catalog.ts";
 import type { LoggedTables, ReaderOptions } from "./logged_tables.ts";
 import type { Position } from "./position.ts";
@@ -37,11 +38,12 @@ export function compare(
   };
   const isSame = JSON.stringify([before.key, before.columns.map(describe)]) ===
     JSON.stringify([table.key, table.columns.filter(isOld).map(describe)]);
-  const added = table.columns.filter((it) => !isOld(it));
-  // The rows that exist have got a value.
-  const isFilled = added.some((it) => it.hasDefault || it.isNotNull || it.isGenerated);
-  if (!isSame || isFilled) return ALTERED;
-  return added.length > 0 ? { kind: "extended", added: added.map(({ name }) => name) } : NONE;
+  return isSame && !table.columns.some((it) => !isOld(it) && isFilled(it)) ? NONE : ALTERED;
+}
+
+/** Whether the rows that exist get a value when it is added. */
+function isFilled({ hasDefault, isNotNull, isGenerated }: MysqlColumn): boolean {
+  return hasDefault || isNotNull || isGenerated;
 }
 
 /** Undefined if the statement defines no table near those of the source. `seed`: see `withRenamedColumns`. */
@@ -84,8 +86,20 @@ function doubtOf(effect: Effect, before: Table | undefined, table: Table): Diffe
     case "repartitioned":
       // Ranges must cover all rows, but a list can lose a value.
       return LIST_PARTITIONS.test(table.facts.version + before?.facts.version) ? MISSED : NONE;
-    case "visible":
-      return isVisible(before, table) ? NONE : ALTERED;
+    case "added": {
+      const column = findColumn(table, effect.column);
+      if (column?.isVirtual) return NONE;
+      return column === undefined || isFilled(column)
+        ? ALTERED
+        : { kind: "extended", added: [column.name] };
+    }
+    case "lostDefault": {
+      // A catalog that was ahead of the log may have hidden the default with which the column was added.
+      const old = before && findColumn(before, effect.column);
+      const column = findColumn(table, effect.column);
+      const isSeen = old?.hasDefault === true && column?.hasDefault === false;
+      return isSeen || column?.isNotNull ? NONE : ALTERED;
+    }
     case "altered":
     case "renamedColumns":
       return ALTERED;
@@ -96,15 +110,8 @@ function doubtOf(effect: Effect, before: Table | undefined, table: Table): Diffe
   }
 }
 
-/**
- * False if the catalog was ahead of the log already. The difference can also be that of a later statement, but
- * then the last of them finds none.
- */
-function isVisible(before: Table | undefined, table: Table): boolean {
-  const columnsOf = ({ facts }: Table): string =>
-    facts.version.split("\n").filter((line) => /^ +[`"]/.test(line))
-      .map((line) => line.replace(/,$/, "")).join("\n");
-  return before !== undefined && columnsOf(before) !== columnsOf(table);
+function findColumn({ facts }: Table, name: string): MysqlColumn | undefined {
+  return facts.columns.find((it) => it.name.toLowerCase() === name.toLowerCase());
 }
 
 function namesOf(effect: Effect): TableName[] {

@@ -4,7 +4,6 @@ import type { TableName } from "../../../steps/database/changes/selection.ts";
 /**
  * - `kept`: it changes no row and no column. `reindexed`: the same, but the table can have another key.
  * - `repartitioned`: it moves rows between partitions.
- * - `visible`: it adds columns or changes their defaults, and the catalog shows how.
  * - `altered`: the rows can have other values. Every clause that is not known counts as this.
  * - `replaced`: the table can have other rows.
  */
@@ -12,13 +11,14 @@ type Kind =
   | "kept"
   | "reindexed"
   | "repartitioned"
-  | "visible"
   | "altered"
   | "replaced"
   | "truncate";
 
 export type Effect =
   | { readonly kind: Kind; readonly table: TableName }
+  /** The catalog shows whether rows have got a value, unless the column has lost its default since. */
+  | { readonly kind: "added" | "lostDefault"; readonly table: TableName; readonly column: string }
   | { readonly kind: "renamed"; readonly table: TableName; readonly to: TableName }
   /** All at once, as pairs of the old and the new name. */
   | {
@@ -61,7 +61,9 @@ const KEEPS_ROWS = new RegExp(
     "(default )?(character set|charset|collate)|" +
     "algorithm|lock|force|comment|auto_increment|row_format|key_block_size|stats_\\w+|engine = innodb)( |$)",
 );
-const VISIBLE = /^(add (?!(system|period) )|alter .* (default|visible|invisible)( |$))/;
+const ADDS_COLUMN = /^add (?!(system|period) )(?!.* primary key)/;
+const DROPS_DEFAULT = /^alter .* (drop default|set default .*\bnull\b)/;
+const KEEPS_DEFAULT = /^alter .* set (default|visible|invisible)( |$)/;
 
 export function parseStatement(text: string, session: Session): Statement {
   const tokens = new Tokens(tokenize(text, session.sqlMode ?? 0), session.database);
@@ -140,9 +142,12 @@ function alterationsOf(table: TableName, tokens: Tokens, isLossy: boolean): Effe
     } else if (clause.take("rename")) {
       clause.skip("to", "as");
       return [{ kind: "renamed", table, to: clause.table() }];
-    } else if (VISIBLE.test(words) && !/\bprimary key\b/.test(words)) {
-      return [{ kind: "visible", table }];
-    }
+    } else if (ADDS_COLUMN.test(words) || DROPS_DEFAULT.test(words)) {
+      const kind = clause.next().word === "add" ? "added" : "lostDefault";
+      clause.skip("column");
+      clause.skipCondition();
+      return [{ kind, table, column: clause.next().text }];
+    } else if (KEEPS_DEFAULT.test(words)) return [{ kind: "kept", table }];
     return [{ kind: "altered", table }];
   });
   return names.length > 0 ? [{ kind: "renamedColumns", table, names }, ...effects] : effects;
