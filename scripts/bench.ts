@@ -12,6 +12,7 @@ import { flood } from "./bench/flood.ts";
 import { idle } from "./bench/idle.ts";
 import { largeState } from "./bench/large_state.ts";
 import { mirror } from "./bench/mirror.ts";
+import { cutover } from "./bench/cutover.ts";
 import { verify } from "./bench/mirror_verify.ts";
 import { mysqlMirror } from "./bench/mysql_mirror.ts";
 import { pipelineJobs, pipelines } from "./bench/pipelines.ts";
@@ -44,6 +45,7 @@ const BENCHES: readonly Bench[] = [
   mirror,
   mysqlMirror,
   verify,
+  cutover,
   tls,
   flood,
   webPage,

@@ -19,6 +19,15 @@ export type {
 } from "./database/mirror/ports.ts";
 export { changeIn } from "./changed_values.ts";
 export { listNames } from "./database/changes/selection.ts";
+export { CutoverRefused } from "./database/cutover/apply.ts";
+export {
+  cutOver,
+  type Move,
+  type MovingPipeline,
+  prepare,
+  readPlan,
+} from "./database/cutover/cutover.ts";
+export type { Mapping, Plan } from "./database/cutover/plan/draft.ts";
 export { sendRequests } from "./database/mirror/requests.ts";
 export { sharesTarget } from "./database/mirror/shared_target.ts";
 export { newVerdict, type Verdict, Verification } from "./database/mirror/verify.ts";

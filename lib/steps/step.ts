@@ -3,6 +3,7 @@ import type { z } from "zod";
 import type { Clock, FieldError, Millis, Rng, Timers } from "../base/mod.ts";
 import type { Stage } from "../model/pipeline/mod.ts";
 import type { Logger } from "../base/telemetry/mod.ts";
+import type { Destination, Origin } from "./database/cutover/ports.ts";
 import type { MirrorAccess, Original, Replica } from "./database/mirror/ports.ts";
 import type { StandardInput } from "./files/standard_input.ts";
 import type {
@@ -53,6 +54,11 @@ export interface Step {
   audit?(signal: AbortSignal): Promise<void>;
   /** Of a sink that can apply changes to tables. */
   withReplica?<T>(task: (replica: Replica) => Promise<T>): Promise<T>;
+  /** Of a sink that `takesCutover`. */
+  withDestination?<T>(
+    signal: AbortSignal,
+    task: (destination: Destination) => Promise<T>,
+  ): Promise<T>;
   close(): Promise<void>;
   /** After the last `close`: no instance follows. A sink with a `Hold` ends it. */
   retire?(): void;
@@ -121,6 +127,8 @@ export interface SourceStep {
   cleanUp?(signal: AbortSignal): Promise<string | undefined>;
   /** Of a source that `hasChanges`. */
   withOriginal?<T>(signal: AbortSignal, task: (original: Original) => Promise<T>): Promise<T>;
+  /** Of a source that `hasChanges`, for a cut-over. */
+  withOrigin?<T>(signal: AbortSignal, task: (origin: Origin) => Promise<T>): Promise<T>;
 }
 
 /** What a step gets from the node that runs it. */
@@ -439,6 +447,8 @@ export type SinkKind<Options = unknown> = Kind<"sink", Step, Options> & {
   readonly targetRules?: TargetRules;
   /** Has the options `key` and `deletes`, and so `withReplica`. */
   readonly appliesDeletes?: boolean;
+  /** An application can move to its database, so it has `withDestination`. */
+  readonly takesCutover?: boolean;
   /** True if it writes each change with its operation and order; false if it writes rows without them. */
   readonly logsChanges?: (config: Stage["config"]) => boolean | undefined;
   /** Gives all spellings of a table the same name. By default it removes the schema `public`. */

@@ -62,6 +62,22 @@ import type {
   CreatePipelineResponse__Output as _conveyor_etl_router_CreatePipelineResponse__Output,
 } from "./conveyor_etl/router/CreatePipelineResponse.ts";
 import type {
+  CutoverEvent as _conveyor_etl_router_CutoverEvent,
+  CutoverEvent__Output as _conveyor_etl_router_CutoverEvent__Output,
+} from "./conveyor_etl/router/CutoverEvent.ts";
+import type {
+  CutoverRequest as _conveyor_etl_router_CutoverRequest,
+  CutoverRequest__Output as _conveyor_etl_router_CutoverRequest__Output,
+} from "./conveyor_etl/router/CutoverRequest.ts";
+import type {
+  CutoverResult as _conveyor_etl_router_CutoverResult,
+  CutoverResult__Output as _conveyor_etl_router_CutoverResult__Output,
+} from "./conveyor_etl/router/CutoverResult.ts";
+import type {
+  CutoverStep as _conveyor_etl_router_CutoverStep,
+  CutoverStep__Output as _conveyor_etl_router_CutoverStep__Output,
+} from "./conveyor_etl/router/CutoverStep.ts";
+import type {
   DeadLetter as _conveyor_etl_router_DeadLetter,
   DeadLetter__Output as _conveyor_etl_router_DeadLetter__Output,
 } from "./conveyor_etl/router/DeadLetter.ts";
@@ -441,6 +457,22 @@ export interface ProtoGrpcType {
       CreatePipelineResponse: MessageTypeDefinition<
         _conveyor_etl_router_CreatePipelineResponse,
         _conveyor_etl_router_CreatePipelineResponse__Output
+      >;
+      CutoverEvent: MessageTypeDefinition<
+        _conveyor_etl_router_CutoverEvent,
+        _conveyor_etl_router_CutoverEvent__Output
+      >;
+      CutoverRequest: MessageTypeDefinition<
+        _conveyor_etl_router_CutoverRequest,
+        _conveyor_etl_router_CutoverRequest__Output
+      >;
+      CutoverResult: MessageTypeDefinition<
+        _conveyor_etl_router_CutoverResult,
+        _conveyor_etl_router_CutoverResult__Output
+      >;
+      CutoverStep: MessageTypeDefinition<
+        _conveyor_etl_router_CutoverStep,
+        _conveyor_etl_router_CutoverStep__Output
       >;
       DeadLetter: MessageTypeDefinition<
         _conveyor_etl_router_DeadLetter,

@@ -93,6 +93,7 @@ Deno.test("task bench compares a mirror with a subscription", async () => {
     "bench",
     "mirror",
     "verify",
+    "cutover",
     "--scale=0.002",
     "--rounds=1",
   ]);

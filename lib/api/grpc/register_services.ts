@@ -11,6 +11,7 @@ import { addMembers, type RemoveNode } from "./cluster/members.ts";
 import { addClusterStatus } from "./cluster/cluster_status.ts";
 import { addGetMetrics } from "./cluster/metrics.ts";
 import { addHistory, type HistoryAccess } from "./pipelines/history.ts";
+import { addCutover } from "./cutover.ts";
 import { addPipelineAdmin } from "./pipelines/pipeline_admin.ts";
 import { addPipelineSummaries } from "./pipelines/pipeline_summaries.ts";
 import { addDeadRecords, type DeadRecordAccess } from "./records/dead_records.ts";
@@ -71,6 +72,9 @@ export function registerServices(
   if (search !== undefined) addSearch(methods, protos.admin, context, search);
   if (history !== undefined) addHistory(methods, protos.admin, context, history);
   if (taps !== undefined) addTap(methods, protos.admin, context, taps);
+  if (deadRecords !== undefined && taps !== undefined) {
+    addCutover(methods, { admin: protos.admin, context, deadRecords, taps });
+  }
   addGetMetrics(methods, protos.admin, dependencies.metrics);
   addSourceRouter(methods, protos.source, context, intake);
   addSidecarCoordinator(methods, protos.sidecars, context, sidecarHeartbeatIntervalMs);

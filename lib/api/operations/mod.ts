@@ -8,6 +8,7 @@
  * Never: prints, reads files, or retries.
  */
 export { type AppliedPipeline, type ApplyOptions, applyPipeline } from "./apply_pipeline.ts";
+export * from "./cutover.ts";
 export * from "./dead_letter_ids.ts";
 export { formatCondition } from "./format_condition.ts";
 export { toStoredPipeline } from "./proto_pipeline.ts";

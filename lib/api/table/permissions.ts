@@ -102,6 +102,10 @@ const ADMIN: Permissions<"admin"> = {
   DisablePipeline: operate(({ pipeline_id }) => [pipeline_id]),
   // It loads both databases, and shows keys.
   VerifyPipeline: operate(({ pipeline_id }) => [pipeline_id]),
+  // It shows the schema of the source.
+  PlanCutover: operate(({ pipeline_id }) => [pipeline_id]),
+  PrepareCutover: operate(({ pipeline_id }) => [pipeline_id]),
+  FinishCutover: operate(({ pipeline_id }) => [pipeline_id]),
   GetPipeline: allow([...READERS, "sidecar"], ({ pipeline_id }) => [pipeline_id]),
   // A limited token sees only its pipelines.
   ListPipelines: allow([...READERS, "sidecar"]),

@@ -184,6 +184,22 @@ Exit codes:
     load: () => import("./commands/pipelines/verify.ts"),
   },
   {
+    name: "cutover",
+    summary: "Make the target of a mirror ready for the application",
+    description:
+      "Run it without a flag once the application has stopped writing. It waits for the last change, " +
+      "verifies all rows, completes the schema, sets the sequences, and disables the pipeline. Exits with 0 " +
+      "if the application can start; otherwise the mirror goes on. Each form can be repeated.",
+    arguments: [{ name: "PIPELINE", isRequired: true }],
+    flags: ["plan", "prepare", "output", "server"],
+    examples: [
+      ["Review what the target lacks", "cutover move --plan"],
+      ["Build indexes and constraints while the application runs", "cutover move --prepare"],
+      ["Finish the move", "cutover move"],
+    ],
+    load: () => import("./commands/pipelines/cutover.ts"),
+  },
+  {
     name: "delete",
     summary: "Delete a pipeline or the checkpoint of a service",
     description: "A pipeline that is enabled or has queued records requires --force.",

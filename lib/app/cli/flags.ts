@@ -30,6 +30,8 @@ export type FlagName =
   | "only"
   | "output"
   | "partition"
+  | "plan"
+  | "prepare"
   | "repair"
   | "reason"
   | "where"
@@ -138,6 +140,8 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
     value: "EXPRESSION",
     help: "Only records for which this is true, such as 'record.json.id == 17'",
   },
+  plan: { name: "plan", help: "Print the statements that the target still needs; change nothing" },
+  prepare: { name: "prepare", help: "Run the slow statements while changes flow" },
   repair: { name: "repair", help: "Send the rows that differ through the pipeline again" },
   reason: {
     name: "reason",

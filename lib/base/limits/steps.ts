@@ -98,6 +98,8 @@ export const STEP_LIMITS = {
   verifyStallMs: 20_000,
   /** Time that `verify` waits for a mirror that is behind. */
   verifyWaitMs: 600_000,
+  /** Least time without a change after which `cutover` takes its source for stopped. */
+  cutoverQuietMs: 1_000,
   /** Keys of a table that `verify` names. */
   shownKeys: 100,
   /** Time that the sink waits if a response asks for more with `Retry-After`. */

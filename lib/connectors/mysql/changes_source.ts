@@ -6,6 +6,7 @@ import { MysqlOriginal } from "./binlog/original.ts";
 import { readChanges } from "../../steps/database/changes/change_reader.ts";
 import { EXCLUDE_OPTION, selectionFeatures } from "../../steps/database/changes/selection.ts";
 import { source } from "../../steps/define_step.ts";
+import { MysqlOrigin } from "./cutover/origin.ts";
 import { Database } from "./database.ts";
 import { unavailable } from "./errors.ts";
 import { checkOptions, URL_OPTION } from "./options.ts";
@@ -76,6 +77,8 @@ A changed key is a \`delete\` and an \`insert\`, and so is every update of a tab
             { push, progress, context, signal: stop },
           )
         ),
+      withOrigin: (signal, task) =>
+        withDatabase((database) => task(new MysqlOrigin(database, false, signal))),
       withOriginal: (signal, task) =>
         withDatabase((database) => task(new MysqlOriginal(database, names, options, signal))),
     };

@@ -9,6 +9,8 @@ import {
 import { source } from "../../steps/define_step.ts";
 import type { Original } from "../../steps/database/mirror/ports.ts";
 import { checkOptions, isTooLong } from "./checks.ts";
+import { PostgresOrigin } from "./cutover/origin.ts";
+import type { Origin } from "../../steps/database/cutover/ports.ts";
 import { Database, type Query } from "./database.ts";
 import { unavailable } from "./errors.ts";
 import { READER_NAME } from "./open_transactions.ts";
@@ -139,6 +141,10 @@ class ChangesSource implements SourceStep {
       (query, database) =>
         task(new PostgresOriginal(database, query, this.#names, this.options, signal)),
     );
+  }
+
+  withOrigin<T>(signal: AbortSignal, task: (origin: Origin) => Promise<T>): Promise<T> {
+    return this.#withDatabase(signal, (_, database) => task(new PostgresOrigin(database, signal)));
   }
 
   measure(signal: AbortSignal): Promise<void> {

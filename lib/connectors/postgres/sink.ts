@@ -3,6 +3,8 @@ import { sink } from "../../steps/define_step.ts";
 import { integer } from "../../steps/options/schema.ts";
 import { checkTemplate, parseTemplate } from "../../steps/options/template.ts";
 import { checkOptions } from "./checks.ts";
+import { withDestination } from "./cutover/destination.ts";
+import type { Destination } from "../../steps/database/cutover/ports.ts";
 import { POSTGRES, PostgresConnection } from "./dialect.ts";
 import { CHANGE_DETAILS, tableOptions } from "../../steps/database/sql/options.ts";
 import { SqlSink } from "../../steps/database/sql/sink.ts";
@@ -61,6 +63,12 @@ ${CHANGE_DETAILS}
   isBulk: true,
   targetRules: NAME_RULES,
   appliesDeletes: true,
-  create: (options, context, previous) =>
-    new SqlSink(POSTGRES, new PostgresConnection(options, context), options, context, previous),
+  takesCutover: true,
+  create(options, context, previous) {
+    const connection = new PostgresConnection(options, context);
+    return Object.assign(new SqlSink(POSTGRES, connection, options, context, previous), {
+      withDestination: <T>(signal: AbortSignal, task: (destination: Destination) => Promise<T>) =>
+        withDestination(options, context, signal, task),
+    });
+  },
 });

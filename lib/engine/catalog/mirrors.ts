@@ -46,6 +46,16 @@ export type MirrorsOptions = {
 
 export type TableVerdict = Readonly<Verdict> & { readonly table: string; readonly stageId: string };
 
+/** For a cut-over. */
+export type OpenMirror = {
+  readonly spec: PipelineSpec;
+  readonly original: Original;
+  readonly copies: Copies;
+  readonly contextOf: (stage: Stage) => StepContext;
+  /** Waits for all changes so far, and all rows of the table. False if the mirror stalls. */
+  readonly catchUp: (table: MirroredTable) => Promise<boolean>;
+};
+
 const POLL_MS = 50;
 
 export class Mirrors implements MirrorAccess {
@@ -100,6 +110,26 @@ export class Mirrors implements MirrorAccess {
         verdicts.push({ ...newVerdict(problem), table: sqlName, stageId: replicas[0]?.id ?? "" });
       }
       return verdicts;
+    }).catch(throwForClient);
+  }
+
+  async withMirror<T>(
+    pipelineId: string,
+    signal: AbortSignal,
+    task: (mirror: OpenMirror) => Promise<T>,
+  ): Promise<T> {
+    const spec = this.#mirror(pipelineId);
+    await using copies = this.openCopies(pipelineId, signal);
+    return await this.#withOriginal(spec, signal, (original) => {
+      const catchUp = async (table: MirroredTable) => {
+        const stall: { error?: Error } = {};
+        await this.#catchUp(spec, original, table, stall, signal).catch((error: unknown) => {
+          if (error !== stall.error) throw error;
+        });
+        return stall.error === undefined;
+      };
+      const contextOf = (stage: Stage) => this.#contextOf(spec, stage);
+      return task({ spec, original, copies, contextOf, catchUp });
     }).catch(throwForClient);
   }
 

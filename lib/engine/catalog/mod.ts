@@ -24,6 +24,12 @@ export {
   validateNode,
   validateSteps,
 } from "./validate_steps.ts";
+export {
+  type CutoverAction,
+  type CutoverOutcome,
+  type CutoverRequest,
+  runCutover,
+} from "./cutover.ts";
 export { Mirrors, type TableVerdict } from "./mirrors.ts";
 export { findBuiltInSource, inputOf, splitVersionOf } from "./delivery_ids.ts";
 export { openPosition, sealPosition, stateFor } from "./position_envelope.ts";

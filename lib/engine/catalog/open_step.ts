@@ -60,6 +60,11 @@ export function openStep(
         assertInvariant(step.withReplica !== undefined, "only SQL sinks are replicas");
         return step.withReplica(task);
       }),
+    withDestination: (signal, task) =>
+      opener.use((step) => {
+        assertInvariant(step.withDestination !== undefined, "the sink takes no cut-over");
+        return step.withDestination(signal, task);
+      }),
     close: () => opener.close().finally(() => opener.last?.retire?.()),
   };
 }
@@ -106,6 +111,11 @@ export function openSource(
       opener.use((source) => {
         assertInvariant(source.withOriginal !== undefined, "only sources of changes are originals");
         return source.withOriginal(signal, task);
+      }),
+    withOrigin: (signal, task) =>
+      opener.use((source) => {
+        assertInvariant(source.withOrigin !== undefined, "only sources of changes are origins");
+        return source.withOrigin(signal, task);
       }),
   };
 }

@@ -61,6 +61,14 @@ export const STEPS: Layers = {
         purpose: "Comparing the tables of a source with their copies",
         folders: [],
       },
+      "database/cutover": {
+        purpose: "Moving an application to the copy of its database",
+        folders: ["database/cutover/plan"],
+      },
+      "database/cutover/plan": {
+        purpose: "What the target of a mirror lacks of the schema of its source",
+        folders: [],
+      },
       "formats/schemas": {
         purpose: "Avro, Protobuf and JSON Schema to JSON text and back",
         folders: [],

@@ -3,6 +3,7 @@ import { join } from "@std/path";
 import { read } from "../../support/jobs.ts";
 import { testMirrors } from "../../support/postgres/mirror.ts";
 import { until } from "../../support/until.ts";
+import { SHORT_CASES } from "../cutover/cases.ts";
 import { type Cases, runCases, T, waitForEndOfRead } from "./cases.ts";
 import { FILTER_CASES } from "./filter_cases.ts";
 import { testStoredTransactions, TRANSACTION_CASES } from "./transaction_cases.ts";
@@ -103,7 +104,7 @@ testMirrors(
   "rows that the source has lost, and whole transactions",
   "installed",
   async (t, mirrors) => {
-    await runCases(t, mirrors, { ...CASES, ...TRANSACTION_CASES, ...FILTER_CASES });
+    await runCases(t, mirrors, { ...CASES, ...SHORT_CASES, ...TRANSACTION_CASES, ...FILTER_CASES });
     await t.step(
       "stored transactions stay whole after a restart",
       () => testStoredTransactions(mirrors),

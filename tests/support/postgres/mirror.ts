@@ -21,15 +21,20 @@ export function testMirrors(
   body: (t: Deno.TestContext, mirrors: TestMirrors) => Promise<void>,
 ): void {
   const title = `${name} (PostgreSQL ${version})`;
-  Deno.test(title, async (t) => {
-    if (version === "18") await needs("postgres-18");
-    const programs = version === "18" ? toolPath("postgres-18/bin") : "";
-    await using server = await TestPostgres.start("server", { settings: SETTINGS, programs });
-    await withTempDir(async (folder) => {
-      const mirrors = new TestMirrors(server, folder);
-      await mirrors.startNode();
-      await body(t, mirrors).finally(() => mirrors.node.crash());
-    });
+  Deno.test(title, (t) => withMirrors(version, (mirrors) => body(t, mirrors)));
+}
+
+export async function withMirrors(
+  version: "installed" | "18",
+  body: (mirrors: TestMirrors) => Promise<void>,
+): Promise<void> {
+  if (version === "18") await needs("postgres-18");
+  const programs = version === "18" ? toolPath("postgres-18/bin") : "";
+  await using server = await TestPostgres.start("server", { settings: SETTINGS, programs });
+  await withTempDir(async (folder) => {
+    const mirrors = new TestMirrors(server, folder);
+    await mirrors.startNode();
+    await body(mirrors).finally(() => mirrors.node.crash());
   });
 }
 

@@ -27,13 +27,13 @@ export function addMirrorAdmin(
 }
 
 /** Waits until this node has the current version of the pipeline. */
-async function mirrorsOf({ plane, mirrors }: HandlerContext, call: Call): Promise<Mirrors> {
+export async function mirrorsOf({ plane, mirrors }: HandlerContext, call: Call): Promise<Mirrors> {
   await plane.read(() => undefined, call.readOptions());
   if (mirrors !== undefined) return mirrors;
   throw new ConveyorError("unimplemented", "this node runs no built-in steps");
 }
 
-function toVerifiedTable(verdict: TableVerdict): VerifiedTable {
+export function toVerifiedTable(verdict: TableVerdict): VerifiedTable {
   const { table, stageId, rows, differing, repaired, unsettled, problem } = verdict;
   return {
     ...{ table, stage_id: stageId, rows, differing, repaired, unsettled, problem },

@@ -167,7 +167,7 @@ function addQueries(
  * Returns the version of the stored pipeline. If it is already as requested, nothing is written to the
  * log: some clients repeat the same request several times per second.
  */
-async function storePipeline(
+export async function storePipeline(
   { plane }: HandlerContext,
   command: StoreCommand,
   call: Call,

@@ -31,6 +31,9 @@ export const COMMANDS = {
     readonly table?: string | undefined;
     readonly repair?: boolean | undefined;
   }) => command("verify", id, ...(table ? [table] : []), ...(repair ? ["--repair"] : [])),
+  planCutover: ({ id }: Pipeline) => command("cutover", id, "--plan"),
+  prepareCutover: ({ id }: Pipeline) => command("cutover", id, "--prepare"),
+  finishCutover: ({ id }: Pipeline) => command("cutover", id),
   deletePipeline: ({ id, force }: Pipeline & { readonly force?: boolean | undefined }) =>
     command("delete", "pipeline", id, ...(force ? ["--force"] : [])),
   tapPipeline: ({ id, stage_id, where }: Stage & { readonly where?: string | undefined }) =>

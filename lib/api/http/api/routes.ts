@@ -12,7 +12,7 @@ import { next, page, unreachable } from "./schemas/common.ts";
 import * as letters from "./schemas/dead_letters.ts";
 import { history } from "./schemas/history.ts";
 import * as manifests from "./schemas/manifests.ts";
-import { verification } from "./schemas/mirrors.ts";
+import { cutover, verification } from "./schemas/mirrors.ts";
 import * as pipelines from "./schemas/pipelines.ts";
 import * as services from "./schemas/services.ts";
 import { PERMISSIONS } from "../../table/mod.ts";
@@ -117,6 +117,27 @@ export const ROUTES = {
     }),
     output: verification,
     command: COMMANDS.verifyPipeline,
+  },
+  "POST /api/pipelines/{id}/cutover/plan": {
+    summary: "List what the target of a mirror lacks of the source's schema",
+    roles: admin.PlanCutover.roles,
+    input: pipelineId,
+    output: cutover,
+    command: COMMANDS.planCutover,
+  },
+  "POST /api/pipelines/{id}/cutover/prepare": {
+    summary: "Add the slow parts of the schema while changes flow",
+    roles: admin.PrepareCutover.roles,
+    input: pipelineId,
+    output: cutover,
+    command: COMMANDS.prepareCutover,
+  },
+  "POST /api/pipelines/{id}/cutover": {
+    summary: "Verify a mirror, complete its schema, set its sequences, and disable it",
+    roles: admin.FinishCutover.roles,
+    input: pipelineId,
+    output: cutover,
+    command: COMMANDS.finishCutover,
   },
   "GET /api/pipelines/{id}/tap": {
     summary: "Watch a sample of the records that pass the stages",

@@ -19,6 +19,14 @@ import type {
   CreatePipelineResponse__Output as _conveyor_etl_router_CreatePipelineResponse__Output,
 } from "../../conveyor_etl/router/CreatePipelineResponse.ts";
 import type {
+  CutoverEvent as _conveyor_etl_router_CutoverEvent,
+  CutoverEvent__Output as _conveyor_etl_router_CutoverEvent__Output,
+} from "../../conveyor_etl/router/CutoverEvent.ts";
+import type {
+  CutoverRequest as _conveyor_etl_router_CutoverRequest,
+  CutoverRequest__Output as _conveyor_etl_router_CutoverRequest__Output,
+} from "../../conveyor_etl/router/CutoverRequest.ts";
+import type {
   DeletePipelineRequest as _conveyor_etl_router_DeletePipelineRequest,
   DeletePipelineRequest__Output as _conveyor_etl_router_DeletePipelineRequest__Output,
 } from "../../conveyor_etl/router/DeletePipelineRequest.ts";
@@ -587,6 +595,33 @@ export interface RouterAdminClient extends grpc.Client {
   ): grpc.ClientUnaryCall;
 
   /**
+   * Verifies a mirror whose source is no longer written to, applies the rest of the plan, and disables
+   * the pipeline. It can be repeated.
+   */
+  FinishCutover(
+    argument: _conveyor_etl_router_CutoverRequest,
+    metadata: grpc.Metadata,
+    options?: grpc.CallOptions,
+  ): grpc.ClientReadableStream<_conveyor_etl_router_CutoverEvent__Output>;
+  FinishCutover(
+    argument: _conveyor_etl_router_CutoverRequest,
+    options?: grpc.CallOptions,
+  ): grpc.ClientReadableStream<_conveyor_etl_router_CutoverEvent__Output>;
+  /**
+   * Verifies a mirror whose source is no longer written to, applies the rest of the plan, and disables
+   * the pipeline. It can be repeated.
+   */
+  finishCutover(
+    argument: _conveyor_etl_router_CutoverRequest,
+    metadata: grpc.Metadata,
+    options?: grpc.CallOptions,
+  ): grpc.ClientReadableStream<_conveyor_etl_router_CutoverEvent__Output>;
+  finishCutover(
+    argument: _conveyor_etl_router_CutoverRequest,
+    options?: grpc.CallOptions,
+  ): grpc.ClientReadableStream<_conveyor_etl_router_CutoverEvent__Output>;
+
+  /**
    * Returns the status of the cluster from the view of the called node.
    */
   GetClusterStatus(
@@ -1051,6 +1086,56 @@ export interface RouterAdminClient extends grpc.Client {
     argument: _conveyor_etl_router_PausePipelineRequest,
     callback: grpc.requestCallback<_conveyor_etl_router_PausePipelineResponse__Output>,
   ): grpc.ClientUnaryCall;
+
+  /**
+   * Returns what the target of a mirror lacks of the schema of its source. It changes nothing.
+   */
+  PlanCutover(
+    argument: _conveyor_etl_router_CutoverRequest,
+    metadata: grpc.Metadata,
+    options?: grpc.CallOptions,
+  ): grpc.ClientReadableStream<_conveyor_etl_router_CutoverEvent__Output>;
+  PlanCutover(
+    argument: _conveyor_etl_router_CutoverRequest,
+    options?: grpc.CallOptions,
+  ): grpc.ClientReadableStream<_conveyor_etl_router_CutoverEvent__Output>;
+  /**
+   * Returns what the target of a mirror lacks of the schema of its source. It changes nothing.
+   */
+  planCutover(
+    argument: _conveyor_etl_router_CutoverRequest,
+    metadata: grpc.Metadata,
+    options?: grpc.CallOptions,
+  ): grpc.ClientReadableStream<_conveyor_etl_router_CutoverEvent__Output>;
+  planCutover(
+    argument: _conveyor_etl_router_CutoverRequest,
+    options?: grpc.CallOptions,
+  ): grpc.ClientReadableStream<_conveyor_etl_router_CutoverEvent__Output>;
+
+  /**
+   * Adds those parts of the plan that are safe while changes flow. It can be repeated.
+   */
+  PrepareCutover(
+    argument: _conveyor_etl_router_CutoverRequest,
+    metadata: grpc.Metadata,
+    options?: grpc.CallOptions,
+  ): grpc.ClientReadableStream<_conveyor_etl_router_CutoverEvent__Output>;
+  PrepareCutover(
+    argument: _conveyor_etl_router_CutoverRequest,
+    options?: grpc.CallOptions,
+  ): grpc.ClientReadableStream<_conveyor_etl_router_CutoverEvent__Output>;
+  /**
+   * Adds those parts of the plan that are safe while changes flow. It can be repeated.
+   */
+  prepareCutover(
+    argument: _conveyor_etl_router_CutoverRequest,
+    metadata: grpc.Metadata,
+    options?: grpc.CallOptions,
+  ): grpc.ClientReadableStream<_conveyor_etl_router_CutoverEvent__Output>;
+  prepareCutover(
+    argument: _conveyor_etl_router_CutoverRequest,
+    options?: grpc.CallOptions,
+  ): grpc.ClientReadableStream<_conveyor_etl_router_CutoverEvent__Output>;
 
   /**
    * Removes a node after it has handed its records over. Its id is never used again.
@@ -1563,6 +1648,15 @@ export interface RouterAdminHandlers extends grpc.UntypedServiceImplementation {
   >;
 
   /**
+   * Verifies a mirror whose source is no longer written to, applies the rest of the plan, and disables
+   * the pipeline. It can be repeated.
+   */
+  FinishCutover: grpc.handleServerStreamingCall<
+    _conveyor_etl_router_CutoverRequest__Output,
+    _conveyor_etl_router_CutoverEvent
+  >;
+
+  /**
    * Returns the status of the cluster from the view of the called node.
    */
   GetClusterStatus: grpc.handleUnaryCall<
@@ -1638,6 +1732,22 @@ export interface RouterAdminHandlers extends grpc.UntypedServiceImplementation {
   PausePipeline: grpc.handleUnaryCall<
     _conveyor_etl_router_PausePipelineRequest__Output,
     _conveyor_etl_router_PausePipelineResponse
+  >;
+
+  /**
+   * Returns what the target of a mirror lacks of the schema of its source. It changes nothing.
+   */
+  PlanCutover: grpc.handleServerStreamingCall<
+    _conveyor_etl_router_CutoverRequest__Output,
+    _conveyor_etl_router_CutoverEvent
+  >;
+
+  /**
+   * Adds those parts of the plan that are safe while changes flow. It can be repeated.
+   */
+  PrepareCutover: grpc.handleServerStreamingCall<
+    _conveyor_etl_router_CutoverRequest__Output,
+    _conveyor_etl_router_CutoverEvent
   >;
 
   /**
@@ -1769,6 +1879,12 @@ export interface RouterAdminDefinition extends grpc.ServiceDefinition {
     _conveyor_etl_router_EnablePipelineRequest__Output,
     _conveyor_etl_router_EnablePipelineResponse__Output
   >;
+  FinishCutover: MethodDefinition<
+    _conveyor_etl_router_CutoverRequest,
+    _conveyor_etl_router_CutoverEvent,
+    _conveyor_etl_router_CutoverRequest__Output,
+    _conveyor_etl_router_CutoverEvent__Output
+  >;
   GetClusterStatus: MethodDefinition<
     _conveyor_etl_router_GetClusterStatusRequest,
     _conveyor_etl_router_GetClusterStatusResponse,
@@ -1828,6 +1944,18 @@ export interface RouterAdminDefinition extends grpc.ServiceDefinition {
     _conveyor_etl_router_PausePipelineResponse,
     _conveyor_etl_router_PausePipelineRequest__Output,
     _conveyor_etl_router_PausePipelineResponse__Output
+  >;
+  PlanCutover: MethodDefinition<
+    _conveyor_etl_router_CutoverRequest,
+    _conveyor_etl_router_CutoverEvent,
+    _conveyor_etl_router_CutoverRequest__Output,
+    _conveyor_etl_router_CutoverEvent__Output
+  >;
+  PrepareCutover: MethodDefinition<
+    _conveyor_etl_router_CutoverRequest,
+    _conveyor_etl_router_CutoverEvent,
+    _conveyor_etl_router_CutoverRequest__Output,
+    _conveyor_etl_router_CutoverEvent__Output
   >;
   RemoveNode: MethodDefinition<
     _conveyor_etl_router_RemoveNodeRequest,

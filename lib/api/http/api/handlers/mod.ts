@@ -1,6 +1,7 @@
 /** One file per entity. A missing handler does not compile. */
 import type { ApiContext, Handlers } from "../handler.ts";
 import { CLUSTER_HANDLERS } from "./cluster.ts";
+import { CUTOVER_HANDLERS } from "./cutover.ts";
 import { DEAD_LETTER_HANDLERS } from "./dead_letters.ts";
 import { HISTORY_HANDLERS } from "./history.ts";
 import { MANIFEST_HANDLERS } from "./manifests.ts";
@@ -22,6 +23,7 @@ export const HANDLERS: Handlers = {
   ...HISTORY_HANDLERS,
   ...MANIFEST_HANDLERS,
   ...TRIAL_HANDLERS,
+  ...CUTOVER_HANDLERS,
   ...DEAD_LETTER_HANDLERS,
   ...SERVICE_HANDLERS,
   ...OFFSET_HANDLERS,

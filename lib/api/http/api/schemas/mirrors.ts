@@ -17,3 +17,18 @@ export const verification = z.object({
     ignored_columns: z.array(z.string()).describe("Columns that transforms change"),
   })),
 });
+
+export const cutover = z.object({
+  ok: z.boolean().describe("There is no problem; after the last step, the application can start"),
+  problems: z.array(z.string()).describe("Why it has stopped, each with its remedy"),
+  steps: z.array(z.object({
+    phase: z.string().describe("`prepare`, then `final`, then `counter`"),
+    subject: z.string(),
+    statements: z.array(z.string()),
+  })).describe("What the target still lacks"),
+  left_out: z.array(z.string()).describe("What the source has and the target does not get"),
+  differences: z.array(z.string()).describe("What behaves differently in the target"),
+  sql: z.string().describe("All of the above as a script"),
+  tables: verification.shape.tables.describe("As the last step has compared them"),
+  advice: z.string().describe("After the last step: how to free the source"),
+});

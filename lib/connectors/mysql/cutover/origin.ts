@@ -1,0 +1,138 @@
+/** A database of MySQL or MariaDB that an application leaves. */
+import type { Sequence, SourceSchema } from "../../../steps/database/cutover/plan/schema.ts";
+import type { Origin, SourceTable } from "../../../steps/database/cutover/ports.ts";
+import type { Client, Database } from "../database.ts";
+import { DENIED, errorNumber } from "../errors.ts";
+import { quoteName, quoteText } from "../quote.ts";
+import { type DescribedTable, describeTable } from "./table.ts";
+
+/** With other modes, `show create table` has other quotes, or leaves things out. */
+const SETTINGS = "set sql_mode = '', sql_quote_show_create = 1";
+const OWN_TABLES = /^conveyor_(tables|requests|progress)$/;
+const WRITERS = `select trx_mysql_thread_id, db from information_schema.innodb_trx
+  join information_schema.processlist on id = trx_mysql_thread_id where trx_rows_modified > 0`;
+
+/** It changes the settings of its connections, so `database` must be its own. */
+export class MysqlOrigin implements Origin {
+  constructor(
+    private readonly database: Database,
+    private readonly nullsZeroDates: boolean,
+    private readonly signal: AbortSignal,
+  ) {}
+
+  read(tables: readonly SourceTable[]): Promise<SourceSchema> {
+    return this.database.use({ signal: this.signal }, async (client) => {
+      await client.execute(SETTINGS);
+      const schemas = [...new Set(tables.map(({ schema }) => quoteText(schema)))].join(", ") ||
+        "null";
+      const fold = (name: string) => client.server.ignoresCase ? name.toLowerCase() : name;
+      const keyOf = (schema: string, name: string) => JSON.stringify([fold(schema), fold(name)]);
+      const ids = new Map(tables.map((it) => [keyOf(it.schema, it.name), it.sqlName]));
+      const collations = Map.groupBy(
+        await client.rows(`select table_schema, table_name, column_name, collation_name
+          from information_schema.columns where table_schema in (${schemas}) and collation_name is not null`),
+        ([schema, name]) => keyOf(schema ?? "", name ?? ""),
+      );
+      const described: DescribedTable[] = [];
+      for (const table of tables) {
+        const [[, statement] = []] = await client.rows(
+          `show create table ${quoteName(table.schema)}.${quoteName(table.name)}`,
+        );
+        const own = collations.get(keyOf(table.schema, table.name)) ?? [];
+        described.push(describeTable(table, String(statement), {
+          nullsZeroDates: this.nullsZeroDates,
+          idOf: (schema, name) => ids.get(keyOf(schema, name)) ?? `${schema}.${name}`,
+          collations: new Map(
+            own.map(([, , column, collation]) => [column ?? "", collation ?? ""]),
+          ),
+        }));
+      }
+      const others = await readOthers(
+        client,
+        schemas,
+        (schema, name) => ids.has(keyOf(schema, name)),
+      );
+      return {
+        tables: described.map(({ table }) => table),
+        sequences: [...described.flatMap(({ sequences }) => sequences), ...others.sequences],
+        objects: [],
+        collation: undefined,
+        hasLocalNames: true,
+        // A session can turn them off, and a collation can make `a` the parent of `A`.
+        hasExactForeignKeys: false,
+        leftOut: [...described.flatMap(({ leftOut }) => leftOut), ...others.leftOut],
+        differences: described.flatMap(({ differences }) => differences),
+      };
+    });
+  }
+
+  /** Only with the privilege `process`, and only sessions that use the database of a table. */
+  writers(tables: readonly SourceTable[]): Promise<readonly string[]> {
+    return this.database.use({ signal: this.signal }, async ({ rows }) => {
+      const open = await rows(WRITERS).catch((error: unknown) => {
+        if (DENIED.includes(errorNumber(error))) return [];
+        throw error;
+      });
+      return open.filter(([, database]) => tables.some(({ schema }) => schema === database))
+        .map(([id, database]) =>
+          `connection ${id} has uncommitted changes in database ${database}`
+        );
+    });
+  }
+}
+
+/** `schemas`: a list for `in`. */
+async function readOthers(
+  client: Client,
+  schemas: string,
+  isMirrored: (schema: string, name: string) => boolean,
+): Promise<{ readonly sequences: readonly Sequence[]; readonly leftOut: readonly string[] }> {
+  const sequences: Sequence[] = [];
+  const leftOut: string[] = [];
+  for (const view of ["table", "trigger", "routine", "event"]) {
+    const kind = view === "table" || view === "routine" ? `${view}_type` : `'${view}'`;
+    const rows = await client.rows(`select ${kind}, ${view}_schema, ${view}_name
+      from information_schema.${view}s where ${view}_schema in (${schemas}) order by 1, 2, 3`);
+    for (const [type = "", schema = "", name = ""] of rows.map((row) => row.map(String))) {
+      if (type === "SEQUENCE") sequences.push(await readSequence(client, schema, name));
+      else if (view !== "table" || type === "VIEW") {
+        leftOut.push(`${type.toLowerCase()} ${schema}.${name}`);
+      } else if (!isMirrored(schema, name) && !OWN_TABLES.test(name)) {
+        leftOut.push(`table ${schema}.${name}: the pipeline does not mirror it`);
+      }
+    }
+  }
+  const grants = (await client.rows("show grants")).join("\n");
+  const hidden = Object.entries({ triggers: "TRIGGER", routines: "EXECUTE", events: "EVENT" })
+    .filter(([, privilege]) =>
+      !new RegExp(`^GRANT [A-Z_, ]*(ALL PRIVILEGES|${privilege})\\b`, "m").test(grants)
+    );
+  for (const [kind, privilege] of hidden) {
+    leftOut.push(
+      `any ${kind}: the user sees their names only with the privilege ${privilege.toLowerCase()}`,
+    );
+  }
+  return { sequences, leftOut: [...leftOut, "comments, users and privileges"] };
+}
+
+/** Of MariaDB. The values in its cache are skipped. */
+async function readSequence({ rows }: Client, schema: string, name: string): Promise<Sequence> {
+  const [row = []] = await rows(
+    `select next_not_cached_value, minimum_value, maximum_value, start_value,
+    increment, cycle_option from ${quoteName(schema)}.${quoteName(name)}`,
+  );
+  const [next = 1n, min = 1n, max = 1n, start, step, cycles] = row.map((it) => BigInt(String(it)));
+  const increment = step || 1n;
+  const value = next > max ? max : next < min ? min : next;
+  return {
+    id: `${schema}.${name}`,
+    schema,
+    name,
+    options: `increment ${increment} minvalue ${min} maxvalue ${max} start ${start}${
+      cycles ? " cycle" : ""
+    }`,
+    increment,
+    cycles: cycles === 1n,
+    counter: { value, isUsed: value !== next },
+  };
+}

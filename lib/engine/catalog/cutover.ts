@@ -1,0 +1,204 @@
+/** Connects a cut-over to the source and the sink of its pipeline. */
+import { ConveyorError } from "../../base/mod.ts";
+import type { Stage } from "../../model/pipeline/mod.ts";
+import {
+  cutOver,
+  CutoverRefused,
+  fromStageConfig,
+  type Mapping,
+  type MirroredTable,
+  type Move,
+  type MovingPipeline,
+  type Plan,
+  prepare,
+  readPlan,
+  type SinkKind,
+  type SourceKind,
+  writtenOptions,
+} from "../../steps/mod.ts";
+import { replicasOf, sourceOfChanges } from "./mirror_copies.ts";
+import type { Mirrors, OpenMirror, TableVerdict } from "./mirrors.ts";
+import { openSource, openStep } from "./open_step.ts";
+import { findStep } from "./steps.ts";
+
+export type CutoverAction = "plan" | "prepare" | "finish";
+
+export type CutoverRequest = {
+  readonly action: CutoverAction;
+  readonly pipelineId: string;
+  readonly pipeline: Omit<MovingPipeline, "verify">;
+  readonly report: (progress: string) => void;
+  readonly signal: AbortSignal;
+};
+
+/** With a problem, the pipeline is as it was. */
+export type CutoverOutcome = Pick<Plan, "steps" | "leftOut" | "differences" | "problems"> & {
+  readonly verdicts: readonly TableVerdict[];
+  /** What is left to do for the source, after `finish`. */
+  readonly advice: string;
+};
+
+const ACTIONS = { plan: readPlan, prepare, finish: cutOver };
+const SHOWN_KEYS = 3;
+
+export async function runCutover(
+  mirrors: Mirrors,
+  request: CutoverRequest,
+): Promise<CutoverOutcome> {
+  const { action, pipelineId, signal } = request;
+  let verdicts: readonly TableVerdict[] = [];
+  return await mirrors.withMirror(pipelineId, signal, async (mirror) => {
+    const verify = async (signal: AbortSignal) => {
+      verdicts = await mirrors.verify(pipelineId, "", false, signal);
+      return verdicts.flatMap((it) => problemsOf(it, mirror));
+    };
+    try {
+      const plan = await withMove(
+        mirror,
+        request,
+        { ...request.pipeline, verify },
+        ACTIONS[action],
+      );
+      return { ...plan, verdicts, advice: action === "finish" ? adviceOf(mirror) : "" };
+    } catch (error) {
+      if (!(error instanceof CutoverRefused)) throw error;
+      return {
+        steps: [],
+        leftOut: [],
+        differences: [],
+        problems: error.problems,
+        verdicts,
+        advice: "",
+      };
+    }
+  });
+}
+
+async function withMove(
+  mirror: OpenMirror,
+  { pipelineId, report, signal }: CutoverRequest,
+  pipeline: MovingPipeline,
+  task: (move: Move) => Promise<Plan>,
+): Promise<Plan> {
+  const { spec, original, contextOf } = mirror;
+  const from = sourceOfChanges(spec) as Stage;
+  const to = targetOf(mirror);
+  const tables = await original.tables();
+  const mappings = await mappingsOf(mirror, tables, to);
+  const source = openSource(
+    findStep("source", from.builtin) as SourceKind,
+    fromStageConfig(from.config),
+    contextOf(from),
+  );
+  const sink = openStep(
+    findStep("sink", to.builtin) as SinkKind,
+    fromStageConfig(to.config),
+    contextOf(to),
+  );
+  const { clock, timers } = contextOf(to);
+  const catchUp = (ids: readonly string[]) =>
+    catchUpWith(mirror, tables.filter((it) => ids.includes(it.sqlName)));
+  const move = { pipelineId, pipeline, tables, mappings, clock, timers, report, signal, catchUp };
+  const run = (origin: Move["origin"], destination: Move["destination"]) =>
+    task({ ...move, origin, destination }).catch((error: unknown) => {
+      // The steps would report it as an error of their database.
+      if (error instanceof CutoverRefused) return error;
+      throw error;
+    });
+  const result = await source
+    .withOrigin?.(signal, (origin) => sink.withDestination(signal, (it) => run(origin, it)))
+    .finally(() => sink.close());
+  if (result instanceof CutoverRefused) throw result;
+  return result as Plan;
+}
+
+function targetOf({ spec }: OpenMirror): Stage {
+  const [target, ...more] = replicasOf(spec).filter(({ builtin }) =>
+    findStep("sink", builtin)?.takesCutover
+  );
+  if (target !== undefined && more.length === 0) return target;
+  throw new ConveyorError(
+    "failed_precondition",
+    `pipeline ${JSON.stringify(spec.id)} has ${
+      target === undefined ? "no" : "more than one"
+    } sink to move to; ` +
+      "a cut-over needs one PostgreSQL sink with deletes",
+  );
+}
+
+async function mappingsOf(
+  { copies, spec, original }: OpenMirror,
+  tables: readonly MirroredTable[],
+  to: Stage,
+): Promise<Mapping[]> {
+  const at = replicasOf(spec).indexOf(to);
+  const mappings: Mapping[] = [];
+  const problems = original.skipped.map(({ problem }) => problem);
+  if (tables.length + problems.length === 0) {
+    problems.push(`the source reads no table; see \`describe pipeline ${spec.id}\``);
+  }
+  const targets = new Set<string>();
+  for (const table of tables) {
+    const copy = (await copies.of(table))[at] ?? "";
+    const obstacle = typeof copy === "string" ? copy : copy.obstacle ??
+      (targets.has(copy.table) ? `other tables write to table ${copy.table} too` : undefined);
+    if (typeof copy === "string" || obstacle !== undefined) {
+      problems.push(
+        `table ${table.sqlName} cannot be compared: ${obstacle}; a cut-over needs one equal copy of each table`,
+      );
+      continue;
+    }
+    targets.add(copy.table);
+    const changed = table.shape.fields.map(({ name }) => name).filter((name) =>
+      !copy.names.has(name)
+    );
+    mappings.push({ source: table.sqlName, target: copy.table, names: copy.names, changed });
+  }
+  if (problems.length > 0) throw new CutoverRefused(problems);
+  return mappings;
+}
+
+/** A disabled pipeline reads nothing; `verify` then tells whether it had all changes. */
+async function catchUpWith(
+  { spec, catchUp }: OpenMirror,
+  tables: readonly MirroredTable[],
+): Promise<void> {
+  if (!spec.enabled) return;
+  for (const table of tables) {
+    if (await catchUp(table)) continue;
+    throw new CutoverRefused([
+      `the mirror of table ${table.sqlName} does not catch up; see \`describe pipeline ${spec.id}\``,
+    ]);
+  }
+}
+
+function problemsOf(verdict: TableVerdict, { spec }: OpenMirror): string[] {
+  const { table, problem, differing, differences, unsettled } = verdict;
+  if (problem === "" && differing + unsettled === 0) return [];
+  if (!spec.enabled) {
+    return [
+      `table ${table} is not equal, and the pipeline is disabled; if the application already uses the target, ` +
+      `the cut-over is done; otherwise run \`enable pipeline ${spec.id}\``,
+    ];
+  }
+  if (problem !== "") return [`table ${table} cannot be compared: ${problem}`];
+  if (differing === 0) {
+    return [`the source is still written to: table ${table} has changed; stop the application`];
+  }
+  const keys = differences.slice(0, SHOWN_KEYS).map(({ key }) => key).join(", ");
+  const rows = keys === ""
+    ? ""
+    : ` in ${differing === 1 ? "the row" : `${differing} rows, such as`} ${keys}`;
+  return [`table ${table} differs${rows}; run \`verify ${spec.id} --repair\``];
+}
+
+function adviceOf({ spec }: OpenMirror): string {
+  const stage = sourceOfChanges(spec) as Stage;
+  const kind = findStep("source", stage.builtin) as SourceKind;
+  const manual = kind.manualCleanUp?.(
+    writtenOptions(kind, fromStageConfig(stage.config)),
+    stage.selector.serviceName,
+  );
+  const remove = `run \`delete pipeline ${spec.id}\``;
+  return manual === undefined ? remove : `${remove}, which frees the source; otherwise ${manual}`;
+}

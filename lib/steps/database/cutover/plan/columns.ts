@@ -1,0 +1,168 @@
+/** Types, lengths, `not null`, generated columns, defaults and `on update` times. */
+import type { Draft, Pair } from "./draft.ts";
+import type { Column } from "./schema.ts";
+import { fitName, isSameSql, qualify, quoteName, quoteText } from "./sql.ts";
+
+/** One statement, so that the table is rewritten at most once. */
+export function planTypes(draft: Draft, pair: Pair): void {
+  const retypes: string[] = [];
+  const required: Column[] = [];
+  for (const column of pair.from.columns) {
+    if (pair.changed.includes(column.name)) {
+      draft.leaveOut(
+        pair,
+        `type, default and not null of column ${column.name}`,
+        "a transform changes it",
+      );
+    }
+    const own = draft.columnOf(pair, column.name);
+    if (own === undefined) continue;
+    if (column.isNotNull && !own.isNotNull) required.push(own);
+    retypes.push(...retypeOf(draft, pair, column, own));
+  }
+  const changes = [
+    ...retypes,
+    ...required.map(({ name }) => `alter ${quoteName(name)} set not null`),
+  ];
+  if (changes.length === 0) return;
+  const isNull = ({ name }: Column) => `${quoteName(name)} is null`;
+  // The sink writes the JSON value null as SQL null while a column allows that.
+  const repairs = required.filter(({ type }) => /^jsonb?$/.test(type?.text ?? ""))
+    .map((it) => `update ${pair.sqlName} set ${quoteName(it.name)} = 'null' where ${isNull(it)}`);
+  const alter = `alter table ${pair.sqlName}\n  ${changes.join(",\n  ")}`;
+  const lock = `lock table ${pair.sqlName}`;
+  draft.add("prepare", pair, retypes.length > 0 ? "types and not null" : "not null", [
+    repairs.length === 0
+      ? alter
+      : `do ${
+        quoteText(`begin ${[lock, ...repairs, alter.replaceAll("\n  ", " ")].join("; ")}; end`)
+      }`,
+    ...retypes.length > 0 ? [`analyze ${pair.sqlName}`] : [],
+  ]);
+}
+
+function retypeOf(draft: Draft, pair: Pair, column: Column, own: Column): string[] {
+  const present = own.type?.text ?? "";
+  const what = `type ${column.type?.text} of column ${column.name}`;
+  const isRight = column.type === undefined || isSameSql(column.type.text, present) ||
+    (column.type.isTranslated === true && present !== "text");
+  const isCollated = column.collation === undefined || own.collation !== undefined;
+  if ((isRight && isCollated) || own.generated !== undefined) return [];
+  if (!own.isCreated) {
+    const wanted = [column.type?.text, column.collation?.text].filter(Boolean).join(" collate ");
+    draft.differences.push(
+      `column ${own.name} of ${pair.label} stays ${present}, since the mirror has not created it; the source has ${wanted}`,
+    );
+    return [];
+  }
+  // The sink stores a composite value as JSON, which no cast converts.
+  const type = isRight || column.type === undefined
+    ? present
+    : present === "jsonb" && column.isComposite
+    ? draft.leaveOut(
+      pair,
+      what,
+      "the column stays jsonb; create the type in the target before the mirror starts",
+    )
+    : draft.render(pair, what, column.type);
+  if (type === undefined) {
+    pair.names.delete(column.name);
+    return [];
+  }
+  const collation = column.collation &&
+    draft.render(pair, `collation of column ${column.name}`, column.collation);
+  if (isRight && collation === undefined) return [];
+  const name = quoteName(own.name);
+  const collate = collation === undefined ? "" : ` collate ${collation}`;
+  // A built-in type gets no cast, which would cut a long string off.
+  const using = isRight || column.type?.needs.length === 0 ? "" : ` using ${name}::text::${type}`;
+  return [`alter ${name} type ${type}${collate}${using}`];
+}
+
+export function planGenerated(draft: Draft, pair: Pair): void {
+  for (const column of pair.from.columns) {
+    const { name, generated } = column;
+    if (generated === undefined || pair.changed.includes(name)) continue;
+    const ownName = pair.names.get(name) ?? name;
+    const own = pair.to.columns.find((it) => it.name === ownName);
+    const what = `expression of column ${name}`;
+    if (own?.generated !== undefined) {
+      pair.names.set(name, ownName);
+      continue;
+    }
+    if (own !== undefined && (!own.isCreated || isInKey(pair, ownName))) {
+      draft.leaveOut(pair, what, "the column is part of the key, or the mirror has not created it");
+      continue;
+    }
+    const type = own !== undefined && (own.type?.text !== "text" || column.type === undefined)
+      ? own.type?.text
+      : column.type && draft.render(pair, what, column.type);
+    const text = type && draft.render(pair, what, generated, (it) => `(${it})::${type}`);
+    if (text === undefined) continue;
+    pair.names.set(name, ownName);
+    const quoted = quoteName(ownName);
+    const drop = own === undefined ? "" : `drop ${quoted}, `;
+    const notNull = column.isNotNull ? " not null" : "";
+    draft.add("prepare", pair, `generated column ${ownName}`, [
+      `alter table ${pair.sqlName} ${drop}add ${quoted} ${type} generated always as (${text}) stored${notNull}`,
+    ], {
+      violations: own &&
+        `select * from ${pair.sqlName} where ${quoted}::text is distinct from (${text})::${type}::text`,
+    });
+  }
+}
+
+function isInKey({ to }: Pair, name: string): boolean {
+  return to.indexes.some(({ constraint, key }) =>
+    constraint === "primary key" && key?.includes(name)
+  );
+}
+
+export function planDefaults(draft: Draft, pair: Pair): void {
+  const changes = pair.from.columns.flatMap((column) => {
+    const own = draft.columnOf(pair, column.name);
+    if (column.default === undefined || own === undefined || own.default !== undefined) return [];
+    const isIdentity = draft.input.target.sequences.some(({ identity, owner }) =>
+      identity !== undefined && owner?.table === pair.to.id && owner.column === own.name
+    );
+    if (isIdentity) return [];
+    // The sequence of a probe would not exist yet.
+    const probe = column.default.text.includes("::regclass")
+      ? undefined
+      : (text: string) => `(${text})::${own.type?.text}`;
+    const text = draft.render(pair, `default of column ${column.name}`, column.default, probe);
+    return text === undefined ? [] : `alter ${quoteName(own.name)} set default ${text}`;
+  });
+  if (changes.length === 0) return;
+  // With a computed default, the sink cannot merge the changes of a batch.
+  draft.add("final", pair, "defaults", [`alter table ${pair.sqlName}\n  ${changes.join(",\n  ")}`]);
+}
+
+/** As in the source, an update that changes nothing, or sets the column itself, keeps its value. */
+export function planUpdateTimes(draft: Draft, pair: Pair): void {
+  const name = fitName(`${pair.to.name}_on_update`);
+  const assignments = pair.from.columns.flatMap(({ name, onUpdate }) => {
+    if (onUpdate === undefined || !draft.hasColumns(pair, `on update of column ${name}`, [name])) {
+      return [];
+    }
+    const own = quoteName(pair.names.get(name) ?? name);
+    return `if new.${own} is not distinct from old.${own} then new.${own} := ${onUpdate}; end if;`;
+  });
+  if (assignments.length === 0 || pair.to.triggers.includes(name)) return;
+  // A trigger runs before the generated columns are computed.
+  const generated = pair.from.columns.filter((it) => it.generated !== undefined)
+    .map((it) => ` - ${quoteText(pair.names.get(it.name) ?? it.name)}`).join("");
+  const hasChanged = generated === ""
+    ? "new *<> old"
+    : `to_jsonb(new)${generated} <> to_jsonb(old)${generated}`;
+  const body = `begin if ${hasChanged} then ${assignments.join(" ")} end if; return new; end`;
+  const routine = `${qualify({ schema: pair.to.schema, name })}()`;
+  draft.add(draft.triggerPhase, pair, "on update times", [
+    `create or replace function ${routine} returns trigger language plpgsql as\n  ${
+      quoteText(body)
+    }`,
+    `create trigger ${
+      quoteName(name)
+    } before update on ${pair.sqlName} for each row execute function ${routine}`,
+  ]);
+}

@@ -1,0 +1,17 @@
+import { testWithMysql } from "../../support/mysql/start.ts";
+import { testMirrors, withMirrors } from "../../support/postgres/mirror.ts";
+import { testFromMysql } from "./from_mysql.ts";
+import { testFromPostgres } from "./from_postgres.ts";
+
+for (const version of ["installed", "18"] as const) {
+  testMirrors(
+    "an application moves from PostgreSQL",
+    version,
+    (_, mirrors) => testFromPostgres(mirrors),
+  );
+}
+
+testWithMysql(
+  "an application moves to PostgreSQL",
+  (_, server) => withMirrors("installed", (mirrors) => testFromMysql(mirrors, server)),
+);
