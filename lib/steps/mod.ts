@@ -29,7 +29,7 @@ export {
 } from "./database/cutover/cutover.ts";
 export type { Mapping, Plan } from "./database/cutover/plan/draft.ts";
 export { sendRequests } from "./database/mirror/requests.ts";
-export { sharesTarget } from "./database/mirror/shared_target.ts";
+export { type OtherSink, sharesTarget } from "./database/mirror/shared_target.ts";
 export { newVerdict, type Verdict, Verification } from "./database/mirror/verify.ts";
 export { whyNotExactlyOnce } from "./database/sql/exactly_once/check.ts";
 export { AllowedFiles, type AllowedFolders } from "./files/allowed_files.ts";

@@ -146,7 +146,9 @@ export type StepContext = {
   /** Removes the values of the step's references. Its errors, notices and logs are redacted anyway. */
   readonly redact?: (text: string) => string;
   /** Of the stage of a transform or sink. */
-  readonly stage?: Pick<Stage, "ordering" | "parallelism"> & Partial<Pick<Stage, "batch">>;
+  readonly stage?:
+    & Pick<Stage, "ordering" | "parallelism">
+    & Partial<Pick<Stage, "batch" | "config">>;
   /** The node is stopping: a sink ends its call after the open write, with the results that it has. */
   readonly isStopping?: () => boolean;
   /** That of the cluster; the newest by default. Positions must be readable by all its nodes. */

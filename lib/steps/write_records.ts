@@ -97,7 +97,7 @@ export async function writeRecords(
     call.markWaiting();
     const address = error instanceof StepUnavailableError ? error.address : undefined;
     const Kind = error instanceof PermanentError ? PermanentError : StepUnavailableError;
-    throw new Kind(error.message, results, address);
+    throw Object.assign(new Kind(error.message, results, address), { cause: error });
   }
 }
 

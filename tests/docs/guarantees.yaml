@@ -319,7 +319,10 @@ docs/mirror.md:
       - file: tests/e2e/mirror/rare_cases_long_test.ts
         name: rows that are gone stay if a transform changes the key
     A table is read again, and another table or pipeline of the cluster has the same target:
-      # Not asserted: a disabled pipeline, and one with a publication.
+      # Not asserted: a disabled pipeline, and one without `create`.
+      - file: tests/e2e/mirror/sink_cases.ts
+        name: a pipeline with a publication shares only the tables that it fills
+        runBy: tests/e2e/mirror/rare_cases_long_test.ts
       - file: tests/e2e/mirror/schema_cases.ts
         name: tables that share a target through a transform keep each other's rows
         runBy: tests/e2e/mirror/cases_long_test.ts

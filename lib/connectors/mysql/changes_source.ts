@@ -10,6 +10,7 @@ import { MysqlOrigin } from "./cutover/origin.ts";
 import { Database } from "./database.ts";
 import { unavailable } from "./errors.ts";
 import { checkOptions, URL_OPTION } from "./options.ts";
+import { ZERO_DATES_OPTION } from "./zero_dates.ts";
 
 const OPTIONS = z.strictObject({
   url: URL_OPTION,
@@ -25,6 +26,7 @@ const OPTIONS = z.strictObject({
     description:
       "Whether an update has the old row as JSON in the metadata `old`, and a delete the whole row",
   }),
+  zeroDates: ZERO_DATES_OPTION,
 });
 
 export const MYSQL_CHANGES = source({
@@ -80,7 +82,9 @@ A changed key is a \`delete\` and an \`insert\`, and so is every update of a tab
       withOrigin: (signal, task) =>
         withDatabase((database) => task(new MysqlOrigin(database, false, signal))),
       withOriginal: (signal, task) =>
-        withDatabase((database) => task(new MysqlOriginal(database, names, options, signal))),
+        withDatabase((database) =>
+          task(new MysqlOriginal(database, names, options, signal, options))
+        ),
     };
   },
 });

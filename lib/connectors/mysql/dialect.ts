@@ -21,7 +21,7 @@ import { alter, collationOf, statementOf } from "./alterations.ts";
 import { Client, Database } from "./database.ts";
 import { CONFLICTS, DENIED, errorNumber, MISFITS, NO_TABLE, READ_ONLY } from "./errors.ts";
 import { tableError, toWriteError, unavailable } from "./errors.ts";
-import { quoteText } from "./quote.ts";
+import { quoteName, quoteTable, quoteText } from "./quote.ts";
 import { MysqlRows } from "./row_reader.ts";
 import { type MysqlColumn, type MysqlTable, NAME_RULES, readTable } from "./table.ts";
 import { columnTypeOf, valuesOf } from "./types.ts";
@@ -50,6 +50,10 @@ export const MYSQL: Dialect<MysqlColumn> = {
   toTableError: tableError,
   isConflict: (error) => CONFLICTS.includes(errorNumber(error)),
   isMisfit: (error) => error instanceof Misfit || MISFITS.includes(errorNumber(error)),
+  remedyFor: ({ table, column, run }) =>
+    /^(decimal|float|double|date|time|datetime|timestamp)$/.test(column.family)
+      ? run(`alter table ${quoteTable(table)} modify ${quoteName(column.name)} longtext`)
+      : undefined,
   costOfTable: "costs statements of its own per batch",
   progress: {
     textType: "longtext",

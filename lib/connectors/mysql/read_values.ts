@@ -2,22 +2,29 @@
 import { isJson, quoteString } from "../../model/record/mod.ts";
 import { floatText, nearestFloat } from "../../model/values/mod.ts";
 import type { DatabaseTraits, ToJson } from "../../steps/database/changes/row_format.ts";
-import type { MysqlType } from "./types.ts";
+import type { Family, MysqlType } from "./types.ts";
+import { ZERO_DATE } from "./zero_dates.ts";
 
 export const ROW_TRAITS: DatabaseTraits = { normalizesJson: true };
 
 /** An expression for the text of a value, with all its digits. Bytes are in hex. */
-export function textOf(column: string, { family }: MysqlType): string {
+export function textOf(column: string, { family, isZeroNull }: MysqlType): string {
   if (family === "bytes") return `lower(hex(${column}))`;
   const value = family === "float" || family === "double"
     ? `${column} + 0e0`
     : family === "bit" || family === "year"
     ? `cast(${column} as unsigned)`
     : column;
-  return `convert(${value} using utf8mb4)`;
+  const text = `convert(${value} using utf8mb4)`;
+  return isZeroNull ? `if(${text} regexp '${ZERO_DATE.source}', null, ${text})` : text;
 }
 
-export function converterOf({ family }: MysqlType): ToJson {
+export function converterOf({ family, isZeroNull }: MysqlType): ToJson {
+  const convert = converterOfFamily(family);
+  return isZeroNull ? (text) => ZERO_DATE.test(text) ? "null" : convert(text) : convert;
+}
+
+function converterOfFamily(family: Family): ToJson {
   switch (family) {
     case "integer":
     case "decimal":

@@ -21,6 +21,7 @@ import { converterOf, textOf } from "./read_values.ts";
 import type { NamedColumn } from "./result_columns.ts";
 import { type MysqlColumn, readTable } from "./table.ts";
 import { matches, toLiteral, toText } from "./write_values.ts";
+import { withZeroDates, type ZeroDates } from "./zero_dates.ts";
 import { MYSQL_LIMITS } from "./limits.ts";
 
 const FOUND_KEYS = 500;
@@ -31,7 +32,11 @@ export class MysqlRows implements RowReader {
   readonly dialect = "mysql";
   readonly #columns = new Map<string, readonly MysqlColumn[]>();
 
-  constructor(private readonly database: Database, private readonly signal: AbortSignal) {}
+  constructor(
+    private readonly database: Database,
+    private readonly signal: AbortSignal,
+    private readonly options: ZeroDates = {},
+  ) {}
 
   async columns(table: string): Promise<ReadonlyMap<string, string>> {
     this.#columns.delete(table);
@@ -143,7 +148,8 @@ export class MysqlRows implements RowReader {
       if (column !== undefined) return column;
       throw new PermanentError(`table ${view.table} has no column "${name}"`);
     };
-    return { key: view.key.map(find), compared: view.columns.map(({ name }) => find(name)) };
+    const compared = view.columns.map(({ name }) => find(name));
+    return { key: view.key.map(find), compared: withZeroDates(compared, view.key, this.options) };
   }
 
   async #columnsOf(table: string): Promise<readonly MysqlColumn[]> {

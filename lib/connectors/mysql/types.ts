@@ -33,6 +33,8 @@ export type MysqlType = {
   readonly size: number | undefined;
   readonly scale: number | undefined;
   readonly labels: readonly string[];
+  /** A date with a zero in it is read as null. */
+  readonly isZeroNull?: boolean;
 };
 
 const INTEGER_BITS = new Map<string, 8 | 16 | 32 | 64>([

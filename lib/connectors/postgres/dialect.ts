@@ -21,6 +21,7 @@ import { WriteError } from "../../steps/write_records.ts";
 import { alter, attempt, statementOf } from "./alterations.ts";
 import { rounds, typesOf, valuesOf } from "./column_types.ts";
 import { isMisfit, sqlState, tableError, toWriteError, unavailable } from "./errors.ts";
+import { remedyFor } from "./remedies.ts";
 import { PostgresRows } from "./row_reader.ts";
 import { planStatements } from "./statements.ts";
 import {
@@ -53,6 +54,7 @@ export const POSTGRES: Dialect<PostgresColumn> = {
   toTableError: tableError,
   isConflict: (error) => ["23503", "23505", "23P01"].includes(sqlState(error) ?? ""),
   isMisfit,
+  remedyFor,
   costOfTable: "costs statements of its own per batch",
   progress: {
     textType: "text",

@@ -7,6 +7,7 @@ import {
   type Copy,
   fromStageConfig,
   type MirroredTable,
+  type OtherSink,
   resolveOptions,
   sharesTarget,
   type StepContext,
@@ -31,6 +32,8 @@ export function isReplica({ stageType, builtin, config }: Stage): boolean {
 
 export class PipelineCopies implements Copies {
   readonly #steps = new Map<string, ReturnType<typeof openStep>>();
+  /** By stage. */
+  readonly #otherSinks = new Map<string, Promise<readonly OtherSink[]>>();
 
   /** `others`: the other pipelines. */
   constructor(
@@ -68,15 +71,41 @@ export class PipelineCopies implements Copies {
       return field === undefined ? [] : [[name, field.name]];
     }));
     const own = { sink: stage, table, target: target.table, normalize: kind.normalizeTable };
-    const sharedWith = Array.from(this.others()).find((other) =>
-      other.stages.some((it) => sharesTarget(own, it, sourceOfChanges(other)))
-    )?.id;
+    const read: Copy["read"] = (task) => step.withReplica((it) => task(it.reader(this.signal)));
+    const others = this.#otherSinks.get(stage.id) ?? this.#findOtherSinks(stage, step);
+    this.#otherSinks.set(stage.id, others);
+    const shares = (await others).map((it) => ({ ...it, shares: sharesTarget(own, it) }));
+    const unknown = shares.find((it) => it.shares === "unknown");
+    // No pipeline has rows in a table that does not exist.
+    const exists = () => read((it) => it.columns(own.target)).then((it) => it.size > 0, () => true);
+    const sharedWith = shares.find((it) => it.shares === true)?.pipelineId ??
+      (unknown && await exists() ? unknown.pipelineId : undefined);
     return {
       ...{ stageId: stage.id, table: target.table, creates: target.creates, names, isDirect },
       sharedWith,
       obstacle: obstacle ?? (sharedWith && `pipeline ${sharedWith} writes to the same table`),
-      read: (task) => step.withReplica((replica) => task(replica.reader(this.signal))),
+      read,
     };
+  }
+
+  /** A mirror with `create` records its tables in the database, if its role may. */
+  async #findOtherSinks(own: Stage, step: ReturnType<typeof openStep>): Promise<OtherSink[]> {
+    const others = Array.from(this.others()).flatMap((spec) =>
+      spec.stages.filter((it) => it.stageType === "sink" && it.builtin === own.builtin)
+        .map((sink) => ({ pipelineId: spec.id, sink, source: sourceOfChanges(spec) }))
+    );
+    const recording = others.filter((it) => it.source && it.sink.config.get("create") === "true");
+    const asked = [...recording, { pipelineId: this.spec.id, sink: own }]
+      .map(({ pipelineId, sink }) => ({ pipelineId, table: sink.config.get("table") ?? "" }));
+    // The sink reports its own errors.
+    const tables = recording.length === 0
+      ? []
+      : await step.withReplica((it) => it.tablesOf(asked, this.signal)).catch(() => []);
+    const hasNotes = tables.some((it) => it.length > 0);
+    return others.map((it) => ({
+      ...it,
+      filled: hasNotes ? tables[recording.indexOf(it)] : undefined,
+    }));
   }
 
   /** Follows the shape from the source to `stage`. A transform that says nothing is taken to keep the names. */

@@ -162,8 +162,16 @@ export class Mirrors implements MirrorAccess {
     requests: readonly ReadRequest[],
     signal: AbortSignal,
   ): Promise<void> {
+    await this.withOriginal(sourceId, signal, (it) => sendRequests(it, requests));
+  }
+
+  async withOriginal<T>(
+    sourceId: string,
+    signal: AbortSignal,
+    task: (original: Original) => Promise<T>,
+  ): Promise<T | undefined> {
     const spec = this.#readBy(sourceId);
-    if (spec) await this.#withOriginal(spec, signal, (it) => sendRequests(it, requests));
+    return spec && await this.#withOriginal(spec, signal, task);
   }
 
   /** `stall` keeps the other tables from waiting as well. */

@@ -5,8 +5,8 @@ import { testMirrors } from "../../support/postgres/mirror.ts";
 import { until } from "../../support/until.ts";
 import { SHORT_CASES } from "../cutover/cases.ts";
 import { type Cases, runCases, T, waitForEndOfRead } from "./cases.ts";
-import { FILTER_CASES } from "./filter_cases.ts";
-import { testStoredTransactions, TRANSACTION_CASES } from "./transaction_cases.ts";
+import { SINK_CASES } from "./sink_cases.ts";
+import { TRANSACTION_CASES } from "./transaction_cases.ts";
 
 const CASES: Cases = {
   async "a dropped table stays in the sink, and is named while the others flow"(m) {
@@ -101,13 +101,8 @@ const CASES: Cases = {
 };
 
 testMirrors(
-  "rows that the source has lost, and whole transactions",
+  "rows that the source has lost, whole transactions and shared tables",
   "installed",
-  async (t, mirrors) => {
-    await runCases(t, mirrors, { ...CASES, ...SHORT_CASES, ...TRANSACTION_CASES, ...FILTER_CASES });
-    await t.step(
-      "stored transactions stay whole after a restart",
-      () => testStoredTransactions(mirrors),
-    );
-  },
+  (t, mirrors) =>
+    runCases(t, mirrors, { ...CASES, ...SHORT_CASES, ...TRANSACTION_CASES, ...SINK_CASES }),
 );

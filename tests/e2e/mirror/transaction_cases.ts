@@ -22,7 +22,9 @@ export const TRANSACTION_CASES: Cases = {
     await using reader = await m.mirrors.connect(`${m.name}_to`);
     await checkTransfers(m, reader.run);
   },
+};
 
+export const RARE_TRANSACTION_CASES: Cases = {
   async "readers of SQLite see whole transactions, also behind a filter and with small batches"(m) {
     const path = join(m.mirrors.folder, `${m.name}.db`);
     await createAccounts(m);

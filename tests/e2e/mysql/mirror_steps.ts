@@ -17,7 +17,7 @@ import { checkLake } from "./lake_steps.ts";
 import { runSeeded } from "./seeded_steps.ts";
 import { createHardRow, hardValues } from "./values.ts";
 
-type Case = readonly [from: Side, to: Side, body: (m: MysqlMirror) => Promise<void>];
+export type Case = readonly [from: Side, to: Side, body: (m: MysqlMirror) => Promise<void>];
 
 const T =
   "create table t (id int primary key, v text); insert into t values (1, 'a'), (2, 'b'), (3, 'c')";
@@ -323,8 +323,13 @@ const CASES: Record<string, Case> = {
   }],
 };
 
-/** The cases mostly wait, so several run at once. CASE=TEXT selects some. */
-export async function testMirrors(t: Deno.TestContext, server: TestMysql): Promise<void> {
+/** The cases mostly wait, so several run at once. CASE=TEXT selects some; `only` replaces all. */
+export async function testMirrors(
+  t: Deno.TestContext,
+  server: TestMysql,
+  only?: Record<string, Case>,
+): Promise<void> {
+  const cases = only ?? CASES;
   const isChosen = (name: string) => new RegExp(Deno.env.get("CASE") ?? "").test(name);
   await using postgres = await TestPostgres.start("server", {
     settings: ["wal_level = logical", "timezone = UTC"],
@@ -334,14 +339,14 @@ export async function testMirrors(t: Deno.TestContext, server: TestMysql): Promi
     await mirrors.startNode();
     try {
       await forEachAtOnce(
-        Object.entries(CASES).filter(([name]) => isChosen(name)),
+        Object.entries(cases).filter(([name]) => isChosen(name)),
         6,
         async ([name, [from, to, body]]) => {
           const fn = async () => {
             await using m = await MysqlMirror.create(
               mirrors,
               server,
-              `m${Object.keys(CASES).indexOf(name)}`,
+              `m${Object.keys(cases).indexOf(name)}`,
               from,
               to,
             );
@@ -356,6 +361,7 @@ export async function testMirrors(t: Deno.TestContext, server: TestMysql): Promi
           });
         },
       );
+      if (only !== undefined) return;
       if (isChosen("seeded")) {
         await t.step("seeded changes and migrations", () => runSeeded(mirrors, server));
       }

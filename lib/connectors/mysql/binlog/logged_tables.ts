@@ -13,6 +13,7 @@ import { partsOf } from "../quote.ts";
 import { converterOf, ROW_TRAITS } from "../read_values.ts";
 import type { NamedColumn } from "../result_columns.ts";
 import { toField } from "../types.ts";
+import { withZeroDates, type ZeroDates } from "../zero_dates.ts";
 import {
   type Catalog,
   foldName,
@@ -40,7 +41,7 @@ export class LoggedTables extends MirroredTables<Table, Catalog> {
   #charsets: ReadonlyMap<number, Charset> | undefined;
 
   constructor(
-    private readonly options: ReaderOptions,
+    private readonly options: ReaderOptions & ZeroDates,
     private readonly database: Database,
     run: Run,
     private readonly aliases: () => Aliases,
@@ -112,13 +113,15 @@ export class LoggedTables extends MirroredTables<Table, Catalog> {
       return column !== undefined && (now[i] ?? 0) > (now[i - 1] ?? -1) && fitsIn(it, column);
     });
     const outdated = this.isRefilled(table) ? this.describe(table, true) : undefined;
-    const own = formatOf(shown, isKeyCurrent ? table.key : loggedKey, outdated);
+    const key = isKeyCurrent ? table.key : loggedKey;
+    const read = withZeroDates(shown, key, this.options);
+    const own = formatOf(read, key, outdated);
     const format = fits
       ? new RowFormat(
         shown,
         own.key,
         (await this.formatOf(table)).shape,
-        shown.map(converterOf),
+        read.map(converterOf),
         ROW_TRAITS,
       )
       : own;
@@ -138,7 +141,8 @@ export class LoggedTables extends MirroredTables<Table, Catalog> {
   }
 
   protected loadFormat(table: Table, described: SourceTable): Promise<RowFormat> {
-    return Promise.resolve(formatOf(table.columns, table.key, described));
+    const columns = withZeroDates(table.columns, table.key, this.options);
+    return Promise.resolve(formatOf(columns, table.key, described));
   }
 }
 

@@ -6,6 +6,7 @@ import type { Client, Database } from "../database.ts";
 import { DENIED, errorNumber, messageOf, NO_TABLE, READ_ONLY } from "../errors.ts";
 import { quoteName, quoteText } from "../quote.ts";
 import { MysqlRows } from "../row_reader.ts";
+import type { ZeroDates } from "../zero_dates.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import { readCatalog, type Table } from "./catalog.ts";
 import { type Names, REQUESTS_TABLE } from "./names.ts";
@@ -23,8 +24,9 @@ export class MysqlOriginal implements Original {
     private readonly names: Names,
     private readonly selection: Selection,
     private readonly signal: AbortSignal,
+    options: ZeroDates,
   ) {
-    this.reader = new MysqlRows(database, signal);
+    this.reader = new MysqlRows(database, signal, options);
   }
 
   async tables(): Promise<readonly MirroredTable[]> {

@@ -142,8 +142,9 @@ export class Outbox<P extends LogPosition = LogPosition> {
     const [{ status, pipelineId }, table] = [this.run.context, change.metadata.get("table")];
     status.setWarning(
       `large ${table}`,
-      `a row of table ${table} exceeds ${STEP_LIMITS.sourceRecordBytes} bytes and is a dead letter; ` +
-        `shorten it or leave its column out, then run \`verify ${pipelineId} --repair\``,
+      `a row of table ${table} exceeds ${STEP_LIMITS.sourceRecordBytes} bytes as JSON, where binary ` +
+        `values take twice their size, and is a dead letter; shorten it or leave its column out, ` +
+        `then run \`verify ${pipelineId} --repair\``,
     );
   }
 

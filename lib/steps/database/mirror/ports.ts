@@ -49,7 +49,12 @@ export interface Replica {
   /** The table for changes with this metadata; undefined if that depends on more. */
   locate(metadata: ReadonlyMap<string, string>): string | undefined;
   reader(signal: AbortSignal): RowReader;
+  /** For each sink of a mirror, the tables that it has filled in this database, by `conveyor_tables`. */
+  tablesOf(sinks: readonly MirrorSink[], signal: AbortSignal): Promise<readonly string[][]>;
 }
+
+/** `table`: the option, as it is written. */
+export type MirrorSink = { readonly pipelineId: string; readonly table: string };
 
 /** A table of a source of changes. */
 export type MirroredTable = {
@@ -118,4 +123,10 @@ export interface MirrorAccess {
   /** Whether the record is a change that later ones may have passed. */
   isReplayed(record: StepRecord): boolean;
   request(sourceId: string, requests: readonly ReadRequest[], signal: AbortSignal): Promise<void>;
+  /** Undefined unless it is a source of changes. */
+  withOriginal<T>(
+    sourceId: string,
+    signal: AbortSignal,
+    task: (original: Original) => Promise<T>,
+  ): Promise<T | undefined>;
 }

@@ -1,4 +1,4 @@
-/** Whether the sink of another pipeline writes to the table of a copy. */
+/** Which other pipeline writes to the table of a copy. */
 import type { Stage } from "../../../model/pipeline/mod.ts";
 import { itemsOf } from "../../../model/record/mod.ts";
 import type { MirroredTable } from "./ports.ts";
@@ -13,21 +13,35 @@ type Own = {
   readonly normalize: ((name: string) => string) | undefined;
 };
 
+/** A sink of the same kind in another pipeline. */
+export type OtherSink = {
+  readonly pipelineId: string;
+  readonly sink: Stage;
+  /** The source of changes in its pipeline. */
+  readonly source: Stage | undefined;
+  /** The tables that it has filled in our database; undefined if the database does not record them. */
+  readonly filled: readonly string[] | undefined;
+};
+
 const PART_OF_NAME = /\$\{\s*record\.metadata\.(table|schema)\s*\}/g;
 
-/** `source`: the source of changes in the pipeline of `other`. */
-export function sharesTarget(own: Own, other: Stage, source: Stage | undefined): boolean {
+/** `unknown`: neither the database nor its options say which tables it writes. */
+export function sharesTarget(own: Own, other: OtherSink): boolean | "unknown" {
   const { sink, table, target, normalize = withoutDefaultSchema } = own;
-  const isSameDatabase = other.stageType === "sink" && other.builtin === sink.builtin &&
-    ["url", "path"].every((it) => other.config.get(it) === sink.config.get(it));
-  if (!isSameDatabase) return false;
-  const [ownTemplate = "", template = ""] = [sink, other].map((it) => it.config.get("table"));
+  const ownTemplate = sink.config.get("table") ?? "";
+  const template = other.sink.config.get("table") ?? "";
   const wanted = normalize(render(ownTemplate, table) ?? target);
-  return namesOf(source, table).some((it) => {
-    const rendered = render(template, it);
+  if (other.filled?.some((it) => [wanted, normalize(target)].includes(normalize(it)))) return true;
+  // The options also show the tables that it has yet to fill.
+  if (["url", "path"].some((it) => other.sink.config.get(it) !== sink.config.get(it))) return false;
+  const writesTo = (name: Name) => {
+    const rendered = render(template, name);
     if (rendered !== undefined) return normalize(rendered) === wanted;
-    return template === ownTemplate && it.name === table.name;
-  });
+    return template === ownTemplate && name.name === table.name;
+  };
+  const listed = namesOf(other.source, table);
+  if (listed !== undefined || !template.includes("${")) return (listed ?? [table]).some(writesTo);
+  return other.filled === undefined && writesTo(table) ? "unknown" : false;
 }
 
 function withoutDefaultSchema(name: string): string {
@@ -40,12 +54,13 @@ function render(template: string, { schema, name }: Name): string | undefined {
   return template.replace(PART_OF_NAME, (_, part) => part === "table" ? name : schema);
 }
 
-/** What the options of `source` leave open is taken to be as in `own`. */
-function namesOf(source: Stage | undefined, own: Name): readonly Name[] {
+/** Undefined unless `source` lists its tables by name. A schema that it leaves open can be that of `own`. */
+function namesOf(source: Stage | undefined, own: Name): readonly Name[] | undefined {
   const listed = itemsOf(source?.config.get("tables") ?? "null");
+  if (listed?.some(({ text }) => text.includes("*"))) return undefined;
   return listed?.flatMap(({ text }) => {
     const [name = "", schema] = String(JSON.parse(text)).split(".").reverse();
     const schemas = schema === undefined ? ["public", own.schema] : [schema];
     return schemas.map((schema) => ({ schema, name }));
-  }) ?? [own];
+  });
 }

@@ -59,6 +59,16 @@ export interface Cells<C extends Column> {
   of(row: Row, table: TableShape<C>): RowCells<C>;
 }
 
+export type RefusedValue<C> = {
+  readonly table: string;
+  readonly column: C;
+  readonly json: string;
+  /** Whether the source can read the row again. */
+  readonly hasKey: boolean;
+  /** Returns the advice to run a statement that alters the table. */
+  readonly run: (statement: string) => string;
+};
+
 export type Dialect<C extends Column> = ColumnRules & {
   readonly names: NameRules;
   /** For fields whose type is guessed from a value. */
@@ -80,6 +90,8 @@ export type Dialect<C extends Column> = ColumnRules & {
   readonly isConflict: (error: unknown) => boolean;
   /** Whether the error says that a value is none of its column's type. */
   readonly isMisfit: (error: unknown) => boolean;
+  /** What to do about a value of another database that no such column holds. */
+  readonly remedyFor?: (misfit: RefusedValue<C>) => string | undefined;
   /** What each table beyond the limit of open ones costs, to follow "and each". */
   readonly costOfTable: string;
   /** Parts of the statements on `conveyor_progress`. `tableOptions` and `forUpdate` begin with a space, or are empty. */

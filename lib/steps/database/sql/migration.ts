@@ -1,13 +1,15 @@
 /** What a table of a sink needs in order to follow the table of its source. */
 import { z } from "zod";
 import { cachedByShape, type Shape } from "../../../model/record/mod.ts";
-import type { Alteration, Dialect } from "./dialect.ts";
+import type { Alteration, Dialect, Note } from "./dialect.ts";
 import type { Column, Table } from "./table_shape.ts";
 
 const DEFINITION = z.object({
   v: z.literal(1),
   id: z.string(),
   name: z.string(),
+  /** The source's table has a copy with another name now, so a rename does not concern this one. */
+  isLeftBehind: z.boolean().optional(),
   key: z.array(z.string()),
   fields: z.array(z.object({
     name: z.string(),
@@ -46,6 +48,21 @@ export function parseDefinition(text: string | undefined): Definition | undefine
   } catch {
     return undefined;
   }
+}
+
+/** Whether the note is of the table of `shape`, from before a rename. */
+export function hasEarlierName({ definition }: Note, { table }: Shape): boolean {
+  // A sink can have thousands of notes.
+  if (table === undefined || !definition.includes(JSON.stringify(table.id))) return false;
+  const before = parseDefinition(definition);
+  return before?.id === table.id && before.name !== table.name && !before.isLeftBehind;
+}
+
+export function leftBehind({ name, definition }: Note): Note {
+  return {
+    name,
+    definition: JSON.stringify({ ...parseDefinition(definition), isLeftBehind: true }),
+  };
 }
 
 /** As JSON, for the time in which `plan` runs: the columns that it retypes can have either type. */

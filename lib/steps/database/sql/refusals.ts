@@ -1,19 +1,114 @@
-/** A database names the column of a refused value, or the value, or neither. A dead letter names both. */
+/** A database names the column of a refused value, or the value, or neither. Our message names both. */
+import { Buffer } from "node:buffer";
 import { textOf } from "../../../model/values/mod.ts";
 import { shortValue } from "../../changed_values.ts";
+import { PermanentError, type StepContext } from "../../step.ts";
 import { WriteError } from "../../write_records.ts";
 import { fitOfColumn } from "./cells.ts";
-import type { Dialect } from "./dialect.ts";
+import type { ColumnValues, Dialect } from "./dialect.ts";
+import { asRead } from "./migration.ts";
 import type { Row } from "./rows.ts";
+import type { Refusal } from "./source_access.ts";
 import type { Column, TableShape } from "./table_shape.ts";
 
-/** `error`: the answer of the database to this row alone. */
-export function withField<C extends Column>(
+/** `error`: the answer of the database to this row alone. `isStored`: the table is known to be committed. */
+export type Refused<C extends Column> = {
+  readonly row: Row;
+  readonly table: TableShape<C> | undefined;
+  readonly isStored: boolean;
+  readonly thrown: unknown;
+  readonly error: WriteError;
+};
+
+export type Cell<C> = {
+  readonly column: C;
+  readonly name: string;
+  readonly json: string;
+  readonly values: ColumnValues;
+};
+
+/** The source's database has accepted the row, so the sink's table is at fault. */
+class RefusedChange extends PermanentError {
+  constructor(message: string, readonly refusal: Refusal) {
+    super(message);
+  }
+}
+
+/** The change with which an error blocks the sink. */
+export function findRefusal(error: unknown): Refusal | undefined {
+  if (error instanceof RefusedChange) return error.refusal;
+  return error instanceof PermanentError ? findRefusal(error.cause) : undefined;
+}
+
+/** Returns the error of a dead letter, or one that blocks a mirror. */
+export function explainRefusal<C extends Column>(
+  refused: Refused<C>,
+  dialect: Dialect<C>,
+  { status, pipelineId }: StepContext,
+): Error {
+  const { row, table, thrown, error } = refused;
+  if (error.cause === "load" || error.cause === "transient") return error;
+  const cell = table && error.cause === "record" ? findCell(error, row, table, dialect) : undefined;
+  const hasField = cell === undefined || error.message.startsWith('field "');
+  const problem = hasField
+    ? error.message
+    : `${error.message}; field "${cell.name}" is ${shortValue(cell.json)}`;
+  const fields = row.shape === undefined ? [] : asRead(row.shape).fields;
+  // A repeated change can conflict with a newer row for ever, and a transform can make any value.
+  const isAsRead = row.names.every((name) => fields.some((it) => it.name === name));
+  if (row.isChange && isAsRead && !dialect.isConflict(thrown)) {
+    const key = Buffer.from(row.record.key).toString();
+    const remedy = remedyOf(refused, cell, dialect);
+    return new RefusedChange(
+      `table ${row.table} refuses a change: ${problem}${
+        key && `, in the row ${shortValue(key)}`
+      }; ` +
+        `${remedy}${key && ", or correct the row in the source"}`,
+      { row, names: cell === undefined ? row.names : [cell.name] },
+    );
+  }
+  if (row.isChange) {
+    status.setWarning(
+      `refused ${row.table}`,
+      `table ${row.table} has refused changes, and can differ from its source; correct the cause ` +
+        `that \`dead list ${pipelineId}\` shows, then run \`verify ${pipelineId} --repair\``,
+    );
+  }
+  if (hasField) return error;
+  const remedy = cell.values.dateOrder === undefined ? "" : "; a `parse` step reads other formats";
+  return new WriteError(`${problem}${remedy}`, "record");
+}
+
+function remedyOf<C extends Column>(
+  { row, table, isStored }: Refused<C>,
+  cell: Cell<C> | undefined,
+  dialect: Dialect<C>,
+): string {
+  const general = "give it the types and constraints of the source's table";
+  if (table === undefined || row.shape === undefined) return general;
+  const statements = asRead(row.shape).fields.flatMap(({ name, native }) => {
+    const column = table.find(name);
+    if (!column || native?.dialect !== dialect.name || column.type === native.name) return [];
+    return dialect.statementOf(row.table, table.table, { kind: "retype", name, type: native.name });
+  });
+  if (statements.length > 0) return `run \`${statements.join("; ")}\``;
+  // A table that was created for this row is gone with it.
+  const creation = { kind: "create", columns: table.columns, key: table.key } as const;
+  const create = dialect.statementOf(row.table, table.table, creation)
+    .replace(/^create table/, "$& if not exists");
+  const run = (statement: string) => `run \`${isStored ? "" : `${create}; `}${statement}\``;
+  const { column, json = "" } = cell ?? {};
+  const hasKey = row.record.key.length > 0;
+  return (column && dialect.remedyFor?.({ table: row.table, column, json, hasKey, run })) ??
+    general;
+}
+
+export function findCell<C extends Column>(
   error: WriteError,
   row: Row,
   table: TableShape<C>,
   dialect: Dialect<C>,
-): WriteError {
+): Cell<C> | undefined {
   const { message } = error;
   const { object } = row;
   const cells = Array.from(table.fieldsOf(row), ([column, name]) => {
@@ -30,16 +125,13 @@ export function withField<C extends Column>(
     (/^[[{]/.test(json) && quoted !== undefined && json.includes(quoted));
   const hasType = ({ column }: { readonly column: C }) =>
     column.type !== "" && message.includes(` ${column.type}`);
-  const cell = cells.find(({ column }) => isNamed(column.name)) ??
+  return cells.find(({ name }) => message.startsWith(`field "${name}"`)) ??
+    cells.find(({ column }) => isNamed(column.name)) ??
     typed.filter(hasValue).find(hasType) ?? typed.find(hasValue) ??
     cells.find(({ json, values }) => fitOfColumn(values)?.(json) === "tooLarge") ??
     cells.find(({ json }) => json.includes("\\u0000") && message.includes("\\u0000")) ??
     only(cells.filter(hasType)) ??
     (message.includes("datatype mismatch") ? only(cells.filter(isKey)) : undefined);
-  if (cell === undefined) return error;
-  const field = `field "${cell.name}" is ${shortValue(cell.json)}`;
-  const remedy = cell.values.dateOrder === undefined ? "" : "; a `parse` step reads other formats";
-  return new WriteError(`${message}; ${field}${remedy}`, "record");
 
   function isKey({ column }: { readonly column: C }): boolean {
     return table.table.primaryKey.includes(column.name);

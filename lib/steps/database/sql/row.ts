@@ -68,6 +68,10 @@ export class Row {
     return this.fields ?? this.kind.payloads.objectAt(this.index, this.kind.layout);
   }
 
+  withFields(fields: JsonObject): Row {
+    return new Row(this.kind, this.index, this.key, fields);
+  }
+
   withKey(key: string, fields: JsonObject | undefined = this.fields): Row {
     return new Row(this.kind, this.index, key, fields);
   }

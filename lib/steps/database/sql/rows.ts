@@ -7,6 +7,7 @@ import {
   type LayoutMatcher,
   RecordError,
   type RecordList,
+  type Shape,
   type StepRecord,
 } from "../../../model/record/mod.ts";
 import { shortValue } from "../../changed_values.ts";
@@ -14,7 +15,7 @@ import { isTombstone } from "../../tombstone.ts";
 import type { OpenTargets } from "../../options/open_targets.ts";
 import type { Template } from "../../options/template.ts";
 import type { ValueRule } from "../../options/value_rule.ts";
-import { rejected, type StepResult } from "../../step.ts";
+import { PermanentError, rejected, type StepResult } from "../../step.ts";
 import { type Targets, WriteError } from "../../write_records.ts";
 import { Payloads, Row, type RowKind } from "./row.ts";
 
@@ -59,6 +60,7 @@ export function* toRows(
   const rule = valueRuleOf(template, rules);
   const tableOf = tableFinder(template, rule, clock.wall());
   const isMirrored = rule === rules.mirrored;
+  const isNamedBySource = template.expressions.every(isPartOfSourceName);
   const payloads = new Payloads(records);
   const tables = new Map<string, { readonly matcher: LayoutMatcher; last?: RowKind }>();
   const toRow = (record: StepRecord, index: number): Row => {
@@ -70,15 +72,17 @@ export function* toRows(
     if (hasFields) record.findFields(known.matcher);
     const object = hasFields ? record.object : NO_FIELDS;
     const { last } = known;
+    const { shape } = record;
     let { names } = object;
     if (last !== undefined && isSame(last.names, names)) names = last.names;
     else {
-      const error =
-        (template.fixed === undefined ? rules.checkTable(table, isMirrored) : undefined) ??
-          rules.checkNames(names);
+      const ofTable = template.fixed === undefined
+        ? rules.checkTable(table, isMirrored)
+        : undefined;
+      if (deletes && shape) checkSourceNames(shape, isNamedBySource ? ofTable : undefined, rules);
+      const error = ofTable ?? rules.checkNames(names);
       if (error !== undefined) throw new RecordError(error);
     }
-    const { shape } = record;
     const { layout } = object;
     const isChange = deletes && (shape?.table !== undefined || record.metadata.has("lsn"));
     if (isChange) transactions[index] = record.transaction;
@@ -109,8 +113,25 @@ export function* toRows(
 }
 
 export function valueRuleOf({ expressions }: Template, rules: NameRules): ValueRule {
-  const isMirrored = expressions.every((it) => /^\s*record\.metadata\.(table|schema)\s*$/.test(it));
+  const isMirrored = expressions.every(isPartOfSourceName);
   return (isMirrored && rules.mirrored) || rules.value;
+}
+
+export function isPartOfSourceName(expression: string): boolean {
+  return /^\s*record\.metadata\.(table|schema)\s*$/.test(expression);
+}
+
+/** Every change of the source's table would fail with such a name, so it blocks. */
+function checkSourceNames(
+  { table, fields }: Shape,
+  tableError: string | undefined,
+  rules: NameRules,
+): void {
+  if (table === undefined || table.isOutdated) return;
+  const error = rules.checkNames(fields.flatMap((it) => it.isDerived ? [] : it.name));
+  if (tableError === undefined && error === undefined) return;
+  const problem = tableError ?? `${error} with a \`rename\` step`;
+  throw new PermanentError(`table ${table.name} of the source cannot be mirrored: ${problem}`);
 }
 
 /** Changes are not split by table: one that is skipped and replayed later would undo newer ones. */

@@ -1,5 +1,4 @@
 /** The sink for every SQL database. */
-import { Buffer } from "node:buffer";
 import { NO_BYTES } from "../../../base/mod.ts";
 import { EvaluationContext, EvaluationError } from "../../../model/expressions/mod.ts";
 import {
@@ -11,12 +10,10 @@ import {
   toSourceBatch,
 } from "../../../model/record/mod.ts";
 import { inSlices } from "../../in_slices.ts";
-import type { ReadRequest, Replica } from "../mirror/ports.ts";
+import type { Replica } from "../mirror/ports.ts";
 import { OpenTargets } from "../../options/open_targets.ts";
 import {
-  DONE,
   PermanentError,
-  rejected,
   type Step,
   type StepContext,
   type StepResult,
@@ -26,19 +23,20 @@ import { WriteError, writeRecords } from "../../write_records.ts";
 import { CheckedCells } from "./cells.ts";
 import type { Connection, Dialect, Session } from "./dialect.ts";
 import { type Admitted, Progress } from "./exactly_once/progress.ts";
-import { asRead } from "./migration.ts";
+import { warnOfTimes } from "./guessed_times.ts";
+import { IgnoredDeletes } from "./ignored_deletes.ts";
 import type { SqlOptions } from "./options.ts";
-import { withField } from "./refusals.ts";
+import { explainRefusal, findCell, findRefusal } from "./refusals.ts";
 import { maxRowsOf, type Row, type Rows, targetsOf, toRows, valueRuleOf } from "./rows.ts";
+import { type Refusal, SourceAccess } from "./source_access.ts";
 import type { Column } from "./table_shape.ts";
-import { type Known, splitByDefinition, Tables } from "./tables.ts";
-import { withResults, writeTransactions } from "./transactions.ts";
+import { type IsInSource, type Known, ownerOf, Tables } from "./tables.ts";
+import { splitByDefinition, withResults, writeTransactions } from "./transactions.ts";
 import { NarrowColumn, Widening } from "./widening.ts";
 
 /** By which the size of writes recovers with each call, after the server was overloaded. */
 const GROWTH = 1.05;
-/** Rolls a transaction back. */
-const CHANGED = new Error("a table has changed");
+const ROLL_BACK = new Error("the transaction is not to be committed");
 
 /** Runs `body` in a transaction, or behind a savepoint. */
 type Transact<C extends Column> = <T>(body: (session: Session<C>) => Promise<T>) => Promise<T>;
@@ -46,6 +44,8 @@ type Transact<C extends Column> = <T>(body: (session: Session<C>) => Promise<T>)
 export class SqlSink<C extends Column> implements Step {
   readonly #tables: Tables<C>;
   readonly #progress: Progress<C> | undefined;
+  readonly #source: SourceAccess;
+  readonly #ignoredDeletes: IgnoredDeletes | undefined;
   #maxRows = Infinity;
   readonly #impossibleWidenings = new Set<string>();
   /** By table. */
@@ -58,9 +58,10 @@ export class SqlSink<C extends Column> implements Step {
     private readonly context: StepContext,
     previous: Step | undefined,
   ) {
-    this.#tables = previous instanceof SqlSink
-      ? previous.#tables
-      : new Tables(dialect, options, context.pipelineId);
+    const before = previous instanceof SqlSink ? previous : undefined;
+    this.#tables = before ? before.#tables : new Tables(dialect, options, context.pipelineId);
+    this.#source = new SourceAccess(context, before && before.#source);
+    this.#ignoredDeletes = before ? before.#ignoredDeletes : IgnoredDeletes.of(options, context);
     // A replica only reads.
     if (!options.exactlyOnce || context.memory === undefined) return;
     this.#progress = previous instanceof SqlSink
@@ -77,19 +78,13 @@ export class SqlSink<C extends Column> implements Step {
       await this.#progress?.prepare(connection, signal);
       const work = toRows(records, options, dialect.names, context.clock, this.#matchers);
       const found = await inSlices(context, work);
-      if (options.deletes) await this.#skipReread(found, signal);
-      let last: readonly Row[] = [];
+      if (options.deletes) await this.#source.skipReread(found, signal);
       this.#maxRows *= GROWTH;
-      // Its progress counts as committed after each write.
-      const transactions = options.exactlyOnce ? [] : found.transactions;
-      return await writeTransactions(found.results, transactions, {
-        maxItems: Math.max(1, Math.min(maxRowsOf(found), Math.floor(this.#maxRows))),
-        targets: targetsOf(options, found),
-        isStopping: context.isStopping,
-        write: (part) => this.#write(last = part.map((i) => found.rows[i] as Row), signal),
-        writeNothing: () => this.#rehearse(last, signal),
-        writeAround: (items) => this.#writeAround(items, found, signal),
-      });
+      try {
+        return await this.#writeAll(found, signal);
+      } finally {
+        this.#ignoredDeletes?.add(found, context.status);
+      }
     });
   }
 
@@ -102,6 +97,14 @@ export class SqlSink<C extends Column> implements Step {
       creates: this.options.create,
       locate: (metadata) => this.#locate(metadata),
       reader: (signal) => this.connection.reader(signal),
+      tablesOf: (sinks, signal) =>
+        this.connection.transaction(signal, async (session) => {
+          const tables: string[][] = [];
+          for (const sink of sinks) {
+            tables.push((await session.readNotes(ownerOf(sink))).map(({ name }) => name));
+          }
+          return tables;
+        }),
     });
   }
 
@@ -113,40 +116,50 @@ export class SqlSink<C extends Column> implements Step {
     return this.connection.close();
   }
 
-  /** Leaves out the changes whose rows the source delivers again. */
-  async #skipReread({ rows, results }: Rows, signal: AbortSignal): Promise<void> {
-    const { mirrors } = this.context;
-    const replayed: Row[] = [];
-    for (const row of rows) {
-      if (row === undefined) continue;
-      const { shape, op } = row;
-      // The rows of a table without a key are not ordered.
-      const isReplayed = shape?.table === undefined && row.isChange &&
-        (op === "truncate" || row.record.key.length > 0) && mirrors?.isReplayed(row.record);
-      if (isReplayed) replayed.push(row);
-      if (isReplayed || shape?.table?.isOutdated) results[row.index] = DONE;
+  async #writeAll(found: Rows, signal: AbortSignal): Promise<readonly StepResult[]> {
+    const { options, context } = this;
+    // Its progress counts as committed after each write.
+    const transactions = options.exactlyOnce ? [] : found.transactions;
+    let last: readonly Row[] = [];
+    for (;;) {
+      try {
+        return await writeTransactions(found.results, transactions, {
+          maxItems: Math.max(1, Math.min(maxRowsOf(found), Math.floor(this.#maxRows))),
+          targets: targetsOf(options, found),
+          isStopping: context.isStopping,
+          write: (part) => this.#write(last = part.map((i) => found.rows[i] as Row), signal),
+          writeNothing: () => this.#rehearse(last, signal),
+          writeAround: (items) => this.#writeAround(items, found, signal),
+        });
+      } catch (error) {
+        const refusal = findRefusal(error);
+        if (refusal === undefined) throw error;
+        const takes = (row: Row) => this.#takes({ ...refusal, row }, signal);
+        // If the source does not answer, the refusal is the better reason.
+        const isSkipped = await this.#source.skipCorrected(refusal, found, takes, signal).catch(
+          () => false,
+        );
+        if (!isSkipped) throw error;
+      }
     }
-    await this.#request(replayed, (row) => row.op === "truncate", signal).catch(
-      (error: unknown) => {
-        if (!(error instanceof PermanentError)) throw error;
-        for (const { index } of replayed) results[index] = rejected(error.message);
-      },
-    );
   }
 
-  async #request(
-    rows: readonly Row[],
-    isForTable: (row: Row) => boolean,
-    signal: AbortSignal,
-  ): Promise<void> {
-    for (const [sourceId, some] of Map.groupBy(rows, ({ record }) => record.sourceId)) {
-      const requests = some.map((row): ReadRequest => {
-        const { metadata, key } = row.record;
-        const [schema = "", name = ""] = [metadata.get("schema"), metadata.get("table")];
-        return { schema, name, keys: isForTable(row) ? undefined : [Buffer.from(key).toString()] };
-      });
-      await this.context.mirrors?.request(sourceId, requests, signal);
-    }
+  /** Whether the table takes the values of `names` in the row. Writes nothing. */
+  #takes({ row, names }: Refusal, signal: AbortSignal): Promise<boolean> {
+    const { dialect } = this;
+    const prepared = new Map<string, Known<C>>();
+    return this.connection.transaction(signal, async (session) => {
+      const tables = await this.#prepare(session, [row], prepared, signal);
+      await session.write(tables, [row], this.#newCells(this.#newWidening()));
+      throw ROLL_BACK;
+    }).catch((thrown: unknown) => {
+      if (thrown === ROLL_BACK) return true;
+      const error = dialect.toWriteError(thrown);
+      const table = prepared.get(row.table)?.shape;
+      if (!(error instanceof WriteError) || table === undefined) return false;
+      const cell = findCell(error, row, table, dialect);
+      return cell !== undefined && !names.includes(cell.name);
+    });
   }
 
   /** Searches for the refused changes of a transaction behind savepoints, and commits the others together. */
@@ -218,14 +231,14 @@ export class SqlSink<C extends Column> implements Step {
         const admitted: Admitted[] = [];
         for (const part of splitByDefinition(rows)) {
           // First, since MySQL commits at each change of a table.
-          const tables = await this.#prepare(session, part, prepared, widening);
+          const tables = await this.#prepare(session, part, prepared, signal, widening);
           const fresh = await this.#progress?.admit(session, part, lastWrite);
           if (fresh !== undefined) admitted.push(fresh);
           if (fresh?.rows.length !== 0) await session.write(tables, fresh?.rows ?? part, cells);
         }
         const lost = [...prepared].filter(([, it]) => it.hasLostRows)
           .flatMap(([name]) => rows.find((it) => it.table === name) ?? []);
-        await this.#request(lost, () => true, signal).catch((error: unknown) => {
+        await this.#source.request(lost, () => true, signal).catch((error: unknown) => {
           if (!(error instanceof PermanentError)) throw error;
           const warning = `table ${
             lost[0]?.table
@@ -240,19 +253,15 @@ export class SqlSink<C extends Column> implements Step {
       if (thrown instanceof NarrowColumn) throw thrown;
       const [row] = rows;
       const table = row && (prepared.get(row.table) ?? known.get(row.table).value);
-      let error = this.dialect.toWriteError(thrown);
+      const error = this.dialect.toWriteError(thrown);
       if (error.cause === "load") this.#maxRows = Math.ceil(rows.length / 2);
-      const isOfValue = error.cause === "record" && !error.message.startsWith('field "');
-      if (error instanceof WriteError && isOfValue && row && table && rows.length === 1) {
-        error = withField(error, row, table.shape, this.dialect);
-      }
-      const isOfChange = error instanceof WriteError && rows.length === 1 && row?.isChange;
+      if (!(error instanceof WriteError) || row === undefined || rows.length > 1) throw error;
       // No row has a key that its column cannot hold. Another sink of the pipeline may have one.
-      if (
-        isOfChange && row.op === "delete" && row.record.key.length > 0 &&
-        this.dialect.isMisfit(thrown)
-      ) return;
-      throw isOfChange ? this.#refused(row, error as WriteError, thrown, table) : error;
+      const isDelete = row.isChange && row.op === "delete" && row.record.key.length > 0;
+      if (isDelete && this.dialect.isMisfit(thrown)) return;
+      const isStored = known.get(row.table).value !== undefined;
+      const refused = { row, table: table?.shape, isStored, thrown, error };
+      throw explainRefusal(refused, this.dialect, this.context);
     }
     for (const [name, value] of prepared) {
       const entry = known.get(name);
@@ -260,7 +269,7 @@ export class SqlSink<C extends Column> implements Step {
         entry.value.definition === value.definition;
       entry.value = value;
       const row = isSame ? undefined : rows.findLast(({ table }) => table === name);
-      if (row !== undefined) this.#warnOfTimes(row, value);
+      if (row !== undefined) warnOfTimes(row, value.shape, this.dialect, this.context);
     }
     known.warnOfOverflow(this.context.status, "table", "tables", this.dialect.costOfTable);
   }
@@ -280,66 +289,21 @@ export class SqlSink<C extends Column> implements Step {
     try {
       const { changed } = await transact(async (session) => {
         const cells = this.#newCells(widening);
-        if (!await session.writeIfUnchanged?.(tables, rows, cells, areChanges)) throw CHANGED;
+        if (!await session.writeIfUnchanged?.(tables, rows, cells, areChanges)) throw ROLL_BACK;
         return cells;
       });
       changed.report(this.context.status);
       return true;
     } catch (error) {
-      if (error !== CHANGED) throw error;
+      if (error !== ROLL_BACK) throw error;
       return false;
     }
-  }
-
-  /** 0.3.0 guessed a time from the values. Readers may rely on that type, so it stays. */
-  #warnOfTimes({ table, shape: source }: Row, { shape }: Known<C>): void {
-    const { dialect, context: { status, pipelineId } } = this;
-    const { string } = dialect.guessedTypes;
-    if (source?.table === undefined || !dialect.convertsValues) return;
-    const { name } =
-      source.fields.find(({ name, type }) =>
-        type.kind === "string" && /^(timestamp|datetime)/.test(shape.find(name)?.type ?? "")
-      ) ?? {};
-    const warning = name && `column "${name}" of table ${table} has times, but the source has ` +
-        "strings, which can differ from them; to keep the strings, run " +
-        `\`${dialect.statementOf(table, shape.table, { kind: "retype", name, type: string })}\`, ` +
-        `then \`verify ${pipelineId} --repair\``;
-    status.setWarning(`times ${table}`, warning);
-  }
-
-  /** The source's database has accepted the row, so the sink's table is at fault. */
-  #refused(row: Row, error: WriteError, thrown: unknown, known: Known<C> | undefined): Error {
-    const { dialect, context: { status, pipelineId } } = this;
-    if (error.cause === "load" || error.cause === "transient") return error;
-    const fields = row.shape === undefined ? [] : asRead(row.shape).fields;
-    // A repeated change can conflict with a newer row for ever, and a transform can make any value.
-    const isAsRead = row.names.every((name) => fields.some((it) => it.name === name));
-    if (dialect.isConflict(thrown) || !isAsRead) {
-      status.setWarning(
-        `refused ${row.table}`,
-        `table ${row.table} has refused changes, and can differ from its source; correct the cause ` +
-          `that \`dead list ${pipelineId}\` shows, then run \`verify ${pipelineId} --repair\``,
-      );
-      return error;
-    }
-    const statements = fields.flatMap(({ name, native }) => {
-      const column = known?.shape.find(name);
-      if (!known || !column || native?.dialect !== dialect.name) return [];
-      const retype = { kind: "retype", name, type: native.name } as const;
-      return column.type === native.name
-        ? []
-        : dialect.statementOf(row.table, known.shape.table, retype);
-    });
-    const remedy = statements.length > 0
-      ? `run \`${statements.join("; ")}\``
-      : "give it the types and constraints of the source's table";
-    return new PermanentError(`table ${row.table} refuses a change: ${error.message}; ${remedy}`);
   }
 
   async #rehearse(rows: readonly Row[], signal: AbortSignal): Promise<void> {
     const [part = []] = splitByDefinition(rows);
     await this.connection.transaction(signal, async (session) => {
-      const tables = await this.#prepare(session, part, new Map());
+      const tables = await this.#prepare(session, part, new Map(), signal);
       await session.rehearse?.(tables, part, this.#newCells(this.#newWidening()));
     }).catch((error: unknown) => {
       throw this.dialect.toTableError(error);
@@ -350,9 +314,11 @@ export class SqlSink<C extends Column> implements Step {
     session: Session<C>,
     rows: readonly Row[],
     prepared: Map<string, Known<C>>,
+    signal: AbortSignal,
     widening?: Widening<C>,
   ): ReturnType<Tables<C>["prepare"]> {
-    const tables = await this.#tables.prepare(session, rows, prepared, widening).catch(
+    const isInSource: IsInSource = (row, name) => this.#source.hasTable(row, name, signal);
+    const tables = await this.#tables.prepare(session, rows, prepared, isInSource, widening).catch(
       (error: unknown) => {
         const isKnown = error instanceof WriteError || error instanceof NarrowColumn;
         throw isKnown ? error : this.dialect.toTableError(error);

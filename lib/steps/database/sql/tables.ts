@@ -2,18 +2,20 @@
 import type { Field, Shape } from "../../../model/record/mod.ts";
 import { OpenTargets } from "../../options/open_targets.ts";
 import { PermanentError } from "../../step.ts";
+import type { MirrorSink } from "../mirror/ports.ts";
 import { keyForNewTable } from "./changes.ts";
-import type { Alteration, Dialect, NewColumn, Session } from "./dialect.ts";
+import type { Alteration, Dialect, NewColumn, Note, Session } from "./dialect.ts";
 import {
   asRead,
-  type Definition,
   definitionOf,
+  hasEarlierName,
+  leftBehind,
   parseDefinition,
   planMigration,
   unsettled,
 } from "./migration.ts";
 import type { SqlOptions } from "./options.ts";
-import { inAnyCase, type Row } from "./rows.ts";
+import { inAnyCase, isPartOfSourceName, type Row } from "./rows.ts";
 import { type Column, TableShape } from "./table_shape.ts";
 import { narrowed, type Widening } from "./widening.ts";
 
@@ -24,6 +26,14 @@ export type Known<C extends Column> = {
   /** It has just been created again without its rows, or a column lacks the values of its field. */
   readonly hasLostRows?: boolean;
 };
+
+/** Whether the source of the row has a table with this name now. */
+export type IsInSource = (row: Row, sqlName: string) => Promise<boolean>;
+
+/** Of the notes in `conveyor_tables`. */
+export function ownerOf({ pipelineId, table }: MirrorSink): string {
+  return `${pipelineId} ${table}`;
+}
 
 export class Tables<C extends Column> {
   /** As of the last commit. */
@@ -54,6 +64,7 @@ export class Tables<C extends Column> {
     session: Session<C>,
     rows: readonly Row[],
     prepared: Map<string, Known<C>>,
+    isInSource: IsInSource,
     widening?: Widening<C>,
   ): Promise<ReadonlyMap<string, TableShape<C>>> {
     if (session.databaseId !== this.#databaseId) this.known.clear();
@@ -64,7 +75,7 @@ export class Tables<C extends Column> {
     const preparations = names.map((name) => {
       const known = prepared.get(name) ?? this.known.get(name).value;
       const { dialect, options, pipelineId } = this;
-      const target = { dialect, options, pipelineId, session, name };
+      const target = { dialect, options, pipelineId, session, name, isInSource };
       return new Preparation(target, groups.get(name) as [Row], known);
     });
     await Promise.all(preparations.map((it) => it.read()));
@@ -90,6 +101,7 @@ type Target<C extends Column> = {
   readonly pipelineId: string;
   readonly session: Session<C>;
   readonly name: string;
+  readonly isInSource: IsInSource;
 };
 
 class Preparation<C extends Column> {
@@ -143,22 +155,19 @@ class Preparation<C extends Column> {
   /** Returns whether the table has lost its rows. */
   async #migrate(shape: Shape, definition: string): Promise<boolean> {
     const { session, dialect, options, pipelineId, name } = this.target;
-    const owner = `${pipelineId} ${options.table.source}`;
+    const owner = ownerOf({ pipelineId, table: options.table.source });
     if (options.create) await session.lock(name);
     const notes = options.create ? await session.readNotes(owner) : [];
     await this.read();
     let note = notes.find((it) => it.name === name);
     const [{ record, op }] = this.rows;
-    const wasFilled = note !== undefined || record.metadata.get("op") !== "read";
-    if (this.#table.columns.length === 0) {
-      note = notes.find((it) =>
-        it.name !== name && isRenamed(parseDefinition(it.definition), shape)
-      );
-      const old = note && await session.readTable(note.name, undefined, false);
-      if (note !== undefined && old?.columns.length) {
-        await session.alter(note.name, old, { kind: "renameTable", to: name }, false);
-        await this.read("followed");
-      }
+    const earlier = notes.filter((it) => it.name !== name && hasEarlierName(it, shape));
+    const wasFilled = note !== undefined || earlier.length > 0 ||
+      record.metadata.get("op") !== "read";
+    if (this.#table.columns.length === 0) note = await this.#followRename(earlier[0]);
+    for (const it of note?.name === earlier[0]?.name ? [] : earlier) {
+      // Other tables of a template can still follow.
+      if (this.#isNamedBySource) await session.writeNote(owner, leftBehind(it), it.name);
     }
     let hasLostRows = this.#table.columns.length === 0 && wasFilled && op !== "truncate" &&
       shape.table?.isComplete === true;
@@ -197,6 +206,27 @@ class Preparation<C extends Column> {
       await session.writeNote(owner, { name, definition }, note?.name ?? name);
     }
     return hasLostRows;
+  }
+
+  get #isNamedBySource(): boolean {
+    return this.target.options.table.expressions.every(isPartOfSourceName);
+  }
+
+  /**
+   * Returns the note if its table has got the new name. An online schema change gives the old name to another table
+   * at once: the copy then stays, with its indexes and views.
+   */
+  async #followRename(note: Note | undefined): Promise<Note | undefined> {
+    if (note === undefined) return undefined;
+    const { session, name, isInSource } = this.target;
+    const old = await session.readTable(note.name, undefined, false);
+    if (old.columns.length === 0) return note;
+    if (await isInSource(this.rows[0], parseDefinition(note.definition)?.name ?? "")) {
+      return undefined;
+    }
+    await session.alter(note.name, old, { kind: "renameTable", to: name }, false);
+    await this.read("followed");
+    return note;
   }
 
   #checkKey({ key, table }: Shape): void {
@@ -270,51 +300,4 @@ class Preparation<C extends Column> {
       await this.read(follows ? "followed" : "altered");
     }
   }
-}
-
-function isRenamed(before: Definition | undefined, { table }: Shape): boolean {
-  return before !== undefined && before.id === table?.id && before.name !== table.name;
-}
-
-/** The first row of the transaction of the row `at`, if that is behind `start`; otherwise `at`. */
-function startOfTransaction(rows: readonly Row[], at: number, start: number): number {
-  const { transaction } = (rows[at] as Row).record;
-  let first = at;
-  while (transaction && first > start && rows[first - 1]?.record.transaction === transaction) {
-    first--;
-  }
-  return first > start ? first : at;
-}
-
-/**
- * Splits rows where a table of the source gets another definition or target, or a target another table. MySQL
- * commits there, so it prefers the start of a transaction.
- */
-export function splitByDefinition(rows: readonly Row[]): readonly (readonly Row[])[] {
-  const parts: (readonly Row[])[] = [];
-  const definitions = new Map<string, string | undefined>();
-  const targets = new Map<string, string>();
-  let start = 0;
-  let last: Row | undefined;
-  for (let i = 0; i < rows.length; i++) {
-    const row = rows[i] as Row;
-    const { shape, table } = row;
-    if (shape?.table === undefined || (shape === last?.shape && table === last.table)) continue;
-    last = row;
-    const definition = definitionOf(shape);
-    if (
-      (definitions.get(table) ?? definition) !== definition ||
-      (targets.get(shape.table.id) ?? shape.table.name) !== shape.table.name
-    ) {
-      parts.push(rows.slice(start, start = startOfTransaction(rows, i, start)));
-      definitions.clear();
-      targets.clear();
-      last = undefined;
-      i = start - 1;
-      continue;
-    }
-    definitions.set(table, definition);
-    targets.set(shape.table.id, shape.table.name);
-  }
-  return start === 0 ? [rows] : [...parts, rows.slice(start)];
 }

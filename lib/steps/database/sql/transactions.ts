@@ -1,6 +1,8 @@
 /** Writes changes so that every commit ends with a transaction of their source. */
 import { PermanentError, type StepResult, StepUnavailableError } from "../../step.ts";
 import { WriteError, type Writer, writeRecords } from "../../write_records.ts";
+import { definitionOf } from "./migration.ts";
+import type { Row } from "./rows.ts";
 
 type Results = (StepResult | undefined)[];
 
@@ -47,7 +49,7 @@ export async function writeTransactions(
 export function withResults(error: unknown, results: Results): unknown {
   if (!(error instanceof StepUnavailableError)) return error;
   const Kind = error instanceof PermanentError ? PermanentError : StepUnavailableError;
-  return new Kind(error.message, results, error.address);
+  return Object.assign(new Kind(error.message, results, error.address), { cause: error });
 }
 
 /** The items without a result. One without a transaction is alone. */
@@ -65,4 +67,47 @@ function groupByTransaction(
     last = transaction;
   }
   return groups;
+}
+
+/** The first row of the transaction of the row `at`, if that is behind `start`; otherwise `at`. */
+function startOfTransaction(rows: readonly Row[], at: number, start: number): number {
+  const { transaction } = (rows[at] as Row).record;
+  let first = at;
+  while (transaction && first > start && rows[first - 1]?.record.transaction === transaction) {
+    first--;
+  }
+  return first > start ? first : at;
+}
+
+/**
+ * Splits rows where a table of the source gets another definition or target, or a target another table. MySQL
+ * commits there, so it prefers the start of a transaction.
+ */
+export function splitByDefinition(rows: readonly Row[]): readonly (readonly Row[])[] {
+  const parts: (readonly Row[])[] = [];
+  const definitions = new Map<string, string | undefined>();
+  const targets = new Map<string, string>();
+  let start = 0;
+  let last: Row | undefined;
+  for (let i = 0; i < rows.length; i++) {
+    const row = rows[i] as Row;
+    const { shape, table } = row;
+    if (shape?.table === undefined || (shape === last?.shape && table === last.table)) continue;
+    last = row;
+    const definition = definitionOf(shape);
+    if (
+      (definitions.get(table) ?? definition) !== definition ||
+      (targets.get(shape.table.id) ?? shape.table.name) !== shape.table.name
+    ) {
+      parts.push(rows.slice(start, start = startOfTransaction(rows, i, start)));
+      definitions.clear();
+      targets.clear();
+      last = undefined;
+      i = start - 1;
+      continue;
+    }
+    definitions.set(table, definition);
+    targets.set(shape.table.id, shape.table.name);
+  }
+  return start === 0 ? [rows] : [...parts, rows.slice(start)];
 }

@@ -1,0 +1,30 @@
+/** The option `zeroDates`: a date whose year, month or day is 0 can be read as null. */
+import { z } from "zod";
+import type { NamedColumn } from "./result_columns.ts";
+
+export const ZERO_DATES_OPTION = z.union([z.enum(["keep", "null"]), z.null()], {
+  error: "must be keep or null",
+}).default("keep").meta({
+  since: 5,
+  description:
+    "With `null`, a date such as `0000-00-00` or `2021-00-00` is null, except in the key",
+});
+
+export type ZeroDates = { readonly zeroDates?: "keep" | "null" | null };
+
+/** For the text of a value. MySQL and JavaScript read it alike. */
+export const ZERO_DATE = /^(0000|....-00|....-..-00)/;
+
+/** The columns as the source reads them. */
+export function withZeroDates<C extends NamedColumn>(
+  columns: readonly C[],
+  key: readonly string[],
+  { zeroDates = "keep" }: ZeroDates,
+): readonly C[] {
+  if (zeroDates === "keep") return columns;
+  return columns.map((it) =>
+    /^(date|datetime|timestamp)$/.test(it.family) && !key.includes(it.name)
+      ? { ...it, isZeroNull: true, isNotNull: false }
+      : it
+  );
+}
