@@ -2,7 +2,6 @@
 import { Buffer } from "node:buffer";
 import { type EvaluationContext, EvaluationError } from "../../model/expressions/mod.ts";
 import { quoteString, type StepRecord, withMetadata } from "../../model/record/mod.ts";
-import type { ReadRequest } from "../database/mirror/ports.ts";
 import { PermanentError, type Step, type StepContext } from "../step.ts";
 import { isTombstone } from "../tombstone.ts";
 import { transformEach } from "./transform_each.ts";
@@ -55,7 +54,7 @@ async function readAgain(
   signal: AbortSignal,
 ): Promise<void> {
   for (const [sourceId, some] of Map.groupBy(records, (it) => it.sourceId)) {
-    const requests = some.map(({ metadata, key }): ReadRequest => ({
+    const requests = some.map(({ metadata, key }) => ({
       schema: metadata.get("schema") ?? "",
       name: metadata.get("table") ?? "",
       keys: [Buffer.from(key).toString()],
