@@ -31,6 +31,9 @@ export type Needs = {
   readonly rows: (table: Table) => boolean;
 };
 
+const WATCHED = ["class", "attribute", "index", "inherits", "enum", "publication", "publication_rel"]
+  .map((name) => `pg_${name}`);
+
 export async function readCatalog(
   query: Query,
   names: Names,
@@ -61,6 +64,13 @@ export async function readCatalog(
     else skipped.push({ sqlName: table.sqlName, problem, isNamed: named.has(table.oid) });
   }
   return { ...publication, tables, skipped: [...skipped, ...unmatched] };
+}
+
+/** Changes with nearly all that `readCatalog` reads, for a small part of its cost with many tables. */
+export async function readFingerprint(query: Query): Promise<string> {
+  const sums = WATCHED.map((it) => `(select count(*) || '/' || sum(xmin::text::bigint) from ${it})`);
+  const [row] = await query<{ readonly text: string }>(`select concat_ws(' ', ${sums}) as text`);
+  return row?.text ?? "";
 }
 
 /** A publication of the user decides which tables there are. */

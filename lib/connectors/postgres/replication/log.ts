@@ -5,6 +5,7 @@ import type { Run, Scanner } from "../../../steps/database/changes/ports.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import type { Query } from "../database.ts";
 import type { PostgresRows } from "../row_reader.ts";
+import { readFingerprint } from "./catalog.ts";
 import { Link } from "./link.ts";
 import { PostgresDatabase } from "./logged_database.ts";
 import { compare } from "./marks.ts";
@@ -39,6 +40,7 @@ export type LogPorts = {
   readonly cursor: () => LogCursor<Position>;
 };
 
+const MANY_TABLES = 100;
 const BLANK = { run: "", lsn: 0n, tables: [], listed: 0 };
 
 export class PostgresLog implements ChangeLog<Table, Position> {
@@ -48,6 +50,7 @@ export class PostgresLog implements ChangeLog<Table, Position> {
   readonly tables: PublishedTables;
   readonly database: PostgresDatabase;
   #server!: Server;
+  #fingerprint = "";
   /** Of the slot; undefined before the changes have a start. */
   #confirmedLsn: bigint | undefined;
 
@@ -165,7 +168,18 @@ export class PostgresLog implements ChangeLog<Table, Position> {
   async inspect(): Promise<void> {
     const { query, names } = this.ports;
     await this.#measureSlot();
+    if (!await this.#mayHaveChanged()) return;
     await protectWriters(query, await this.tables.inspect(), names);
+  }
+
+  /** Spares the server the catalog of many tables. Roles and schemas are not in the fingerprint. */
+  async #mayHaveChanged(): Promise<boolean> {
+    const { query, run: { context: { clock } } } = this.ports;
+    if (this.tables.catalog.tables.length < MANY_TABLES || this.tables.hasOtherSinks) return true;
+    const minute = Math.floor(clock.monotonic() / 60_000);
+    const before = this.#fingerprint;
+    this.#fingerprint = `${minute} ${await readFingerprint(query)}`;
+    return this.#fingerprint !== before;
   }
 
   async #measureSlot(): Promise<void> {

@@ -8,7 +8,7 @@ import type { Link } from "./link.ts";
 import { markOf } from "./marks.ts";
 import { parseLsn } from "./position.ts";
 import { PostgresScanner } from "./snapshot.ts";
-import type { Table } from "./tables.ts";
+import { type Table, treeOf } from "./tables.ts";
 import { emit, RecentTransactions, waitForWriters } from "./visibility.ts";
 
 const LOCK_NOT_AVAILABLE = "55P03";
@@ -33,7 +33,7 @@ export class PostgresDatabase implements LoggedDatabase<Table> {
   async estimateRows({ oid }: Table): Promise<number> {
     const [size] = await this.query<{ readonly total: number }>(
       `select sum(greatest(reltuples, 0))::float8 as total from pg_class where relkind = 'r'
-         and oid in (select $1::oid union select relid from pg_partition_tree($1::oid::regclass))`,
+         and oid = any(${treeOf("$1::oid")})`,
       [String(oid)],
     );
     return Math.round(size?.total ?? 0);

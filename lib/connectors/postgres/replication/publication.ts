@@ -30,7 +30,7 @@ export type Publication = {
 /** `tables`: those that the source reads. */
 type Catalog = Publication & { readonly tables: readonly Table[] };
 
-/** Columns of the view that came with PostgreSQL 15 are read from JSON. */
+/** Columns of the view that came with PostgreSQL 15 are read from JSON. `offset` makes the planner search by table. */
 const PUBLICATION = `
   select array_remove(array[
       case when not pubinsert then 'insert' end, case when not pubupdate then 'update' end,
@@ -41,8 +41,10 @@ const PUBLICATION = `
         'schema', schemaname, 'name', tablename,
         'columns', to_json(t)->'attnames', 'filter', to_json(t)->'rowfilter',
         'membership', concat(p.oid, '/', p.xmin, '/', (
-          select string_agg(r.oid::text, ',' order by r.oid) from pg_publication_rel r
-          where prpubid = p.oid and prrelid in (select named union select relid from pg_partition_ancestors(named))
+          select string_agg(r.oid::text, ',' order by r.oid) from (
+            select oid, prpubid from pg_publication_rel
+            where prrelid = any(named::oid || array(select relid::oid from pg_partition_ancestors(named))) offset 0) r
+          where prpubid = p.oid
         ), '/', (
           select string_agg(objid::text, ',' order by objid) from pg_depend
           where classid = to_regclass('pg_publication_namespace') and refclassid = 'pg_namespace'::regclass

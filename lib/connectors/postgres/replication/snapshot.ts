@@ -12,7 +12,7 @@ import { quoteName } from "../../../steps/database/sql/column_types.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import type { Link } from "./link.ts";
 import { decodeCopyRow } from "./pgoutput.ts";
-import type { Table } from "./tables.ts";
+import { type Table, treeOf } from "./tables.ts";
 import { parseSnapshot, SNAPSHOT } from "./visibility.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
 
@@ -96,7 +96,7 @@ async function lockTable(link: Link, table: Table): Promise<void> {
   });
   // A table that was rewritten since the snapshot looks empty in it.
   const changed = await link.query(`
-    select from pg_class where oid in (select ${oid}::oid union select relid from pg_partition_tree(${oid}))
+    select from pg_class where oid = any(${treeOf(`${oid}::oid`)})
       and relfilenode <> 0 and relfilenode is distinct from pg_relation_filenode(oid)
     union all select where to_regclass(${quoteText(sqlName)})::oid is distinct from ${oid}::oid
     union all select from pg_attribute where attrelid = ${oid} and attnum > 0

@@ -63,8 +63,12 @@ export type Table = {
 
 const KEY_COLUMNS = "(indkey::int2[])[0:indnkeyatts - 1]";
 const IS_18 = "current_setting('server_version_num')::int >= 180000";
-const LEAVES = `pg_class leaf where leaf.oid in (
-  select c.oid union select relid from pg_partition_tree(c.oid)) and leaf.relkind = 'r'`;
+const LEAVES = `pg_class leaf where leaf.oid = any(${treeOf("c.oid")}) and leaf.relkind = 'r'`;
+
+/** A table and its partitions. For a subquery in place of the array, the planner would scan the catalog. */
+export function treeOf(oid: string): string {
+  return `(${oid} || array(select relid::oid from pg_partition_tree(${oid}::regclass) where level > 0))`;
+}
 
 const TABLES = `
   select c.oid, nspname as schema, relname as name, quote_ident(nspname) || '.' || quote_ident(relname) as "sqlName",
