@@ -291,7 +291,7 @@ docs/mirror.md:
         runBy: tests/e2e/mirror/cases_long_test.ts
     a table is dropped:
       - file: tests/e2e/mirror/rare_cases_long_test.ts
-        name: a dropped table stays in the sink, and blocks until it leaves tables
+        name: a dropped table stays in the sink, and is named while the others flow
     a partition is attached, detached or truncated:
       - file: tests/e2e/mirror/reading_cases.ts
         name: partitions are attached, truncated and dropped

@@ -6,6 +6,7 @@ import type { Connection, FieldPacket, ResultSetHeader } from "mysql2";
 import type { StepContext } from "../../steps/step.ts";
 import { withTimeLimit } from "../../steps/time_limit.ts";
 import { errorNumber } from "./errors.ts";
+import { parseVersion } from "./version.ts";
 import { MYSQL_LIMITS } from "./limits.ts";
 
 export type Server = {
@@ -47,11 +48,14 @@ const QUEUED_BYTES = 256 * 1_024;
 /** These change how a query of the user is parsed. */
 const KEPT_MODES = ["ANSI_QUOTES", "PIPES_AS_CONCAT", "NO_BACKSLASH_ESCAPES"]
   .map((mode) => `if(find_in_set('${mode}', @@sql_mode), '${mode}', null)`);
+/** A limit for the statements of applications would cut the read of a table. Each server reads its own comment. */
+const NO_TIME_LIMIT = "/*!80000 , max_execution_time = 0 */ /*M! , max_statement_time = 0 */";
 const SETTINGS = `set names utf8mb4, time_zone = '+00:00', autocommit = 1, completion_type = 0,
   sql_mode = concat_ws(',', 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO,NO_ENGINE_SUBSTITUTION', ${KEPT_MODES}),
   sql_notes = 1, sql_safe_updates = 0, sql_auto_is_null = 0, sql_select_limit = 18446744073709551615,
   foreign_key_checks = 1, unique_checks = 1, net_write_timeout = 3600,
-  lock_wait_timeout = ${LOCK_WAIT_S}, innodb_lock_wait_timeout = ${LOCK_WAIT_S}`;
+  lock_wait_timeout = ${LOCK_WAIT_S}, innodb_lock_wait_timeout = ${LOCK_WAIT_S}
+  ${NO_TIME_LIMIT}`;
 const READ_COMMITTED = "set session transaction isolation level read committed";
 const FACTS = `select version(), @@server_id, @@read_only, @@max_allowed_packet, current_user(),
   database(), @@lower_case_table_names, @@binlog_format`;
@@ -235,11 +239,13 @@ export class Link implements Disposable {
     const [version = "", serverId = "", readOnly, packet, user = "", , folds, format] = facts.map(
       String,
     );
-    const [major = 0, minor = 0, patch = 0] = version.split(".").map((it) => parseInt(it));
-    const isMariaDb = /mariadb/i.test(version);
-    const id = isMariaDb ? serverId : (await this.rows("select @@server_uuid", wait))[0]?.[0];
+    const release = parseVersion(version);
+    const id = release.isMariaDb
+      ? serverId
+      : (await this.rows("select @@server_uuid", wait))[0]?.[0];
     return {
-      ...{ isMariaDb, version: 10_000 * major + 100 * minor + patch, id: id ?? "" },
+      ...release,
+      id: id ?? "",
       ...{ isReadOnly: !/^(0|OFF)$/.test(readOnly ?? ""), maxPacketBytes: Number(packet) },
       account: `'${user.replaceAll("'", "''").replace(/@(?!.*@)/, "'@'")}'`,
       ...{

@@ -73,7 +73,16 @@ export function parseType(written: string): MysqlType {
   const hasWidth = (family === "integer" || family === "year") && plain !== "tinyint(1)";
   const type = hasWidth ? plain.replace(/\(\d+\)/, "") : plain;
   const [size, scale] = /\((\d+(?:,\d+)?)\)/.exec(type)?.[1]?.split(",").map(Number) ?? [];
-  return { type, base, family, isUnsigned: type.endsWith("unsigned"), size, scale, labels: [] };
+  const isUnsigned = type.endsWith("unsigned");
+  return {
+    type,
+    base,
+    family,
+    isUnsigned,
+    size: plain === "year(2)" ? 2 : size,
+    scale,
+    labels: [],
+  };
 }
 
 function familyOf(base: string): Family {

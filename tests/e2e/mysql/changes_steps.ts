@@ -3,6 +3,8 @@ import { Buffer } from "node:buffer";
 import { POSITION_FORMAT } from "../../../lib/connectors/mysql/binlog/position.ts";
 import { TestChanges } from "../../../lib/connectors/postgres/replication/fixtures_test.ts";
 import { MYSQL_CHANGES } from "../../../lib/connectors/mysql/changes_source.ts";
+import { Database } from "../../../lib/connectors/mysql/database.ts";
+import { testContext } from "../../../lib/steps/fixtures_test.ts";
 import type { SourceKind } from "../../../lib/steps/step.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
 import { until } from "../../support/until.ts";
@@ -69,6 +71,25 @@ export async function testChangesSource(t: Deno.TestContext, server: TestMysql):
       "truncate ops {}",
     ]);
     assert.equal(source.records[1]?.metadata?.get("old"), '{"id":1,"n":1,"j":null,"s":3}');
+  });
+
+  if (!isMysql) {
+    await t.step("a year of two digits has them in its changes too", async () => {
+      const source = await start("years", "id int primary key, y year(2)");
+      await run("insert into years values (1, 2015)");
+      assert.deepEqual(await source.read(), ['insert years {"id":1,"y":15}']);
+      assert.deepEqual(await openChanges(url, ["years"]).read(), ['read years {"id":1,"y":15}']);
+    });
+  }
+
+  await t.step("a limit of the server on the time of statements cuts no read", async () => {
+    const name = isMysql ? "max_execution_time" : "max_statement_time";
+    await run(`set global ${name} = 100000`);
+    using database = new Database(url, 1, testContext());
+    const wait = { signal: new AbortController().signal };
+    const [[limit] = []] = await database.use(wait, ({ rows }) => rows(`select @@${name}`))
+      .finally(() => run(`set global ${name} = 0`));
+    assert.equal(Number(limit), 0);
   });
 
   await t.step("each value has its own name across a migration", async () => {

@@ -64,6 +64,13 @@ export function hardValues(
     ["json", `'${json.replaceAll("\\", "\\\\")}'`, json],
     ["json", "'null'", "null"],
     ["varchar(9)", "null", "null"],
+    ["enum('page', 'file') character set binary", "'page'", '"page"'],
+    ["set('red', 'blue') character set binary", "'red,blue'", '"red,blue"'],
+    ["set('red', 'blue') character set utf16", "'red,blue'", '"red,blue"'],
+    ["set('red', 'blue') character set utf32", "'red,blue'", '"red,blue"'],
+    ...flavor === "MySQL" ? [] : [
+      ["timestamp(3) null", "'1969-12-31 19:00:00.5'", '"1970-01-01T00:00:00.5+00:00"'] as const,
+    ],
   ];
 }
 

@@ -133,6 +133,16 @@ Deno.test("ids follow renames, and a name that is used again has another", () =>
   assert.deepEqual(limit([...moved, ...moved, ...moved]).dropped, [1]);
 });
 
+Deno.test("a year has a sign bit only in the logs of newer servers", () => {
+  // (y year, n int, u int unsigned)
+  const mapWith = (signs: string) =>
+    hex(`016400 017400 03 0d0303 00 07 0101${signs} 0406 0179 016e 0175`);
+  for (const [version, signs] of [[80_019, "40"], [90_600, "a0"]] as const) {
+    const { columns } = readTableMap(mapWith(signs), { isMariaDb: false, version });
+    assert.deepEqual(columns.slice(1).map((it) => it.isUnsigned), [false, true]);
+  }
+});
+
 Deno.test("damaged bytes are undecodable, and cause no other error", () => {
   // (id int, v varchar(9), d decimal(5,2), j json, e enum('a'))
   const map = hex(
@@ -141,7 +151,7 @@ Deno.test("damaged bytes are undecodable, and cause no other error", () => {
   const json = hex("00 0100 1600 0b00 0100 020c00 61 0200 0a00 050100 040100");
   const rows = Buffer.concat([hex("05 1f 00 07000000 0178 800122 17000000"), json, hex("01")]);
   const read = (map: Buffer, body: Buffer) => {
-    const columns = readTableMap(map, false).columns.map((it) =>
+    const columns = readTableMap(map, { isMariaDb: false, version: 90_600 }).columns.map((it) =>
       toLogged(it, { name: "utf8mb4", maxBytes: 4 })
     );
     const layout = { columns, places: columns.map((_, i) => i), identity: [] };

@@ -19,6 +19,13 @@ type Decode = (bytes: Bytes, count: number) => string | Foreign;
 const INTEGER_BYTES: Readonly<Record<number, number>> = { 1: 1, 2: 2, 9: 3, 3: 4 };
 const LENGTH_NAMES = ["", "tiny", "", "medium", "long"];
 const BINARY: Charset = { name: "binary", maxBytes: 1 };
+const UTF8: Charset = { name: "utf8mb4", maxBytes: 4 };
+const WIDE_COMMAS: Readonly<Record<string, string>> = {
+  ucs2: "002c",
+  utf16: "002c",
+  utf16le: "2c00",
+  utf32: "0000002c",
+};
 const FIXED_BYTES: Readonly<Record<string, number>> = { uuid: 16, inet6: 16, inet4: 4 };
 
 /** `known`: the column of that name in the catalog. It tells the types that MariaDB logs as others. */
@@ -33,9 +40,12 @@ export function toLogged(
   const isFixed = code === codes.CHAR && charset === BINARY &&
     FIXED_BYTES[known?.base ?? ""] === size;
   const isJson = code === codes.BLOB && charset !== BINARY && known?.family === "json";
-  const type = known && (isFixed || isJson) ? known : parseType(typeOf(column, charset));
+  const isShortYear = code === codes.YEAR && known?.family === "year" && known.size === 2;
+  const type = known && (isFixed || isJson || isShortYear)
+    ? known
+    : parseType(typeOf(column, charset));
   const labels = charset.name.startsWith("utf8") ? column.labels.map(String) : [];
-  const read = readerOf(column, decoderOf(charset));
+  const read = isShortYear ? readShortYear : readerOf(column, charset);
   if (!isFixed) return { ...type, name, labels, isNotNull: false, read };
   return {
     ...type,
@@ -98,8 +108,17 @@ function decoderOf({ name }: Charset): Decode {
   };
 }
 
-function readerOf(column: codes.MapColumn, decode: Decode): LoggedColumn["read"] {
+/** The `year(2)` of MariaDB. */
+function readShortYear(bytes: Bytes): string {
+  return String(bytes.byte() % 100);
+}
+
+function readerOf(column: codes.MapColumn, charset: Charset): LoggedColumn["read"] {
   const { code, size, scale, isUnsigned, labels, collation } = column;
+  // Labels are text in every character set.
+  const hasLabels = code === codes.ENUM || code === codes.SET;
+  const decode = decoderOf(hasLabels && charset === BINARY ? UTF8 : charset);
+  const comma = Buffer.from(WIDE_COMMAS[charset.name] ?? "2c", "hex");
   const count = INTEGER_BYTES[code];
   if (count !== undefined) {
     const shift = 32 - 8 * count;
@@ -117,7 +136,7 @@ function readerOf(column: codes.MapColumn, decode: Decode): LoggedColumn["read"]
       return (bytes) => String(bytes.buffer.readDoubleLE(bytes.skip(8)));
     case 10:
       return readDate;
-    case 13:
+    case codes.YEAR:
       return (bytes) => String((bytes.byte() || -1900) + 1900);
     case 17:
       return (bytes) => readTimestamp(bytes, size);
@@ -138,7 +157,7 @@ function readerOf(column: codes.MapColumn, decode: Decode): LoggedColumn["read"]
         const bits = bytes.slice(size);
         const chosen = labels.filter((_, i) => (bits[i >> 3] ?? 0) >> i % 8 & 1);
         return textOf(
-          Buffer.concat(chosen.flatMap((it, i) => i === 0 ? [it] : [Buffer.from(","), it])),
+          Buffer.concat(chosen.flatMap((it, i) => i === 0 ? [it] : [comma, it])),
         );
       };
     case codes.CHAR:

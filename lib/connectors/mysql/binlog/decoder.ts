@@ -147,7 +147,7 @@ export class Decoder {
     if (event.type === "rows") yield* this.#change(event, ++this.#count);
     else if (event.type === "query") yield* this.#run(event, ++this.#count);
     else if (event.type === "table") {
-      const lookup = this.#maps.add(event.tableId, event.body);
+      const lookup = this.#maps.add(event.tableId, event.body, this.#reader.writer);
       if (lookup !== undefined) yield lookup;
     } else if (event.type === "unknown") {
       yield* this.#miss(this.ports.tables.catalog.tables, event.error);

@@ -4,6 +4,8 @@ import { crc32, inflateSync, zstdDecompressSync } from "node:zlib";
 import { Bytes, Undecodable } from "./bytes.ts";
 import { type Gtid, GtidSet } from "./gtids.ts";
 import type { Session } from "./statements.ts";
+import type { Writer } from "./table_map.ts";
+import { parseVersion } from "../version.ts";
 import { MYSQL_LIMITS } from "../limits.ts";
 
 export type RowsEvent = {
@@ -80,6 +82,7 @@ export function formatLsn(lsn: bigint): string {
 export class EventReader {
   /** The second in which the current file was made. */
   created: number | undefined;
+  writer: Writer = { isMariaDb: false, version: Infinity };
   #file = 0n;
   #offset = 0;
   #hasChecksums = false;
@@ -98,6 +101,7 @@ export class EventReader {
     if (type === FORMAT) {
       this.#hasChecksums = event.at(-CHECKSUM_BYTES - 1) === 1;
       this.created = event.readUInt32LE(0);
+      this.writer = parseVersion(event.toString("latin1", HEADER_BYTES + 2, HEADER_BYTES + 52));
     }
     if (type === ROTATE || type === HEARTBEAT) {
       // The server makes these up, also before the format is known.

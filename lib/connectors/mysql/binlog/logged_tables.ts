@@ -26,7 +26,7 @@ import { type Charset, fitsIn, type LoggedColumn, toLogged } from "./columns.ts"
 import type { Layout } from "./rows.ts";
 import { readCharsets } from "./server.ts";
 import type { Aliases } from "./stable_ids.ts";
-import { readTableMap } from "./table_map.ts";
+import { readTableMap, type Writer } from "./table_map.ts";
 
 export type ReaderOptions = SharedOptions & { readonly url: string };
 
@@ -83,9 +83,10 @@ export class LoggedTables extends MirroredTables<Table, Catalog> {
   /** Throws Undecodable. */
   async columnsOf(
     map: Buffer,
+    writer: Writer,
     table?: Table,
   ): Promise<{ readonly columns: LoggedColumn[]; readonly key: readonly string[] }> {
-    const { columns, key } = readTableMap(map, this.server.isMariaDb);
+    const { columns, key } = readTableMap(map, writer);
     const charsets = await this.charsets();
     const known = (name: string) => table?.facts.columns.find((it) => it.name === name);
     return {
@@ -95,8 +96,8 @@ export class LoggedTables extends MirroredTables<Table, Catalog> {
   }
 
   /** The map can be older than the catalog. Throws Undecodable. */
-  async relationOf(table: Table, map: Buffer): Promise<LoggedRelation> {
-    const { columns, key: loggedKey } = await this.columnsOf(map, table);
+  async relationOf(table: Table, map: Buffer, writer: Writer): Promise<LoggedRelation> {
+    const { columns, key: loggedKey } = await this.columnsOf(map, writer, table);
     const isVirtual = (name: string) =>
       table.facts.columns.some((it) => it.name === name && it.isVirtual);
     const shown = columns.filter(({ name }) => !HIDDEN.test(name) && !isVirtual(name));

@@ -38,8 +38,10 @@ export function readDateTime(bytes: Bytes, digits: number): string {
 /** In UTC. */
 export function readTimestamp(bytes: Bytes, digits: number): string {
   const seconds = bytes.bigEndian(4);
-  const iso = seconds === 0 ? "0000-00-00T00:00:00" : new Date(1_000 * seconds).toISOString();
-  return `${iso.slice(0, 10)} ${iso.slice(11, 19)}${readFraction(bytes, digits)}`;
+  const fraction = readFraction(bytes, digits);
+  const isZero = seconds === 0 && Number(fraction) === 0;
+  const iso = isZero ? "0000-00-00T00:00:00" : new Date(1_000 * seconds).toISOString();
+  return `${iso.slice(0, 10)} ${iso.slice(11, 19)}${fraction}`;
 }
 
 /** Its fraction is part of one signed number. */

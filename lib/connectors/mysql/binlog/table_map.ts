@@ -15,13 +15,19 @@ export type MapColumn = {
   labels: readonly Buffer[];
 };
 
+/** The server that has written a file of the log, which can be older than the one that sends it. */
+export type Writer = { readonly isMariaDb: boolean; readonly version: number };
+
 export type TableMap = { readonly columns: readonly MapColumn[]; readonly key: readonly string[] };
 
 export const [VARCHAR, BIT, VECTOR, JSON_CODE, DECIMAL, ENUM, SET, BLOB, CHAR, GEOMETRY] = [
   ...[15, 16, 242, 245, 246, 247, 248, 252, 254, 255] as const,
 ];
 export const BINARY_COLLATION = 63;
-const NUMBERS = [1, 2, 3, 4, 5, 8, 9, 13, DECIMAL];
+export const YEAR = 13;
+const NUMBERS = [1, 2, 3, 4, 5, 8, 9, DECIMAL];
+/** The first version of MySQL that logs a sign for a `year`. */
+const SIGNED_YEAR_VERSION = 80_022;
 const WITHOUT_SIZE = [1, 2, 3, 8, 9, 10, 13];
 const WITH_ONE_BYTE = [4, 5, 17, 18, 19, VECTOR, JSON_CODE, BLOB, GEOMETRY];
 /** An index of JSON values, in a hidden column. */
@@ -35,7 +41,8 @@ export function readName(
   return { schema: text(), name: text(), rest };
 }
 
-export function readTableMap(body: Buffer, isMariaDb: boolean): TableMap {
+export function readTableMap(body: Buffer, { isMariaDb, version }: Writer): TableMap {
+  const numbers = isMariaDb || version >= SIGNED_YEAR_VERSION ? [...NUMBERS, YEAR] : NUMBERS;
   const { rest } = readName(body);
   const codes = rest.slice(rest.packed());
   const sizes = new Bytes(rest.slice(rest.packed()));
@@ -48,7 +55,7 @@ export function readTableMap(body: Buffer, isMariaDb: boolean): TableMap {
     const [field, value] = [rest.byte(), new Bytes(rest.slice(rest.packed()))];
     const texts = field >= 10 ? having(ENUM, SET) : strings;
     if (field === 1) {
-      for (const [i, it] of having(...NUMBERS).entries()) {
+      for (const [i, it] of having(...numbers).entries()) {
         it.isUnsigned = ((value.buffer[i >> 3] ?? 0) << i % 8 & 0x80) > 0;
       }
     } else if (field === 2 || field === 10) {

@@ -5,7 +5,7 @@ import type { Table } from "./catalog.ts";
 import type { LoggedRelation, LoggedTables } from "./logged_tables.ts";
 import { REQUESTS_TABLE } from "./names.ts";
 import type { Layout } from "./rows.ts";
-import { readName } from "./table_map.ts";
+import { readName, type Writer } from "./table_map.ts";
 
 export type Mapped =
   | { readonly kind: "table"; readonly relation: LoggedRelation }
@@ -13,7 +13,12 @@ export type Mapped =
   | { readonly kind: "requests"; readonly layout: Layout }
   | { readonly kind: "other" };
 
-type Known = { readonly body: Buffer; readonly catalog: unknown; readonly mapped: Mapped };
+type Known = {
+  readonly body: Buffer;
+  readonly catalog: unknown;
+  readonly writer: Writer;
+  readonly mapped: Mapped;
+};
 
 const KNOWN_MAPS = 16_384;
 
@@ -24,13 +29,15 @@ export class TableMaps {
   constructor(private readonly tables: LoggedTables) {}
 
   /** Returns a promise only for a map that is new. */
-  add(tableId: number, body: Buffer): Promise<void> | undefined {
+  add(tableId: number, body: Buffer, writer: Writer): Promise<void> | undefined {
     const { catalog } = this.tables;
     const known = this.#known.get(tableId);
-    if (known?.catalog === catalog && known.body.equals(body)) return undefined;
-    return this.#read(body).then((mapped) => {
+    if (known?.catalog === catalog && known.writer === writer && known.body.equals(body)) {
+      return undefined;
+    }
+    return this.#read(body, writer).then((mapped) => {
       this.#known.delete(tableId);
-      this.#known.set(tableId, { body: Buffer.from(body), catalog, mapped });
+      this.#known.set(tableId, { body: Buffer.from(body), catalog, writer, mapped });
       if (this.#known.size <= KNOWN_MAPS) return;
       this.#known.delete(this.#known.keys().next().value as number);
     });
@@ -42,16 +49,16 @@ export class TableMaps {
     return known.mapped;
   }
 
-  async #read(body: Buffer): Promise<Mapped> {
+  async #read(body: Buffer, writer: Writer): Promise<Mapped> {
     const { tables } = this;
     const name = readName(body);
     const table = tables.named(name);
     try {
       if (table !== undefined) {
-        return { kind: "table", relation: await tables.relationOf(table, body) };
+        return { kind: "table", relation: await tables.relationOf(table, body, writer) };
       }
       if (name.name !== REQUESTS_TABLE) return { kind: "other" };
-      const { columns } = await tables.columnsOf(body);
+      const { columns } = await tables.columnsOf(body, writer);
       const layout = { columns, places: columns.map((_, i) => i), identity: [] };
       return { kind: "requests", layout };
     } catch (error) {

@@ -31,7 +31,15 @@ export type Needs = {
   readonly rows: (table: Table) => boolean;
 };
 
-const WATCHED = ["class", "attribute", "index", "inherits", "enum", "publication", "publication_rel"]
+const WATCHED = [
+  "class",
+  "attribute",
+  "index",
+  "inherits",
+  "enum",
+  "publication",
+  "publication_rel",
+]
   .map((name) => `pg_${name}`);
 
 export async function readCatalog(
@@ -68,7 +76,9 @@ export async function readCatalog(
 
 /** Changes with nearly all that `readCatalog` reads, for a small part of its cost with many tables. */
 export async function readFingerprint(query: Query): Promise<string> {
-  const sums = WATCHED.map((it) => `(select count(*) || '/' || sum(xmin::text::bigint) from ${it})`);
+  const sums = WATCHED.map((it) =>
+    `(select count(*) || '/' || sum(xmin::text::bigint) from ${it})`
+  );
   const [row] = await query<{ readonly text: string }>(`select concat_ws(' ', ${sums}) as text`);
   return row?.text ?? "";
 }
