@@ -80,6 +80,8 @@ export const STEP_LIMITS = {
   spoolMemoryBytes: 8 * MIB,
   /** Files, tables or topics for which a sink keeps state. Others are opened again when they are needed. */
   openTargets: 256,
+  /** The same for the tables of a mirror, of which a sink keeps only the definitions. */
+  mirroredTables: 16_384,
   /** Targets in a row that refuse their records, after which a sink tries no others. */
   failingTargets: 1_000,
   /** Columns of a CSV file without `columns`: as many as a spreadsheet has. */

@@ -8,6 +8,7 @@ import {
   type Connection,
   type Dialect,
   type Note,
+  NoteFilter,
   PROGRESS_TABLE,
   type Session,
   type TextRow,
@@ -183,14 +184,16 @@ class PostgresSession implements Session<PostgresColumn> {
     return alter(this.query, name, table as PostgresTable, alteration, mayClear);
   }
 
-  async readNotes(owner: string): Promise<readonly Note[]> {
+  async readNotes(owner: string, about?: NoteFilter): Promise<readonly Note[]> {
     const [notes] = await this.query<{ isUsable: boolean | null }>(
       `select has_table_privilege(to_regclass('${NOTES_TABLE}'), 'select') as "isUsable"`,
     );
     if (!notes?.isUsable) return [];
-    return await this.query(`select name, definition from ${NOTES_TABLE} where owner = $1`, [
-      owner,
-    ]);
+    return await this.query(
+      `select name, definition from ${NOTES_TABLE}
+        where owner = $1 and (name = $2 or strpos(definition, $3) > 0)`,
+      [owner, about?.name ?? "", about?.text ?? ""],
+    );
   }
 
   async writeNote(owner: string, { name, definition }: Note, oldName: string): Promise<void> {

@@ -52,10 +52,11 @@ export function sessionOf(
     lock: () => Promise.resolve(),
     typesOf: (fields) => Promise.resolve(fields.map(({ type }) => typeOf(type))),
     alter: (...given) => run(alter(database, ...given)),
-    readNotes: (owner) =>
+    readNotes: (owner, { name, text } = { name: "", text: "" }) =>
       now(() => {
-        const select = `select name, definition from ${NOTES_TABLE} where owner = ?`;
-        return hasNotes() ? database.prepare(select).all(owner) as Note[] : [];
+        const select = `select name, definition from ${NOTES_TABLE}
+          where owner = ? and (name = ? or instr(definition, ?) > 0)`;
+        return hasNotes() ? database.prepare(select).all(owner, name, text) as Note[] : [];
       }),
     writeNote: (owner, { name, definition }, oldName) =>
       now(() => {

@@ -17,27 +17,21 @@ async function checkManyTables(m: TestMirror): Promise<void> {
         ),
     );
   }
-  console.log("created", new Date());
   await m.apply({ tables: undefined });
   for (const name of names.toSorted().filter((_, i) => i % 250 === 249)) {
     await m.equal(`select * from ${name}`);
   }
   await waitForEndOfRead(m);
-  console.log("read", new Date(), await m.status());
   await m.whileStopped(() =>
     m.from("alter table t7 add n int default 7; insert into t1999 (id) values (2)")
   );
   await m.equal("select * from t7");
   await m.equal("select * from t1999 order by 1");
-  console.log("restarted", new Date());
   await m.from(`create table later (${COLUMNS}); insert into later (id) values (1)`);
   await m.equal("select * from later");
-  console.log("later", new Date());
   await m.from(names.map((it) => `update ${it} set name = 'x'`).join(";"));
   await m.equal("select * from t1999 order by 1");
-  console.log("updated", new Date(), await m.status());
   const { equal, tables } = await m.post("verify");
-  console.log("verified", new Date());
   assert.deepEqual([equal, tables.length], [true, COUNT + 1]);
 }
 

@@ -121,6 +121,8 @@ export interface Connection<C extends Column> {
 }
 
 /** A table in `conveyor_tables`. */
+export type NoteFilter = { readonly name: string; readonly text: string };
+
 export type Note = { readonly name: string; readonly definition: string };
 
 export type TextRow = Readonly<Record<string, string | null>>;
@@ -142,7 +144,8 @@ export interface Session<C extends Column> {
   typesOf(fields: readonly Field[]): Promise<readonly string[]>;
   /** With `mayClear`, values and rows that do not fit the new definition are removed. */
   alter(name: string, table: Table<C>, alteration: Alteration, mayClear: boolean): Promise<void>;
-  readNotes(owner: string): Promise<readonly Note[]>;
+  /** With `about`, it can leave out the notes that have neither that name nor that text in their definition. */
+  readNotes(owner: string, about?: NoteFilter): Promise<readonly Note[]>;
   /** Replaces the notes of `note.name` and `oldName`. Does nothing if the role may not. */
   writeNote(owner: string, note: Note, oldName: string): Promise<void>;
   /** Runs a statement with a `?` for each value, after those that were started before it. */

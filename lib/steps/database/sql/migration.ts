@@ -52,7 +52,6 @@ export function parseDefinition(text: string | undefined): Definition | undefine
 
 /** Whether the note is of the table of `shape`, from before a rename. */
 export function hasEarlierName({ definition }: Note, { table }: Shape): boolean {
-  // A sink can have thousands of notes.
   if (table === undefined || !definition.includes(JSON.stringify(table.id))) return false;
   const before = parseDefinition(definition);
   return before?.id === table.id && before.name !== table.name && !before.isLeftBehind;

@@ -1,4 +1,5 @@
 /** The tables of a sink: what it knows of them, and how they get the columns that rows need. */
+import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { Field, Shape } from "../../../model/record/mod.ts";
 import { OpenTargets } from "../../options/open_targets.ts";
 import { PermanentError } from "../../step.ts";
@@ -37,14 +38,18 @@ export function ownerOf({ pipelineId, table }: MirrorSink): string {
 
 export class Tables<C extends Column> {
   /** As of the last commit. */
-  readonly known: OpenTargets<{ value?: Known<C> }> = new OpenTargets(() => ({}));
+  readonly known: OpenTargets<{ value?: Known<C> }>;
   #databaseId = 0;
 
   constructor(
     private readonly dialect: Dialect<C>,
     private readonly options: SqlOptions,
     private readonly pipelineId: string,
-  ) {}
+  ) {
+    const isMirror = options.deletes && options.table.expressions.every(isPartOfSourceName);
+    const limit = isMirror ? STEP_LIMITS.mirroredTables : STEP_LIMITS.openTargets;
+    this.known = new OpenTargets(() => ({}), undefined, limit);
+  }
 
   /** The tables of the rows as they were at the last commit; undefined if the rows would change one. */
   expect(rows: readonly Row[]): ReadonlyMap<string, TableShape<C>> | undefined {
@@ -157,7 +162,8 @@ class Preparation<C extends Column> {
     const { session, dialect, options, pipelineId, name } = this.target;
     const owner = ownerOf({ pipelineId, table: options.table.source });
     if (options.create) await session.lock(name);
-    const notes = options.create ? await session.readNotes(owner) : [];
+    const about = { name, text: JSON.stringify(shape.table?.id ?? "") };
+    const notes = options.create ? await session.readNotes(owner, about) : [];
     await this.read();
     let note = notes.find((it) => it.name === name);
     const [{ record, op }] = this.rows;
