@@ -20,13 +20,8 @@ export type {
 export { changeIn } from "./changed_values.ts";
 export { listNames } from "./database/changes/selection.ts";
 export { CutoverRefused } from "./database/cutover/apply.ts";
-export {
-  cutOver,
-  type Move,
-  type MovingPipeline,
-  prepare,
-  readPlan,
-} from "./database/cutover/cutover.ts";
+export { cutOver, prepare, readPlan } from "./database/cutover/cutover.ts";
+export type { Move, MovingPipeline } from "./database/cutover/move.ts";
 export type { Mapping, Plan } from "./database/cutover/plan/draft.ts";
 export { sendRequests } from "./database/mirror/requests.ts";
 export { type OtherSink, sharesTarget } from "./database/mirror/shared_target.ts";

@@ -154,6 +154,40 @@ export const CASES: Cases = {
     ]);
   },
 
+  async "a migration and a restart of the mirror keep what is prepared"(m) {
+    await m.from(
+      "create type mood as enum ('a'); create table u (id int primary key, mood mood not null)",
+    );
+    await m.from(`${T}; insert into u values (1, 'a')`);
+    await m.apply({ tables: ["t", "u"] });
+    await m.equal("table u");
+    await cutover(m, "--prepare");
+    await m.whileStopped(() =>
+      m.from(
+        "alter table t add n int default 1; alter table u add n int default 1; insert into u values (2, 'a')",
+      )
+    );
+    await m.equal();
+    await m.equal("table u order by 1");
+    assert.doesNotMatch(await cutover(m, "--plan"), /While changes flow/);
+  },
+
+  async "a default that the target refuses fails before the application stops"(m) {
+    await start(m);
+    await m.to("alter table t alter parent type uuid using null");
+    await m.from("alter table t drop constraint t_parent_fkey, alter parent set default 1");
+    await refused(m, /cannot add defaults of table public\.t: .*uuid/, "--prepare");
+    await m.to("alter table t alter parent set default gen_random_uuid()");
+    await cutover(m, "--prepare");
+  },
+
+  async "a table that the source cannot mirror stops it"(m) {
+    await m.from(`${T}; create table keyless (n int)`);
+    await m.apply({ tables: undefined });
+    await m.equal();
+    await refused(m, /table public\.keyless/);
+  },
+
   async "a target from pg_dump gets only its counters"(m) {
     await m.from(
       `${T}; create table p (id int generated always as identity primary key, t int references t)

@@ -45,8 +45,17 @@ export async function applyOnline(applier: Applier, step: PlanStep, label: strin
     }));
 }
 
-/** Looks for rows that would make the step fail, and changes nothing. */
+/** Fails if the step would, as far as that is known without a long lock. It changes nothing. */
 export async function rehearse(applier: Applier, step: PlanStep): Promise<void> {
+  if (step.isInstant) {
+    const statements = ["begin", ...step.statements, "rollback"];
+    await applyOnline(
+      applier,
+      { ...step, statements, undo: "rollback" },
+      `trying the ${step.subject}`,
+    );
+  }
+  if (step.violations === undefined) return;
   await withProgress(
     applier,
     `checking the rows for ${step.subject}`,

@@ -135,7 +135,13 @@ export function planDefaults(draft: Draft, pair: Pair): void {
   });
   if (changes.length === 0) return;
   // With a computed default, the sink cannot merge the changes of a batch.
-  draft.add("final", pair, "defaults", [`alter table ${pair.sqlName}\n  ${changes.join(",\n  ")}`]);
+  draft.add(
+    "final",
+    pair,
+    "defaults",
+    [`alter table ${pair.sqlName}\n  ${changes.join(",\n  ")}`],
+    { isInstant: true },
+  );
 }
 
 /** As in the source, an update that changes nothing, or sets the column itself, keeps its value. */
