@@ -80,7 +80,9 @@ A changed key is a \`delete\` and an \`insert\`, and so is every update of a tab
           )
         ),
       withOrigin: (signal, task) =>
-        withDatabase((database) => task(new MysqlOrigin(database, false, signal))),
+        withDatabase((database) =>
+          task(new MysqlOrigin(database, options.zeroDates !== "keep", signal))
+        ),
       withOriginal: (signal, task) =>
         withDatabase((database) =>
           task(new MysqlOriginal(database, names, options, signal, options))

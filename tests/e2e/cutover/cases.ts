@@ -134,6 +134,26 @@ export const CASES: Cases = {
     await expectInTarget(m, [["insert into t (v, parent) values ('e', 99)", /t_parent_fkey/]]);
   },
 
+  async "the grants of the guide suffice"(m) {
+    const owner = `${m.name}_shop`;
+    await m.from(
+      `create role ${owner} login; create role ${m.name} login replication in role ${owner};
+      grant create on database ${m.name}_from to ${m.name}; alter database ${m.name}_from owner to ${owner};
+      alter database ${m.name}_to owner to ${owner}; grant set on parameter session_replication_role to ${owner};
+      set role ${owner}; create extension citext; ${T}; alter table t add mail citext unique`,
+    );
+    const urlOf = (end: string, role: string) =>
+      m.mirrors.urlOf(`${m.name}_${end}`).replace(/\/\/[^@:]*/, `//${role}`);
+    await m.apply({ url: urlOf("from", m.name), tables: undefined }, { url: urlOf("to", owner) });
+    await cutover(m, "--prepare");
+    assert.doesNotMatch(await cutover(m, "--plan"), /foreign key/);
+    await cutover(m);
+    await expectInTarget(m, [[
+      `set role ${owner}; insert into t (v) values ('d') returning id`,
+      "4",
+    ]]);
+  },
+
   async "renamed columns keep their constraints, and removed ones are named"(m) {
     await m.from(
       `create table t (id serial primary key, v text not null check (v <> 'v'), gone int unique);
@@ -185,7 +205,7 @@ export const CASES: Cases = {
     await m.from(`${T}; create table keyless (n int)`);
     await m.apply({ tables: undefined });
     await m.equal();
-    await refused(m, /table public\.keyless/);
+    await refused(m, /table keyless has no replica identity/);
   },
 
   async "a target from pg_dump gets only its counters"(m) {

@@ -132,3 +132,27 @@ export async function testFromMysql(mirrors: TestMirrors, server: TestMysql): Pr
   ]);
   assert.match(await cutover(mirror, "--plan"), /^-- No statement is left/);
 }
+
+export async function testZeroDates(mirrors: TestMirrors, server: TestMysql): Promise<void> {
+  await using mirror = await MysqlMirror.create(mirrors, server, "zero", "mysql", "postgres");
+  await mirror.from(
+    `set sql_mode = ''; create table t (id bigint unsigned auto_increment primary key,
+    posted datetime not null default '0000-00-00 00:00:00', day date not null); insert into t values ()`,
+  );
+  await mirror.apply({ zeroDates: null });
+  await cutover(mirror, "--prepare");
+  {
+    await using session = await server.connect("zero_from");
+    await session.run("set sql_mode = ''; begin; insert into t values ()");
+    await refused(
+      mirror,
+      /still written to: connection \d+ has uncommitted changes in database zero_from/,
+    );
+    await session.run("commit");
+  }
+  assert.match(
+    await cutover(mirror),
+    /not null of column day of table zero_from\.t: .* zero dates as null/,
+  );
+  await expectInTarget(mirror, [["insert into t default values returning *", "3,,"]]);
+}

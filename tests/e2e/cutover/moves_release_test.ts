@@ -1,6 +1,6 @@
 import { testWithMysql } from "../../support/mysql/start.ts";
 import { testMirrors, withMirrors } from "../../support/postgres/mirror.ts";
-import { testFromMysql } from "./from_mysql.ts";
+import { testFromMysql, testZeroDates } from "./from_mysql.ts";
 import { testFromPostgres } from "./from_postgres.ts";
 
 for (const version of ["installed", "18"] as const) {
@@ -13,5 +13,9 @@ for (const version of ["installed", "18"] as const) {
 
 testWithMysql(
   "an application moves to PostgreSQL",
-  (_, server) => withMirrors("installed", (mirrors) => testFromMysql(mirrors, server)),
+  (t, server) =>
+    withMirrors("installed", async (mirrors) => {
+      await t.step("with its schema", () => testFromMysql(mirrors, server));
+      await t.step("with zero dates", () => testZeroDates(mirrors, server));
+    }),
 );

@@ -10,8 +10,8 @@ import { after, inside, splitList, textOf, type Token, wordOf } from "./tokens.t
 export type Reading = {
   readonly name: string;
   readonly columns: ReadonlyMap<string, MysqlType>;
-  /** The source delivers zero dates as null. */
-  readonly nullsZeroDates: boolean;
+  /** Whether the source delivers the zero dates of a column as null. */
+  readonly nullsZeroDates: (column: string) => boolean;
   readonly leaveOut: (what: string, reason: string) => undefined;
 };
 
@@ -55,7 +55,7 @@ export function toColumn(name: string, tokens: readonly Token[], reading: Readin
   const isDate = ["date", "datetime", "timestamp"].includes(type.family);
   const isZero = isDate && value.length === 1 && ZERO_DATE.test(value[0]?.text ?? "");
   const isRequired = after(tokens, "not", "null") > 0;
-  const isNotNull = isRequired && !isZero && !(isDate && reading.nullsZeroDates);
+  const isNotNull = isRequired && !isZero && !(isDate && reading.nullsZeroDates(name));
   if (isZero) {
     reading.leaveOut(
       `zero default ${isRequired ? "and not null " : ""}of column ${name}`,

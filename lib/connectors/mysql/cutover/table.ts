@@ -44,11 +44,12 @@ export function describeTable(
       first?.kind === "name" ? [[first.text, rest] as const] : []
     ),
   );
+  const key = inside(items.find(([first]) => wordOf(first) === "primary")?.[2]);
   const leftOut: string[] = [];
   const reading: Reading = {
     name,
     columns: new Map(Array.from(definitions, ([column, rest]) => [column, typeOf(rest)])),
-    nullsZeroDates: options.nullsZeroDates,
+    nullsZeroDates: (column) => options.nullsZeroDates && !key.some(({ text }) => text === column),
     leaveOut: (what, reason) => void leftOut.push(`${what} of table ${id}: ${reason}`),
   };
   const columns = Array.from(definitions, ([column, rest]) => toColumn(column, rest, reading));

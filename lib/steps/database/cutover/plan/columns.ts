@@ -48,10 +48,12 @@ function retypeOf(draft: Draft, pair: Pair, column: Column, own: Column): string
     (column.type.isTranslated === true && present !== "text");
   const isCollated = column.collation === undefined || own.collation !== undefined;
   if ((isRight && isCollated) || own.generated !== undefined) return [];
-  if (!own.isCreated) {
+  // The sink has the built-in types of its own dialect, so another one is the user's choice.
+  const isChosen = !isRight && !column.type?.isTranslated && column.type?.needs.length === 0;
+  if (!own.isCreated || isChosen) {
     const wanted = [column.type?.text, column.collation?.text].filter(Boolean).join(" collate ");
     draft.differences.push(
-      `column ${own.name} of ${pair.label} stays ${present}, since the mirror has not created it; the source has ${wanted}`,
+      `column ${own.name} of ${pair.label} keeps the type ${present} that you gave it; the source has ${wanted}`,
     );
     return [];
   }
