@@ -74,11 +74,6 @@ function pipelineOf(
         ? undefined
         : `a dead letter of table ${[...tables].join(", ")} waits`;
     },
-    async countChanges(): Promise<number> {
-      const { ledger } = await context.progress.report(pipelineId);
-      refuseUnreachable(ledger?.unreachable ?? []);
-      return ledger?.accepted ?? 0;
-    },
     async nextChange(signal: AbortSignal): Promise<string> {
       for await (const event of taps.tapPipeline({ ...filter, recordsPerSecond: 1 }, signal)) {
         const { input } = admin.TapPipeline.responseDeserialize(Buffer.from(event));

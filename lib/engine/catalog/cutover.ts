@@ -26,7 +26,7 @@ export type CutoverAction = "plan" | "prepare" | "finish";
 export type CutoverRequest = {
   readonly action: CutoverAction;
   readonly pipelineId: string;
-  readonly pipeline: Omit<MovingPipeline, "verify">;
+  readonly pipeline: Omit<MovingPipeline, "verify" | "offset">;
   readonly report: (progress: string) => void;
   readonly signal: AbortSignal;
 };
@@ -56,7 +56,7 @@ export async function runCutover(
       const plan = await withMove(
         mirror,
         request,
-        { ...request.pipeline, verify },
+        { ...request.pipeline, verify, offset: mirror.offset },
         ACTIONS[action],
       );
       return { ...plan, verdicts, advice: action === "finish" ? adviceOf(mirror) : "" };

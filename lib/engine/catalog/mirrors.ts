@@ -52,6 +52,8 @@ export type OpenMirror = {
   readonly original: Original;
   readonly copies: Copies;
   readonly contextOf: (stage: Stage) => StepContext;
+  /** The committed one of the source. */
+  readonly offset: () => bigint | undefined;
   /** Waits for all changes so far, and all rows of the table. False if the mirror stalls. */
   readonly catchUp: (table: MirroredTable) => Promise<boolean>;
 };
@@ -129,7 +131,9 @@ export class Mirrors implements MirrorAccess {
         return stall.error === undefined;
       };
       const contextOf = (stage: Stage) => this.#contextOf(spec, stage);
-      return task({ spec, original, copies, contextOf, catchUp });
+      const sourceId = sourceOfChanges(spec)?.selector.serviceName ?? "";
+      const offset = () => this.options.state().offsets.get(sourceId)?.get(0)?.offset;
+      return task({ spec, original, copies, contextOf, offset, catchUp });
     }).catch(throwForClient);
   }
 

@@ -47,17 +47,17 @@ export async function cutOver(move: Move): Promise<Plan> {
   const { pipeline } = move;
   await lock(move);
   await refuseDeadLetters(move);
-  const countBefore = await pipeline.countChanges();
+  const offsetBefore = pipeline.offset();
   // The application is down, and usually the mirror has all changes already. So the comparison starts at once.
   const hurry = new AbortController();
   const early = pipeline.verify(AbortSignal.any([move.signal, hurry.signal]));
   const settled = early.catch(() => {});
   try {
     const first = await catchUpAndPlan(move);
-    using watch = await WriteWatch.start(move);
+    using watch = new WriteWatch(move);
     const watched = { ...move, signal: watch.signal };
     watch.signal.addEventListener("abort", () => hurry.abort());
-    const isCurrent = watch.count === countBefore && stepsOf(first, "prepare").length === 0;
+    const isCurrent = watch.offset === offsetBefore && stepsOf(first, "prepare").length === 0;
     if (!isCurrent) hurry.abort();
     try {
       const plan = isCurrent ? first : await applyPrepared(watched, await readPlan(watched));

@@ -8,8 +8,8 @@ import type { Origin, SourceTable } from "./ports.ts";
 export interface MovingPipeline {
   /** Describes the dead letters; undefined if there is none. */
   deadLetters(): Promise<string | undefined>;
-  /** Grows with every change that the source delivers. */
-  countChanges(): Promise<number>;
+  /** The committed offset of the source. Only a change of a mirrored table moves it. */
+  offset(): bigint | undefined;
   /** Resolves with the table of the next change that it sees. It can miss some. */
   nextChange(signal: AbortSignal): Promise<string>;
   /** Returns a problem for each table that is not equal. */

@@ -5,12 +5,16 @@ import type { Move } from "./move.ts";
 
 /** Notices writes by the changes that the pipeline reads, so other tables and databases do not count. */
 export class WriteWatch implements Disposable {
+  readonly offset: bigint | undefined;
+  /** Aborted by the first change that is seen. */
   readonly signal: AbortSignal;
   readonly #written = new AbortController();
   readonly #stopped = new AbortController();
   readonly #startMs: number;
 
-  private constructor(private readonly move: Move, readonly count: number) {
+  /** The mirror has caught up. */
+  constructor(private readonly move: Move) {
+    this.offset = move.pipeline.offset();
     this.signal = AbortSignal.any([move.signal, this.#written.signal]);
     this.#startMs = move.clock.monotonic();
     move.pipeline.nextChange(this.#stopped.signal)
@@ -18,11 +22,6 @@ export class WriteWatch implements Disposable {
         (table) => this.#written.abort(this.#refusal([`table ${table} has changed`])),
         () => {},
       );
-  }
-
-  /** The mirror has caught up. */
-  static async start(move: Move): Promise<WriteWatch> {
-    return new WriteWatch(move, await move.pipeline.countChanges());
   }
 
   /** Throws if the source has been written to since the start, or is about to be. */
@@ -42,8 +41,7 @@ export class WriteWatch implements Disposable {
       written.promise,
     ]);
     this.signal.throwIfAborted();
-    const count = await pipeline.countChanges();
-    if (count !== this.count) {
+    if (pipeline.offset() !== this.offset) {
       throw this.#refusal([`\`tap ${this.move.pipelineId}\` shows the changes`]);
     }
   }
