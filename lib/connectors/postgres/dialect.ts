@@ -8,7 +8,7 @@ import {
   type Connection,
   type Dialect,
   type Note,
-  NoteFilter,
+  type NoteFilter,
   PROGRESS_TABLE,
   type Session,
   type TextRow,

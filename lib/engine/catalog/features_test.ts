@@ -57,8 +57,10 @@ Deno.test("a source that older nodes lack needs all nodes upgraded, or a node of
   assert.match(featureOf("postgres_changes", {}) ?? "", /^the source postgres_changes needs/);
   assert.match(featureOf("kafka", { since: "latest" }) ?? "", /^the option since: latest of kafka/);
   assert.match(featureOf("http", { form: "true" }) ?? "", /^the option form of http/);
+  assert.match(featureOf("postgres_changes", {}, 2) ?? "", /without tables or publication/);
+  assert.match(featureOf("postgres_changes", { tables: '["a*"]' }, 2) ?? "", /with a pattern/);
   assert.equal(
-    featureOf("postgres_changes", {}, 2) ?? featureOf("kafka", { topic: "a" }),
+    featureOf("postgres_changes", { tables: '["a"]' }, 2) ?? featureOf("kafka", { topic: "a" }),
     undefined,
   );
 });
