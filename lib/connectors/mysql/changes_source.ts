@@ -4,7 +4,11 @@ import { type LogPorts, MysqlLog } from "./binlog/log.ts";
 import { namesOf } from "./binlog/names.ts";
 import { MysqlOriginal } from "./binlog/original.ts";
 import { readChanges } from "../../steps/database/changes/change_reader.ts";
-import { EXCLUDE_OPTION, selectionFeatures } from "../../steps/database/changes/selection.ts";
+import {
+  checkOwnTables,
+  EXCLUDE_OPTION,
+  selectionFeatures,
+} from "../../steps/database/changes/selection.ts";
 import { source } from "../../steps/define_step.ts";
 import { MysqlOrigin } from "./cutover/origin.ts";
 import { Database } from "./database.ts";
@@ -56,6 +60,7 @@ A changed key is a \`delete\` and an \`insert\`, and so is every update of a tab
   tables: [orders, customers]`,
   options: OPTIONS,
   check: checkOptions,
+  checkLoop: checkOwnTables,
   newerValues: selectionFeatures,
   input: () => "rereadable",
   hasChanges: true,

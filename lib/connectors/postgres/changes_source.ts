@@ -2,6 +2,7 @@ import { z } from "zod";
 import { ConveyorError } from "../../base/mod.ts";
 import { type OpenLog, readChanges } from "../../steps/database/changes/change_reader.ts";
 import {
+  checkOwnTables,
   EXCLUDE_OPTION,
   SELECTION_SINCE,
   selectionFeatures,
@@ -82,6 +83,7 @@ dropped. With \`publication\`, the default and the patterns select among its tab
   tables: [orders, customers]`,
   options: OPTIONS,
   check: checkOptions,
+  checkLoop: checkOwnTables,
   newerValues(written) {
     const isAll = written.tables === undefined && written.publication === undefined;
     const all = { name: "url without tables or publication", since: SELECTION_SINCE };

@@ -39,6 +39,20 @@ const CASES: Cases = {
     assert.deepEqual(await m.to("select to_regclass('log_1')"), [""]);
   },
 
+  async "a new table that is locked holds up no other"(m) {
+    await m.from(T);
+    await m.apply({ tables: undefined });
+    await m.equal();
+    await using holder = await m.mirrors.connect(`${m.name}_from`);
+    await holder.run(`create table later (id int primary key); insert into later values (1);
+      commit; begin; lock table later in share mode`);
+    await m.says(/process \d+ locks table public.later/);
+    await m.from("insert into t values (4, 'd')");
+    await m.equal();
+    await holder.run("commit");
+    await m.equal("table later");
+  },
+
   async "the lag is the distance to the end of the log, also while the sink waits"(m) {
     const waitForLag = (what: string, holds: (lag: { bytes: number; ms: number }) => boolean) =>
       until(what, async () => {

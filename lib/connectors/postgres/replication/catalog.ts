@@ -62,12 +62,15 @@ export async function readCatalog(
   const selected = parentsFirst(found).filter((table) => !isExcluded(table));
   const oids = new Set(selected.map(({ oid }) => oid));
   const byName = new Map(publication.published?.map((it) => [it.sqlName, it]));
+  const isAdding = needs.changes && publication.published !== undefined &&
+    selected.some(({ sqlName }) => !byName.has(sqlName));
+  const locks = isAdding ? await readLocks(query) : new Map<number, string>();
   const tables: Table[] = [];
   for (const whole of selected) {
     const table = asPublished(whole, byName.get(whole.sqlName));
     const problem = table.wholes.some((oid) => oids.has(oid))
       ? `${table.sqlName} is a partition of another of the tables; remove it from tables`
-      : whyUnreadable(table, publication, names, needs);
+      : whyUnreadable(table, publication, names, needs) ?? whyLocked(table, locks);
     if (problem === undefined) tables.push(table);
     else skipped.push({ sqlName: table.sqlName, problem, isNamed: named.has(table.oid) });
   }
@@ -123,6 +126,23 @@ function whyUnreadable(
     ? whyChangesFail(table) ?? whyUnpublished(table, publication, names)
     : undefined;
   return ofChanges ?? (needs.rows(table) ? whyRowsAreHidden(table) : undefined);
+}
+
+/** The tables that cannot be added to a publication now, with who locks them. Autovacuum gives way. */
+async function readLocks(query: Query): Promise<Map<number, string>> {
+  const locks = await query<{ readonly oid: number; readonly holder: string }>(`
+    select relation as oid, coalesce('process ' || pid, 'a prepared transaction') as holder from pg_locks
+    where locktype = 'relation' and granted and mode not in ('AccessShareLock', 'RowShareLock', 'RowExclusiveLock')
+      and database = (select oid from pg_database where datname = current_database())
+      and (pid is null or pid not in (
+        select pid from pg_stat_progress_vacuum union all select pid from pg_stat_progress_analyze))`);
+  return new Map(locks.map(({ oid, holder }) => [oid, holder]));
+}
+
+/** To wait for the lock would hold up the changes of all other tables. */
+function whyLocked(table: Table, locks: ReadonlyMap<number, string>): string | undefined {
+  const holder = table.membership === "" ? locks.get(table.oid) : undefined;
+  return holder && `${holder} locks table ${table.sqlName}; it is read once that lock is released`;
 }
 
 /** Undefined if the table is published, or the source can publish it. */

@@ -1,9 +1,10 @@
 /** The log of PostgreSQL: a publication and a replication slot. */
 import { crc32 } from "node:zlib";
 import type { ChangeLog, LogCursor, Opened } from "../../../steps/database/changes/change_log.ts";
-import type { Run, Scanner } from "../../../steps/database/changes/ports.ts";
+import { CatalogChanged, type Run, type Scanner } from "../../../steps/database/changes/ports.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import type { Query } from "../database.ts";
+import { sqlState } from "../errors.ts";
 import type { PostgresRows } from "../row_reader.ts";
 import { readFingerprint } from "./catalog.ts";
 import { Link } from "./link.ts";
@@ -40,6 +41,8 @@ export type LogPorts = {
   readonly cursor: () => LogCursor<Position>;
 };
 
+/** From the database, or from the publication. */
+const TABLE_IS_GONE = ["42P01", "42704"];
 const MANY_TABLES = 100;
 const BLANK = { run: "", lsn: 0n, tables: [], listed: 0 };
 
@@ -135,7 +138,11 @@ export class PostgresLog implements ChangeLog<Table, Position> {
     const { query, names } = this.ports;
     await protectWriters(query, this.tables.catalog, names);
     const statement = planPublication(this.tables.catalog, names);
-    return statement === undefined ? undefined : () => changePublication(query, statement);
+    if (statement === undefined) return undefined;
+    return () =>
+      changePublication(query, statement).catch((error: unknown) => {
+        throw TABLE_IS_GONE.includes(sqlState(error) ?? "") ? new CatalogChanged() : error;
+      });
   }
 
   async openSnapshot(): Promise<Scanner<Table>> {
@@ -172,7 +179,7 @@ export class PostgresLog implements ChangeLog<Table, Position> {
     await protectWriters(query, await this.tables.inspect(), names);
   }
 
-  /** Spares the server the catalog of many tables. Roles and schemas are not in the fingerprint. */
+  /** Spares the server the catalog of many tables. Roles, schemas and locks are not in the fingerprint. */
   async #mayHaveChanged(): Promise<boolean> {
     const { query, run: { context: { clock } } } = this.ports;
     if (this.tables.catalog.tables.length < MANY_TABLES || this.tables.hasOtherSinks) return true;

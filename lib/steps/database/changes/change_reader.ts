@@ -228,7 +228,8 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
     try {
       for await (const events of stream.batches()) {
         await rereads.turn.run(() => emitter.emit(events));
-        if (log.tables.isOutdated) break;
+        // Aligning can commit, which would cut a transaction that is held back.
+        if (log.tables.isOutdated && !outbox.isHolding) break;
         if (this.#noteAllRead() && this.#isAtEnd) {
           await outbox.commit();
           await stream.confirm?.();

@@ -1,7 +1,7 @@
 /** The options `tables` and `exclude` of a source of changes. */
 import { crc32 } from "node:zlib";
 import { z } from "zod";
-import type { Feature } from "../../step.ts";
+import type { ConfiguredStep, Feature, Finding } from "../../step.ts";
 
 export type Selection = {
   /** Names and patterns; undefined for all tables. */
@@ -46,6 +46,19 @@ export const EXCLUDE_OPTION: z.ZodOptional<z.ZodArray<z.ZodString>> = z.array(z.
 export function selectionFeatures({ tables }: Readonly<Record<string, unknown>>): Feature[] {
   const hasPattern = Array.isArray(tables) && tables.some((it) => String(it).includes("*"));
   return hasPattern ? [{ name: "tables with a pattern", since: SELECTION_SINCE }] : [];
+}
+
+/** For `checkLoop`. */
+export function checkOwnTables(
+  { config }: ConfiguredStep,
+  sinks: readonly ConfiguredStep[],
+): Finding[] {
+  const isNarrowed = ["tables", "exclude", "publication"].some((it) => config.has(it));
+  if (isNarrowed || !sinks.some((it) => it.config.get("url") === config.get("url"))) return [];
+  const message =
+    "is that of a sink too, so the source would read the rows that it writes, for ever; " +
+    "name the sink's tables in exclude";
+  return [{ severity: "warning", path: "config.url", message }];
 }
 
 /** Whether `select` needs the tables of the database. */

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { listNames, select, type Selection } from "./selection.ts";
+import { checkOwnTables, listNames, select, type Selection } from "./selection.ts";
 
 const ALL = ["a.orders", "a.order_items", "a.x*y", "a.xzy", "b.orders", "a.conveyor_tables"]
   .map((it) => it.split(".")).map(([schema = "", name = ""]) => ({ schema, name }));
@@ -31,6 +31,16 @@ Deno.test("a pattern without a schema selects only near tables", () => {
 
 Deno.test("the name of a table with a star is no pattern", () => {
   assert.equal(selected({ tables: ["x*y"] }), "x*y");
+});
+
+Deno.test("a source of all tables warns of a sink in its own database", () => {
+  const step = (config: Record<string, string>) => ({
+    builtin: "",
+    config: new Map(Object.entries(config)),
+  });
+  const count = (source: Record<string, string>) =>
+    checkOwnTables(step(source), [step({ url: "a" })]).length;
+  assert.deepEqual([{ url: "a" }, { url: "b" }, { url: "a", exclude: "[]" }].map(count), [1, 0, 0]);
 });
 
 Deno.test("a message names ten tables", () => {
