@@ -41,6 +41,7 @@ export function addCutover(methods: MethodRegistrar, dependencies: Dependencies)
           action,
           pipelineId,
           pipeline: pipelineOf(pipelineId, dependencies, stream),
+          whyBlocked: () => whyBlocked(pipelineId, context),
           report: (progress) => stream.send(encodeResponse(method, { progress })),
           signal: ended.signal,
         });
@@ -86,6 +87,15 @@ function pipelineOf(
       await storePipeline(context, command, stream);
     },
   };
+}
+
+async function whyBlocked(
+  pipelineId: string,
+  { progress }: HandlerContext,
+): Promise<string | undefined> {
+  const { stages } = await progress.report(pipelineId);
+  const [id, stage] = stages.entries().find(([, { blockedBy }]) => blockedBy) ?? [];
+  return stage && `stage ${id} is blocked: ${stage.blockedBy}`;
 }
 
 function tableOf(metadata: Readonly<Record<string, string>> | undefined): string {

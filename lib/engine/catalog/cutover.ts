@@ -27,6 +27,8 @@ export type CutoverRequest = {
   readonly action: CutoverAction;
   readonly pipelineId: string;
   readonly pipeline: Omit<MovingPipeline, "verify" | "offset">;
+  /** Undefined if no stage is blocked or paused. */
+  readonly whyBlocked: () => Promise<string | undefined>;
   readonly report: (progress: string) => void;
   readonly signal: AbortSignal;
 };
@@ -76,10 +78,11 @@ export async function runCutover(
 
 async function withMove(
   mirror: OpenMirror,
-  { pipelineId, report, signal }: CutoverRequest,
+  request: CutoverRequest,
   pipeline: MovingPipeline,
   task: (move: Move) => Promise<Plan>,
 ): Promise<Plan> {
+  const { pipelineId, report, signal } = request;
   const { spec, original, contextOf } = mirror;
   const from = sourceOfChanges(spec) as Stage;
   const to = targetOf(mirror);
@@ -97,7 +100,7 @@ async function withMove(
   );
   const { clock, timers } = contextOf(to);
   const catchUp = (ids: readonly string[]) =>
-    catchUpWith(mirror, tables.filter((it) => ids.includes(it.sqlName)));
+    catchUpWith(mirror, request, tables.filter((it) => ids.includes(it.sqlName)));
   const move = { pipelineId, pipeline, tables, mappings, clock, timers, report, signal, catchUp };
   const run = (origin: Move["origin"], destination: Move["destination"]) =>
     task({ ...move, origin, destination }).catch((error: unknown) => {
@@ -161,14 +164,23 @@ async function mappingsOf(
 /** A disabled pipeline reads nothing; `verify` then tells whether it had all changes. */
 async function catchUpWith(
   { spec, catchUp }: OpenMirror,
+  { action, report, whyBlocked }: CutoverRequest,
   tables: readonly MirroredTable[],
 ): Promise<void> {
   if (!spec.enabled) return;
   for (const table of tables) {
-    if (await catchUp(table)) continue;
-    throw new CutoverRefused([
-      `the mirror of table ${table.sqlName} does not catch up; see \`describe pipeline ${spec.id}\``,
-    ]);
+    while (!await catchUp(table)) {
+      const reason = await whyBlocked();
+      // A first read can take hours, and the application runs meanwhile.
+      if (action === "prepare" && reason === undefined) {
+        report(`still waiting for table ${table.sqlName}`);
+        continue;
+      }
+      const remedy = reason ?? `see \`describe pipeline ${spec.id}\``;
+      throw new CutoverRefused([
+        `the mirror of table ${table.sqlName} does not catch up; ${remedy}`,
+      ]);
+    }
   }
 }
 

@@ -208,6 +208,17 @@ export const CASES: Cases = {
     await refused(m, /table keyless has no replica identity/);
   },
 
+  async "a mirror that stands still ends the wait, with its reason"(m) {
+    await start(m);
+    await m.post("pause");
+    await m.from("insert into t (v) values ('late')");
+    await refused(
+      m,
+      /table public\.t does not catch up; stage \w+ is blocked: paused/,
+      "--prepare",
+    );
+  },
+
   async "a target from pg_dump gets only its counters"(m) {
     await m.from(
       `${T}; create table p (id int generated always as identity primary key, t int references t)
