@@ -5,6 +5,7 @@ import { type MysqlType, parseType } from "./types.ts";
 export type NamedColumn = MysqlType & { readonly name: string; readonly isNotNull: boolean };
 
 const [NOT_NULL, UNSIGNED, BINARY_CHARSET] = [1, 32, 63];
+const ENUM_OR_SET = 256 | 2_048;
 const MAX_TIME_DIGITS = 6;
 
 /** By their numbers in the protocol and the binary log. */
@@ -26,7 +27,8 @@ function typeOf({ columnType = 0, decimals, flags, characterSet, ...rest }: Fiel
   const { extendedFormat } = rest as { readonly extendedFormat?: string };
   if (extendedFormat === "json") return "json";
   const name = TYPE_NAMES[columnType];
-  if (name === undefined) return characterSet === BINARY_CHARSET ? "longblob" : "longtext";
+  const isBytes = characterSet === BINARY_CHARSET && (Number(flags) & ENUM_OR_SET) === 0;
+  if (name === undefined) return isBytes ? "longblob" : "longtext";
   if (name.endsWith("int")) return Number(flags) & UNSIGNED ? `${name} unsigned` : name;
   if (name === "bit") return "bit(64)";
   if (name === "decimal") return `decimal(65,${decimals})`;
