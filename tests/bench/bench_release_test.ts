@@ -101,6 +101,7 @@ Deno.test("task bench compares a mirror with a subscription", async () => {
   assert.match(stdout, /^conveyor +[1-9]\d* +1\.00 x +\d+\.\d +\d+\.\d +[1-9]\d*$/m);
   assert.match(stdout, /^subscription +[1-9]\d* +\d+\.\d+ x /m);
   assert.match(stdout, /^2000( +\d+\.\d+){3} +[1-9]\d*$/m);
+  assert.match(stdout, /^rows +cutover s.*\n2000( +\d+\.\d+){3}$/m);
 });
 
 Deno.test("task bench lists the benchmarks if the name is unknown", async () => {
