@@ -50,8 +50,10 @@ export class Decoder {
 
   #toEvent(message: Message): Event | Promise<void> | undefined {
     switch (message.type) {
-      case "keepalive":
-        return this.#transaction ? undefined : { type: "passed", place: this.#pass(message.lsn) };
+      case "keepalive": {
+        const place = this.#transaction ? {} : this.#pass(message.lsn);
+        return place.lsn === undefined ? undefined : { type: "passed", place };
+      }
       case "begin":
         return this.#begin(message);
       case "commit":

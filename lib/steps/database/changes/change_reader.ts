@@ -235,7 +235,8 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
           await stream.confirm?.();
           return { name: "done" };
         }
-        if (context.clock.monotonic() - markedAt < MARK_MS) continue;
+        // After a quiet time, the next position is stored at once: `verify` may wait for it.
+        if (outbox.isStored || context.clock.monotonic() - markedAt < MARK_MS) continue;
         markedAt = context.clock.monotonic();
         await outbox.mark();
       }

@@ -111,6 +111,11 @@ export class Outbox<P extends LogPosition = LogPosition> {
     return this.#records.length - (this.#open?.count ?? 0);
   }
 
+  /** Whether the node has `position`. */
+  get isStored(): boolean {
+    return this.#stored === this.position;
+  }
+
   /** Whether records wait for the end of their transaction. */
   get isHolding(): boolean {
     return this.#open !== undefined && this.#open.count > 0;
