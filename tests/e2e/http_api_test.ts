@@ -217,8 +217,11 @@ Deno.test("an operator does everything with the HTTP API, as its document descri
       await api.call("DELETE /api/session", {});
 
       const unused = (Object.keys(ROUTES) as RouteName[]).filter((name) => !api.used.has(name));
-      // These need a database: tests/e2e/mirror calls them.
+      // These need a database: tests/e2e/mirror and tests/e2e/cutover call them.
       assert.deepEqual(unused.sort(), [
+        "POST /api/pipelines/{id}/cutover",
+        "POST /api/pipelines/{id}/cutover/plan",
+        "POST /api/pipelines/{id}/cutover/prepare",
         "POST /api/pipelines/{id}/reread",
         "POST /api/pipelines/{id}/verify",
       ]);

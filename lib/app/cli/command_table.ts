@@ -189,7 +189,7 @@ Exit codes:
     description:
       "Run it without a flag once the application has stopped writing. It waits for the last change, " +
       "verifies all rows, completes the schema, sets the sequences, and disables the pipeline. Exits with 0 " +
-      "if the application can start; otherwise the mirror goes on. Each form can be repeated.",
+      "if the application can start; otherwise the mirror continues. Each form can be repeated.",
     arguments: [{ name: "PIPELINE", isRequired: true }],
     flags: ["plan", "prepare", "output", "server"],
     examples: [

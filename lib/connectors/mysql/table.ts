@@ -4,7 +4,7 @@ import { DOT_IN_NAME } from "../../steps/database/sql/column_types.ts";
 import type { NameRules } from "../../steps/database/sql/rows.ts";
 import type { Column, Table } from "../../steps/database/sql/table_shape.ts";
 import type { Client } from "./database.ts";
-import { errorNumber, NO_TABLE } from "./errors.ts";
+import { DENIED, errorNumber, NO_TABLE } from "./errors.ts";
 import { partsOf, quoteName, quoteTable, quoteText } from "./quote.ts";
 import { type MysqlType, parseType } from "./types.ts";
 import { MYSQL_LIMITS } from "./limits.ts";
@@ -92,6 +92,15 @@ export async function readTable(
     hasForeignKeys: /^ *CONSTRAINT .* FOREIGN KEY /m.test(version),
     hasChecks: / CHECK \((?!json_valid)/.test(version),
   };
+}
+
+/** The server hides the tables without a privilege, and does not even say that one does not exist. */
+export function seesAllTables({ rows }: Client, schema: string): Promise<boolean> {
+  return rows(`select 1 from ${quoteName(schema)}.conveyor_no_such_table limit 0`)
+    .then(() => true, (error: unknown) => {
+      if (![NO_TABLE, ...DENIED].includes(errorNumber(error))) throw error;
+      return !DENIED.includes(errorNumber(error));
+    });
 }
 
 /** A condition for a view of `information_schema`. */

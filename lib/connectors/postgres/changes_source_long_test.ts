@@ -184,6 +184,7 @@ testChanges("postgres_changes reads rows and changes", async (t, { server, run, 
         'insert K {"n":2}',
       ]);
       assert.match(source.status.warnings.join(), /no primary key in public."K"/);
+      assert.match(source.status.warnings.join(), /lack the generated columns public."K".g/);
     },
   );
 
@@ -300,9 +301,28 @@ testChanges("postgres_changes is blocked with a remedy", async (t, { server, run
       await run(statement);
     }
     assert.deepEqual(await source.read(), ['read t {"id":1}']);
+    assert.match(source.status.warnings.join(), /does not own publication .* owner to reader`/);
     await assert.rejects(source.cleanUp(), /must be owner of publication/);
     await changesOf("t").cleanUp();
     assert.deepEqual(await leftovers(), []);
+  });
+
+  await t.step("a job reads the other tables, and fails for those that it leaves out", async () => {
+    await run(`create role own login replication; grant create on database postgres to own;
+      create table o1 (id int primary key); create table o2 (like o1 including all);
+      create table o3 (like o1 including all); grant select on o3 to own;
+      alter table o1 owner to own; alter table o2 owner to own; insert into o1 values (1)`);
+    const url = server.url.replace("postgres@", "own@");
+    const source = changesOf("o", { url, tables: ["o*"], exclude: ["other"] });
+    await assert.rejects(
+      source.read(),
+      /read but public.o3: only its owner .*`grant postgres to own`/,
+    );
+    assert.deepEqual(source.lines, ['read o1 {"id":1}']);
+    await run("drop table o3; alter table o2 drop constraint o2_pkey");
+    await assert.rejects(source.read(), /read but public.o2: .*no replica identity/);
+    await run("update o2 set id = 2");
+    await source.cleanUp();
   });
 
   await t.step("by a slot that is in use, ahead, gone or invalidated", async () => {

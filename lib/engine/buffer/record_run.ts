@@ -82,7 +82,7 @@ export class RecordRun {
   memory: { readonly batch: ReadBatch; readonly from: number } | undefined;
   /** Where its built-in source continues after it. Undefined unless this process has read it. */
   sourcePosition: (() => Uint8Array) | undefined;
-  /** The indexes of the records whose transaction goes on with the next one. */
+  /** The indexes of the records whose transaction continues with the next one. */
   withinTransactions: IndexSet | undefined;
   /** Position of the first record in the store, or all positions if they aren't consecutive. */
   #positions: number | Float64Array | undefined;

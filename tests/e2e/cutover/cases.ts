@@ -77,7 +77,7 @@ export const CASES: Cases = {
     await cutover(m);
   },
 
-  async "a unique index that fails is dropped, and the mirror goes on"(m) {
+  async "a unique index that fails is dropped, and the mirror continues"(m) {
     await start(m);
     await m.to("update t set v = 'a'");
     await refused(

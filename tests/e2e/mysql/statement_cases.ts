@@ -99,6 +99,39 @@ const CASES: Record<string, (m: MysqlMirror) => Promise<void>> = {
     ]]);
   },
 
+  async "a user who may not see all tables is told so"(m) {
+    const user = `${m.name}_user`;
+    await m.from(`${T}; create table u like t; create user ${user}@'127.0.0.1';
+      grant replication slave, replication client on *.* to ${user}@'127.0.0.1';
+      grant select on t to ${user}@'127.0.0.1'`);
+    await m.apply({ url: m.server.urlOf(`${m.name}_from`, user), tables: undefined });
+    await m.from(await m.says(/left out without a word.*`(grant select .*)`, or/));
+    await m.whileStopped(() => m.from("insert into u values (1, 'a')"));
+    await m.equal("select * from u");
+  },
+
+  async "renamed tables are not read again when others are renamed"(m) {
+    await start(m, `${T}; create table u0 like t`, { tables: undefined });
+    await m.from("alter table t rename column v to w");
+    await m.equal("select id, w from t order by 1");
+    await waitForEndOfRead(m);
+    await m.to("update t set w = 'kept' where id = 3");
+    await m.from(Array.from({ length: 12 }, (_, i) => `rename table u${i} to u${i + 1}`).join(";"));
+    await passMarker(m, 4);
+    await waitForEndOfRead(m);
+    assert.deepEqual(await m.to("select w from t where id = 3"), ["kept"]);
+  },
+
+  async "the lag rises while the sink refuses the first rows"(m) {
+    await m.from(`set sql_mode = ''; create table t (id int primary key, d date);
+      insert into t values (1, 0)`);
+    await m.apply();
+    await until("a lag", async () => {
+      const { stages: [{ log_lag: lag }] } = await m.mirrors.api(`pipelines/${m.name}`);
+      return lag?.ms > 2_000 || undefined;
+    }, { everyMs: 200 });
+  },
+
   async "tables whose names have the same hash are both read"(m) {
     const [a, b] = findCollision(`${m.name}_from`);
     await start(m, `${T}; create table ${a} like t; insert into ${a} values (1, 'a')`, {

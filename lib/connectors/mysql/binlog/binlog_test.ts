@@ -130,7 +130,7 @@ Deno.test("ids follow renames, and a name that is used again has another", () =>
     idOf(moved, 1) === 1,
     idOf(moved, 2, a) === a,
   ], [1, a, false, false]);
-  assert.deepEqual(limit([...moved, ...moved, ...moved]).dropped, [1]);
+  assert.deepEqual(limit([...moved, ...moved, ...moved], 10).dropped, [1]);
 });
 
 Deno.test("a year has a sign bit only in the logs of newer servers", () => {

@@ -12,8 +12,8 @@ import {
 import type { Client } from "../database.ts";
 import { DENIED, errorNumber } from "../errors.ts";
 import type { Server } from "../link.ts";
-import { partsOf, quoteTable } from "../quote.ts";
-import { type MysqlColumn, type MysqlTable, readTable } from "../table.ts";
+import { partsOf, quoteName, quoteTable } from "../quote.ts";
+import { type MysqlColumn, type MysqlTable, readTable, seesAllTables } from "../table.ts";
 import { DOT_IN_NAME } from "../../../steps/database/sql/column_types.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import { type Aliases, columnHash, idOf, longTableHash, tableHash } from "./stable_ids.ts";
@@ -28,6 +28,8 @@ export type Table = Omit<LoggedTable, "columns"> & {
 export type Catalog = TableCatalog<Table> & {
   /** Of MariaDB, among the selected names. No source reads them. */
   readonly sequences: readonly { readonly sqlName: string }[];
+  /** Lets the user see all tables of the databases in which they are selected; empty if it does. */
+  readonly missingGrants: readonly string[];
 };
 
 /** What saves statements. `names`: the tables that can have changed, in lower case; all by default. */
@@ -72,7 +74,24 @@ export async function readCatalog(
     tables: found.map((it) => toTable(it, aliases, byHash.get(tableHash(it))?.length === 1)),
     skipped: [...skipped, ...selected.unmatched],
     sequences: sequences.map((it) => ({ sqlName: sqlNameOf(it) })),
+    missingGrants: await findMissingGrants(client, selection, selected),
   };
+}
+
+async function findMissingGrants(
+  client: Client,
+  { tables }: Selection,
+  { matched }: Selected,
+): Promise<string[]> {
+  const { database, account } = client.server;
+  const schemas = new Set(matched.map(({ schema }) => schema));
+  if (tables === undefined && database !== null) schemas.add(database);
+  const grants: string[] = [];
+  for (const schema of schemas) {
+    if (await seesAllTables(client, schema)) continue;
+    grants.push(`grant select on ${quoteName(schema)}.* to ${account}`);
+  }
+  return grants;
 }
 
 export function selectAmong(

@@ -5,7 +5,7 @@ import type { Relation } from "../../../steps/database/changes/change_log.ts";
 import type { ReaderOptions as SharedOptions } from "../../../steps/database/changes/change_reader.ts";
 import type { TableName } from "../../../steps/database/changes/selection.ts";
 import { MirroredTables } from "../../../steps/database/changes/mirrored_tables.ts";
-import type { Run } from "../../../steps/database/changes/ports.ts";
+import { positionLimit, type Run } from "../../../steps/database/changes/ports.ts";
 import { RowFormat } from "../../../steps/database/changes/row_format.ts";
 import type { Database } from "../database.ts";
 import type { Server } from "../link.ts";
@@ -25,7 +25,7 @@ import {
 import { type Charset, fitsIn, type LoggedColumn, toLogged } from "./columns.ts";
 import type { Layout } from "./rows.ts";
 import { readCharsets } from "./server.ts";
-import type { Aliases } from "./stable_ids.ts";
+import { type Aliases, maxAliasesOf } from "./stable_ids.ts";
 import { readTableMap, type Writer } from "./table_map.ts";
 
 export type ReaderOptions = SharedOptions & { readonly url: string };
@@ -46,7 +46,11 @@ export class LoggedTables extends MirroredTables<Table, Catalog> {
     run: Run,
     private readonly aliases: () => Aliases,
   ) {
-    super({ tables: [], skipped: [], sequences: [] }, options.snapshot, run);
+    super({ tables: [], skipped: [], sequences: [], missingGrants: [] }, options.snapshot, run);
+  }
+
+  get maxAliases(): number {
+    return maxAliasesOf(positionLimit(this.run.context.featureVersion?.()));
   }
 
   fold(name: TableName): TableName {

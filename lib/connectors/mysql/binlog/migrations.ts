@@ -57,7 +57,8 @@ export function planMigration(
   const isOurs = (effect: Effect): boolean =>
     effect.kind !== "truncate" && namesOf(effect).some((it) => tables.isNear(it));
   if (!effects.some(isOurs)) return undefined;
-  const renamed = limit(tables.isComplete ? rename(effects, tables, aliases, seed) : aliases);
+  const all = tables.isComplete ? rename(effects, tables, aliases, seed) : aliases;
+  const renamed = limit(all, tables.maxAliases);
   function* doubts(before: readonly Table[]): Generator<readonly [Table, Difference]> {
     const { tables: now } = tables.catalog;
     for (const table of now) if (renamed.dropped.includes(table.oid)) yield [table, ALTERED];

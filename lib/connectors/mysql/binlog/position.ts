@@ -9,7 +9,7 @@ import {
 } from "../../../steps/database/changes/ports.ts";
 import { formatLsn } from "./events.ts";
 import { GtidSet } from "./gtids.ts";
-import type { Aliases } from "./stable_ids.ts";
+import { type Aliases, maxAliasesOf } from "./stable_ids.ts";
 
 export type Position = LogPosition & {
   /** Checksum of the id of the server whose log has `lsn` and the other places. */
@@ -45,8 +45,9 @@ const HEAD = z.object({
   copy: z.object({ table: z.string(), after: z.array(z.string()) }).optional(),
   isRereading: z.boolean().optional(),
 });
-/** Of the line of JSON with all aliases, and without GTIDs and `after`. */
-const HEAD_BYTES = 512;
+/** Of the line of JSON without aliases, GTIDs and `after`; and of an alias. */
+const HEAD_BYTES = 212;
+const ALIAS_BYTES = 30;
 
 export const POSITION_FORMAT: PositionFormat<Position> = { encode, decode, formatLsn };
 
@@ -81,5 +82,5 @@ function decode(position: Uint8Array): Position | undefined {
 }
 
 export function fitInPosition(tables: readonly number[], limit: number): boolean {
-  return HEAD_BYTES + packIds(tables).length <= limit;
+  return HEAD_BYTES + ALIAS_BYTES * maxAliasesOf(limit) + packIds(tables).length <= limit;
 }

@@ -10,7 +10,10 @@ import type { TableName } from "../../../steps/database/changes/selection.ts";
 /** The hash of a table's name, that of a column's name or 0, and the id. The oldest come first. */
 export type Aliases = readonly (readonly [table: number, column: number, id: number])[];
 
-const MAX_ALIASES = 10;
+/** Of a position of `limitBytes`. An alias takes up to 30 bytes of it. */
+export function maxAliasesOf(limitBytes: number): number {
+  return Math.max(10, Math.floor(limitBytes / 128));
+}
 
 export function tableHash({ schema, name }: TableName): number {
   return crc32(`${schema}\0${name}`) >>> 8;
@@ -63,9 +66,10 @@ export function withRenamedTable(
 /** Drops the aliases of whole tables until the rest fits in a position. Those tables have to be read again. */
 export function limit(
   aliases: Aliases,
+  maxCount: number,
 ): { readonly aliases: Aliases; readonly dropped: readonly number[] } {
   const dropped: number[] = [];
-  while (aliases.length > MAX_ALIASES) {
+  while (aliases.length > maxCount) {
     const table = aliases[0]?.[0] as number;
     dropped.push(table);
     aliases = aliases.filter(([it]) => it !== table);

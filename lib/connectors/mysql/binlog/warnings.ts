@@ -28,7 +28,7 @@ export function warnOfLostGtids(
 
 /** Throws if the log cannot have the changes of a table. */
 export function checkCatalog(
-  { tables, sequences }: Catalog,
+  { tables, sequences, missingGrants }: Catalog,
   { logsCascades, hidesReplicated }: Settings,
   { hasSchema, isFiltered }: LogEnd,
   { status, pipelineId, featureVersion }: StepContext,
@@ -69,6 +69,10 @@ export function checkCatalog(
       `foreign keys of ${names} delete or change rows that the binary log does not show; run ` +
       `\`verify ${pipelineId} --repair\` after such changes, or use MySQL 9.6 without innodb_native_foreign_keys`,
   );
+  const unseen =
+    "a table that the user may not read is left out without a word, also one that was " +
+    `read before; run \`${missingGrants.join("; ")}\`, or name the tables in tables`;
+  status.setWarning("unseen", missingGrants.length > 0 ? unseen : undefined);
   const virtual = tables.flatMap(({ sqlName, facts }) =>
     facts.columns.filter((it) => it.isVirtual).map(({ name }) => ({
       sqlName: `${sqlName}.${name}`,

@@ -4,6 +4,7 @@ import type { Origin, SourceTable } from "../../../steps/database/cutover/ports.
 import type { Client, Database } from "../database.ts";
 import { DENIED, errorNumber } from "../errors.ts";
 import { quoteName, quoteText } from "../quote.ts";
+import { seesAllTables } from "../table.ts";
 import { type DescribedTable, describeTable } from "./table.ts";
 
 /** With other modes, `show create table` has other quotes, or leaves things out. */
@@ -52,6 +53,11 @@ export class MysqlOrigin implements Origin {
         schemas,
         (schema, name) => ids.has(keyOf(schema, name)),
       );
+      const unseen: string[] = [];
+      for (const schema of new Set(tables.map((it) => it.schema))) {
+        if (await seesAllTables(client, schema)) continue;
+        unseen.push(`any table of ${schema} that the user may not read; the server hides its name`);
+      }
       return {
         tables: described.map(({ table }) => table),
         sequences: [...described.flatMap(({ sequences }) => sequences), ...others.sequences],
@@ -60,7 +66,7 @@ export class MysqlOrigin implements Origin {
         hasLocalNames: true,
         // A session can turn them off, and a collation can make `a` the parent of `A`.
         hasExactForeignKeys: false,
-        leftOut: [...described.flatMap(({ leftOut }) => leftOut), ...others.leftOut],
+        leftOut: [...described.flatMap(({ leftOut }) => leftOut), ...unseen, ...others.leftOut],
         differences: described.flatMap(({ differences }) => differences),
       };
     });

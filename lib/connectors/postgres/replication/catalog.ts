@@ -31,6 +31,8 @@ export type Needs = {
   readonly rows: (table: Table) => boolean;
 };
 
+type Publishing = Publication & { readonly isCreatedByOwner: boolean };
+
 const WATCHED = [
   "class",
   "attribute",
@@ -65,12 +67,16 @@ export async function readCatalog(
   const isAdding = needs.changes && publication.published !== undefined &&
     selected.some(({ sqlName }) => !byName.has(sqlName));
   const locks = isAdding ? await readLocks(query) : new Map<number, string>();
+  // A role that owns no table gets the statement for their owner.
+  const isCreatedByOwner = publication.published === undefined &&
+    !selected.some((it) => it.isOwned);
   const tables: Table[] = [];
   for (const whole of selected) {
     const table = asPublished(whole, byName.get(whole.sqlName));
     const problem = table.wholes.some((oid) => oids.has(oid))
       ? `${table.sqlName} is a partition of another of the tables; remove it from tables`
-      : whyUnreadable(table, publication, names, needs) ?? whyLocked(table, locks);
+      : whyUnreadable(table, { ...publication, isCreatedByOwner }, names, needs) ??
+        whyLocked(table, locks);
     if (problem === undefined) tables.push(table);
     else skipped.push({ sqlName: table.sqlName, problem, isNamed: named.has(table.oid) });
   }
@@ -118,7 +124,7 @@ function asPublished(table: Table, published: Published | undefined): Table {
 
 function whyUnreadable(
   table: Table,
-  publication: Publication,
+  publication: Publishing,
   names: Names,
   needs: Needs,
 ): string | undefined {
@@ -146,16 +152,19 @@ function whyLocked(table: Table, locks: ReadonlyMap<number, string>): string | u
 }
 
 /** Undefined if the table is published, or the source can publish it. */
-function whyUnpublished(table: Table, publication: Publication, names: Names): string | undefined {
+function whyUnpublished(table: Table, publication: Publishing, names: Names): string | undefined {
   if (table.membership !== "") return undefined;
   const problem = whyUnpublishable(table);
-  if (problem !== undefined || publication.published === undefined) return problem;
-  if (names.ownsPublication && publication.isOwned && table.isOwned) return undefined;
+  if (problem !== undefined || publication.isCreatedByOwner) return problem;
+  const { sqlName, owner, role } = table;
+  if (publication.published === undefined || (names.ownsPublication && publication.isOwned)) {
+    if (table.isOwned) return undefined;
+    return `only its owner can publish table ${sqlName}; run \`grant ${owner} to ${role}\`, or add it to exclude`;
+  }
   const name = quoteName(names.publication);
   if (table.kind === "p" && !publication.viaRoot) {
-    return `publication ${name} does not publish table ${table.sqlName} as a whole; run ` +
+    return `publication ${name} does not publish table ${sqlName} as a whole; run ` +
       `\`alter publication ${name} set (publish_via_partition_root = true)\``;
   }
-  return `publication ${name} lacks table ${table.sqlName}; as the owner of both, run ` +
-    `\`alter publication ${name} add table only ${table.sqlName}\``;
+  return `publication ${name} lacks table ${sqlName}; run \`alter publication ${name} add table only ${sqlName}\``;
 }

@@ -136,7 +136,7 @@ export class PostgresLog implements ChangeLog<Table, Position> {
 
   async planLogging(): Promise<(() => Promise<void>) | undefined> {
     const { query, names } = this.ports;
-    await protectWriters(query, this.tables.catalog, names);
+    if (await protectWriters(query, this.tables.catalog, names)) throw new CatalogChanged();
     const statement = planPublication(this.tables.catalog, names);
     if (statement === undefined) return undefined;
     return () =>

@@ -60,21 +60,23 @@ export async function readPublication(query: Query, { publication }: Names): Pro
   return found ?? { published: undefined, omitted: [] };
 }
 
-/** Takes the tables out of the source's own publication whose writes it makes fail. */
+/** Takes the tables out of the source's own publication whose writes it makes fail. Returns whether it has. */
 export async function protectWriters(
   query: Query,
   { tables }: Catalog,
   names: Names,
-): Promise<void> {
+): Promise<boolean> {
   const harmed = tables.filter((it) => names.ownsPublication && it.membership && whyWritesFail(it));
-  if (harmed.length === 0) return;
+  if (harmed.length === 0) return false;
   const list = listOf(harmed);
-  await query(`alter publication ${quoteName(names.publication)} drop table ${list}`).catch(
-    (error) => {
-      // It belongs to another role, or has just lost the table.
-      if (!/^(42501|42704)$/.test(sqlState(error) ?? "")) throw error;
-    },
-  );
+  try {
+    await query(`alter publication ${quoteName(names.publication)} drop table ${list}`);
+    return true;
+  } catch (error) {
+    // It belongs to another role, or has just lost the table.
+    if (!/^(42501|42704)$/.test(sqlState(error) ?? "")) throw error;
+    return sqlState(error) === "42704";
+  }
 }
 
 /** The next statement that makes the publication have the tables; undefined if it has them. */

@@ -28,6 +28,10 @@ export type Table = {
   readonly isReadable: boolean;
   /** The role may publish it. */
   readonly isOwned: boolean;
+  /** Quoted. */
+  readonly owner: string;
+  /** The names of all its generated columns. */
+  readonly generated: readonly string[];
   /** Of the connection, quoted. */
   readonly role: string;
   /** Tables that its foreign keys refer to. */
@@ -87,7 +91,9 @@ const TABLES = `
         and not (p.indkey::int2[])[0:p.indnkeyatts - 1] <@ (i.indkey::int2[])[0:i.indnkeyatts - 1]
     )) as "withOtherIdentity",
     has_any_column_privilege(c.oid, 'select') as "isReadable", quote_ident(current_user) as role,
-    pg_has_role(c.relowner, 'usage') as "isOwned",
+    pg_has_role(c.relowner, 'usage') as "isOwned", c.relowner::regrole::text as owner,
+    array(select attname::text from pg_attribute where attrelid = c.oid and attgenerated <> '' and not attisdropped
+      order by attnum) as generated,
     to_json(array(select confrelid::bigint from pg_constraint
       where conrelid = c.oid and contype = 'f' order by 1)) as parents,
     to_json(array(select relid::oid::bigint from pg_partition_ancestors(c.oid) where relid <> c.oid)) as wholes,
@@ -196,7 +202,9 @@ export function whyWritesFail(table: Table): string | undefined {
   if (withoutIdentity === null) return undefined;
   const remedy = key.length > 0
     ? `run \`alter table ${withoutIdentity} replica identity default\``
-    : `add a primary key, or run \`alter table ${withoutIdentity} replica identity full\``;
+    : `${
+      table.deferredKey.length > 0 ? "make its key not deferrable" : "add a primary key"
+    }, or run \`alter table ${withoutIdentity} replica identity full\``;
   return `table ${withoutIdentity} has no replica identity, ${refuses}; ${remedy}`;
 }
 

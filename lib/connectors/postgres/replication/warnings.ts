@@ -9,8 +9,8 @@ import type { ReaderOptions } from "./published_tables.ts";
 import { type Table, whyWritesFail } from "./tables.ts";
 
 export function warnOfCatalog(
-  { tables, omitted }: Catalog,
-  { publication }: Names,
+  { tables, skipped, omitted, isOwned }: Catalog,
+  { publication, ownsPublication }: Names,
   { oldValues }: ReaderOptions,
   { status, pipelineId, featureVersion }: StepContext,
 ): void {
@@ -25,7 +25,8 @@ export function warnOfCatalog(
       `updates of ${names} have no old values; run \`alter table … replica identity full\``,
   );
   const oids = new Set(tables.map(({ oid }) => oid));
-  const heirs = tables.flatMap((it) => it.heirs.filter(({ oid }) => !oids.has(oid)));
+  const heirs = tables.flatMap((it) => it.heirs.filter(({ oid }) => !oids.has(oid)))
+    .filter(({ name }) => !skipped.some(({ sqlName }) => `.${sqlName}`.endsWith(`.${name}`)));
   warn(
     "heirs",
     (table) => table.heirs.some((it) => heirs.includes(it)),
@@ -33,6 +34,19 @@ export function warnOfCatalog(
       `${heirs.map(({ name }) => name).join(", ")} inherit from ${names}, but their rows are not ` +
       "read; add them to tables",
   );
+  const generated = tables.flatMap(({ sqlName, generated, columns }) =>
+    generated.filter((name) => !columns.some((it) => it.name === name))
+      .map((name) => ({ sqlName: `${sqlName}.${name}` }))
+  );
+  const absent = `records lack the generated columns ${
+    listNames(generated)
+  }, which are not published`;
+  status.setWarning("generated", generated.length > 0 ? absent : undefined);
+  const foreign =
+    `the role does not own publication ${publication}, so the source cannot remove a ` +
+    "table that loses its key, whose updates then fail; as a superuser, run " +
+    `\`alter publication ${publication} owner to ${tables[0]?.role ?? "ROLE"}\``;
+  status.setWarning("owner", ownsPublication && isOwned === false ? foreign : undefined);
   const isRefusing = ["update", "delete"].some((it) => !omitted.includes(it));
   const unnamed = tables.find((it) => it.membership !== "" && whyWritesFail(it));
   const refuses = unnamed && `${whyWritesFail(unnamed)}, or remove it from the publication`;

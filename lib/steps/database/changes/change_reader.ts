@@ -86,8 +86,9 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
   readonly #listed: number;
   /** Added to the monotonic clock, it gives the time of the server. */
   readonly #serverOffsetMs: number;
-  /** Where this run has started in the log. */
-  #startLsn: bigint;
+  /** Where this run has started, and when. */
+  #startPosition: P;
+  readonly #startMs: number;
   /** Where a job ends. */
   #untilLsn: bigint | undefined;
   /** This run has made the position, and has not looked at the sinks yet. */
@@ -109,7 +110,8 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
     this.#ports = { ...ports, review: new Review(ports), lag: new LogLag(), oldValues };
     this.#listed = checksumOf(options);
     this.#serverOffsetMs = Number(micros / 1_000n) - run.context.clock.monotonic();
-    this.#startLsn = outbox.position.lsn;
+    this.#startPosition = outbox.position;
+    this.#startMs = Number(micros / 1_000n);
   }
 
   /** The run ends with the first of them. */
@@ -153,7 +155,7 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
     using cleanUp = new DisposableStack();
     cleanUp.use(snapshot);
     outbox.position = { ...outbox.position, ...place };
-    this.#startLsn = outbox.position.lsn;
+    this.#startPosition = outbox.position;
     this.#isNew = true;
     await outbox.commit();
     if (snapshot === undefined || !readsRows) return { name: "aligning" };
@@ -282,12 +284,14 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
 
   async #measureLag(): Promise<void> {
     const { log, outbox, lag, run: { context } } = this.#ports;
-    const committedLsn = outbox.committedLsn || this.#startLsn;
+    const committed = outbox.committed ?? this.#startPosition;
     // Also after a failover, until the new server has sent its place.
-    if (committedLsn === 0n) return;
-    const { end, bytes } = await log.measure(committedLsn);
+    if (committed.lsn === 0n) return;
+    const { end, bytes } = await log.measure(committed.lsn);
     const nowMs = context.clock.monotonic() + this.#serverOffsetMs;
     lag.addEnd(end, nowMs);
-    context.status.setLogLag({ bytes, ms: lag.takeMs(committedLsn, nowMs) });
+    // The rows of the first read are older than every change.
+    const ofRows = isFirstRead(committed) ? nowMs - this.#startMs : 0;
+    context.status.setLogLag({ bytes, ms: Math.max(ofRows, lag.takeMs(committed.lsn, nowMs)) });
   }
 }

@@ -103,7 +103,11 @@ export class ReadProgress implements Disposable {
     private readonly table: LoggedTable,
     private readonly total: number,
     private readonly shownFromMs = 0,
-  ) {}
+  ) {
+    // A job prints each notice.
+    const { job, clock } = run.context;
+    if (job !== undefined) this.shownFromMs = clock.monotonic() + QUIET_MS;
+  }
 
   add(count: number): void {
     this.count += count;

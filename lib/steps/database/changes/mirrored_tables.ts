@@ -170,7 +170,7 @@ export abstract class MirroredTables<
           throw new PermanentError(
             `tables ${other.sqlName} and ${table.sqlName} both go to table ${copy.table} of stage ` +
               `${copy.stageId}, where they would overwrite and delete each other's rows; set its ` +
-              'table to "${record.metadata.schema}.${record.metadata.table}"',
+              'table to "${record.metadata.schema}.${record.metadata.table}", or add one to exclude',
           );
         }
       }

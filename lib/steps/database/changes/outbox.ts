@@ -121,7 +121,7 @@ export class Outbox<P extends LogPosition = LogPosition> {
     return this.#open !== undefined && this.#open.count > 0;
   }
 
-  /** Holds the next records back until `endTransaction`. One that is open goes on, as after a new connection. */
+  /** Holds the next records back until `endTransaction`. One that is open continues, as after a new connection. */
   beginTransaction(): void {
     if (!this.isHolding) this.#open = { before: this.position, count: 0, bytes: 0 };
   }
@@ -205,7 +205,7 @@ export class Outbox<P extends LogPosition = LogPosition> {
       this.#open = undefined;
       return this.#mark();
     });
-    while (progress !== undefined && Number(this.#committed?.run.split(".")[1] ?? 0) < count) {
+    while (progress !== undefined && Number(this.committed?.run.split(".")[1] ?? 0) < count) {
       progress.flush?.();
       await sleep(context.timers, COMMIT_POLL_MS, signal);
     }
@@ -213,14 +213,14 @@ export class Outbox<P extends LogPosition = LogPosition> {
 
   /** Up to which the log can be released; 0 for nothing. */
   get committedLsn(): bigint {
-    return this.#committed?.lsn ?? 0n;
+    return this.committed?.lsn ?? 0n;
   }
 
   /**
    * The position of an earlier run does not count: this run may have started before it, and then replaces
    * it with a lower one.
    */
-  get #committed(): P | undefined {
+  get committed(): P | undefined {
     const bytes = this.run.progress?.committed().position;
     const committed = bytes && this.format.decode(bytes);
     return committed?.run.split(".")[0] === this.#runId ? committed : undefined;

@@ -145,7 +145,7 @@ export class Rereads<T extends LoggedTable> {
       const waiting = listNames(pending.filter((it) => it !== table));
       context.status.setWarning(
         "pending",
-        waiting ? `tables wait to be read: ${waiting}` : undefined,
+        waiting && context.job === undefined ? `tables wait to be read: ${waiting}` : undefined,
       );
       if (table === undefined) [failures] = [0, context.status.setWait("reading", undefined)];
       if (table === undefined || tables.isOutdated) {

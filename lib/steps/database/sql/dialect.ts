@@ -134,7 +134,7 @@ export interface Session<C extends Column> {
   /** Returns `known` itself if the table has not changed. `isMirror`: for changes of another database. */
   readTable(name: string, known: Table<C> | undefined, isMirror: boolean): Promise<Table<C>>;
   /**
-   * Runs `body` behind a savepoint, and takes back what it has written if it throws. The transaction then goes on,
+   * Runs `body` behind a savepoint, and takes back what it has written if it throws. The transaction then continues,
    * unless the error is a StepUnavailableError.
    */
   attempt<T>(body: (session: Session<C>) => Promise<T>): Promise<T>;
