@@ -46,6 +46,9 @@ export function addCutover(methods: MethodRegistrar, dependencies: Dependencies)
           signal: ended.signal,
         });
         stream.send(encodeResponse(method, { result: toResult(outcome) }));
+        // So that the audit log, and a client that ignores the result, see the refusal.
+        const [problem] = outcome.problems;
+        if (problem !== undefined) throw new ConveyorError("failed_precondition", problem);
       };
       run().then(() => stream.end(), (error) => stream.hasEnded || stream.end(error));
     });

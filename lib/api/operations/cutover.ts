@@ -35,6 +35,9 @@ export async function readCutover(
       ...result,
       tables: toVerification({ equal: ok, tables: result.tables }).tables,
     };
+  }).catch((error: unknown) => {
+    // A result with problems is followed by an error status.
+    if (cutover?.ok !== false) throw error;
   });
   if (cutover !== undefined) return cutover;
   throw new ConveyorError(

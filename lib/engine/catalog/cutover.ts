@@ -178,7 +178,7 @@ async function catchUpWith(
       }
       const remedy = reason ?? `see \`describe pipeline ${spec.id}\``;
       throw new CutoverRefused([
-        `the mirror of table ${table.sqlName} does not catch up; ${remedy}`,
+        `the mirror does not catch up; ${remedy}`,
       ]);
     }
   }

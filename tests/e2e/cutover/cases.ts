@@ -59,6 +59,31 @@ export const CASES: Cases = {
     assert.match(problems.join(), /public\.t is not equal, and the pipeline is disabled/);
   },
 
+  async "a sequence of another schema arrives once, and a key keeps its name"(m) {
+    await m.from(`create schema s; create sequence s.q;
+      create table t (id int default nextval('s.q'), constraint my_key primary key (id));
+      insert into t default values`);
+    await m.apply();
+    await m.equal();
+    await cutover(m);
+    await expectInTarget(m, [
+      ["select count(*) from pg_sequence", "1"],
+      [
+        "insert into t default values on conflict on constraint my_key do nothing returning id",
+        "2",
+      ],
+    ]);
+  },
+
+  async "an orphan that arrives after --prepare stops it"(m) {
+    await start(m);
+    await cutover(m, "--prepare");
+    await m.from("set session_replication_role = replica; insert into t values (9, 'x', 777)");
+    await refused(m, /rows violate foreign key t_parent_fkey/);
+    const { stdout } = await m.mirrors.cli("get", "audit");
+    assert.match(stdout, new RegExp(`FinishCutover +${m.name} .*FAILED_PRECONDITION`));
+  },
+
   async "an uncommitted change and a dead letter stop it"(m) {
     await start(m);
     await cutover(m, "--prepare");
@@ -214,7 +239,7 @@ export const CASES: Cases = {
     await m.from("insert into t (v) values ('late')");
     await refused(
       m,
-      /table public\.t does not catch up; stage \w+ is blocked: paused/,
+      /the mirror does not catch up; stage \w+ is blocked: paused/,
       "--prepare",
     );
   },

@@ -55,7 +55,7 @@ export async function testFromMysql(mirrors: TestMirrors, server: TestMysql): Pr
   });
   assert.match(
     await cutover(mirror, "--plan"),
-    /any triggers: the user sees their names only with/,
+    /any triggers of \w+: the user sees their names only with/,
   );
   await server.run("grant trigger, execute, event on sakila_from.* to mover");
   assertHas(await cutover(mirror, "--plan"), [
@@ -155,4 +155,28 @@ export async function testZeroDates(mirrors: TestMirrors, server: TestMysql): Pr
     /not null of column day of table zero_from\.t: .* zero dates as null/,
   );
   await expectInTarget(mirror, [["insert into t default values returning *", "3,,"]]);
+}
+
+export async function testRareColumns(mirrors: TestMirrors, server: TestMysql): Promise<void> {
+  await using m = await MysqlMirror.create(mirrors, server, "rare", "mysql", "postgres");
+  await m.from(
+    `create table t (id int primary key, q int, p int, small tinyint, s varchar(768), key (s),
+      total bigint as (q * p + abs(q) * 2) stored, many tinyint as (q > 1) stored, check (q * p >= 0));
+    create table g (a int, id int auto_increment, primary key (a, id)) engine = MyISAM;
+    insert into g (a) values (1), (1), (2); insert into t (id, q, p) values (1, 100000, 100000)`,
+  );
+  await m.apply({ tables: undefined });
+  await m.equal("select total from t");
+  assertHas(await cutover(m, "--plan"), [/column id of table \S+ counts per group/, /2,704 bytes/]);
+  await cutover(m, "--prepare");
+  await m.from("xa start 'y'; insert into t (id) values (7); xa end 'y'; xa prepare 'y'");
+  await refused(m, /an XA transaction is prepared/);
+  await m.from("xa commit 'y'");
+  await cutover(m);
+  await expectInTarget(m, [
+    ["insert into t (id, q, p) values (2, 200000, 200000) returning total, many", "40000400000,1"],
+    ["insert into t (id, small) values (3, 300)", /t_small_check/],
+    ["insert into g (a) values (2) returning id", "3"],
+    ["select count(*) from t where id = 7", "1"],
+  ]);
 }

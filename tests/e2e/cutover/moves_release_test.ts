@@ -1,6 +1,6 @@
 import { testWithMysql } from "../../support/mysql/start.ts";
 import { testMirrors, withMirrors } from "../../support/postgres/mirror.ts";
-import { testFromMysql, testZeroDates } from "./from_mysql.ts";
+import { testFromMysql, testRareColumns, testZeroDates } from "./from_mysql.ts";
 import { testFromPostgres } from "./from_postgres.ts";
 
 for (const version of ["installed", "18"] as const) {
@@ -16,6 +16,7 @@ testWithMysql(
   (t, server) =>
     withMirrors("installed", async (mirrors) => {
       await t.step("with its schema", () => testFromMysql(mirrors, server));
+      await t.step("with rare columns", () => testRareColumns(mirrors, server));
       await t.step("with zero dates", () => testZeroDates(mirrors, server));
     }),
 );

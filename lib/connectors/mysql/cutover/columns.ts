@@ -158,9 +158,9 @@ function conditionOf(name: string, type: MysqlType, { leaveOut }: Reading): stri
   if (/^(var)?binary$/.test(base)) return `octet_length(${column}) <= ${size}`;
   const bits = family === "bit" ? size ?? 1 : INTEGER_BITS[base];
   if (bits === undefined) return isUnsigned ? `${column} >= 0` : undefined;
-  return isUnsigned || family === "bit"
-    ? `${column} BETWEEN 0 AND ${2n ** BigInt(bits) - 1n}`
-    : undefined;
+  if (isUnsigned || family === "bit") return `${column} BETWEEN 0 AND ${2n ** BigInt(bits) - 1n}`;
+  const half = 2 ** (bits - 1);
+  return bits === 8 || bits === 24 ? `${column} BETWEEN ${-half} AND ${half - 1}` : undefined;
 }
 
 /** For a virtual column, which the mirror has not created. */

@@ -43,6 +43,7 @@ const FUNCTIONS: ReadonlyMap<string, string> = new Map(Object.entries({
   ucase: "upper",
   upper: "upper",
 }));
+const CONDITIONS = /^(and|or|not|is|in|between|like|true|false|[<>=!]+)$/;
 const NOW = /^(now|current_timestamp|localtime|localtimestamp)$/;
 const UNITS = /^(second|minute|hour|day|week|month|year)$/;
 
@@ -50,7 +51,8 @@ const UNITS = /^(second|minute|hour|day|week|month|year)$/;
 export function translate(tokens: readonly Token[], scope: Scope): Sql | undefined {
   const columns = new Set<string>();
   try {
-    const text = new Translation(scope, columns).of(tokens);
+    const value = new Translation(scope, columns).of(tokens);
+    const text = scope.result !== undefined && isCondition(tokens) ? `(${value})::integer` : value;
     return { text, columns: [...columns], needs: [], isTranslated: true };
   } catch (error) {
     if (error instanceof Untranslatable) return undefined;
@@ -72,10 +74,21 @@ class Translation {
     const parts: string[] = [];
     for (let at = 0; at < tokens.length;) {
       const [text, length] = this.#next(tokens.slice(at));
-      parts.push(text);
+      const isOperand = [tokens[at - 1], tokens[at + length]].some(isArithmetic);
+      parts.push(isOperand ? this.#widen(tokens.slice(at, at + length), text) : text);
       at += length;
     }
     return parts.join(" ").replace(/^- (?=[\d.])/, "-");
+  }
+
+  /** MySQL computes integers in 64 bits, whatever their columns have. */
+  #widen(tokens: readonly Token[], text: string): string {
+    const types = namesIn(tokens).map((name) => this.scope.columns.get(this.#nameOf(name)));
+    const isNarrow = types.length > 0 &&
+      types.every((it) => it?.family === "integer" && it.base !== "bigint");
+    const isOneValue = tokens[0]?.kind === "name" || FUNCTIONS.has(wordOf(tokens[0]));
+    const hasFraction = tokens.length > 1 && /\d\.|\.\d/.test(text);
+    return isNarrow && isOneValue && !hasFraction ? `${text}::bigint` : text;
   }
 
   /** With the number of tokens that it stands for. */
@@ -111,9 +124,13 @@ class Translation {
     }
   }
 
+  #nameOf(written: string): string {
+    return this.scope.columns.keys().find((it) => it.toLowerCase() === written.toLowerCase()) ??
+      fail();
+  }
+
   #column(written: string): string {
-    const name =
-      this.scope.columns.keys().find((it) => it.toLowerCase() === written.toLowerCase()) ?? fail();
+    const name = this.#nameOf(written);
     this.used.add(name);
     return quoteName(name);
   }
@@ -157,6 +174,24 @@ class Translation {
         return fail();
     }
   }
+}
+
+function isArithmetic(token: Token | undefined): boolean {
+  return token?.kind === "symbol" && ["+", "-", "*"].includes(token.text);
+}
+
+function namesIn(tokens: readonly Token[]): string[] {
+  return tokens.flatMap((it) =>
+    it.kind === "group" ? namesIn(it.tokens) : it.kind === "name" ? it.text : []
+  );
+}
+
+/** Whether the target gives it the type `boolean`, where MySQL has 0 and 1. */
+function isCondition(tokens: readonly Token[]): boolean {
+  const [first] = tokens;
+  if (tokens.length === 1 && first?.kind === "group") return isCondition(first.tokens);
+  return wordOf(first) !== "case" &&
+    tokens.some((it) => (it.kind === "symbol" || it.kind === "word") && CONDITIONS.test(it.text));
 }
 
 function fail(): never {

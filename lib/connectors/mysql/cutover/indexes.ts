@@ -18,7 +18,7 @@ export function toIndex(tokens: readonly Token[], reading: Reading): Index | und
   const isUnique = kind !== "key";
   const parts = splitList(inside(tokens.find((it) => it.kind === "group")));
   const types = parts.map(([first]) => reading.columns.get(first?.text ?? ""));
-  const fits = types.reduce((sum, type) => sum + bytesOf(type), 0) <= ENTRY_BYTES;
+  const fits = fitsInEntry(types);
   const [[only, prefix] = []] = parts;
   if (
     !isUnique && !fits && parts.length === 1 && only?.kind === "name" && prefix?.kind === "group"
@@ -71,6 +71,10 @@ function toItem(
     ? `md5(${column})`
     : `substr(${column}, 1, ${length})`;
   return { ...plainSql(text, [first.text]), isTranslated: text !== column };
+}
+
+export function fitsInEntry(types: readonly (MysqlType | undefined)[]): boolean {
+  return types.reduce((sum, type) => sum + bytesOf(type), 0) <= ENTRY_BYTES;
 }
 
 function bytesOf(type: MysqlType | undefined): number {

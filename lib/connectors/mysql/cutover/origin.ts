@@ -10,8 +10,12 @@ import { type DescribedTable, describeTable } from "./table.ts";
 /** With other modes, `show create table` has other quotes, or leaves things out. */
 const SETTINGS = "set sql_mode = '', sql_quote_show_create = 1";
 const OWN_TABLES = /^conveyor_(tables|requests|progress)$/;
+/** A prepared transaction has no connection once its client has left. */
 const WRITERS = `select trx_mysql_thread_id, db from information_schema.innodb_trx
-  join information_schema.processlist on id = trx_mysql_thread_id where trx_rows_modified > 0`;
+  left join information_schema.processlist on id = trx_mysql_thread_id where trx_rows_modified > 0`;
+/** MySQL answers `xa recover` so without the privilege `xa_recover_admin`. */
+const XA_DENIED = 1401;
+const PREPARED = "an XA transaction is prepared, and `xa recover` lists it";
 
 /** It changes the settings of its connections, so `database` must be its own. */
 export class MysqlOrigin implements Origin {
@@ -35,6 +39,7 @@ export class MysqlOrigin implements Origin {
         ([schema, name]) => keyOf(schema ?? "", name ?? ""),
       );
       const described: DescribedTable[] = [];
+      const counters: Sequence[] = [];
       for (const table of tables) {
         const [[, statement] = []] = await client.rows(
           `show create table ${quoteName(table.schema)}.${quoteName(table.name)}`,
@@ -47,6 +52,9 @@ export class MysqlOrigin implements Origin {
             own.map(([, , column, collation]) => [column ?? "", collation ?? ""]),
           ),
         }));
+        for (const sequence of described.at(-1)?.sequences ?? []) {
+          counters.push(await withCounter(client, sequence, table));
+        }
       }
       const others = await readOthers(
         client,
@@ -55,18 +63,20 @@ export class MysqlOrigin implements Origin {
       );
       const unseen: string[] = [];
       for (const schema of new Set(tables.map((it) => it.schema))) {
-        if (await seesAllTables(client, schema)) continue;
-        unseen.push(`any table of ${schema} that the user may not read; the server hides its name`);
+        unseen.push(...await describeHidden(client, schema));
       }
       return {
         tables: described.map(({ table }) => table),
-        sequences: [...described.flatMap(({ sequences }) => sequences), ...others.sequences],
+        sequences: [...counters, ...others.sequences],
         objects: [],
         collation: undefined,
         hasLocalNames: true,
-        // A session can turn them off, and a collation can make `a` the parent of `A`.
-        hasExactForeignKeys: false,
-        leftOut: [...described.flatMap(({ leftOut }) => leftOut), ...unseen, ...others.leftOut],
+        leftOut: [
+          ...described.flatMap(({ leftOut }) => leftOut),
+          ...unseen,
+          ...others.leftOut,
+          "comments, users and privileges",
+        ],
         differences: described.flatMap(({ differences }) => differences),
       };
     });
@@ -75,16 +85,36 @@ export class MysqlOrigin implements Origin {
   /** Only with the privilege `process`, and only sessions that use the database of a table. */
   writers(tables: readonly SourceTable[]): Promise<readonly string[]> {
     return this.database.use({ signal: this.signal }, async ({ rows }) => {
-      const open = await rows(WRITERS).catch((error: unknown) => {
-        if (DENIED.includes(errorNumber(error))) return [];
-        throw error;
-      });
-      return open.filter(([, database]) => tables.some(({ schema }) => schema === database))
+      const ifAllowed = (statement: string): ReturnType<typeof rows> =>
+        rows(statement).catch((error: unknown) => {
+          if ([...DENIED, XA_DENIED].includes(errorNumber(error))) return [];
+          throw error;
+        });
+      const open = await ifAllowed(WRITERS);
+      const isPrepared = open.some(([id]) => Number(id) === 0) ||
+        (await ifAllowed("xa recover")).length > 0;
+      const own = open.filter(([, database]) => tables.some(({ schema }) => schema === database))
         .map(([id, database]) =>
           `connection ${id} has uncommitted changes in database ${database}`
         );
+      return isPrepared ? [...own, PREPARED] : own;
     });
   }
+}
+
+/** A table whose counter is per group shows none. The counter then starts above all rows. */
+async function withCounter(
+  { rows }: Client,
+  sequence: Sequence,
+  table: SourceTable,
+): Promise<Sequence> {
+  if (typeof sequence.counter === "string" || sequence.counter.value > 1n) return sequence;
+  const [[last] = []] = await rows(
+    `select concat(floor(max(${quoteName(sequence.owner?.column ?? "")})))
+    from ${quoteName(table.schema)}.${quoteName(table.name)}`,
+  );
+  const value = BigInt(last ?? 0) + 1n;
+  return value > 1n ? { ...sequence, counter: { value, isUsed: false } } : sequence;
 }
 
 /** `schemas`: a list for `in`. */
@@ -108,17 +138,26 @@ async function readOthers(
       }
     }
   }
-  const grants = (await client.rows("show grants")).join("\n");
+  return { sequences, leftOut };
+}
+
+/** What the server hides from the user in a database. */
+async function describeHidden(client: Client, schema: string): Promise<string[]> {
+  // A grant escapes the wildcards in the name of a database.
+  const grants = (await client.rows("show grants")).map(([line]) =>
+    String(line).replaceAll("\\", "")
+  )
+    .filter((line) => ["*", quoteName(schema)].some((it) => line.includes(` ON ${it}.* TO `)));
+  const isGranted = (privilege: string): boolean =>
+    grants.some((line) =>
+      new RegExp(`^GRANT [A-Z_, ]*\\b(ALL PRIVILEGES|${privilege})\\b`).test(line)
+    );
   const hidden = Object.entries({ triggers: "TRIGGER", routines: "EXECUTE", events: "EVENT" })
-    .filter(([, privilege]) =>
-      !new RegExp(`^GRANT [A-Z_, ]*(ALL PRIVILEGES|${privilege})\\b`, "m").test(grants)
-    );
-  for (const [kind, privilege] of hidden) {
-    leftOut.push(
-      `any ${kind}: the user sees their names only with the privilege ${privilege.toLowerCase()}`,
-    );
-  }
-  return { sequences, leftOut: [...leftOut, "comments, users and privileges"] };
+    .filter(([, privilege]) => !isGranted(privilege));
+  if (!await seesAllTables(client, schema)) hidden.unshift(["other tables", "SELECT"]);
+  return hidden.map(([kind, privilege]) =>
+    `any ${kind} of ${schema}: the user sees their names only with the privilege ${privilege.toLowerCase()}`
+  );
 }
 
 /** Of MariaDB. The values in its cache are skipped. */

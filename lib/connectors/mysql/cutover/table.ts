@@ -12,7 +12,7 @@ import type {
 import type { SourceTable } from "../../../steps/database/cutover/ports.ts";
 import { hasCollation } from "../types.ts";
 import { checksOf, type Reading, toColumn, translateOrName, typeOf } from "./columns.ts";
-import { toIndex } from "./indexes.ts";
+import { fitsInEntry, toIndex } from "./indexes.ts";
 import { after, inside, splitList, textOf, type Token, tokenize, wordOf } from "./tokens.ts";
 
 export type TableOptions = {
@@ -99,6 +99,8 @@ export function describeTable(
     differences: [
       ...describeCollations(table, reading, options.collations),
       ...describeMarks(table),
+      ...describeLongIndexes(table, reading),
+      ...counted.flatMap(([column]) => describeGroups(table, column)),
     ],
   };
 }
@@ -136,7 +138,7 @@ function toForeignKey(
 }
 
 function describeCollations(
-  { id, indexes }: Table,
+  { id, indexes, constraints }: Table,
   { columns }: Reading,
   collations: ReadonlyMap<string, string>,
 ): string[] {
@@ -152,7 +154,11 @@ function describeCollations(
     const also = unique.length === 0
       ? ""
       : `, also in the unique index ${unique.map((it) => it.name).join(", ")}`;
-    return `${start}, which ignores case; the target tells a from A${also}`;
+    const checks = constraints.filter((it) => it.body.columns.some((name) => own.includes(name)));
+    const inChecks = checks.length === 0
+      ? ""
+      : `, and in the check ${checks.map((it) => it.name).join(", ")}`;
+    return `${start}, which ignores case; the target tells a from A${also}${inChecks}`;
   });
 }
 
@@ -160,4 +166,21 @@ function describeMarks({ id, columns }: Table): string[] {
   return columns.filter((it) => it.default?.text.includes("?")).map(({ name }) =>
     `check the default of column ${name} of table ${id}: the catalog can show an emoji as ?`
   );
+}
+
+function describeLongIndexes({ id, indexes }: Table, { columns }: Reading): string[] {
+  return indexes.filter(({ key, body }) =>
+    key !== undefined && body.text.startsWith("btree") &&
+    !fitsInEntry(key.map((it) => columns.get(it)))
+  ).map(({ name }) =>
+    `index ${name} of table ${id}: the target refuses a row whose entry exceeds 2,704 bytes, compressed`
+  );
+}
+
+/** MyISAM counts per value of the columns before it in an index. */
+function describeGroups({ id, indexes }: Table, column: string): string[] {
+  if (indexes.some(({ body }) => body.columns[0] === column)) return [];
+  return [
+    `column ${column} of table ${id} counts per group; the target has one counter for all rows`,
+  ];
 }

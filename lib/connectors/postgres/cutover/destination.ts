@@ -92,7 +92,11 @@ class PostgresDestination implements Destination {
 
   read(tables: readonly string[]): Promise<TargetSchema> {
     return this.database.transaction(this.signal, async (query) => {
-      const schema = await readSchema(query, new Map(tables.map((it) => [it, quoteTable(it)])));
+      const schema = await readSchema(
+        query,
+        new Map(tables.map((it) => [it, quoteTable(it)])),
+        "all",
+      );
       const [{ role, installable, names }] = await query(FACTS) as [
         Pick<TargetSchema, "installable" | "names"> & { role: string },
       ];

@@ -49,7 +49,6 @@ export class PostgresOrigin implements Origin {
           indexes: it.indexes.filter(({ isInvalid }) => !isInvalid),
         })),
         hasLocalNames: false,
-        hasExactForeignKeys: true,
         leftOut: [...schema.leftOut, ...others.map(({ text }) => text)],
         differences: [],
       };

@@ -64,10 +64,14 @@ export type Described = Schema & {
 /** Each counter is read with a lock, and a statement has a limited size. */
 const COUNTERS_PER_QUERY = 200;
 
-/** `names`: of the tables in SQL, by their ids. The search path of the transaction is empty afterwards. */
+/**
+ * `names`: of the tables in SQL, by their ids. A target needs `all` sequences: one that a cut-over has created may be
+ * unused so far. The search path of the transaction is empty afterwards.
+ */
 export async function readSchema(
   query: Query,
   names: ReadonlyMap<string, string>,
+  scope: "all" | "near" = "near",
 ): Promise<Described> {
   const found = await query<{ oid: number | null }>(queries.OIDS, [
     JSON.stringify([...names.values()]),
@@ -90,7 +94,7 @@ export async function readSchema(
   const leftOut: string[] = [];
   const schemas = new Set(tables.map(({ schema }) => schema));
   const isWanted = ({ table, schema, isUsed }: SequenceRow) =>
-    isUsed || (table === null ? schemas.has(schema) : ids.has(table));
+    isUsed || (table === null ? scope === "all" || schemas.has(schema) : ids.has(table));
   for (const { id, table } of sequences.filter((it) => !isWanted(it))) {
     if (table === null) leftOut.push(`sequence ${id}`);
   }

@@ -62,10 +62,12 @@ export async function cutOver(move: Move): Promise<Plan> {
     try {
       const plan = isCurrent ? first : await applyPrepared(watched, await readPlan(watched));
       move.report("comparing all rows");
-      const problems = await (isCurrent ? early : settled.then(() =>
-        pipeline.verify(watch.signal)
-      ));
-      return await finish(watched, watch, plan, problems);
+      const compared = isCurrent ? early : settled.then(() => pipeline.verify(watch.signal));
+      // Differences come first: they can be the cause of a violation.
+      const [problems, rechecked] = await Promise.allSettled([compared, recheck(watched, plan)]);
+      if (problems.status === "rejected") throw problems.reason;
+      if (problems.value.length === 0 && rechecked.status === "rejected") throw rechecked.reason;
+      return await finish(watched, watch, plan, problems.value);
     } catch (error) {
       watch.signal.throwIfAborted();
       throw error;
@@ -74,6 +76,10 @@ export async function cutOver(move: Move): Promise<Plan> {
     hurry.abort();
     await settled;
   }
+}
+
+async function recheck(move: Move, { rechecks }: Plan): Promise<void> {
+  for (const step of rechecks) await rehearse(move, step);
 }
 
 /** `problems`: those of the comparison. */
@@ -88,14 +94,14 @@ async function finish(
     await watch.confirm();
     throw new CutoverRefused(problems);
   }
-  for (const step of plan.rechecks) await rehearse(move, step);
   await applyAtOnce(
     move,
     stepsOf(plan, "final"),
     () => watch.confirm().then(() => refuseDeadLetters(move)),
   );
   move.report("setting the counters");
-  await applyCounters(move, stepsOf(plan, "counter"));
+  // A session can take values of a sequence without a change.
+  await applyCounters(move, stepsOf(await readPlan(move), "counter"));
   move.signal.throwIfAborted();
   await move.pipeline.disable();
   return { ...plan, steps: [] };

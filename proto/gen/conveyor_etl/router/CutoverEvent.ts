@@ -6,7 +6,8 @@ import type {
 } from "../../conveyor_etl/router/CutoverResult.ts";
 
 /**
- * The last event has the result, and the others have progress.
+ * The last event has the result, and the others have progress. A result with problems is followed by
+ * the status FAILED_PRECONDITION.
  */
 export interface CutoverEvent {
   "progress"?: string;
@@ -14,7 +15,8 @@ export interface CutoverEvent {
 }
 
 /**
- * The last event has the result, and the others have progress.
+ * The last event has the result, and the others have progress. A result with problems is followed by
+ * the status FAILED_PRECONDITION.
  */
 export interface CutoverEvent__Output {
   "progress": string;

@@ -79,7 +79,8 @@ export function planForeignKeys(
       tables: [pair.from.id, parent.from.id],
       violations: key.isValidated ? orphansOf(pair, columns, parent, parentColumns) : undefined,
     };
-    if (!draft.input.source.hasExactForeignKeys && (present || step.phase === "prepare")) {
+    // A session of the source can turn them off, and a collation can make `a` the parent of `A`.
+    if (present || step.phase === "prepare") {
       draft.rechecks.push({ ...step, statements: [] });
     }
     if (present !== undefined && (present.isValidated || !key.isValidated)) continue;

@@ -30,6 +30,9 @@ export function planIndexes(draft: Draft, pair: Pair): (readonly string[])[] {
         `create ${kind}${concurrently} ${quoteName(name)} on ${pair.sqlName} using ${body}`,
       ], { undo: drop });
     }
+    if (index.constraint === "primary key" && present?.constraint === "primary key") {
+      planKeyName(draft, pair, index.name, present.name);
+    }
     if (index.constraint === undefined || present?.constraint !== undefined || to.isPartitioned) {
       continue;
     }
@@ -48,6 +51,17 @@ export function planIndexes(draft: Draft, pair: Pair): (readonly string[])[] {
     draft.differences.push(`unique index ${name} of ${pair.label} is only in the target`);
   }
   return keys;
+}
+
+/** `on conflict on constraint` needs it. A key that has not got the default name is the user's. */
+function planKeyName(draft: Draft, pair: Pair, wanted: string, present: string): void {
+  const { to } = pair;
+  const isKept = draft.input.source.hasLocalNames || !/_pkey\d*$/.test(present);
+  if (isKept || draft.hasName(to.schema, wanted)) return;
+  const name = quoteName(draft.takeName(to.schema, wanted));
+  draft.add("final", pair, `name of key ${wanted}`, [
+    `alter table ${pair.sqlName} rename constraint ${quoteName(present)} to ${name}`,
+  ]);
 }
 
 /** Of a translated index, which is `METHOD (PARTS)`. */

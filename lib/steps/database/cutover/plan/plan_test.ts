@@ -72,7 +72,6 @@ function planOf(
   const source = {
     ...empty,
     hasLocalNames: false,
-    hasExactForeignKeys: true,
     leftOut: [],
     differences: [],
     ...from,

@@ -114,8 +114,6 @@ export type Schema = {
 export type SourceSchema = Schema & {
   /** The name of an index is unique only within its table. */
   readonly hasLocalNames: boolean;
-  /** A row that it accepts also meets the same foreign key in the target. */
-  readonly hasExactForeignKeys: boolean;
   /** What this description lacks. */
   readonly leftOut: readonly string[];
   readonly differences: readonly string[];
