@@ -198,8 +198,9 @@ export function openLog(
     open,
     openWithoutLog: open,
     async start(readCatalog) {
+      if (!hasStatements) await readCatalog();
       const { tables: snapshot, end: lsn } = database;
-      await readCatalog();
+      if (hasStatements) await readCatalog();
       const isExact = database.below(3) > 0;
       return { place: { lsn }, snapshot: isExact ? scannerOf(database, snapshot) : undefined };
     },

@@ -20,7 +20,7 @@ export type Position = LogPosition & {
 
 const LSN = z.string().regex(/^[0-9A-F]+\/[0-9A-F]+$/).transform(parseLsn);
 const HEAD = z.object({
-  v: z.literal([1, 2]),
+  v: z.literal([1, 2, 3]),
   origin: z.number(),
   run: z.string(),
   lsn: LSN,
@@ -29,6 +29,8 @@ const HEAD = z.object({
   copy: z.object({ table: z.string(), after: z.array(z.string()) }).optional(),
   isRereading: z.boolean().optional(),
   witness: z.object({ lsn: LSN, micros: z.string().transform(BigInt) }).optional(),
+  /** From version 3 on. */
+  defined: z.number().optional(),
   /** Bytes of the ids. */
   ids: z.number().optional(),
 });
@@ -38,6 +40,8 @@ const HEAD_BYTES = 224;
 const LONG_HEAD_BYTES = 400;
 /** The first feature version that reads version 2. */
 const MARKS_VERSION = 4;
+/** The first one that reads version 3. */
+const DEFINED_VERSION = 5;
 
 type Packed = {
   readonly of: Position["marks"];
@@ -68,10 +72,18 @@ export function formatLsn(lsn: bigint): string {
 export function encodePosition(position: Position, featureVersion = Infinity): Uint8Array {
   const { origin, run, lsn, within, listed, copy, tables, isRereading, witness, marks } = position;
   const hasMarks = featureVersion >= MARKS_VERSION;
+  const defined = featureVersion >= DEFINED_VERSION ? position.defined : undefined;
   const limit = positionLimit(featureVersion);
   const { ids, marks: packedMarks } = packTables(tables, hasMarks ? marks : undefined, limit);
   const head = JSON.stringify({
-    ...{ v: hasMarks ? 2 : 1, origin, run, lsn: formatLsn(lsn), listed },
+    ...{
+      v: defined !== undefined ? 3 : hasMarks ? 2 : 1,
+      origin,
+      run,
+      lsn: formatLsn(lsn),
+      listed,
+    },
+    defined,
     copy: hasMarks || !isRereading ? copy : undefined,
     within: within && { lsn: formatLsn(within.lsn), count: within.count },
     ...hasMarks && {

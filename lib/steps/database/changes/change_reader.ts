@@ -6,6 +6,7 @@
  * the same result as long as none in between is missing. So the position says that rows are being read before
  * the first one is pushed, and stays at its place in the log meanwhile.
  */
+import { crc32 } from "node:zlib";
 import { sleep } from "../../../base/wait.ts";
 import { baseNumber } from "../../numbering.ts";
 import { PermanentError, type ResumePoint } from "../../step.ts";
@@ -154,7 +155,8 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
     const { place, snapshot } = await log.start(() => review.refresh());
     using cleanUp = new DisposableStack();
     cleanUp.use(snapshot);
-    outbox.position = { ...outbox.position, ...place };
+    const defined = readsRows ? this.#checksumOfMarks() : undefined;
+    outbox.position = { ...outbox.position, ...place, defined };
     this.#startPosition = outbox.position;
     this.#isNew = true;
     await outbox.commit();
@@ -175,9 +177,27 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
       await enableLogging();
       return { name: "aligning" };
     }
-    if (isFirstRead(outbox.position)) return { name: "firstRead" };
+    if (isFirstRead(outbox.position)) {
+      const { defined } = outbox.position;
+      if (!log.tables.hasCopies || defined === undefined || defined === this.#checksumOfMarks()) {
+        return { name: "firstRead" };
+      }
+      // Changes from before a migration would undo it. A table that is read between the changes follows them.
+      outbox.position = { ...outbox.position, isRereading: true, defined: undefined };
+      return { name: "aligning" };
+    }
+    if (outbox.position.defined !== undefined) {
+      outbox.position = { ...outbox.position, defined: undefined };
+    }
     await rereads.turn.run(() => review.announce());
     return { name: "following" };
+  }
+
+  #checksumOfMarks(): number {
+    const { database, tables } = this.log;
+    return crc32(
+      tables.catalog.tables.map((it) => `${it.oid} ${database.markOf(it)}`).sort().join(),
+    );
   }
 
   #closeGap(): void {

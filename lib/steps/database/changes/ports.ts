@@ -48,6 +48,8 @@ export type LogPosition = {
   readonly isRereading?: boolean | undefined;
   /** Of `tables`, as they were read. */
   readonly marks?: ReadonlyMap<number, string> | undefined;
+  /** During the first read: a checksum of the marks of all tables when the changes started. */
+  readonly defined?: number | undefined;
   /** The server was seen while it did not log the changes of the tables. */
   readonly hasGap?: boolean | undefined;
 };
