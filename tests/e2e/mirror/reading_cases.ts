@@ -79,6 +79,20 @@ export const READING_CASES: Cases = {
     await m.equal(SUM);
   },
 
+  async "a migration during an interrupted first read keeps its values"(m) {
+    const table = "create table u (id int primary key, n int)";
+    await m.from(`${rows(60_000)}; ${table}; insert into u values (1, 1)`);
+    await m.to(table);
+    await m.apply({ tables: ["t", "u"] }, { create: false });
+    const create = await m.says(/`(create table .*?)`/);
+    await m.from("update u set n = 2");
+    await m.whileStopped(() => m.from("alter table u alter n type int using 10 * n"));
+    await m.to(create);
+    await m.equal(SUM);
+    await m.from("insert into u values (2, 2)");
+    await m.equal("table u order by 1");
+  },
+
   async "edits of the publication lose no change"(m) {
     await m.from(`${T}; create publication p for table t (id) where (id > 1)`);
     await m.apply({ publication: "p" });
