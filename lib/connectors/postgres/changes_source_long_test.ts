@@ -221,6 +221,17 @@ testChanges("postgres_changes reads rows and changes", async (t, { server, run, 
     }]);
   });
 
+  await t.step("without snapshot, a table that is published late gets a warning", async () => {
+    await run("create table late1 (id int primary key)");
+    await using source = changesOf("late", { tables: ["late*"], snapshot: false });
+    await source.read();
+    assert.deepEqual(source.status.warnings, []);
+    await run("create table late2 (id int primary key); insert into late2 values (1)");
+    assert.deepEqual(await source.read(), []);
+    assert.match(source.status.warnings.join(), /public.late2 .*earlier changes.*`reread late public.late2`/);
+    await source.cleanUp();
+  });
+
   await t.step("a job without a data directory reads the rows, and creates nothing", async () => {
     const context = testContext({ pipelineId: "job", job: { keepsPositions: false } });
     assert.equal(

@@ -26,7 +26,7 @@ import {
 import { Rereads } from "./rereads.ts";
 import { Review } from "./review.ts";
 import { runTasks } from "./run_tasks.ts";
-import { checksumOf, type Selection } from "./selection.ts";
+import { checksumOf, needsListing, type Selection } from "./selection.ts";
 
 export type ReaderOptions = Selection & {
   readonly snapshot: boolean;
@@ -98,7 +98,7 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
   constructor(
     private readonly log: ChangeLog<T, P>,
     private readonly outbox: Outbox<P>,
-    options: ReaderOptions,
+    private readonly options: ReaderOptions,
     private readonly run: Run,
     micros: bigint,
   ) {
@@ -175,6 +175,7 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
       // The position must forget a table before the log hides that it was missing.
       await outbox.commit();
       await enableLogging();
+      this.#warnOfUnloggedChanges();
       return { name: "aligning" };
     }
     if (isFirstRead(outbox.position)) {
@@ -191,6 +192,15 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
     }
     await rereads.turn.run(() => review.announce());
     return { name: "following" };
+  }
+
+  /** No read makes up for the time between the creation of a table and its first change in the log. */
+  #warnOfUnloggedChanges(): void {
+    const { options, log: { database, tables } } = this;
+    if (options.snapshot || !needsListing(options)) return;
+    for (const table of tables.catalog.tables.filter((it) => !database.isLogged(it))) {
+      tables.warn(table, "is logged only from now on, so its earlier changes are missing");
+    }
   }
 
   #checksumOfMarks(): number {
