@@ -228,7 +228,10 @@ testChanges("postgres_changes reads rows and changes", async (t, { server, run, 
     assert.deepEqual(source.status.warnings, []);
     await run("create table late2 (id int primary key); insert into late2 values (1)");
     assert.deepEqual(await source.read(), []);
-    assert.match(source.status.warnings.join(), /public.late2 .*earlier changes.*`reread late public.late2`/);
+    assert.match(
+      source.status.warnings.join(),
+      /public.late2 .*earlier changes.*`reread late public.late2`/,
+    );
     await source.cleanUp();
   });
 

@@ -99,7 +99,7 @@ const CASES: Record<string, (m: MysqlMirror) => Promise<void>> = {
     ]]);
   },
 
-  async "a user who may not see all tables is told so"(m) {
+  async "a user who may not see all tables gets a warning"(m) {
     const user = `${m.name}_user`;
     await m.from(`${T}; create table u like t; create user ${user}@'127.0.0.1';
       grant replication slave, replication client on *.* to ${user}@'127.0.0.1';

@@ -91,7 +91,7 @@ class Translation {
     return isNarrow && isOneValue && !hasFraction ? `${text}::bigint` : text;
   }
 
-  /** With the number of tokens that it stands for. */
+  /** Returns the text, and the number of tokens that it has consumed. */
   #next(tokens: readonly Token[]): readonly [string, number] {
     const [token, next] = tokens as [Token, Token?];
     switch (token.kind) {

@@ -30,6 +30,6 @@ export interface Destination {
   tryLock(): Promise<boolean>;
   /** Returns the rows. Throws StatementError. `signal` cancels it; there is no time limit. */
   run(statement: string, signal: AbortSignal): Promise<readonly object[]>;
-  /** How far the running statement is, if the database tells. */
+  /** Progress of the running statement, if the database reports it. */
   progress(): Promise<string | undefined>;
 }

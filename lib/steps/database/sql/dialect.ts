@@ -120,9 +120,9 @@ export interface Connection<C extends Column> {
   close(): Promise<void>;
 }
 
-/** A table in `conveyor_tables`. */
 export type NoteFilter = { readonly name: string; readonly text: string };
 
+/** A table in `conveyor_tables`. */
 export type Note = { readonly name: string; readonly definition: string };
 
 export type TextRow = Readonly<Record<string, string | null>>;

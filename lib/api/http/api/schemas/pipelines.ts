@@ -68,7 +68,7 @@ export const stage = z.object({
   lag: z.array(z.object({ partition: count, name: z.string(), records: count }))
     .describe("Lag of a `kafka` source in each partition that is being read"),
   log_lag: z.object({ bytes: count, ms: count }).nullable()
-    .describe("How far a running source of changes is behind the end of the database's log"),
+    .describe("Lag of a running source of changes behind the end of the database's log"),
   ...mapFigures("api", ({ description }) => count.describe(description)),
   processed_per_second: rate,
   latency_ms: z.number().nonnegative(),
