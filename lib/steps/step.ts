@@ -228,8 +228,26 @@ export type JobContext = {
   /** Returns the step that a stage with this built-in sink calls. */
   readonly wrapSink?: (pipelineId: string, stageId: string, sink: Step) => Step;
   readonly addOutput?: (pipelineId: string, stageId: string, output: JobOutput) => void;
+  /**
+   * A source calls it before the first record of these tables, with all that it knows of. So the sinks can refuse
+   * a target before they write, and create one for a table without rows. Throws PermanentError.
+   */
+  readonly declareTables?: (
+    pipelineId: string,
+    stageId: string,
+    tables: readonly InputTable[],
+  ) => Promise<void>;
+  /** Prints a result that is no warning, such as detected types. */
+  readonly note?: (text: string) => void;
   /** A transform or sink has thrown PermanentError. */
   readonly onPermanentError?: (pipelineId: string, stageId: string, message: string) => void;
+};
+
+/** A table, query, file or sheet that a job reads whole. */
+export type InputTable = {
+  /** What all its records have, such as `table`. */
+  readonly metadata: ReadonlyMap<string, string>;
+  readonly shape: Shape;
 };
 
 /** What a sink writes when the job has ended. */
