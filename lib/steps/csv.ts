@@ -4,8 +4,8 @@
  */
 import { RecordError } from "../model/record/mod.ts";
 
-/** `delimiter` is one character. Throws RecordError for invalid quotes. */
-export function parseCsvRow(row: string, delimiter: string): string[] {
+/** `delimiter` is one character. `quoted` gets the indexes of values in quotes. Throws RecordError for invalid quotes. */
+export function parseCsvRow(row: string, delimiter: string, quoted?: Set<number>): string[] {
   if (!row.includes('"')) return row.split(delimiter);
   const values: string[] = [];
   let at = 0;
@@ -17,6 +17,7 @@ export function parseCsvRow(row: string, delimiter: string): string[] {
       if (end < row.length && row[end] !== delimiter) {
         throw new RecordError(`value ${values.length + 1} continues after its closing quote`);
       }
+      quoted?.add(values.length);
       values.push(value);
       at = end + 1;
     } else {

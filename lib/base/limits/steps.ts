@@ -60,6 +60,8 @@ export const STEP_LIMITS = {
   wholeInputBytes: 256 * MIB,
   /** Bytes of a block of an Avro file, also unpacked. */
   avroBlockBytes: 64 * MIB,
+  /** Columns of a table whose types are detected. */
+  typedColumns: 16_384,
   /** Bytes of the footer of a Parquet file. */
   parquetFooterBytes: 16 * MIB,
   /** Bytes of the dictionary and one page of each column of a row group, unpacked, with 8 per value. */

@@ -14,6 +14,7 @@ import type { FileEnding, RecordReader, Records } from "../../steps/formats/inpu
 import type { Extend, PathColumns } from "../../steps/formats/path_columns.ts";
 import { openReader, type ReadOptions } from "../../steps/formats/record_reader.ts";
 import { FileChangedError } from "../../steps/formats/text_stream.ts";
+import type { Typing } from "../../steps/formats/typing/typing.ts";
 import { FILE_LIMITS } from "./limits.ts";
 
 export type ReadingOptions = ReadOptions & {
@@ -21,6 +22,8 @@ export type ReadingOptions = ReadOptions & {
   readonly optionsChecksum: number;
   readonly clock: Clock;
   readonly pathColumns: PathColumns;
+  /** For the file as it is now. */
+  readonly findTyping?: () => Promise<Typing | undefined>;
   /** For the positions before the end of the file. */
   readonly more: () => More;
 };
@@ -54,17 +57,19 @@ export class FileReading {
     this.#isSettled = options.clock.wall() - state.changedMs > SETTLE_MS;
   }
 
-  static async start(options: ReadingOptions, file: OpenFile, base: bigint): Promise<FileReading> {
+  static async start(given: ReadingOptions, file: OpenFile, base: bigint): Promise<FileReading> {
+    const options = { ...given, typing: await given.findTyping?.() };
     const state = await file.readState();
     return new FileReading(options, file, await openReader(file, options), base, state);
   }
 
   /** Undefined if the file does not start with what was read up to `position`. */
   static async resume(
-    options: ReadingOptions,
+    given: ReadingOptions,
     file: OpenFile,
     position: FilePosition | HeadPosition,
   ): Promise<FileReading | undefined> {
+    const options = { ...given, typing: await given.findTyping?.() };
     const state = await file.readState();
     const reader = "mark" in position
       ? await readerAtMark(options, file, state, position)

@@ -5,6 +5,9 @@ import type { RecordReader } from "../../steps/formats/input.ts";
 import { openReader, type ReadOptions } from "../../steps/formats/record_reader.ts";
 import type { StandardInput } from "../../steps/files/standard_input.ts";
 import { baseNumber } from "../../steps/numbering.ts";
+import { InputTables } from "../../steps/formats/typing/input_tables.ts";
+import { hasTyping } from "../../steps/formats/typing/typing.ts";
+import { spoolInput } from "./input_files.ts";
 
 const NAME = "stdin";
 
@@ -12,14 +15,16 @@ const NAME = "stdin";
 export async function readStandardInput(
   input: StandardInput,
   options: ReadOptions,
-  { clock, status }: StepContext,
+  context: StepContext,
   from: ResumePoint | undefined,
   push: Push,
 ): Promise<void> {
+  const { clock, status } = context;
   if (input.isForwardOnly) throw new PermanentError(`${NAME} was read in part already`);
   const base = baseNumber("bytes", clock.wall(), from);
   let reader: RecordReader | undefined;
   try {
+    if (hasTyping(options)) return await readTwice(input, options, context, base, push);
     for (let size = 0;; await input.waitForMore(size)) {
       const { state } = input;
       size = input.size;
@@ -40,4 +45,27 @@ export async function readStandardInput(
   } catch (error) {
     throw error instanceof FileError ? new PermanentError(error.about(NAME)) : error;
   }
+}
+
+/** The first pass finds the columns. Throws FileError. */
+async function readTwice(
+  input: StandardInput,
+  options: ReadOptions,
+  context: StepContext,
+  base: bigint,
+  push: Push,
+): Promise<void> {
+  using file = await spoolInput(input, context.spoolDir);
+  const inputs = new InputTables(options, context);
+  await inputs.survey([{ name: NAME, version: "", use: (read) => read(file) }]);
+  const reader = await openReader(file, { ...options, typing: inputs.typingOf(NAME) });
+  // After a signal, the last line can be incomplete.
+  const ending = input.state === "ended" ? "final" : "growing";
+  for (let records; (records = await reader.read(ending)).length > 0;) {
+    const { detected = "", mark, isPlain } = reader;
+    await push(records.toSourceRecords({ name: NAME, base, detected, positionAt: () => NO_BYTES }));
+    if (isPlain) context.status.setProgress(0, mark.offset, input.size);
+  }
+  if (reader.waitsFor === "") return;
+  throw new FileError(`line ${reader.mark.lineBreaks + 1} lacks ${reader.waitsFor}`);
 }

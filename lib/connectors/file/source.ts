@@ -18,6 +18,10 @@ import {
   newerFormat,
   PARTITIONS,
 } from "../../steps/options/format_options.ts";
+import { checkTyping, TYPING } from "../../steps/options/typing_options.ts";
+import { InputTables } from "../../steps/formats/typing/input_tables.ts";
+import { hasTyping } from "../../steps/formats/typing/typing.ts";
+import { findInputFiles } from "./input_files.ts";
 import { readStandardInput } from "./read_standard_input.ts";
 import { isStandardInput } from "../../steps/files/standard_input.ts";
 import {
@@ -41,6 +45,7 @@ const OPTIONS = z.strictObject({
   }),
   partitions: PARTITIONS,
   ...formatOptions({ encoding: 3, skipRows: 3, header: 3 }),
+  ...TYPING,
 });
 
 type Options = z.output<typeof OPTIONS>;
@@ -88,7 +93,7 @@ must not match the names that rotated files get. A wildcard skips [folders of un
   isLocal: true,
   options: OPTIONS,
   newerValues: newerFormat,
-  check: checkCsvOptions,
+  check: (written) => [...checkCsvOptions(written), ...checkTyping(written)],
   input: ({ path }) => typeof path === "string" && isStandardInput(path) ? "transient" : "stable",
   // Only reading from its start gives the checksum of a file up to the offset.
   rewind: (current) => ({ sequence: 0n, position: withPending(undefined, current) }),
@@ -135,6 +140,8 @@ class FileSource implements SourceStep {
   readonly #pattern: FilePattern | undefined;
   readonly #pathColumns: PathColumns;
   readonly #tables: TableWarnings;
+  /** Set if an option names or types the columns. */
+  readonly #inputs: InputTables | undefined;
   #matched: readonly string[] = [];
   #hasMatched = false;
   /** Partitions whose files were unfinished at the start, and that have not run since. */
@@ -152,6 +159,7 @@ class FileSource implements SourceStep {
     const { path } = options;
     this.#pathColumns = new PathColumns(options.partitions, context.status);
     this.#tables = new TableWarnings(context);
+    this.#inputs = hasTyping(options) ? new InputTables(options, context) : undefined;
     this.#shared = previous instanceof FileSource ? previous.#shared : {
       slots: new Semaphore(FILE_LIMITS.filesAtOnce),
       watcher: new FileWatcher(context.timers),
@@ -163,15 +171,18 @@ class FileSource implements SourceStep {
     }
   }
 
-  async partitions(): Promise<readonly number[]> {
+  async partitions(signal: AbortSignal): Promise<readonly number[]> {
     if (this.#pattern === undefined) {
       if (this.#partitions === undefined) await this.#tables.check([this.options.path]);
+      const isFile = this.#partitions === undefined && !isStandardInput(this.options.path);
+      if (isFile) await this.#survey([this.options.path], signal);
       return this.#partitions ??= [0];
     }
     const matched = await this.#pattern.match();
     if (matched !== this.#matched) {
       for (const path of matched) this.#pathColumns.note(path);
       await this.#tables.check(matched);
+      await this.#survey(matched, signal);
     }
     const unfinished = this.#unfinished ??= new Set(
       this.context.positions?.().entries().filter(([, it]) => isUnfinished(it)).map(([number]) =>
@@ -199,7 +210,7 @@ class FileSource implements SourceStep {
       return await readStandardInput(context.standardInput, format, context, from, push);
     }
     const isMatch = this.#pattern !== undefined;
-    if (isMatch && !this.#paths.has(partition)) await this.partitions();
+    if (isMatch && !this.#paths.has(partition)) await this.partitions(signal);
     const unread = new UnreadInput(partition, from, context, progress);
     if (isMatch && !this.#paths.has(partition)) await this.#runRemoved(partition, unread, signal);
     this.#unfinished?.delete(partition);
@@ -227,6 +238,10 @@ class FileSource implements SourceStep {
         },
         ...format,
         pathColumns: this.#pathColumns,
+        findTyping: async () => {
+          await this.#survey([name], signal);
+          return this.#inputs?.typingOf(name);
+        },
         optionsChecksum: crc32(JSON.stringify(format)),
         isOther: (path) => this.#matched.some((one) => resolve(one) === path),
         progress,
@@ -244,6 +259,10 @@ class FileSource implements SourceStep {
     } finally {
       onPresence(false);
     }
+  }
+
+  async #survey(names: readonly string[], signal: AbortSignal): Promise<void> {
+    await this.#inputs?.survey(await findInputFiles(names, this.context.files), signal);
   }
 
   /** Reports the loss of a file that no longer matches. Only a run can note that in its position. */

@@ -7,6 +7,8 @@ import { FileError } from "../../steps/formats/file_text.ts";
 import type { FileOrigin } from "../../steps/formats/input.ts";
 import { openReader, type ReadOptions } from "../../steps/formats/record_reader.ts";
 import { PathColumns } from "../../steps/formats/path_columns.ts";
+import { type InputFile, InputTables } from "../../steps/formats/typing/input_tables.ts";
+import { hasTyping } from "../../steps/formats/typing/typing.ts";
 import { keepsNotices } from "../../steps/stage_notices.ts";
 import type { Progress, Push, StepContext } from "../../steps/step.ts";
 import type { Bucket, Listed } from "./bucket.ts";
@@ -65,6 +67,8 @@ export class PrefixReader {
   readonly #fits: (key: string) => boolean;
   readonly #pathColumns: PathColumns;
   readonly #tables: TableWarnings;
+  /** Set if an option names or types the columns. */
+  readonly #inputs: InputTables | undefined;
 
   constructor(
     private readonly bucket: Bucket,
@@ -75,6 +79,7 @@ export class PrefixReader {
     this.#fits = keyFilter(options.prefix, options.match);
     this.#pathColumns = new PathColumns(options.partitions, run.context.status);
     this.#tables = new TableWarnings(options.bucket, run.context.status);
+    this.#inputs = hasTyping(options) ? new InputTables(options, run.context) : undefined;
   }
 
   async read(from: Position | undefined): Promise<void> {
@@ -83,6 +88,7 @@ export class PrefixReader {
       run: { context: { timers, status }, signal },
     } = this;
     await this.#tables.searchAbove(this.bucket, prefix, signal);
+    await this.#findTypes();
     let finished = from === undefined ? NOTHING_FINISHED : await this.#resume(from);
     for (let endMs = Infinity;;) {
       const { survey, nowMs, pageCount, count } = await this.#survey(finished);
@@ -103,6 +109,24 @@ export class PrefixReader {
       } else if (intervalMs === undefined) return status.setFinished(0, true);
       else await sleep(timers, Math.max(intervalMs, PAGE_PAUSE_MS * (pageCount - 1)), signal);
     }
+  }
+
+  /** From the finished objects too, so that a restart finds the same types. */
+  async #findTypes(): Promise<void> {
+    const { bucket, options, run: { signal } } = this;
+    if (this.#inputs === undefined || options.follow) return;
+    const files: InputFile[] = [];
+    for await (const { objects } of bucket.list(options.prefix, undefined, signal)) {
+      for (const object of objects.filter((it) => this.#isWanted(it))) {
+        const use: InputFile["use"] = (read) =>
+          read(new ObjectFile(object, bucket, signal)).catch((error: unknown) => {
+            // The second pass reports it.
+            if (!(error instanceof ObjectError)) throw error;
+          });
+        files.push({ name: `s3://${options.bucket}/${object.key}`, version: "", use });
+      }
+    }
+    await this.#inputs.survey(files, signal);
   }
 
   /** Ends the pass that was interrupted. */
@@ -189,7 +213,8 @@ export class PrefixReader {
     let isStarted = from !== undefined;
     let failure: string | undefined;
     try {
-      const options = { ...this.options, follow: false, name: object.key };
+      const typing = this.#inputs?.typingOf(name);
+      const options = { ...this.options, follow: false, name: object.key, typing };
       const reader = await openReader(file, options, from?.detected || undefined);
       const extend = this.#pathColumns.open(object.key, reader.pathTypes);
       await reader.skipTo(from?.offset ?? 0);

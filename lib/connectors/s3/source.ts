@@ -3,6 +3,7 @@ import { z } from "zod";
 import { source } from "../../steps/define_step.ts";
 import { restartRemedy } from "../../steps/job.ts";
 import { checkCsvOptions, formatOptions, PARTITIONS } from "../../steps/options/format_options.ts";
+import { checkTyping, TYPING } from "../../steps/options/typing_options.ts";
 import { duration } from "../../steps/options/schema.ts";
 import { BUCKET_OPTIONS, checkAccess, checkPrefix, SECRETS } from "./options.ts";
 import { decodePosition } from "./position.ts";
@@ -27,6 +28,7 @@ const OPTIONS = z.strictObject({
   partitions: PARTITIONS,
   ...CONNECTION,
   ...formatOptions({}),
+  ...TYPING,
 });
 
 export const S3_SOURCE = source({
@@ -87,7 +89,12 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
   options: OPTIONS,
   check: (
     written,
-  ) => [...checkAccess(written), ...checkPrefix(written), ...checkCsvOptions(written)],
+  ) => [
+    ...checkAccess(written),
+    ...checkPrefix(written),
+    ...checkCsvOptions(written),
+    ...checkTyping(written),
+  ],
   input: () => "rereadable",
   exactlyOnceSince: () => 5,
   checkLoop: checkBucketLoop,

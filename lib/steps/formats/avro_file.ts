@@ -80,6 +80,7 @@ export async function openAvro(file: ReadableFile): Promise<BlockFile> {
   const shape = type.kind === "object" ? { fields: type.fields, key: [] } : undefined;
   return {
     checksum: crc32(header.bytes),
+    shape,
     async *blocksFrom(from) {
       let end = 0;
       for await (const { count, data } of blocksOf(file, header)) {

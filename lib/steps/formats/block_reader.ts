@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import { NO_BYTES } from "../../base/mod.ts";
 import { type Shape, SourceBatch, type SourceRecords } from "../../model/record/mod.ts";
 import { FileRecords, LARGE_BYTES } from "./file_records.ts";
-import type { FileOrigin, FileRecord, Mark, ReadableFile, RecordReader, Records } from "./input.ts";
+import type { FileOrigin, FileRecord, Mark, RecordReader, Records } from "./input.ts";
 
 export type Block =
   | {
@@ -12,6 +12,10 @@ export type Block =
     /** By index: why a row is a dead letter. */
     readonly errors?: ReadonlyMap<number, string> | undefined;
     readonly shape?: Shape | undefined;
+    /** The metadata `table`. */
+    readonly table?: string | undefined;
+    /** The number of each row in its sheet; by default that in the file. */
+    readonly lines?: readonly number[] | undefined;
   }
   /** Rows that cannot be read; at least one. They become one dead letter. */
   | { readonly lostRows: number; readonly error: string };
@@ -21,12 +25,11 @@ export type BlockFile = {
   readonly checksum: number;
   /** Its entry `PATH_TYPES_KEY`. */
   readonly pathTypes?: string | undefined;
+  /** Of all its rows, if it has a schema. */
+  readonly shape?: Shape | undefined;
   /** The first row is 0. Errors of the transport pass through. */
   blocksFrom(row: number): AsyncIterator<Block>;
 };
-
-/** Throws FileError if no row of the file can be read. */
-export type OpenBlocks = (file: ReadableFile) => Promise<BlockFile>;
 
 export class BlockReader implements RecordReader {
   readonly rest = NO_BYTES;
@@ -100,14 +103,15 @@ class BlockRecords implements Records {
   }
 
   *[Symbol.iterator](): Generator<FileRecord> {
-    const { block: { rows, errors }, from } = this;
+    const { block: { rows, errors, lines }, from } = this;
     for (const [i, row] of rows.entries()) {
-      yield { payload: Buffer.from(row), error: errors?.get(i), line: from + i + 1 };
+      yield { payload: Buffer.from(row), error: errors?.get(i), line: lines?.[i] ?? from + i + 1 };
     }
   }
 
   toSourceRecords(origin: FileOrigin): SourceRecords {
-    const { block: { rows, errors, shape }, from, checksum } = this;
+    const { block: { rows, ...details }, from, checksum } = this;
+    const { errors } = details;
     const { content, ranges } = payloadsOf(rows);
     const numbers = new Float64Array(rows.length);
     for (let i = 0; i < rows.length; i++) numbers[i] = i + 1;
@@ -117,7 +121,7 @@ class BlockRecords implements Records {
       numbers,
       failed: new Set(errors?.keys()),
       detailBytes: 0,
-      ...describeRows(origin, { from, checksum, errors, shape }),
+      ...describeRows(origin, { ...details, from, checksum }),
     });
     return content.length > LARGE_BYTES ? [...batch] : batch;
   }
@@ -143,15 +147,19 @@ export function payloadsOf(rows: readonly string[]): SourceBatch["parts"]["paylo
 /** Outside `toSourceRecords`, where the closures would keep the rows. */
 function describeRows(
   { name, metadata: common = [["file", name]], positionAt }: FileOrigin,
-  { from, checksum, errors, shape }: Pick<Extract<Block, { rows: unknown }>, "errors" | "shape"> & {
-    readonly from: number;
-    readonly checksum: number;
-  },
+  { from, checksum, errors, shape, table, lines }:
+    & Omit<Extract<Block, { rows: unknown }>, "rows">
+    & {
+      readonly from: number;
+      readonly checksum: number;
+    },
 ): Pick<SourceBatch["parts"], "detailsAt" | "positionAt" | "shapeAt"> {
   return {
     detailsAt(index) {
-      const [line, error] = [from + index + 1, errors?.get(index)];
+      const line = lines?.[index] ?? from + index + 1;
+      const error = errors?.get(index);
       const metadata = new Map(common).set("line", `${line}`);
+      if (table !== undefined) metadata.set("table", table);
       return { metadata, error: error && `${name}:${line}: ${error}` };
     },
     positionAt: (index) => positionAt(markAt(from + index + 1, checksum), 0),

@@ -21,10 +21,15 @@ import {
   type PlainLines,
   type RecordFormat,
 } from "./file_text.ts";
+import { literalPattern } from "./typing/reading.ts";
+import { typedPlainRows } from "./typing/typed_rows.ts";
+import type { Cell, PlainColumn, RowTyping, TableLabel, Typing } from "./typing/typing.ts";
 
 const MAX_PLAIN_COLUMNS = 1_000;
 
-export function csvRows(options: CsvOptions): DetectFormat {
+type Options = CsvOptions & { readonly typing?: Typing | undefined };
+
+export function csvRows(options: Options): DetectFormat {
   return (text, detected) => {
     const head = readCsvHead(text, options, detected);
     return head && new CsvFormat(text, head, options);
@@ -35,7 +40,13 @@ class CsvFormat implements RecordFormat {
   readonly start: number;
   /** The delimiter. */
   readonly detected: string;
-  readonly plain: PlainLines | undefined;
+  readonly label: TableLabel | undefined;
+  readonly #typed: RowTyping | undefined;
+  /** Undefined if no row is plain. */
+  readonly #patterns: RowPatterns | undefined;
+  #plain: PlainLines | undefined;
+  /** What `#plain` was made of. */
+  #plainColumns: readonly PlainColumn[] | undefined;
   /** The JSON before the value of each column. */
   readonly #prefixes: readonly string[];
   /** Columns behind these have no name, and are fields only where they have a value. */
@@ -50,7 +61,7 @@ class CsvFormat implements RecordFormat {
   /** The first row, if it is not clear whether it is data. */
   readonly #doubtful: string | undefined;
 
-  constructor(text: FileText, { delimiter, rows }: CsvHead, { columns, header }: CsvOptions) {
+  constructor(text: FileText, { delimiter, rows }: CsvHead, { columns, header, typing }: Options) {
     const [first] = rows;
     const values = first?.values ?? [];
     const sameCount =
@@ -84,7 +95,23 @@ class CsvFormat implements RecordFormat {
       : undefined;
     const isRegular = this.#namedCount === names.length && !this.#isPadded &&
       this.#doubtful === undefined && new Set(names).size === names.length;
-    this.plain = isRegular ? plainRows(names, delimiter, this.#header?.[0]) : undefined;
+    this.#patterns = isRegular ? patternsOf(names, delimiter, this.#header?.[0]) : undefined;
+    if (typing === undefined) {
+      this.#plain = this.#patterns && plainRows(names, delimiter, this.#patterns);
+    } else if (names.length > 0) {
+      this.#typed = typing.rows({ names, namedCount: this.#namedCount, delimiter });
+    }
+    this.label = this.#typed?.label;
+  }
+
+  /** In a first pass, the pattern widens with the types. */
+  get plain(): PlainLines | undefined {
+    const typed = this.#typed;
+    if (typed === undefined || this.#patterns === undefined) return this.#plain;
+    const columns = typed.plainColumns();
+    if (columns === this.#plainColumns) return this.#plain;
+    this.#plainColumns = columns;
+    return this.#plain = typedPlainRows(typed.layout, columns, this.detected, this.#patterns);
   }
 
   cut(text: FileText, start: number): Cut | Incomplete {
@@ -92,7 +119,12 @@ class CsvFormat implements RecordFormat {
     if ("waitsFor" in row) return row;
     return cutAt(text, row.end, () => {
       if (row.error !== undefined) throw new RecordError(row.error);
-      return this.#isData(row.values) ? Buffer.from(this.#toJson(row.values)) : undefined;
+      if (!this.#isData(row.values)) return undefined;
+      this.#check(row.values);
+      const json = this.#typed === undefined
+        ? this.#toJson(row.values)
+        : this.#typed.toJson(this.#toCells(row.values, text, start, row.end));
+      return json === undefined ? undefined : Buffer.from(json);
     });
   }
 
@@ -103,7 +135,7 @@ class CsvFormat implements RecordFormat {
       !values.every((value, i) => (i === 0 ? value.replace("\ufeff", "") : value) === header[i]);
   }
 
-  #toJson(values: readonly string[]): string {
+  #check(values: readonly string[]): void {
     const prefixes = this.#prefixes;
     if (this.#doubtful !== undefined && values.join() === this.#doubtful) {
       throw new RecordError("the row looks like a header; set header to true or false");
@@ -117,6 +149,22 @@ class CsvFormat implements RecordFormat {
         `the row has ${count} for ${this.#hint && "the "}${columns}${this.#hint}`,
       );
     }
+  }
+
+  /** An empty value is null, unless it is in quotes. */
+  #toCells(values: readonly string[], text: FileText, start: number, end: number): Cell[] {
+    const quoted = new Set<number>();
+    if (values.includes("") && text.chars.slice(start, end).includes('""')) {
+      parseCsvRow(text.decode(start, end), this.detected, quoted);
+    }
+    return values.map((given, i) => {
+      const value = this.#isPadded && i > 0 ? given.replace(/^ /, "") : given;
+      return value === "" && !quoted.has(i) ? null : value;
+    });
+  }
+
+  #toJson(values: readonly string[]): string {
+    const prefixes = this.#prefixes;
     let json = "";
     for (let i = 0; i < prefixes.length && i < values.length; i++) {
       const value = this.#isPadded && i > 0 ? values[i]!.replace(/^ /, "") : values[i]!;
@@ -126,22 +174,32 @@ class CsvFormat implements RecordFormat {
   }
 }
 
-/** Rows whose values need no escape in JSON, and that are neither empty nor like the header. */
-function plainRows(
+type RowPatterns = { readonly start: string; readonly anyValue: string };
+
+/** For rows whose values need no escape in JSON, and that are neither empty nor like the header. */
+function patternsOf(
   names: readonly string[],
   delimiter: string,
   firstName: string | undefined,
-): PlainLines | undefined {
+): RowPatterns | undefined {
   if (!/^[\t,;|:]$/.test(delimiter) || names.length > MAX_PLAIN_COLUMNS) return undefined;
-  const toPattern = (text: string) =>
-    Buffer.from(text).toHex().replaceAll(/../g, (byte) => `\\x${byte}`);
-  const separator = toPattern(delimiter);
-  const value = String.raw`(?:"[^"\\\0-\x1f]*"|[^"\\\0-\x1f${separator}]*)`;
-  const header = firstName === undefined ? "" : `|"?${toPattern(firstName)}`;
-  const others = String.raw`(?!\xef\xbb\xbf|[${separator}"]*(?:[\r\n]|$)${header})`;
-  const layout = new Layout(names);
+  const separator = literalPattern(delimiter);
+  const header = firstName === undefined ? "" : `|"?${literalPattern(firstName)}`;
   return {
-    pattern: new RegExp(`${others}${value}(?:${separator}${value}){${names.length - 1}}`, "y"),
+    start: String.raw`(?!\xef\xbb\xbf|[${separator}"]*(?:[\r\n]|$)${header})`,
+    anyValue: String.raw`(?:"[^"\\\0-\x1f]*"|[^"\\\0-\x1f${separator}]*)`,
+  };
+}
+
+function plainRows(
+  names: readonly string[],
+  delimiter: string,
+  { start, anyValue }: RowPatterns,
+): PlainLines {
+  const layout = new Layout(names);
+  const others = `(?:${literalPattern(delimiter)}${anyValue}){${names.length - 1}}`;
+  return {
+    pattern: new RegExp(start + anyValue + others, "y"),
     toRow: (line) => ({ layout, values: quotedValues(line, delimiter, names.length) }),
   };
 }

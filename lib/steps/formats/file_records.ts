@@ -10,6 +10,7 @@ import {
 } from "../../model/record/mod.ts";
 import { FileText } from "./file_text.ts";
 import type { FileOrigin, FileRecord, Mark, Records } from "./input.ts";
+import type { TableLabel } from "./typing/typing.ts";
 
 /** A record that is not a plain line. */
 type OtherRecord = FileRecord & {
@@ -48,6 +49,7 @@ export class FileRecords implements Records {
     private readonly text: FileText,
     private readonly from: Mark,
     private readonly toRow?: (line: string) => Row,
+    private readonly label?: TableLabel,
   ) {}
 
   /** A dead letter that ends at `mark`. */
@@ -99,6 +101,7 @@ export class FileRecords implements Records {
   #toBatch(origin: FileOrigin): SourceBatch {
     const { name, metadata: common = [["file", name]], base, detected, positionAt } = origin;
     const { text, from, end, toRow } = this;
+    const { name: table, shape } = this.label ?? {};
     const [others, lines, ends] = [
       this.#others,
       new Float64Array(this.#lines),
@@ -112,6 +115,7 @@ export class FileRecords implements Records {
       : new Map(others.entries().map(([index, { payload }]) => [index, payload]));
     const detailsAt = (index: number): SourceDetails => {
       const metadata = new Map(common).set("line", `${lines[index]}`);
+      if (table !== undefined) metadata.set("table", table);
       if (detected === "[") metadata.set("array_item", "true");
       const error = others.get(index)?.error;
       return error === undefined
@@ -135,6 +139,7 @@ export class FileRecords implements Records {
       failed: new Set(others.keys().filter((index) => others.get(index)?.error !== undefined)),
       detailBytes: 0,
       detailsAt,
+      shapeAt: shape && (() => shape),
       positionAt: (index) => {
         const { lineBreaks = lines[index] ?? 0, openBytes = 0 } = others.get(index) ?? {};
         if (end?.offset === from.offset + (ends[index] ?? 0)) {

@@ -1,6 +1,7 @@
 /** What the formats of files have in common. They are pure: they get a part of a file and cut it. */
 import { Buffer, isAscii, isUtf8 } from "node:buffer";
 import { type LayoutMatcher, RecordError, type Row } from "../../model/record/mod.ts";
+import type { TableLabel } from "./typing/typing.ts";
 
 /** What can follow a part of a file. */
 export type Ending =
@@ -56,6 +57,7 @@ export interface RecordFormat {
   readonly detected: string;
   /** For the ordinary lines, which need no `cut`. */
   readonly plain?: PlainLines | undefined;
+  readonly label?: TableLabel | undefined;
   /** `start` is not in an empty line. */
   cut(text: FileText, start: number): Cut | Incomplete;
 }

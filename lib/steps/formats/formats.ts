@@ -1,16 +1,25 @@
 /** The table of formats, which all transports share. */
 import type { Buffer } from "node:buffer";
-import type { OpenBlocks } from "./block_reader.ts";
+import type { BlockFile } from "./block_reader.ts";
 import { withoutCompression } from "./compression.ts";
 import { csvRows } from "./csv_format.ts";
 import type { CsvOptions } from "./csv_header.ts";
 import { type DetectFormat, RAW_LINES, TEXT_LINES } from "./file_text.ts";
 import { jsonValues } from "./json_format.ts";
 import { CSV_OUTPUT, type FormatOutput, JSON_LINES_OUTPUT } from "./output.ts";
+import type { ReadableFile } from "./input.ts";
+import { typedBlocks, typedLines } from "./typing/typed_formats.ts";
+import type { Typing, TypingOptions } from "./typing/typing.ts";
 
-export type FormatOptions = CsvOptions & {
+export type FormatOptions = CsvOptions & TypingOptions & {
   readonly format?: FormatName | undefined;
   readonly follow?: boolean;
+  /** Lines at the start of the file that are ignored. */
+  readonly skipRows?: number;
+  /** Applies the options of `TypingOptions`. */
+  readonly typing?: Typing | undefined;
+  /** Ends a first pass, which can read for long without a record. */
+  readonly signal?: AbortSignal | undefined;
 };
 
 type Format =
@@ -29,8 +38,13 @@ type Format =
       readonly kind: "text";
       cut(options: FormatOptions & { readonly name: string }): DetectFormat;
     }
-    /** `magic` matches the first 8 bytes in hex. `open` loads its library. */
-    | { readonly kind: "blocks"; readonly magic: RegExp; readonly open: OpenBlocks }
+    | {
+      readonly kind: "blocks";
+      /** Matches the first 8 bytes in hex. */
+      readonly magic: RegExp;
+      /** Loads its library. Throws FileError if no row of the file can be read. */
+      open(file: ReadableFile, options: FormatOptions): Promise<BlockFile>;
+    }
   );
 
 export const FORMAT_NAMES = [
@@ -43,7 +57,7 @@ export type FormatName = typeof FORMAT_NAMES[number];
 const JSON_LINES: Format = {
   ...{ kind: "text", extensions: [], contentType: /nd-?json|json-?l/i, since: 3 },
   record: "each value, also an array",
-  cut: () => jsonValues("never"),
+  cut: ({ typing }) => withTyping(jsonValues("never"), typing),
 };
 
 export const FORMATS: Readonly<Record<FormatName, Format>> = {
@@ -51,15 +65,18 @@ export const FORMATS: Readonly<Record<FormatName, Format>> = {
     ...{ kind: "text", extensions: [], since: 1 },
     record: "each value, on one line or indented; each item if the file is one array",
     // A log of arrays looks like a list of records while it has one line.
-    cut: ({ follow, name }) =>
-      jsonValues(follow && extensionOf(name) !== "json" ? "several_lines" : "whole_file"),
+    cut: ({ follow, name, typing }) => {
+      const isLog = follow && extensionOf(name) !== "json";
+      return withTyping(jsonValues(isLog ? "several_lines" : "whole_file"), typing);
+    },
   },
   jsonl: { ...JSON_LINES, output: JSON_LINES_OUTPUT },
   ndjson: { ...JSON_LINES, record: "as `jsonl`" },
   csv: {
     // The delimiter of a `.tsv` file is detected too.
     ...{ kind: "text", extensions: ["csv", "tsv"], contentType: /\bcsv\b/i, since: 1 },
-    record: "each row, as an object with strings; [parse](parse.md) makes numbers and times",
+    record:
+      "each row, as an object with strings, or with [detected types](../formats.md#types-of-csv)",
     cut: csvRows,
     output: CSV_OUTPUT,
   },
@@ -71,18 +88,21 @@ export const FORMATS: Readonly<Record<FormatName, Format>> = {
   text: {
     ...{ kind: "text", extensions: [], since: 1 },
     record: 'each line, as `{"line": "…"}`',
-    cut: () => TEXT_LINES,
+    cut: ({ typing }) => withTyping(TEXT_LINES, typing),
   },
   raw: {
     ...{ kind: "text", extensions: [], since: 3 },
     record: "each line as it is, unchecked",
-    cut: () => RAW_LINES,
+    cut: ({ typing }) => withTyping(RAW_LINES, typing),
   },
   parquet: {
     ...{ kind: "blocks", extensions: ["parquet"], contentType: /parquet/i, since: 4 },
     record: "each row, as an object with [exact values](../formats.md#parquet)",
     magic: /^50415231(15|$)/,
-    open: async (file) => await (await import("./parquet/read.ts")).openParquet(file),
+    async open(file, { typing }) {
+      const blocks = await (await import("./parquet/read.ts")).openParquet(file);
+      return typing ? typedBlocks(blocks, typing) : blocks;
+    },
     output: {
       ...{ extension: ".parquet", contentType: "application/vnd.apache.parquet", isBinary: true },
       async load(options, notices) {
@@ -95,9 +115,16 @@ export const FORMATS: Readonly<Record<FormatName, Format>> = {
     ...{ kind: "blocks", extensions: ["avro"], contentType: /avro/i, since: 4 },
     record: "each value of a container file, as [JSON](../schema-registry.md#reading)",
     magic: /^4f626a01/,
-    open: async (file) => await (await import("./avro_file.ts")).openAvro(file),
+    async open(file, { typing }) {
+      const blocks = await (await import("./avro_file.ts")).openAvro(file);
+      return typing ? typedBlocks(blocks, typing) : blocks;
+    },
   },
 };
+
+function withTyping(lines: DetectFormat, typing: Typing | undefined): DetectFormat {
+  return typing ? typedLines(lines, typing) : lines;
+}
 
 /** The formats that have an `output`. */
 export const OUTPUT_NAMES = ["jsonl", "csv", "parquet"] as const satisfies readonly FormatName[];

@@ -1,15 +1,24 @@
 import { BlockReader } from "./block_reader.ts";
 import { compressionOfBytes } from "./compression.ts";
-import { blockFormatOf, formatOf, type FormatOptions, FORMATS } from "./formats.ts";
+import {
+  blockFormatOf,
+  extensionOf,
+  type FormatName,
+  formatOf,
+  type FormatOptions,
+  FORMATS,
+} from "./formats.ts";
 import { FileError } from "./file_text.ts";
 import type { ReadableFile, RecordReader } from "./input.ts";
 import { TextReader } from "./text_reader.ts";
+import { openText } from "./text_stream.ts";
+
+const SNIFFED_BYTES = 64 * 1_024;
 
 export type ReadOptions = FormatOptions & {
   /** Its extension can choose the format. */
   readonly name: string;
   readonly encoding?: string | undefined;
-  /** Lines at the start of the file that are ignored. */
   readonly skipRows: number;
   /** Bytes of one read of text, which bounds the records that are returned at once. */
   readonly readBytes?: number;
@@ -23,7 +32,7 @@ export async function openReader(
 ): Promise<RecordReader> {
   const head = await file.read(0, 8);
   const found = blockFormatOf(head);
-  const name = options.format ?? found ?? formatOf(options.name, options);
+  const name = options.format ?? found ?? await textFormatOf(file, options);
   if (found !== undefined && found !== name) {
     throw new FileError(`is ${found}, not ${name}; remove the option format`);
   }
@@ -31,7 +40,17 @@ export async function openReader(
   if (format.kind === "blocks") {
     const packed = compressionOfBytes(head);
     if (packed !== undefined) throw new FileError(`is ${name} within ${packed}; unpack it`);
-    return new BlockReader(await format.open(file));
+    return new BlockReader(await format.open(file, options));
   }
   return await TextReader.open(file, { ...options, detectFormat: format.cut(options) }, detected);
+}
+
+/** With `detectTypes`, text that neither its name nor an option identifies is JSON or CSV, by its start. */
+async function textFormatOf(file: ReadableFile, options: ReadOptions): Promise<FormatName> {
+  const { name, detectTypes, encoding, skipRows } = options;
+  const format = formatOf(name, options);
+  if (!detectTypes || format !== "json" || extensionOf(name).includes("json")) return format;
+  const head = await (await openText(file, encoding)).read(SNIFFED_BYTES);
+  const start = head.toString().split(/\r*\n|\r/).slice(skipRows).join("\n").trimStart();
+  return /^(\{\s*["}]|\[\s*([[\]{"\d-]|$)|$)/.test(start) ? "json" : "csv";
 }

@@ -15,6 +15,7 @@ type TextOptions = {
   readonly encoding?: string | undefined;
   readonly skipRows: number;
   readonly readBytes?: number;
+  readonly signal?: AbortSignal | undefined;
 };
 
 /** Reads the records of a text file, which can grow meanwhile. */
@@ -94,6 +95,7 @@ export class TextReader implements RecordReader {
       const { offset } = this.#mark;
       const records = this.#cut(this.#format, isEnd ? fileEnding : isFull ? "limit" : "more");
       if (records.length > 0 || isEnd) return records;
+      this.options.signal?.throwIfAborted();
       if (this.#mark.offset === offset) isEnd = !await this.#fill();
     }
   }
@@ -145,9 +147,10 @@ export class TextReader implements RecordReader {
     if (this.#longLine !== undefined) return this.#skipLongLine(text, this.#longLine);
     const { bytes } = text;
     const from = this.#mark;
-    const records = new FileRecords(text, from, format.plain?.toRow);
-    const pattern = ending === "limit" ? undefined : format.plain?.pattern;
-    records.fit = pattern && fitOf(text, format.plain?.matcher);
+    const { plain, label } = format;
+    const records = new FileRecords(text, from, plain?.toRow, label);
+    const pattern = ending === "limit" ? undefined : plain?.pattern;
+    records.fit = pattern && fitOf(text, plain?.matcher);
     let [at, lineBreaks] = [0, from.lineBreaks];
     this.waitsFor = "";
     while (records.length < STEP_LIMITS.pushRecords) {

@@ -146,7 +146,11 @@ function* variantsOf({ options }: Case): Generator<unknown> {
   for (const format of ["csv", "parquet"]) {
     for (const name of ["format", "batch"]) yield { ...options as object, [name]: format };
   }
-  for (const more of [{ body: { a: "${since}" } }, { with: "last" }, { encryption: "aws:kms" }]) {
+  for (
+    const more of [{ body: { a: "${since}" } }, { with: "last" }, { encryption: "aws:kms" }, {
+      detectTypes: true,
+    }]
+  ) {
     yield { ...options as object, ...more };
   }
 }

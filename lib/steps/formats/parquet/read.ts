@@ -39,6 +39,7 @@ export async function openParquet(file: ReadableFile): Promise<BlockFile> {
   const shape: Shape = { fields: reader.fields, key: [] };
   return {
     checksum: crc32(footer),
+    shape,
     pathTypes: metadata.key_value_metadata?.find(({ key }) => key === PATH_TYPES_KEY)?.value,
     async *blocksFrom(from) {
       const bytes = readingAhead(file, size);

@@ -1,0 +1,136 @@
+/** Finds the type of a column: each value rules out the readings that it does not fit. */
+import type { FieldType } from "../../../model/record/mod.ts";
+import { quote } from "../file_text.ts";
+import { NumberReading } from "./number_reading.ts";
+import { BooleanReading, NO_MATCH, type Reading, withWords } from "./reading.ts";
+import { TimeReading } from "./time_reading.ts";
+import type { Cell, KnownCell, TypingOptions } from "./typing.ts";
+
+export const STRING: FieldType = { kind: "string" };
+
+const NULL_LIKE = /^(#?n\/?a|null|\(null\)|nil|none|nan|\\N|-{1,2}|[?.–—])$/i;
+
+export type Verdict = {
+  readonly type: FieldType;
+  /** The only one that fits the values, even if a word such as NA keeps the column a string. */
+  readonly reading?: Reading;
+  /** Why the column is a string, and the option that changes this. */
+  readonly doubt?: string;
+  /** Whether the point of `1.234` can separate thousands in this table. */
+  readonly doubtsPoint?: boolean;
+};
+
+export class ColumnSurvey {
+  /** Undefined before the first value. */
+  #readings: readonly Reading[] | undefined;
+  /** Words that look like null, and are not in `nulls`. */
+  readonly #words = new Set<string>();
+  /** A value that the remaining readings disagree on. */
+  #ambiguous: string | undefined;
+  #hasNested = false;
+  #hasStrings = false;
+
+  constructor(private readonly options: TypingOptions) {}
+
+  /** The decimal mark, if the values allow only one. */
+  get decimalMark(): string | undefined {
+    const [only, other] = this.#readings ?? [];
+    return only instanceof NumberReading && other === undefined ? only.mark : undefined;
+  }
+
+  add(cell: Cell): void {
+    if (cell === null) return;
+    const isOpen = typeof cell === "string";
+    if (!isOpen && cell.kind === "json") this.#hasNested = true;
+    if (this.#readings?.length === 0) return;
+    const given = isOpen ? cell : cell.text;
+    if (isNullWord(cell, this.options.nulls)) return;
+    const text = isOpen || cell.kind === "text" ? given.trim() : given;
+    if (text === "" && (isOpen || cell.kind === "text")) return;
+    if (NULL_LIKE.test(text)) return void this.#words.add(text);
+    this.#hasStrings ||= !isOpen && cell.kind === "string";
+    const before = this.#readings ?? this.#firstReadings(cell);
+    const readings = before.filter((it) => (isOpen || allows(cell, it)) && it.add(text));
+    this.#readings = readings;
+    const [first, second] = readings;
+    if (second === undefined || this.#ambiguous !== undefined) return;
+    if (first?.toJson(text) !== second.toJson(text)) this.#ambiguous = text;
+  }
+
+  /** Matches CSV values that `add` would learn nothing from, apart from empty ones; undefined for any text. */
+  get pattern(): string | undefined {
+    if (this.#readings?.length === 0) return undefined;
+    const [first = NO_MATCH, second = first] = this.#readings?.map((it) => it.pattern) ?? [];
+    const both = this.#ambiguous === undefined
+      ? NO_MATCH
+      : String.raw`(?=(?:${first})(?![\w ./+-]))(?:${second})`;
+    return withWords(first === second ? first : both, [
+      ...this.#words,
+      ...this.options.nulls ?? [],
+    ]);
+  }
+
+  /** For the same purpose, in JSON: the values of a field. Undefined for any value. */
+  get jsonPattern(): string | undefined {
+    if (this.#hasNested) return undefined;
+    if (this.#readings?.length === 0) return String.raw`"[^"\\\0-\x1f]*"|null`;
+    const [reading] = this.#readings ?? [];
+    if (reading === undefined) return "null";
+    if (reading.family === "boolean") return "true|false|null";
+    return reading.family === "time" ? `"${reading.pattern}"|null` : `${reading.pattern}|null`;
+  }
+
+  judge(doubtsPoint: boolean): Verdict {
+    if (this.#hasNested) return { type: { kind: "json" } };
+    const [reading, other] = this.#readings ?? [];
+    const type = reading?.type;
+    if (reading === undefined || type === undefined) return { type: STRING };
+    if (this.#hasStrings && reading instanceof TimeReading && !reading.isIso) {
+      return { type: STRING };
+    }
+    const value = other && this.#ambiguous;
+    const isNumber = reading instanceof NumberReading;
+    if (value !== undefined && (!isNumber || reading.hasSeparators || doubtsPoint)) {
+      const doubt = isNumber
+        ? `${quote(value)} can be read in two ways; set decimalMark to "." or ","`
+        : `day and month of ${quote(value)} can be read in two ways; set dateOrder to dmy or mdy`;
+      return { type: STRING, doubt };
+    }
+    if (this.#words.size === 0) return { type, reading };
+    const words = [...this.#words].map((word) => JSON.stringify(word)).join(", ");
+    const doubt = `it has ${words} among ${reading.family}s; if that means null, set ` +
+      `nulls: [${words}]`;
+    return { type: STRING, reading, doubt };
+  }
+
+  #firstReadings(cell: string | KnownCell): Reading[] {
+    if (typeof cell !== "string") {
+      const widensDates = cell.kind === "time";
+      return [
+        new BooleanReading(),
+        new NumberReading(".", true),
+        new TimeReading("ymd", widensDates),
+      ];
+    }
+    const { decimalMark, dateOrder } = this.options;
+    const marks = decimalMark === undefined ? [".", ","] as const : [decimalMark];
+    const orders = dateOrder === undefined ? ["dmy", "mdy"] as const : [dateOrder];
+    return [
+      new BooleanReading(),
+      ...marks.map((mark) => new NumberReading(mark)),
+      new TimeReading("ymd"),
+      ...orders.map((order) => new TimeReading(order)),
+    ];
+  }
+}
+
+/** Whether `nulls` lists the value. */
+export function isNullWord(cell: string | KnownCell, nulls: TypingOptions["nulls"]): boolean {
+  if (nulls === undefined) return false;
+  const text = typeof cell === "string" ? cell : cell.text;
+  return nulls.includes(text) || nulls.includes(text.trim());
+}
+
+function allows({ kind }: KnownCell, { family }: Reading): boolean {
+  return kind === family || (kind === "string" && family === "time");
+}

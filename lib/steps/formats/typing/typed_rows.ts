@@ -1,0 +1,47 @@
+/** The rows of CSV that one pattern checks, so that their values need only be cut out. */
+import type { Layout } from "../../../model/record/mod.ts";
+import type { PlainLines } from "../file_text.ts";
+import { literalPattern, NO_MATCH } from "./reading.ts";
+import type { PlainColumn } from "./typing.ts";
+
+const QUOTE = 0x22;
+
+/** `start`: a pattern for what the line must not begin with. `anyValue`: one for a value of text. */
+export function typedPlainRows(
+  layout: Layout,
+  columns: readonly PlainColumn[],
+  delimiter: string,
+  { start, anyValue }: { readonly start: string; readonly anyValue: string },
+): PlainLines {
+  const separator = literalPattern(delimiter);
+  const values = columns.map(({ pattern }) => {
+    if (pattern === undefined) return anyValue;
+    const quoted = pattern.replaceAll(/\\x(22|5c|[01].)/g, NO_MATCH);
+    // The lookahead keeps a mismatch from trying every alternative of all columns before it.
+    return String.raw`(?:${quoted.replaceAll(separator, NO_MATCH)}|"(?:${quoted})?"|)` +
+      String.raw`(?![^${separator}\r\n])`;
+  });
+  return {
+    pattern: new RegExp(start + values.join(separator), "y"),
+    toRow: (line) => ({ layout, values: toValues(line, delimiter, columns) }),
+  };
+}
+
+function toValues(line: string, delimiter: string, columns: readonly PlainColumn[]): string[] {
+  const { length } = columns;
+  const values = new Array<string>(length);
+  let at = 0;
+  for (let i = 0; i < length; i++) {
+    const column = columns[i] as PlainColumn;
+    if (at < line.length && line.charCodeAt(at) === QUOTE) {
+      const end = line.indexOf('"', at + 1);
+      values[i] = end === at + 1 ? column.quotedEmpty : column.toJson(line.slice(at + 1, end));
+      at = end + 2;
+    } else {
+      const end = i === length - 1 ? line.length : line.indexOf(delimiter, at);
+      values[i] = end === at ? column.empty : column.toJson(line.slice(at, end));
+      at = end + 1;
+    }
+  }
+  return values;
+}
