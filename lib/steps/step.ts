@@ -52,6 +52,8 @@ export interface Step {
   probe?(signal: AbortSignal): Promise<void>;
   /** Of a sink with `exactlyOnce`: compares its database with what it has written. */
   audit?(signal: AbortSignal): Promise<void>;
+  /** Of a sink in a job: gets ready for these tables, or without any for its fixed target. Fails as `call`. */
+  expect?(tables: readonly InputTable[], signal: AbortSignal): Promise<void>;
   /** Of a sink that can apply changes to tables. */
   withReplica?<T>(task: (replica: Replica) => Promise<T>): Promise<T>;
   /** Of a sink that `takesCutover`. */
@@ -453,6 +455,8 @@ export type SourceKind<Options = unknown> = Kind<"source", SourceStep, Options> 
 export type TransformKind<Options = unknown> = Kind<"transform", Step, Options> & {
   /** Set if each record gives one output, whose fields in the returned shape have their old values. */
   reshape?(shape: Shape, options: Options): Shape | undefined;
+  /** Whether it changes no record, and drops some by their values alone, so that every table passes. */
+  readonly keepsTables?: (config: Stage["config"]) => boolean;
   /** Can make several records of one. */
   readonly splitsRecords?: boolean;
   /** Whether a condition on the payload decides which records pass, and no delete takes the place of the others. */
@@ -475,8 +479,8 @@ export type SinkKind<Options = unknown> = Kind<"sink", Step, Options> & {
   readonly normalizeTable?: (name: string) => string;
   /** The path of the file that it writes, with a sample for each `${…}`. */
   readonly outputPath?: (config: Stage["config"]) => string | undefined;
-  /** Whether it replaces the file of its option `path` at the end of a job. */
-  readonly replacesFile?: (config: Stage["config"]) => boolean;
+  /** What it replaces at the end of a job, for messages; undefined if nothing. */
+  readonly replacedTarget?: (config: Stage["config"]) => string | undefined;
   /** A job then prints its own result to standard error. */
   readonly writesStandardOutput?: boolean;
 };

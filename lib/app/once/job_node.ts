@@ -9,7 +9,7 @@ import { type CompiledPipeline, keepStageIds } from "../../model/manifest/mod.ts
 import { freeMemoryForSteps } from "../../api/metrics/memory_guard.ts";
 import { openMigratedDataDir, raiseFormatWithCluster } from "../migration/mod.ts";
 import { type ControlPlane, startNode } from "../../cluster/node/mod.ts";
-import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
+import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import {
   type Command,
   findUnchanged,
@@ -18,13 +18,10 @@ import {
 } from "../../cluster/state/mod.ts";
 import {
   AllowedFiles,
-  fromStageConfig,
   type JobContext,
-  StageNotices,
   StandardInput,
 } from "../../steps/mod.ts";
-import { findStep, Mirrors, openStep } from "../../engine/catalog/mod.ts";
-import { RecordList } from "../../model/record/mod.ts";
+import { Mirrors } from "../../engine/catalog/mod.ts";
 import { FILE_NAMES, type RecordStore } from "../../cluster/storage/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
 import { portWithoutPeers } from "../../cluster/transport/mod.ts";
@@ -60,8 +57,6 @@ export type Delivery = {
   readonly sources: SourceManager | undefined;
   readonly held: Dispatcher["held"];
   readonly audit: Dispatcher["audit"];
-  /** Opens a sink, which may not have got a record, and closes it. */
-  touchSink(pipelineId: string, stage: Stage): Promise<void>;
 };
 
 const ID = nodeId(1);
@@ -132,12 +127,6 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
       return {
         ...{ sources, stats: new PipelineStatsReader(records, dispatcher), held: dispatcher.held },
         audit: () => dispatcher.audit(),
-        async touchSink(pipelineId, { id: stageId, builtin, config }) {
-          const status = new StageNotices(systemClock);
-          const context = { ...stepAccess, ...system, pipelineId, stageId, logger, status };
-          const sink = openStep(findStep("sink", builtin)!, fromStageConfig(config), context);
-          await sink.call(RecordList.of([]), new AbortController().signal).finally(sink.close);
-        },
       };
     },
     async close() {

@@ -1,40 +1,39 @@
-/** Files that a job replaces: all are written before the first is renamed, and only after a success. */
+/** What the sinks of a job write at its end: all is prepared before the first commit, and replaced only after a success. */
 import { resolve } from "@std/path";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
-import { filesOf, findStep } from "../../engine/catalog/mod.ts";
-import type { JobOutput } from "../../steps/mod.ts";
+import { filesOf, findStep, traceTables } from "../../engine/catalog/mod.ts";
+import { type InputTable, type JobOutput, PermanentError, type Step, StepUnavailableError } from "../../steps/mod.ts";
 
-/** Why a job replaces no file. */
+/** Why a job replaces nothing. */
 const CAUSES = {
   failed: "has not finished",
   dead_letters: "has dead letters",
   vanished_input: "lacks input that has vanished",
 } as const;
 
-function replacesFile({ builtin, config }: Pick<Stage, "builtin" | "config">): boolean {
-  return findStep("sink", builtin)?.replacesFile?.(config) ?? false;
+function replacedBy({ builtin, config }: Pick<Stage, "builtin" | "config">): string | undefined {
+  return findStep("sink", builtin)?.replacedTarget?.(config);
 }
 
-/** Why the job cannot replace its files; undefined if it can, or has none. */
+/** Why the job cannot replace its targets; undefined if it can, or has none. */
 export function findReplaceConflict(
   specs: readonly PipelineSpec[],
   readsAll: boolean,
 ): string | undefined {
   const written = specs.flatMap((spec) => filesOf(spec).written).map((path) => resolve(path));
   for (const { id, stages, deadLetter } of specs) {
-    for (const path of stages.filter(replacesFile).map(({ config }) => config.get("path") ?? "")) {
-      if (written.filter((it) => it === resolve(path)).length < 2) continue;
+    for (const { builtin, config } of stages.filter(replacedBy)) {
+      const path = findStep("sink", builtin)?.outputPath?.(config);
+      if (path === undefined || written.filter((it) => it === resolve(path)).length < 2) continue;
       return `pipeline ${id}: replacing ${path} would lose what another sink writes to it; ` +
         "give each sink its own file";
     }
-    if (deadLetter?.builtIn && replacesFile(deadLetter.builtIn)) {
+    if (deadLetter?.builtIn && replacedBy(deadLetter.builtIn)) {
       return `pipeline ${id}: its dlq cannot have replace, since a job with dead letters replaces nothing`;
     }
-    const stage = stages.find(replacesFile);
+    const stage = stages.find(replacedBy);
     if (stage === undefined || readsAll) continue;
-    return `pipeline ${id}: ${
-      stage.config.get("path")
-    } would be replaced by a part of the input; ` +
+    return `pipeline ${id}: ${replacedBy(stage)} would be replaced by a part of the input; ` +
       "leave out --replay, and with --data-dir add --from-start";
   }
   return undefined;
@@ -43,41 +42,66 @@ export function findReplaceConflict(
 export class JobOutputs {
   /** By `PIPELINE/STAGE`. */
   readonly #outputs = new Map<string, JobOutput>();
+  readonly #sinks = new Map<string, PromiseWithResolvers<Step>>();
+  /** Aborted when the job has ended. */
+  readonly #ended = new AbortController();
 
-  /** `open` makes a sink add its output. */
+  /** `onRefusal` gets the permanent errors of sinks. */
   constructor(
     private readonly specs: readonly PipelineSpec[],
-    private readonly open: (pipelineId: string, stage: Stage) => Promise<void>,
+    private readonly onRefusal: (stage: string, message: string) => void,
   ) {}
 
   add(pipelineId: string, stageId: string, output: JobOutput): void {
     this.#outputs.set(`${pipelineId}/${stageId}`, output);
   }
 
-  /** Returns the errors. Other outputs than files are written also after dead letters. */
+  addSink(pipelineId: string, stageId: string, sink: Step): void {
+    this.#sinkOf(`${pipelineId}/${stageId}`).resolve(sink);
+  }
+
+  /** See `JobContext.declareTables`. */
+  async declare(pipelineId: string, sourceId: string, tables: readonly InputTable[]): Promise<void> {
+    const spec = this.specs.find(({ id }) => id === pipelineId);
+    for (const [id, traced] of spec ? await traceTables(spec, sourceId, tables) : []) {
+      if (!spec?.stages.some((it) => it.id === id && it.builtin !== "")) continue;
+      const stage = `${pipelineId}/${id}`;
+      const sink = await this.#sinkOf(stage).promise;
+      await sink.expect?.(traced, this.#ended.signal).catch((error: Error) => {
+        if (!(error instanceof PermanentError)) {
+          throw new StepUnavailableError(`sink ${id}: ${error.message}`);
+        }
+        this.onRefusal(stage, error.message);
+        throw error;
+      });
+    }
+  }
+
+  /** Ends the waits of `declare`. */
+  stop(): void {
+    this.#ended.abort();
+  }
+
+  /** Returns the errors. Outputs that replace nothing are written also after dead letters. */
   async finish(
     outcome: "succeeded" | keyof typeof CAUSES,
     notify: (text: string) => void,
   ): Promise<string[]> {
     let current = "";
     try {
-      const due = new Map(outcome === "failed" ? [] : this.#outputs);
+      const kept = new Set<string>();
       for (const { id, stages } of this.specs) {
-        for (const stage of stages.filter(replacesFile)) {
+        for (const stage of stages.filter(replacedBy)) {
           current = `${id}/${stage.id}`;
-          // Without records, the file becomes empty.
-          if (outcome === "succeeded" && !due.has(current)) await this.open(id, stage);
-          const output = this.#outputs.get(current);
-          if (outcome === "succeeded" && output !== undefined) due.set(current, output);
+          if (outcome === "succeeded") await this.#open(current);
           else {
-            due.delete(current);
-            const cause = CAUSES[outcome === "succeeded" ? "failed" : outcome];
-            notify(
-              `${current}: ${stage.config.get("path")} is not replaced, since the job ${cause}`,
-            );
+            kept.add(current);
+            const cause = CAUSES[outcome];
+            notify(`${current}: ${replacedBy(stage)} is not replaced, since the job ${cause}`);
           }
         }
       }
+      const due = [...this.#outputs].filter(([stage]) => outcome !== "failed" && !kept.has(stage));
       for (const step of ["prepare", "commit"] as const) {
         for (const [stage, output] of due) {
           current = stage;
@@ -90,5 +114,17 @@ export class JobOutputs {
     } finally {
       for (const output of this.#outputs.values()) await output.close();
     }
+  }
+
+  /** A sink that has got no record empties its target. */
+  async #open(stage: string): Promise<void> {
+    const sink = await this.#sinkOf(stage).promise;
+    await sink.expect?.([], new AbortController().signal).finally(sink.close);
+  }
+
+  #sinkOf(stage: string): PromiseWithResolvers<Step> {
+    const sink = this.#sinks.get(stage) ?? Promise.withResolvers();
+    this.#sinks.set(stage, sink);
+    return sink;
   }
 }

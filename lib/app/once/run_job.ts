@@ -28,6 +28,8 @@ export interface JobListener {
   onProgress(progress: JobProgress): void;
   /** Called once for each text. */
   onNotice(text: string): void;
+  /** A result that is no warning. */
+  onNote(text: string): void;
   /** They are deleted when it resolves. */
   onDeadLetters(letters: readonly JobDeadLetter[]): Promise<void>;
 }
@@ -156,10 +158,12 @@ class Job {
 
   async run(): Promise<JobResult> {
     const { node, parts: { replay, notify } } = this;
-    const outputs: JobOutputs = new JobOutputs(node.specs, (...it) => delivery.touchSink(...it));
-    const context = { ...this.#context(), addOutput: outputs.add.bind(outputs) };
-    const delivery = node.start(context, { readsSources: replay === undefined });
-    const outcome = await this.#watch(delivery).finally(() => node.finish());
+    const outputs = new JobOutputs(node.specs, (...it) => void this.#permanentErrors.set(...it));
+    const delivery = node.start(this.#context(outputs), { readsSources: replay === undefined });
+    const outcome = await this.#watch(delivery).finally(() => {
+      outputs.stop();
+      return node.finish();
+    });
     this.#changes.forEach((warning) => notify(warning));
     await this.#storeResults(true);
     const ledgers = this.#readLedgers();
@@ -198,9 +202,10 @@ class Job {
       for (const { id } of specs) {
         if (hasRead(id) && waitingOf(id) <= delivery.held.countOf(id)) delivery.held.flush(id);
       }
-      // The partitions of a source can fail for one reason.
+      // The partitions of a source can fail for one reason, and a sink can refuse its tables.
+      const refusals = new Set(this.#permanentErrors.values());
       const failures = running.flatMap(({ found: { pipelineId, stage }, failures }) =>
-        Array.from(new Set(failures), (reason) => `${pipelineId}/${stage.id}: ${reason}`)
+        [...new Set(failures).difference(refusals)].map((it) => `${pipelineId}/${stage.id}: ${it}`)
       );
       const blockages = findBlockages(stats)
         .filter(({ stage, reason }) => !failures.includes(`${stage}: ${reason}`));
@@ -237,14 +242,19 @@ class Job {
     else this.#changes.set(`${stage}: ${change}`, `${stage}: ${warning}`);
   }
 
-  #context(): JobContext {
-    const { keys, partials, keepsPositions } = this.parts;
+  #context(outputs: JobOutputs): JobContext {
+    const { keys, partials, keepsPositions, listener } = this.parts;
     const sinkNames = new Set(this.node.specs.map(({ deadLetter }) => deadLetter?.serviceName));
     return {
       keepsPositions,
       keptKeys: (pipelineId, stageId) => keys?.of(pipelineId, stageId),
-      wrapSink: (pipelineId, stageId, sink) =>
-        partials.get(pipelineId)?.wrap(stageId, sink) ?? sink,
+      wrapSink(pipelineId, stageId, sink) {
+        outputs.addSink(pipelineId, stageId, sink);
+        return partials.get(pipelineId)?.wrap(stageId, sink) ?? sink;
+      },
+      addOutput: (...it) => outputs.add(...it),
+      declareTables: (...it) => outputs.declare(...it),
+      note: (text) => listener.onNote(text),
       onCall: (name, records) => {
         if (!sinkNames.has(name)) return;
         for (const it of records) if (it.metadata.has("conveyor.error")) keys?.onDeadLetter(it);

@@ -4,6 +4,7 @@ import { hash } from "node:crypto";
 import { append, pruneRotated, rotatedName } from "../../steps/files/line_file.ts";
 import { OpenFile } from "../../steps/files/open_file.ts";
 import type { ReadFile } from "../../steps/objects/encoders.ts";
+import { targetHasData } from "../../steps/options/job_target.ts";
 import { type StepContext, StepUnavailableError } from "../../steps/step.ts";
 import { TargetError } from "../../steps/write_records.ts";
 import type { ObjectStore, PutState, Staged } from "../../steps/objects/object_sink.ts";
@@ -13,6 +14,7 @@ export type FileStoreOptions = {
   /** Returns the real path. */
   readonly resolve: (name: string) => Promise<string>;
   readonly keep: number | undefined;
+  readonly requireEmpty: boolean;
 };
 
 /** By job: the real paths of the files that it replaces. */
@@ -22,7 +24,10 @@ export class FileStore implements ObjectStore {
   constructor(private readonly options: FileStoreOptions, private readonly context: StepContext) {}
 
   async check(name: string): Promise<void> {
-    await this.options.resolve(name);
+    const path = await this.options.resolve(name);
+    if (!this.options.requireEmpty) return;
+    const info = await Deno.stat(path).catch(() => undefined);
+    if (info?.isFile && info.size > 0) throw targetHasData(name);
   }
 
   /** The first file gets the name, and later ones have the time in it. */
@@ -62,6 +67,8 @@ export class FileStore implements ObjectStore {
 
   /** For a job that replaces the file. */
   async stage(name: string, content: Content): Promise<Staged> {
+    // Another program can have written it since.
+    await this.check(name);
     const path = await this.options.resolve(name);
     const { job = this } = this.context;
     const replaced = REPLACED.get(job) ?? new Set();

@@ -24,6 +24,7 @@ import { objectStep } from "../../steps/objects/object_sink.ts";
 import { checkLayout, LAYOUT_OPTIONS, logsChanges } from "../../steps/options/layout_options.ts";
 import { checkOutput, outputOptions, size } from "../../steps/options/output_options.ts";
 import { inSlices } from "../../steps/in_slices.ts";
+import { checkWhole, isWhole, replacedTarget, wholeOptions } from "../../steps/options/job_target.ts";
 import { OpenTargets } from "../../steps/options/open_targets.ts";
 import { duration, integer } from "../../steps/options/schema.ts";
 import {
@@ -36,7 +37,7 @@ import type { RecordList } from "../../model/record/mod.ts";
 import { withTimeLimit } from "../../steps/time_limit.ts";
 import {
   type Finding,
-  PermanentError,
+  type InputTable,
   type Step,
   type StepContext,
   type StepResult,
@@ -58,10 +59,7 @@ const OPTIONS = z.strictObject({
   }),
   ...outputOptions(3),
   ...LAYOUT_OPTIONS,
-  replace: z.boolean().default(false).meta({
-    since: 4,
-    description: "For `once`: whether the job replaces the file, and only if it succeeds",
-  }),
+  ...wholeOptions("the file", 4),
   maxBytes: size().optional().meta({
     description: "Size at which a new file is started, such as `10MB`",
   }),
@@ -97,9 +95,9 @@ their names.
 ### Replacing a file
 
 With \`replace: true\`, [\`once\`](../once.md) writes all records as one file, and renames that to \`path\` if it ends with
-exit code 0. After a failure, a signal or a dead letter, the old file stays as it is. Without records, the file becomes empty.
-With \`--data-dir\`, it needs \`--from-start\`. No other sink may write the file. An empty Parquet file has only the columns
-in \`schema\`, and DuckDB refuses one without any.
+exit code 0. After a failure, a signal or a dead letter, the old file stays as it is. Without records, the file has only the
+columns that the source knows and those in \`schema\`; DuckDB refuses a Parquet file without any. With \`--data-dir\`, it needs
+\`--from-start\`. No other sink may write the file. \`requireEmpty\` writes one file too, also after dead letters.
 
 ### CSV
 
@@ -132,6 +130,7 @@ ${TEMPLATE_DETAILS} For folders such as \`country=DE/\`, use [\`partitionBy\`](.
     ...checkTemplate("path", written.path),
     ...checkStream(written.path),
     ...checkFormat(written),
+    ...checkWhole(written),
     ...checkLayout(written, "path"),
   ],
   newerValues: ({ path, format, every }) => [
@@ -146,7 +145,7 @@ ${TEMPLATE_DETAILS} For folders such as \`country=DE/\`, use [\`partitionBy\`](.
   isBulk: true,
   targetRules: { value: FILE_NAME },
   outputPath: samplePath,
-  replacesFile: (config) => config.get("replace") === "true",
+  replacedTarget: replacedTarget("path"),
   logsChanges: (config) =>
     logsChanges(config, formatOf({ format: config.get("format"), path: config.get("path") })),
   create: createSink,
@@ -168,8 +167,9 @@ function formatOf(
 function checkFormat(written: Readonly<Record<string, unknown>>): Finding[] {
   const [path, format] = [withoutCompression(String(written.path)), formatOf(written)];
   const findings = checkOutput(written, format);
-  for (const name of written.replace === true ? ["maxBytes", "every", "keep"] : []) {
-    const message = "has no effect with replace, which writes one file; remove it";
+  const whole = ["replace", "requireEmpty"].find((name) => written[name] === true);
+  for (const name of whole ? ["maxBytes", "every", "keep"] : []) {
+    const message = `has no effect with ${whole}, which writes one file; remove it`;
     if (name in written) findings.push({ severity: "error", path: name, message });
   }
   const warn = (
@@ -191,7 +191,7 @@ function checkFormat(written: Readonly<Record<string, unknown>>): Finding[] {
 }
 
 function createSink(given: Options, context: StepContext, previous: Step | undefined): Step {
-  const { path, replace, keep, maxBytes = STEP_LIMITS.objectBytes, every = STEP_LIMITS.objectMs } =
+  const { path, requireEmpty, keep, maxBytes = STEP_LIMITS.objectBytes, every = STEP_LIMITS.objectMs } =
     given;
   const format = formatOf({ ...given, path: path.source }) as "jsonl";
   const output = outputOf(format);
@@ -199,16 +199,12 @@ function createSink(given: Options, context: StepContext, previous: Step | undef
   const options = optionsOfFiles({ ...given, compression });
   const hasColumns = format !== "jsonl";
   const layout = new FileLayout({ ...given, target: path, kind: "path", hasColumns });
-  if (!replace && !output.isBinary && !outerCompression(options)) {
+  const isOfJob = isWhole(given, context);
+  if (!isOfJob && !output.isBinary && !outerCompression(options)) {
     return new FileSink(options, layout, context, previous);
   }
-  if (replace && context.job === undefined) {
-    throw new PermanentError(
-      "replace needs the end of a job; run the pipeline with once, or remove replace",
-    );
-  }
   const store = new FileStore(
-    { resolve: (name) => resolveTarget(layout, name, context), keep },
+    { resolve: (name) => resolveTarget(layout, name, context), keep, requireEmpty },
     context,
   );
   return objectStep(
@@ -218,7 +214,7 @@ function createSink(given: Options, context: StepContext, previous: Step | undef
       maxBytes,
       everyMs: Math.min(every, PERIODS.day),
       encoders: new Encoders(output, options, toLine),
-      stage: replace ? (name, content) => store.stage(name, content) : undefined,
+      stage: isOfJob ? (name, content) => store.stage(name, content) : undefined,
     },
     context,
     previous,
@@ -287,6 +283,11 @@ class FileSink implements Step {
         );
       }
     }
+  }
+
+  expect(tables: readonly InputTable[]): Promise<void> {
+    // It refuses two tables for one file.
+    return Promise.try(() => void this.layout.targetsOf(tables));
   }
 
   close(): Promise<void> {

@@ -16,6 +16,7 @@ import { objectStep, type Stage } from "../../steps/objects/object_sink.ts";
 import { checkOutput, outputOptions } from "../../steps/options/output_options.ts";
 import { parseTemplate } from "../../steps/options/template.ts";
 import {
+  type InputTable,
   PermanentError,
   rejected,
   type Step,
@@ -92,6 +93,31 @@ class Printer implements Step {
       const { lines, results } = this.#csv
         ? await this.#toRows(this.#csv, records)
         : toLines(records, this.context.status);
+      await this.#print(lines, signal);
+      return results;
+    });
+  }
+
+  /** A table without rows still has a header. */
+  expect([table]: readonly InputTable[]): Promise<void> {
+    const { options, context: { job, pipelineId, stageId } } = this;
+    const csv = this.#csv;
+    const columns = options.columns ?? table?.shape.fields.map(({ name }) => name) ?? [];
+    const done = () => Promise.resolve();
+    if (csv === undefined || columns.length === 0) return done();
+    const commit = async () => {
+      if (this.#header !== undefined) return;
+      await this.#print(Buffer.from(csv.headerOf(columns)), new AbortController().signal);
+    };
+    job?.addOutput?.(pipelineId, stageId, { prepare: done, commit, close: done });
+    return done();
+  }
+
+  close(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  async #print(lines: Uint8Array, signal: AbortSignal): Promise<void> {
       const packed = outerCompression(this.options);
       const bytes = packed && lines.length > 0 ? await COMPRESSIONS[packed].pack(lines) : lines;
       // A write cannot be withdrawn, so a retry after a time limit would repeat its lines.
@@ -101,12 +127,6 @@ class Printer implements Step {
         limit,
         (it) => writeStandardOutput(bytes, it).catch(explain),
       );
-      return results;
-    });
-  }
-
-  close(): Promise<void> {
-    return Promise.resolve();
   }
 
   async #toRows(csv: CsvOutput, records: RecordList): Promise<Text> {

@@ -164,7 +164,7 @@ class HttpSink implements Step {
     const { encoders } = this.#history;
     await encoders?.load();
     // The types of the first record count for the whole call, since a body has one schema.
-    const encoder = encoders?.get("", records.length > 0 ? records.at(0) : undefined);
+    const encoder = encoders?.get("", records.length > 0 ? records.at(0).shape : undefined);
     const parts = Array.from(records, (record, index): Part | undefined => {
       if (results[index] !== undefined) return undefined;
       const line = encoder && encoders?.toLine(encoder, record, context.status);

@@ -8,6 +8,7 @@ import type {
   Connection,
   Dialect,
   Note,
+  Replacement,
   Session,
   TextRow,
 } from "../../steps/database/sql/dialect.ts";
@@ -22,6 +23,7 @@ import { Client, Database } from "./database.ts";
 import { CONFLICTS, DENIED, errorNumber, MISFITS, NO_TABLE, READ_ONLY } from "./errors.ts";
 import { tableError, toWriteError, unavailable } from "./errors.ts";
 import { quoteName, quoteTable, quoteText } from "./quote.ts";
+import { hasRows, MysqlReplacement, type Staging } from "./replacement.ts";
 import { MysqlRows } from "./row_reader.ts";
 import { type MysqlColumn, type MysqlTable, NAME_RULES, readTable } from "./table.ts";
 import { columnTypeOf, valuesOf } from "./types.ts";
@@ -69,13 +71,14 @@ type Options = SqlOptions & {
 };
 
 const NO_DATABASE = 1046;
+const NO_STAGING: Staging = { nameOf: (table) => table, onAltered() {} };
 
 export class MysqlConnection implements Connection<MysqlColumn> {
   readonly #database: Database;
   /** Rises when a failed transaction may have altered tables, so that the sink reads them again. */
   #databaseId = 0;
 
-  constructor(private readonly options: Options, private readonly context: StepContext) {
+  constructor(private readonly options: Options, private readonly context: StepContext, private readonly staging: Staging = NO_STAGING) {
     this.#database = new Database(options.url, options.connections, context);
   }
 
@@ -83,8 +86,9 @@ export class MysqlConnection implements Connection<MysqlColumn> {
     signal: AbortSignal,
     body: (session: Session<MysqlColumn>) => Promise<T>,
   ): Promise<T> {
+    const { options, context, staging } = this;
     return this.#database.use({ signal }, async (client) => {
-      const session = new MysqlSession(client, this.options, this.context, this.#databaseId);
+      const session = new MysqlSession(client, options, context, staging, this.#databaseId);
       try {
         await client.execute("begin");
         const result = await body(session);
@@ -118,6 +122,11 @@ export class MysqlConnection implements Connection<MysqlColumn> {
     );
   }
 
+  replace(): Replacement<MysqlColumn> {
+    const connect = (staging: Staging) => new MysqlConnection(this.options, this.context, staging);
+    return new MysqlReplacement(this.#database, connect);
+  }
+
   close(): Promise<void> {
     return Promise.resolve(this.#database[Symbol.dispose]());
   }
@@ -138,6 +147,7 @@ class MysqlSession implements Session<MysqlColumn> {
     private readonly client: Client,
     private readonly options: Options,
     private readonly context: StepContext,
+    private readonly staging: Staging,
     readonly databaseId: number,
   ) {}
 
@@ -151,7 +161,7 @@ class MysqlSession implements Session<MysqlColumn> {
       this.#isMuted = true;
       await this.client.execute("set foreign_key_checks = 0");
     }
-    const table = await readTable(this.client, name, known as MysqlTable | undefined);
+    const table = await readTable(this.client, this.staging.nameOf(name), known as MysqlTable | undefined);
     const warning =
       `triggers of table ${name} fire again, and can change rows; drop them, then disable and ` +
       `enable the pipeline and run \`verify ${this.context.pipelineId} --repair\``;
@@ -180,6 +190,10 @@ class MysqlSession implements Session<MysqlColumn> {
   async #begin(): Promise<void> {
     await this.client.execute("begin");
     if (this.#hasSavepoint) await this.client.execute("savepoint part");
+  }
+
+  hasRows(name: string): Promise<boolean> {
+    return hasRows(this.client, quoteTable(name));
   }
 
   async lock(name: string): Promise<void> {
@@ -216,10 +230,12 @@ class MysqlSession implements Session<MysqlColumn> {
       const definition = JSON.stringify({ ...parseDefinition(note.definition), fields: [] });
       await this.writeNote(owner, { name, definition }, name);
     }
-    await alter(patient, name, table, alteration, mayClear).catch(async (error: unknown) => {
+    const target = this.staging.nameOf(name);
+    await alter(patient, target, table, alteration, mayClear).catch(async (error: unknown) => {
       if (note !== undefined && isFirst && link.isOpen) await this.writeNote(owner, note, name);
       throw error;
     });
+    this.staging.onAltered(name, alteration);
     await this.#begin();
   }
 
@@ -284,7 +300,7 @@ class MysqlSession implements Session<MysqlColumn> {
     rows: readonly Row[],
     cells: Cells<MysqlColumn>,
   ): Promise<void> {
-    return new RowWriter(this.client, this.options, cells).write(tables, rows);
+    return new RowWriter(this.client, this.options, cells, this.staging.nameOf).write(tables, rows);
   }
 
   /** Leaves the connection as it was. */

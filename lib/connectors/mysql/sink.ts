@@ -3,8 +3,9 @@ import { sink } from "../../steps/define_step.ts";
 import { MYSQL, MysqlConnection } from "./dialect.ts";
 import { checkOptions, URL_OPTION } from "./options.ts";
 import { integer } from "../../steps/options/schema.ts";
+import { replacedTarget } from "../../steps/options/job_target.ts";
 import { checkTemplate, parseTemplate } from "../../steps/options/template.ts";
-import { CHANGE_DETAILS, tableOptions } from "../../steps/database/sql/options.ts";
+import { CHANGE_DETAILS, checkTableOptions, tableOptions } from "../../steps/database/sql/options.ts";
 import { SqlSink } from "../../steps/database/sql/sink.ts";
 import { NAME_RULES } from "./table.ts";
 
@@ -54,13 +55,15 @@ ${CHANGE_DETAILS}
   key: [id]
   create: true`,
   options: OPTIONS,
-  check: ({ url, table }) => [
+  check: ({ url, table, ...others }) => [
+    ...checkTableOptions(others),
     ...checkOptions({ url, table: typeof table === "string" && parseTemplate(table).sample("x") }),
     ...checkTemplate("table", table),
   ],
   isBulk: true,
   targetRules: NAME_RULES,
+  replacedTarget: replacedTarget("table", "table"),
   appliesDeletes: true,
   create: (options, context, previous) =>
-    new SqlSink(MYSQL, new MysqlConnection(options, context), options, context, previous),
+    new SqlSink(MYSQL, () => new MysqlConnection(options, context), options, context, previous),
 });

@@ -37,10 +37,12 @@ export class RowWriter {
   #running: Promise<unknown> = Promise.resolve();
   #batch: Batch | undefined;
 
+  /** `nameOf` gives the table that takes the rows. */
   constructor(
     private readonly client: Client,
     private readonly options: Options,
     private readonly cells: Cells<MysqlColumn>,
+    private readonly nameOf: (table: string) => string,
   ) {}
 
   /** `shapes`: by table. */
@@ -95,7 +97,9 @@ export class RowWriter {
   }
 
   async #upsert(name: string, shape: Shape, rows: readonly Row[]): Promise<void> {
-    const [target, table, key] = [quoteTable(name), shape.table as MysqlTable, shape.keyColumns()];
+    const target = quoteTable(this.nameOf(name));
+    const table = shape.table as MysqlTable;
+    const key = shape.keyColumns();
     checkKey(name, table, key);
     for (const run of splitIntoRuns(rows, (row) => shape.columnsOf(row))) {
       const columns = run.columns.filter(({ isGenerated }) => !isGenerated);

@@ -10,16 +10,19 @@ import {
   type Note,
   type NoteFilter,
   PROGRESS_TABLE,
+  type Replacement,
   type Session,
   type TextRow,
 } from "../../steps/database/sql/dialect.ts";
 import { NOTES_TABLE } from "../../steps/database/sql/dialect.ts";
+import { HeldTransaction } from "../../steps/database/sql/held_transaction.ts";
 import type { SqlOptions } from "../../steps/database/sql/options.ts";
 import type { Row } from "../../steps/database/sql/rows.ts";
 import type { Table, TableShape } from "../../steps/database/sql/table_shape.ts";
 import type { StepContext } from "../../steps/step.ts";
 import { WriteError } from "../../steps/write_records.ts";
 import { alter, attempt, statementOf } from "./alterations.ts";
+import { clearTables, hasRows } from "./clear_tables.ts";
 import { rounds, typesOf, valuesOf } from "./column_types.ts";
 import { isMisfit, sqlState, tableError, toWriteError, unavailable } from "./errors.ts";
 import { remedyFor } from "./remedies.ts";
@@ -78,6 +81,8 @@ type Options = SqlOptions & {
 };
 
 const AS_REPLICA = "set local session_replication_role = replica";
+/** The source of a job can be slow, and its tables can refer to each other. */
+const HOLD = "set local idle_in_transaction_session_timeout = 0; set constraints all deferred";
 
 export class PostgresConnection implements Connection<PostgresColumn> {
   readonly sendsAhead = true;
@@ -114,6 +119,22 @@ export class PostgresConnection implements Connection<PostgresColumn> {
     });
   }
 
+  replace(): Replacement<PostgresColumn> {
+    const { options, context } = this;
+    const held = new HeldTransaction<PostgresSession>((body) =>
+      this.#database.transaction(new AbortController().signal, async (query) => {
+        await query(HOLD);
+        await body(new PostgresSession(query, options, context, this.#role));
+      }, POSTGRES_LIMITS.readMs)
+    );
+    return {
+      transaction: (_, body) => held.run(body),
+      clear: (names) => held.run(({ query }) => clearTables(query, names)),
+      commit: () => held.commit(),
+      close: () => held.close(),
+    };
+  }
+
   close(): Promise<void> {
     return this.#database.close();
   }
@@ -126,7 +147,7 @@ class PostgresSession implements Session<PostgresColumn> {
   #asReplica: Promise<boolean> | undefined;
 
   constructor(
-    private readonly query: Query,
+    readonly query: Query,
     private readonly options: Options,
     private readonly context: StepContext,
     private readonly role: { isAllowed?: boolean },
@@ -151,7 +172,7 @@ class PostgresSession implements Session<PostgresColumn> {
     return table;
   }
 
-  async attempt<T>(body: (session: Session<PostgresColumn>) => Promise<T>): Promise<T> {
+  async attempt<T>(body: (session: PostgresSession) => Promise<T>): Promise<T> {
     const { query, options, context, role } = this;
     await query("savepoint part");
     try {
@@ -165,6 +186,10 @@ class PostgresSession implements Session<PostgresColumn> {
       });
       throw error;
     }
+  }
+
+  hasRows(name: string): Promise<boolean> {
+    return hasRows(this.query, quoteTable(name));
   }
 
   async lock(name: string): Promise<void> {
@@ -247,8 +272,6 @@ class PostgresSession implements Session<PostgresColumn> {
     cells: Cells<PostgresColumn>,
   ): Promise<void> {
     await this.#run(tables, rows, cells, true);
-    // Takes back the new columns.
-    await this.query("rollback; begin");
   }
 
   /** Each statement is sent when it is encoded, so the server runs it while the next one is. */

@@ -1,12 +1,13 @@
 import { z } from "zod";
 import { sink } from "../../steps/define_step.ts";
 import { integer } from "../../steps/options/schema.ts";
+import { replacedTarget } from "../../steps/options/job_target.ts";
 import { checkTemplate, parseTemplate } from "../../steps/options/template.ts";
 import { checkOptions } from "./checks.ts";
 import { withDestination } from "./cutover/destination.ts";
 import type { Destination } from "../../steps/database/cutover/ports.ts";
 import { POSTGRES, PostgresConnection } from "./dialect.ts";
-import { CHANGE_DETAILS, tableOptions } from "../../steps/database/sql/options.ts";
+import { CHANGE_DETAILS, checkTableOptions, tableOptions } from "../../steps/database/sql/options.ts";
 import { SqlSink } from "../../steps/database/sql/sink.ts";
 import { NAME_RULES } from "./table.ts";
 
@@ -56,17 +57,19 @@ ${CHANGE_DETAILS}
   key: [id]
   create: true`,
   options: OPTIONS,
-  check: ({ url, table }) => [
+  check: ({ url, table, ...others }) => [
+    ...checkTableOptions(others),
     ...checkOptions({ url, table: typeof table === "string" && parseTemplate(table).sample("x") }),
     ...checkTemplate("table", table),
   ],
   isBulk: true,
   targetRules: NAME_RULES,
+  replacedTarget: replacedTarget("table", "table"),
   appliesDeletes: true,
   takesCutover: true,
   create(options, context, previous) {
-    const connection = new PostgresConnection(options, context);
-    return Object.assign(new SqlSink(POSTGRES, connection, options, context, previous), {
+    const connect = () => new PostgresConnection(options, context);
+    return Object.assign(new SqlSink(POSTGRES, connect, options, context, previous), {
       withDestination: <T>(signal: AbortSignal, task: (destination: Destination) => Promise<T>) =>
         withDestination(options, context, signal, task),
     });

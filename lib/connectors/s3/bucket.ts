@@ -149,7 +149,7 @@ export class Bucket {
   }
 
   /** One request, so that a crash leaves no part of an upload. False if the key is taken. */
-  async create(key: string, content: Upload, type: string, signal: AbortSignal): Promise<boolean> {
+  async create(key: string, content: Upload, type: string, signal: AbortSignal, overwrites = false): Promise<boolean> {
     const { encryption, kmsKeyId } = this.options;
     const input: PutObjectCommandInput = {
       ...this.#common,
@@ -168,7 +168,7 @@ export class Bucket {
         await client.send(new PutObjectCommand({ ...input, Body, IfNoneMatch }), options)
           .finally(() => Body.destroy());
       };
-      const hasCondition = this.#hasConditions;
+      const hasCondition = this.#hasConditions && !overwrites;
       try {
         await put(hasCondition ? "*" : undefined);
       } catch (error) {

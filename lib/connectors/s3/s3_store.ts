@@ -1,11 +1,14 @@
-/** Writes each object under a new key. */
+/** Writes each object under a new key, or for a job under the key that it names. */
 import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
+import { sleep } from "../../base/wait.ts";
 import { withoutValues } from "../../steps/formats/hive_paths.ts";
 import type { ReadFile } from "../../steps/objects/encoders.ts";
-import type { ObjectStore, PutState } from "../../steps/objects/object_sink.ts";
+import type { ObjectStore, PutState, Staged } from "../../steps/objects/object_sink.ts";
 import type { Content } from "../../steps/objects/open_objects.ts";
-import type { StepContext } from "../../steps/step.ts";
+import { Spool } from "../../steps/objects/spool.ts";
+import { targetHasData } from "../../steps/options/job_target.ts";
+import { PermanentError, type StepContext } from "../../steps/step.ts";
 import { WriteError } from "../../steps/write_records.ts";
 import type { Bucket, ListPage } from "./bucket.ts";
 import { DeniedError } from "./errors.ts";
@@ -17,10 +20,13 @@ export type S3StoreOptions = BucketOptions & EncryptionOptions & {
   readonly root: string;
   readonly extension: string;
   readonly contentType: string;
+  readonly requireEmpty: boolean;
 };
 
 /** A key has 1,024 bytes, and in some stores a part between slashes has 255. Both include the name. */
 const [PREFIX_BYTES, PART_BYTES] = [960, 200];
+/** Pauses between the attempts to upload the object of a job. */
+const RETRY_MS = [500, 2_000, 5_000, 15_000, 30_000];
 const OWN_NAME = /\d{8}T\d{9}Z-[\da-f]{16}\.\w+$/;
 
 export class S3Store implements ObjectStore {
@@ -39,6 +45,7 @@ export class S3Store implements ObjectStore {
         "record",
       );
     }
+    if (this.options.requireEmpty) return await this.#requireEmpty(prefix, signal);
     if (this.#isChecked) return;
     await (await this.#open()).probe(this.options.root, signal).catch(
       (error) => {
@@ -63,6 +70,34 @@ export class S3Store implements ObjectStore {
     }
   }
 
+  /** For a job. The upload is its commit. */
+  async stage(key: string, { size, md5, read }: Content): Promise<Staged> {
+    const { options: { contentType }, context: { spoolDir, timers } } = this;
+    const { signal } = new AbortController();
+    const spool = new Spool<0>(spoolDir);
+    for await (const part of read()) {
+      spool.add(0, Buffer.from(part));
+      await spool.spill();
+    }
+    if (this.options.requireEmpty) await this.#requireEmpty(key, signal);
+    const upload = async () => {
+      const content = { size, md5, read: () => spool.read(0) };
+      await (await this.#open()).create(key, content, contentType, signal, true);
+    };
+    const commit = async () => {
+      for (const pauseMs of RETRY_MS) {
+        try {
+          return await upload();
+        } catch (error) {
+          if (error instanceof PermanentError) throw error;
+        }
+        await sleep(timers, pauseMs);
+      }
+      await upload();
+    };
+    return { commit, discard: () => spool.close() };
+  }
+
   async readFirst(dataSet: string, signal: AbortSignal, read: ReadFile): Promise<void> {
     const bucket = await this.#open();
     const { value } = await bucket.list(dataSet.replace(/=\/.*/s, "="), undefined, signal).next();
@@ -74,6 +109,13 @@ export class S3Store implements ObjectStore {
 
   close(): void {
     void this.#bucket?.then((bucket) => bucket.close(), () => {});
+    this.#bucket = undefined;
+  }
+
+  async #requireEmpty(key: string, signal: AbortSignal): Promise<void> {
+    const { value } = await (await this.#open()).list(key, undefined, signal).next();
+    const hasData = (value as ListPage | undefined)?.objects.some((it) => it.key === key && it.size > 0);
+    if (hasData) throw targetHasData(`object ${key}`);
   }
 
   #open(): Promise<Bucket> {

@@ -7,6 +7,8 @@ import { outerCompression } from "../../steps/formats/output.ts";
 import { Encoders } from "../../steps/objects/encoders.ts";
 import { FileLayout, optionsOfFiles } from "../../steps/objects/file_layout.ts";
 import { objectStep } from "../../steps/objects/object_sink.ts";
+import { checkWhole, isWhole, replacedTarget, wholeOptions } from "../../steps/options/job_target.ts";
+import type { Finding } from "../../steps/step.ts";
 import { checkLayout, LAYOUT_OPTIONS, logsChanges } from "../../steps/options/layout_options.ts";
 import { checkOutput, outputOptions, size } from "../../steps/options/output_options.ts";
 import { duration } from "../../steps/options/schema.ts";
@@ -29,6 +31,11 @@ const OPTIONS = z.strictObject({
   prefix: template().optional().meta({
     description: "Start of the keys, such as `orders/`; it can have `${…}`",
   }),
+  key: template().optional().meta({
+    since: 5,
+    description: "For `once`, in place of `prefix`: key of the one object; it can have `${…}`",
+  }),
+  ...wholeOptions("the object of `key`", 5),
   format: z.enum(OUTPUT_NAMES).default("jsonl").meta({
     description: "See [formats](../formats.md#writing)",
   }),
@@ -51,7 +58,7 @@ export const S3_SINK = sink({
   summary: "Writes records as objects to a bucket of S3 or a compatible store",
   details:
     `An object has a key such as \`orders/20261217T101500000Z-9f86d081884c7d65.parquet\`: the prefix, the time, a random
-part, and the extension of its format. No object is ever overwritten, so pipelines and nodes can share a prefix. Each is
+part, and the extension of its format. No such object is overwritten, so pipelines and nodes can share a prefix. Each is
 uploaded with one request, so it appears whole or not at all, and a crash leaves no unfinished upload to pay for.
 [Credentials](#credentials) are those of the source.
 
@@ -74,6 +81,11 @@ options, and a batch in flight can arrive twice.
 Records are also delivered again after a crash, or a stop that takes more than 5 s. If their object had just been stored,
 they are then in the bucket twice.
 
+### One object
+
+With \`key\` and \`replace\` or \`requireEmpty\`, a [job](../once.md) uploads one object when it ends, as a
+[\`file\` sink](file.md#replacing-a-file) writes one file. S3 takes up to 5 GB in one request.
+
 ### A prefix per value
 
 With \`prefix: orders/\${record.json.country}/\`, each value is one name, or a part of one. A record becomes a dead
@@ -85,6 +97,9 @@ control character or a leading dot. Slashes that are written in the expression m
   options: OPTIONS,
   check: (written) => [
     ...checkTemplate("prefix", written.prefix),
+    ...checkTemplate("key", written.key),
+    ...checkKey(written),
+    ...checkWhole(written),
     ...checkAccess(written),
     ...checkPrefix(written),
     ...checkLayout(written, "prefix"),
@@ -92,9 +107,11 @@ control character or a leading dot. Slashes that are written in the expression m
   ],
   isBulk: true,
   targetRules: { value: FILE_NAME },
+  replacedTarget: replacedTarget("key", "object"),
   logsChanges: (config) => logsChanges(config, config.get("format")),
   create(options, context, previous) {
-    const { prefix: target = parseTemplate(""), format, maxBytes, every: everyMs } = options;
+    const { key, prefix = parseTemplate(""), format, maxBytes, every: everyMs } = options;
+    const target = key ?? prefix;
     const output = outputOf(format);
     const packed = output.isBinary ? undefined : outerCompression(options);
     const store = new S3Store({
@@ -104,11 +121,21 @@ control character or a leading dot. Slashes that are written in the expression m
     }, context);
     const encoders = new Encoders(output, optionsOfFiles(options), toLine);
     const hasColumns = format !== "jsonl";
-    const layout = new FileLayout({ ...options, target, kind: "prefix", hasColumns });
+    const layout = new FileLayout({ ...options, target, kind: key ? "path" : "prefix", hasColumns });
+    const stage = isWhole(options, context) ? store.stage.bind(store) : undefined;
     return objectStep(
-      { layout, encoders, store, maxBytes, everyMs },
+      { layout, encoders, store, maxBytes, everyMs, stage },
       context,
       previous,
     );
   },
 });
+
+function checkKey({ key, prefix, replace, requireEmpty }: Readonly<Record<string, unknown>>): Finding[] {
+  const error = (message: string): Finding[] => [{ severity: "error", path: "key", message }];
+  const isOfJob = replace === true || requireEmpty === true;
+  if (key === undefined) return isOfJob ? error("is missing; replace and requireEmpty need it") : [];
+  if (prefix !== undefined) return error("cannot be combined with prefix; remove one");
+  if (!isOfJob) return error("needs replace or requireEmpty, since an object cannot be appended to");
+  return checkPrefix({ prefix: key }).map((finding) => ({ ...finding, path: "key" }));
+}

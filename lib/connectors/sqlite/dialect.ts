@@ -1,14 +1,15 @@
 import { Semaphore } from "../../base/concurrency.ts";
 import { sleep } from "../../base/wait.ts";
 import type { RowReader } from "../../steps/database/mirror/ports.ts";
-import type { Connection, Dialect, Session } from "../../steps/database/sql/dialect.ts";
+import type { Connection, Dialect, Replacement } from "../../steps/database/sql/dialect.ts";
+import { HeldTransaction } from "../../steps/database/sql/held_transaction.ts";
 import type { SqlOptions } from "../../steps/database/sql/options.ts";
 import { type StepContext, StepUnavailableError } from "../../steps/step.ts";
 import { statementOf } from "./alterations.ts";
 import { DatabaseFile } from "./database_file.ts";
 import { isBusy, isConflict, toWriteError, unavailable } from "./errors.ts";
 import { SqliteRows } from "./row_reader.ts";
-import { sessionOf } from "./session.ts";
+import { sessionOf, type SqliteSession } from "./session.ts";
 import { foldCase, NAME_RULES, type SqliteColumn } from "./table.ts";
 import { valuesOf } from "./values.ts";
 import { SQLITE_LIMITS } from "./limits.ts";
@@ -49,7 +50,7 @@ export class SqliteConnection implements Connection<SqliteColumn> {
 
   async transaction<T>(
     signal: AbortSignal,
-    body: (session: Session<SqliteColumn>) => Promise<T>,
+    body: (session: SqliteSession) => Promise<T>,
   ): Promise<T> {
     for (let tries = 1;; tries++) {
       const file = await this.#openFile();
@@ -82,6 +83,17 @@ export class SqliteConnection implements Connection<SqliteColumn> {
 
   probe(): Promise<void> {
     return Promise.resolve();
+  }
+
+  replace(): Replacement<SqliteColumn> {
+    const { signal } = new AbortController();
+    const held = new HeldTransaction<SqliteSession>((body) => this.transaction(signal, body));
+    return {
+      transaction: (_, body) => held.run(body),
+      clear: (names) => held.run((session) => session.clear(names)),
+      commit: () => held.commit(),
+      close: () => held.close(),
+    };
   }
 
   close(): Promise<void> {

@@ -10,10 +10,16 @@ import {
 import type { SqlOptions } from "../../steps/database/sql/options.ts";
 import type { StepContext } from "../../steps/step.ts";
 import { alter } from "./alterations.ts";
+import { clearTables, hasRows } from "./clear_tables.ts";
 import { unavailable } from "./errors.ts";
 import { readTable, type SqliteColumn } from "./table.ts";
 import { typeOf } from "./values.ts";
 import { writeRows } from "./write_rows.ts";
+
+export interface SqliteSession extends Session<SqliteColumn> {
+  attempt<T>(body: (session: SqliteSession) => Promise<T>): Promise<T>;
+  clear(names: readonly string[]): Promise<void>;
+}
 
 /** For an open transaction. */
 export function sessionOf(
@@ -21,7 +27,7 @@ export function sessionOf(
   databaseId: number,
   options: SqlOptions,
   context: StepContext,
-): Session<SqliteColumn> {
+): SqliteSession {
   const run = <T>(work: Work<T>) => inSlices(context, work);
   const order = new Semaphore(1);
   const slices = new Slices(context);
@@ -32,7 +38,7 @@ export function sessionOf(
       return task();
     });
   const hasNotes = () => readTable(database, { ...options, table: NOTES_TABLE }).columns.length > 0;
-  const session: Session<SqliteColumn> = {
+  const session: SqliteSession = {
     databaseId,
     async attempt(body) {
       await now(() => database.exec("savepoint part"));
@@ -49,6 +55,8 @@ export function sessionOf(
       }
     },
     readTable: (table) => now(() => readTable(database, { ...options, table })),
+    hasRows: (name) => now(() => hasRows(database, name)),
+    clear: (names) => now(() => clearTables(database, names)),
     lock: () => Promise.resolve(),
     typesOf: (fields) => Promise.resolve(fields.map(({ type }) => typeOf(type))),
     alter: (...given) => run(alter(database, ...given)),

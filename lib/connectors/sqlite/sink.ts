@@ -1,7 +1,8 @@
 import { z } from "zod";
 import { sink } from "../../steps/define_step.ts";
+import { replacedTarget } from "../../steps/options/job_target.ts";
 import { checkTemplate } from "../../steps/options/template.ts";
-import { CHANGE_DETAILS, tableOptions } from "../../steps/database/sql/options.ts";
+import { CHANGE_DETAILS, checkTableOptions, tableOptions } from "../../steps/database/sql/options.ts";
 import { SqlSink } from "../../steps/database/sql/sink.ts";
 import { SQLITE, SqliteConnection } from "./dialect.ts";
 import { NAME_RULES } from "./table.ts";
@@ -37,11 +38,12 @@ ${CHANGE_DETAILS}`,
   create: true`,
   isLocal: true,
   options: OPTIONS,
-  check: ({ table }) => checkTemplate("table", table),
+  check: (written) => [...checkTableOptions(written), ...checkTemplate("table", written.table)],
   targetRules: NAME_RULES,
+  replacedTarget: replacedTarget("table", "table"),
   appliesDeletes: true,
   normalizeTable: (name) => name.toLowerCase(),
   outputPath: (config) => config.get("path"),
   create: (options, context, previous) =>
-    new SqlSink(SQLITE, new SqliteConnection(options, context), options, context, previous),
+    new SqlSink(SQLITE, () => new SqliteConnection(options, context), options, context, previous),
 });

@@ -8,12 +8,11 @@ import {
   fromStageConfig,
   type MirroredTable,
   type OtherSink,
-  resolveOptions,
   sharesTarget,
   type StepContext,
-  writtenOptions,
 } from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
+import { reshapeOf } from "./trace_tables.ts";
 
 export function sourceOfChanges({ stages }: PipelineSpec): Stage | undefined {
   return stages.find(({ stageType, builtin }) =>
@@ -128,19 +127,15 @@ export class PipelineCopies implements Copies {
       }
       : before;
     if (stage.stageType !== "transform") return traced;
-    const kind = findStep("transform", stage.builtin);
-    if (kind?.reshape === undefined) {
+    const reshape = await reshapeOf(stage);
+    if (reshape === undefined) {
       return {
         ...traced,
         isDirect: false,
         obstacle: `transform ${stage.id} can drop or change rows`,
       };
     }
-    // The values of references do not decide which fields change.
-    const written = fromStageConfig(stage.config);
-    const options = await resolveOptions(kind, written, () => Promise.resolve("x"))
-      .catch(() => writtenOptions(kind, written));
-    const shape = traced.shape && kind.reshape(traced.shape, options);
+    const shape = traced.shape && reshape(traced.shape);
     const replaces = shape === undefined ? `transform ${stage.id} replaces the payload` : undefined;
     return { shape, isDirect: false, obstacle: traced.obstacle ?? replaces };
   }

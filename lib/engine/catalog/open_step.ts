@@ -55,6 +55,7 @@ export function openStep(
       }),
     probe: (signal) => opener.use((step) => step.probe?.(signal) ?? Promise.resolve()),
     audit: (signal) => opener.use((step) => step.audit?.(signal) ?? Promise.resolve()),
+    expect: (tables, signal) => opener.use(async (step) => await step.expect?.(tables, signal)),
     withReplica: (task) =>
       opener.use((step) => {
         assertInvariant(step.withReplica !== undefined, "only SQL sinks are replicas");

@@ -50,7 +50,7 @@ export const JSON_LINES_OUTPUT: FormatOutput = {
 export const CSV_OUTPUT: FormatOutput = {
   ...{ extension: ".csv", contentType: "text/csv", isBinary: false },
   load: (options, notices) =>
-    Promise.resolve(() => new CsvEncoder(new CsvOutput(options, notices), options)),
+    Promise.resolve((shape) => new CsvEncoder(new CsvOutput(options, notices), options, shape)),
 };
 
 /** The compression around a text format. */
@@ -84,7 +84,7 @@ const BLANK = new StepRecord(NO_BYTES);
 class CsvEncoder implements Encoder {
   #columns: readonly string[];
 
-  constructor(private readonly csv: CsvOutput, private readonly options: OutputOptions) {
+  constructor(private readonly csv: CsvOutput, private readonly options: OutputOptions, private readonly shape: Shape | undefined) {
     this.#columns = options.columns ?? [];
   }
 
@@ -97,7 +97,9 @@ class CsvEncoder implements Encoder {
   }
 
   encode(lines: Lines): AsyncIterable<Uint8Array> {
-    return compress(this.#toRows(lines, this.#columns), this.options);
+    const declared = this.shape?.fields.map(({ name }) => name) ?? [];
+    const columns = this.#columns.length > 0 ? this.#columns : declared;
+    return compress(this.#toRows(lines, columns), this.options);
   }
 
   async *#toRows(lines: Lines, columns: readonly string[]): AsyncGenerator<Buffer> {

@@ -5,6 +5,7 @@ import {
   cachedByShape,
   InvalidJsonError,
   RecordError,
+  type Shape,
   type StepRecord,
 } from "../../model/record/mod.ts";
 import { OutputNotices } from "../changed_values.ts";
@@ -56,23 +57,22 @@ export class Encoders {
   }
 
   /** Records with the same key can be in one object. */
-  keyOf(target: string, record: StepRecord | undefined): string {
+  keyOf(target: string, shape: Shape | undefined): string {
     const { partitionBy, changes } = this.options;
     // The query of a log of changes skips the files of earlier definitions.
     const keepsTypes = this.output.isBinary && (partitionBy === undefined || changes);
-    const shape = keepsTypes ? record?.shape : undefined;
-    return shape === undefined ? target : typesOf(shape) + target;
+    return shape === undefined || !keepsTypes ? target : typesOf(shape) + target;
   }
 
   /** The partitions of a data set share their columns. */
-  get(target: string, record: StepRecord | undefined): Encoder {
-    const create = (): Encoder => this.#create!(record?.shape);
+  get(target: string, shape: Shape | undefined): Encoder {
+    const create = (): Encoder => this.#create!(shape);
     const find = (name: string, open: () => Encoder): Encoder =>
-      this.#known.get(this.keyOf(name, record)).encoder ??= open();
+      this.#known.get(this.keyOf(name, shape)).encoder ??= open();
     const dataSet = withoutValues(target);
     if (this.options.partitionBy !== undefined) return find(dataSet, create);
     if (dataSet === target || !this.output.isBinary) return find(target, create);
-    const shared = find(`\0${dataSet}`, () => this.#createSilent!(record?.shape));
+    const shared = find(`\0${dataSet}`, () => this.#createSilent!(shape));
     const onConflict = ({ message }: RecordError): void => {
       this.#conflict ??= `${target} has other types than the folders beside it: ${message}`;
     };
@@ -82,10 +82,10 @@ export class Encoders {
   /** Before the first record of an encoder: learns the types of the files from before a restart. */
   async follow(
     target: string,
-    record: StepRecord,
+    shape: Shape | undefined,
     readFirst: (dataSet: string, read: ReadFile) => Promise<void>,
   ): Promise<void> {
-    const writer = writerOf(this.get(target, record));
+    const writer = writerOf(this.get(target, shape));
     // A log of changes has the files of each definition.
     if (writer.follow === undefined || this.options.changes || this.#written.has(writer)) return;
     this.#written.set(writer, new Map());

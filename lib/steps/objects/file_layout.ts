@@ -3,13 +3,15 @@ import {
   type JsonObject,
   RecordError,
   RecordList,
+  type Shape,
   type StepRecord,
 } from "../../model/record/mod.ts";
 import type { OutputOptions } from "../formats/output.ts";
 import type { Work } from "../in_slices.ts";
+import { targetsOfTables } from "../options/job_target.ts";
 import type { LayoutOptions } from "../options/layout_options.ts";
 import { FILE_NAME, findTargets, type Targeted, type Template } from "../options/template.ts";
-import { rejected, type StepContext } from "../step.ts";
+import { type InputTable, rejected, type StepContext } from "../step.ts";
 import { isTombstone, NO_ROW } from "../tombstone.ts";
 import { CHANGE_TYPES, ChangeLog, warnOfUnchanged } from "./change_log.ts";
 import { PartitionFolders } from "./partition_folders.ts";
@@ -47,6 +49,12 @@ export class FileLayout {
   sample(value: string): string {
     const { target, kind, partitionBy } = this.options;
     return sampleTarget(target, kind, partitionBy, value);
+  }
+
+  /** See `targetsOfTables`. Partitions have no file without a record. */
+  targetsOf(tables: readonly InputTable[]): ReadonlyMap<string, Shape | undefined> {
+    const targets = targetsOfTables(this.options.target, tables, FILE_NAME);
+    return this.#folders === undefined ? targets : new Map();
   }
 
   *place(given: RecordList, { clock, status }: StepContext): Work<Placed> {

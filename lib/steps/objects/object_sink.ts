@@ -1,10 +1,11 @@
 /** A sink that collects records over many calls, and writes them as whole objects or files. */
 import { Semaphore } from "../../base/concurrency.ts";
 import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
-import type { RecordList, StepRecord } from "../../model/record/mod.ts";
+import type { RecordList, Shape } from "../../model/record/mod.ts";
 import { inSlices } from "../in_slices.ts";
 import {
   DONE,
+  type InputTable,
   type JobOutput,
   PermanentError,
   rejected,
@@ -57,6 +58,8 @@ class ObjectSink implements JobOutput {
   /** In place of rounds, with `stage`. */
   readonly #ofJob: OpenObjects | undefined;
   readonly #staged: Staged[] = [];
+  /** With `stage`: the targets that are written also without records. */
+  readonly #expected = new Map<string, Shape | undefined>();
   #wake = () => {};
 
   constructor(private options: ObjectSinkOptions, private readonly context: StepContext) {
@@ -90,6 +93,15 @@ class ObjectSink implements JobOutput {
     });
   }
 
+  async expect(tables: readonly InputTable[], signal: AbortSignal): Promise<void> {
+    const { layout, store } = this.options;
+    for (const [target, shape] of layout.targetsOf(tables)) {
+      if (this.#ofJob === undefined || this.#expected.has(target)) continue;
+      await store.check(target, signal);
+      this.#expected.set(target, shape);
+    }
+  }
+
   retire(): void {
     for (const round of this.#rounds) round.retire();
     void Promise.all(this.#rounds.map(({ ended }) => ended)).then(() =>
@@ -100,12 +112,14 @@ class ObjectSink implements JobOutput {
   async prepare(): Promise<void> {
     const { options: { layout: { fixed }, stage, encoders } } = this;
     const [objects, { signal }] = [this.#ofJob as OpenObjects, new AbortController()];
-    if (fixed !== undefined && !objects.byKey.has(fixed)) {
-      await encoders.load();
-      objects.byKey.set(fixed, this.#open(fixed, undefined, ""));
+    const expected = this.#expected;
+    if (fixed !== undefined && !expected.has(fixed)) expected.set(fixed, undefined);
+    await encoders.load();
+    for (const [target, shape] of expected) {
+      if (!objects.byKey.has(target)) objects.byKey.set(target, this.#open(target, shape, ""));
     }
     for (const object of objects.byKey.values()) {
-      if (object.bytes === 0 && fixed === undefined) continue;
+      if (object.bytes === 0 && !expected.has(object.target)) continue;
       await objects.encode(object, signal, async (content) => {
         this.#staged.push(await (stage as Stage)(object.target, content));
       });
@@ -119,6 +133,7 @@ class ObjectSink implements JobOutput {
   async close(): Promise<void> {
     for (const staged of this.#staged) await staged.discard();
     await this.#ofJob?.close();
+    this.options.store.close?.();
   }
 
   async #addAll(
@@ -137,7 +152,7 @@ class ObjectSink implements JobOutput {
       const objects = round?.objects ?? this.#ofJob as OpenObjects;
       const [record, target] = [records.at(index), targetAt(index)];
       const pathTypes = pathTypesAt(index);
-      const key = round ? pathTypes + encoders.keyOf(target, record) : target;
+      const key = round ? pathTypes + encoders.keyOf(target, record.shape) : target;
       const object = objects.byKey.get(key);
       // A round can end during any pause.
       if (round?.isOpen === false) continue;
@@ -156,12 +171,12 @@ class ObjectSink implements JobOutput {
           if (round) {
             await encoders.follow(
               target,
-              record,
+              record.shape,
               async (it, read) => await store.readFirst?.(it, signal, read),
             );
           }
           if (round === this.#openRound) {
-            objects.byKey.set(key, this.#open(target, record, pathTypes));
+            objects.byKey.set(key, this.#open(target, record.shape, pathTypes));
           }
         } catch (error) {
           if (!(error instanceof WriteError)) throw error;
@@ -181,9 +196,9 @@ class ObjectSink implements JobOutput {
     });
   }
 
-  #open(target: string, record: StepRecord | undefined, pathTypes: string): OpenObject {
+  #open(target: string, shape: Shape | undefined, pathTypes: string): OpenObject {
     const { encoders } = this.options;
-    const encoder = encoders.get(target, record);
+    const encoder = encoders.get(target, shape);
     const onEncode = (): void => encoders.checkTypes(encoder, target, this.context.status);
     return { target, encoder, pathTypes, onEncode, bytes: 0, ratio: undefined, texts: [] };
   }
@@ -251,6 +266,7 @@ export function objectStep(
     new ObjectSink(options, context);
   const step: Step = {
     call: (records, signal) => sink.call(records, signal),
+    expect: (tables, signal) => sink.expect(tables, signal),
     close: () => Promise.resolve(),
     retire: () => sink.retire(),
   };

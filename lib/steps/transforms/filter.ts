@@ -31,6 +31,7 @@ table behind a filter.`,
     }),
   }),
   check: ({ where }) => checkExpression("where", where),
+  keepsTables: (config) => !/metadata/.test([...config.values()].join()),
   filtersByPayload: (config) =>
     config.get("deletes") !== "true" && /record\.json/.test([...config.values()].join()),
   create: ({ where, deletes }, context, previous) =>

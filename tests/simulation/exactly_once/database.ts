@@ -31,7 +31,7 @@ export class Database implements Disposable {
     }
     this.#undo = patch(SQLITE_SINK, "create", () => (given, context, previous) => {
       const options = given as SqlOptions;
-      return new SqlSink(SQLITE, this.#connect(options, context), options, context, previous);
+      return new SqlSink(SQLITE, () => this.#connect(options, context), options, context, previous);
     });
   }
 
@@ -75,6 +75,7 @@ export class Database implements Disposable {
       },
       inTurn: (call) => call(),
       reader: () => ({}) as never,
+      replace: () => ({}) as never,
       probe: () => Promise.resolve(),
       close: () => Promise.resolve(),
     };

@@ -40,6 +40,10 @@ export class JobReport implements JobListener {
     this.#print(`warning: ${escapeControlCharacters(text)}\n`);
   }
 
+  onNote(text: string): void {
+    this.#print(text.split("\n").map((line) => `${escapeControlCharacters(line)}\n`).join(""));
+  }
+
   async onDeadLetters(letters: readonly JobDeadLetter[]): Promise<void> {
     const decoded = decodeLetters(letters.map(({ encoded }) => encoded));
     if (this.rejects === undefined) this.#print(decoded.map(formatLetter).join(""));

@@ -117,6 +117,17 @@ export interface Connection<C extends Column> {
   inTurn<T>(call: () => Promise<T>): Promise<T>;
   reader(signal: AbortSignal): RowReader;
   probe(signal: AbortSignal): Promise<void>;
+  /** For a job with `replace`. */
+  replace(): Replacement<C>;
+  close(): Promise<void>;
+}
+
+/** Readers see the old rows of its tables until `commit`, and then all that its transactions have written. */
+export interface Replacement<C extends Column> extends Pick<Connection<C>, "transaction"> {
+  /** Call before the first write to these tables, which need not exist. */
+  clear(names: readonly string[]): Promise<void>;
+  commit(): Promise<void>;
+  /** Takes back what is not committed. */
   close(): Promise<void>;
 }
 
@@ -138,6 +149,8 @@ export interface Session<C extends Column> {
    * unless the error is a StepUnavailableError.
    */
   attempt<T>(body: (session: Session<C>) => Promise<T>): Promise<T>;
+  /** Of a table that exists. */
+  hasRows(name: string): Promise<boolean>;
   /** Keeps other sinks from altering the table until the transaction ends. */
   lock(name: string): Promise<void>;
   /** As `Column.type` would be for columns that hold the fields. */
@@ -166,7 +179,7 @@ export interface Session<C extends Column> {
     cells: Cells<C>,
     areChanges: boolean,
   ): Promise<boolean>;
-  /** Runs the statements for `rows` without them, and takes the transaction back. */
+  /** Runs the statements for `rows` without them. */
   rehearse?(
     tables: ReadonlyMap<string, TableShape<C>>,
     rows: readonly Row[],

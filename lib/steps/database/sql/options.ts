@@ -1,5 +1,7 @@
 /** The options that the SQL sinks share. */
 import { z } from "zod";
+import { checkWhole, wholeOptions } from "../../options/job_target.ts";
+import type { Finding } from "../../step.ts";
 import { template, TEMPLATE_DETAILS } from "../../options/template.ts";
 
 export function tableOptions(tableDescription: string): typeof OTHERS & {
@@ -19,6 +21,11 @@ const OTHERS = {
   create: z.boolean().default(false).meta({
     description: "Whether to create the table and columns that are missing",
   }),
+  createKey: z.boolean().default(false).meta({
+    since: 5,
+    description: "Whether `create` gives a table the primary key of its source, if there is no `key`",
+  }),
+  ...wholeOptions("the rows of the table", 5),
   deletes: z.boolean().default(false).meta({
     since: 3,
     description: "Whether records can delete rows; `key` then is the primary key by default",
@@ -33,6 +40,14 @@ const OTHERS = {
       "Whether a record that is repeated [adds no row](../exactly-once.md), also without a key",
   }),
 };
+
+export function checkTableOptions(written: Readonly<Record<string, unknown>>): Finding[] {
+  const others = ["deletes", "exactlyOnce"].filter((name) => written[name] === true);
+  const conflicts = (written.replace === true ? others : []).map((path): Finding => {
+    return { severity: "error", path, message: "cannot be combined with replace; remove one" };
+  });
+  return [...checkWhole(written), ...conflicts];
+}
 
 export const CHANGE_DETAILS: string =
   `With \`deletes\`, the sink also applies [deletes and truncates](README.md#deletes-in-sql-sinks).

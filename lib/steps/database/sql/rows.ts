@@ -12,6 +12,7 @@ import {
 } from "../../../model/record/mod.ts";
 import { shortValue } from "../../changed_values.ts";
 import { isTombstone } from "../../tombstone.ts";
+import { isPartOfSourceName } from "../../options/job_target.ts";
 import type { OpenTargets } from "../../options/open_targets.ts";
 import type { Template } from "../../options/template.ts";
 import type { ValueRule } from "../../options/value_rule.ts";
@@ -117,10 +118,6 @@ export function valueRuleOf({ expressions }: Template, rules: NameRules): ValueR
   return (isMirrored && rules.mirrored) || rules.value;
 }
 
-export function isPartOfSourceName(expression: string): boolean {
-  return /^\s*record\.metadata\.(table|schema)\s*$/.test(expression);
-}
-
 /** Every change of the source's table would fail with such a name, so it blocks. */
 function checkSourceNames(
   { table, fields }: Shape,
@@ -140,10 +137,16 @@ export function targetsOf({ table, deletes }: SinkOptions, { rows }: Rows): Targ
 }
 
 /** Rows of one transaction. Each of its tables takes time and locks. */
-export function maxRowsOf({ rows }: Rows): number {
+export function maxRowsOf(found: Rows): number {
+  const { openTargets } = STEP_LIMITS;
+  return tablesOf(found).length > openTargets ? openTargets : found.rows.length;
+}
+
+export function tablesOf({ rows }: Rows): string[] {
   const tables = new Set<string>();
-  for (const row of rows) if (row !== undefined) tables.add(row.table);
-  return tables.size > STEP_LIMITS.openTargets ? STEP_LIMITS.openTargets : rows.length;
+  let last: string | undefined;
+  for (const row of rows) if (row !== undefined && row.table !== last) tables.add(last = row.table);
+  return [...tables];
 }
 
 /** A name that depends on one entry of the metadata alone is rendered once for each value. */

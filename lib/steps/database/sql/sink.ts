@@ -1,18 +1,12 @@
 /** The sink for every SQL database. */
-import { NO_BYTES } from "../../../base/mod.ts";
-import { EvaluationContext, EvaluationError } from "../../../model/expressions/mod.ts";
-import {
-  LayoutMatcher,
-  ReadBatch,
-  RecordError,
-  type RecordList,
-  StepRecord,
-  toSourceBatch,
-} from "../../../model/record/mod.ts";
+import { EvaluationError } from "../../../model/expressions/mod.ts";
+import { LayoutMatcher, RecordError, type RecordList } from "../../../model/record/mod.ts";
 import { inSlices } from "../../in_slices.ts";
 import type { Replica } from "../mirror/ports.ts";
+import { isWhole, renderForMetadata } from "../../options/job_target.ts";
 import { OpenTargets } from "../../options/open_targets.ts";
 import {
+  type InputTable,
   PermanentError,
   type Step,
   type StepContext,
@@ -25,9 +19,10 @@ import type { Connection, Dialect, Session } from "./dialect.ts";
 import { type Admitted, Progress } from "./exactly_once/progress.ts";
 import { warnOfTimes } from "./guessed_times.ts";
 import { IgnoredDeletes } from "./ignored_deletes.ts";
+import { JobTables } from "./job_tables.ts";
 import type { SqlOptions } from "./options.ts";
 import { explainRefusal, findCell, findRefusal } from "./refusals.ts";
-import { maxRowsOf, type Row, type Rows, targetsOf, toRows, valueRuleOf } from "./rows.ts";
+import { maxRowsOf, type Row, type Rows, tablesOf, targetsOf, toRows, valueRuleOf } from "./rows.ts";
 import { type Refusal, SourceAccess } from "./source_access.ts";
 import type { Column } from "./table_shape.ts";
 import { type IsInSource, type Known, ownerOf, Tables } from "./tables.ts";
@@ -46,6 +41,10 @@ export class SqlSink<C extends Column> implements Step {
   readonly #progress: Progress<C> | undefined;
   readonly #source: SourceAccess;
   readonly #ignoredDeletes: IgnoredDeletes | undefined;
+  readonly #job: JobTables<C> | undefined;
+  readonly #connection: Connection<C>;
+  /** All writes go through it. */
+  readonly #writer: Pick<Connection<C>, "transaction">;
   #maxRows = Infinity;
   readonly #impossibleWidenings = new Set<string>();
   /** By table. */
@@ -53,12 +52,15 @@ export class SqlSink<C extends Column> implements Step {
 
   constructor(
     private readonly dialect: Dialect<C>,
-    private readonly connection: Connection<C>,
+    connect: () => Connection<C>,
     private readonly options: SqlOptions,
     private readonly context: StepContext,
     previous: Step | undefined,
   ) {
     const before = previous instanceof SqlSink ? previous : undefined;
+    this.#job = before ? before.#job : openJob(dialect, connect, options, context);
+    this.#connection = connect();
+    this.#writer = this.#job?.replacement ?? this.#connection;
     this.#tables = before ? before.#tables : new Tables(dialect, options, context.pipelineId);
     this.#source = new SourceAccess(context, before && before.#source);
     this.#ignoredDeletes = before ? before.#ignoredDeletes : IgnoredDeletes.of(options, context);
@@ -70,7 +72,8 @@ export class SqlSink<C extends Column> implements Step {
   }
 
   call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
-    const { dialect, connection, options, context } = this;
+    const { dialect, options, context } = this;
+    const connection = this.#connection;
     return connection.inTurn(async () => {
       if (options.exactlyOnce && this.#progress === undefined) {
         throw new PermanentError("exactlyOnce is for the sink of a pipeline");
@@ -78,6 +81,7 @@ export class SqlSink<C extends Column> implements Step {
       await this.#progress?.prepare(connection, signal);
       const work = toRows(records, options, dialect.names, context.clock, this.#matchers);
       const found = await inSlices(context, work);
+      await this.#job?.admit(tablesOf(found), signal);
       if (options.deletes) await this.#source.skipReread(found, signal);
       this.#maxRows *= GROWTH;
       try {
@@ -88,17 +92,21 @@ export class SqlSink<C extends Column> implements Step {
     });
   }
 
+  async expect(tables: readonly InputTable[], signal: AbortSignal): Promise<void> {
+    await this.#job?.expect(tables, signal);
+  }
+
   audit(signal: AbortSignal): Promise<void> {
-    return this.connection.inTurn(async () => await this.#progress?.audit(this.connection, signal));
+    return this.#connection.inTurn(async () => await this.#progress?.audit(this.#connection, signal));
   }
 
   withReplica<T>(task: (replica: Replica) => Promise<T>): Promise<T> {
     return task({
       creates: this.options.create,
       locate: (metadata) => this.#locate(metadata),
-      reader: (signal) => this.connection.reader(signal),
+      reader: (signal) => this.#connection.reader(signal),
       tablesOf: (sinks, signal) =>
-        this.connection.transaction(signal, async (session) => {
+        this.#connection.transaction(signal, async (session) => {
           const tables: string[][] = [];
           for (const sink of sinks) {
             tables.push((await session.readNotes(ownerOf(sink))).map(({ name }) => name));
@@ -109,11 +117,11 @@ export class SqlSink<C extends Column> implements Step {
   }
 
   probe(signal: AbortSignal): Promise<void> {
-    return this.connection.probe(signal);
+    return this.#connection.probe(signal);
   }
 
   close(): Promise<void> {
-    return this.connection.close();
+    return this.#connection.close();
   }
 
   async #writeAll(found: Rows, signal: AbortSignal): Promise<readonly StepResult[]> {
@@ -148,7 +156,7 @@ export class SqlSink<C extends Column> implements Step {
   #takes({ row, names }: Refusal, signal: AbortSignal): Promise<boolean> {
     const { dialect } = this;
     const prepared = new Map<string, Known<C>>();
-    return this.connection.transaction(signal, async (session) => {
+    return this.#writer.transaction(signal, async (session) => {
       const tables = await this.#prepare(session, [row], prepared, signal);
       await session.write(tables, [row], this.#newCells(this.#newWidening()));
       throw ROLL_BACK;
@@ -169,7 +177,7 @@ export class SqlSink<C extends Column> implements Step {
       writeRecords(rows.map(() => undefined), {
         write: (part) => this.#write(part.map((i) => rows[i] as Row), signal, session),
       });
-    const results = await this.connection.transaction(signal, search).catch((thrown: unknown) => {
+    const results = await this.#writer.transaction(signal, search).catch((thrown: unknown) => {
       // What it has learned was not committed.
       this.#tables.known.clear();
       const error = this.dialect.toWriteError(thrown);
@@ -194,7 +202,7 @@ export class SqlSink<C extends Column> implements Step {
   /** `within`: an open transaction. */
   async #write(rows: readonly Row[], signal: AbortSignal, within?: Session<C>): Promise<void> {
     const transact: Transact<C> = (body) =>
-      within?.attempt(body) ?? this.connection.transaction(signal, body);
+      within?.attempt(body) ?? this.#writer.transaction(signal, body);
     const widening = this.#newWidening();
     for (;;) {
       try {
@@ -280,9 +288,8 @@ export class SqlSink<C extends Column> implements Step {
     widening: Widening<C>,
     transact: Transact<C>,
   ): Promise<boolean> {
-    const { connection } = this;
     const areChanges = rows[0]?.isChange ?? false;
-    const isPlain = connection.sendsAhead && this.#progress === undefined &&
+    const isPlain = this.#connection.sendsAhead && this.#progress === undefined &&
       rows.every(({ isChange }) => isChange === areChanges) && splitByDefinition(rows).length === 1;
     const tables = isPlain ? this.#tables.expect(rows) : undefined;
     if (tables === undefined) return false;
@@ -302,11 +309,14 @@ export class SqlSink<C extends Column> implements Step {
 
   async #rehearse(rows: readonly Row[], signal: AbortSignal): Promise<void> {
     const [part = []] = splitByDefinition(rows);
-    await this.connection.transaction(signal, async (session) => {
+    await this.#writer.transaction(signal, async (session) => {
       const tables = await this.#prepare(session, part, new Map(), signal);
-      await session.rehearse?.(tables, part, this.#newCells(this.#newWidening()));
+      if (session.rehearse === undefined) return;
+      await session.rehearse(tables, part, this.#newCells(this.#newWidening()));
+      // Takes back the new columns.
+      throw ROLL_BACK;
     }).catch((error: unknown) => {
-      throw this.dialect.toTableError(error);
+      if (error !== ROLL_BACK) throw this.dialect.toTableError(error);
     });
   }
 
@@ -335,18 +345,27 @@ export class SqlSink<C extends Column> implements Step {
 
   #locate(metadata: ReadonlyMap<string, string>): string | undefined {
     const { table } = this.options;
-    const batch = toSourceBatch([{
-      sequence: 0n,
-      position: NO_BYTES,
-      payload: NO_BYTES,
-      metadata,
-    }]);
-    const record = new StepRecord(new ReadBatch(batch, { sourceId: "", partition: 0, wallMs: 0 }));
     try {
-      return table.render(new EvaluationContext(record, 0), valueRuleOf(table, this.dialect.names));
+      return renderForMetadata(table, metadata, valueRuleOf(table, this.dialect.names));
     } catch (error) {
       if (error instanceof EvaluationError || error instanceof RecordError) return undefined;
       throw error;
     }
   }
+}
+
+/** Undefined on a node. */
+function openJob<C extends Column>(
+  dialect: Dialect<C>,
+  connect: () => Connection<C>,
+  options: SqlOptions,
+  context: StepContext,
+): JobTables<C> | undefined {
+  const { job, pipelineId, stageId } = context;
+  // A source of changes opens the sink too, only to read.
+  const isInJob = isWhole(options, context) || job !== undefined;
+  if (!isInJob || context.stage === undefined) return undefined;
+  const tables = new JobTables(dialect, connect(), options);
+  job?.addOutput?.(pipelineId, stageId, tables);
+  return tables;
 }

@@ -1,6 +1,7 @@
 /** The tables of a sink: what it knows of them, and how they get the columns that rows need. */
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { Field, Shape } from "../../../model/record/mod.ts";
+import { isPartOfSourceName } from "../../options/job_target.ts";
 import { OpenTargets } from "../../options/open_targets.ts";
 import { PermanentError } from "../../step.ts";
 import type { MirrorSink } from "../mirror/ports.ts";
@@ -16,7 +17,7 @@ import {
   unsettled,
 } from "./migration.ts";
 import type { SqlOptions } from "./options.ts";
-import { inAnyCase, isPartOfSourceName, type Row } from "./rows.ts";
+import { inAnyCase, type Row } from "./rows.ts";
 import { type Column, TableShape } from "./table_shape.ts";
 import { narrowed, type Widening } from "./widening.ts";
 
@@ -46,7 +47,8 @@ export class Tables<C extends Column> {
     private readonly options: SqlOptions,
     private readonly pipelineId: string,
   ) {
-    const isMirror = options.deletes && options.table.expressions.every(isPartOfSourceName);
+    const isMirror = (options.deletes || options.createKey) &&
+      options.table.expressions.every(isPartOfSourceName);
     const limit = isMirror ? STEP_LIMITS.mirroredTables : STEP_LIMITS.openTargets;
     this.known = new OpenTargets(() => ({}), undefined, limit);
   }
@@ -278,10 +280,10 @@ class Preparation<C extends Column> {
     if (columns.length === 0) return;
     if (!isNew) return await this.#alter([{ kind: "add", columns }]);
     const isKnown = shape !== undefined && (shape.key.length > 0 || shape.table?.hasKey === false);
-    const key = options.key.length > 0 || !options.deletes
+    const key = options.key.length > 0 || !(options.deletes || options.createKey)
       ? options.key.map((name) => names.has(name) ? name : inAnyCase([...names], name))
-      : isKnown
-      ? shape.key
+      : isKnown || !options.deletes
+      ? shape?.key ?? []
       : keyForNewTable(rows);
     // A delete or truncate lacks the fields that a transform adds to the key.
     const isComplete = key.every((name) => columns.some((it) => it.name === name)) &&

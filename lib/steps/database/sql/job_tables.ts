@@ -1,0 +1,118 @@
+/** What a job does to the tables of a sink, before their first row and after their last. */
+import { Semaphore } from "../../../base/concurrency.ts";
+import type { Shape } from "../../../model/record/mod.ts";
+import { targetHasData, targetsOfTables } from "../../options/job_target.ts";
+import { type InputTable, type JobOutput, PermanentError } from "../../step.ts";
+import type { Connection, Dialect, Replacement, Session } from "./dialect.ts";
+import type { SqlOptions } from "./options.ts";
+import { valueRuleOf } from "./rows.ts";
+import type { Column } from "./table_shape.ts";
+import { narrowed } from "./widening.ts";
+
+/** It outlives the instances of its step. */
+export class JobTables<C extends Column> implements JobOutput {
+  /** Set with `replace`. All rows are written through it. */
+  readonly replacement: Replacement<C> | undefined;
+  /** Normalized names of the tables that were checked or emptied. */
+  readonly #claimed = new Set<string>();
+  /** Declared tables that have got no row yet. */
+  readonly #unwritten = new Map<string, Shape>();
+  readonly #turn = new Semaphore(1);
+
+  /** `connection` is its own. */
+  constructor(
+    private readonly dialect: Dialect<C>,
+    private readonly connection: Connection<C>,
+    private readonly options: SqlOptions,
+  ) {
+    this.replacement = options.replace ? connection.replace() : undefined;
+  }
+
+  async expect(tables: readonly InputTable[], signal: AbortSignal): Promise<void> {
+    const { options: { table: template, create }, dialect: { names, normalize } } = this;
+    const targets = targetsOfTables(template, tables, valueRuleOf(template, names), normalize);
+    for (const [name, shape] of targets) {
+      const error = (template.fixed === undefined ? names.checkTable(name, true) : undefined) ??
+        names.checkNames(shape?.fields.map((field) => field.name) ?? []);
+      if (error !== undefined) throw new PermanentError(error);
+    }
+    await this.#claim([...targets.keys()], signal);
+    for (const [name, shape] of create ? targets : []) if (shape) this.#unwritten.set(name, shape);
+  }
+
+  /** Call before each write. */
+  async admit(names: readonly string[], signal: AbortSignal): Promise<void> {
+    await this.#claim(names, signal);
+    for (const name of names) this.#unwritten.delete(name);
+  }
+
+  async prepare(): Promise<void> {
+    const { signal } = new AbortController();
+    for (const [name, shape] of this.#unwritten) {
+      await this.#run(signal, (session) => this.#create(session, name, shape));
+    }
+  }
+
+  async commit(): Promise<void> {
+    await this.replacement?.commit().catch((error: unknown) => {
+      throw this.dialect.toTableError(error);
+    });
+  }
+
+  async close(): Promise<void> {
+    await this.replacement?.close();
+    await this.connection.close();
+  }
+
+  #claim(given: readonly string[], signal: AbortSignal): Promise<void> {
+    const { options: { replace, requireEmpty }, dialect: { normalize } } = this;
+    if (!replace && !requireEmpty) return Promise.resolve();
+    return this.#turn.run(async () => {
+      const names = given.filter((name) => !this.#claimed.has(normalize(name)));
+      if (names.length === 0) return;
+      try {
+        await (this.replacement?.clear(names) ?? this.#requireEmpty(names, signal));
+      } catch (error) {
+        throw this.dialect.toTableError(error);
+      }
+      for (const name of names) this.#claimed.add(normalize(name));
+    });
+  }
+
+  #requireEmpty(names: readonly string[], signal: AbortSignal): Promise<void> {
+    return this.connection.transaction(signal, async (session) => {
+      for (const name of names) {
+        const { columns } = await session.readTable(name, undefined, false);
+        if (columns.length > 0 && await session.hasRows(name)) throw targetHasData(`table ${name}`);
+      }
+    });
+  }
+
+  async #run(signal: AbortSignal, body: (session: Session<C>) => Promise<void>): Promise<void> {
+    await (this.replacement ?? this.connection).transaction(signal, body).catch((error: unknown) => {
+      throw this.dialect.toTableError(error);
+    });
+  }
+
+  async #create(session: Session<C>, name: string, shape: Shape): Promise<void> {
+    const { key: given, createKey } = this.options;
+    const key = given.length > 0 || !createKey ? given : shape.key;
+    const { fields } = shape;
+    // A transform can add the fields of the key.
+    if (fields.length === 0 || !key.every((it) => fields.some(({ name }) => name === it))) return;
+    await session.lock(name);
+    const table = await session.readTable(name, undefined, false);
+    if (table.columns.length > 0) return;
+    const types = await session.typesOf(fields.map(narrowed));
+    const columns = fields.map(({ name }, i) => ({ name, type: types[i] as string }));
+    await session.alter(name, table, { kind: "create", columns, key }, false);
+  }
+}
+
+/** Emptying `table` would break or delete rows that the job does not replace. */
+export function referredTo(table: string, referrer: string): PermanentError {
+  return new PermanentError(
+    `table ${table} cannot be replaced, since table ${referrer} has rows and a foreign key to it; ` +
+      "replace both in one job, or update its rows by key",
+  );
+}

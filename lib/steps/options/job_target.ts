@@ -1,0 +1,114 @@
+/** What the sinks share that a job can write whole. */
+import { z } from "zod";
+import { NO_BYTES } from "../../base/mod.ts";
+import { EvaluationContext, EvaluationError } from "../../model/expressions/mod.ts";
+import type { Stage } from "../../model/pipeline/mod.ts";
+import { ReadBatch, type Shape, StepRecord, toSourceBatch } from "../../model/record/mod.ts";
+import { type Finding, type InputTable, PermanentError, type StepContext } from "../step.ts";
+import { parseTemplate, type Template } from "./template.ts";
+import type { ValueRule } from "./value_rule.ts";
+
+export type WholeOptions = { readonly replace: boolean; readonly requireEmpty: boolean };
+
+/** `what`: such as `the file`. */
+export function wholeOptions(
+  what: string,
+  replaceSince: number,
+): Record<keyof WholeOptions, z.ZodDefault<z.ZodBoolean>> {
+  return {
+    replace: z.boolean().default(false).meta({
+      since: replaceSince,
+      description: `For \`once\`: whether the job replaces ${what}, and only if it succeeds`,
+    }),
+    requireEmpty: z.boolean().default(false).meta({
+      since: 5,
+      description: "For `once`: whether the job fails, without writing, if the target has data",
+    }),
+  };
+}
+
+export function checkWhole({ replace, requireEmpty }: Readonly<Record<string, unknown>>): Finding[] {
+  if (replace !== true || requireEmpty !== true) return [];
+  const message = "cannot be combined with replace; remove one";
+  return [{ severity: "error", path: "requireEmpty", message }];
+}
+
+/** Whether one of the options is set. Throws PermanentError if the step runs on a node. */
+export function isWhole({ replace, requireEmpty }: WholeOptions, { job }: StepContext): boolean {
+  if (!replace && !requireEmpty) return false;
+  if (job !== undefined) return true;
+  const name = replace ? "replace" : "requireEmpty";
+  throw new PermanentError(
+    `${name} needs the end of a job; run the pipeline with once, or remove ${name}`,
+  );
+}
+
+/** For the trait `replacedTarget`. `option` names the target. */
+export function replacedTarget(
+  option: string,
+  kind = "",
+): (config: Stage["config"]) => string | undefined {
+  return (config) => {
+    if (config.get("replace") !== "true") return undefined;
+    const { fixed } = parseTemplate(config.get(option) ?? "");
+    return fixed === undefined ? "the output" : `${kind} ${fixed}`.trim();
+  };
+}
+
+export function targetHasData(target: string): PermanentError {
+  return new PermanentError(`${target} has data, so nothing is written to it with requireEmpty`);
+}
+
+/** The target of the records with this metadata. Throws EvaluationError. */
+export function renderForMetadata(
+  template: Template,
+  metadata: ReadonlyMap<string, string>,
+  rule: ValueRule,
+): string {
+  const batch = toSourceBatch([{ sequence: 0n, position: NO_BYTES, payload: NO_BYTES, metadata }]);
+  const record = new StepRecord(new ReadBatch(batch, { sourceId: "", partition: 0, wallMs: 0 }));
+  return template.render(new EvaluationContext(record, 0), rule);
+}
+
+export function isPartOfSourceName(expression: string): boolean {
+  return /^\s*record\.metadata\.(table|schema)\s*$/.test(expression);
+}
+
+/**
+ * The shapes of declared tables by their targets; none if a target depends on more than the table's name. Throws
+ * PermanentError if a name cannot be that of a target, or two tables would share one.
+ */
+export function targetsOfTables(
+  template: Template,
+  tables: readonly InputTable[],
+  rule: ValueRule,
+  normalize: (target: string) => string = String,
+): Map<string, Shape | undefined> {
+  if (template.fixed !== undefined) return new Map([[template.fixed, tables[0]?.shape]]);
+  const shapes = new Map<string, Shape>();
+  const owners = new Map<string, string>();
+  for (const { metadata, shape } of template.expressions.every(isPartOfSourceName) ? tables : []) {
+    if (!metadata.has("table")) continue;
+    const name = [metadata.get("schema") ?? [], metadata.get("table")].flat().join(".");
+    const target = renderOrRefuse(template, metadata, rule);
+    const other = owners.get(normalize(target)) ?? name;
+    if (other !== name) {
+      throw new PermanentError(
+        `the tables ${other} and ${name} would both be written to ${target}; leave one out, or ` +
+          "name the target ${record.metadata.schema}_${record.metadata.table}",
+      );
+    }
+    owners.set(normalize(target), name);
+    shapes.set(target, shape);
+  }
+  return shapes;
+}
+
+function renderOrRefuse(...[template, metadata, rule]: Parameters<typeof renderForMetadata>): string {
+  try {
+    return renderForMetadata(template, metadata, rule);
+  } catch (error) {
+    if (!(error instanceof EvaluationError)) throw error;
+    throw new PermanentError(`${error.message}; give this table a job and a target of its own`);
+  }
+}
