@@ -62,6 +62,13 @@ export const STEP_LIMITS = {
   avroBlockBytes: 64 * MIB,
   /** Columns of a table whose types are detected. */
   typedColumns: 16_384,
+  /** Unpacked bytes of a sheet of a workbook, and of a part that stays in memory, such as its strings. */
+  workbookSheetBytes: 4_096 * MIB,
+  workbookMemoryBytes: 256 * MIB,
+  /** Beyond them, a part may unpack to `gzipRatio` times its size. */
+  workbookFreeBytes: 16 * MIB,
+  /** Files in the archive of a workbook. */
+  workbookParts: 100_000,
   /** Bytes of the footer of a Parquet file. */
   parquetFooterBytes: 16 * MIB,
   /** Bytes of the dictionary and one page of each column of a row group, unpacked, with 8 per value. */

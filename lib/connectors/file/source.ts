@@ -53,7 +53,7 @@ type Options = z.output<typeof OPTIONS>;
 export const FILE_SOURCE = source({
   name: "file",
   since: 1,
-  summary: "Reads JSON, CSV, Parquet or text from files",
+  summary: "Reads JSON, CSV, Excel, Parquet or text from files",
   details: `### Formats
 
 ${describeFormats()}

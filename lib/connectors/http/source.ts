@@ -7,7 +7,7 @@ import type { Finding, HttpRequest, HttpResponse, Push, SourceRecord } from "../
 import { decompress, isCompressed, readAsFile, RequestError, splitBody } from "./body.ts";
 import { HEADER_NAME } from "./headers.ts";
 import { expectSignature, metadataOf, readForm } from "./webhooks.ts";
-import { checkCsvOptions, formatOptions } from "../../steps/options/format_options.ts";
+import { checkCsvOptions, formatOptions, newerFormat } from "../../steps/options/format_options.ts";
 import { fromStageConfig } from "../../steps/options/stage_config.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
 
@@ -105,6 +105,7 @@ A request waits until there is room for all its records. Only one that could nev
   input: () => "transient",
   exactlyOnceSince: () => 4,
   options: OPTIONS,
+  newerValues: (written) => newerFormat(written, 4),
   pushPath: (config, pipelineId) => {
     const { path = pipelineId } = fromStageConfig(config);
     return typeof path === "string" ? pushPath(path) : undefined;

@@ -2,7 +2,12 @@ import { hash } from "node:crypto";
 import { z } from "zod";
 import { source } from "../../steps/define_step.ts";
 import { restartRemedy } from "../../steps/job.ts";
-import { checkCsvOptions, formatOptions, PARTITIONS } from "../../steps/options/format_options.ts";
+import {
+  checkCsvOptions,
+  formatOptions,
+  newerFormat,
+  PARTITIONS,
+} from "../../steps/options/format_options.ts";
 import { checkTyping, TYPING } from "../../steps/options/typing_options.ts";
 import { duration } from "../../steps/options/schema.ts";
 import { BUCKET_OPTIONS, checkAccess, checkPrefix, SECRETS } from "./options.ts";
@@ -87,6 +92,7 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
   example: "s3: { bucket: lake, prefix: orders/, follow: true }",
   secrets: SECRETS,
   options: OPTIONS,
+  newerValues: (written) => newerFormat(written, 4),
   check: (
     written,
   ) => [

@@ -6,7 +6,7 @@
  * Never: changes a value, except that a fraction becomes the nearest float, which `fitOf` reports.
  */
 export * from "./bytes.ts";
-export { daysOf } from "./calendar.ts";
+export { dateOf, daysOf } from "./calendar.ts";
 export * from "./decimals.ts";
 export * from "./fit.ts";
 export * from "./floats.ts";

@@ -27,6 +27,7 @@ export async function readBodyRecords(
   const reader = await openReader(fileOf(await unpackBody(bytes, maxBytes)), {
     ...options,
     name: "",
+    maxMemoryBytes: maxBytes,
   });
   const all: FileRecord[] = [];
   for (let [length, records] = [0, await reader.read("final")]; records.length > 0;) {

@@ -3,24 +3,15 @@ import type { Buffer } from "node:buffer";
 import type { BlockFile } from "./block_reader.ts";
 import { withoutCompression } from "./compression.ts";
 import { csvRows } from "./csv_format.ts";
-import type { CsvOptions } from "./csv_header.ts";
 import { type DetectFormat, RAW_LINES, TEXT_LINES } from "./file_text.ts";
 import { jsonValues } from "./json_format.ts";
 import { CSV_OUTPUT, type FormatOutput, JSON_LINES_OUTPUT } from "./output.ts";
 import type { ReadableFile } from "./input.ts";
+import type { FormatOptions } from "./read_options.ts";
 import { typedBlocks, typedLines } from "./typing/typed_formats.ts";
-import type { Typing, TypingOptions } from "./typing/typing.ts";
+import type { Typing } from "./typing/typing.ts";
 
-export type FormatOptions = CsvOptions & TypingOptions & {
-  readonly format?: FormatName | undefined;
-  readonly follow?: boolean;
-  /** Lines at the start of the file that are ignored. */
-  readonly skipRows?: number;
-  /** Applies the options of `TypingOptions`. */
-  readonly typing?: Typing | undefined;
-  /** Ends a first pass, which can read for long without a record. */
-  readonly signal?: AbortSignal | undefined;
-};
+export type FormatChoice = FormatOptions & { readonly format?: FormatName | undefined };
 
 type Format =
   & {
@@ -49,7 +40,7 @@ type Format =
 
 export const FORMAT_NAMES = [
   ...["json", "jsonl", "ndjson", "csv", "tsv", "text", "raw"],
-  ...["parquet", "avro"],
+  ...["parquet", "avro", "xlsx"],
 ] as const;
 
 export type FormatName = typeof FORMAT_NAMES[number];
@@ -120,6 +111,16 @@ export const FORMATS: Readonly<Record<FormatName, Format>> = {
       return typing ? typedBlocks(blocks, typing) : blocks;
     },
   },
+  xlsx: {
+    kind: "blocks",
+    extensions: ["xlsx", "xlsm"],
+    contentType: /spreadsheetml/i,
+    since: 5,
+    record: "each row of a sheet of an [Excel workbook](../formats.md#excel), as an object",
+    // Also any other zip archive, and the container of old and encrypted workbooks. `open` tells them apart.
+    magic: /^(504b0304|d0cf11e0)/,
+    open: async (file, options) => await (await import("./xlsx/read.ts")).openXlsx(file, options),
+  },
 };
 
 function withTyping(lines: DetectFormat, typing: Typing | undefined): DetectFormat {
@@ -133,7 +134,7 @@ export function outputOf(name: typeof OUTPUT_NAMES[number]): FormatOutput {
   return FORMATS[name].output as FormatOutput;
 }
 
-export function formatOf(path: string, options: FormatOptions): FormatName {
+export function formatOf(path: string, options: FormatChoice): FormatName {
   const { format, delimiter, columns, header } = options;
   const named = FORMAT_NAMES.find((it) => FORMATS[it].extensions.includes(extensionOf(path)));
   const isCsv = [delimiter, columns, header].some((option) => option !== undefined);

@@ -3,9 +3,9 @@ import { compressionOfBytes } from "./compression.ts";
 import {
   blockFormatOf,
   extensionOf,
+  type FormatChoice,
   type FormatName,
   formatOf,
-  type FormatOptions,
   FORMATS,
 } from "./formats.ts";
 import { FileError } from "./file_text.ts";
@@ -15,7 +15,7 @@ import { openText } from "./text_stream.ts";
 
 const SNIFFED_BYTES = 64 * 1_024;
 
-export type ReadOptions = FormatOptions & {
+export type ReadOptions = FormatChoice & {
   /** Its extension can choose the format. */
   readonly name: string;
   readonly encoding?: string | undefined;
@@ -33,8 +33,13 @@ export async function openReader(
   const head = await file.read(0, 8);
   const found = blockFormatOf(head);
   const name = options.format ?? found ?? await textFormatOf(file, options);
-  if (found !== undefined && found !== name) {
+  // The reader of text has a better message for what may be any zip archive.
+  const isArchive = found === "xlsx" && FORMATS[name].kind === "text";
+  if (found !== undefined && found !== name && !isArchive) {
     throw new FileError(`is ${found}, not ${name}; remove the option format`);
+  }
+  if (options.sheet !== undefined && name !== "xlsx") {
+    throw new FileError(`is ${name}, which has no sheets; remove the option sheet`);
   }
   const format = FORMATS[name];
   if (format.kind === "blocks") {
@@ -52,5 +57,8 @@ async function textFormatOf(file: ReadableFile, options: ReadOptions): Promise<F
   if (!detectTypes || format !== "json" || extensionOf(name).includes("json")) return format;
   const head = await (await openText(file, encoding)).read(SNIFFED_BYTES);
   const start = head.toString().split(/\r*\n|\r/).slice(skipRows).join("\n").trimStart();
+  if (/^<(\?xml|!doctype|html|table)/i.test(start)) {
+    throw new FileError("is XML or HTML; save it as CSV");
+  }
   return /^(\{\s*["}]|\[\s*([[\]{"\d-]|$)|$)/.test(start) ? "json" : "csv";
 }

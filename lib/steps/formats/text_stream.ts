@@ -28,8 +28,11 @@ const OVERLAP_BYTES = KIB;
 
 /** Files that are not text, by their first bytes. */
 const BINARY_FORMATS: readonly (readonly [RegExp, string])[] = [
-  [/^504b0304/, "a zip archive or an Excel workbook; unpack it, or save it as CSV"],
-  [/^d0cf11e0/, "an Excel workbook; save it as CSV"],
+  [/^504b0304/, "a zip archive or an Excel workbook; unpack it, or read it with format: xlsx"],
+  [
+    /^d0cf11e0/,
+    "an old or encrypted Excel workbook; save it as .xlsx without a password, or as CSV",
+  ],
   [/^425a683.3141/, "compressed with bzip2; unpack it, or use gzip"],
   [/^fd377a585a/, "compressed with xz; unpack it, or use gzip"],
   [/^1f8b08|^28b52ffd/, "compressed twice; unpack it once"],

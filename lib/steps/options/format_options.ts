@@ -15,6 +15,7 @@ type Shape = {
   readonly delimiter: z.ZodType<string | undefined>;
   readonly columns: z.ZodType<string[] | undefined>;
   readonly header: z.ZodType<boolean | undefined>;
+  readonly sheet: z.ZodType<string | undefined>;
 };
 
 /** `versions`: the feature versions of the options that are newer than their step. */
@@ -45,6 +46,10 @@ export function formatOptions(versions: Partial<Record<Name, number>>): Shape {
       description:
         "Whether the first CSV row has names; by default it has, unless `columns` gives others",
     }),
+    sheet: z.string({ error: 'must be a name in quotes, such as "2026"' }).min(1).optional().meta({
+      since: 5,
+      description: "Name of the sheet, for a [workbook](../formats.md#excel) that has several",
+    }),
   };
 }
 
@@ -54,10 +59,11 @@ export const PARTITIONS: z.ZodType<boolean | undefined> = z.boolean().optional()
     "Whether records get the [columns in their path](../lake.md#read-partitions), such as `country=DE/`",
 });
 
-export function newerFormat({ format }: Readonly<Record<string, unknown>>): Feature[] {
+/** `known`: the feature version that the step, or its option `format`, needs anyway. */
+export function newerFormat({ format }: Readonly<Record<string, unknown>>, known = 1): Feature[] {
   const name = FORMAT_NAMES.find((it) => it === format);
   const since = name === undefined ? 1 : FORMATS[name].since;
-  return since > 1 ? [{ name: `format: ${name}`, since }] : [];
+  return since > known ? [{ name: `format: ${name}`, since }] : [];
 }
 
 export function checkCsvOptions(written: Readonly<Record<string, unknown>>): Finding[] {
@@ -66,8 +72,12 @@ export function checkCsvOptions(written: Readonly<Record<string, unknown>>): Fin
   if (typeof delimiter === "string" && /^["\r\n]$/.test(delimiter)) {
     findings.push({ severity: "error", path: "delimiter", message: DELIMITER });
   }
+  if (typeof format === "string" && format !== "xlsx" && "sheet" in written) {
+    findings.push({ severity: "error", path: "sheet", message: "needs format: xlsx" });
+  }
   if (typeof format !== "string" || format === "csv" || format === "tsv") return findings;
-  for (const path of ["delimiter", "columns", "header"].filter((name) => name in written)) {
+  const unused = format === "xlsx" ? ["delimiter"] : ["delimiter", "columns", "header"];
+  for (const path of unused.filter((name) => name in written)) {
     findings.push({ severity: "warning", path, message: `has no effect with format: ${format}` });
   }
   return findings;

@@ -12,7 +12,7 @@ import { type FileState, isSameState, OpenFile, readState } from "../files/open_
 import { isLasting } from "../files/real_path.ts";
 import * as scan from "../../model/record/mod.ts";
 import { checkPath, fieldPath } from "../options/field_paths.ts";
-import { checkCsvOptions, formatOptions } from "../options/format_options.ts";
+import { checkCsvOptions, formatOptions, newerFormat } from "../options/format_options.ts";
 import { checkRecordKey, itemsOf, newerKeyValues, recordKey } from "../options/record_key.ts";
 import { field } from "../options/schema.ts";
 import { RecordError, withoutFields } from "../../model/record/mod.ts";
@@ -129,7 +129,11 @@ function findNewerValues({ key, column, format }: Written): Feature[] {
     ...namesOf(column) ? ["column as a list"] : [],
     ...typeof format === "string" && !/^(json|[ct]sv)$/.test(format) ? [`format: ${format}`] : [],
   ];
-  return [...newerKeyValues(key), ...names.map((name) => ({ name, since: 4 }))];
+  return [
+    ...newerKeyValues(key),
+    ...newerFormat({ format }, 4),
+    ...names.map((name) => ({ name, since: 4 })),
+  ];
 }
 
 function checkColumns({ key, column }: Written): Finding[] {

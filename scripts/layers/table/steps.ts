@@ -29,6 +29,9 @@ export const STEPS: Layers = {
       "hyparquet/src/plain.js",
       "hyparquet-compressors",
       "hyparquet-writer",
+      "numfmt",
+      "saxen",
+      "yauzl",
     ],
     subfolders: {
       transforms: { purpose: "One file per transform", folders: ["options", "formats", "files"] },

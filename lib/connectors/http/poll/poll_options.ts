@@ -58,6 +58,7 @@ export const POLL_OPTIONS = z.strictObject({
     since: 4,
   }),
   ...{ delimiter: CSV.delimiter, columns: CSV.columns, header: CSV.header },
+  sheet: CSV.sheet,
   encoding: encoding().meta({
     description: "Encoding of a response that is not UTF-8 and names no `charset`",
     since: 4,

@@ -29,7 +29,7 @@ const NO_LABEL: TableLabel = { name: undefined, shape: undefined };
 const MAX_PATTERN_FIELDS = 100;
 
 export class TableSurvey {
-  /** Whether a file has stated its columns. Those of JSON are known only from its records. */
+  /** Whether the columns are known. Those of JSON are known only from its records. */
   hasHeader = false;
   readonly #columns = new Map<string, ColumnSurvey>();
   /** Of files that have a schema. */
@@ -60,7 +60,8 @@ export class TableSurvey {
   }
 
   rows({ names: originals, namedCount, delimiter }: Header): RowTyping {
-    this.hasHeader = true;
+    // Without detection, the cells of a workbook keep their own kinds.
+    this.hasHeader ||= delimiter !== undefined || this.options.detectTypes === true;
     this.#hasSemicolons ||= delimiter === ";";
     const renamed = new ColumnNames(this.options);
     const names = originals.map((name) => renamed.of(name));

@@ -1,0 +1,17 @@
+import type { CsvOptions } from "./csv_header.ts";
+import type { Typing, TypingOptions } from "./typing/typing.ts";
+
+/** What a format gets to read a file. */
+export type FormatOptions = CsvOptions & TypingOptions & {
+  readonly follow?: boolean;
+  /** Lines at the start of the file that are ignored. */
+  readonly skipRows?: number;
+  /** Of a workbook. */
+  readonly sheet?: string | undefined;
+  /** Lowers the limit of what a workbook keeps in memory. */
+  readonly maxMemoryBytes?: number;
+  /** Applies the options of `TypingOptions`. */
+  readonly typing?: Typing | undefined;
+  /** Ends a first pass, which can read for long without a record. */
+  readonly signal?: AbortSignal | undefined;
+};
