@@ -16,11 +16,7 @@ import {
   type StoreCommand,
   WHOLE_PIPELINE,
 } from "../../cluster/state/mod.ts";
-import {
-  AllowedFiles,
-  type JobContext,
-  StandardInput,
-} from "../../steps/mod.ts";
+import { AllowedFiles, type JobContext, StandardInput } from "../../steps/mod.ts";
 import { Mirrors } from "../../engine/catalog/mod.ts";
 import { FILE_NAMES, type RecordStore } from "../../cluster/storage/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
@@ -117,6 +113,8 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
           deadLettersInARow: Infinity,
         },
       });
+      // Their sinks get the tables that a source declares.
+      dispatcher.openPipelines(pipelines.map(({ spec }) => spec.id));
       const sources = readsSources
         ? SourceManager.start({ ...common, records, stepAccess, held: dispatcher.held })
         : undefined;

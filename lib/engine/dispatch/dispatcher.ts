@@ -145,6 +145,11 @@ export class Dispatcher implements RunnerEvents {
     return this.#runners.get(pipelineId);
   }
 
+  /** Creates the steps of these pipelines, which otherwise wait for their first record. */
+  openPipelines(ids: readonly string[]): void {
+    this.#startRunners(ids.filter((id) => !this.#runners.has(id)));
+  }
+
   /** Lets the sinks with `exactlyOnce` compare their databases, if this node owns partitions for them. */
   async audit(): Promise<void> {
     const { records: { pipelines }, plane: { localState }, nodeId } = this.#options;
@@ -153,7 +158,7 @@ export class Dispatcher implements RunnerEvents {
       pipelines.allPipelinesOf(localState, publicSourceOf(id))
     );
     const ids = [...new Set(all)].filter((id) => pipelines.get(id)?.hasExactlyOnce);
-    this.#startRunners(ids.filter((id) => !this.#runners.has(id)));
+    this.openPipelines(ids);
     // A job must not touch the databases of other jobs, whose pipelines are disabled.
     const enabled = ids.filter((id) => pipelines.get(id)?.spec.enabled);
     await Promise.all(enabled.map((id) => this.#runners.get(id)?.audit()));
