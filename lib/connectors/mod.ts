@@ -24,6 +24,7 @@ import { POSTGRES_SOURCE } from "./postgres/source.ts";
 import { S3_SINK } from "./s3/sink.ts";
 import { S3_SOURCE } from "./s3/source.ts";
 import { SQLITE_SINK } from "./sqlite/sink.ts";
+import { SQLITE_SOURCE } from "./sqlite/source.ts";
 
 /** Sources, then sinks, in the order of the manual. */
 export const CONNECTOR_STEPS: readonly (SourceKind | SinkKind)[] = [
@@ -36,6 +37,7 @@ export const CONNECTOR_STEPS: readonly (SourceKind | SinkKind)[] = [
   POSTGRES_CHANGES,
   MYSQL_SOURCE,
   MYSQL_CHANGES,
+  SQLITE_SOURCE,
   S3_SOURCE,
   STDOUT,
   FILE_SINK,

@@ -12,6 +12,7 @@ import {
   findEditEffects,
   findNewerFeature,
   MANIFEST_STEPS,
+  validateForNodes,
   validateNode,
   validatePushPaths,
 } from "../../engine/catalog/mod.ts";
@@ -124,7 +125,9 @@ export class PipelineFiles {
     const { command, spec, stored } = change;
     const { members } = await plane.status();
     const [error] = validateNode(spec, members.map(({ nodeId }) => nodeId));
-    const refusal = error ? `spec.node: ${error.message}` : this.#findPathConflict({ spec });
+    const refusal = error
+      ? `spec.node: ${error.message}`
+      : validateForNodes(spec)[0]?.message ?? this.#findPathConflict({ spec });
     if (refusal !== undefined) {
       logger.error("pipeline refused", { ...fields, error: refusal });
       return;

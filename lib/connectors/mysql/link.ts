@@ -2,9 +2,9 @@
 import { Buffer } from "node:buffer";
 import { EventEmitter } from "node:events";
 import type { Socket } from "node:net";
-import type { Connection, FieldPacket, ResultSetHeader } from "mysql2";
+import type { Connection, FieldPacket, ResultSetHeader, TypeCast } from "mysql2";
 import type { StepContext } from "../../steps/step.ts";
-import { withTimeLimit } from "../../steps/time_limit.ts";
+import { type TimeLimit, withTimeLimit } from "../../steps/time_limit.ts";
 import { errorNumber } from "./errors.ts";
 import { parseVersion } from "./version.ts";
 import { MYSQL_LIMITS } from "./limits.ts";
@@ -23,9 +23,12 @@ export type Server = {
   readonly ignoresCase: boolean;
   /** Such a server refuses writes in `read committed`. */
   readonly logsStatements: boolean;
+  /** A backslash in a string escapes the next character. */
+  readonly hasEscapes: boolean;
 };
 
-export type Wait = { readonly signal: AbortSignal; readonly limitMs?: number };
+export type Wait = Omit<TimeLimit, "waitsFor">;
+export type Value = string | number | Buffer | null;
 export type TextRow = readonly (string | null)[];
 
 type Context = Pick<StepContext, "timers" | "status">;
@@ -40,6 +43,7 @@ type Internals = {
   addCommand(command: object): void;
   write(bytes: Buffer): void;
   sequenceId: number;
+  readonly stream: Socket;
 };
 type Feed<T> = { add(item: T, bytes: number): void; end(error?: Error): void };
 
@@ -58,7 +62,7 @@ const SETTINGS = `set names utf8mb4, time_zone = '+00:00', autocommit = 1, compl
   ${NO_TIME_LIMIT}`;
 const READ_COMMITTED = "set session transaction isolation level read committed";
 const FACTS = `select version(), @@server_id, @@read_only, @@max_allowed_packet, current_user(),
-  database(), @@lower_case_table_names, @@binlog_format`;
+  database(), @@lower_case_table_names, @@binlog_format, @@sql_mode`;
 
 export class Link implements Disposable {
   server!: Server;
@@ -72,7 +76,10 @@ export class Link implements Disposable {
     private readonly context: Context,
   ) {
     connection.on("error", (error: Error) => this.#end(error));
-    socket.on("close", () => this.#end(new Error("the server has closed the connection")));
+    const onClose = (): void => this.#end(new Error("the server has closed the connection"));
+    socket.on("close", onClose);
+    // With TLS, the socket stays open if the server has closed it during a pause.
+    (connection as unknown as Internals).stream.on("end", onClose).on("close", onClose);
   }
 
   /** `name` is for messages. */
@@ -124,6 +131,24 @@ export class Link implements Disposable {
       const query = this.connection.query({ sql, rowsAsArray: true }) as EventEmitter;
       query.on("error", feed.end).on("end", () => feed.end()).on("result", (row: TextRow) => {
         feed.add(row, row.reduce((sum, it) => sum + 16 + (it?.length ?? 0), 0));
+      });
+    });
+  }
+
+  /** As `stream`, for any `select`. It is prepared, since a `float` loses digits as text. */
+  streamValues(
+    sql: string,
+    wait: Wait,
+    onFields: (fields: readonly FieldPacket[]) => void,
+  ): AsyncGenerator<readonly (readonly Value[])[]> {
+    const typeCast: TypeCast = (field, next) =>
+      field.type === "GEOMETRY" || field.type === "VECTOR" ? field.buffer() : next();
+    const sizeOf = (it: Value): number => typeof it === "number" ? 0 : it?.length ?? 0;
+    return this.#batches<readonly Value[]>(wait, (feed) => {
+      const query = this.connection.execute({ sql, rowsAsArray: true, typeCast }) as EventEmitter;
+      query.on("error", feed.end).on("end", () => feed.end()).on("fields", onFields);
+      query.on("result", (row: readonly Value[]) => {
+        feed.add(row, row.reduce((sum: number, it) => sum + 16 + sizeOf(it), 0));
       });
     });
   }
@@ -253,6 +278,7 @@ export class Link implements Disposable {
         ignoresCase: folds !== "0",
         logsStatements: format === "STATEMENT",
       },
+      hasEscapes: !facts[8]?.includes("NO_BACKSLASH_ESCAPES"),
     };
   }
 }

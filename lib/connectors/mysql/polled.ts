@@ -16,10 +16,11 @@ import type {
 import { PermanentError, type StepContext } from "../../steps/step.ts";
 import { TimeLimitError } from "../../steps/time_limit.ts";
 import type { Client, Database } from "./database.ts";
-import { DENIED, errorNumber } from "./errors.ts";
+import { DENIED, errorNumber, messageOf } from "./errors.ts";
 import { compareKey } from "./key_order.ts";
 import { waitForTransactions } from "./open_transactions.ts";
-import { partsOf, quoteTable, quoteText } from "./quote.ts";
+import { lacksCursor } from "../../steps/database/polling/options.ts";
+import { parseQuery, partsOf, quoteTable, quoteText } from "./quote.ts";
 import { converterOf, ROW_TRAITS } from "./read_values.ts";
 import { type NamedColumn, toColumn } from "./result_columns.ts";
 import { columnOf, listOf } from "./row_reader.ts";
@@ -37,11 +38,12 @@ const [NOW, LATEST_LOCAL] = ["now(6)", "now(6) + interval 14 hour"];
 const CLOCK_SKEW = "interval 1 minute";
 /** A scan of fewer costs little. */
 const MANY_ROWS = 10_000;
+const REPEATED_NAME = 1060;
 
 export class MysqlPolled implements Polled {
   readonly dialect = "mysql";
   relation!: Relation;
-  readonly #from: string;
+  #from = "";
   #table: MysqlTable | undefined;
   #columns: readonly NamedColumn[] = [];
   #format!: RowFormat;
@@ -52,24 +54,22 @@ export class MysqlPolled implements Polled {
     private readonly database: Database,
     private readonly context: StepContext,
     private readonly signal: AbortSignal,
-  ) {
-    const { table, query = "" } = options;
-    this.#from = table === undefined
-      ? `(${query.replace(/;\s*$/, "")}\n) t`
-      : `${quoteTable(table)} t`;
-  }
+  ) {}
 
   static async open(
     ...given: [ReadOptions, Database, StepContext, AbortSignal]
   ): Promise<MysqlPolled> {
     const polled = new MysqlPolled(...given);
-    await polled.#use((client) => polled.#readColumns(client));
-    const { table, cursor } = polled.options;
+    const { table, query = "", cursor } = polled.options;
+    await polled.#use((client) => {
+      polled.#from = table === undefined
+        ? `(${parseQuery(query, client.server).text}) t`
+        : `${quoteTable(table)} t`;
+      return polled.#readColumns(client);
+    }).catch(explainRepeatedName);
     const key = polled.#table?.primaryKey ?? [];
     const [first, ...rest] = new Set([...cursor, ...key].map((name) => polled.#find(name).name));
-    if (first === undefined) {
-      throw new PermanentError(`table ${table} has no primary key; name its cursor columns`);
-    }
+    if (first === undefined) throw lacksCursor(table);
     const clock = CLOCKS[polled.#find(first).family];
     polled.relation = { from: polled.#from, columns: [first, ...rest], key, included: [], clock };
     return polled;
@@ -239,6 +239,13 @@ export class MysqlPolled implements Polled {
       }
     }
   }
+}
+
+function explainRepeatedName(error: unknown): never {
+  if (errorNumber(error) !== REPEATED_NAME) throw error;
+  throw new PermanentError(
+    `${messageOf(error)} in the query; give each column its own with \`as\``,
+  );
 }
 
 function isTrue(value: unknown): boolean {

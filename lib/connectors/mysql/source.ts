@@ -4,7 +4,10 @@ import { unavailable } from "./errors.ts";
 import { checkOptions, URL_OPTION } from "./options.ts";
 import { MysqlPolled } from "./polled.ts";
 import { URL_DETAILS } from "./url.ts";
-import { pollingOptions } from "../../steps/database/polling/options.ts";
+import { openWhole } from "./whole_read.ts";
+import { checkInput } from "../../steps/database/whole/options.ts";
+import { readsWhole, readWhole } from "../../steps/database/whole/read_whole.ts";
+import { checkPolled, pollingOptions, whyNotPolled } from "../../steps/database/polling/options.ts";
 import { Reader } from "../../steps/database/polling/reader.ts";
 
 export const MYSQL_SOURCE = source({
@@ -25,12 +28,19 @@ ${URL_DETAILS}`,
   table: orders
   cursor: [updated_at]`,
   options: pollingOptions(URL_OPTION, "Name of the table, or `database.table`"),
-  check: checkOptions,
+  check: (written) => [...checkOptions(written), ...checkInput(written)],
+  whyJobOnly: whyNotPolled,
   input: () => "rereadable",
   create: (options, context) => ({
     partitions: () => Promise.resolve([0]),
     async run(_partition, from, push, signal, progress) {
       using database = new Database(options.url, 1, context);
+      if (readsWhole(context)) {
+        const run = { push, progress, context, signal };
+        const open = (cleanUp: AsyncDisposableStack) => openWhole(options, database, run, cleanUp);
+        return await readWhole({ open, toError: unavailable }, from, run);
+      }
+      checkPolled(options);
       try {
         const polled = await MysqlPolled.open(options, database, context, signal);
         await new Reader(options, polled, context, { push, signal, from, progress }).poll();

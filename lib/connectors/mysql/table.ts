@@ -4,7 +4,7 @@ import { DOT_IN_NAME } from "../../steps/database/sql/column_types.ts";
 import type { NameRules } from "../../steps/database/sql/rows.ts";
 import type { Column, Table } from "../../steps/database/sql/table_shape.ts";
 import type { Client } from "./database.ts";
-import { DENIED, errorNumber, NO_TABLE } from "./errors.ts";
+import { DENIED, errorNumber, messageOf, NO_TABLE } from "./errors.ts";
 import { partsOf, quoteName, quoteTable, quoteText } from "./quote.ts";
 import { type MysqlType, parseType } from "./types.ts";
 import { MYSQL_LIMITS } from "./limits.ts";
@@ -116,6 +116,8 @@ async function readDefinition(client: Client, table: string): Promise<string | u
     return String(row?.[1]).replace(/ AUTO_INCREMENT=\d+/, "");
   } catch (error) {
     if (errorNumber(error) === NO_TABLE) return undefined;
+    // Reading a view needs no right to see its definition.
+    if (/^SHOW VIEW command denied/.test(messageOf(error))) return "view";
     throw error;
   }
 }

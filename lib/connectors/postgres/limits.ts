@@ -8,6 +8,8 @@ export const POSTGRES_LIMITS = {
   lockWaitMs: 20_000,
   /** Time for a statement of the PostgreSQL source, up to which `callTimeoutMs` is doubled. */
   readMs: 3_600_000,
+  /** Tables that a job locks at its start. The server has a limited number of locks. */
+  lockedTables: 500,
   /** Time that `postgres_changes` waits for a slot that is in use, before it says so. */
   slotWaitMs: 3_000,
   /** Time after which either side ends a replication connection on which the node reads nothing. */

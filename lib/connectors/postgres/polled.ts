@@ -11,11 +11,11 @@ import type {
   Relation,
 } from "../../steps/database/polling/polled.ts";
 import { quoteTable } from "../../steps/database/sql/column_types.ts";
-import type { StepContext } from "../../steps/step.ts";
+import { type StepContext, StepUnavailableError } from "../../steps/step.ts";
 import { describe, type Query, quoteText } from "./database.ts";
 import { readFields } from "./fields.ts";
 import { waitForTransactions } from "./open_transactions.ts";
-import { columnOf, compareCursor, readFacts } from "./relation.ts";
+import { columnOf, compareCursor, readFacts, readFrom } from "./relation.ts";
 
 /** Local times are at most this far ahead of UTC. */
 const LARGEST_OFFSET = "interval '14 hours'";
@@ -82,6 +82,10 @@ export class PostgresPolled implements Polled {
     const found = await describe(query, `select r.* from ${from}`);
     const columns = JSON.stringify(found);
     if (this.#known?.columns !== columns) {
+      // Numbered names go by position.
+      if (await readFrom(query, this.options) !== from) {
+        throw new StepUnavailableError("the columns of the query have changed; it is read again");
+      }
       this.#known = { columns, shape: { fields: (await readFields(query, found)).fields, key } };
     }
     return this.#known.shape;

@@ -3,13 +3,27 @@ import type { Cursor } from "../../steps/database/polling/cursor.ts";
 import type { Facts, ReadOptions, Relation } from "../../steps/database/polling/polled.ts";
 import { quoteName, quoteTable } from "../../steps/database/sql/column_types.ts";
 import { PermanentError } from "../../steps/step.ts";
-import { type Query, quoteText } from "./database.ts";
+import { lacksCursor } from "../../steps/database/polling/options.ts";
+import {
+  numberRepeated,
+  parseStatement,
+  type Statement,
+  type Syntax,
+} from "../../steps/database/whole/statement.ts";
+import { describe, type Query, quoteText } from "./database.ts";
 
 const CLOCKS = new Map<string | undefined, Relation["clock"]>([
   ["timestamp with time zone", "instant"],
   ["timestamp without time zone", "local"],
   ["date", "date"],
 ]);
+
+const SYNTAX: Syntax = {
+  comment: String.raw`--[^\n\r]*|/\*`,
+  quoted: String
+    .raw`[eE]'(?:[^'\\]|''|\\[^])*'|'[^']*'|"[^"]*"|\$(?<tag>(?!\d)[\w\u0080-\uffff]*)\$[^]*?\$\k<tag>\$`,
+  nestsComments: true,
+};
 
 const PRIMARY_KEY = `
   select attname as name, position <= indnkeyatts as "isKey"
@@ -50,12 +64,8 @@ export async function readRelation(query: Query, options: ReadOptions): Promise<
   if (table !== undefined && key.length === 0) throw noTable(table);
   const names = (isKey: boolean) => key.flatMap((it) => it.isKey === isKey ? it.name ?? [] : []);
   const [first, ...rest] = new Set([...cursor, ...names(true)]);
-  if (first === undefined) {
-    throw new PermanentError(`table ${table} has no primary key; name its cursor columns`);
-  }
-  const from = table === undefined
-    ? `(${options.query?.replace(/;\s*$/, "")}\n) r`
-    : `${quoteTable(table)} r`;
+  if (first === undefined) throw lacksCursor(table);
+  const from = await readFrom(query, options);
   // `coalesce` turns a domain into its base type.
   const [column] = await query<{ readonly type: string }>(
     `select pg_typeof(coalesce((select ${
@@ -69,6 +79,22 @@ export async function readRelation(query: Query, options: ReadOptions): Promise<
     included: names(false),
     clock: CLOCKS.get(column?.type),
   };
+}
+
+export function parseQuery(query: string): Statement {
+  return parseStatement(query, SYNTAX);
+}
+
+/** For `Relation.from`. It numbers the repeated names of a query. */
+export async function readFrom(
+  query: Query,
+  { table, query: text = "" }: ReadOptions,
+): Promise<string> {
+  if (table !== undefined) return `${quoteTable(table)} r`;
+  const from = `(${parseQuery(text).text}) r`;
+  const names = (await describe(query, `select r.* from ${from}`)).map(({ name }) => name);
+  if (new Set(names).size === names.length) return from;
+  return `${from} (${numberRepeated(names).map(quoteName).join()})`;
 }
 
 export async function readFacts(

@@ -1,7 +1,9 @@
 import { z } from "zod";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { source } from "../../steps/define_step.ts";
-import { pollingOptions } from "../../steps/database/polling/options.ts";
+import { checkInput } from "../../steps/database/whole/options.ts";
+import { readsWhole, readWhole } from "../../steps/database/whole/read_whole.ts";
+import { checkPolled, pollingOptions, whyNotPolled } from "../../steps/database/polling/options.ts";
 import { Reader } from "../../steps/database/polling/reader.ts";
 import { checkOptions } from "./checks.ts";
 import { Database, type Query } from "./database.ts";
@@ -10,6 +12,7 @@ import { READER_NAME } from "./open_transactions.ts";
 import { PostgresPolled } from "./polled.ts";
 import { readRelation } from "./relation.ts";
 import { URL_DETAILS } from "./url_details.ts";
+import { openWhole } from "./whole_read.ts";
 import { POSTGRES_LIMITS } from "./limits.ts";
 
 const OPTIONS = pollingOptions(
@@ -48,11 +51,18 @@ ${URL_DETAILS}`,
   table: orders
   cursor: [updated_at]`,
   options: OPTIONS,
-  check: checkOptions,
+  check: (written) => [...checkOptions(written), ...checkInput(written)],
+  whyJobOnly: whyNotPolled,
   input: () => "rereadable",
   create: (options, context) => ({
     partitions: () => Promise.resolve([0]),
     async run(_partition, from, push, signal, progress) {
+      if (readsWhole(context)) {
+        const run = { push, progress, context, signal };
+        const open = (cleanUp: AsyncDisposableStack) => openWhole(options, run, cleanUp);
+        return await readWhole({ open, toError: unavailable }, from, run);
+      }
+      checkPolled(options);
       const { url } = options;
       const database = new Database({ url, connections: 1, applicationName: READER_NAME }, context);
       try {

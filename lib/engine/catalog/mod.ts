@@ -22,6 +22,7 @@ export {
   localSteps,
   sourceIdOf,
   stageWarnings,
+  validateForNodes,
   validateNode,
   validateSteps,
 } from "./validate_steps.ts";

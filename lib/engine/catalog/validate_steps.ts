@@ -7,6 +7,7 @@ import {
   fromStageConfig,
   validateOptions,
   whyNotExactlyOnce,
+  writtenOptions,
 } from "../../steps/mod.ts";
 import { findStep, STEPS } from "./steps.ts";
 import { sinksOf } from "./sinks.ts";
@@ -69,6 +70,15 @@ export function localSteps({ stages, deadLetter }: PipelineSpec): string[] {
     : [...stages, { stageType: "sink", ...sink }];
   return steps.filter(({ stageType, builtin }) => findStep(stageType, builtin)?.isLocal)
     .map(({ builtin }) => builtin);
+}
+
+/** Errors of the sources that no node can run. The options are valid. */
+export function validateForNodes({ stages }: PipelineSpec): FieldError[] {
+  return stages.flatMap(({ stageType, builtin, config }, i) => {
+    const kind = stageType === "source" ? findStep("source", builtin) : undefined;
+    const message = kind?.whyJobOnly?.(writtenOptions(kind, fromStageConfig(config)));
+    return message === undefined ? [] : { path: `config.stages[${i}].config`, message };
+  });
 }
 
 /** Errors of the node to which a pipeline belongs, in a cluster of `nodeIds`. */

@@ -56,7 +56,9 @@ Deno.test("errors name the option, what is allowed, and a similar name", () => {
       "a: must be one of json, csv, number, boolean, timestamp, date, access_log, logfmt, { csv: [COLUMN, ...] }, { regex: PATTERN }, " +
       '{ decimal: "," }, { timestamp: "%d/%m/%Y %R" }, { date: "%d/%m/%Y" }, { zone: Europe/Berlin } or { format: number, nulls: [N/A] }, got "nummer"',
     ]],
-    [kind("source", "postgres"), { url: "postgres://h/d" }, [": needs either table or query"]],
+    [kind("source", "postgres"), { url: "postgres://h/d" }, [
+      ": needs either table, query or tables",
+    ]],
     [kind("sink", "kafka"), { brokers: ["kafka"], topic: "a b" }, [
       "brokers[0]: must be host:port, such as kafka-1:9092",
       'topic: must be the name of a topic, got "a b"',

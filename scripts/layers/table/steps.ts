@@ -54,7 +54,11 @@ export const STEPS: Layers = {
       },
       "database/polling": {
         purpose: "Reading a table in the order of a cursor",
-        folders: ["options"],
+        folders: ["options", "database/whole"],
+      },
+      "database/whole": {
+        purpose: "Reading tables or a query once, for a job",
+        folders: ["database/changes"],
       },
       "database/changes": {
         purpose: "What the sources of changes share: records, first reads, rereads",

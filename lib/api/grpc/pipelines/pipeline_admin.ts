@@ -14,6 +14,7 @@ import {
 import {
   findNewerFeature,
   hasPushPath,
+  validateForNodes,
   validateNode,
   validatePushPaths,
 } from "../../../engine/catalog/mod.ts";
@@ -192,6 +193,7 @@ async function checkInCluster(
 ): Promise<void> {
   const { members } = await plane.status();
   const errors = validateNode(spec, members.map(({ nodeId }) => nodeId));
+  errors.push(...validateForNodes(spec));
   if (hasPushPath(spec)) {
     const validate = ({ pipelines }: ReplicatedState) =>
       validatePushPaths(spec, pipelines.values());

@@ -19,7 +19,7 @@ import { PermanentError } from "../../../steps/step.ts";
 import { type Aliases, columnHash, idOf, longTableHash, tableHash } from "./stable_ids.ts";
 
 export type Table = Omit<LoggedTable, "columns"> & {
-  /** Without virtual ones. */
+  /** A log has no virtual ones. */
   readonly columns:
     readonly (MysqlColumn & { readonly id: number; readonly isNullable: boolean })[];
   readonly facts: MysqlTable;
@@ -38,6 +38,9 @@ export type Earlier = {
   readonly names?: ReadonlySet<string> | undefined;
 };
 
+/** `rows`: also views and virtual columns, which no log has. */
+type Needs = "changes" | "rows";
+
 type Candidate = TableName & { readonly isNamed: boolean };
 
 export async function readCatalog(
@@ -45,6 +48,7 @@ export async function readCatalog(
   selection: Selection,
   aliases: Aliases,
   earlier: Earlier = { tables: [] },
+  needs: Needs = "changes",
 ): Promise<Catalog> {
   const { server } = client;
   const all = needsListing(selection) ? await listTables(client, selection) : [];
@@ -65,13 +69,13 @@ export async function readCatalog(
     );
     // It was dropped just now.
     if (facts?.columns.length === 0 && !isNamed) continue;
-    const problem = facts ? whyUnreadable(sqlName, facts) : whyDenied(server, sqlName);
+    const problem = facts ? whyUnreadable(sqlName, facts, needs) : whyDenied(server, sqlName);
     if (problem !== undefined) skipped.push({ sqlName, problem, isNamed });
     else found.push({ ...name, facts: facts as MysqlTable });
   }
   const byHash = Map.groupBy(found, tableHash);
   return {
-    tables: found.map((it) => toTable(it, aliases, byHash.get(tableHash(it))?.length === 1)),
+    tables: found.map((it) => toTable(it, aliases, byHash.get(tableHash(it))?.length === 1, needs)),
     skipped: [...skipped, ...selected.unmatched],
     sequences: sequences.map((it) => ({ sqlName: sqlNameOf(it) })),
     missingGrants: await findMissingGrants(client, selection, selected),
@@ -134,9 +138,10 @@ function toTable(
   { schema, name, facts }: TableName & { readonly facts: MysqlTable },
   aliases: Aliases,
   hasOwnHash: boolean,
+  needs: Needs,
 ): Table {
   const oid = (hasOwnHash ? tableHash : longTableHash)({ schema, name });
-  const columns = facts.columns.filter(({ isVirtual }) => !isVirtual)
+  const columns = facts.columns.filter(({ isVirtual }) => !isVirtual || needs === "rows")
     .map((it) => ({
       ...it,
       id: idOf(aliases, oid, columnHash(it.name)),
@@ -196,11 +201,12 @@ function defaultSchemaOf({ database }: Server): string {
   throw new PermanentError("the URL names no database; add it, or write database.table in tables");
 }
 
-function whyUnreadable(sqlName: string, facts: MysqlTable): string | undefined {
+function whyUnreadable(sqlName: string, facts: MysqlTable, needs: Needs): string | undefined {
   if (facts.columns.length === 0) {
     return `there is no table ${sqlName}; create it, or remove it from tables; ` +
       "if it was renamed, write its new name there";
   }
+  if (needs === "rows") return undefined;
   if (facts.isView) return `${sqlName} is not a table; remove it from tables`;
   if (!/^\).* WITH SYSTEM VERSIONING/m.test(facts.version)) return undefined;
   return `table ${sqlName} is system-versioned, so its log has its history in place of its changes; ` +

@@ -151,7 +151,7 @@ export class LoggedTables extends MirroredTables<Table, Catalog> {
   }
 }
 
-function formatOf(
+export function formatOf(
   columns: readonly (NamedColumn & { readonly id?: number })[],
   key: readonly string[],
   table: SourceTable | undefined,

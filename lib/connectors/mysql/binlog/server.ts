@@ -46,6 +46,8 @@ const NAMES = [
 ];
 const POLL_MS = 5;
 const SNAPSHOT_TRIES = 100;
+/** The largest timeout of a server on Windows. */
+const PATIENCE_S = 2_147_483;
 
 /** Throws unless the log has whole rows. */
 export async function readSettings(client: Client): Promise<Settings> {
@@ -168,6 +170,9 @@ async function readSnapshotEnd(
 }
 
 export async function takeSnapshot({ execute }: Client): Promise<void> {
+  // The connection is idle or blocked for as long as the sink takes no rows.
+  await execute(`set wait_timeout = ${PATIENCE_S}, net_write_timeout = ${PATIENCE_S}
+    /*M!100300 , idle_transaction_timeout = 0, idle_readonly_transaction_timeout = 0 */`);
   await execute("set transaction isolation level repeatable read");
   await execute("start transaction read only, with consistent snapshot");
 }

@@ -2,6 +2,7 @@
 import type { TableCatalog } from "../../../steps/database/changes/mirrored_tables.ts";
 import {
   needsListing,
+  parentsFirst,
   select,
   type Selection,
   type SkippedTable,
@@ -15,7 +16,7 @@ import { type Publication, type Published, readPublication } from "./publication
 import {
   listTables,
   lookUp,
-  parentsFirst,
+  quotedNameOf,
   type Table,
   whyChangesFail,
   whyRowsAreHidden,
@@ -105,10 +106,6 @@ async function listCandidates(
   throw new PermanentError(
     `there is no publication ${quoteName(names.publication)}; create it, or set tables`,
   );
-}
-
-function quotedNameOf({ schema, name }: TableName): string {
-  return `${quoteName(schema)}.${quoteName(name)}`;
 }
 
 function asPublished(table: Table, published: Published | undefined): Table {

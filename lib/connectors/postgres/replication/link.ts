@@ -4,6 +4,7 @@ import { connect, type Connection, destroy } from "../connect.ts";
 import { setFormats } from "../database.ts";
 import { sqlState } from "../errors.ts";
 import { READER_NAME } from "../open_transactions.ts";
+import type { TypedColumn } from "../fields.ts";
 import { parseUrl } from "../url.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { type TimeLimit, withTimeLimit } from "../../../steps/time_limit.ts";
@@ -11,7 +12,7 @@ import { Inbox } from "./inbox.ts";
 import { isKeepalive } from "./pgoutput.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
 
-type Wait = Partial<Pick<TimeLimit, "waitsFor" | "limitMs">>;
+export type Wait = Partial<Pick<TimeLimit, "waitsFor" | "limitMs" | "slowMs">>;
 
 const SETTINGS = {
   statement_timeout: 0,
@@ -19,8 +20,6 @@ const SETTINGS = {
   lock_timeout: 0,
   idle_session_timeout: 0,
   transaction_timeout: 0,
-  // Frees the slot of a node that has stopped responding.
-  wal_sender_timeout: POSTGRES_LIMITS.senderMs,
   // A policy then is an error, instead of hiding rows.
   row_security: "off",
 };
@@ -29,7 +28,7 @@ const READ_AHEAD_BYTES = STEP_LIMITS.pushBytes / 4;
 const POOLER =
   "connect to PostgreSQL itself: a pooler such as PgBouncer does not pass replication on";
 
-/** A replication connection. It runs statements without parameters, and streams their output. */
+/** A connection that streams the output of statements. */
 export class Link implements Disposable {
   #inbox = new Inbox();
   #wake = () => {};
@@ -44,6 +43,7 @@ export class Link implements Disposable {
     connection.client.connection.on("copyData", ({ chunk }: { chunk: Buffer }) => this.#add(chunk));
   }
 
+  /** A replication connection, whose statements take no parameters. */
   static async open(url: string, context: StepContext, signal: AbortSignal): Promise<Link> {
     const parsed = parseUrl(url, context.env);
     const options = new Map([
@@ -56,10 +56,8 @@ export class Link implements Disposable {
     });
     const link = new Link(connection, context, signal);
     try {
-      // Older versions lack some.
-      const own = Object.entries(SETTINGS).map(([name, value]) =>
-        `case when current_setting('${name}', true) is not null then set_config('${name}', '${value}', false) end`
-      );
+      // Frees the slot of a node that has stopped responding.
+      const own = setOwn({ ...SETTINGS, wal_sender_timeout: POSTGRES_LIMITS.senderMs }, false);
       await link.query(`select ${[...setFormats(parsed, false), ...own].join()}`);
       await link.query("IDENTIFY_SYSTEM");
       return link;
@@ -70,9 +68,40 @@ export class Link implements Disposable {
     }
   }
 
-  async query<Row>(statement: string, wait: Wait = {}): Promise<readonly Row[]> {
-    const { rows } = await this.#wait(wait, () => this.connection.client.query(statement));
-    return rows;
+  /** An ordinary connection, in a transaction that sees all that is committed. It also passes a pooler. */
+  static async openSnapshot(url: string, context: StepContext, signal: AbortSignal): Promise<Link> {
+    const parsed = parseUrl(url, context.env);
+    const options = new Map([["application_name", READER_NAME], ...parsed.options]);
+    using cleanUp = new DisposableStack();
+    const connection = await connect({ ...parsed, options }, context, signal);
+    const link = cleanUp.use(new Link(connection, context, signal));
+    // Queries of the catalog look costly, and compiling them takes far longer than running them.
+    const settings = [...setFormats(parsed, true), ...setOwn({ ...SETTINGS, jit: "off" }, true)];
+    await link.query(`begin read only isolation level repeatable read; select ${settings.join()}`);
+    cleanUp.move();
+    return link;
+  }
+
+  async query<Row>(
+    statement: string,
+    wait: Wait = {},
+    parameters: readonly string[] = [],
+  ): Promise<readonly Row[]> {
+    const { client } = this.connection;
+    return (await this.#wait(wait, () => client.query(statement, [...parameters]))).rows;
+  }
+
+  /** The columns of a `select`, which does not run. */
+  async describe(select: string): Promise<TypedColumn[]> {
+    const { fields } = await this.#wait(
+      {},
+      () => this.connection.client.query(`${select} limit 0`),
+    );
+    return fields.map((it) => ({
+      name: it.name,
+      type: it.dataTypeID,
+      modifier: it.dataTypeModifier,
+    }));
   }
 
   /** The output of `copy` or `START_REPLICATION`, in the parts in which it has arrived. */
@@ -132,6 +161,13 @@ export class Link implements Disposable {
     const limit = { waitsFor: this.connection.name, signal: this.signal, ...wait };
     return withTimeLimit(this.context, limit, call);
   }
+}
+
+/** Older versions lack some settings. */
+function setOwn(settings: Readonly<Record<string, string | number>>, isLocal: boolean): string[] {
+  return Object.entries(settings).map(([name, value]) =>
+    `case when current_setting('${name}', true) is not null then set_config('${name}', '${value}', ${isLocal}) end`
+  );
 }
 
 function withRemedy(error: unknown, user: string): unknown {

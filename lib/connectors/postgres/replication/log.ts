@@ -11,11 +11,12 @@ import { Link } from "./link.ts";
 import { PostgresDatabase } from "./logged_database.ts";
 import { compare } from "./marks.ts";
 import { dropSlotStatement, type Names, startAgain } from "./names.ts";
-import { decodePosition, type Position, POSITION_FORMAT } from "./position.ts";
+import { decodePosition, parseLsn, type Position, POSITION_FORMAT } from "./position.ts";
 import { changePublication, planPublication, protectWriters } from "./publication.ts";
 import { PublishedTables, type ReaderOptions } from "./published_tables.ts";
 import {
   allowFailover,
+  checkServer,
   checkSlot,
   createSlot,
   readFlushedLsn,
@@ -68,6 +69,7 @@ export class PostgresLog implements ChangeLog<Table, Position> {
   async open(stored: Uint8Array | undefined): Promise<Opened<Position>> {
     const { names, query } = this.ports;
     const server = this.#server = await readServer(query);
+    checkServer(server);
     await this.#measureSlot();
     using link = await this.#connect();
     const [system] = await link.query<{ readonly systemid: string }>("IDENTIFY_SYSTEM");
@@ -87,10 +89,8 @@ export class PostgresLog implements ChangeLog<Table, Position> {
   }
 
   async openWithoutLog(): Promise<Opened<Position>> {
-    const { query } = this.ports;
-    const { micros } = await readServer(query);
-    const position = { ...BLANK, origin: 0, lsn: await readFlushedLsn(query) };
-    return { position, micros: BigInt(micros) };
+    const { micros, lsn } = await readServer(this.ports.query);
+    return { position: { ...BLANK, origin: 0, lsn: parseLsn(lsn) }, micros: BigInt(micros) };
   }
 
   async start(readCatalog: () => Promise<void>): ReturnType<ChangeLog<Table, Position>["start"]> {
@@ -146,11 +146,8 @@ export class PostgresLog implements ChangeLog<Table, Position> {
   }
 
   async openSnapshot(): Promise<Scanner<Table>> {
-    using cleanUp = new DisposableStack();
-    const link = cleanUp.use(await this.#connect());
-    await link.query("begin read only isolation level repeatable read");
-    cleanUp.move();
-    return new PostgresScanner(link);
+    const { options, run } = this.ports;
+    return new PostgresScanner(await Link.openSnapshot(options.url, run.context, run.signal));
   }
 
   openStream(): ReplicationStream {

@@ -59,7 +59,7 @@ export class PublishedTables extends MirroredTables<Table, Catalog> {
   }
 }
 
-async function loadFormat(
+export async function loadFormat(
   query: Query,
   columns: readonly TypedColumn[],
   keyNames: readonly string[],

@@ -28,6 +28,8 @@ export type Server = {
   readonly walLevel: string;
   readonly version: number;
   readonly isStandby: boolean;
+  /** The end of its log. */
+  readonly lsn: string;
   /** Since 1970. */
   readonly micros: string;
 };
@@ -35,6 +37,7 @@ export type Server = {
 const SERVER = `
   select current_database() as database, current_setting('wal_level') as "walLevel",
     current_setting('server_version_num')::int as version, pg_is_in_recovery() as "isStandby",
+    case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end::text as lsn,
     (extract(epoch from clock_timestamp()) * 1000000)::bigint::text as micros`;
 
 const SLOT = `
@@ -50,6 +53,11 @@ const POLL_MS = 100;
 
 export async function readServer(query: Query): Promise<Server> {
   const [server] = await query<Server>(SERVER) as [Server];
+  return server;
+}
+
+/** Throws unless it can send changes. */
+export function checkServer(server: Server): void {
   const problem = server.version < 130_000
     ? "postgres_changes needs PostgreSQL 13 or later; upgrade it, or use the source `postgres`"
     : server.isStandby
@@ -58,8 +66,7 @@ export async function readServer(query: Query): Promise<Server> {
     ? `wal_level is ${server.walLevel}; run \`alter system set wal_level = logical\`, and restart ` +
       "PostgreSQL"
     : undefined;
-  if (problem === undefined) return server;
-  throw new PermanentError(problem);
+  if (problem !== undefined) throw new PermanentError(problem);
 }
 
 export async function readFlushedLsn(query: Query): Promise<bigint> {

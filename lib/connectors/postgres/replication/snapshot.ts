@@ -10,7 +10,7 @@ import { quoteText } from "../database.ts";
 import { messageOf, sqlState } from "../errors.ts";
 import { quoteName } from "../../../steps/database/sql/column_types.ts";
 import { PermanentError } from "../../../steps/step.ts";
-import type { Link } from "./link.ts";
+import type { Link, Wait } from "./link.ts";
 import { decodeCopyRow } from "./pgoutput.ts";
 import { type Table, treeOf } from "./tables.ts";
 import { parseSnapshot, SNAPSHOT } from "./visibility.ts";
@@ -19,7 +19,8 @@ import { POSTGRES_LIMITS } from "../limits.ts";
 const LONG_WAIT = { limitMs: POSTGRES_LIMITS.readMs };
 
 export class PostgresScanner implements Scanner<Table> {
-  constructor(private readonly link: Link) {}
+  /** `wait`: for the rows. */
+  constructor(private readonly link: Link, private readonly wait: Wait = LONG_WAIT) {}
 
   async begin(): Promise<IsVisible> {
     await this.link.query(
@@ -40,13 +41,9 @@ export class PostgresScanner implements Scanner<Table> {
     after: readonly string[],
     limit: number,
   ): AsyncGenerator<Iterable<Tuple>> {
-    const statement = `copy (${selectOf(table, after)} ${
-      limit < Infinity ? `limit ${limit}` : ""
-    }) to stdout`;
+    const select = `${selectOf(table, after)} ${limit < Infinity ? `limit ${limit}` : ""}`;
     try {
-      for await (const lines of this.link.stream(statement, LONG_WAIT)) {
-        yield Iterator.from(lines).map((line) => decodeCopyRow(line));
-      }
+      yield* copyRows(this.link, select, this.wait);
     } catch (error) {
       throw isEncodingError(error) ? encodingError(table, error) : error;
     }
@@ -62,6 +59,17 @@ export class PostgresScanner implements Scanner<Table> {
 
   [Symbol.dispose](): void {
     this.link[Symbol.dispose]();
+  }
+}
+
+/** The rows of a `select`, in the parts in which they arrive. */
+export async function* copyRows(
+  link: Link,
+  select: string,
+  wait: Wait,
+): AsyncGenerator<Iterable<Tuple>> {
+  for await (const lines of link.stream(`copy (${select}) to stdout`, wait)) {
+    yield Iterator.from(lines).map((line) => decodeCopyRow(line));
   }
 }
 
@@ -113,6 +121,7 @@ function selectOf(table: Table, after: readonly string[]): string {
     where (${table.filter ?? "true"}) and ${rest} ${hasKey(table) ? `order by ${key}` : ""}`;
 }
 
-export function fromOf({ kind, sqlName }: Table): string {
-  return kind === "p" ? sqlName : `only ${sqlName}`;
+export function fromOf({ kind, sqlName, partitions, withHeirs }: Table): string {
+  // An unlogged table can have partitions too.
+  return kind === "p" || partitions.length > 0 || withHeirs ? sqlName : `only ${sqlName}`;
 }

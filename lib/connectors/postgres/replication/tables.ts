@@ -2,6 +2,7 @@
 import type { Query } from "../database.ts";
 import type { TypedColumn } from "../fields.ts";
 import type { TableName } from "../../../steps/database/changes/selection.ts";
+import { quoteName } from "../../../steps/database/sql/column_types.ts";
 import { PermanentError } from "../../../steps/step.ts";
 
 export type TableColumn = Required<TypedColumn> & {
@@ -54,6 +55,8 @@ export type Table = {
   readonly partitions: readonly { readonly id: string; readonly isAttached: boolean }[];
   /** Tables that inherit from it. */
   readonly heirs: readonly { readonly oid: number; readonly name: string }[];
+  /** Their rows are read as its own. */
+  readonly withHeirs?: boolean;
   /** Of a primary key that is deferrable. */
   readonly deferredKey: readonly string[];
   readonly isIdentityFull: boolean;
@@ -101,7 +104,7 @@ const TABLES = `
         'id', attnum, 'isNullable', not attnotnull, 'isGenerated', attgenerated <> '',
         'isFilled', atthasmissing or (atthasdef and relkind = 'p')) order by attnum), '[]')
       from pg_attribute where attrelid = c.oid and attnum > 0 and not attisdropped
-        and (attgenerated = '' or (attgenerated = 's' and ${IS_18}))) as columns,
+        and ($2 = 'all' or attgenerated = '' or (attgenerated = 's' and ${IS_18}))) as columns,
     null as filter, '' as membership, c.relfilenode::text as file,
     (select md5(string_agg(xmin::text, ',' order by attnum)) from pg_attribute
       where attrelid = c.oid and attnum > 0) as revision,
@@ -141,28 +144,18 @@ export function listTables(query: Query): Promise<readonly TableName[]> {
     order by 1, 2`);
 }
 
-/** `names`: as in a statement. */
+/** `names`: as in a statement. `columns`: `logged` leaves out the generated ones that no log has. */
 export async function lookUp(
   query: Query,
   names: readonly string[],
+  columns: "logged" | "all" = "logged",
 ): Promise<(Table | undefined)[]> {
-  const rows = await query<Table>(TABLES, [JSON.stringify(names)]);
+  const rows = await query<Table>(TABLES, [JSON.stringify(names), columns]);
   return rows.map((row) => row.oid === null ? undefined : row);
 }
 
-/** The order in which a sink with the same foreign keys accepts their rows. */
-export function parentsFirst(tables: readonly (Table | undefined)[]): Table[] {
-  const rest = new Map(tables.flatMap((table) => table ? [[table.oid, table]] : []));
-  const sorted: Table[] = [];
-  const visit = (oid: number) => {
-    const table = rest.get(oid);
-    if (table === undefined) return;
-    rest.delete(oid);
-    table.parents.forEach(visit);
-    sorted.push(table);
-  };
-  for (const oid of rest.keys()) visit(oid);
-  return sorted;
+export function quotedNameOf({ schema, name }: TableName): string {
+  return `${quoteName(schema)}.${quoteName(name)}`;
 }
 
 /** Why the changes of the table cannot be applied to a copy, with the remedy. */

@@ -103,11 +103,7 @@ export class ReadProgress implements Disposable {
     private readonly table: LoggedTable,
     private readonly total: number,
     private readonly shownFromMs = 0,
-  ) {
-    // A job prints each notice.
-    const { job, clock } = run.context;
-    if (job !== undefined) this.shownFromMs = clock.monotonic() + QUIET_MS;
-  }
+  ) {}
 
   add(count: number): void {
     this.count += count;
@@ -116,8 +112,9 @@ export class ReadProgress implements Disposable {
   }
 
   show(text: string): void {
-    const { status, clock } = this.run.context;
-    if (clock.monotonic() < this.shownFromMs) return;
+    const { status, clock, job } = this.run.context;
+    // A job prints each warning, and has its own line of progress.
+    if (job !== undefined || clock.monotonic() < this.shownFromMs) return;
     status.setWarning("reading", `table ${this.table.sqlName} is being read: ${text}`);
   }
 

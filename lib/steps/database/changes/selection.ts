@@ -1,4 +1,4 @@
-/** The options `tables` and `exclude` of a source of changes. */
+/** The options `tables` and `exclude` of a source. */
 import { crc32 } from "node:zlib";
 import { z } from "zod";
 import type { ConfiguredStep, Feature, Finding } from "../../step.ts";
@@ -122,6 +122,25 @@ function fits([first = "", ...others]: readonly string[], text: string): boolean
     at = found < at ? Infinity : found + part.length;
   }
   return at <= text.length - last.length && text.endsWith(last);
+}
+
+/** The order in which a sink with the same foreign keys accepts their rows. */
+export function parentsFirst<
+  T extends { readonly oid: number; readonly parents: readonly number[] },
+>(
+  tables: readonly (T | undefined)[],
+): T[] {
+  const rest = new Map(tables.flatMap((table) => table ? [[table.oid, table]] : []));
+  const sorted: T[] = [];
+  const visit = (oid: number): void => {
+    const table = rest.get(oid);
+    if (table === undefined) return;
+    rest.delete(oid);
+    table.parents.forEach(visit);
+    sorted.push(table);
+  };
+  for (const oid of rest.keys()) visit(oid);
+  return sorted;
 }
 
 /** As in `LogPosition.listed`. */

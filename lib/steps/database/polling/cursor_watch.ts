@@ -18,6 +18,7 @@ export class CursorWatch {
   readonly #readAgain: string;
   #origin: Origin | undefined;
   #inspectAtMs = -Infinity;
+  #nullCount = 0;
 
   constructor(
     private readonly options: ReadOptions,
@@ -71,12 +72,22 @@ export class CursorWatch {
     const found = await polled.inspect(last);
     this.#inspectAtMs = startMs + INSPECTION_PAUSE * (clock.monotonic() - startMs);
     this.#warn(warnByRows(options, relation, found, this.#readAgain));
-    status.setSkipped(
-      "null cursor",
-      found.nullCount,
-      `rows of ${nameOf(options)} with null in a cursor column (${relation.columns.join(", ")}) ` +
-        "are not read; give them a value",
+    this.#nullCount = found.nullCount;
+    status.setSkipped("null cursor", found.nullCount, `${this.#nullRows}; give them a value`);
+  }
+
+  /** For the end of a job, which has not read all rows. */
+  throwIfSkipped(): void {
+    if (this.#nullCount === 0) return;
+    throw new PermanentError(
+      `${this.#nullCount} ${this.#nullRows}; give them a value, leave them out with a query, ` +
+        "or run without --data-dir",
     );
+  }
+
+  get #nullRows(): string {
+    const columns = this.polled.relation.columns.join(", ");
+    return `rows of ${nameOf(this.options)} with null in a cursor column (${columns}) are not read`;
   }
 
   #warn(warnings: Warnings): void {

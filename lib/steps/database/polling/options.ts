@@ -1,17 +1,27 @@
 import { z } from "zod";
 import { integer } from "../../options/schema.ts";
+import { PermanentError } from "../../step.ts";
+import {
+  hasOneInput,
+  JOB_ONLY,
+  NEEDS_ONE_INPUT,
+  QUERY_OPTION,
+  TABLES_OPTIONS,
+  type WholeOptions,
+} from "../whole/options.ts";
 import type { ReadOptions } from "./polled.ts";
+
+export type SourceOptions = ReadOptions & WholeOptions & { readonly url: string };
 
 export function pollingOptions(
   url: z.ZodString,
   tableDescription: string,
-): z.ZodType<ReadOptions & { readonly url: string }> {
+): z.ZodType<SourceOptions> {
   return z.strictObject({
     url,
     table: z.string().min(1).optional().meta({ description: tableDescription }),
-    query: z.string().min(1).optional().meta({
-      description: "A `select` to read in place of a table",
-    }),
+    query: QUERY_OPTION,
+    ...TABLES_OPTIONS,
     cursor: z.array(z.string().min(1)).default([]).meta({
       description:
         "Columns by which new rows are found, such as `[updated_at]`; the primary key by default",
@@ -22,10 +32,29 @@ export function pollingOptions(
     intervalMs: integer(100, 86_400_000).default(1_000).meta({
       description: "Polling interval",
     }),
-  }).refine(({ table, query }) => (table === undefined) !== (query === undefined), {
-    error: "needs either table or query",
-  }).refine(({ query, cursor }) => query === undefined || cursor.length > 0, {
-    path: ["cursor"],
-    error: "is missing; a query needs columns that identify a row and rise with every change",
-  });
+  }).refine(hasOneInput, { error: NEEDS_ONE_INPUT });
+}
+
+/** For `whyJobOnly`. */
+export function whyNotPolled(
+  { query, tables, cursor = [] }: Readonly<Record<string, unknown>>,
+): string | undefined {
+  if (tables !== undefined) {
+    return `${JOB_ONLY} can read \`tables\`; to follow them, use a source of changes, or one ` +
+      "pipeline with `table` for each";
+  }
+  if (query === undefined || !Array.isArray(cursor) || cursor.length > 0) return undefined;
+  return `${JOB_ONLY} can read a query without \`cursor\`; set it to columns that identify a row ` +
+    "and rise with every change";
+}
+
+export function checkPolled(options: SourceOptions): void {
+  const problem = whyNotPolled(options);
+  if (problem !== undefined) throw new PermanentError(problem);
+}
+
+export function lacksCursor(table: string | undefined): PermanentError {
+  return new PermanentError(
+    `table ${table} has no primary key; name its cursor columns, since ${JOB_ONLY} needs none`,
+  );
 }

@@ -52,6 +52,7 @@ export class Reader {
     const { options: { follow, intervalMs }, context } = this;
     for (;;) {
       await this.#readNew();
+      if (context.job !== undefined) this.#watch.throwIfSkipped();
       if (!follow || context.endsWithInput) return;
       await sleep(context.timers, intervalMs, this.run.signal);
     }

@@ -1,0 +1,137 @@
+/** A table, query or selection of tables, read with the scanner of a mirror's first read. */
+import { Buffer } from "node:buffer";
+import type { Run, Tuple } from "../../steps/database/changes/ports.ts";
+import { listNames, parentsFirst } from "../../steps/database/changes/selection.ts";
+import type { SourceOptions } from "../../steps/database/polling/options.ts";
+import {
+  findCursor,
+  refuseSkipped,
+  type WholeTable,
+} from "../../steps/database/whole/read_whole.ts";
+import { numberRepeated } from "../../steps/database/whole/statement.ts";
+import { PermanentError } from "../../steps/step.ts";
+import { readCatalog, type Table } from "./binlog/catalog.ts";
+import { MysqlScanner } from "./binlog/logged_database.ts";
+import { formatOf } from "./binlog/logged_tables.ts";
+import { takeSnapshot } from "./binlog/server.ts";
+import { Client, type Database } from "./database.ts";
+import { errorNumber, LOCK_TIMEOUT, unavailable } from "./errors.ts";
+import { MYSQL_LIMITS } from "./limits.ts";
+import type { Link, Value } from "./link.ts";
+import { parseQuery, quoteName } from "./quote.ts";
+import { type NamedColumn, toColumn } from "./result_columns.ts";
+
+const { readMs } = MYSQL_LIMITS;
+const NAME = /`(?:[^`]|``)*`|"(?:[^"]|"")*"/g;
+const REFERENCE = new RegExp(` REFERENCES ((?:${NAME.source})(?:\\.(?:${NAME.source}))?)`, "g");
+
+export async function openWhole(
+  options: SourceOptions,
+  database: Database,
+  run: Run,
+  cleanUp: AsyncDisposableStack,
+): Promise<WholeTable[]> {
+  const { query, table, cursor } = options;
+  const { signal, context: { status } } = run;
+  const link = cleanUp.use(await database.connect(signal));
+  const client = new Client(link, { signal, limitMs: readMs });
+  // The server can compute for long between two rows, which is no outage.
+  const patient = new Client(link, { ...client.wait, slowMs: readMs });
+  await takeSnapshot(client);
+  if (query !== undefined) return [await openQuery(patient, query, cursor).catch(refuseQuery)];
+  const selection = table === undefined ? options : { tables: [table] };
+  const catalog = await readCatalog(client, selection, [], undefined, "rows");
+  if (table !== undefined && catalog.skipped[0]?.problem.startsWith("there is no table")) {
+    throw new PermanentError(`there is no table ${table}`);
+  }
+  refuseSkipped(catalog.skipped);
+  if (catalog.tables.length === 0) throw new PermanentError("exclude leaves no table; correct it");
+  for (const grant of catalog.missingGrants) {
+    status.setWarning(
+      grant,
+      `tables without a privilege are hidden, and not read; run \`${grant}\``,
+    );
+  }
+  const unversioned = catalog.tables.filter((it) => it.lacksSnapshots);
+  if (unversioned.length > 0 && catalog.tables.length > 1) {
+    const names = listNames(unversioned);
+    status.setWarning("engine", `no transactions in ${names}: rows can be newer than the snapshot`);
+  }
+  const scanner = new MysqlScanner(client, database);
+  for (const it of catalog.tables) await scanner.lock(it);
+  return inOrder(catalog.tables, link).map((it) => {
+    const key = [...new Set([...findCursor(cursor, it.columns, foldCase), ...it.key])];
+    const reader = it.facts.isView || cursor.length > 0
+      ? new MysqlScanner(patient, database)
+      : scanner;
+    return {
+      name: it,
+      format: formatOf(it.columns, it.key, undefined),
+      scan: () => reader.scan({ ...it, key }, [], Infinity),
+    };
+  });
+}
+
+/** The catalog of foreign keys needs more than `select` in MariaDB, so this reads the definitions. */
+function inOrder(tables: readonly Table[], { server }: Link): Table[] {
+  const idOf = (schema: string, name: string): string =>
+    server.ignoresCase ? foldCase(`${schema}\0${name}`) : `${schema}\0${name}`;
+  const oids = new Map(tables.map(({ schema, name, oid }) => [idOf(schema, name), oid]));
+  return parentsFirst(tables.map((table) => {
+    const parents = Array.from(table.facts.version.matchAll(REFERENCE), ([, target = ""]) => {
+      const [name = "", schema = table.schema] = target.match(NAME)?.map(unquote).reverse() ?? [];
+      return oids.get(idOf(schema, name)) ?? table.oid;
+    });
+    return { ...table, parents };
+  }));
+}
+
+function unquote(name: string): string {
+  const quote = name.charAt(0);
+  return name.slice(1, -1).replaceAll(quote + quote, quote);
+}
+
+function foldCase(name: string): string {
+  return name.toLowerCase();
+}
+
+/** It runs as it is written: a derived table would lose its order, and cannot repeat a name. */
+async function openQuery(
+  { link, wait }: Client,
+  query: string,
+  cursor: readonly string[],
+): Promise<WholeTable> {
+  const { text, isOrdered } = parseQuery(query, link.server);
+  const select = isOrdered || cursor.length === 0
+    ? text
+    : `select * from (${text}) t order by ${cursor.map(quoteName)}`;
+  let found: readonly NamedColumn[] = [];
+  const batches = link.streamValues(select, wait, (fields) => found = fields.map(toColumn));
+  // Only the result has the exact types.
+  const first = await batches.next();
+  const names = numberRepeated(found.map(({ name }) => name));
+  const columns = found.map((it, i) => ({ ...it, name: names[i] ?? it.name, isNotNull: false }));
+  const toTuple = (row: readonly Value[]): Tuple => columns.map((it, i) => textOf(row[i], it));
+  return {
+    name: undefined,
+    format: formatOf(columns, [], undefined),
+    async *scan() {
+      if (!first.done) yield first.value.map(toTuple);
+      for await (const rows of batches) yield rows.map(toTuple);
+    },
+  };
+}
+
+/** The query may have run, so only a lost connection or a lock is tried again. */
+function refuseQuery(error: unknown): never {
+  const isOfQuery = ![0, LOCK_TIMEOUT].includes(errorNumber(error));
+  throw isOfQuery ? new PermanentError(unavailable(error).message) : error;
+}
+
+/** As the `select` of a table gives it. */
+function textOf(value: Value | undefined, { family }: NamedColumn): string | null {
+  if (value === null || value === undefined) return null;
+  if (!Buffer.isBuffer(value)) return String(value);
+  if (family === "bit") return String(BigInt(`0x0${value.toString("hex")}`));
+  return value.toString(family === "bytes" ? "hex" : "utf8");
+}

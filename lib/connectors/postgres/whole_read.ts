@@ -1,0 +1,191 @@
+/** A table, query or selection of tables, read with the scanner of a mirror's first read. */
+import type { Run } from "../../steps/database/changes/ports.ts";
+import {
+  needsListing,
+  parentsFirst,
+  select,
+  type Selection,
+} from "../../steps/database/changes/selection.ts";
+import type { SourceOptions } from "../../steps/database/polling/options.ts";
+import { quoteTable } from "../../steps/database/sql/column_types.ts";
+import {
+  findCursor,
+  refuseSkipped,
+  type WholeTable,
+} from "../../steps/database/whole/read_whole.ts";
+import { numberRepeated } from "../../steps/database/whole/statement.ts";
+import { PermanentError } from "../../steps/step.ts";
+import type { Query } from "./database.ts";
+import { messageOf, sqlState, unavailable } from "./errors.ts";
+import { POSTGRES_LIMITS } from "./limits.ts";
+import { parseQuery } from "./relation.ts";
+import { Link } from "./replication/link.ts";
+import { loadFormat } from "./replication/published_tables.ts";
+import { copyRows, PostgresScanner } from "./replication/snapshot.ts";
+import {
+  listTables,
+  lookUp,
+  quotedNameOf,
+  type Table,
+  whyRowsAreHidden,
+} from "./replication/tables.ts";
+
+/** The server can compute for long between two rows, which is no outage. */
+const COMPUTES = { limitMs: POSTGRES_LIMITS.readMs, slowMs: POSTGRES_LIMITS.readMs };
+const INSUFFICIENT_PRIVILEGE = "42501";
+
+export async function openWhole(
+  options: SourceOptions,
+  run: Run,
+  cleanUp: AsyncDisposableStack,
+): Promise<WholeTable[]> {
+  const link = cleanUp.use(await Link.openSnapshot(options.url, run.context, run.signal));
+  const { table, query, cursor } = options;
+  if (query !== undefined) return [await openQuery(link, query, cursor, run)];
+  const tables = table === undefined
+    ? await findSelected(queryOf(link), options)
+    : [{ ...await findNamed(queryOf(link), table), withHeirs: true }];
+  refuseSkipped(tables.flatMap((it) => {
+    const problem = whyUnreadable(it, table === undefined);
+    return problem === undefined ? [] : { sqlName: it.sqlName, problem, isNamed: true };
+  }));
+  const opened: WholeTable[] = [];
+  for (const [i, it] of tables.entries()) {
+    opened.push(await openTable(link, it, cursor, i < POSTGRES_LIMITS.lockedTables, run));
+  }
+  return opened;
+}
+
+function queryOf(link: Link): Query {
+  return (statement, parameters) => link.query(statement, {}, parameters);
+}
+
+/** `locksNow`: otherwise a migration before its turn ends the job. */
+async function openTable(
+  link: Link,
+  table: Table,
+  cursor: readonly string[],
+  locksNow: boolean,
+  run: Run,
+): Promise<WholeTable> {
+  const isView = table.kind === "v";
+  if (isView) await warnOfPolicies(link, `view ${table.sqlName}`, table.sqlName, run);
+  const key = table.key.length > 0 ? table.key : table.deferredKey;
+  const ordered = { ...table, key: [...new Set([...findCursor(cursor, table.columns), ...key])] };
+  const scanner = new PostgresScanner(link, isView || cursor.length > 0 ? COMPUTES : undefined);
+  if (locksNow) await scanner.lock(table);
+  // A key is not unique across inheriting tables.
+  const isUnique = !table.withHeirs || table.heirs.length === 0;
+  return {
+    name: table,
+    format: await loadFormat(queryOf(link), table.columns, isUnique ? key : [], undefined),
+    async *scan() {
+      if (!locksNow) await scanner.lock(table);
+      yield* scanner.scan(ordered, [], Infinity);
+      if (!locksNow) await scanner.unlock();
+    },
+  };
+}
+
+async function openQuery(
+  link: Link,
+  query: string,
+  cursor: readonly string[],
+  run: Run,
+): Promise<WholeTable> {
+  const { text, isOrdered } = parseQuery(query);
+  const from = `(${text}) r`;
+  await warnOfPolicies(link, "the query", from, run).catch(refuseQuery);
+  const found = await link.describe(`select * from ${from}`).catch(refuseQuery);
+  const names = numberRepeated(found.map(({ name }) => name));
+  const columns = found.map((it, i) => ({ ...it, name: names[i] ?? it.name }));
+  const order = findCursor(cursor, columns).map((name) => names.indexOf(name) + 1);
+  const select = isOrdered || order.length === 0
+    ? text
+    : `select * from ${from} order by ${order.join()}`;
+  return {
+    name: undefined,
+    format: await loadFormat(queryOf(link), columns, [], undefined),
+    scan: () => copyRows(link, select, COMPUTES),
+  };
+}
+
+function refuseQuery(error: unknown): never {
+  if (/data-modifying/.test(messageOf(error))) {
+    throw new PermanentError("the query must only read; remove its insert, update or delete");
+  }
+  const isInvalid = /^(22|25|54|55000)/.test(sqlState(error) ?? "");
+  throw isInvalid ? new PermanentError(unavailable(error).message) : error;
+}
+
+/** A view or query can be meant to give only what its role may see, so this is no error. */
+async function warnOfPolicies(link: Link, subject: string, from: string, run: Run): Promise<void> {
+  const probe = `select from ${from} limit 0`;
+  await link.query("set local row_security = off; savepoint probe");
+  const isHidden = await link.query(probe).then(() => false, (error: unknown) => {
+    if (sqlState(error) === INSUFFICIENT_PRIVILEGE) return true;
+    throw error;
+  });
+  await link.query("rollback to probe; set local row_security = on");
+  if (!isHidden) return;
+  // A missing privilege has the same state.
+  await link.query(probe);
+  run.context.status.setWarning(
+    `policy ${subject}`,
+    `row level security applies to ${subject}, so it gives only the rows that the role may see`,
+  );
+}
+
+function whyUnreadable(table: Table, isListed: boolean): string | undefined {
+  if (!/[rpvmfu]/.test(table.kind)) return `${table.sqlName} is not a table or view`;
+  const problem = whyRowsAreHidden(table);
+  if (problem === undefined) return undefined;
+  if (isListed) return `${problem}, or add it to exclude`;
+  return table.isHidden ? `${problem}, or read the visible rows with a query` : problem;
+}
+
+async function findNamed(query: Query, name: string): Promise<Table> {
+  const [table] = await lookUp(query, [quoteTable(name)], "all");
+  if (table === undefined) throw new PermanentError(`there is no table ${name}`);
+  return table;
+}
+
+async function findSelected(query: Query, selection: Selection): Promise<Table[]> {
+  const all = needsListing(selection) ? await listTables(query) : [];
+  const { names, matched, unmatched, isExcluded } = select(selection, all);
+  refuseSkipped(unmatched);
+  const quoted = [...names.map(quoteTable), ...matched.map(quotedNameOf)];
+  const found = await lookUp(query, quoted, "all");
+  const missing = names.find((_, i) => found[i] === undefined);
+  if (missing !== undefined) {
+    throw new PermanentError(`there is no table ${missing}; correct it, or remove it from tables`);
+  }
+  const selected = parentsFirst(found).filter((it) => !isExcluded(it));
+  if (selected.length === 0) throw new PermanentError("exclude leaves no table; correct it");
+  const oids = new Set(selected.map(({ oid }) => oid));
+  const isListed = (it: Table): boolean => oids.has(it.oid) || isExcluded(it);
+  const tables: Table[] = [];
+  // A partition is read with its table.
+  for (const table of selected.filter(({ wholes }) => !wholes.some((oid) => oids.has(oid)))) {
+    const heirs = await findHeirs(query, table);
+    const withHeirs = !heirs.some(isListed);
+    const leftOut = withHeirs ? undefined : heirs.find((it) => !isListed(it));
+    if (leftOut !== undefined) {
+      throw new PermanentError(
+        `${leftOut.sqlName} inherits from ${table.sqlName}, which is read without its children ` +
+          "since one of them is in tables or exclude; add it to one of them too",
+      );
+    }
+    tables.push({ ...table, withHeirs });
+  }
+  return tables;
+}
+
+/** Of all generations. */
+async function findHeirs(query: Query, table: Table): Promise<Table[]> {
+  if (table.heirs.length === 0) return [];
+  const found = await lookUp(query, table.heirs.map(({ name }) => name));
+  const heirs = found.filter((it) => it !== undefined);
+  for (const heir of [...heirs]) heirs.push(...await findHeirs(query, heir));
+  return heirs;
+}

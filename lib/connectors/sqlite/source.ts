@@ -1,0 +1,67 @@
+import { z } from "zod";
+import {
+  checkInput,
+  hasOneInput,
+  JOB_ONLY,
+  NEEDS_ONE_INPUT,
+  QUERY_OPTION,
+  TABLES_OPTIONS,
+  WHOLE_SINCE,
+} from "../../steps/database/whole/options.ts";
+import { readsWhole, readWhole } from "../../steps/database/whole/read_whole.ts";
+import { source } from "../../steps/define_step.ts";
+import { PermanentError } from "../../steps/step.ts";
+import { unavailable } from "./errors.ts";
+import { openWhole } from "./whole_read.ts";
+
+const OPTIONS = z.strictObject({
+  path: z.string().min(1).meta({ description: "Path of the database file" }),
+  table: z.string().min(1).optional().meta({ description: "Name of a table or view" }),
+  query: QUERY_OPTION,
+  ...TABLES_OPTIONS,
+}).refine(hasOneInput, { error: NEEDS_ONE_INPUT });
+
+const NEEDS_JOB = `${JOB_ONLY} can read SQLite, since this source has no cursor; run it that way`;
+
+export const SQLITE_SOURCE = source({
+  name: "sqlite",
+  since: WHOLE_SINCE,
+  summary: "Reads tables or a query of a SQLite database, in a job",
+  details:
+    `It [reads whole](../export.md), so it runs only with \`once\` and without \`--data-dir\`. The file is opened read-only.
+All rows are first read in one transaction into a temporary file, so a slow sink holds no lock, and a sink can write
+to the same database. A pattern selects neither views nor virtual tables.
+
+A column of SQLite can hold any value. So it gets its declared type only if all its values fit:
+
+| Declared type                     | Values                                        | Type                                            |
+| --------------------------------- | --------------------------------------------- | ----------------------------------------------- |
+| \`boolean\`                         | 0 and 1                                       | boolean                                         |
+| \`decimal\`, \`numeric\`              | numbers                                       | decimal, with more digits if a value needs them |
+| \`date\`, \`time\`                    | \`2026-03-01\`, \`12:00:00\`                      | date, time                                      |
+| \`datetime\`, \`timestamp\`, \`date\`   | \`2026-03-01 12:00:00\`, all with a zone or none | timestamp, written with \`T\`                     |
+| \`json\`                            | JSON text                                     | JSON                                            |
+| any                               | integers; reals; text; blobs                  | 64-bit integer; double; string; bytes           |
+| any                               | numbers and text                              | string, with a warning                          |
+| any                               | blobs or invalid text among other values      | bytes, with a warning                           |
+
+In a column that the sink has created, long numbers are decimals again, and objects and lists are JSON.`,
+  example: `sqlite:
+  path: shop.db
+  table: orders`,
+  isLocal: true,
+  options: OPTIONS,
+  check: checkInput,
+  whyJobOnly: () => NEEDS_JOB,
+  input: () => "rereadable",
+  create: (options, context) => ({
+    partitions: () => Promise.resolve([0]),
+    async run(_partition, from, push, signal, progress) {
+      if (!readsWhole(context)) throw new PermanentError(NEEDS_JOB);
+      const run = { push, progress, context, signal };
+      const open = (cleanUp: AsyncDisposableStack) => openWhole(options, run, cleanUp);
+      const toError = (error: unknown) => new PermanentError(unavailable(error).message);
+      await readWhole({ open, toError }, from, run);
+    },
+  }),
+});

@@ -1,0 +1,84 @@
+/** What the source reads of a database, by its options. */
+import type { DatabaseSync } from "node:sqlite";
+import { parentsFirst, select, type TableName } from "../../steps/database/changes/selection.ts";
+import { quoteName } from "../../steps/database/sql/column_types.ts";
+import type { WholeOptions } from "../../steps/database/whole/options.ts";
+import { refuseSkipped } from "../../steps/database/whole/read_whole.ts";
+import { numberRepeated, parseStatement } from "../../steps/database/whole/statement.ts";
+import { PermanentError } from "../../steps/step.ts";
+import { foldCase, readTable, type SqliteColumn } from "./table.ts";
+
+export type SourceColumn = Pick<SqliteColumn, "name" | "type" | "isNotNull" | "isCreated">;
+
+export type SourceTable = {
+  /** Undefined for a query. */
+  readonly name: TableName | undefined;
+  readonly select: string;
+  readonly columns: readonly SourceColumn[];
+  readonly key: readonly string[];
+};
+
+const SYNTAX = {
+  comment: String.raw`--[^\n]*|/\*[^]*?(?:\*/|$)`,
+  quoted: String.raw`'[^']*'|"[^"]*"|\[[^\]]*\]|\x60[^\x60]*\x60`,
+};
+
+export function findTables(database: DatabaseSync, options: WholeOptions): SourceTable[] {
+  const { table, query } = options;
+  if (query !== undefined) return [describeQuery(database, query)];
+  const all = database.prepare(
+    "select name, type from pragma_table_list where schema = 'main' order by 1",
+  )
+    .all().map(({ name, type }) => ({ schema: "main", name: String(name), type }));
+  const find = (name: string): TableName => {
+    const found = all.find((it) => foldCase(it.name) === foldCase(name));
+    if (found === undefined) throw new PermanentError(`there is no table ${name}`);
+    return found;
+  };
+  if (table !== undefined) return [describeTable(database, find(table))];
+  // A virtual table, such as a search index, is read as a view is: when it is named.
+  const ordinary = all.filter(({ name, type }) => type === "table" && !/^sqlite_/i.test(name));
+  const { names, matched, unmatched, isExcluded } = select(options, ordinary, {
+    ignoresCase: true,
+  });
+  refuseSkipped(unmatched);
+  const selected = [...new Set([...names.map(find), ...matched])].filter((it) => !isExcluded(it));
+  if (selected.length === 0) throw new PermanentError("exclude leaves no table; correct it");
+  const folded = selected.map(({ name }) => foldCase(name));
+  const references = database.prepare(`select "table" from pragma_foreign_key_list(?)`);
+  return parentsFirst(selected.map((it, oid) => {
+    const parents = references.all(it.name).map((row) =>
+      folded.indexOf(foldCase(String(row.table)))
+    );
+    return { ...it, oid, parents };
+  })).map((it) => describeTable(database, it));
+}
+
+function describeTable(database: DatabaseSync, name: TableName): SourceTable {
+  const from = `select * from main.${quoteName(name.name)}`;
+  // `*` leaves out the hidden columns of a virtual table.
+  const shown = database.prepare(from).columns().map((it) => it.name);
+  const columns = columnsOf(database, name.name).filter((it) => shown.includes(it.name));
+  const key = database.prepare("select name from pragma_table_info(?) where pk > 0 order by pk")
+    .all(name.name).map((it) => String(it.name));
+  return { name, select: from, columns, key };
+}
+
+function describeQuery(database: DatabaseSync, query: string): SourceTable {
+  const { text } = parseStatement(query, SYNTAX);
+  const found = database.prepare(text).columns();
+  if (found.length === 0) throw new PermanentError("the query must only read; give a `select`");
+  const names = numberRepeated(found.map(({ name }) => name));
+  const columns = found.map(({ name, type, table, column }, i) => ({
+    name: names[i] ?? name,
+    type: type?.toLowerCase() ?? "",
+    isNotNull: false,
+    isCreated: table !== null &&
+      columnsOf(database, table).some((it) => it.name === column && it.isCreated),
+  }));
+  return { name: undefined, select: text, columns, key: [] };
+}
+
+function columnsOf(database: DatabaseSync, table: string): readonly SqliteColumn[] {
+  return readTable(database, { table, key: [], deletes: false }).columns;
+}

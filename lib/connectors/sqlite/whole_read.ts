@@ -1,0 +1,159 @@
+/**
+ * Reads all rows into a temporary file, in one transaction. The types depend on all values, and a lock
+ * that waited for the sink would stop the writers of the database, the sink among them.
+ */
+import type { DatabaseSync } from "node:sqlite";
+import { Buffer } from "node:buffer";
+import { sleep } from "../../base/wait.ts";
+import type { Field, FieldType } from "../../model/record/mod.ts";
+import type { Run, Tuple } from "../../steps/database/changes/ports.ts";
+import { RowFormat } from "../../steps/database/changes/row_format.ts";
+import type { WholeOptions } from "../../steps/database/whole/options.ts";
+import type { WholeTable } from "../../steps/database/whole/read_whole.ts";
+import { Slices } from "../../steps/in_slices.ts";
+import { Spool } from "../../steps/objects/spool.ts";
+import { PermanentError } from "../../steps/step.ts";
+import { ColumnProfile } from "./column_profile.ts";
+import { isBusy } from "./errors.ts";
+import { findTables, type SourceTable } from "./source_tables.ts";
+import { readRows, type Stored } from "./stored_values.ts";
+
+/** The text of a value, or its bytes in hex. */
+type Spooled = null | string | readonly [hex: string];
+
+const PART_BYTES = 256 * 1_024;
+const BUSY_PAUSE_MS = 20;
+const NEWLINE = 0x0a;
+
+export async function openWhole(
+  options: WholeOptions & { readonly path: string },
+  run: Run,
+  cleanUp: AsyncDisposableStack,
+): Promise<WholeTable[]> {
+  const spool = new Spool<SourceTable>(run.context.spoolDir);
+  cleanUp.defer(() => spool.close());
+  const database = await openFile(options.path, run);
+  try {
+    await begin(database, run);
+    const tables: WholeTable[] = [];
+    const slices = new Slices(run.context);
+    for (const table of findTables(database, options)) {
+      const profiles = await spoolRows(database, table, spool, slices, run.signal);
+      tables.push(toWholeTable(table, profiles, spool, run));
+    }
+    return tables;
+  } finally {
+    database.close();
+  }
+}
+
+async function openFile(path: string, { context }: Run): Promise<DatabaseSync> {
+  const resolved = await context.files.resolve(path, "database");
+  const isFile = await Deno.stat(resolved).then((it) => it.isFile, () => false);
+  if (!isFile) throw new PermanentError(`there is no file ${path}`);
+  // Loaded when it is needed: a node without such a step saves the memory.
+  const { DatabaseSync } = await import("node:sqlite");
+  return new DatabaseSync(resolved, { readOnly: true, timeout: 0 });
+}
+
+/** Without WAL, a writer locks readers out while it commits. */
+async function begin(database: DatabaseSync, { context, signal }: Run): Promise<void> {
+  database.exec("begin");
+  for (;;) {
+    try {
+      database.prepare("select count(*) from sqlite_schema").get();
+      return context.status.setWait("lock", undefined);
+    } catch (error) {
+      if (!isBusy(error)) throw error;
+      context.status.setWait("lock", "another connection locks the database");
+      await sleep(context.timers, BUSY_PAUSE_MS, signal);
+    }
+  }
+}
+
+async function spoolRows(
+  database: DatabaseSync,
+  table: SourceTable,
+  spool: Spool<SourceTable>,
+  slices: Slices,
+  signal: AbortSignal,
+): Promise<ColumnProfile[]> {
+  const profiles = table.columns.map(({ type, isCreated }) => new ColumnProfile(type, isCreated));
+  let rows: Spooled[][] = [];
+  let bytes = 0;
+  const flush = async (): Promise<void> => {
+    spool.add(table, Buffer.from(`${JSON.stringify(rows)}\n`));
+    rows = [];
+    bytes = 0;
+    await spool.spill();
+    if (slices.isOver()) await slices.pause();
+    signal.throwIfAborted();
+  };
+  for (const row of readRows(database, table.select, profiles.length)) {
+    for (let i = 0; i < row.length; i++) {
+      const value = row[i] as Stored;
+      profiles[i]?.add(value);
+      bytes += 16 + (typeof value === "string" || value instanceof Uint8Array ? value.length : 0);
+    }
+    rows.push(row.map(toSpooled));
+    if (bytes >= PART_BYTES || (rows.length % 64 === 0 && slices.isOver())) await flush();
+  }
+  await flush();
+  return profiles;
+}
+
+function toSpooled(value: Stored): Spooled {
+  if (value instanceof Uint8Array) return [Buffer.from(value).toString("hex")];
+  return value === null ? null : Object.is(value, -0) ? "-0" : String(value);
+}
+
+function toText(value: Spooled, { kind }: FieldType): string | null {
+  if (typeof value !== "string") return value && value[0];
+  return kind === "bytes" ? Buffer.from(value).toString("hex") : value;
+}
+
+function toWholeTable(
+  table: SourceTable,
+  profiles: readonly ColumnProfile[],
+  spool: Spool<SourceTable>,
+  { context: { status } }: Run,
+): WholeTable {
+  const subject = table.name === undefined ? "the query" : `table ${table.name.name}`;
+  const columns = table.columns.map((column, i) => {
+    const { reading, hasNull } = profiles[i] as ColumnProfile;
+    return { ...column, ...reading, declared: column.type, hasNull };
+  });
+  for (const { name, type, mixture } of columns.filter((it) => it.mixture !== undefined)) {
+    const warning = `column "${name}" of ${subject} has ${mixture}, so its type is ${type.kind}`;
+    status.setWarning(`${subject} ${name}`, warning);
+  }
+  // SQLite allows null in a primary key, and tells 1 from '1'.
+  const keyColumns = columns.filter(({ name }) => table.key.includes(name));
+  const isUnique = keyColumns.every((it) => !it.hasNull && it.mixture === undefined);
+  const key = isUnique ? table.key : [];
+  if (!isUnique) {
+    const warning = `the primary key of ${subject} has null or mixed values, so its copy has none`;
+    status.setWarning(`key of ${subject}`, warning);
+  }
+  const fields = columns.map(({ name, type, declared, mixture, isNotNull }): Field => ({
+    name,
+    type,
+    isNullable: !isNotNull && !key.includes(name),
+    native: declared === "" || mixture ? undefined : { dialect: "sqlite", name: declared },
+  }));
+  const toTuple = (row: readonly Spooled[]): Tuple =>
+    columns.map(({ type }, i) => toText(row[i] ?? null, type));
+  return {
+    name: table.name,
+    format: new RowFormat(columns, [], { fields, key }, columns.map(({ toJson }) => toJson)),
+    async *scan() {
+      for await (const parts of spool.read(table)) {
+        for (let at = 0; at < parts.length;) {
+          const end = parts.indexOf(NEWLINE, at);
+          yield (JSON.parse(parts.toString("utf8", at, end)) as Spooled[][]).map(toTuple);
+          at = end + 1;
+        }
+      }
+    },
+  };
+}

@@ -1,0 +1,95 @@
+/** Reads tables or a query once, from one snapshot, for a job that keeps no position. */
+import { baseNumber } from "../../numbering.ts";
+import { PermanentError, type ResumePoint, type StepContext } from "../../step.ts";
+import { CatalogChanged, type Run, type Tuple } from "../changes/ports.ts";
+import type { RowFormat } from "../changes/row_format.ts";
+import type { SkippedTable, TableName } from "../changes/selection.ts";
+import { RowBatch } from "./row_batch.ts";
+
+/** A table, view or query. */
+export type WholeTable = {
+  /** Undefined for a query. */
+  readonly name: TableName | undefined;
+  readonly format: RowFormat;
+  /** Called once. */
+  scan(): AsyncIterable<Iterable<Tuple>>;
+};
+
+export type WholeDatabase = {
+  /** Takes the snapshot, and returns its tables in the order in which they are read. */
+  open(cleanUp: AsyncDisposableStack): Promise<readonly WholeTable[]>;
+  toError(error: unknown): Error;
+};
+
+export function readsWhole({ job }: StepContext): boolean {
+  return job?.keepsPositions === false;
+}
+
+/** The run is repeated after a failure of `open`. Later failures are permanent. */
+export async function readWhole(
+  database: WholeDatabase,
+  from: ResumePoint | undefined,
+  { context, push, progress, signal }: Run,
+): Promise<void> {
+  if (from !== undefined || (progress?.usedUpTo ?? 0n) > 0n) {
+    throw new PermanentError("the read was interrupted, and cannot continue; run the job again");
+  }
+  await using cleanUp = new AsyncDisposableStack();
+  const tables = await database.open(cleanUp).catch((error: unknown) => {
+    throw signal.aborted ? error : database.toError(error);
+  });
+  const declared = tables.map((it) => ({ metadata: metadataOf(it), shape: it.format.shape }));
+  await context.job?.declareTables?.(context.pipelineId, context.stageId, declared);
+  let sequence = baseNumber("records", context.clock.wall());
+  for (const table of tables) {
+    const start = sequence;
+    const batch = new RowBatch(table.format, metadataOf(table));
+    const flush = async (): Promise<void> => {
+      const records = batch.take(sequence);
+      await push(records);
+      sequence += BigInt(records.length);
+    };
+    try {
+      for await (const rows of table.scan()) {
+        for (const row of rows) {
+          batch.add(row);
+          if (batch.isFull) await flush();
+        }
+        if (batch.length > 0) await flush();
+      }
+    } catch (error) {
+      if (signal.aborted) throw error;
+      const cause = error instanceof CatalogChanged
+        ? "it was altered or truncated after the job had started; run the job again"
+        : database.toError(error).message;
+      const subject = table.name === undefined ? "the query" : `table ${table.name.name}`;
+      throw new PermanentError(
+        `reading ${subject} failed after ${sequence - start} rows: ${cause}`,
+      );
+    }
+  }
+}
+
+/** A job that cannot read all that it was asked to reads nothing. */
+export function refuseSkipped([first, ...others]: readonly SkippedTable[]): void {
+  if (first === undefined) return;
+  const more = others.length > 0 ? ` (${others.length} more cannot be read)` : "";
+  throw new PermanentError(`${first.problem}${more}`);
+}
+
+/** The columns that order the rows. `fold`: gives all spellings of a name the same one. */
+export function findCursor(
+  cursor: readonly string[],
+  columns: readonly { readonly name: string }[],
+  fold: (name: string) => string = (name) => name,
+): string[] {
+  return cursor.map((name) => {
+    const column = columns.find((it) => fold(it.name) === fold(name));
+    if (column !== undefined) return column.name;
+    throw new PermanentError(`there is no column "${name}"; correct cursor`);
+  });
+}
+
+function metadataOf({ name }: WholeTable): ReadonlyMap<string, string> {
+  return new Map(name && [["schema", name.schema], ["table", name.name]]);
+}
