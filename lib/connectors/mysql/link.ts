@@ -5,6 +5,7 @@ import type { Socket } from "node:net";
 import type { Connection, FieldPacket, ResultSetHeader, TypeCast } from "mysql2";
 import type { StepContext } from "../../steps/step.ts";
 import { type TimeLimit, withTimeLimit } from "../../steps/time_limit.ts";
+import { setTlsReading } from "../../steps/tls_flow.ts";
 import { errorNumber } from "./errors.ts";
 import { parseVersion } from "./version.ts";
 import { MYSQL_LIMITS } from "./limits.ts";
@@ -76,10 +77,7 @@ export class Link implements Disposable {
     private readonly context: Context,
   ) {
     connection.on("error", (error: Error) => this.#end(error));
-    const onClose = (): void => this.#end(new Error("the server has closed the connection"));
-    socket.on("close", onClose);
-    // With TLS, the socket stays open if the server has closed it during a pause.
-    (connection as unknown as Internals).stream.on("end", onClose).on("close", onClose);
+    socket.on("close", () => this.#end(new Error("the server has closed the connection")));
   }
 
   /** `name` is for messages. */
@@ -183,6 +181,12 @@ export class Link implements Disposable {
     this.#end(new Error("the connection was closed"));
   }
 
+  #setReading(isReading: boolean): void {
+    setTlsReading((this.connection as unknown as Internals).stream, isReading);
+    if (isReading) this.connection.resume();
+    else this.connection.pause();
+  }
+
   #end(error: Error): void {
     if (this.#error !== undefined) return;
     this.#error = error;
@@ -234,7 +238,7 @@ export class Link implements Disposable {
     };
     const add = (item: T, bytes: number) => {
       state.items.push(item);
-      if ((state.bytes += bytes) >= QUEUED_BYTES) this.connection.pause();
+      if ((state.bytes += bytes) >= QUEUED_BYTES) this.#setReading(false);
       wake();
     };
     this.#onEnd.add(end);
@@ -249,7 +253,7 @@ export class Link implements Disposable {
         }
         const { items, bytes } = state;
         [state.items, state.bytes] = [[], 0];
-        if (bytes >= QUEUED_BYTES && this.isOpen) this.connection.resume();
+        if (bytes >= QUEUED_BYTES && this.isOpen) this.#setReading(true);
         yield items;
       }
       if (state.error !== undefined) throw state.error;

@@ -8,6 +8,7 @@ import type { TypedColumn } from "../fields.ts";
 import { parseUrl } from "../url.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { type TimeLimit, withTimeLimit } from "../../../steps/time_limit.ts";
+import { setTlsReading } from "../../../steps/tls_flow.ts";
 import { Inbox } from "./inbox.ts";
 import { isKeepalive } from "./pgoutput.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
@@ -124,7 +125,7 @@ export class Link implements Disposable {
       }
       const inbox = this.#inbox;
       this.#inbox = new Inbox();
-      client.connection.stream.resume();
+      this.#setReading(true);
       yield inbox;
     }
     await ended;
@@ -153,8 +154,16 @@ export class Link implements Disposable {
       if (isKeepalive(chunk) && chunk[17] === 1) this.sendStatus(0n, false);
     }
     this.#inbox.add(chunk);
-    if (this.#inbox.size >= READ_AHEAD_BYTES) this.connection.client.connection.stream.pause();
+    if (this.#inbox.size >= READ_AHEAD_BYTES) this.#setReading(false);
     this.#wake();
+  }
+
+  #setReading(isReading: boolean): void {
+    const { stream } = this.connection.client.connection;
+    if (stream.isPaused() !== isReading) return;
+    setTlsReading(stream, isReading);
+    if (isReading) stream.resume();
+    else stream.pause();
   }
 
   #wait<T>(wait: Wait, call: () => Promise<T>): Promise<T> {
