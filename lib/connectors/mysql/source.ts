@@ -13,14 +13,17 @@ import { Reader } from "../../steps/database/polling/reader.ts";
 export const MYSQL_SOURCE = source({
   name: "mysql",
   since: 4,
-  summary: "Reads new and changed rows of a MySQL or MariaDB table or query",
+  summary: "Reads a MySQL or MariaDB table or query: new and changed rows, or all in a job",
   details:
-    `A row becomes a JSON object with its columns, and [their values as they are](../mysql.md#types). The cursor works as in the
+    `A row becomes a JSON object with its columns, and [their values as they are](../mysql.md#types). A job without
+\`--data-dir\` [reads a table, a query or several tables whole](../export.md), and needs only the privilege \`select\`.
+
+On a node and with \`--data-dir\`, the cursor works as in the
 [\`postgres\` source](postgres.md#source), also for open transactions, null cursors, times in the future, replicas and edits
 of the options. An \`auto_increment\` id finds new rows, and a column \`updated_at\` also changed ones. Deletions need
 [\`mysql_changes\`](mysql_changes.md).
 
-To see open transactions and a \`truncate\`, the source needs the privilege \`process\`; without it, \`describe\` warns.
+To see open transactions and a \`truncate\`, polling needs the privilege \`process\`; without it, \`describe\` warns.
 
 ${URL_DETAILS}`,
   example: `mysql:

@@ -25,9 +25,12 @@ const OPTIONS = pollingOptions(
 export const POSTGRES_SOURCE = source({
   name: "postgres",
   since: 1,
-  summary: "Reads new and changed rows of a PostgreSQL table or query",
+  summary: "Reads a PostgreSQL table or query: new and changed rows, or all in a job",
   details:
-    `A row becomes a JSON object with its columns, numbers with all their digits. Rows are read in the
+    `A row becomes a JSON object with its columns, numbers with all their digits. A job without \`--data-dir\`
+[reads a table, a query or several tables whole](../export.md), and needs no cursor.
+
+On a node and with \`--data-dir\`, rows are read in the
 order of the cursor columns, which must rise with every row that is to be read: a serial id finds new rows,
 a column \`updated_at\` also changed ones. The primary key of a table is added to them. Deletions are not
 noticed; [\`postgres_changes\`](postgres_changes.md) sees them. The cursor columns need an index; without one, each batch scans the table.
@@ -38,7 +41,7 @@ vacuum do not. A time in whole seconds is read when its second has passed.
 
 | Situation                                                                                  | Result                                                                                      |
 | ------------------------------------------------------------------------------------------ | ------------------------------------------------------------------------------------------- |
-| a cursor column is null                                                                    | the row is not read, and is counted as skipped                                              |
+| a cursor column is null                                                                    | the row is not read, and is counted as skipped; a job exits with 1 |
 | a time in the future                                                                       | with \`follow\`, the row is read at that time; a warning                                      |
 | a key without a sequence, a sequence with \`cache\`, a date as the cursor, a standby server  | a warning: rows can be missed                                                               |
 | \`truncate … restart identity\`                                                              | the table is read from its start; if it has already regrown to the position, only a warning |

@@ -141,6 +141,8 @@ const SOURCES: Record<string, Open<SourceSystem>> = {
 
 /** They have no system behind them whose records a test can add or read. */
 const WITHOUT_SYSTEM = ["source generate", "sink stdout"];
+/** They read once, and never continue. */
+const ONLY_IN_JOBS = ["source sqlite"];
 const WITH_SERVER = [
   "source kafka",
   "source postgres",
@@ -160,7 +162,7 @@ Deno.test("the contract covers every source and sink", () => {
     ...Object.keys(SINKS).map((name) => `sink ${name}`),
   ];
   const all = STEPS.filter(({ role }) => role !== "transform").map((it) => `${it.role} ${it.name}`);
-  assert.deepEqual([...local, ...WITH_SERVER, ...WITHOUT_SYSTEM].sort(), all.sort());
+  assert.deepEqual([...local, ...WITH_SERVER, ...WITHOUT_SYSTEM, ...ONLY_IN_JOBS].sort(), all.sort());
 });
 
 for (const [name, open] of Object.entries(SINKS)) {

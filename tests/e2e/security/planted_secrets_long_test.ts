@@ -143,6 +143,9 @@ function* variantsOf({ options }: Case): Generator<unknown> {
   const entries = Object.entries(options as object);
   const kept = entries.filter(([, it]) => !JSON.stringify(it).includes('"HERE"'));
   for (const [name] of kept) yield Object.fromEntries(entries.filter(([it]) => it !== name));
+  // Several tables exclude `table` and `cursor`.
+  const { table: _table, cursor: _cursor, ...rest } = Object(options);
+  yield { tables: ["*"], ...rest };
   for (const format of ["csv", "parquet"]) {
     for (const name of ["format", "batch"]) yield { ...options as object, [name]: format };
   }
