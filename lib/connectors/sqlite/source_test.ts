@@ -56,7 +56,7 @@ test("a column of SQLite gets a type that holds all its values", async ({ databa
     database.exec(`create table t${i} (v ${declared}); insert into t${i} values ${rows}`);
     for (const options of [{ table: `t${i}` }, { query: `select v from t${i};` }]) {
       const { payloads, declared: [table] } = await read(options);
-      const found = { precision: "", scale: "", ...table?.shape.fields[0]?.type };
+      const found = { kind: "", precision: "", scale: "", ...table?.shape.fields[0]?.type };
       assert.deepEqual(
         [`${found.kind} ${found.precision} ${found.scale}`.trim(), payloads],
         [type, json.split("|").map((it) => `{"v":${it}}`)],

@@ -162,7 +162,10 @@ Deno.test("the contract covers every source and sink", () => {
     ...Object.keys(SINKS).map((name) => `sink ${name}`),
   ];
   const all = STEPS.filter(({ role }) => role !== "transform").map((it) => `${it.role} ${it.name}`);
-  assert.deepEqual([...local, ...WITH_SERVER, ...WITHOUT_SYSTEM, ...ONLY_IN_JOBS].sort(), all.sort());
+  assert.deepEqual(
+    [...local, ...WITH_SERVER, ...WITHOUT_SYSTEM, ...ONLY_IN_JOBS].sort(),
+    all.sort(),
+  );
 });
 
 for (const [name, open] of Object.entries(SINKS)) {

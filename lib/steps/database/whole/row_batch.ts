@@ -69,9 +69,11 @@ function toPayloads(rows: readonly string[]): SourceBatch["parts"]["payloads"] {
 
 function rangesOf(rows: readonly string[], lengthOf: (row: string) => number): Uint32Array {
   const ranges = new Uint32Array(2 * rows.length);
-  for (let i = 0, at = 0; i < rows.length; i++, at++) {
+  let at = 0;
+  for (let i = 0; i < rows.length; i++) {
     ranges[2 * i] = at;
     ranges[2 * i + 1] = at += lengthOf(rows[i] as string);
+    at++;
   }
   return ranges;
 }
