@@ -31,6 +31,7 @@ export const STEP_HELPERS: readonly string[] = [
   "stage_notices.ts",
   "step.ts",
   "time_limit.ts",
+  "tls_flow.ts",
   "tombstone.ts",
   "write_records.ts",
 ];

@@ -92,6 +92,7 @@ export const STEPS: Layers = {
       "numbering.ts",
       "step.ts",
       "time_limit.ts",
+      "tls_flow.ts",
       "tombstone.ts",
       "write_records.ts",
     ],
