@@ -15,7 +15,7 @@ import { mirror } from "./bench/mirror.ts";
 import { cutover } from "./bench/cutover.ts";
 import { verify } from "./bench/mirror_verify.ts";
 import { mysqlMirror } from "./bench/mysql_mirror.ts";
-import { pipelineJobs, pipelines } from "./bench/pipelines.ts";
+import { copy, pipelineJobs, pipelines } from "./bench/pipelines.ts";
 import { records } from "./bench/records.ts";
 import { registry } from "./bench/registry.ts";
 import { restart } from "./bench/restart.ts";
@@ -42,6 +42,7 @@ const BENCHES: readonly Bench[] = [
   delivery,
   steps,
   pipelines,
+  copy,
   mirror,
   mysqlMirror,
   verify,

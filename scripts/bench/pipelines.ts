@@ -1,4 +1,5 @@
 import { type Bench, format, percentile } from "./bench.ts";
+import { exportJob, loadJob } from "./pipelines/copy_job.ts";
 import { fileJob, nestedJob } from "./pipelines/file_job.ts";
 import type { Job, Run } from "./pipelines/job.ts";
 import { avroJob, kafkaJob } from "./pipelines/kafka_job.ts";
@@ -42,8 +43,10 @@ const JOBS: readonly Job[] = [
 
 export const pipelines = benchOf("pipelines", "whole jobs with built-in steps", JOBS);
 
-/** Each job of `pipelines` by itself. */
-export const pipelineJobs: readonly Bench[] = JOBS
+export const copy = benchOf("copy", "whole loads and exports", [loadJob, exportJob]);
+
+/** Each job of `pipelines` and `copy` by itself. */
+export const pipelineJobs: readonly Bench[] = [...JOBS, loadJob, exportJob]
   .map((job) => benchOf(`pipelines:${job.name}`, job.title, [job]));
 
 async function measure(job: Job, count: number, rounds: number): Promise<string[][]> {

@@ -104,6 +104,15 @@ Deno.test("task bench compares a mirror with a subscription", async () => {
   assert.match(stdout, /^rows +cutover s.*\n2000( +\d+\.\d+){3}$/m);
 });
 
+Deno.test("task bench loads a file and exports a table", async () => {
+  await needs("postgres");
+  const args = ["task", "--quiet", "bench", "copy", "--scale=0.002", "--rounds=1"];
+  const { code, stdout, stderr } = await runDeno(args);
+  assert.equal(code, 0, stderr);
+  assert.match(stdout, /^load +conveyor, no detection +[1-9]\d* +\d+\.\d+ x /m);
+  assert.match(stdout, /^export +conveyor +[1-9]\d* +1\.00 x /m);
+});
+
 Deno.test("task bench lists the benchmarks if the name is unknown", async () => {
   const { code, stderr } = await runDeno(["task", "--quiet", "bench", "unheard"]);
   assert.equal(code, 2);
