@@ -1,11 +1,12 @@
 /**
  * connectors: the built-in sources and sinks, one folder per system.
  *
- * Out: the declarations of their steps. No other file of this folder is imported from outside.
+ * Out: the declarations of their steps, and `PLACES`. No other file of this folder is imported from outside.
  * Owns: connections to other systems. Packages for them are loaded when a step needs them.
  * Never: keeps progress; a source gets it with `run`.
  */
-import type { SinkKind, SourceKind } from "../steps/mod.ts";
+import type { Places, SinkKind, SourceKind } from "../steps/mod.ts";
+import { FILE_PLACES } from "./file/places.ts";
 import { FILE_SINK } from "./file/sink.ts";
 import { FILE_SOURCE } from "./file/source.ts";
 import { STDOUT } from "./file/stdout.ts";
@@ -16,13 +17,17 @@ import { HTTP_SOURCE } from "./http/source.ts";
 import { KAFKA_SINK } from "./kafka/sink.ts";
 import { KAFKA_SOURCE } from "./kafka/source.ts";
 import { MYSQL_CHANGES } from "./mysql/changes_source.ts";
+import { MYSQL_PLACES } from "./mysql/places.ts";
 import { MYSQL_SINK } from "./mysql/sink.ts";
 import { MYSQL_SOURCE } from "./mysql/source.ts";
 import { POSTGRES_CHANGES } from "./postgres/changes_source.ts";
+import { POSTGRES_PLACES } from "./postgres/places.ts";
 import { POSTGRES_SINK } from "./postgres/sink.ts";
 import { POSTGRES_SOURCE } from "./postgres/source.ts";
+import { S3_PLACES } from "./s3/places.ts";
 import { S3_SINK } from "./s3/sink.ts";
 import { S3_SOURCE } from "./s3/source.ts";
+import { SQLITE_PLACES } from "./sqlite/places.ts";
 import { SQLITE_SINK } from "./sqlite/sink.ts";
 import { SQLITE_SOURCE } from "./sqlite/source.ts";
 
@@ -47,4 +52,13 @@ export const CONNECTOR_STEPS: readonly (SourceKind | SinkKind)[] = [
   HTTP_SINK,
   KAFKA_SINK,
   S3_SINK,
+];
+
+/** For `copy`. The first that knows a location has it. */
+export const PLACES: readonly Places[] = [
+  POSTGRES_PLACES,
+  MYSQL_PLACES,
+  S3_PLACES,
+  SQLITE_PLACES,
+  FILE_PLACES,
 ];

@@ -54,6 +54,8 @@ export { ReferencedValues } from "./options/referenced_values.ts";
 export { fromStageConfig, toStageConfig } from "./options/stage_config.ts";
 export { parseTemplate } from "./options/template.ts";
 export type { TargetRules } from "./options/value_rule.ts";
+export { readOptionsOf } from "./places/file_names.ts";
+export * from "./places/place.ts";
 export { StageNotices, type Wait } from "./stage_notices.ts";
 export { type PassCounts, type PassOptions, runPass } from "./transforms/pass.ts";
 export { TRANSFORMS } from "./transforms/transforms.ts";

@@ -1,6 +1,6 @@
-// Runs `once` in a folder.
+// Runs `once` and `copy` in a folder.
 
-import { join } from "@std/path";
+import { dirname, join } from "@std/path";
 import { PROGRAM } from "../../scripts/program.ts";
 
 type Ended = { readonly code: number; readonly out: string; readonly err: string };
@@ -18,16 +18,35 @@ export async function writeManifest(folder: string, spec: string, name = "job"):
 }
 
 export function spawn(folder: string, args: readonly string[], name = "job"): Deno.ChildProcess {
+  return spawnCommand(folder, ["once", "-f", `${name}.yaml`, ...args]);
+}
+
+function spawnCommand(folder: string, args: readonly string[], env = {}): Deno.ChildProcess {
   const [command = "", ...rest] = PROGRAM.command;
   const program = rest.map((arg) => arg === "main.ts" ? join(PROGRAM.cwd, arg) : arg);
   return new Deno.Command(command, {
-    args: [...program, "once", "-f", `${name}.yaml`, ...args],
+    args: [...program, ...args],
+    env,
     ...{ cwd: folder, stdin: "piped", stdout: "piped", stderr: "piped" },
   }).spawn();
 }
 
 export function start(folder: string, args: readonly string[], name = "job"): RunningJob {
-  const child = spawn(folder, args, name);
+  return watch(spawn(folder, args, name));
+}
+
+export async function copy(
+  folder: string,
+  args: readonly string[],
+  { input = "", env = {} }: { input?: string | Uint8Array; env?: Record<string, string> } = {},
+): Promise<Ended> {
+  const job = watch(spawnCommand(folder, ["copy", ...args], env));
+  if (input.length > 0) await job.write(input);
+  await job.close();
+  return await job.ended;
+}
+
+function watch(child: Deno.ChildProcess): RunningJob {
   const ended = child.output().then(({ code, stdout, stderr }) => {
     return { code, out: new TextDecoder().decode(stdout), err: new TextDecoder().decode(stderr) };
   });
@@ -51,3 +70,14 @@ export const rows = (from: number, to: number): string =>
   Array.from({ length: to - from + 1 }, (_, i) => `{"id":${from + i}}\n`).join("");
 export const read = (folder: string, name: string): Promise<string> =>
   Deno.readTextFile(join(folder, name)).catch(() => "");
+
+export async function jobFolder(
+  files: Record<string, string> = {},
+): Promise<AsyncDisposable & { readonly path: string }> {
+  const path = await Deno.makeTempDir({ prefix: "conveyor-job-" });
+  for (const [name, content] of Object.entries(files)) {
+    await Deno.mkdir(dirname(join(path, name)), { recursive: true });
+    await Deno.writeTextFile(join(path, name), content);
+  }
+  return { path, [Symbol.asyncDispose]: () => Deno.remove(path, { recursive: true }) };
+}

@@ -107,8 +107,12 @@ function checkArguments(command: CliCommand, args: readonly string[], errors: st
   }
   if (command.arguments.at(-1)?.isRepeated) return;
   for (const arg of args.slice(command.arguments.length)) {
-    errors.push(`${JSON.stringify(arg)}: unexpected argument`);
+    errors.push(`${JSON.stringify(withoutPassword(arg))}: unexpected argument`);
   }
+}
+
+function withoutPassword(arg: string): string {
+  return arg.replace(/(?<=:)(?!\/\/).*(?=@)|(?<=password=).*/gis, "***");
 }
 
 function choicesHint({ choices }: Argument): string {

@@ -1,6 +1,7 @@
 /** All subcommands. Argument parsing, help and shell completion use this table. */
 import { AUTHORING_COMMANDS } from "./authoring_commands.ts";
 import { type Argument, type CliCommand, PROGRAM } from "./command.ts";
+import { JOB_COMMANDS } from "./job_commands.ts";
 import { PEEK } from "./peek_command.ts";
 import { CALL, GET } from "./control_plane_commands.ts";
 import { examplesOf, keywordsOf, OPERATION_COMMANDS } from "./operation_commands.ts";
@@ -83,30 +84,7 @@ export const COMMANDS: readonly CliCommand[] = [
     load: () => import("./commands/pipelines/validate.ts"),
   },
   ...AUTHORING_COMMANDS,
-  {
-    name: "once",
-    summary: "Run pipelines without a server until their sources end",
-    description:
-      `Prints dead letters and the ledger. With --data-dir the next run continues where this one ended. The path "-" of a file source is standard input.
-
-Exit codes:
-  0  all records are delivered or filtered
-  3  finished, with dead letters
-  1  not finished: a permanent error, or a stage is blocked for longer than --timeout
-  2  wrong command line`,
-    arguments: [],
-    flags: ["file", "data-dir", "from-start", "rejects", "replay", "timeout", "config", "output"],
-    requiredFlags: ["file"],
-    examples: [
-      ["Load a file", "once -f load.yaml"],
-      ["Load what is new, from cron", "once -f load.yaml --data-dir state --rejects rejects.jsonl"],
-      [
-        "Deliver the dead letters again",
-        "once -f load.yaml --data-dir state --rejects rejects.jsonl --replay",
-      ],
-    ],
-    load: () => import("./commands/pipelines/once.ts"),
-  },
+  ...JOB_COMMANDS,
   {
     name: "graph",
     summary: "Draw pipelines as text, Graphviz or Mermaid",

@@ -1,7 +1,9 @@
 import { ROLES } from "../../base/auth/mod.ts";
 import { DEFAULT_CONFIG_FILE, type FlagSyntax } from "../../base/config/mod.ts";
+import { COPY_FLAGS, type CopyFlagName } from "./copy_flags.ts";
 
 export type FlagName =
+  | CopyFlagName
   | "cases"
   | "certificate"
   | "client"
@@ -85,6 +87,7 @@ export const INTERVAL_SECONDS = { min: 0.1, max: 3_600, default: 2 } as const;
 
 /** Flags of the subcommands. Those of `run` are in lib/base/config. */
 export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
+  ...COPY_FLAGS,
   file: {
     name: "file",
     short: "f",

@@ -2,7 +2,13 @@
 import { resolve } from "@std/path";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import { filesOf, findStep, traceTables } from "../../engine/catalog/mod.ts";
-import { type InputTable, type JobOutput, PermanentError, type Step, StepUnavailableError } from "../../steps/mod.ts";
+import {
+  type InputTable,
+  type JobOutput,
+  PermanentError,
+  type Step,
+  StepUnavailableError,
+} from "../../steps/mod.ts";
 
 /** Why a job replaces nothing. */
 const CAUSES = {
@@ -61,7 +67,11 @@ export class JobOutputs {
   }
 
   /** See `JobContext.declareTables`. */
-  async declare(pipelineId: string, sourceId: string, tables: readonly InputTable[]): Promise<void> {
+  async declare(
+    pipelineId: string,
+    sourceId: string,
+    tables: readonly InputTable[],
+  ): Promise<void> {
     const spec = this.specs.find(({ id }) => id === pipelineId);
     for (const [id, traced] of spec ? await traceTables(spec, sourceId, tables) : []) {
       if (!spec?.stages.some((it) => it.id === id && it.builtin !== "")) continue;

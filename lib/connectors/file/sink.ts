@@ -24,7 +24,12 @@ import { objectStep } from "../../steps/objects/object_sink.ts";
 import { checkLayout, LAYOUT_OPTIONS, logsChanges } from "../../steps/options/layout_options.ts";
 import { checkOutput, outputOptions, size } from "../../steps/options/output_options.ts";
 import { inSlices } from "../../steps/in_slices.ts";
-import { checkWhole, isWhole, replacedTarget, wholeOptions } from "../../steps/options/job_target.ts";
+import {
+  checkWhole,
+  isWhole,
+  replacedTarget,
+  wholeOptions,
+} from "../../steps/options/job_target.ts";
 import { OpenTargets } from "../../steps/options/open_targets.ts";
 import { duration, integer } from "../../steps/options/schema.ts";
 import {
@@ -191,8 +196,13 @@ function checkFormat(written: Readonly<Record<string, unknown>>): Finding[] {
 }
 
 function createSink(given: Options, context: StepContext, previous: Step | undefined): Step {
-  const { path, requireEmpty, keep, maxBytes = STEP_LIMITS.objectBytes, every = STEP_LIMITS.objectMs } =
-    given;
+  const {
+    path,
+    requireEmpty,
+    keep,
+    maxBytes = STEP_LIMITS.objectBytes,
+    every = STEP_LIMITS.objectMs,
+  } = given;
   const format = formatOf({ ...given, path: path.source }) as "jsonl";
   const output = outputOf(format);
   const compression = given.compression ?? compressionOfName(path.source);

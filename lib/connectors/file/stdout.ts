@@ -118,15 +118,15 @@ class Printer implements Step {
   }
 
   async #print(lines: Uint8Array, signal: AbortSignal): Promise<void> {
-      const packed = outerCompression(this.options);
-      const bytes = packed && lines.length > 0 ? await COMPRESSIONS[packed].pack(lines) : lines;
-      // A write cannot be withdrawn, so a retry after a time limit would repeat its lines.
-      const limit = { waitsFor: "the reader of standard output", signal, limitMs: Infinity };
-      await withTimeLimit(
-        this.context,
-        limit,
-        (it) => writeStandardOutput(bytes, it).catch(explain),
-      );
+    const packed = outerCompression(this.options);
+    const bytes = packed && lines.length > 0 ? await COMPRESSIONS[packed].pack(lines) : lines;
+    // A write cannot be withdrawn, so a retry after a time limit would repeat its lines.
+    const limit = { waitsFor: "the reader of standard output", signal, limitMs: Infinity };
+    await withTimeLimit(
+      this.context,
+      limit,
+      (it) => writeStandardOutput(bytes, it).catch(explain),
+    );
   }
 
   async #toRows(csv: CsvOutput, records: RecordList): Promise<Text> {

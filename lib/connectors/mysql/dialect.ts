@@ -78,7 +78,11 @@ export class MysqlConnection implements Connection<MysqlColumn> {
   /** Rises when a failed transaction may have altered tables, so that the sink reads them again. */
   #databaseId = 0;
 
-  constructor(private readonly options: Options, private readonly context: StepContext, private readonly staging: Staging = NO_STAGING) {
+  constructor(
+    private readonly options: Options,
+    private readonly context: StepContext,
+    private readonly staging: Staging = NO_STAGING,
+  ) {
     this.#database = new Database(options.url, options.connections, context);
   }
 
@@ -161,7 +165,11 @@ class MysqlSession implements Session<MysqlColumn> {
       this.#isMuted = true;
       await this.client.execute("set foreign_key_checks = 0");
     }
-    const table = await readTable(this.client, this.staging.nameOf(name), known as MysqlTable | undefined);
+    const table = await readTable(
+      this.client,
+      this.staging.nameOf(name),
+      known as MysqlTable | undefined,
+    );
     const warning =
       `triggers of table ${name} fire again, and can change rows; drop them, then disable and ` +
       `enable the pipeline and run \`verify ${this.context.pipelineId} --repair\``;

@@ -59,7 +59,9 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
       const { columns, isView, lacksTransactions } = await readTable(client, name);
       if (isView) throw new PermanentError(`${name} is a view; replace its table`);
       if (lacksTransactions) {
-        throw new PermanentError(`replace needs transactions, but table ${name} ${lacksTransactions}`);
+        throw new PermanentError(
+          `replace needs transactions, but table ${name} ${lacksTransactions}`,
+        );
       }
       if (columns.length > 0) existing.push(name);
     }
@@ -91,14 +93,18 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
         if (columns.length > 0) renames.push(`${staging} to ${table}`);
         continue;
       }
-      for (const it of alterations) await alter(client, name, await readTable(client, name), it, false);
+      for (const it of alterations) {
+        await alter(client, name, await readTable(client, name), it, false);
+      }
       const list = columns.filter((it) => !it.isGenerated).map((it) => quoteName(it.name)).join();
       deletes.push(`delete from ${table}`);
       moves.push(`insert into ${table} (${list}) select ${list} from ${staging}`);
     }
     // All rows that refer to the old ones are deleted too, so the order of the tables does not matter.
     const clear = ["set foreign_key_checks = 0", ...deletes, "set foreign_key_checks = 1"];
-    for (const statement of ["begin", ...clear, ...moves, "commit"]) await client.execute(statement);
+    for (const statement of ["begin", ...clear, ...moves, "commit"]) {
+      await client.execute(statement);
+    }
     if (renames.length > 0) await client.execute(`rename table ${renames.join(", ")}`);
   }
 

@@ -5,7 +5,11 @@ import { checkOptions, URL_OPTION } from "./options.ts";
 import { integer } from "../../steps/options/schema.ts";
 import { replacedTarget } from "../../steps/options/job_target.ts";
 import { checkTemplate, parseTemplate } from "../../steps/options/template.ts";
-import { CHANGE_DETAILS, checkTableOptions, tableOptions } from "../../steps/database/sql/options.ts";
+import {
+  CHANGE_DETAILS,
+  checkTableOptions,
+  tableOptions,
+} from "../../steps/database/sql/options.ts";
 import { SqlSink } from "../../steps/database/sql/sink.ts";
 import { NAME_RULES } from "./table.ts";
 

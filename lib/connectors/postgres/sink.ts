@@ -7,7 +7,11 @@ import { checkOptions } from "./checks.ts";
 import { withDestination } from "./cutover/destination.ts";
 import type { Destination } from "../../steps/database/cutover/ports.ts";
 import { POSTGRES, PostgresConnection } from "./dialect.ts";
-import { CHANGE_DETAILS, checkTableOptions, tableOptions } from "../../steps/database/sql/options.ts";
+import {
+  CHANGE_DETAILS,
+  checkTableOptions,
+  tableOptions,
+} from "../../steps/database/sql/options.ts";
 import { SqlSink } from "../../steps/database/sql/sink.ts";
 import { NAME_RULES } from "./table.ts";
 

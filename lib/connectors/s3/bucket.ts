@@ -149,7 +149,13 @@ export class Bucket {
   }
 
   /** One request, so that a crash leaves no part of an upload. False if the key is taken. */
-  async create(key: string, content: Upload, type: string, signal: AbortSignal, overwrites = false): Promise<boolean> {
+  async create(
+    key: string,
+    content: Upload,
+    type: string,
+    signal: AbortSignal,
+    overwrites = false,
+  ): Promise<boolean> {
     const { encryption, kmsKeyId } = this.options;
     const input: PutObjectCommandInput = {
       ...this.#common,

@@ -77,8 +77,12 @@ export function checkPrefix({ prefix }: Readonly<Record<string, unknown>>): Find
   return message === undefined ? [] : [{ severity: "error", path: "prefix", message }];
 }
 
+/** As `match`: the object whose key is the prefix. */
+export const PREFIX_ITSELF = ".";
+
 /** Whether a source reads a key below its prefix. */
 export function keyFilter(prefix: string, match: string | undefined): (key: string) => boolean {
+  if (match === PREFIX_ITSELF) return (key) => key === prefix;
   const pattern = match && new Minimatch(match, { dot: true, matchBase: true });
   const hidden = /(^|\/)$/.test(prefix) ? /(^|\/)[_.][^/=]*(\/|$)/ : /\/[_.][^/=]*(\/|$)/;
   if (!pattern) return (key) => !hidden.test(key.slice(prefix.length));

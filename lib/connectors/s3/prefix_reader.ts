@@ -10,7 +10,7 @@ import { PathColumns } from "../../steps/formats/path_columns.ts";
 import { type InputFile, InputTables } from "../../steps/formats/typing/input_tables.ts";
 import { hasTyping } from "../../steps/formats/typing/typing.ts";
 import { keepsNotices } from "../../steps/stage_notices.ts";
-import type { Progress, Push, StepContext } from "../../steps/step.ts";
+import { PermanentError, type Progress, type Push, type StepContext } from "../../steps/step.ts";
 import type { Bucket, Listed } from "./bucket.ts";
 import { ObjectError } from "./errors.ts";
 import {
@@ -125,6 +125,12 @@ export class PrefixReader {
           });
         files.push({ name: `s3://${options.bucket}/${object.key}`, version: "", use });
       }
+    }
+    // Otherwise a wrong key would replace the target with no rows.
+    if (files.length === 0 && this.run.context.job?.keepsPositions === false) {
+      throw new PermanentError(
+        `s3://${options.bucket}/${options.prefix} has no objects that match`,
+      );
     }
     await this.#inputs.survey(files, signal);
   }

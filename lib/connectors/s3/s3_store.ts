@@ -114,7 +114,9 @@ export class S3Store implements ObjectStore {
 
   async #requireEmpty(key: string, signal: AbortSignal): Promise<void> {
     const { value } = await (await this.#open()).list(key, undefined, signal).next();
-    const hasData = (value as ListPage | undefined)?.objects.some((it) => it.key === key && it.size > 0);
+    const hasData = (value as ListPage | undefined)?.objects.some((it) =>
+      it.key === key && it.size > 0
+    );
     if (hasData) throw targetHasData(`object ${key}`);
   }
 

@@ -7,7 +7,12 @@ import { outerCompression } from "../../steps/formats/output.ts";
 import { Encoders } from "../../steps/objects/encoders.ts";
 import { FileLayout, optionsOfFiles } from "../../steps/objects/file_layout.ts";
 import { objectStep } from "../../steps/objects/object_sink.ts";
-import { checkWhole, isWhole, replacedTarget, wholeOptions } from "../../steps/options/job_target.ts";
+import {
+  checkWhole,
+  isWhole,
+  replacedTarget,
+  wholeOptions,
+} from "../../steps/options/job_target.ts";
 import type { Finding } from "../../steps/step.ts";
 import { checkLayout, LAYOUT_OPTIONS, logsChanges } from "../../steps/options/layout_options.ts";
 import { checkOutput, outputOptions, size } from "../../steps/options/output_options.ts";
@@ -121,7 +126,12 @@ control character or a leading dot. Slashes that are written in the expression m
     }, context);
     const encoders = new Encoders(output, optionsOfFiles(options), toLine);
     const hasColumns = format !== "jsonl";
-    const layout = new FileLayout({ ...options, target, kind: key ? "path" : "prefix", hasColumns });
+    const layout = new FileLayout({
+      ...options,
+      target,
+      kind: key ? "path" : "prefix",
+      hasColumns,
+    });
     const stage = isWhole(options, context) ? store.stage.bind(store) : undefined;
     return objectStep(
       { layout, encoders, store, maxBytes, everyMs, stage },
@@ -131,11 +141,17 @@ control character or a leading dot. Slashes that are written in the expression m
   },
 });
 
-function checkKey({ key, prefix, replace, requireEmpty }: Readonly<Record<string, unknown>>): Finding[] {
+function checkKey(
+  { key, prefix, replace, requireEmpty }: Readonly<Record<string, unknown>>,
+): Finding[] {
   const error = (message: string): Finding[] => [{ severity: "error", path: "key", message }];
   const isOfJob = replace === true || requireEmpty === true;
-  if (key === undefined) return isOfJob ? error("is missing; replace and requireEmpty need it") : [];
+  if (key === undefined) {
+    return isOfJob ? error("is missing; replace and requireEmpty need it") : [];
+  }
   if (prefix !== undefined) return error("cannot be combined with prefix; remove one");
-  if (!isOfJob) return error("needs replace or requireEmpty, since an object cannot be appended to");
+  if (!isOfJob) {
+    return error("needs replace or requireEmpty, since an object cannot be appended to");
+  }
   return checkPrefix({ prefix: key }).map((finding) => ({ ...finding, path: "key" }));
 }

@@ -10,7 +10,7 @@ import {
 } from "../../steps/options/format_options.ts";
 import { checkTyping, TYPING } from "../../steps/options/typing_options.ts";
 import { duration } from "../../steps/options/schema.ts";
-import { BUCKET_OPTIONS, checkAccess, checkPrefix, SECRETS } from "./options.ts";
+import { BUCKET_OPTIONS, checkAccess, checkPrefix, PREFIX_ITSELF, SECRETS } from "./options.ts";
 import { decodePosition } from "./position.ts";
 import { PrefixReader } from "./prefix_reader.ts";
 import { PermanentError } from "../../steps/step.ts";
@@ -24,7 +24,8 @@ const OPTIONS = z.strictObject({
   bucket,
   prefix: z.string().default("").meta({ description: "Start of the keys, such as `orders/`" }),
   match: z.string().min(1).optional().meta({
-    description: "Pattern for the names after the prefix, such as `*.parquet` or `2026-*/*.csv`",
+    description:
+      "Pattern for the names after the prefix, such as `2026-*/*.csv`; `.` if the prefix is a whole key",
   }),
   follow: z.boolean().default(false).meta({ description: "Whether new objects are read too" }),
   interval: duration().prefault("10s").meta({
@@ -92,7 +93,10 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
   example: "s3: { bucket: lake, prefix: orders/, follow: true }",
   secrets: SECRETS,
   options: OPTIONS,
-  newerValues: (written) => newerFormat(written, 4),
+  newerValues: (written) => [
+    ...newerFormat(written, 4),
+    ...written.match === PREFIX_ITSELF ? [{ name: `match: ${PREFIX_ITSELF}`, since: 5 }] : [],
+  ],
   check: (
     written,
   ) => [

@@ -2,7 +2,11 @@ import { z } from "zod";
 import { sink } from "../../steps/define_step.ts";
 import { replacedTarget } from "../../steps/options/job_target.ts";
 import { checkTemplate } from "../../steps/options/template.ts";
-import { CHANGE_DETAILS, checkTableOptions, tableOptions } from "../../steps/database/sql/options.ts";
+import {
+  CHANGE_DETAILS,
+  checkTableOptions,
+  tableOptions,
+} from "../../steps/database/sql/options.ts";
 import { SqlSink } from "../../steps/database/sql/sink.ts";
 import { SQLITE, SqliteConnection } from "./dialect.ts";
 import { NAME_RULES } from "./table.ts";

@@ -6,6 +6,7 @@
  *      same way as gRPC services.
  * Never: knows a step by name, or lets the value of a reference out.
  */
+export { PLACES } from "../../connectors/mod.ts";
 export { filesOf } from "./pipeline_files.ts";
 export { type EditEffect, findEditEffects } from "./edit_effects.ts";
 export { recordChecker, targetFinder } from "./check_records.ts";

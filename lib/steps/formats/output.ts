@@ -84,7 +84,11 @@ const BLANK = new StepRecord(NO_BYTES);
 class CsvEncoder implements Encoder {
   #columns: readonly string[];
 
-  constructor(private readonly csv: CsvOutput, private readonly options: OutputOptions, private readonly shape: Shape | undefined) {
+  constructor(
+    private readonly csv: CsvOutput,
+    private readonly options: OutputOptions,
+    private readonly shape: Shape | undefined,
+  ) {
     this.#columns = options.columns ?? [];
   }
 

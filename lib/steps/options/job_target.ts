@@ -27,7 +27,9 @@ export function wholeOptions(
   };
 }
 
-export function checkWhole({ replace, requireEmpty }: Readonly<Record<string, unknown>>): Finding[] {
+export function checkWhole(
+  { replace, requireEmpty }: Readonly<Record<string, unknown>>,
+): Finding[] {
   if (replace !== true || requireEmpty !== true) return [];
   const message = "cannot be combined with replace; remove one";
   return [{ severity: "error", path: "requireEmpty", message }];
@@ -104,7 +106,9 @@ export function targetsOfTables(
   return shapes;
 }
 
-function renderOrRefuse(...[template, metadata, rule]: Parameters<typeof renderForMetadata>): string {
+function renderOrRefuse(
+  ...[template, metadata, rule]: Parameters<typeof renderForMetadata>
+): string {
   try {
     return renderForMetadata(template, metadata, rule);
   } catch (error) {

@@ -48,6 +48,10 @@ export const STEPS: Layers = {
         purpose: "Sinks that collect records for whole objects or files",
         folders: ["options", "formats", "files"],
       },
+      places: {
+        purpose: "The steps for the paths and URLs of `copy`",
+        folders: ["options", "formats"],
+      },
       "database/sql": {
         purpose: "Records as rows, columns as they are needed",
         folders: ["options", "database/mirror"],

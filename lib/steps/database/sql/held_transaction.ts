@@ -38,7 +38,8 @@ export class HeldTransaction<S extends Savepoints<S>> {
         this.#hasWritten = true;
         return result;
       } catch (error) {
-        const isOutage = error instanceof StepUnavailableError && !(error instanceof PermanentError);
+        const isOutage = error instanceof StepUnavailableError &&
+          !(error instanceof PermanentError);
         if (error === refusal && !isOutage) throw error;
         await this.#end(false);
         if (!this.#hasWritten) throw error;

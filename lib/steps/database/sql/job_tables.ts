@@ -89,9 +89,11 @@ export class JobTables<C extends Column> implements JobOutput {
   }
 
   async #run(signal: AbortSignal, body: (session: Session<C>) => Promise<void>): Promise<void> {
-    await (this.replacement ?? this.connection).transaction(signal, body).catch((error: unknown) => {
-      throw this.dialect.toTableError(error);
-    });
+    await (this.replacement ?? this.connection).transaction(signal, body).catch(
+      (error: unknown) => {
+        throw this.dialect.toTableError(error);
+      },
+    );
   }
 
   async #create(session: Session<C>, name: string, shape: Shape): Promise<void> {

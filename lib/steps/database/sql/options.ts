@@ -23,7 +23,8 @@ const OTHERS = {
   }),
   createKey: z.boolean().default(false).meta({
     since: 5,
-    description: "Whether `create` gives a table the primary key of its source, if there is no `key`",
+    description:
+      "Whether `create` gives a table the primary key of its source, if there is no `key`",
   }),
   ...wholeOptions("the rows of the table", 5),
   deletes: z.boolean().default(false).meta({
@@ -50,7 +51,8 @@ export function checkTableOptions(written: Readonly<Record<string, unknown>>): F
 }
 
 export const CHANGE_DETAILS: string =
-  `With \`deletes\`, the sink also applies [deletes and truncates](README.md#deletes-in-sql-sinks).
+  `With \`deletes\`, the sink also applies [deletes and truncates](README.md#deletes-in-sql-sinks). A job can
+[replace the rows of a table](../copy.md#a-target-that-has-data).
 
 \`table\` can be \`\${record.metadata.table}\` or \`orders_\${record.json.year}\`; a value is part of one name.
 ${TEMPLATE_DETAILS}`;

@@ -22,7 +22,15 @@ import { IgnoredDeletes } from "./ignored_deletes.ts";
 import { JobTables } from "./job_tables.ts";
 import type { SqlOptions } from "./options.ts";
 import { explainRefusal, findCell, findRefusal } from "./refusals.ts";
-import { maxRowsOf, type Row, type Rows, tablesOf, targetsOf, toRows, valueRuleOf } from "./rows.ts";
+import {
+  maxRowsOf,
+  type Row,
+  type Rows,
+  tablesOf,
+  targetsOf,
+  toRows,
+  valueRuleOf,
+} from "./rows.ts";
 import { type Refusal, SourceAccess } from "./source_access.ts";
 import type { Column } from "./table_shape.ts";
 import { type IsInSource, type Known, ownerOf, Tables } from "./tables.ts";
@@ -97,7 +105,9 @@ export class SqlSink<C extends Column> implements Step {
   }
 
   audit(signal: AbortSignal): Promise<void> {
-    return this.#connection.inTurn(async () => await this.#progress?.audit(this.#connection, signal));
+    return this.#connection.inTurn(async () =>
+      await this.#progress?.audit(this.#connection, signal)
+    );
   }
 
   withReplica<T>(task: (replica: Replica) => Promise<T>): Promise<T> {

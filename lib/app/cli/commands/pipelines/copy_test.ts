@@ -1,0 +1,127 @@
+import assert from "node:assert/strict";
+import { parse } from "@std/yaml";
+import { systemClock, systemTimers } from "../../../../base/system.ts";
+import { flagHints } from "../../copy/flag_hints.ts";
+import { JOB_COMMANDS } from "../../job_commands.ts";
+import { runCommand } from "../../run.ts";
+
+const URL = "postgres://app@db/shop";
+const BY_NAME = "${record.metadata.table}";
+
+async function print(...args: string[]) {
+  let out = "";
+  let err = "";
+  const code = await runCommand(JOB_COMMANDS[0]!, [...args, "--print"], {
+    out: (text) => out += text,
+    outBytes: () => Promise.resolve(),
+    err: (text) => err += text,
+    env: { SHOP: "mysql://app:hunter2@old/shop" },
+    readFile: () => undefined,
+    clock: systemClock,
+    timers: systemTimers,
+    isTerminal: false,
+    version: { version: "0" },
+  });
+  return { code, out, err };
+}
+
+async function stepsOf(...args: string[]) {
+  const { code, out, err } = await print(...args);
+  assert.equal(code, 0, err);
+  const { spec } = parse(out) as { spec: Record<string, Record<string, unknown>> };
+  return Object.values(spec).map(({ id: _, ...step }) => step);
+}
+
+Deno.test("copy names a table after its file, and never takes that name for more", async () => {
+  assert.deepEqual(await stepsOf("in/orders.csv.gz", URL), [
+    { file: { path: "in/orders.csv.gz", detectTypes: true } },
+    { postgres: { url: URL, table: "orders", create: true, createKey: true, requireEmpty: true } },
+  ]);
+  for (const path of ["a.b.csv", "*.csv", "book.xlsx", "a'b.csv"]) {
+    assert.deepEqual(await stepsOf(path, URL, "--key", "a,b"), [
+      { file: { path, detectTypes: true, tables: true } },
+      { postgres: { url: URL, table: BY_NAME, create: true, key: ["a", "b"] } },
+    ]);
+  }
+});
+
+Deno.test("copy reads all tables, some, one or a query", async () => {
+  const url = { env: "SHOP" };
+  assert.deepEqual(await stepsOf("env:SHOP", "out/", "--exclude", "log*", "--replace"), [
+    { mysql: { url, tables: ["*"], exclude: ["log*"] } },
+    { file: { path: `out/${BY_NAME}.parquet`, format: "parquet", replace: true } },
+  ]);
+  assert.deepEqual(await stepsOf("env:SHOP", "s3://lake/a.tsv.gz", "--table", "orders"), [
+    { mysql: { url, table: "orders" } },
+    {
+      s3: {
+        bucket: "lake",
+        key: "a.tsv.gz",
+        requireEmpty: true,
+        format: "csv",
+        delimiter: "tab",
+        compression: "gzip",
+      },
+    },
+  ]);
+  assert.deepEqual(await stepsOf("shop.db", "-", "--query", "select 1", "--write", "format=csv"), [
+    { sqlite: { path: "shop.db", query: "select 1" } },
+    { stdout: { format: "csv" } },
+  ]);
+});
+
+Deno.test("copy refuses what it cannot do, and names the remedy", async () => {
+  const cases: [string[], RegExp][] = [
+    [["a.csv", "./a.csv", "--replace"], /same file/],
+    [["*.csv", "all.csv"], /matches all.csv, which a sink of this pipeline writes/],
+    [[URL, "postgresql://other@db:5432/shop"], /same table; .* --into/],
+    [["a.db", "a.db", "--table", "T", "--into", "t"], /same table/],
+    [["a.txt", "a.db"], /^FROM: .txt is not supported; .* --read format=csv/],
+    [["a.csv", "a.xlsx"], /^TO: .xlsx is not supported/],
+    [[URL, "all.csv"], /--table or --query, or give a folder/],
+    [[URL, "a.db", "--query", "select 1"], /add --into NAME/],
+    [["-", "a.db"], /add --into NAME/],
+    [["a.csv", "a.db", "--table", "t"], /--into names the table/],
+    [["a.csv", "a.db", "--append", "--replace"], /cannot be combined/],
+    [["a.csv", "b.csv", "--key", "id"], /--key needs a database/],
+    [["a.csv", "a.db", "--read", "delimter=;"], /^FROM: delimter: .* did you mean delimiter/],
+    [["env:NONE", "a.db"], /NONE is not set/],
+  ];
+  for (const [args, message] of cases) {
+    const { code, err } = await print(...args);
+    assert.equal(code, 2, args.join(" "));
+    assert.match(err, message);
+  }
+});
+
+Deno.test("copy prints no password", async () => {
+  const locations = [
+    "postgres://app:hunter2@db/shop",
+    "postgres://db/shop?password=hunter2",
+    "postgres://app:hunter2/x@db/shop",
+    "mysql://app:hunter2?@db/shop",
+    "oracle://app:hunter2@db/shop",
+    "jdbc:mysql://db/shop?password=hunter2",
+    "s3://app:hunter2@lake/a.csv",
+    "host=db password=hunter2",
+    "app:hunter2@db/shop.db",
+    "env:postgres://app:hunter2@db/shop",
+    "env:SHOP",
+  ];
+  for (const location of locations) {
+    for (const args of [[location, "a.db"], ["a.csv", location], ["a.csv", "b.csv", location]]) {
+      const { out, err } = await print(...args);
+      assert.doesNotMatch(out + err, /hunter2/, args.join(" "));
+    }
+  }
+});
+
+Deno.test("a message that names options gets their flags, once", () => {
+  const hint = flagHints({
+    source: { name: "file", options: {} },
+    sink: { name: "stdout", options: {} },
+  });
+  const text = "warning: copy/from: day stays text; set dateOrder: dmy or dateOrder: mdy\n";
+  assert.equal(hint(text), `${text}  with copy: --read dateOrder=dmy or --read dateOrder=mdy\n`);
+  assert.equal(hint(text), text);
+});

@@ -1,0 +1,123 @@
+/** The manifest of a copy. */
+import {
+  asLiteral,
+  type Origin,
+  readOptionsOf,
+  type Target,
+  type WrittenStep,
+} from "../../../steps/mod.ts";
+import { UsageError } from "../errors.ts";
+import { explainFor } from "./locations.ts";
+import type { CopyRequest } from "./request.ts";
+
+type Options = WrittenStep["options"];
+
+/** `table`: a template for the name of the target. */
+type Reading = { readonly options: Options; readonly table: string };
+
+export type CopySteps = { readonly source: WrittenStep; readonly sink: WrittenStep };
+
+const SOURCE_TABLE = "${record.metadata.table}";
+/** In a database and in a path, such a name needs no escape. */
+const PLAIN_NAME = /^[\p{L}\p{N}_][\p{L}\p{N}_ -]*$/u;
+
+/** Throws UsageError. */
+export function planCopy(origin: Origin, target: Target, request: CopyRequest): CopySteps {
+  if (target.kind === "file" && request.into !== undefined) {
+    throw new UsageError("--into: names a table, but TO is one file; remove the flag");
+  }
+  const { options, table } = origin.kind === "database"
+    ? planTables(target, request)
+    : planFiles(origin, target, request);
+  if (origin.id !== undefined && origin.id === target.id) refuseSame(origin, request);
+  const { name, options: own } = origin.step;
+  const source = { name, options: merge(own, options, request.read) };
+  try {
+    const sink = target.stepFor(table, request.existing, request.write);
+    return { source, sink: { name: sink.name, options: merge(sink.options, request.write) } };
+  } catch (error) {
+    throw explainFor("TO", error);
+  }
+}
+
+export function manifestOf({ source, sink }: CopySteps): unknown {
+  return {
+    apiVersion: "conveyor.etl/v1",
+    kind: "Pipeline",
+    metadata: { name: "copy" },
+    spec: {
+      source: { id: "from", [source.name]: source.options },
+      sink: { id: "to", [sink.name]: sink.options },
+    },
+  };
+}
+
+function planTables(target: Target, { query, tables, exclude, into }: CopyRequest): Reading {
+  if (query !== undefined) {
+    if (into !== undefined || target.kind === "file") {
+      return { options: { query }, table: into ?? "" };
+    }
+    throw new UsageError("--query: its rows need the name of a table; add --into NAME");
+  }
+  const [only, ...others] = tables;
+  if (only !== undefined && others.length === 0 && exclude.length === 0 && !/[*?]/.test(only)) {
+    return { options: { table: only }, table: into ?? SOURCE_TABLE };
+  }
+  if (only === undefined && (target.kind === "file" || into?.includes("${") === false)) {
+    const remedy = target.kind === "file" ? "give a folder, such as out/" : "remove --into";
+    throw new UsageError(
+      `all tables would be copied into one; choose one with --table or --query, or ${remedy}`,
+    );
+  }
+  return {
+    options: {
+      tables: only === undefined ? ["*"] : tables,
+      exclude: exclude.length > 0 ? exclude : undefined,
+    },
+    table: into ?? SOURCE_TABLE,
+  };
+}
+
+function planFiles(
+  { id, name }: Extract<Origin, { kind: "files" }>,
+  target: Target,
+  { into, read }: CopyRequest,
+): Reading {
+  const options = { ...formatOptionsOf(name, read), detectTypes: true };
+  if (target.kind === "file" || into?.includes("${") === false) {
+    return { options, table: into ?? "" };
+  }
+  if (id !== undefined && name === "") {
+    throw new UsageError("standard input has no name for the table; add --into NAME");
+  }
+  const [, stem = "", extension = ""] = /^([^.]*)\.(\w+)(\.gz|\.zst)?$/.exec(name) ?? [];
+  const canHaveSheets = /^xls/i.test(extension) || read.format !== undefined;
+  const isNamed = id !== undefined && into === undefined && PLAIN_NAME.test(stem) &&
+    !canHaveSheets && !read.snakeCase;
+  return isNamed
+    ? { options, table: asLiteral(stem) }
+    : { options: { ...options, tables: true }, table: into ?? SOURCE_TABLE };
+}
+
+function formatOptionsOf(name: string, read: Options): Options {
+  try {
+    return readOptionsOf(name, read);
+  } catch (error) {
+    throw explainFor("FROM", error);
+  }
+}
+
+/** FROM and TO are one file or one database. */
+function refuseSame({ kind }: Origin, { query, tables, into }: CopyRequest): void {
+  if (kind === "files") throw new UsageError("FROM and TO are the same file; give TO another name");
+  const fold = (name: string) => name.toLowerCase().replace(/^(public|main)\./, "");
+  const isSame = into === undefined || into === SOURCE_TABLE ||
+    tables.some((name) => fold(name) === fold(into));
+  if (query !== undefined || !isSame) return;
+  throw new UsageError("FROM and TO are the same table; name another one with --into");
+}
+
+/** The last value that is defined wins. */
+function merge(...all: readonly Options[]): Options {
+  return Object.fromEntries(all.flatMap(Object.entries).filter(([, value]) => value !== undefined));
+}

@@ -1,0 +1,80 @@
+/** The flags of `copy`. */
+import { parse } from "@std/yaml";
+import type { Existing, WrittenStep } from "../../../steps/mod.ts";
+import type { Invocation } from "../command.ts";
+import { UsageError } from "../errors.ts";
+import type { FlagName } from "../flags.ts";
+
+type Options = WrittenStep["options"];
+
+export type CopyRequest = {
+  readonly into: string | undefined;
+  readonly tables: readonly string[];
+  readonly exclude: readonly string[];
+  readonly query: string | undefined;
+  readonly existing: Existing;
+  /** Of the source and of the sink. They replace those that `copy` chooses. */
+  readonly read: Options;
+  readonly write: Options;
+};
+
+/** Flags for a source that is a database, and for one that is files. */
+export const DATABASE_FLAGS: readonly FlagName[] = ["table", "exclude", "query"];
+export const FILE_FLAGS: readonly FlagName[] = ["sheet", "type", "null", "snake-case"];
+
+/** Throws UsageError. */
+export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): CopyRequest {
+  const all = (name: FlagName) => flagValues.get(name) ?? [];
+  refuseSeveral(flagValues, ["append", "key", "replace"]);
+  refuseSeveral(flagValues, ["table", "query"]);
+  refuseSeveral(flagValues, ["exclude", "query"]);
+  for (const name of ["into", "query", "sheet"] as const) {
+    if (all(name).length > 1) throw new UsageError(`--${name}: can be given only once`);
+  }
+  const key = all("key").flatMap((list) => list.split(",")).map((name) => name.trim());
+  const kind = (["append", "replace"] as const).find((name) => flagValues.has(name)) ?? "refuse";
+  // The name of a column can have the sign, and that of a type cannot.
+  const types = all("type").map((text) => splitAt("type", text, text.lastIndexOf("=")));
+  const optionsOf = (flag: "read" | "write"): Options =>
+    Object.fromEntries(
+      all(flag).map((text) => splitAt(flag, text, text.indexOf("=")))
+        .map(([name, value]) => [name, parseValue(value)]),
+    );
+  return {
+    into: all("into")[0],
+    tables: all("table"),
+    exclude: all("exclude"),
+    query: all("query")[0],
+    existing: key.length > 0 ? { kind: "update", key } : { kind },
+    read: {
+      sheet: all("sheet")[0],
+      types: types.length > 0 ? Object.fromEntries(types) : undefined,
+      nulls: flagValues.get("null"),
+      snakeCase: flagValues.has("snake-case") || undefined,
+      ...optionsOf("read"),
+    },
+    write: optionsOf("write"),
+  };
+}
+
+function refuseSeveral(given: Invocation["flagValues"], names: readonly FlagName[]): void {
+  const [first, second] = names.filter((name) => given.has(name));
+  if (second === undefined) return;
+  throw new UsageError(`--${first}: cannot be combined with --${second}; remove one`);
+}
+
+function splitAt(flag: FlagName, text: string, at: number): [name: string, value: string] {
+  if (at > 0 && at < text.length - 1) return [text.slice(0, at), text.slice(at + 1)];
+  const example = flag === "type" ? "zip=string" : "delimiter=tab";
+  throw new UsageError(`--${flag}: must be NAME=VALUE, such as ${example}`);
+}
+
+/** YAML would refuse or change a string such as `,` or `|`. */
+function parseValue(text: string): unknown {
+  if (!/^(true|false|0|[1-9]\d*|\[.*\]|\{.*\}|".*")$/s.test(text)) return text;
+  try {
+    return parse(text);
+  } catch {
+    return text;
+  }
+}

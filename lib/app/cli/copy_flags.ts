@@ -1,0 +1,63 @@
+/** The flags that only `copy` has. */
+
+export const COPY_FLAGS = {
+  table: {
+    name: "table",
+    value: "NAME",
+    isRepeatable: true,
+    help: "Table or view to read, or a pattern such as 'order*'; can be repeated (default: all)",
+  },
+  exclude: {
+    name: "exclude",
+    value: "NAME",
+    isRepeatable: true,
+    help: "Table or pattern to leave out; can be repeated",
+  },
+  query: { name: "query", value: "SQL", help: "Query to read in place of tables" },
+  into: {
+    name: "into",
+    value: "NAME",
+    help: "Table to write (default: the name of the file, sheet or table)",
+  },
+  append: { name: "append", help: "Keep the data of the target, and add to it" },
+  key: {
+    name: "key",
+    value: "COLUMN,...",
+    isRepeatable: true,
+    help: "Update the rows with the same values in these columns, and add the others",
+  },
+  replace: { name: "replace", help: "Replace the data of the target, if the whole copy succeeds" },
+  sheet: {
+    name: "sheet",
+    value: "NAME",
+    help: "Sheet of a workbook (default: each becomes a table)",
+  },
+  type: {
+    name: "type",
+    value: "COLUMN=TYPE",
+    isRepeatable: true,
+    help: "Type of a column of a file, such as zip=string; can be repeated",
+  },
+  null: {
+    name: "null",
+    value: "WORD",
+    isRepeatable: true,
+    help: "Word in a file that means null, such as NA; can be repeated",
+  },
+  "snake-case": { name: "snake-case", help: "Write the names in a file as order_id" },
+  read: {
+    name: "read",
+    value: "OPTION=VALUE",
+    isRepeatable: true,
+    help: "Option of the source step, such as dateOrder=dmy; can be repeated",
+  },
+  write: {
+    name: "write",
+    value: "OPTION=VALUE",
+    isRepeatable: true,
+    help: "Option of the sink step, such as format=csv; can be repeated",
+  },
+  print: { name: "print", help: "Print the manifest, and run nothing" },
+} as const;
+
+export type CopyFlagName = keyof typeof COPY_FLAGS;

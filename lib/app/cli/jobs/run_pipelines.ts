@@ -1,0 +1,203 @@
+/** Runs pipelines as a job, for `once` and `copy`. */
+import { FatalError } from "../../../base/mod.ts";
+import { type Config, formatConfigErrors, resolveConfig } from "../../../base/config/mod.ts";
+import { serviceSecurity } from "../../../base/credentials/channel.ts";
+import { openNodeCredentials } from "../../../base/credentials/mod.ts";
+import type { CompiledPipeline } from "../../../model/manifest/mod.ts";
+import {
+  dismissVanished,
+  findRejectsConflict,
+  findReplaceConflict,
+  type JobInput,
+  type JobOptions,
+  type JobResult,
+  runJob,
+} from "../../once/mod.ts";
+import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
+import { silentLogger } from "../../../base/telemetry/mod.ts";
+import type { Invocation } from "../command.ts";
+import { CommandError, EXIT, UsageError } from "../errors.ts";
+import { escapeControlCharacters, formatCount } from "../format.ts";
+import type { Io } from "../io.ts";
+import { JobReport } from "./job_report.ts";
+import { RejectsFile } from "./rejects_file.ts";
+import { printResult } from "../output.ts";
+import { parseSeconds } from "../parse_seconds.ts";
+import { findStep, sinksOf } from "../../../engine/catalog/mod.ts";
+
+const DEFAULT_TIMEOUT = "1m";
+/** As a shell reports a program that the signal has ended. */
+const SIGNAL_EXITS = { SIGINT: 130, SIGTERM: 143 } as const;
+/** Ctrl-C can arrive twice: from the terminal, and from `deno task` or the launcher. */
+const DUPLICATE_SIGNAL_MS = 150;
+
+/** `canContinue`: the command has `--data-dir`. Returns the exit code. */
+export async function runPipelines(
+  pipelines: readonly CompiledPipeline[],
+  invocation: Invocation,
+  io: Io,
+  { canContinue }: { readonly canContinue: boolean },
+): Promise<number> {
+  const lastValue = (name: "timeout" | "rejects") => invocation.flagValues.get(name)?.at(-1);
+  const timeoutMs = parseSeconds("timeout", lastValue("timeout") ?? DEFAULT_TIMEOUT) * 1_000;
+  const config = readConfig(invocation, io);
+  const specs = pipelines.map(({ spec }) => spec);
+  const { clock, timers } = io;
+  const files = { tls: config.tls, adminToken: undefined, hasPeers: false };
+  const credentials = openNodeCredentials(files, { clock, timers, logger: silentLogger() });
+  const rejectsPath = lastValue("rejects");
+  const { flagValues } = invocation;
+  const readsAll = !flagValues.has("replay") &&
+    (invocation.dataDir === undefined || flagValues.has("from-start"));
+  const conflict = findReplaceConflict(specs, readsAll);
+  if (conflict !== undefined) throw new UsageError(conflict);
+  if (flagValues.has("replay")) await checkReplay(invocation, rejectsPath);
+  else if (rejectsPath !== undefined) checkRejects(specs, rejectsPath);
+  using rejects = rejectsPath === undefined ? undefined : await RejectsFile.open(rejectsPath);
+  const report = new JobReport(io, rejects);
+  const input = inputOf(invocation, specs, rejects, report);
+  const dataDir = invocation.dataDir ?? await Deno.makeTempDir({ prefix: "conveyor-once-" });
+  const keepsPositions = invocation.dataDir !== undefined;
+  const failure = Promise.withResolvers<never>();
+  using signals = listenForSignals(io, () => failure.reject(new FatalError("stopped at once")));
+  try {
+    const options: JobOptions = {
+      pipelines,
+      input,
+      dataDir,
+      config,
+      timeoutMs,
+      clock,
+      timers,
+      listener: report,
+      signal: signals.signal,
+      onFatal: failure.reject,
+      keepsPositions,
+      serviceSecurity: serviceSecurity(credentials.tls.grpc),
+    };
+    const result = await Promise.race([failure.promise, runJob(options)]);
+    report.end(keepsPositions);
+    printOutcome(result, specs, invocation, io, canContinue);
+    if (result.kind === "interrupted") return signals.signal.reason as number;
+    if (keepsPositions) {
+      await Promise.race([failure.promise, dismissVanished(options, result.vanished)]);
+    }
+    if (result.kind === "failed") return EXIT.failure;
+    const hasDead = report.deadLetterCount > 0 ||
+      result.ledgers.values().some(({ dead }) => dead > 0);
+    return hasDead ? EXIT.deadLetters : EXIT.ok;
+  } catch (error) {
+    report.end(keepsPositions);
+    throw error instanceof FatalError ? new CommandError(error.message) : error;
+  } finally {
+    credentials.stop();
+    if (invocation.dataDir === undefined) await Deno.remove(dataDir, { recursive: true });
+  }
+}
+
+function checkRejects(specs: readonly PipelineSpec[], path: string): void {
+  const conflict = findRejectsConflict(specs, path);
+  if (conflict !== undefined) throw new UsageError(`--rejects: ${conflict}; choose another file`);
+}
+
+async function checkReplay({ flagValues }: Invocation, path: string | undefined): Promise<void> {
+  if (path === undefined) throw new UsageError("--replay: needs --rejects FILE");
+  if (flagValues.has("from-start")) {
+    throw new UsageError("--replay: reads no source, so it cannot be combined with --from-start");
+  }
+  const info = await Deno.stat(path).catch(() => undefined);
+  if (info?.isFile) return;
+  throw new CommandError(`--replay: ${path} ${info ? "is not a regular file" : "does not exist"}`);
+}
+
+function inputOf(
+  { flagValues }: Invocation,
+  specs: readonly PipelineSpec[],
+  rejects: RejectsFile | undefined,
+  report: JobReport,
+): JobInput {
+  if (rejects !== undefined && flagValues.has("replay")) {
+    const ids = new Set(specs.map(({ id }) => id));
+    const remove = async (count: number) => {
+      report.remainingCount = await rejects.remove(ids, count);
+    };
+    const warn = (text: string) => report.onNotice(text);
+    return { kind: "replay", read: () => rejects.read(ids, warn), remove };
+  }
+  if (!flagValues.has("from-start")) return { kind: "continue" };
+  if (rejects?.oldBytes) {
+    report.onNotice(
+      `${rejects.path} has dead letters of earlier runs; their rows are read again, so a replay ` +
+        "would deliver them twice",
+    );
+  }
+  return { kind: "from_start" };
+}
+
+function readConfig({ config }: Invocation, { env, readFile }: Io): Config {
+  // The settings of ports do not matter, and must not be refused as insecure.
+  const args = [
+    "--node-id",
+    "1",
+    "--insecure",
+    ...config === undefined ? [] : ["--config", config],
+  ];
+  const resolution = resolveConfig({ args, env, readFile });
+  if (resolution.kind === "run") return resolution.config;
+  throw new UsageError(formatConfigErrors(resolution.kind === "invalid" ? resolution.errors : []));
+}
+
+/** The first signal aborts `signal`, with the exit code as the reason. */
+function listenForSignals(
+  { clock }: Io,
+  onSecond: () => void,
+): Disposable & { readonly signal: AbortSignal } {
+  const abort = new AbortController();
+  let firstAt: number | undefined;
+  const listeners = (["SIGINT", "SIGTERM"] as const).map((name) => {
+    const listener = () => {
+      firstAt ??= clock.monotonic();
+      abort.abort(SIGNAL_EXITS[name]);
+      if (clock.monotonic() - firstAt > DUPLICATE_SIGNAL_MS) onSecond();
+    };
+    Deno.addSignalListener(name, listener);
+    return () => Deno.removeSignalListener(name, listener);
+  });
+  return { signal: abort.signal, [Symbol.dispose]: () => listeners.forEach((remove) => remove()) };
+}
+
+function printOutcome(
+  result: JobResult,
+  specs: readonly PipelineSpec[],
+  invocation: Invocation,
+  io: Io,
+  canContinue: boolean,
+): void {
+  const { errors } = result;
+  for (const error of errors) io.err(`${escapeControlCharacters(error)}\n`);
+  const waiting = result.ledgers.values().reduce((sum, { waiting }) => sum + waiting, 0);
+  if (result.kind === "interrupted" || waiting > 0) {
+    const next = invocation.flagValues.has("replay")
+      ? "the next run with --replay continues"
+      : invocation.dataDir === undefined
+      ? `the next run starts at the beginning${
+        canContinue ? "; with --data-dir it would continue" : ""
+      }`
+      : `the next run with --data-dir ${invocation.dataDir} continues`;
+    io.err(`stopped before the end, with ${formatCount(waiting, "record")} waiting; ${next}\n`);
+  }
+  const pipelines = Array.from(result.ledgers, ([id, ledger]) => ({ id, ...ledger }));
+  const printsRecords = specs.flatMap(sinksOf).some(({ builtin }) =>
+    findStep("sink", builtin)?.writesStandardOutput
+  );
+  printResult(
+    printsRecords ? { ...io, out: io.err } : io,
+    invocation,
+    { outcome: result.kind, errors, pipelines },
+    () =>
+      pipelines.map(({ id, accepted, delivered, filtered, dead, waiting }) =>
+        `${id}: ${accepted} accepted: ${delivered} delivered, ${filtered} filtered, ${dead} dead, ` +
+        `${waiting} waiting`
+      ).join("\n"),
+  );
+}

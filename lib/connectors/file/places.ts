@@ -1,0 +1,81 @@
+import { basename } from "@std/path";
+import { escape } from "minimatch";
+import { fileIdOf } from "../../steps/files/file_id.ts";
+import { isStandardInput } from "../../steps/files/standard_input.ts";
+import { PATTERN_OPTIONS } from "../../steps/files/would_read.ts";
+import { isReadByName, parseFileTarget, planFile } from "../../steps/places/file_names.ts";
+import {
+  type Origin,
+  PlaceError,
+  type Places,
+  type Target,
+  wholeOptionsFor,
+} from "../../steps/places/place.ts";
+import { isPattern } from "./file_pattern.ts";
+
+const URL = /^[\w+.:-]+:\/\//;
+
+const STANDARD_OUTPUT: Target = {
+  kind: "file",
+  id: undefined,
+  stepFor(_, { kind }) {
+    if (kind === "refuse") return { name: "stdout", options: {} };
+    throw new PlaceError(
+      "standard output has no earlier data; remove --append, --key or --replace",
+    );
+  },
+};
+
+export const FILE_PLACES: Places = {
+  async origin({ text }) {
+    if (URL.test(text)) return undefined;
+    if (isStandardInput(text)) return originOf(text, text, "");
+    const info = await Deno.stat(text).catch(() => undefined);
+    if (info?.isDirectory) {
+      const name = await findPattern(text);
+      return originOf(`${literal(text).replace(/\/$/, "")}/${name}`, undefined, name);
+    }
+    const isOne = info !== undefined || !isPattern(text);
+    if (!isOne) return originOf(text, undefined, basename(text));
+    return originOf(literal(text), await fileIdOf(text), basename(text));
+  },
+  async target({ text }) {
+    if (URL.test(text)) return undefined;
+    if (text === "-") return STANDARD_OUTPUT;
+    const info = await Deno.stat(text).catch(() => undefined);
+    const target = parseFileTarget(text, text.endsWith("/") || info?.isDirectory === true);
+    return {
+      kind: target.kind,
+      id: await fileIdOf(text),
+      stepFor(table, existing, given) {
+        const { path, options } = planFile(target, table, existing, given);
+        return { name: "file", options: { path, ...options, ...wholeOptionsFor(existing) } };
+      },
+    };
+  },
+};
+
+function originOf(path: string, id: string | undefined, name: string): Origin {
+  return { kind: "files", id, name, step: { name: "file", options: { path } } };
+}
+
+/** For a name such as `report[1].csv`. */
+function literal(path: string): string {
+  return isPattern(path) ? escape(path, { ...PATTERN_OPTIONS, magicalBraces: true }) : path;
+}
+
+/** The one that matches the data files of a folder. */
+async function findPattern(folder: string): Promise<string> {
+  const patterns = new Set<string>();
+  for await (const { name, isDirectory } of Deno.readDir(folder)) {
+    if (name.startsWith(".")) continue;
+    if (isDirectory) {
+      throw new PlaceError(`the folder has folders; give a pattern, such as '**/*.parquet' in it`);
+    }
+    if (isReadByName(name)) patterns.add(`*${/\.\w+(\.(gz|zst))?$/i.exec(name)?.[0]}`);
+  }
+  const [only, ...others] = [...patterns].sort();
+  if (only !== undefined && others.length === 0) return only;
+  const problem = only === undefined ? "no file of a known format" : [only, ...others].join(", ");
+  throw new PlaceError(`the folder has ${problem}; add a pattern such as '*.csv' to its path`);
+}

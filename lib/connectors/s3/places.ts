@@ -1,0 +1,62 @@
+import { parseFileTarget, planFile } from "../../steps/places/file_names.ts";
+import {
+  asLiteral,
+  type Location,
+  PlaceError,
+  type Places,
+  wholeOptionsFor,
+  type WrittenStep,
+} from "../../steps/places/place.ts";
+import { PREFIX_ITSELF } from "./options.ts";
+
+type Address = { readonly key: string; readonly options: WrittenStep["options"] };
+
+export const S3_PLACES: Places = {
+  origin: (location) =>
+    Promise.try(() => {
+      const address = addressOf(location);
+      if (address === undefined) return undefined;
+      const { key } = address;
+      const [, prefix = "", match] = /^((?:[^*?]*\/)?)([^/]*[*?].*)?$/s.exec(key) ?? [];
+      const isOne = match === undefined && prefix !== key;
+      const objects = isOne
+        ? { prefix: key, match: PREFIX_ITSELF }
+        : { prefix: prefix || undefined, match };
+      return {
+        kind: "files",
+        id: isOne ? location.text : undefined,
+        name: key.slice(key.lastIndexOf("/") + 1),
+        step: { name: "s3", options: { ...address.options, ...objects } },
+      };
+    }),
+  target: (location) =>
+    Promise.try(() => {
+      const address = addressOf(location);
+      if (address === undefined) return undefined;
+      const target = parseFileTarget(address.key, /(^|\/)$/.test(address.key));
+      return {
+        kind: target.kind,
+        id: location.text,
+        stepFor(table, existing, given) {
+          const { path, options } = planFile(target, table, existing, given);
+          if (existing.kind === "append" && target.kind === "file") {
+            throw new PlaceError("an object cannot be appended to; give a prefix that ends with /");
+          }
+          const objects = existing.kind === "append"
+            ? { prefix: `${asLiteral(target.start)}${table}/` }
+            : { key: path, ...wholeOptionsFor(existing) };
+          return { name: "s3", options: { ...address.options, ...objects, ...options } };
+        },
+      };
+    }),
+};
+
+function addressOf({ text, env }: Location): Address | undefined {
+  if (!text.startsWith("s3://")) return undefined;
+  const [, bucket, key = ""] = /^s3:\/\/([\w.-]+)(?:\/(.*))?$/s.exec(text) ?? [];
+  if (bucket === undefined) {
+    throw new PlaceError("write s3://BUCKET/KEY, with the credentials in the variables of AWS");
+  }
+  const endpoint = env.AWS_ENDPOINT_URL_S3 || env.AWS_ENDPOINT_URL || undefined;
+  return { key, options: { bucket, endpoint } };
+}

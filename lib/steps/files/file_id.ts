@@ -1,0 +1,7 @@
+import { resolve } from "@std/path";
+
+/** The same for all links to a file. */
+export async function fileIdOf(path: string): Promise<string> {
+  const info = await Deno.stat(path).catch(() => undefined);
+  return info?.ino ? `${info.dev}:${info.ino}` : resolve(path);
+}

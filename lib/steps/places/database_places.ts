@@ -1,0 +1,33 @@
+import { type Location, type Places, wholeOptionsFor, type WrittenStep } from "./place.ts";
+
+/** `options`: how the source and the sink reach the database. */
+export type FoundDatabase = { readonly id: string; readonly options: WrittenStep["options"] };
+
+/** For a connector whose source and SQL sink have this name. */
+export function databasePlaces(
+  name: string,
+  find: (location: Location) => FoundDatabase | undefined | Promise<FoundDatabase | undefined>,
+): Places {
+  return {
+    async origin(location) {
+      const found = await find(location);
+      return found && { kind: "database", id: found.id, step: { name, options: found.options } };
+    },
+    async target(location) {
+      const found = await find(location);
+      return found && {
+        kind: "database",
+        id: found.id,
+        stepFor(table, existing) {
+          const key = existing.kind === "update" ? { key: existing.key } : { createKey: true };
+          const options = { ...found.options, table, create: true };
+          return { name, options: { ...options, ...key, ...wholeOptionsFor(existing) } };
+        },
+      };
+    },
+  };
+}
+
+export function serverId(host: string, port: number, database: string | undefined): string {
+  return `${/^(localhost|127\.0\.0\.1|::1)$/i.test(host) ? "" : host}:${port}/${database}`;
+}

@@ -1,0 +1,92 @@
+/** What the name of a file or object says about its format. */
+import { compressionOfName } from "../formats/compression.ts";
+import { extensionOf, outputOf } from "../formats/formats.ts";
+import { asLiteral, type Existing, PlaceError, type WrittenStep } from "./place.ts";
+
+type Options = WrittenStep["options"];
+
+/** The options of a source, by extension. */
+const READ: Readonly<Record<string, Options>> = {
+  csv: {},
+  tsv: {},
+  tab: { format: "tsv" },
+  json: {},
+  jsonl: { format: "jsonl" },
+  ndjson: { format: "jsonl" },
+  parquet: {},
+  avro: {},
+  xlsx: {},
+  xlsm: {},
+};
+/** The source refuses them with a remedy. */
+const OTHER_WORKBOOKS = ["xls", "xlsb", "ods"];
+
+const WRITTEN: Readonly<Record<string, Options>> = {
+  csv: { format: "csv" },
+  tsv: { format: "csv", delimiter: "tab" },
+  jsonl: { format: "jsonl" },
+  ndjson: { format: "jsonl" },
+  parquet: { format: "parquet" },
+};
+
+export function isReadByName(name: string): boolean {
+  return Object.hasOwn(READ, extensionOf(name));
+}
+
+/** Throws PlaceError if neither the name nor `given` has the format. */
+export function readOptionsOf(name: string, given: Options): Options {
+  const extension = extensionOf(name);
+  if (isReadByName(name)) return READ[extension] as Options;
+  const isOpen = name === "" || /[*?\]}]$/.test(name);
+  if (isOpen || given.format !== undefined || OTHER_WORKBOOKS.includes(extension)) return {};
+  throw unknownFormat(name, READ, "--read format=csv");
+}
+
+export type FileTarget = {
+  readonly kind: "folder" | "file";
+  /** The part before the table's name, or the whole path. */
+  readonly start: string;
+  readonly end: string;
+};
+
+/** `out/` and `out/*.csv` have a file per table. */
+export function parseFileTarget(path: string, isFolder: boolean): FileTarget {
+  const [, start, end] = /^((?:.*\/)?[^/*]*)\*([^/*]*)$/s.exec(path) ?? [];
+  if (start !== undefined && end !== undefined) return { kind: "folder", start, end };
+  if (!isFolder) return { kind: "file", start: path, end: "" };
+  return { kind: "folder", start: path.replace(/(?<=[^/])$/, "/"), end: "" };
+}
+
+/** The template for the path, and the options of its format. Throws PlaceError. */
+export function planFile(
+  { kind, start, end }: FileTarget,
+  table: string,
+  existing: Existing,
+  given: Options,
+): { readonly path: string; readonly options: Options } {
+  if (existing.kind === "update") {
+    throw new PlaceError("--key needs a database, since a file has no key; use --replace");
+  }
+  const { format = "parquet" } = given;
+  const known = Object.values(WRITTEN).find((it) => it.format === format)?.format;
+  const ending = end || outputOf((known ?? "parquet") as "parquet").extension;
+  const name = kind === "file" ? start : `*${ending}`;
+  const extension = extensionOf(name);
+  if (!Object.hasOwn(WRITTEN, extension) && given.format === undefined) {
+    throw unknownFormat(name, WRITTEN, "--write format=jsonl; a folder ends with /");
+  }
+  const options = given.format === undefined || WRITTEN[extension]?.format === given.format
+    ? WRITTEN[extension]
+    : {};
+  const path = asLiteral(start) + (kind === "file" ? "" : table + asLiteral(ending));
+  return { path, options: { ...options, compression: compressionOfName(name) } };
+}
+
+function unknownFormat(name: string, known: Options, flag: string): PlaceError {
+  const extension = extensionOf(name);
+  const problem = extension === "" ? "the name has no extension" : `.${extension} is not supported`;
+  const extensions = Object.keys(known).map((it) => `.${it}`).join(", ");
+  return new PlaceError(
+    `${problem}; use ${extensions} or .db for SQLite, or name the format with ${flag}`,
+  );
+}

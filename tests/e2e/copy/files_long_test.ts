@@ -1,0 +1,46 @@
+import assert from "node:assert/strict";
+import { copy, jobFolder, once, read } from "../../support/jobs.ts";
+import { MockS3 } from "../../support/s3/mock.ts";
+
+const ORDERS = "id,zip\n1,01067\n";
+const ORDER = '{"id":1,"zip":"01067"}\n';
+
+Deno.test("copy keeps a file that has data, unless a flag says what to do", async () => {
+  await using folder = await jobFolder({ "a[1].csv": ORDERS, "out.jsonl": "old\n" });
+  const refused = await copy(folder.path, ["a[1].csv", "out.jsonl"]);
+  assert.equal(refused.code, 1);
+  assert.match(
+    refused.err,
+    /^copy\/to: out.jsonl has data; add --append to keep it, or --replace$/m,
+  );
+  await copy(folder.path, ["-", "out.jsonl", "--append"], { input: ORDERS });
+  assert.equal(await read(folder.path, "out.jsonl"), `old\n${ORDER}`);
+  const { out } = await copy(folder.path, ["a[1].csv", "out.jsonl", "--replace", "--print"]);
+  await Deno.writeTextFile(`${folder.path}/job.yaml`, out);
+  assert.equal((await once(folder.path)).code, 0);
+  assert.equal(await read(folder.path, "out.jsonl"), ORDER);
+});
+
+Deno.test("the columns of an input without rows reach Parquet and standard output", async () => {
+  await using folder = await jobFolder({ "none.csv": "id,zip\n" });
+  assert.equal((await copy(folder.path, ["none.csv", "none.parquet"])).code, 0);
+  const { out } = await copy(folder.path, ["none.parquet", "-", "--write", "format=csv"]);
+  assert.equal(out, "id,zip\n");
+});
+
+Deno.test("copy reads and writes one object by its key", async () => {
+  await using s3 = new MockS3();
+  await using folder = await jobFolder();
+  const env = { AWS_ENDPOINT_URL: s3.options.endpoint };
+  const run = (...args: string[]) => copy(folder.path, args, { env });
+  s3.put("in/orders.csv", ORDERS);
+  s3.put("in/orders.csv.old", "id\n2\n");
+  s3.put("out/orders.jsonl", "old\n");
+  const refused = await run("s3://lake/in/orders.csv", "s3://lake/out/*.jsonl");
+  assert.match(refused.err, /object out\/orders.jsonl has data/);
+  const { code, err } = await run("s3://lake/in/orders.csv", "s3://lake/out/*.jsonl", "--replace");
+  assert.equal(code, 0, err);
+  const missing = await run("s3://lake/in/order.csv", "s3://lake/out/orders.jsonl", "--replace");
+  assert.equal(missing.code, 1);
+  assert.deepEqual(s3.lines("out/"), [ORDER.trim()]);
+});
