@@ -41,7 +41,11 @@ export async function openWhole(
   if (query !== undefined) return [await openQuery(patient, query, cursor).catch(refuseQuery)];
   const selection = table === undefined ? options : { tables: [table] };
   const catalog = await readCatalog(client, selection, [], undefined, "rows");
-  if (table !== undefined && catalog.skipped[0]?.problem.startsWith("there is no table")) {
+  // `table` takes no pattern.
+  const isMissing = table?.includes("*")
+    ? !catalog.tables.some(({ name }) => name.includes("*"))
+    : catalog.skipped[0]?.problem.startsWith("there is no table");
+  if (table !== undefined && isMissing) {
     throw new PermanentError(`there is no table ${table}`);
   }
   refuseSkipped(catalog.skipped);

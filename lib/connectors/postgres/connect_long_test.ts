@@ -20,6 +20,8 @@ import {
   withSink,
 } from "../../steps/fixtures_test.ts";
 import { openSource } from "../../engine/catalog/open_step.ts";
+import { readInJob } from "../../steps/database/whole/fixtures_test.ts";
+import { POSTGRES_CHANGES } from "./changes_source.ts";
 import { POSTGRES_SINK } from "./sink.ts";
 import { POSTGRES_SOURCE } from "./source.ts";
 import type { StepContext } from "../../steps/step.ts";
@@ -124,8 +126,31 @@ Deno.test("connections to PostgreSQL", (test) =>
       });
     });
 
+    await test.step("a read over TLS waits for its sink, and notices a cut", async () => {
+      const query = "select generate_series(1, 1000000), repeat('x', 1000)";
+      const cut = async (): Promise<void> => {
+        let before: unknown;
+        const progress = await until("the server to stop sending", async () => {
+          const [now] = await sql`select pid, tuples_processed as count, pg_sleep(0.1)
+            from pg_stat_progress_copy`;
+          const isStopped = now?.count === before;
+          before = now?.count;
+          return isStopped ? now : undefined;
+        });
+        await sql`select pg_terminate_backend(${progress.pid})`;
+        assert.ok(Number(progress.count) < 50_000, `${progress.count} rows were sent`);
+      };
+      const url = `${server.url}?sslmode=require`;
+      const read = readInJob(POSTGRES_SOURCE, { url, query }, { meanwhile: cut });
+      await assert.rejects(read, /failed after [1-9]\d* rows/);
+    });
+
     await test.step("the hosts are tried in turn", async () => {
       await using standby = await server.startStandby();
+      for (const kind of [POSTGRES_SOURCE, POSTGRES_CHANGES]) {
+        // A job can read a standby.
+        await readInJob(kind, { url: standby.url, tables: ["t"] });
+      }
       const [down, replica] = [freeAddress(), `127.0.0.1:${standby.port}`];
       await check({
         [`plain@/my%20db?host=${server.dir}&port=${server.port}`]: "plain my db",

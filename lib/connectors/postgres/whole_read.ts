@@ -40,8 +40,13 @@ export async function openWhole(
   cleanUp: AsyncDisposableStack,
 ): Promise<WholeTable[]> {
   const link = cleanUp.use(await Link.openSnapshot(options.url, run.context, run.signal));
-  const { table, query, cursor } = options;
-  if (query !== undefined) return [await openQuery(link, query, cursor, run)];
+  const { query, cursor } = options;
+  if (query === undefined) return await openTables(link, options, run).catch(explain);
+  return [await openQuery(link, query, cursor, run).catch(explain)];
+}
+
+async function openTables(link: Link, options: SourceOptions, run: Run): Promise<WholeTable[]> {
+  const { table, cursor } = options;
   const tables = table === undefined
     ? await findSelected(queryOf(link), options)
     : [{ ...await findNamed(queryOf(link), table), withHeirs: true }];
@@ -95,8 +100,8 @@ async function openQuery(
 ): Promise<WholeTable> {
   const { text, isOrdered } = parseQuery(query);
   const from = `(${text}) r`;
-  await warnOfPolicies(link, "the query", from, run).catch(refuseQuery);
-  const found = await link.describe(`select * from ${from}`).catch(refuseQuery);
+  await warnOfPolicies(link, "the query", from, run);
+  const found = await link.describe(`select * from ${from}`);
   const names = numberRepeated(found.map(({ name }) => name));
   const columns = found.map((it, i) => ({ ...it, name: names[i] ?? it.name }));
   const order = findCursor(cursor, columns).map((name) => names.indexOf(name) + 1);
@@ -110,7 +115,8 @@ async function openQuery(
   };
 }
 
-function refuseQuery(error: unknown): never {
+/** No retry corrects an invalid value, or fills a materialized view. */
+function explain(error: unknown): never {
   if (/data-modifying/.test(messageOf(error))) {
     throw new PermanentError("the query must only read; remove its insert, update or delete");
   }

@@ -9,7 +9,7 @@ import { PermanentError } from "../../steps/step.ts";
 import { POSTGRES_CHANGES } from "./changes_source.ts";
 import { POSTGRES_SOURCE } from "./source.ts";
 
-const MANY = 60_000;
+const MANY = 20_000;
 
 Deno.test("whole reads of PostgreSQL", async (t) => {
   await using stack = new AsyncDisposableStack();
@@ -110,10 +110,13 @@ Deno.test("whole reads of PostgreSQL", async (t) => {
 
   await t.step("a broken connection is not retried after the first record", async () => {
     const cut = () => sql.unsafe(`select pg_terminate_backend(pid) ${reader}`);
-    await assert.rejects(open({ query: "select * from many, invoice" }, cut), (error) => {
-      assert.match(String(error), /reading the query failed after \d+ rows/);
-      return error instanceof PermanentError;
-    });
+    await assert.rejects(
+      open({ query: "select * from many, generate_series(1, 20)" }, cut),
+      (error) => {
+        assert.match(String(error), /reading the query failed after \d+ rows/);
+        return error instanceof PermanentError;
+      },
+    );
   });
 
   await t.step("values and types are those of a mirror, which needs only select too", async () => {
@@ -158,6 +161,8 @@ Deno.test("whole reads of PostgreSQL", async (t) => {
     assert.deepEqual(await ids({ tables: ["s.base"] }), [2, 3]);
     assert.deepEqual(await ids({ tables: ["s.base"], exclude: ["heir"] }), [2]);
     await refuses({ tables: ["s.a", "x*"] }, /no table matches x\*/);
+    await sql.unsafe("refresh materialized view s.m with no data");
+    await refuses({ table: "s.m" }, /has not been populated/);
     await refuses({ tables: ["s.a", "x"] }, /there is no table x/);
   });
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Stage } from "../../model/pipeline/mod.ts";
 import { pipelineOf } from "../../../tests/support/pipelines.ts";
-import { stageWarnings, validateNode, validateSteps } from "./validate_steps.ts";
+import { stageWarnings, validateForNodes, validateNode, validateSteps } from "./validate_steps.ts";
 
 /** Errors of a pipeline `orders` whose stages `source`, `step` and `sink` are changed so. */
 function errorsOf(changes: Readonly<Record<string, Partial<Stage>>>): string[] {
@@ -63,6 +63,25 @@ Deno.test("in a cluster, a pipeline with files has to name one of the nodes", ()
   assert.deepEqual(errors(0, [1, 2], "postgres"), []);
   assert.deepEqual(errors(2, [1, 2]), []);
   assert.match(errors(3, [1, 2]).join(), /^node 3 is not a member .*, which has the nodes 1, 2$/);
+});
+
+Deno.test("a source that cannot continue is valid, but not for a node", () => {
+  const errors = (options: Readonly<Record<string, string>>): string[] => {
+    const spec = pipelineOf("p", [["src", "sink"]]);
+    const [source, sink] = spec.stages as [Stage, Stage];
+    const config = new Map(Object.entries({ url: '{"env":"DB"}', ...options }));
+    const selector = { ...source.selector, serviceName: "p/src" };
+    const changed = {
+      ...spec,
+      stages: [{ ...source, builtin: "postgres", config, selector }, sink],
+    };
+    return [validateSteps(changed), validateForNodes(changed)]
+      .map((found) => found.map(({ message }) => message).join());
+  };
+  assert.deepEqual(errors({ query: "select 1", cursor: '["a"]' }), ["", ""]);
+  assert.match(errors({ query: "select 1" }).join(), /^,only `once` .* without `cursor`; set it/);
+  assert.match(errors({ tables: '["*"]' }).join(), /^,only `once` .* can read `tables`/);
+  assert.match(errors({}).join(), /needs either table, query or tables,$/);
 });
 
 Deno.test("a source that would read its pipeline's output is refused, and warned of once stored", () => {

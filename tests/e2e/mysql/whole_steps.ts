@@ -80,7 +80,13 @@ export async function testWholeReads(t: Deno.TestContext, server: TestMysql): Pr
     assert.deepEqual(await read({ table: "t_view" }), ['{"id":1}']);
     await refuses(open({ tables: ["t_a", "x*"] }), /no table matches x\*/);
     await refuses(open({ table: "x" }), /there is no table x$/);
+    await refuses(open({ table: "t_*" }), /there is no table t_\*$/);
     await refuses(open({ table: "mysql.db" }), /may not read table mysql.db/);
+  });
+
+  await t.step("the server waits for a slow sink", async () => {
+    const query = "select least(@@wait_timeout, @@net_write_timeout) > 86400 as waits";
+    assert.deepEqual(await read({ query }), ['{"waits":1}']);
   });
 
   await t.step("a broken connection is not retried after the first record", async () => {
