@@ -250,6 +250,8 @@ export type InputTable = {
   /** What all its records have, such as `table`. */
   readonly metadata: ReadonlyMap<string, string>;
   readonly shape: Shape;
+  /** A transform can have added fields that the shape lacks. */
+  readonly isTransformed?: boolean;
 };
 
 /** What a sink writes when the job has ended. */

@@ -1,14 +1,13 @@
 /** What the sinks of a job write at its end: all is prepared before the first commit, and replaced only after a success. */
 import { resolve } from "@std/path";
+import { type Clock, messageOf, type Millis, type Timers } from "../../base/mod.ts";
+import { sleep } from "../../base/wait.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import { filesOf, findStep, traceTables } from "../../engine/catalog/mod.ts";
-import {
-  type InputTable,
-  type JobOutput,
-  PermanentError,
-  type Step,
-  StepUnavailableError,
-} from "../../steps/mod.ts";
+import { type InputTable, type JobOutput, PermanentError, type Step } from "../../steps/mod.ts";
+import type { Blockage } from "./job_state.ts";
+
+const RETRY_MS: Millis = 500;
 
 /** Why a job replaces nothing. */
 const CAUSES = {
@@ -49,12 +48,14 @@ export class JobOutputs {
   /** By `PIPELINE/STAGE`. */
   readonly #outputs = new Map<string, JobOutput>();
   readonly #sinks = new Map<string, PromiseWithResolvers<Step>>();
+  readonly #blockages = new Map<string, Blockage>();
   /** Aborted when the job has ended. */
   readonly #ended = new AbortController();
 
   /** `onRefusal` gets the permanent errors of sinks. */
   constructor(
     private readonly specs: readonly PipelineSpec[],
+    private readonly time: { readonly clock: Clock; readonly timers: Timers },
     private readonly onRefusal: (stage: string, message: string) => void,
   ) {}
 
@@ -75,16 +76,13 @@ export class JobOutputs {
     const spec = this.specs.find(({ id }) => id === pipelineId);
     for (const [id, traced] of spec ? await traceTables(spec, sourceId, tables) : []) {
       if (!spec?.stages.some((it) => it.id === id && it.builtin !== "")) continue;
-      const stage = `${pipelineId}/${id}`;
-      const sink = await this.#sinkOf(stage).promise;
-      await sink.expect?.(traced, this.#ended.signal).catch((error: Error) => {
-        if (!(error instanceof PermanentError)) {
-          throw new StepUnavailableError(`sink ${id}: ${error.message}`);
-        }
-        this.onRefusal(stage, error.message);
-        throw error;
-      });
+      await this.#expect(`${pipelineId}/${id}`, traced);
     }
+  }
+
+  /** Sinks that keep a source waiting in `declare`. */
+  get blockages(): Blockage[] {
+    return [...this.#blockages.values()];
   }
 
   /** Ends the waits of `declare`. */
@@ -123,6 +121,24 @@ export class JobOutputs {
       return [`${current}: ${(error as Error).message}`];
     } finally {
       for (const output of this.#outputs.values()) await output.close();
+    }
+  }
+
+  async #expect(stage: string, tables: readonly InputTable[]): Promise<void> {
+    const { signal } = this.#ended;
+    const sink = await this.#sinkOf(stage).promise;
+    for (;; await sleep(this.time.timers, RETRY_MS, signal)) {
+      try {
+        await sink.expect?.(tables, signal);
+        return void this.#blockages.delete(stage);
+      } catch (error) {
+        if (error instanceof PermanentError) {
+          this.onRefusal(stage, error.message);
+          throw error;
+        }
+        const since = this.#blockages.get(stage)?.since ?? this.time.clock.wall();
+        this.#blockages.set(stage, { stage, reason: messageOf(error), since });
+      }
     }
   }
 

@@ -158,9 +158,13 @@ class Job {
 
   async run(): Promise<JobResult> {
     const { node, parts: { replay, notify } } = this;
-    const outputs = new JobOutputs(node.specs, (...it) => void this.#permanentErrors.set(...it));
+    const outputs = new JobOutputs(
+      node.specs,
+      this.parts,
+      (...it) => void this.#permanentErrors.set(...it),
+    );
     const delivery = node.start(this.#context(outputs), { readsSources: replay === undefined });
-    const outcome = await this.#watch(delivery).finally(() => {
+    const outcome = await this.#watch(delivery, outputs).finally(() => {
       outputs.stop();
       return node.finish();
     });
@@ -179,7 +183,7 @@ class Job {
     return { kind, errors: [...outcome.errors, ...errors], ledgers, vanished };
   }
 
-  async #watch(delivery: Delivery): Promise<Outcome> {
+  async #watch(delivery: Delivery, outputs: JobOutputs): Promise<Outcome> {
     const { node, parts: { listener, signal, clock, timers, timeoutMs, notify, replay } } = this;
     const { specs } = node;
     for (let pauseMs = FIRST_CHECK_MS;; pauseMs = Math.min(LAST_CHECK_MS, 1.1 * pauseMs)) {
@@ -207,7 +211,7 @@ class Job {
       const failures = running.flatMap(({ found: { pipelineId, stage }, failures }) =>
         [...new Set(failures).difference(refusals)].map((it) => `${pipelineId}/${stage.id}: ${it}`)
       );
-      const blockages = findBlockages(stats)
+      const blockages = [...findBlockages(stats), ...outputs.blockages]
         .filter(({ stage, reason }) => !failures.includes(`${stage}: ${reason}`));
       if (signal.aborted) {
         node.standardInput.close();

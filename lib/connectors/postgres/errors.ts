@@ -1,8 +1,10 @@
+import { NO_UNIQUE_KEY } from "../../steps/database/sql/column_types.ts";
 import { PermanentError, StepUnavailableError } from "../../steps/step.ts";
 import { type ErrorCause, TargetError, WriteError } from "../../steps/write_records.ts";
 
 export const STATEMENT_TIMEOUT = "57014";
 const LOCK_TIMEOUT = "55P03";
+const NO_SUCH_REFERENCE = "42P10";
 
 /** SQLSTATE of an error that the server has reported. */
 export function sqlState(error: unknown): string | undefined {
@@ -36,6 +38,8 @@ export function unavailable(error: unknown): StepUnavailableError {
   const state = sqlState(error);
   const remedy = state === LOCK_TIMEOUT
     ? "; another session holds a lock on the table or its rows, see pg_locks"
+    : state === NO_SUCH_REFERENCE && messageOf(error).includes("ON CONFLICT")
+    ? NO_UNIQUE_KEY
     : "";
   return new (isLastingState(state) ? PermanentError : StepUnavailableError)(
     `PostgreSQL: ${messageOf(error)}${state ? ` [${state}]` : ""}${remedy}`,

@@ -132,7 +132,11 @@ Deno.test("the postgres sink", async (test) => {
       await unavailable(sink, { id: 7, m: 7 }, /table strict has no column "m"; add it, set/);
     });
     await write({ table: "strict", key: ["n"] }, async (sink) => {
-      await unavailable(sink, { id: 7, n: 7 }, /no unique or exclusion constraint.*\[42P10\]$/);
+      await unavailable(
+        sink,
+        { id: 7, n: 7 },
+        /no unique or exclusion constraint.*\[42P10\]; give the table a primary key/,
+      );
     });
     await write({ table: "strict", key: ["id"] }, async (sink) => {
       assert.deepEqual(await call(sink, [record({ id: 8, n: 8 })]), ["done"]);

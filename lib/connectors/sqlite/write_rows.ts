@@ -3,7 +3,7 @@ import type { Work } from "../../steps/in_slices.ts";
 import { valueIn } from "../../steps/database/sql/cells.ts";
 import type { Cells } from "../../steps/database/sql/dialect.ts";
 import { splitByOperation, withKey } from "../../steps/database/sql/changes.ts";
-import { onConflict, quoteName } from "../../steps/database/sql/column_types.ts";
+import { NO_UNIQUE_KEY, onConflict, quoteName } from "../../steps/database/sql/column_types.ts";
 import { isPartial, type Row, splitIntoRuns } from "../../steps/database/sql/rows.ts";
 import { TargetError } from "../../steps/write_records.ts";
 import { isOfStatement, unavailable } from "./errors.ts";
@@ -130,6 +130,7 @@ function prepare(database: DatabaseSync, statement: string): StatementSync {
     return database.prepare(statement);
   } catch (error) {
     const outage = unavailable(error);
-    throw isOfStatement(error) ? new TargetError(outage.message, "some") : outage;
+    const remedy = outage.message.includes("ON CONFLICT clause") ? NO_UNIQUE_KEY : "";
+    throw isOfStatement(error) ? new TargetError(outage.message + remedy, "some") : outage;
   }
 }

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { freeAddress } from "../../../scripts/ports.ts";
 import { copy, jobFolder, once, read } from "../../support/jobs.ts";
 import { MockS3 } from "../../support/s3/mock.ts";
 
@@ -43,4 +44,19 @@ Deno.test("copy reads and writes one object by its key", async () => {
   const missing = await run("s3://lake/in/order.csv", "s3://lake/out/orders.jsonl", "--replace");
   assert.equal(missing.code, 1);
   assert.deepEqual(s3.lines("out/"), [ORDER.trim()]);
+});
+
+Deno.test("before the first row, copy checks the key and waits for its target", async () => {
+  await using folder = await jobFolder({ "orders.csv": ORDERS });
+  const misspelt = await copy(folder.path, ["orders.csv", "shop.db", "--key", "zi"]);
+  assert.equal(misspelt.code, 1);
+  assert.match(
+    misspelt.err,
+    /^copy\/to: the input has no column "zi" for the key; did you mean zip/m,
+  );
+  const url = `postgres://app:hunter2@${freeAddress()}/shop`;
+  const { code, err } = await copy(folder.path, ["orders.csv", url, "--timeout", "1s"]);
+  assert.equal(code, 1);
+  assert.match(err, /^copy\/to is blocked for longer than --timeout: .*cannot connect/m);
+  assert.doesNotMatch(err, /hunter2/);
 });

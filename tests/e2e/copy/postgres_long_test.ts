@@ -22,6 +22,19 @@ Deno.test("a job replaces the rows of a PostgreSQL table", async (t) => {
   await using target = await openTarget();
   await testReplace(t, target);
 
+  await t.step("a commit without an answer is repeated, with a warning", async () => {
+    await using folder = await jobFolder({ "doubt.csv": "id\n1\n2\n" });
+    await target.run(`create table doubt (id int); create sequence commits;
+      create function cut() returns trigger language plpgsql as $$ begin
+        if nextval('commits') = 1 then perform pg_terminate_backend(pg_backend_pid()), pg_sleep(9); end if;
+        return null;
+      end $$;
+      create constraint trigger cut after insert on doubt initially deferred for each row execute function cut()`);
+    const { code, err } = await copy(folder.path, ["doubt.csv", target.location]);
+    assert.equal(code, 0, err);
+    assert.match(err, /a commit got no answer, so 2 rows can be written twice/);
+  });
+
   await t.step("a lost connection fails the job, whose first rows are gone with it", async () => {
     await using folder = await jobFolder();
     await target.run("create table cut (id int); insert into cut values (100)");

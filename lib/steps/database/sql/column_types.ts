@@ -35,6 +35,10 @@ export function quoteTable(name: string): string {
   return name.split(".").map((part) => quoteName(part.replaceAll(DOT_IN_NAME, "."))).join(".");
 }
 
+/** Follows the error of a database that finds no index for `onConflict`. */
+export const NO_UNIQUE_KEY =
+  "; give the table a primary key or unique index on the columns of the key";
+
 /** The clause of an insert that sets the columns `updated` in a row whose key exists. */
 export function onConflict(key: readonly string[], updated: readonly string[]): string {
   if (key.length === 0) return "";

@@ -1,11 +1,12 @@
 /** What a job does to the tables of a sink, before their first row and after their last. */
 import { Semaphore } from "../../../base/concurrency.ts";
+import { closestMatch, didYouMean } from "../../../base/config/mod.ts";
 import type { Shape } from "../../../model/record/mod.ts";
 import { targetHasData, targetsOfTables } from "../../options/job_target.ts";
 import { type InputTable, type JobOutput, PermanentError } from "../../step.ts";
 import type { Connection, Dialect, Replacement, Session } from "./dialect.ts";
 import type { SqlOptions } from "./options.ts";
-import { valueRuleOf } from "./rows.ts";
+import { inAnyCase, valueRuleOf } from "./rows.ts";
 import type { Column } from "./table_shape.ts";
 import { narrowed } from "./widening.ts";
 
@@ -36,6 +37,7 @@ export class JobTables<C extends Column> implements JobOutput {
         names.checkNames(shape?.fields.map((field) => field.name) ?? []);
       if (error !== undefined) throw new PermanentError(error);
     }
+    for (const table of tables) checkKey(this.options.key, table);
     await this.#claim([...targets.keys()], signal);
     for (const [name, shape] of create ? targets : []) if (shape) this.#unwritten.set(name, shape);
   }
@@ -98,10 +100,13 @@ export class JobTables<C extends Column> implements JobOutput {
 
   async #create(session: Session<C>, name: string, shape: Shape): Promise<void> {
     const { key: given, createKey } = this.options;
-    const key = given.length > 0 || !createKey ? given : shape.key;
     const { fields } = shape;
+    const names = fields.map(({ name }) => name);
+    const key = given.length > 0 || !createKey
+      ? given.map((it) => inAnyCase(names, it))
+      : shape.key;
     // A transform can add the fields of the key.
-    if (fields.length === 0 || !key.every((it) => fields.some(({ name }) => name === it))) return;
+    if (fields.length === 0 || !key.every((it) => names.includes(it))) return;
     await session.lock(name);
     const table = await session.readTable(name, undefined, false);
     if (table.columns.length > 0) return;
@@ -109,6 +114,17 @@ export class JobTables<C extends Column> implements JobOutput {
     const columns = fields.map(({ name }, i) => ({ name, type: types[i] as string }));
     await session.alter(name, table, { kind: "create", columns, key }, false);
   }
+}
+
+/** Otherwise every row would be a dead letter. */
+function checkKey(key: readonly string[], { shape, metadata, isTransformed }: InputTable): void {
+  const names = shape.fields.map(({ name }) => name);
+  const missing = key.find((name) => !names.includes(inAnyCase(names, name)));
+  if (missing === undefined || isTransformed || names.length === 0) return;
+  throw new PermanentError(
+    `${metadata.get("table") ?? "the input"} has no column ${JSON.stringify(missing)} for the key` +
+      didYouMean(closestMatch(missing, names)),
+  );
 }
 
 /** Emptying `table` would break or delete rows that the job does not replace. */

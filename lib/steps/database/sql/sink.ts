@@ -212,7 +212,7 @@ export class SqlSink<C extends Column> implements Step {
   /** `within`: an open transaction. */
   async #write(rows: readonly Row[], signal: AbortSignal, within?: Session<C>): Promise<void> {
     const transact: Transact<C> = (body) =>
-      within?.attempt(body) ?? this.#writer.transaction(signal, body);
+      within?.attempt(body) ?? this.#commit(rows.length, signal, body);
     const widening = this.#newWidening();
     for (;;) {
       try {
@@ -220,6 +220,34 @@ export class SqlSink<C extends Column> implements Step {
       } catch (error) {
         if (!(error instanceof NarrowColumn)) throw error;
       }
+    }
+  }
+
+  /** A job warns if rows without a key are written again after a commit with an unknown outcome. */
+  async #commit<T>(
+    count: number,
+    signal: AbortSignal,
+    body: (session: Session<C>) => Promise<T>,
+  ): Promise<T> {
+    const { options: { key, deletes, exactlyOnce }, context: { job, status } } = this;
+    let isSent = false;
+    try {
+      return await this.#writer.transaction(signal, async (session) => {
+        const result = await body(session);
+        isSent = true;
+        return result;
+      });
+    } catch (error) {
+      const canRepeat = isSent && job !== undefined && key.length === 0 && !deletes && !exactlyOnce;
+      const known = canRepeat ? this.dialect.toWriteError(error) : undefined;
+      if (known instanceof StepUnavailableError && !(known instanceof PermanentError)) {
+        status.setWarning(
+          Symbol(),
+          `a commit got no answer, so ${count} rows can be written twice; to rule that out, run ` +
+            "the job again with replace or key",
+        );
+      }
+      throw error;
     }
   }
 
