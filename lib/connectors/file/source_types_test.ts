@@ -30,6 +30,8 @@ Deno.test("a column has a type only if all its values have it", async () => {
     "1 234,5|1\u00a0000": "decimal(18,1) 1234.5 1000",
     "1.234|2.500": "decimal(18,3) 1.234 2.500",
     "true|FALSE|tRue": "boolean true false true",
+    "−1,5|2": "decimal(18,1) -1.5 2",
+    "15 Mar 2026|September 1, 2026": 'date "2026-03-15" "2026-09-01"',
     "0|1": "int64 0 1",
     "2024-02-29|2026/3/1": 'date "2024-02-29" "2026-03-01"',
     "01.02.2026|13.02.2026": 'date "2026-02-01" "2026-02-13"',
@@ -76,6 +78,12 @@ Deno.test("what can be read in two ways stays a string, and a warning names the 
   assert.equal(await readColumn("3/4/2026", { dateOrder: "dmy" }), 'date "2026-04-03"');
   assert.match(await readColumn("1|NA"), /^string "1" "NA" column x .*nulls: \["NA"\]/);
   assert.equal(await readColumn("1|NA|-9", { nulls: ["NA", "-9"] }), "int64 1 null null");
+  assert.match(
+    await readColumn("1|2|Total"),
+    /column x stays a string: it has "Total" among numbers/,
+  );
+  assert.match(await readColumn("$1|$2|$3|$4"), /formatted numbers such as "\$1"/);
+  assert.equal(await readColumn("1|2|3|a|b|c"), 'string "1" "2" "3" "a" "b" "c"');
   const semicolons = { "a.csv": "a;b\n1.234;x\n" };
   assert.match((await readFiles(semicolons)).warnings.join(), /"1.234" can be read in two ways/);
   const { rows } = await readFiles(semicolons, { types: { a: "double" } });

@@ -1,21 +1,25 @@
 /** Finds the type of a column: each value rules out the readings that it does not fit. */
-import type { FieldType } from "../../../model/record/mod.ts";
+import { type FieldType, valuePattern } from "../../../model/record/mod.ts";
 import { quote } from "../file_text.ts";
 import { NumberReading } from "./number_reading.ts";
 import { BooleanReading, NO_MATCH, type Reading, withWords } from "./reading.ts";
+import { StrayValues } from "./stray_values.ts";
 import { TimeReading } from "./time_reading.ts";
 import type { Cell, KnownCell, TypingOptions } from "./typing.ts";
 
 export const STRING: FieldType = { kind: "string" };
 
-const NULL_LIKE = /^(#?n\/?a|null|\(null\)|nil|none|nan|\\N|-{1,2}|[?.–—])$/i;
+/** A number that needs its leading zero or plus. */
+const CODE = /^(\+|0)\d+$/;
+/** After so many values without a reading, a column is text. */
+const MAX_UNREAD = 100;
 
 export type Verdict = {
   readonly type: FieldType;
-  /** The only one that fits the values, even if a word such as NA keeps the column a string. */
+  /** The only one that fits the values, even if a stray one such as NA keeps the column a string. */
   readonly reading?: Reading;
   /** Why the column is a string, and the option that changes this. */
-  readonly doubt?: string;
+  readonly doubt?: string | undefined;
   /** Whether the point of `1.234` can separate thousands in this table. */
   readonly doubtsPoint?: boolean;
 };
@@ -23,8 +27,10 @@ export type Verdict = {
 export class ColumnSurvey {
   /** Undefined before the first value. */
   #readings: readonly Reading[] | undefined;
-  /** Words that look like null, and are not in `nulls`. */
-  readonly #words = new Set<string>();
+  readonly #strays = new StrayValues();
+  /** Of the values that were added, with a reading and without one. */
+  #readCount = 0;
+  #unreadCount = 0;
   /** A value that the remaining readings disagree on. */
   #ambiguous: string | undefined;
   #hasNested = false;
@@ -47,10 +53,18 @@ export class ColumnSurvey {
     if (isNullWord(cell, this.options.nulls)) return;
     const text = isOpen || cell.kind === "text" ? given.trim() : given;
     if (text === "" && (isOpen || cell.kind === "text")) return;
-    if (NULL_LIKE.test(text)) return void this.#words.add(text);
-    this.#hasStrings ||= !isOpen && cell.kind === "string";
+    if (this.#strays.addWord(text)) return;
     const before = this.#readings ?? this.#firstReadings(cell);
-    const readings = before.filter((it) => (isOpen || allows(cell, it)) && it.add(text));
+    const possible = before.filter((it) => (isOpen || allows(cell, it)) && it.toJson(text));
+    if (possible.length === 0) {
+      const isStray = this.#strays.addOther(text, !isOpen && cell.kind === "text");
+      const isText = this.#readings === undefined && ++this.#unreadCount > MAX_UNREAD;
+      if (!isStray || isText || CODE.test(text)) this.#readings = [];
+      return;
+    }
+    this.#readCount++;
+    this.#hasStrings ||= !isOpen && cell.kind === "string";
+    const readings = possible.filter((it) => it.add(text));
     this.#readings = readings;
     const [first, second] = readings;
     if (second === undefined || this.#ambiguous !== undefined) return;
@@ -63,9 +77,9 @@ export class ColumnSurvey {
     const [first = NO_MATCH, second = first] = this.#readings?.map((it) => it.pattern) ?? [];
     const both = this.#ambiguous === undefined
       ? NO_MATCH
-      : String.raw`(?=(?:${first})(?![\w ./+-]))(?:${second})`;
+      : String.raw`(?=(?:${first})(?![\w ./+-]|\x2c|\x3a))(?:${second})`;
     return withWords(first === second ? first : both, [
-      ...this.#words,
+      ...this.#strays.all,
       ...this.options.nulls ?? [],
     ]);
   }
@@ -73,18 +87,23 @@ export class ColumnSurvey {
   /** For the same purpose, in JSON: the values of a field. Undefined for any value. */
   get jsonPattern(): string | undefined {
     if (this.#hasNested) return undefined;
-    if (this.#readings?.length === 0) return String.raw`"[^"\\\0-\x1f]*"|null`;
-    const [reading] = this.#readings ?? [];
-    if (reading === undefined) return "null";
-    if (reading.family === "boolean") return "true|false|null";
-    return reading.family === "time" ? `"${reading.pattern}"|null` : `${reading.pattern}|null`;
+    if (this.#readings?.length === 0) return valuePattern(0);
+    const [{ family, pattern } = { family: undefined, pattern: NO_MATCH }] = this.#readings ?? [];
+    const values = family === "boolean"
+      ? "true|false"
+      : family === "time"
+      ? `"${pattern}"`
+      : pattern;
+    return withWords(`${values}|null`, this.#strays.all.map((it) => JSON.stringify(it)));
   }
 
   judge(doubtsPoint: boolean): Verdict {
     if (this.#hasNested) return { type: { kind: "json" } };
     const [reading, other] = this.#readings ?? [];
     const type = reading?.type;
-    if (reading === undefined || type === undefined) return { type: STRING };
+    if (reading === undefined || type === undefined) {
+      return { type: STRING, doubt: this.#strays.explainText() };
+    }
     if (this.#hasStrings && reading instanceof TimeReading && !reading.isIso) {
       return { type: STRING };
     }
@@ -96,10 +115,8 @@ export class ColumnSurvey {
         : `day and month of ${quote(value)} can be read in two ways; set dateOrder to dmy or mdy`;
       return { type: STRING, doubt };
     }
-    if (this.#words.size === 0) return { type, reading };
-    const words = [...this.#words].map((word) => JSON.stringify(word)).join(", ");
-    const doubt = `it has ${words} among ${reading.family}s; if that means null, set ` +
-      `nulls: [${words}]`;
+    if (this.#strays.all.length === 0) return { type, reading };
+    const doubt = this.#strays.explainAmong(reading.family, this.#readCount);
     return { type: STRING, reading, doubt };
   }
 

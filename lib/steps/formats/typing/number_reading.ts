@@ -119,7 +119,8 @@ export class NumberReading implements Reading {
     return (text) => text;
   }
 
-  #match(text: string): RegExpExecArray | null {
+  #match(given: string): RegExpExecArray | null {
+    const text = given.replace("−", "-");
     const match = SYNTAX[this.mark].exec(text);
     if (match === null) return null;
     const [, , , separator, , exponent] = match;

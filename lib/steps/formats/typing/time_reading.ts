@@ -12,6 +12,13 @@ const DATES = {
   dmy: /^(?<day>\d\d?)([-/.])(?<month>\d\d?)\2(?<year>\d{4})(?:,? (?<rest>.+))?$/,
   mdy: /^(?<month>\d\d?)([-/.])(?<day>\d\d?)\2(?<year>\d{4})(?:,? (?<rest>.+))?$/,
 };
+const DAY_AND_NAME =
+  /^(?<day>\d\d?)[ -](?<month>[a-z]{3,9})[ -](?<year>\d{4})(?:,? (?<rest>.+))?$/i;
+const NAME_AND_DAY = /^(?<month>[a-z]{3,9}) (?<day>\d\d?),? (?<year>\d{4})(?:,? (?<rest>.+))?$/i;
+const MONTHS =
+  "january february march april may june july august september october november december".split(
+    " ",
+  );
 const CLOCK =
   /^(\d\d?):([0-5]\d)(?::([0-5]\d)(?:\.(\d{1,9}))?)?(?:[ \u202f]?([AP])M)?(?: ?(Z|UTC)| ?([+-](?:0\d|1[0-5]))(?::?([0-5]\d))?)?$/i;
 /** `2024.1.5` is a version. */
@@ -104,7 +111,8 @@ export class TimeReading implements Reading {
   }
 
   #parse(text: string): Moment | undefined {
-    const parts = DATES[this.order].exec(text)?.groups;
+    const parts = DATES[this.order].exec(text)?.groups ??
+      (this.order === "ymd" ? splitNamed(text) : undefined);
     if (parts === undefined) {
       // `3:16` can be a score or a verse.
       const clock = this.order === "ymd" && !/^\d:\d\d$/.test(text) ? parseClock(text) : undefined;
@@ -118,6 +126,14 @@ export class TimeReading implements Reading {
     const clock = parseClock(rest);
     return clock && { ...clock, iso: `${iso}T${clock.iso}` };
   }
+}
+
+/** For a date with the English name of its month. */
+function splitNamed(text: string): Record<string, string> | undefined {
+  const parts = (DAY_AND_NAME.exec(text) ?? NAME_AND_DAY.exec(text))?.groups;
+  const name = parts?.month?.toLowerCase() ?? "";
+  const index = MONTHS.findIndex((month) => month.startsWith(name));
+  return parts && index >= 0 ? { ...parts, month: `${index + 1}` } : undefined;
 }
 
 function parseClock(text: string): Moment | undefined {
