@@ -227,6 +227,10 @@ Deno.test("no part of a secret in any option of any step is shown or stored", ()
           const manifest = manifestOf(id, one.kind, options, dir);
           const { status, body } = await api.request("POST /api/manifests/apply", { manifest });
           if (status === 200 && body.pipelines.length > 0) {
+            // A node stores no source that only a job can run.
+            if (body.pipelines[0]?.error.includes("only `once` without --data-dir")) {
+              cases.delete(id);
+            }
             errors.length = 0;
             break;
           }
