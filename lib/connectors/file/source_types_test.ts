@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
+import { parquetWriteBuffer } from "hyparquet-writer";
+import { STEP_LIMITS } from "../../base/mod.ts";
 import { systemTimers } from "../../base/system.ts";
 import { openSource } from "../../engine/catalog/open_step.ts";
 import { StandardInput } from "../../steps/files/standard_input.ts";
@@ -146,6 +148,38 @@ Deno.test("types, nulls and snakeCase work without detection, and mistakes are r
   assert.deepEqual([...unknown.rows, ...equal.rows], []);
   const findings = FILE_SOURCE.check?.({ path: "a.csv", follow: true, detectTypes: true });
   assert.match(findings?.[0]?.message ?? "", /cannot be combined with follow/);
+});
+
+Deno.test("a header that looks like data gets a warning", async () => {
+  const files = { "a.csv": "1,Ann,2026-03-01\n2,Bo,2026-03-02\n" };
+  assert.match((await readFiles(files)).warnings.join(), /has values such as "1"; set header/);
+  assert.deepEqual((await readFiles(files, { header: true })).warnings, []);
+  assert.deepEqual((await readFiles({ "a.csv": "id,2026\n1,5\n" })).warnings, []);
+});
+
+Deno.test("Parquet declares its columns, also without rows, and takes the options", async () => {
+  const parquetOf = (data: string[]) =>
+    new Uint8Array(
+      parquetWriteBuffer({ columnData: [{ name: "Zip Code", data, type: "STRING" }] }),
+    );
+  const files = { "a.parquet": parquetOf(["1", "NA", "x"]), "b.parquet": parquetOf([]) };
+  const options = { tables: true, snakeCase: true, nulls: ["NA"], types: { zip_code: "int32" } };
+  const { declared, rows, records } = await readFiles(files, options);
+  assert.deepEqual(declared, ["a: zip_code int32", "b: zip_code int32"]);
+  assert.deepEqual(rows.slice(0, 2), ['{"zip_code":1}', '{"zip_code":null}']);
+  assert.match(rows[2] ?? "", /^a.parquet:3: column zip_code: "x" does not fit/);
+  assert.equal(records[0]?.metadata?.get("table"), "a");
+});
+
+Deno.test("a table with more columns than the limit is refused", async () => {
+  const fileOf = (length: number) => ({
+    "a.json": `{${Array.from({ length }, (_, i) => `"${i}":null`).join()}}`,
+  });
+  assert.equal((await readFiles(fileOf(STEP_LIMITS.typedColumns))).error, "");
+  assert.match(
+    (await readFiles(fileOf(STEP_LIMITS.typedColumns + 1))).error,
+    /more than 16384 columns/,
+  );
 });
 
 Deno.test("a value that no longer fits after the first pass is a dead letter", async () => {

@@ -15,6 +15,7 @@ import {
   withSink,
 } from "../../steps/fixtures_test.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
+import { rowsOf, workbookOf } from "../../steps/formats/xlsx/fixtures_test.ts";
 import { holdOf } from "../../steps/hold.ts";
 import { openSource } from "../../engine/catalog/open_step.ts";
 import { S3_SINK } from "./sink.ts";
@@ -59,6 +60,19 @@ Deno.test("s3 source: an object that arrives in the same second under an earlier
   assert.deepEqual([first.payloads, second.payloads], [['{"b":1}'], ['{"a":1}']]);
   assert.deepEqual((await read(s3, second.point)).payloads, []);
   await assert.rejects(read(s3, second.point, { prefix: "other/" }), /another bucket or prefix/);
+});
+
+Deno.test("s3 source: types come from all objects, also from finished ones and workbooks", async () => {
+  await using s3 = new MockS3();
+  const options = { detectTypes: true };
+  s3.put("a.csv", "zip,n\n01067,1\n");
+  const first = await read(s3, undefined, options);
+  s3.put("b.xlsx", workbookOf({ S: rowsOf(["n", "zip"], [2, 10115]) }));
+  s3.put("c.csv", "zip,n\n20095,3\n");
+  const second = await read(s3, first.point, options);
+  assert.deepEqual(second.payloads, ['{"n":2,"zip":"10115"}', '{"zip":"20095","n":3}']);
+  const { records } = await read(s3, undefined, { tables: true });
+  assert.deepEqual(records.map((it) => it.metadata?.get("table")), ["a", "b", "c"]);
 });
 
 Deno.test("s3 source: all members of gzip and frames of zstd, whatever Content-Encoding says", async () => {

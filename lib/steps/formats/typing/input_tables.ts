@@ -1,6 +1,6 @@
 /** The tables in the files of a source: finds their types in a first pass, and announces them. */
 import { PermanentError, type StepContext } from "../../step.ts";
-import { FileError } from "../file_text.ts";
+import { FileError, quote } from "../file_text.ts";
 import type { ReadableFile } from "../input.ts";
 import { openReader, type ReadOptions } from "../record_reader.ts";
 import { FileChangedError } from "../text_stream.ts";
@@ -163,11 +163,26 @@ export class InputTables {
         const warning = doubt && `column ${column}${within} stays a string: ${doubt}`;
         status.setWarning(`type of ${column}${within}`, warning);
       }
+      this.#checkHeader(table, within);
       const described = result.describe();
       if (!options.detectTypes || described === "" || described === table.described) continue;
       table.described = described;
       this.#note(`columns${within}: ${described}`);
     }
+  }
+
+  #checkHeader({ survey, origin }: Table, within: string): void {
+    const { detectTypes, header, columns } = this.options;
+    const value = detectTypes && header === undefined && !columns && survey.findValueInHeader();
+    this.context.status.setWarning(
+      `header${within}`,
+      value
+        ? `the first row of ${origin} is read as names, but has values such as ${
+          quote(value)
+        }; set ` +
+          "header to false if it is data, else to true"
+        : undefined,
+    );
   }
 
   async #declare(): Promise<void> {
