@@ -150,6 +150,13 @@ Deno.test("types, nulls and snakeCase work without detection, and mistakes are r
   assert.match(findings?.[0]?.message ?? "", /cannot be combined with follow/);
 });
 
+Deno.test("a table with hundreds of typed columns is read", async () => {
+  const names = Array.from({ length: 400 }, (_, i) => `c${i}`);
+  const line = `${names.map(() => "1/13/2026 9:05 PM").join()}\n`;
+  const { rows } = await readFiles({ "a.csv": `${names.join()}\n${line.repeat(2)}` });
+  assert.equal(JSON.parse(rows[1] ?? "").c399, "2026-01-13T21:05:00");
+});
+
 Deno.test("a header that looks like data gets a warning", async () => {
   const files = { "a.csv": "1,Ann,2026-03-01\n2,Bo,2026-03-02\n" };
   assert.match((await readFiles(files)).warnings.join(), /has values such as "1"; set header/);

@@ -1,6 +1,7 @@
 /** What the formats of files have in common. They are pure: they get a part of a file and cut it. */
 import { Buffer, isAscii, isUtf8 } from "node:buffer";
 import { type LayoutMatcher, RecordError, type Row } from "../../model/record/mod.ts";
+import type { LinePattern } from "./typing/pattern_chain.ts";
 import type { TableLabel } from "./typing/typing.ts";
 
 /** What can follow a part of a file. */
@@ -43,7 +44,7 @@ export const NO_LINE_END: Incomplete = { waitsFor: "the end of the line" };
 
 export type PlainLines = {
   /** Sticky; for one character per byte. A line in UTF-8 that it matches whole is a valid record. */
-  readonly pattern: RegExp;
+  readonly pattern: LinePattern;
   /** Without it, the line is the payload. */
   readonly toRow?: (line: string) => Row;
   /** For JSON. Lines that match its pattern need neither this one, nor a second match in a step. */

@@ -15,6 +15,7 @@ import {
   NO_LINE_END,
   type PlainLines,
 } from "./file_text.ts";
+import type { LinePattern } from "./typing/pattern_chain.ts";
 
 /** When an array at the start of a file is a list of records, and not one record. */
 export type ArrayRule = "never" | "several_lines" | "whole_file";
@@ -178,7 +179,7 @@ function compact(json: Uint8Array): Uint8Array {
 }
 
 /** Behind what the sticky `pattern` matches at `from`. */
-function skip(pattern: RegExp, { chars }: FileText, from: number): number {
+function skip(pattern: LinePattern, { chars }: FileText, from: number): number {
   pattern.lastIndex = from;
   return pattern.test(chars) ? pattern.lastIndex : from;
 }

@@ -5,6 +5,7 @@ import { advance, FileRecords } from "./file_records.ts";
 import { type DetectFormat, type Ending, FileText, type RecordFormat } from "./file_text.ts";
 import type { FileEnding, Mark, ReadableFile, RecordReader } from "./input.ts";
 import { openText, readFrom, type TextStream } from "./text_stream.ts";
+import type { LinePattern } from "./typing/pattern_chain.ts";
 
 const READ_BYTES = STEP_LIMITS.pushBytes / 4;
 const EMPTY = Buffer.alloc(0);
@@ -226,7 +227,7 @@ function fitOf(text: FileText, matcher: LayoutMatcher | undefined): Fit | undefi
 }
 
 /** The end of the line at `start`, if it is complete and matches; else -1. */
-function plainEndAt(text: FileText, start: number, pattern: RegExp): number {
+function plainEndAt(text: FileText, start: number, pattern: LinePattern): number {
   const first = text.bytes[start] ?? 0;
   const end = first > 0x20 ? text.lineEnd(start) : -1;
   if (end < 0 || end === text.bytes.length || end - start > MAX_MATCHED_CHARS) return -1;

@@ -13,6 +13,7 @@ import { widen } from "../../../model/values/mod.ts";
 import { FileError } from "../file_text.ts";
 import { ColumnSurvey, STRING, type Verdict } from "./column_survey.ts";
 import { ColumnNames } from "./names.ts";
+import { PatternChain } from "./pattern_chain.ts";
 import { literalPattern } from "./reading.ts";
 import type {
   Header,
@@ -112,7 +113,7 @@ export class TableSurvey {
     }
     /** Of the last record that was new: each name as it is written, with its colon. */
     let last: (readonly [prefix: string, column: ColumnSurvey])[] = [];
-    let known: RegExp | undefined;
+    let known: PatternChain | undefined;
     return {
       label: NO_LABEL,
       convert: (json) => {
@@ -126,11 +127,11 @@ export class TableSurvey {
       },
       knownLines: () => {
         if (last.length === 0 || last.length > MAX_PATTERN_FIELDS) return known;
-        const fields = last.map(([prefix, { jsonPattern = valuePattern(2) }]) =>
-          `${literalPattern(prefix)}(?:${jsonPattern})`
+        const fields = last.map(([prefix, { jsonPattern = valuePattern(2) }], i) =>
+          `${i === 0 ? "\\{" : ", ?"}${literalPattern(prefix)}(?:${jsonPattern})(?=[,}])`
         );
         last = [];
-        return known = new RegExp(`\\{${fields.join(", ?")}\\}`, "y");
+        return known = new PatternChain([...fields, "\\}"]);
       },
     };
   }

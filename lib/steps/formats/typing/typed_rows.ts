@@ -1,6 +1,7 @@
 /** The rows of CSV that one pattern checks, so that their values need only be cut out. */
 import type { Layout } from "../../../model/record/mod.ts";
 import type { PlainLines } from "../file_text.ts";
+import { PatternChain } from "./pattern_chain.ts";
 import { literalPattern, NO_MATCH } from "./reading.ts";
 import type { PlainColumn } from "./typing.ts";
 
@@ -22,7 +23,7 @@ export function typedPlainRows(
       String.raw`(?![^${separator}\r\n])`;
   });
   return {
-    pattern: new RegExp(start + values.join(separator), "y"),
+    pattern: new PatternChain(values.map((value, i) => (i === 0 ? start : separator) + value)),
     toRow: (line) => ({ layout, values: toValues(line, delimiter, columns) }),
   };
 }

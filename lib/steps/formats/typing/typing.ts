@@ -1,5 +1,6 @@
 /** What a format needs to give its records names and types. The first pass has the same interface, and makes no records. */
 import type { Layout, Shape } from "../../../model/record/mod.ts";
+import type { LinePattern } from "./pattern_chain.ts";
 import type { DecimalMark } from "./number_reading.ts";
 import type { Family, ToJson } from "./reading.ts";
 import type { DateOrder } from "./time_reading.ts";
@@ -79,7 +80,7 @@ export interface ObjectTyping {
   /** Undefined if records stay as they are. It returns undefined in the first pass, and throws RecordError. */
   readonly convert: ((json: string) => string | undefined) | undefined;
   /** Of the first pass: matches lines from which it would learn nothing. */
-  knownLines?(): RegExp | undefined;
+  knownLines?(): LinePattern | undefined;
 }
 
 /** For one file. Its methods throw FileError. */
