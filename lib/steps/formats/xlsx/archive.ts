@@ -158,7 +158,9 @@ class WindowedFile extends yauzl.RandomAccessReader {
       return await task();
     } catch (error) {
       if (error instanceof FileError || error === this.#transportError) throw error;
-      throw damaged("its zip directory is missing or damaged");
+      throw new FileError(
+        "is a zip archive or an Excel workbook whose end is missing or damaged; copy it again",
+      );
     }
   }
 

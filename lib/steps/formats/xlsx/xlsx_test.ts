@@ -152,7 +152,7 @@ Deno.test("what is no readable workbook is refused with the remedy", async () =>
     ],
     [zipOf({ "a.csv": "a" }), /zip archive, but no Excel workbook; unpack it/],
     [Buffer.from("a,b\n"), /not an Excel workbook.*set format/],
-    [whole.subarray(0, -30), /not a complete Excel workbook/],
+    [whole.subarray(0, -30), /whose end is missing or damaged/],
     [sheet("<worksheet><sheetData><row>"), /not a complete Excel workbook/],
     [stating(STEP_LIMITS.workbookFreeBytes + 1), /unpacks to 16777217 bytes .* the limit is/],
     [stating(10), /larger than it states/],
