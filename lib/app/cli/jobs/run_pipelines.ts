@@ -31,7 +31,7 @@ const SIGNAL_EXITS = { SIGINT: 130, SIGTERM: 143 } as const;
 /** Ctrl-C can arrive twice: from the terminal, and from `deno task` or the launcher. */
 const DUPLICATE_SIGNAL_MS = 150;
 
-/** `canContinue`: the command has `--data-dir`. Returns the exit code. */
+/** `canContinue`: the job could be run with `--data-dir`. Returns the exit code. */
 export async function runPipelines(
   pipelines: readonly CompiledPipeline[],
   invocation: Invocation,

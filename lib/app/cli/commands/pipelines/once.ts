@@ -1,3 +1,4 @@
+import { validateForNodes } from "../../../../engine/catalog/mod.ts";
 import { findNodeNeeds } from "../../../once/mod.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError } from "../../errors.ts";
@@ -11,5 +12,6 @@ export function run(invocation: Invocation, io: Io): Promise<number> {
   const problems = findNodeNeeds(pipelines.map(({ spec }) => spec));
   if (problems.length > 0) throw new CommandError(problems.join("\n"));
   printWarnings(io, pipelines);
-  return runPipelines(pipelines, invocation, io, { canContinue: true });
+  const canContinue = pipelines.every(({ spec }) => validateForNodes(spec).length === 0);
+  return runPipelines(pipelines, invocation, io, { canContinue });
 }
