@@ -146,14 +146,13 @@ function* variantsOf({ options }: Case): Generator<unknown> {
   // Several tables exclude `table` and `cursor`.
   const { table: _table, cursor: _cursor, ...rest } = Object(options);
   yield { tables: ["*"], ...rest };
-  for (const format of ["csv", "parquet"]) {
+  const { prefix: _prefix, follow: _follow, ...whole } = Object(options);
+  yield { ...whole, replace: true };
+  yield { ...whole, detectTypes: true };
+  for (const format of ["csv", "parquet", "xlsx"]) {
     for (const name of ["format", "batch"]) yield { ...options as object, [name]: format };
   }
-  for (
-    const more of [{ body: { a: "${since}" } }, { with: "last" }, { encryption: "aws:kms" }, {
-      detectTypes: true,
-    }]
-  ) {
+  for (const more of [{ body: { a: "${since}" } }, { with: "last" }, { encryption: "aws:kms" }]) {
     yield { ...options as object, ...more };
   }
 }
