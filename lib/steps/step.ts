@@ -387,6 +387,8 @@ type Kind<Role, Created, Options> = {
    * defaults, and with references in place of values.
    */
   readonly check?: (written: Readonly<Record<string, unknown>>) => readonly Finding[];
+  /** Why no run could continue after this one, with the remedy; a node then refuses it. It gets the options as `check` does. */
+  readonly whyJobOnly?: (written: Readonly<Record<string, unknown>>) => string | undefined;
   /** The option that a bare value sets: `filter: EXPRESSION` is `filter: { where: EXPRESSION }`. */
   readonly shorthand?: string;
   /** Paths of options that must not be written literally. */
@@ -432,8 +434,6 @@ export type SourceKind<Options = unknown> = Kind<"source", SourceStep, Options> 
   readonly exactlyOnceSince?: (written: Readonly<Record<string, unknown>>) => number | undefined;
   /** Reads the changes of tables, and so has `withOriginal`. Its name ends with `_changes`. */
   readonly hasChanges?: boolean;
-  /** Why no run could continue after this one, with the remedy; a node then refuses it. It gets the options as `check` does. */
-  readonly whyJobOnly?: (written: Readonly<Record<string, unknown>>) => string | undefined;
   /** Runs on all nodes, not only on the owner of a partition. */
   readonly runsEverywhere?: boolean;
   /**

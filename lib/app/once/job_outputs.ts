@@ -36,8 +36,15 @@ export function findReplaceConflict(
     if (deadLetter?.builtIn && replacedBy(deadLetter.builtIn)) {
       return `pipeline ${id}: its dlq cannot have replace, since a job with dead letters replaces nothing`;
     }
+    if (readsAll) continue;
+    if (
+      stages.some(({ builtin, config }) => builtin !== "" && config.get("requireEmpty") === "true")
+    ) {
+      return `pipeline ${id}: --data-dir and --replay continue an earlier run, whose data requireEmpty ` +
+        "would refuse; remove that option";
+    }
     const stage = stages.find(replacedBy);
-    if (stage === undefined || readsAll) continue;
+    if (stage === undefined) continue;
     return `pipeline ${id}: ${replacedBy(stage)} would be replaced by a part of the input; ` +
       "leave out --replay, and with --data-dir add --from-start";
   }

@@ -1,7 +1,7 @@
 /** Local files that appear whole or not at all. */
 import { basename, dirname, join } from "@std/path";
 import { hash } from "node:crypto";
-import { append, pruneRotated, rotatedName } from "../../steps/files/line_file.ts";
+import { append, pruneRotated, rotatedFiles, rotatedName } from "../../steps/files/line_file.ts";
 import { OpenFile } from "../../steps/files/open_file.ts";
 import type { ReadFile } from "../../steps/objects/encoders.ts";
 import { targetHasData } from "../../steps/options/job_target.ts";
@@ -15,6 +15,7 @@ export type FileStoreOptions = {
   readonly resolve: (name: string) => Promise<string>;
   readonly keep: number | undefined;
   readonly requireEmpty: boolean;
+  readonly replace: boolean;
 };
 
 /** By job: the real paths of the files that it replaces. */
@@ -25,6 +26,12 @@ export class FileStore implements ObjectStore {
 
   async check(name: string): Promise<void> {
     const path = await this.options.resolve(name);
+    const [other] = this.options.replace ? await rotatedFiles(path).catch(() => []) : [];
+    if (other !== undefined) {
+      const warning = `${name} is replaced, but not the files that were added to it, such as ` +
+        `${basename(other.path)}; remove them if they have old rows`;
+      this.context.status.setWarning(`added ${name}`, warning);
+    }
     if (!this.options.requireEmpty) return;
     const info = await Deno.stat(path).catch(() => undefined);
     if (info?.isFile && info.size > 0) throw targetHasData(name);

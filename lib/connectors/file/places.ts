@@ -35,6 +35,7 @@ export const FILE_PLACES: Places = {
       const name = await findPattern(text);
       return originOf(`${literal(text).replace(/\/$/, "")}/${name}`, undefined, name);
     }
+    if (info === undefined && text.endsWith("/")) throw new PlaceError("there is no such folder");
     const isOne = info !== undefined || !isPattern(text);
     if (!isOne) return originOf(text, undefined, basename(text));
     return originOf(literal(text), await fileIdOf(text), basename(text));

@@ -29,6 +29,7 @@ import {
   isWhole,
   replacedTarget,
   wholeOptions,
+  whyWholeNeedsJob,
 } from "../../steps/options/job_target.ts";
 import { OpenTargets } from "../../steps/options/open_targets.ts";
 import { duration, integer } from "../../steps/options/schema.ts";
@@ -106,7 +107,7 @@ columns that the source knows and those in \`schema\`; DuckDB refuses a Parquet 
 
 ### CSV
 
-Each file starts with one header. Null and missing fields are empty, and lists and objects are written as JSON.
+Each file starts with one header. Null and missing fields are empty, as is \`""\` without \`quoteEmpty\`. Lists and objects are written as JSON.
 
 - **With \`columns\`**, other fields are left out. A column that no record has causes a warning, and an existing file with
   another header blocks the stage. Set \`columns\` if another program follows the file.
@@ -150,6 +151,7 @@ ${TEMPLATE_DETAILS} For folders such as \`country=DE/\`, use [\`partitionBy\`](.
   isBulk: true,
   targetRules: { value: FILE_NAME },
   outputPath: samplePath,
+  whyJobOnly: whyWholeNeedsJob,
   replacedTarget: replacedTarget("path"),
   logsChanges: (config) =>
     logsChanges(config, formatOf({ format: config.get("format"), path: config.get("path") })),
@@ -198,6 +200,7 @@ function checkFormat(written: Readonly<Record<string, unknown>>): Finding[] {
 function createSink(given: Options, context: StepContext, previous: Step | undefined): Step {
   const {
     path,
+    replace,
     requireEmpty,
     keep,
     maxBytes = STEP_LIMITS.objectBytes,
@@ -214,7 +217,7 @@ function createSink(given: Options, context: StepContext, previous: Step | undef
     return new FileSink(options, layout, context, previous);
   }
   const store = new FileStore(
-    { resolve: (name) => resolveTarget(layout, name, context), keep, requireEmpty },
+    { resolve: (name) => resolveTarget(layout, name, context), keep, replace, requireEmpty },
     context,
   );
   return objectStep(

@@ -9,13 +9,13 @@ import type {
   Replacement,
   Session,
 } from "../../steps/database/sql/dialect.ts";
-import { referredTo } from "../../steps/database/sql/job_tables.ts";
+import { lacksParent, referredTo } from "../../steps/database/sql/job_tables.ts";
 import { PermanentError } from "../../steps/step.ts";
 import { alter } from "./alterations.ts";
 import { Client, type Database } from "./database.ts";
 import { MYSQL_LIMITS } from "./limits.ts";
 import { partsOf, quoteName, quoteTable, quoteText } from "./quote.ts";
-import { type MysqlColumn, readTable } from "./table.ts";
+import { isTable, type MysqlColumn, readTable } from "./table.ts";
 
 /** What a session needs to write to the staging tables. */
 export type Staging = {
@@ -29,7 +29,6 @@ type Replaced = { readonly exists: boolean; readonly alterations: Alteration[] }
 const MAX_IDLE = 2_147_483;
 
 export class MysqlReplacement implements Replacement<MysqlColumn> {
-  /** In the order in which they are filled. */
   readonly #tables = new Map<string, Replaced>();
   readonly #staged: Connection<MysqlColumn>;
   /** Holds a lock for each staging table, so that no other job takes it for a leftover. */
@@ -52,11 +51,12 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
     return this.#staged.transaction(signal, body);
   }
 
-  async clear(names: readonly string[]): Promise<void> {
+  async clear(names: readonly string[]): Promise<readonly string[]> {
     const client = await this.#connect();
     const existing: string[] = [];
+    const triggered: string[] = [];
     for (const name of names) {
-      const { columns, isView, lacksTransactions } = await readTable(client, name);
+      const { columns, isView, lacksTransactions, hasTriggers } = await readTable(client, name);
       if (isView) throw new PermanentError(`${name} is a view; replace its table`);
       if (lacksTransactions) {
         throw new PermanentError(
@@ -64,6 +64,7 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
         );
       }
       if (columns.length > 0) existing.push(name);
+      if (hasTriggers) triggered.push(name);
     }
     await refuseReferrers(client, existing, [...this.#tables.keys(), ...names]);
     for (const name of names) {
@@ -78,6 +79,7 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
       await client.execute(`drop table if exists ${staging}`);
       if (exists) await client.execute(`create table ${staging} like ${quoteTable(name)}`);
     }
+    return triggered;
   }
 
   async commit(): Promise<void> {
@@ -100,11 +102,12 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
       deletes.push(`delete from ${table}`);
       moves.push(`insert into ${table} (${list}) select ${list} from ${staging}`);
     }
-    // All rows that refer to the old ones are deleted too, so the order of the tables does not matter.
-    const clear = ["set foreign_key_checks = 0", ...deletes, "set foreign_key_checks = 1"];
-    for (const statement of ["begin", ...clear, ...moves, "commit"]) {
+    // Tables can refer to each other, so their keys are checked when all have their rows.
+    for (const statement of ["set foreign_key_checks = 0", "begin", ...deletes, ...moves]) {
       await client.execute(statement);
     }
+    for (const [name, { exists }] of this.#tables) if (exists) await checkForeignKeys(client, name);
+    await client.execute("commit");
     if (renames.length > 0) await client.execute(`rename table ${renames.join(", ")}`);
   }
 
@@ -166,5 +169,23 @@ async function refuseReferrers(
       if (inside.has(sqlName) || !await hasRows(client, sqlName)) continue;
       throw referredTo(table, parts.join("."));
     }
+  }
+}
+
+async function checkForeignKeys({ rows }: Client, table: string): Promise<void> {
+  const parts = await rows(`
+    select constraint_name, column_name, referenced_table_schema, referenced_table_name, referenced_column_name
+    from information_schema.key_column_usage where ${
+    isTable(table)
+  } and referenced_table_name is not null`);
+  for (const [name, own] of Map.groupBy(parts, ([name]) => String(name))) {
+    const pairs = own.map((part) => part.map((it) => quoteName(String(it))));
+    const [[, , database, parent] = []] = pairs;
+    const columns = pairs.map(([, column]) => `c.${column}`);
+    const isSame = pairs.map(([, column, , , other]) => `p.${other} = c.${column}`).join(" and ");
+    const [found] = await rows(`select ${columns} from ${quoteTable(table)} c
+      where ${columns.map((it) => `${it} is not null`).join(" and ")}
+        and not exists (select 1 from ${database}.${parent} p where ${isSame}) limit 1`);
+    if (found !== undefined) throw lacksParent(table, name, `(${found})`);
   }
 }

@@ -3,7 +3,7 @@ import { sink } from "../../steps/define_step.ts";
 import { MYSQL, MysqlConnection } from "./dialect.ts";
 import { checkOptions, URL_OPTION } from "./options.ts";
 import { integer } from "../../steps/options/schema.ts";
-import { replacedTarget } from "../../steps/options/job_target.ts";
+import { replacedTarget, whyWholeNeedsJob } from "../../steps/options/job_target.ts";
 import { checkTemplate, parseTemplate } from "../../steps/options/template.ts";
 import {
   CHANGE_DETAILS,
@@ -66,6 +66,7 @@ ${CHANGE_DETAILS}
   ],
   isBulk: true,
   targetRules: NAME_RULES,
+  whyJobOnly: whyWholeNeedsJob,
   replacedTarget: replacedTarget("table", "table"),
   appliesDeletes: true,
   create: (options, context, previous) =>

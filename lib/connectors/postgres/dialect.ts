@@ -22,10 +22,11 @@ import type { Table, TableShape } from "../../steps/database/sql/table_shape.ts"
 import type { StepContext } from "../../steps/step.ts";
 import { WriteError } from "../../steps/write_records.ts";
 import { alter, attempt, statementOf } from "./alterations.ts";
-import { clearTables, hasRows } from "./clear_tables.ts";
 import { rounds, typesOf, valuesOf } from "./column_types.ts";
 import { isMisfit, sqlState, tableError, toWriteError, unavailable } from "./errors.ts";
 import { remedyFor } from "./remedies.ts";
+import { AS_REPLICA, hasRows, ReplacedTables } from "./replaced_tables.ts";
+import { advanceSequences } from "./sequences.ts";
 import { PostgresRows } from "./row_reader.ts";
 import { planStatements } from "./statements.ts";
 import {
@@ -78,9 +79,9 @@ type Options = SqlOptions & {
   readonly url: string;
   readonly connections: number;
   readonly triggers: boolean;
+  readonly sequences: boolean;
 };
 
-const AS_REPLICA = "set local session_replication_role = replica";
 /** The source of a job can be slow, and its tables can refer to each other. */
 const HOLD = "set local idle_in_transaction_session_timeout = 0; set constraints all deferred";
 
@@ -119,6 +120,18 @@ export class PostgresConnection implements Connection<PostgresColumn> {
     });
   }
 
+  async finishLoad(table: string): Promise<void> {
+    if (!this.options.sequences) return;
+    const { signal } = new AbortController();
+    const advance = (query: Query) => advanceSequences(query, table);
+    await this.#database.transaction(signal, advance, POSTGRES_LIMITS.readMs).catch((error) => {
+      const { message } = unavailable(error);
+      this.context.job?.note?.(
+        `warning: a sequence of table ${table} can be behind its rows: ${message}`,
+      );
+    });
+  }
+
   replace(): Replacement<PostgresColumn> {
     const { options, context } = this;
     const held = new HeldTransaction<PostgresSession>((body) =>
@@ -127,9 +140,11 @@ export class PostgresConnection implements Connection<PostgresColumn> {
         await body(new PostgresSession(query, options, context, this.#role));
       }, POSTGRES_LIMITS.readMs)
     );
+    const tables = new ReplacedTables(!options.triggers);
     return {
       transaction: (_, body) => held.run(body),
-      clear: (names) => held.run(({ query }) => clearTables(query, names)),
+      clear: (names) => held.run(({ query }) => tables.clear(query, names)),
+      check: () => held.run(({ query }) => tables.check(query)),
       commit: () => held.commit(),
       close: () => held.close(),
     };

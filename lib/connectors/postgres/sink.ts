@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { sink } from "../../steps/define_step.ts";
 import { integer } from "../../steps/options/schema.ts";
-import { replacedTarget } from "../../steps/options/job_target.ts";
+import { replacedTarget, whyWholeNeedsJob } from "../../steps/options/job_target.ts";
 import { checkTemplate, parseTemplate } from "../../steps/options/template.ts";
 import { checkOptions } from "./checks.ts";
 import { withDestination } from "./cutover/destination.ts";
@@ -22,7 +22,13 @@ const OPTIONS = z.strictObject({
   ...tableOptions("Name of the table, or `schema.table`; can contain `${…}`"),
   triggers: z.boolean().default(false).meta({
     since: 4,
-    description: "Whether triggers and foreign keys fire for the changes of a mirror",
+    description:
+      "Whether triggers and foreign keys fire for the changes of a mirror, and with `replace`",
+  }),
+  sequences: z.boolean().default(false).meta({
+    since: 5,
+    description:
+      "For `once`: whether the sequences of a table are advanced past its rows at the end",
   }),
   connections: integer(1, 64).default(4).meta({ description: "Maximum number of connections" }),
 });
@@ -41,7 +47,7 @@ records one by one.
 - A column with a precision, such as \`numeric(10, 2)\` or \`real\`, rounds to it, with a warning. [Types](../types.md) has the rules
   for values that do not fit, and for empty cells.
 - A field for a generated column is ignored. An identity column takes the value of the record when its row
-  is inserted, which does not advance its sequence.
+  is inserted, which advances its sequence only with \`sequences\`.
 - \`null\` is SQL null, also in a JSON column, unless that column is \`not null\`.
 
 \`create\` uses the [types of the fields](../types.md), and widens its columns when needed. For a field without a type, the first value that is not null decides: \`numeric\`, \`text\`,
@@ -68,6 +74,7 @@ ${CHANGE_DETAILS}
   ],
   isBulk: true,
   targetRules: NAME_RULES,
+  whyJobOnly: whyWholeNeedsJob,
   replacedTarget: replacedTarget("table", "table"),
   appliesDeletes: true,
   takesCutover: true,

@@ -12,6 +12,7 @@ import {
   isWhole,
   replacedTarget,
   wholeOptions,
+  whyWholeNeedsJob,
 } from "../../steps/options/job_target.ts";
 import type { Finding } from "../../steps/step.ts";
 import { checkLayout, LAYOUT_OPTIONS, logsChanges } from "../../steps/options/layout_options.ts";
@@ -112,6 +113,7 @@ control character or a leading dot. Slashes that are written in the expression m
   ],
   isBulk: true,
   targetRules: { value: FILE_NAME },
+  whyJobOnly: whyWholeNeedsJob,
   replacedTarget: replacedTarget("key", "object"),
   logsChanges: (config) => logsChanges(config, config.get("format")),
   create(options, context, previous) {

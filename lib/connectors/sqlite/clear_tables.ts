@@ -11,7 +11,8 @@ export function hasRows(database: DatabaseSync, name: string): boolean {
   return database.prepare(`select 1 from ${quoteName(name)} limit 1`).get() !== undefined;
 }
 
-export function clearTables(database: DatabaseSync, names: readonly string[]): void {
+/** Returns the tables that have triggers. */
+export function clearTables(database: DatabaseSync, names: readonly string[]): string[] {
   const replaced = new Set(names.map(foldCase));
   const references = database.prepare(REFERENCES).all() as { parent: string; child: string }[];
   for (const { parent, child } of references) {
@@ -24,4 +25,7 @@ export function clearTables(database: DatabaseSync, names: readonly string[]): v
     const { columns } = readTable(database, { table, key: [], deletes: false });
     if (columns.length > 0) database.prepare(`delete from ${quoteName(table)}`).run();
   }
+  return database.prepare("select distinct tbl_name from sqlite_schema where type = 'trigger'")
+    .all()
+    .map(({ tbl_name }) => String(tbl_name)).filter((name) => replaced.has(foldCase(name)));
 }

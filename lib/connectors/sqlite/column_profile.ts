@@ -33,6 +33,7 @@ const unchanged: ToJson = (text) => text;
 
 export class ColumnProfile {
   hasNull = false;
+  firstText: string | undefined;
   readonly #intent: Intent | undefined;
   #hasIntegers = false;
   #hasReals = false;
@@ -59,6 +60,7 @@ export class ColumnProfile {
     if (value === null) this.hasNull = true;
     else if (typeof value === "string") {
       this.#hasText = true;
+      this.firstText ??= value;
       this.#textFits &&= this.#addText(value);
     } else if (typeof value === "bigint") {
       this.#hasIntegers = true;

@@ -8,7 +8,8 @@ export const SQLITE_PLACES: Places = databasePlaces("sqlite", async ({ text }) =
   const path = text.replace(/^sqlite:(\/\/)?/, "");
   if (path === text && /^[\w+.-]+:\/\//.test(text)) return undefined;
   const isDatabase = path !== text || /\.(db3?|sqlite3?)$/i.test(path) || await hasMagic(path);
-  return isDatabase ? { id: await fileIdOf(path), options: { path } } : undefined;
+  if (!isDatabase) return undefined;
+  return { id: await fileIdOf(path), options: { path }, ofSink: { blobs: true } };
 });
 
 async function hasMagic(path: string): Promise<boolean> {

@@ -18,14 +18,14 @@ import { writeRows } from "./write_rows.ts";
 
 export interface SqliteSession extends Session<SqliteColumn> {
   attempt<T>(body: (session: SqliteSession) => Promise<T>): Promise<T>;
-  clear(names: readonly string[]): Promise<void>;
+  clear(names: readonly string[]): Promise<string[]>;
 }
 
 /** For an open transaction. */
 export function sessionOf(
   database: DatabaseSync,
   databaseId: number,
-  options: SqlOptions,
+  options: SqlOptions & { readonly blobs?: boolean },
   context: StepContext,
 ): SqliteSession {
   const run = <T>(work: Work<T>) => inSlices(context, work);
@@ -58,7 +58,7 @@ export function sessionOf(
     hasRows: (name) => now(() => hasRows(database, name)),
     clear: (names) => now(() => clearTables(database, names)),
     lock: () => Promise.resolve(),
-    typesOf: (fields) => Promise.resolve(fields.map(({ type }) => typeOf(type))),
+    typesOf: (fields) => Promise.resolve(fields.map(({ type }) => typeOf(type, options.blobs))),
     alter: (...given) => run(alter(database, ...given)),
     readNotes: (owner, { name, text } = { name: "", text: "" }) =>
       now(() => {
@@ -80,7 +80,7 @@ export function sessionOf(
       }),
     execute: (statement, values) =>
       now(() => database.prepare(statement).all(...values) as TextRow[]),
-    write: (tables, rows, cells) => run(writeRows(database, tables, rows, cells, options.deletes)),
+    write: (tables, rows, cells) => run(writeRows(database, tables, rows, cells, options)),
   };
   return session;
 }

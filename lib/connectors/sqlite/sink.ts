@@ -1,12 +1,13 @@
 import { z } from "zod";
 import { sink } from "../../steps/define_step.ts";
-import { replacedTarget } from "../../steps/options/job_target.ts";
+import { replacedTarget, whyWholeNeedsJob } from "../../steps/options/job_target.ts";
 import { checkTemplate } from "../../steps/options/template.ts";
 import {
   CHANGE_DETAILS,
   checkTableOptions,
   tableOptions,
 } from "../../steps/database/sql/options.ts";
+import type { Finding } from "../../steps/step.ts";
 import { SqlSink } from "../../steps/database/sql/sink.ts";
 import { SQLITE, SqliteConnection } from "./dialect.ts";
 import { NAME_RULES } from "./table.ts";
@@ -14,6 +15,11 @@ import { NAME_RULES } from "./table.ts";
 const OPTIONS = z.strictObject({
   path: z.string().min(1).meta({ description: "Path of the database file, which is created" }),
   ...tableOptions("Name of the table; can contain `${…}`"),
+  blobs: z.boolean().default(false).meta({
+    since: 5,
+    description:
+      "Whether fields of the type `bytes` are stored as blobs, unless their column is `text`",
+  }),
 });
 
 export const SQLITE_SINK = sink({
@@ -42,8 +48,15 @@ ${CHANGE_DETAILS}`,
   create: true`,
   isLocal: true,
   options: OPTIONS,
-  check: (written) => [...checkTableOptions(written), ...checkTemplate("table", written.table)],
+  check: (
+    written,
+  ) => [
+    ...checkTableOptions(written),
+    ...checkBlobs(written),
+    ...checkTemplate("table", written.table),
+  ],
   targetRules: NAME_RULES,
+  whyJobOnly: whyWholeNeedsJob,
   replacedTarget: replacedTarget("table", "table"),
   appliesDeletes: true,
   normalizeTable: (name) => name.toLowerCase(),
@@ -51,3 +64,13 @@ ${CHANGE_DETAILS}`,
   create: (options, context, previous) =>
     new SqlSink(SQLITE, () => new SqliteConnection(options, context), options, context, previous),
 });
+
+/** `verify` compares bytes as text. */
+function checkBlobs({ blobs, deletes }: Readonly<Record<string, unknown>>): Finding[] {
+  if (blobs !== true || deletes !== true) return [];
+  return [{
+    severity: "error",
+    path: "blobs",
+    message: "cannot be combined with deletes; remove one",
+  }];
+}

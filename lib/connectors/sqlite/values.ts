@@ -1,14 +1,17 @@
 /** JSON values as SQLite stores them without a change. */
-import type { FieldType } from "../../model/record/mod.ts";
+import { Buffer } from "node:buffer";
+import type { Field, FieldType } from "../../model/record/mod.ts";
 import { isExactFloat, isSameNumber, parseDecimal, parseInteger } from "../../model/values/mod.ts";
 import type { ColumnValues } from "../../steps/database/sql/dialect.ts";
 import { invalidValue, parseString } from "../../steps/database/sql/rows.ts";
 import type { SqliteColumn } from "./table.ts";
+import { inNotationOf } from "./time_notation.ts";
 
-export type Value = null | string | number | bigint;
+export type Value = null | string | number | bigint | Uint8Array;
 
 /** The type of a new column. Without one, SQLite does not round numbers that are stored as text. */
-export function typeOf(type: FieldType): string {
+export function typeOf(type: FieldType, blobs = false): string {
+  if (type.kind === "bytes" && blobs) return "blob";
   if (type.kind === "integer") return type.isSigned || type.bits < 64 ? "integer" : "";
   if (type.kind === "decimal") return "";
   return type.kind === "float" ? "real" : type.kind === "boolean" ? "boolean" : "text";
@@ -50,8 +53,27 @@ export function toValue(json: string, column: SqliteColumn): Value {
   }
 }
 
+/** For the strings that are bytes, or times from another SQLite database. */
+export function fromField(
+  value: Value,
+  field: Field | undefined,
+  { affinity }: SqliteColumn,
+  blobs: boolean,
+): Value {
+  if (field === undefined || typeof value !== "string") return value;
+  const { type, native, literal } = field;
+  if (type.kind === "bytes" && blobs && affinity !== "text") {
+    // The driver binds null for an empty array that has no memory.
+    const bytes = Buffer.from(type.encoding === "hex" ? value.slice(2) : value, type.encoding);
+    return bytes.length > 0 ? bytes : new Uint8Array(1).subarray(1);
+  }
+  if (native?.dialect !== "sqlite" || native.sample === undefined) return value;
+  return literal ?? inNotationOf(native.sample, value);
+}
+
 /** The other form in which a column without a type may have a key: 1 for "1", and "1" for 1. */
 export function twinOf(value: Value): Value {
+  if (value instanceof Uint8Array) return value;
   if (typeof value !== "string") return String(value);
   return /^-?(0|[1-9]\d*)(\.\d+)?$/.test(value) ? toExact(value) ?? value : value;
 }

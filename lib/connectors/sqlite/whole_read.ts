@@ -17,6 +17,7 @@ import { ColumnProfile } from "./column_profile.ts";
 import { isBusy } from "./errors.ts";
 import { findTables, type SourceTable } from "./source_tables.ts";
 import { readRows, type Stored } from "./stored_values.ts";
+import { inNotationOf } from "./time_notation.ts";
 
 /** The text of a value, or its bytes in hex. */
 type Spooled = null | string | readonly [hex: string];
@@ -120,8 +121,9 @@ function toWholeTable(
 ): WholeTable {
   const subject = table.name === undefined ? "the query" : `table ${table.name.name}`;
   const columns = table.columns.map((column, i) => {
-    const { reading, hasNull } = profiles[i] as ColumnProfile;
-    return { ...column, ...reading, declared: column.type, hasNull };
+    const { reading, hasNull, firstText } = profiles[i] as ColumnProfile;
+    const sample = reading.type.kind.startsWith("time") ? firstText : undefined;
+    return { ...column, ...reading, declared: column.type, hasNull, sample };
   });
   for (const { name, type, mixture } of columns.filter((it) => it.mixture !== undefined)) {
     const warning = `column "${name}" of ${subject} has ${mixture}, so its type is ${type.kind}`;
@@ -135,17 +137,24 @@ function toWholeTable(
     const warning = `the primary key of ${subject} has null or mixed values, so its copy has none`;
     status.setWarning(`key of ${subject}`, warning);
   }
-  const fields = columns.map(({ name, type, declared, mixture, isNotNull }): Field => ({
+  const fields = columns.map(({ name, type, declared, mixture, isNotNull, sample }): Field => ({
     name,
     type,
     isNullable: !isNotNull && !key.includes(name),
-    native: declared === "" || mixture ? undefined : { dialect: "sqlite", name: declared },
+    native: declared === "" || mixture ? undefined : { dialect: "sqlite", name: declared, sample },
   }));
+  const inexactOf = (_: Field, position: number) => {
+    const { sample, toJson } = columns[position] as typeof columns[number];
+    if (sample === undefined) return undefined;
+    return (text: string) => inNotationOf(sample, toJson(text).slice(1, -1)) !== text;
+  };
   const toTuple = (row: readonly Spooled[]): Tuple =>
     columns.map(({ type }, i) => toText(row[i] ?? null, type));
   return {
     name: table.name,
-    format: new RowFormat(columns, [], { fields, key }, columns.map(({ toJson }) => toJson)),
+    format: new RowFormat(columns, [], { fields, key }, columns.map(({ toJson }) => toJson), {
+      inexactOf,
+    }),
     async *scan() {
       for await (const parts of spool.read(table)) {
         for (let at = 0; at < parts.length;) {

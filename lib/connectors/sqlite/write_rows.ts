@@ -8,7 +8,7 @@ import { isPartial, type Row, splitIntoRuns } from "../../steps/database/sql/row
 import { TargetError } from "../../steps/write_records.ts";
 import { isOfStatement, unavailable } from "./errors.ts";
 import type { SqliteColumn, SqliteShape } from "./table.ts";
-import { toValue, twinOf, type Value } from "./values.ts";
+import { fromField, toValue, twinOf, type Value } from "./values.ts";
 
 type WriteRow = (valueOf: (column: SqliteColumn) => Value) => void;
 
@@ -18,7 +18,7 @@ export function* writeRows(
   shapes: ReadonlyMap<string, SqliteShape>,
   rows: readonly Row[],
   cells: Cells<SqliteColumn>,
-  deletes: boolean,
+  { deletes, blobs = false }: { readonly deletes: boolean; readonly blobs?: boolean },
 ): Work<void> {
   const writers = new Map<string, WriteRow>();
   for (const part of splitByOperation(rows)) {
@@ -49,7 +49,10 @@ export function* writeRows(
         yield;
         const own = cells.of(row, shape);
         const { object } = row;
-        write((column) => toValue(valueIn(object, own.get(column)), column));
+        write((column) => {
+          const cell = own.get(column);
+          return fromField(toValue(valueIn(object, cell), column), cell?.field, column, blobs);
+        });
       }
     }
   }

@@ -72,10 +72,10 @@ export function localSteps({ stages, deadLetter }: PipelineSpec): string[] {
     .map(({ builtin }) => builtin);
 }
 
-/** Errors of the sources that no node can run. The options are valid. */
+/** Errors of the steps that no node can run. The options are valid. */
 export function validateForNodes({ stages }: PipelineSpec): FieldError[] {
   return stages.flatMap(({ stageType, builtin, config }, i) => {
-    const kind = stageType === "source" ? findStep("source", builtin) : undefined;
+    const kind = findStep(stageType, builtin);
     const message = kind?.whyJobOnly?.(writtenOptions(kind, fromStageConfig(config)));
     return message === undefined ? [] : { path: `config.stages[${i}].config`, message };
   });

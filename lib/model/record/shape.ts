@@ -38,7 +38,12 @@ export type Field = {
   readonly type: FieldType;
   readonly isNullable: boolean;
   /** As a column definition of that database names it, such as `character varying(20)` in `postgres`. */
-  readonly native?: { readonly dialect: string; readonly name: string } | undefined;
+  readonly native?: {
+    readonly dialect: string;
+    readonly name: string;
+    /** A value, if the database keeps the notation in which it was written. */
+    readonly sample?: string | undefined;
+  } | undefined;
   /** Stays the same when the column is renamed. */
   readonly id?: number | undefined;
   /** The value of this record in the notation of `native`, if the payload does not have it exactly. */

@@ -124,7 +124,7 @@ export async function pruneRotated(
 type RotatedFile = { readonly path: string; readonly timeMs: Millis };
 
 /** The oldest first. */
-async function rotatedFiles(path: string): Promise<RotatedFile[]> {
+export async function rotatedFiles(path: string): Promise<RotatedFile[]> {
   const { stem, extension } = splitName(path);
   const rotated: RotatedFile[] = [];
   for await (const { name } of Deno.readDir(dirname(path))) {

@@ -20,6 +20,7 @@ export type CsvOutputOptions = {
   readonly delimiter?: string | undefined;
   readonly decimalMark?: "." | "," | undefined;
   readonly escapeFormulas?: boolean | undefined;
+  readonly quoteEmpty?: boolean | undefined;
 };
 
 export type CsvRows = {
@@ -115,12 +116,20 @@ export class CsvOutput {
       const found = values[i] ?? nestedValue(objects, name);
       if (this.options.columns !== undefined) this.missing.note(name, found !== undefined, record);
       const json = found ?? "null";
-      if (json === "null") return "";
+      if (json === "null") return this.#nullOf(columns);
+      if (json === '""' && this.options.quoteEmpty) return json;
       if (json[0] === '"') return this.#textOf(stringOf(json), name);
       if (this.options.decimalMark !== "," || !/^[-\d]/.test(json)) return this.#quote(json);
       const number = json.replace(".", ",");
       return this.delimiter === "," ? this.#quote(number) : number;
     }));
+  }
+
+  #nullOf(columns: readonly string[]): string {
+    if (columns.length > 1 || !this.options.quoteEmpty) return "";
+    const change = 'written as "" in place of null, since an empty line would be no row';
+    this.missing.changed.note("only null", () => change);
+    return "";
   }
 
   /** An empty line would be no row. */

@@ -39,10 +39,13 @@ export function checkWhole(
 export function isWhole({ replace, requireEmpty }: WholeOptions, { job }: StepContext): boolean {
   if (!replace && !requireEmpty) return false;
   if (job !== undefined) return true;
-  const name = replace ? "replace" : "requireEmpty";
-  throw new PermanentError(
-    `${name} needs the end of a job; run the pipeline with once, or remove ${name}`,
-  );
+  throw new PermanentError(whyWholeNeedsJob({ replace, requireEmpty }));
+}
+
+/** For the trait `whyJobOnly`. */
+export function whyWholeNeedsJob(written: Readonly<Record<string, unknown>>): string | undefined {
+  const name = ["replace", "requireEmpty"].find((it) => written[it] === true);
+  return name && `${name} needs the end of a job; run the pipeline with once, or remove ${name}`;
 }
 
 /** For the trait `replacedTarget`. `option` names the target. */
@@ -95,9 +98,11 @@ export function targetsOfTables(
     const target = renderOrRefuse(template, metadata, rule);
     const other = owners.get(normalize(target)) ?? name;
     if (other !== name) {
+      const remedy = normalize(other) === normalize(name)
+        ? "copy it under another name"
+        : "name the target ${record.metadata.schema}_${record.metadata.table}";
       throw new PermanentError(
-        `the tables ${other} and ${name} would both be written to ${target}; leave one out, or ` +
-          "name the target ${record.metadata.schema}_${record.metadata.table}",
+        `the tables ${other} and ${name} would both be written to ${target}; leave one out, or ${remedy}`,
       );
     }
     owners.set(normalize(target), name);

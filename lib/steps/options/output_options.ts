@@ -9,6 +9,7 @@ type Shape = {
   readonly delimiter: z.ZodType<string | undefined>;
   readonly decimalMark: z.ZodType<"." | "," | undefined>;
   readonly escapeFormulas: z.ZodType<boolean>;
+  readonly quoteEmpty: z.ZodType<boolean | undefined>;
   readonly schema: z.ZodType<DeclaredTypes | undefined>;
   readonly types: z.ZodType<"all" | "spark" | undefined>;
   readonly compression: z.ZodType<"none" | "gzip" | "zstd" | "snappy" | undefined>;
@@ -36,6 +37,10 @@ export function outputOptions(csvSince: number): Shape {
     escapeFormulas: z.boolean().default(true).meta({
       since: csvSince,
       description: "Whether CSV text that a spreadsheet would run as a formula gets a leading `'`",
+    }),
+    quoteEmpty: z.boolean().optional().meta({
+      since: 5,
+      description: 'Whether an empty string is `""` in CSV, and so differs from null',
     }),
     schema: z.record(z.string().min(1), type)
       .transform((types) =>
@@ -70,7 +75,7 @@ export function checkOutput(
     format === wanted ? [] : names.filter((name) => name in written)
       .map((path): Finding => ({ severity: "error", path, message: `needs ${option}: ${wanted}` }));
   return [
-    ...needs("csv", ["columns", "delimiter", "decimalMark", "escapeFormulas"]),
+    ...needs("csv", ["columns", "delimiter", "decimalMark", "escapeFormulas", "quoteEmpty"]),
     ...needs("parquet", ["schema", "types", ...compression === "snappy" ? ["compression"] : []]),
   ];
 }

@@ -1,7 +1,11 @@
 import { type Location, type Places, wholeOptionsFor, type WrittenStep } from "./place.ts";
 
-/** `options`: how the source and the sink reach the database. */
-export type FoundDatabase = { readonly id: string; readonly options: WrittenStep["options"] };
+export type FoundDatabase = {
+  readonly id: string;
+  /** How the source and the sink reach it. */
+  readonly options: WrittenStep["options"];
+  readonly ofSink?: WrittenStep["options"];
+};
 
 /** For a connector whose source and SQL sink have this name. */
 export function databasePlaces(
@@ -20,7 +24,7 @@ export function databasePlaces(
         id: found.id,
         stepFor(table, existing) {
           const key = existing.kind === "update" ? { key: existing.key } : { createKey: true };
-          const options = { ...found.options, table, create: true };
+          const options = { ...found.options, table, create: true, ...found.ofSink };
           return { name, options: { ...options, ...key, ...wholeOptionsFor(existing) } };
         },
       };

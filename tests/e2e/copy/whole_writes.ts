@@ -39,7 +39,9 @@ export async function testReplace(t: Deno.TestContext, target: Target): Promise<
     "new.csv": "id,note\n7,a\n8,b\n",
     "bad.csv": "id\n7\n7\n",
     "none.csv": "id\n",
-    "both/child.csv": "id\n20\n",
+    "late.csv": `id,boss\n${Array.from({ length: 2_500 }, (_, i) => `${i + 1},2500\n`).join("")}`,
+    "orphan.csv": "id,boss\n1,9\n",
+    "both/child.csv": "id,parent\n20,2\n",
     "both/a_parent.csv": "id\n2\n",
   });
   const copyTo = (from: string, ...args: string[]) => copy(folder.path, [from, location, ...args]);
@@ -83,6 +85,18 @@ export async function testReplace(t: Deno.TestContext, target: Target): Promise<
     assert.deepEqual(await target.tables(), before);
     assert.equal((await copyTo("none.csv", "--into", "fresh", "--replace")).code, 0);
     assert.deepEqual(await run("select id from fresh"), []);
+  });
+
+  await t.step("foreign keys are checked when all rows are there", async () => {
+    await run(
+      "create table staff (id int primary key, boss int, foreign key (boss) references staff (id))",
+    );
+    const late = await copyTo("late.csv", "--into", "staff", "--replace");
+    assert.equal(late.code, 0, late.err);
+    const orphan = await copyTo("orphan.csv", "--into", "staff", "--replace");
+    assert.equal(orphan.code, 1);
+    assert.match(orphan.err, /foreign key/i);
+    assert.deepEqual(await run("select count(*) from staff"), ["2500"]);
   });
 
   await t.step("a table that others refer to is replaced only together with them", async () => {

@@ -34,7 +34,9 @@ export function planCopy(origin: Origin, target: Target, request: CopyRequest): 
   const source = { name, options: merge(own, options, request.read) };
   try {
     const sink = target.stepFor(table, request.existing, request.write);
-    return { source, sink: { name: sink.name, options: merge(sink.options, request.write) } };
+    const isCsv = merge(sink.options, request.write).format === "csv";
+    const written = merge(sink.options, { quoteEmpty: isCsv || undefined }, request.write);
+    return { source, sink: { name: sink.name, options: written } };
   } catch (error) {
     throw explainFor("TO", error);
   }

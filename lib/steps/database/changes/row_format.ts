@@ -8,6 +8,8 @@ type IsInexact = (text: string) => boolean;
 export type DatabaseTraits = {
   /** Its type `json` holds a value, not the text that was written. */
   readonly normalizesJson?: boolean;
+  /** Finds the values of a column that need a literal, in place of the common rules. */
+  readonly inexactOf?: (field: Field, position: number) => IsInexact | undefined;
 };
 
 /** Makes the payload, the key and the shape of the rows of one table. */
@@ -29,7 +31,7 @@ export class RowFormat {
     this.#prefixes = columns.map(({ name }) => `${quoteString(name)}:`);
     this.#all = columns.map((_, i) => i);
     this.#inexact = shape.fields.flatMap((field, i) => {
-      const isInexact = inexactOf(field, traits);
+      const isInexact = traits.inexactOf ? traits.inexactOf(field, i) : inexactOf(field, traits);
       return isInexact ? [[i, isInexact] as const] : [];
     });
     this.#partial = { ...shape, isPartial: shape.table?.isComplete };

@@ -117,6 +117,8 @@ export interface Connection<C extends Column> {
   inTurn<T>(call: () => Promise<T>): Promise<T>;
   reader(signal: AbortSignal): RowReader;
   probe(signal: AbortSignal): Promise<void>;
+  /** A job has committed its last row of this table. */
+  finishLoad?(table: string): Promise<void>;
   /** For a job with `replace`. */
   replace(): Replacement<C>;
   close(): Promise<void>;
@@ -124,8 +126,10 @@ export interface Connection<C extends Column> {
 
 /** Readers see the old rows of its tables until `commit`, and then all that its transactions have written. */
 export interface Replacement<C extends Column> extends Pick<Connection<C>, "transaction"> {
-  /** Call before the first write to these tables, which need not exist. */
-  clear(names: readonly string[]): Promise<void>;
+  /** Call before the first write to these tables, which need not exist. Returns those whose triggers fire. */
+  clear(names: readonly string[]): Promise<readonly string[]>;
+  /** Call after the last write. Throws if the rows break a rule that no write has checked. */
+  check?(): Promise<void>;
   commit(): Promise<void>;
   /** Takes back what is not committed. */
   close(): Promise<void>;

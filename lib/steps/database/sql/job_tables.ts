@@ -3,7 +3,7 @@ import { Semaphore } from "../../../base/concurrency.ts";
 import { closestMatch, didYouMean } from "../../../base/config/mod.ts";
 import type { Shape } from "../../../model/record/mod.ts";
 import { targetHasData, targetsOfTables } from "../../options/job_target.ts";
-import { type InputTable, type JobOutput, PermanentError } from "../../step.ts";
+import { type InputTable, type JobOutput, PermanentError, type StepStatus } from "../../step.ts";
 import type { Connection, Dialect, Replacement, Session } from "./dialect.ts";
 import type { SqlOptions } from "./options.ts";
 import { inAnyCase, valueRuleOf } from "./rows.ts";
@@ -16,8 +16,9 @@ export class JobTables<C extends Column> implements JobOutput {
   readonly replacement: Replacement<C> | undefined;
   /** Normalized names of the tables that were checked or emptied. */
   readonly #claimed = new Set<string>();
-  /** Declared tables that have got no row yet. */
-  readonly #unwritten = new Map<string, Shape>();
+  /** The tables to create also without rows. */
+  readonly #declared = new Map<string, Shape>();
+  readonly #written = new Set<string>();
   readonly #turn = new Semaphore(1);
 
   /** `connection` is its own. */
@@ -25,6 +26,7 @@ export class JobTables<C extends Column> implements JobOutput {
     private readonly dialect: Dialect<C>,
     private readonly connection: Connection<C>,
     private readonly options: SqlOptions,
+    private readonly status: StepStatus,
   ) {
     this.replacement = options.replace ? connection.replace() : undefined;
   }
@@ -39,26 +41,31 @@ export class JobTables<C extends Column> implements JobOutput {
     }
     for (const table of tables) checkKey(this.options.key, table);
     await this.#claim([...targets.keys()], signal);
-    for (const [name, shape] of create ? targets : []) if (shape) this.#unwritten.set(name, shape);
+    for (const [name, shape] of create ? targets : []) if (shape) this.#declared.set(name, shape);
   }
 
   /** Call before each write. */
   async admit(names: readonly string[], signal: AbortSignal): Promise<void> {
     await this.#claim(names, signal);
-    for (const name of names) this.#unwritten.delete(name);
+    for (const name of names) this.#written.add(name);
   }
 
   async prepare(): Promise<void> {
     const { signal } = new AbortController();
-    for (const [name, shape] of this.#unwritten) {
+    for (const [name, shape] of this.#declared) {
+      if (this.#written.has(name)) continue;
       await this.#run(signal, (session) => this.#create(session, name, shape));
     }
+    await this.replacement?.check?.().catch((error: unknown) => {
+      throw this.dialect.toTableError(error);
+    });
   }
 
   async commit(): Promise<void> {
     await this.replacement?.commit().catch((error: unknown) => {
       throw this.dialect.toTableError(error);
     });
+    for (const name of this.#written) await this.connection.finishLoad?.(name);
   }
 
   async close(): Promise<void> {
@@ -73,12 +80,21 @@ export class JobTables<C extends Column> implements JobOutput {
       const names = given.filter((name) => !this.#claimed.has(normalize(name)));
       if (names.length === 0) return;
       try {
-        await (this.replacement?.clear(names) ?? this.#requireEmpty(names, signal));
+        if (this.replacement === undefined) await this.#requireEmpty(names, signal);
+        else this.#warnOfTriggers(await this.replacement.clear(names), names);
       } catch (error) {
         throw this.dialect.toTableError(error);
       }
       for (const name of names) this.#claimed.add(normalize(name));
     });
+  }
+
+  #warnOfTriggers(triggered: readonly string[], names: readonly string[]): void {
+    for (const name of names.length > 1 ? triggered : []) {
+      const warning = `triggers of table ${name} fire, and can add to the rows that are copied; ` +
+        "if the source has the same triggers, disable them in the target and run the job again";
+      this.status.setWarning(`triggers ${name}`, warning);
+    }
   }
 
   #requireEmpty(names: readonly string[], signal: AbortSignal): Promise<void> {
@@ -124,6 +140,13 @@ function checkKey(key: readonly string[], { shape, metadata, isTransformed }: In
   throw new PermanentError(
     `${metadata.get("table") ?? "the input"} has no column ${JSON.stringify(missing)} for the key` +
       didYouMean(closestMatch(missing, names)),
+  );
+}
+
+export function lacksParent(table: string, constraint: string, value: string): PermanentError {
+  return new PermanentError(
+    `nothing is replaced: a row of table ${table} refers to ${value}, which its foreign key ${constraint} ` +
+      "does not find; correct the row, or copy the other table too",
   );
 }
 

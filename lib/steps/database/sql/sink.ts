@@ -403,7 +403,7 @@ function openJob<C extends Column>(
   // A source of changes opens the sink too, only to read.
   const isInJob = isWhole(options, context) || job !== undefined;
   if (!isInJob || context.stage === undefined) return undefined;
-  const tables = new JobTables(dialect, connect(), options);
+  const tables = new JobTables(dialect, connect(), options, context.status);
   job?.addOutput?.(pipelineId, stageId, tables);
   return tables;
 }

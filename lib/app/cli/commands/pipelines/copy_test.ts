@@ -35,12 +35,21 @@ async function stepsOf(...args: string[]) {
 Deno.test("copy names a table after its file, and never takes that name for more", async () => {
   assert.deepEqual(await stepsOf("in/orders.csv.gz", URL), [
     { file: { path: "in/orders.csv.gz", detectTypes: true } },
-    { postgres: { url: URL, table: "orders", create: true, createKey: true, requireEmpty: true } },
+    {
+      postgres: {
+        url: URL,
+        table: "orders",
+        create: true,
+        sequences: true,
+        createKey: true,
+        requireEmpty: true,
+      },
+    },
   ]);
   for (const path of ["a.b.csv", "*.csv", "book.xlsx", "a'b.csv"]) {
     assert.deepEqual(await stepsOf(path, URL, "--key", "a,b"), [
       { file: { path, detectTypes: true, tables: true } },
-      { postgres: { url: URL, table: BY_NAME, create: true, key: ["a", "b"] } },
+      { postgres: { url: URL, table: BY_NAME, create: true, sequences: true, key: ["a", "b"] } },
     ]);
   }
 });
@@ -61,12 +70,13 @@ Deno.test("copy reads all tables, some, one or a query", async () => {
         format: "csv",
         delimiter: "tab",
         compression: "gzip",
+        quoteEmpty: true,
       },
     },
   ]);
   assert.deepEqual(await stepsOf("shop.db", "-", "--query", "select 1", "--write", "format=csv"), [
     { sqlite: { path: "shop.db", query: "select 1" } },
-    { stdout: { format: "csv" } },
+    { stdout: { format: "csv", quoteEmpty: true } },
   ]);
 });
 
@@ -85,6 +95,8 @@ Deno.test("copy refuses what it cannot do, and names the remedy", async () => {
     [["a.csv", "a.db", "--append", "--replace"], /cannot be combined/],
     [["a.csv", "b.csv", "--key", "id"], /--key needs a database/],
     [["a.csv", "a.db", "--read", "delimter=;"], /^FROM: delimter: .* did you mean delimiter/],
+    [["none/", "a.db"], /no such folder/],
+    [["a.csv", "a.db", "--replay"], /add --append or --key/],
     [["env:NONE", "a.db"], /NONE is not set/],
   ];
   for (const [args, message] of cases) {
