@@ -250,6 +250,8 @@ export type InputTable = {
   /** What all its records have, such as `table`. */
   readonly metadata: ReadonlyMap<string, string>;
   readonly shape: Shape;
+  /** By field: why its strings can be read in two ways, and the option that decides. */
+  readonly ambiguities?: ReadonlyMap<string, string>;
   /** A transform can have added fields that the shape lacks. */
   readonly isTransformed?: boolean;
 };

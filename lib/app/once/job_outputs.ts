@@ -5,7 +5,7 @@ import { sleep } from "../../base/wait.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import { filesOf, findStep, traceTables } from "../../engine/catalog/mod.ts";
 import { type InputTable, type JobOutput, PermanentError, type Step } from "../../steps/mod.ts";
-import type { Blockage } from "./job_state.ts";
+import type { Blockage, Ledger } from "./job_state.ts";
 
 const RETRY_MS: Millis = 500;
 
@@ -14,6 +14,7 @@ const CAUSES = {
   failed: "has not finished",
   dead_letters: "has dead letters",
   vanished_input: "lacks input that has vanished",
+  no_input: "has read no header and no record",
 } as const;
 
 function replacedBy({ builtin, config }: Pick<Stage, "builtin" | "config">): string | undefined {
@@ -46,7 +47,7 @@ export function findReplaceConflict(
     const stage = stages.find(replacedBy);
     if (stage === undefined) continue;
     return `pipeline ${id}: ${replacedBy(stage)} would be replaced by a part of the input; ` +
-      "leave out --replay, and with --data-dir add --from-start";
+      "with --data-dir add --from-start, and do not use --replay";
   }
   return undefined;
 }
@@ -55,6 +56,8 @@ export class JobOutputs {
   /** By `PIPELINE/STAGE`. */
   readonly #outputs = new Map<string, JobOutput>();
   readonly #sinks = new Map<string, PromiseWithResolvers<Step>>();
+  /** Pipelines that replace something, and whose source has found no table. */
+  readonly #withoutTables = new Set<string>();
   readonly #blockages = new Map<string, Blockage>();
   /** Aborted when the job has ended. */
   readonly #ended = new AbortController();
@@ -81,6 +84,7 @@ export class JobOutputs {
     tables: readonly InputTable[],
   ): Promise<void> {
     const spec = this.specs.find(({ id }) => id === pipelineId);
+    if (tables.length === 0 && spec?.stages.some(replacedBy)) this.#withoutTables.add(pipelineId);
     for (const [id, traced] of spec ? await traceTables(spec, sourceId, tables) : []) {
       if (!spec?.stages.some((it) => it.id === id && it.builtin !== "")) continue;
       await this.#expect(`${pipelineId}/${id}`, traced);
@@ -90,6 +94,12 @@ export class JobOutputs {
   /** Sinks that keep a source waiting in `declare`. */
   get blockages(): Blockage[] {
     return [...this.#blockages.values()];
+  }
+
+  /** An input without even a header is more likely a failed download than an empty table. */
+  findEmptyInputs(ledgers: ReadonlyMap<string, Ledger>): string[] {
+    return [...this.#withoutTables].filter((id) => ledgers.get(id)?.accepted === 0)
+      .map((id) => `${id}: the input is empty; to replace the data with no rows, give it a header`);
   }
 
   /** Ends the waits of `declare`. */

@@ -173,12 +173,14 @@ class Job {
     const ledgers = this.#readLedgers();
     const hasDead = ledgers.values().some(({ dead }) => dead > 0);
     const vanished = findVanished(node);
-    const ending = vanished.length > 0 ? "vanished_input" : hasDead ? "dead_letters" : "succeeded";
+    const empty = outcome.kind === "finished" ? outputs.findEmptyInputs(ledgers) : [];
+    const ofInput = vanished.length > 0 ? "vanished_input" : empty.length > 0 && "no_input";
+    const ending = ofInput || (hasDead ? "dead_letters" : "succeeded");
     const errors = await outputs.finish(
       outcome.kind !== "finished" ? "failed" : ending,
       notify,
     );
-    errors.push(...vanished.flatMap(describeVanished));
+    errors.push(...vanished.flatMap(describeVanished), ...empty);
     const kind = outcome.kind === "finished" && errors.length > 0 ? "failed" : outcome.kind;
     return { kind, errors: [...outcome.errors, ...errors], ledgers, vanished };
   }

@@ -86,6 +86,9 @@ Deno.test("what can be read in two ways stays a string, and a warning names the 
   );
   assert.match(await readColumn("$1|$2|$3|$4"), /formatted numbers such as "\$1"/);
   assert.equal(await readColumn("1|2|3|a|b|c"), 'string "1" "2" "3" "a" "b" "c"');
+  const dialects = await readFiles({ "a.csv": "id;p\n1;1,5\n", "b.csv": "id,p\n2,1.250\n" });
+  assert.deepEqual(dialects.rows, ['{"id":1,"p":"1,5"}', '{"id":2,"p":"1.250"}']);
+  assert.match(dialects.warnings.join(), /different delimiters.*decimalMark/);
   const semicolons = { "a.csv": "a;b\n1.234;x\n" };
   assert.match((await readFiles(semicolons)).warnings.join(), /"1.234" can be read in two ways/);
   const { rows } = await readFiles(semicolons, { types: { a: "double" } });

@@ -1,6 +1,6 @@
 /** What the catalog says about a table. */
 import { formatValue } from "../../base/config/mod.ts";
-import { DOT_IN_NAME } from "../../steps/database/sql/column_types.ts";
+import { checkLetterCase, DOT_IN_NAME } from "../../steps/database/sql/column_types.ts";
 import type { NameRules } from "../../steps/database/sql/rows.ts";
 import type { Column, Table } from "../../steps/database/sql/table_shape.ts";
 import type { Client } from "./database.ts";
@@ -173,10 +173,7 @@ export const NAME_RULES: NameRules = {
     if (invalid !== undefined) {
       return `${formatValue(invalid)} cannot be a column: ${NAME_RULE}; rename the field`;
     }
-    const isAmbiguous = new Set(names.map((it) => it.toLowerCase())).size < new Set(names).size;
-    return isAmbiguous
-      ? "two fields differ only in case, which MySQL ignores; rename one"
-      : undefined;
+    return checkLetterCase(names, (it) => it.toLowerCase(), "MySQL");
   },
 };
 

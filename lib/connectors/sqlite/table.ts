@@ -1,6 +1,7 @@
 /** The table of a sink: what the schema says about it. */
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import { formatValue } from "../../base/config/mod.ts";
+import { checkLetterCase } from "../../steps/database/sql/column_types.ts";
 import type { NameRules } from "../../steps/database/sql/rows.ts";
 import type {
   Column,
@@ -93,8 +94,5 @@ function checkNames(names: readonly string[]): string | undefined {
   if (names.some((name) => name.includes("\0") || !name.isWellFormed())) {
     return "the name of a field contains a null character or is not valid Unicode";
   }
-  const isAmbiguous = new Set(names.map(foldCase)).size < new Set(names).size;
-  return isAmbiguous
-    ? "two fields differ only in case, which SQLite ignores; rename one"
-    : undefined;
+  return checkLetterCase(names, foldCase, "SQLite");
 }

@@ -49,6 +49,6 @@ async function transform(
   const reshape = await reshapeOf(stage);
   return tables.flatMap((table) => {
     const shape = reshape?.(table.shape);
-    return shape === undefined ? [] : { ...table, shape, isTransformed: true };
+    return shape === undefined ? [] : { metadata: table.metadata, shape, isTransformed: true };
   });
 }

@@ -3,7 +3,6 @@ import {
   type JsonObject,
   RecordError,
   RecordList,
-  type Shape,
   type StepRecord,
 } from "../../model/record/mod.ts";
 import type { OutputOptions } from "../formats/output.ts";
@@ -52,7 +51,7 @@ export class FileLayout {
   }
 
   /** See `targetsOfTables`. Partitions have no file without a record. */
-  targetsOf(tables: readonly InputTable[]): ReadonlyMap<string, Shape | undefined> {
+  targetsOf(tables: readonly InputTable[]): ReadonlyMap<string, InputTable | undefined> {
     const targets = targetsOfTables(this.options.target, tables, FILE_NAME);
     return this.#folders === undefined ? targets : new Map();
   }

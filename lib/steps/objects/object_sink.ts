@@ -95,10 +95,10 @@ class ObjectSink implements JobOutput {
 
   async expect(tables: readonly InputTable[], signal: AbortSignal): Promise<void> {
     const { layout, store } = this.options;
-    for (const [target, shape] of layout.targetsOf(tables)) {
+    for (const [target, table] of layout.targetsOf(tables)) {
       if (this.#ofJob === undefined || this.#expected.has(target)) continue;
       await store.check(target, signal);
-      this.#expected.set(target, shape);
+      this.#expected.set(target, table?.shape);
     }
   }
 

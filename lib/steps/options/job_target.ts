@@ -3,7 +3,7 @@ import { z } from "zod";
 import { NO_BYTES } from "../../base/mod.ts";
 import { EvaluationContext, EvaluationError } from "../../model/expressions/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
-import { ReadBatch, type Shape, StepRecord, toSourceBatch } from "../../model/record/mod.ts";
+import { ReadBatch, StepRecord, toSourceBatch } from "../../model/record/mod.ts";
 import { type Finding, type InputTable, PermanentError, type StepContext } from "../step.ts";
 import { parseTemplate, type Template } from "./template.ts";
 import type { ValueRule } from "./value_rule.ts";
@@ -80,7 +80,7 @@ export function isPartOfSourceName(expression: string): boolean {
 }
 
 /**
- * The shapes of declared tables by their targets; none if a target depends on more than the table's name. Throws
+ * Declared tables by their targets; none if a target depends on more than the table's name. Throws
  * PermanentError if a name cannot be that of a target, or two tables would share one.
  */
 export function targetsOfTables(
@@ -88,27 +88,28 @@ export function targetsOfTables(
   tables: readonly InputTable[],
   rule: ValueRule,
   normalize: (target: string) => string = String,
-): Map<string, Shape | undefined> {
-  if (template.fixed !== undefined) return new Map([[template.fixed, tables[0]?.shape]]);
-  const shapes = new Map<string, Shape>();
+): Map<string, InputTable | undefined> {
+  if (template.fixed !== undefined) return new Map([[template.fixed, tables[0]]]);
+  const targets = new Map<string, InputTable>();
   const owners = new Map<string, string>();
-  for (const { metadata, shape } of template.expressions.every(isPartOfSourceName) ? tables : []) {
+  for (const table of template.expressions.every(isPartOfSourceName) ? tables : []) {
+    const { metadata } = table;
     if (!metadata.has("table")) continue;
     const name = [metadata.get("schema") ?? [], metadata.get("table")].flat().join(".");
     const target = renderOrRefuse(template, metadata, rule);
     const other = owners.get(normalize(target)) ?? name;
     if (other !== name) {
-      const remedy = normalize(other) === normalize(name)
-        ? "copy it under another name"
+      const remedy = normalize(other) === normalize(name) || !metadata.has("schema")
+        ? "rename it"
         : "name the target ${record.metadata.schema}_${record.metadata.table}";
       throw new PermanentError(
         `the tables ${other} and ${name} would both be written to ${target}; leave one out, or ${remedy}`,
       );
     }
     owners.set(normalize(target), name);
-    shapes.set(target, shape);
+    targets.set(target, table);
   }
-  return shapes;
+  return targets;
 }
 
 function renderOrRefuse(
@@ -118,6 +119,8 @@ function renderOrRefuse(
     return renderForMetadata(template, metadata, rule);
   } catch (error) {
     if (!(error instanceof EvaluationError)) throw error;
-    throw new PermanentError(`${error.message}; give this table a job and a target of its own`);
+    throw new PermanentError(
+      `${error.message}; rename it, or write it alone to a target that you name`,
+    );
   }
 }

@@ -14,6 +14,9 @@ Deno.test("copy keeps a file that has data, unless a flag says what to do", asyn
     refused.err,
     /^copy\/to: out.jsonl has data; add --append to keep it, or --replace$/m,
   );
+  for (const input of ["", "<html><body>503</body></html>\n"]) {
+    assert.equal((await copy(folder.path, ["-", "out.jsonl", "--replace"], { input })).code, 1);
+  }
   await copy(folder.path, ["-", "out.jsonl", "--append"], { input: ORDERS });
   assert.equal(await read(folder.path, "out.jsonl"), `old\n${ORDER}`);
   const { out } = await copy(folder.path, ["a[1].csv", "out.jsonl", "--replace", "--print"]);

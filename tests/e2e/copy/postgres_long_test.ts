@@ -102,3 +102,19 @@ Deno.test("copy takes a database through SQLite and a folder, with types and key
   assert.equal(twice.code, 1);
   assert.match(twice.err, /old\.orders.* would both be written to twice\/orders\.parquet/);
 });
+
+Deno.test("the database does not guess what the types of a file have left open", async () => {
+  await using target = await openTarget();
+  await using folder = await jobFolder({
+    "t.csv": "day,at\n03/04/2026,2026-03-04T10:00:00+02:00\n",
+  });
+  await target.run("create table t (day date, at timestamp)");
+  const refused = await copy(folder.path, ["t.csv", target.location]);
+  assert.equal(refused.code, 1);
+  assert.match(refused.err, /column "day" of table t is not text, .* set dateOrder/);
+  const { err } = await copy(folder.path, ["t.csv", target.location, "--read", "dateOrder=dmy"]);
+  assert.match(err, /column "at" of table t has no time zone, so times with one are converted/);
+  assert.deepEqual(await target.run("select t::text from t"), [
+    '(2026-04-03,"2026-03-04 08:00:00")',
+  ]);
+});

@@ -16,14 +16,15 @@ const READ_FLAGS = new Map([
 const WRITE_FLAGS = new Map([["key", "--key COLUMNS"], ["table", "--into NAME"]]);
 
 const HAS_DATA = /, so nothing is written to it with requireEmpty$/m;
+const REPLAY = /run with --replay$/m;
 /** Such as `set dateOrder: dmy`, `with skipRows` or `or decimalMark: ","`. */
 const NAMED = /\b(set|with|or|to|in|by) `?([a-z]\w*)(?:: ("[^"]*"|[\w-]+))?/g;
 
 /** Returns a function that adds a line to a message for the options that it names. */
 export function flagHints({ source, sink }: CopySteps): (text: string) => string {
   const sides = [
-    { stage: "copy/from", flag: "--read", names: namesOf("source", source.name), own: READ_FLAGS },
-    { stage: "copy/to", flag: "--write", names: namesOf("sink", sink.name), own: WRITE_FLAGS },
+    { flag: "--read", names: namesOf("source", source.name), own: READ_FLAGS },
+    { flag: "--write", names: namesOf("sink", sink.name), own: WRITE_FLAGS },
   ];
   const remedy = "createKey" in sink.options
     ? "--append to keep it, --key COLUMNS to update it, or --replace"
@@ -31,11 +32,15 @@ export function flagHints({ source, sink }: CopySteps): (text: string) => string
   const shown = new Set<string>();
   return (text) => {
     if (HAS_DATA.test(text)) return text.replace(HAS_DATA, `; add ${remedy}`);
-    const side = sides.find(({ stage }) => text.includes(`${stage}:`));
+    if (REPLAY.test(text) && sink.options.replace) return text.replace(REPLAY, "copy again");
+    if (REPLAY.test(text) && sink.options.requireEmpty) return text.replace(REPLAY, "$& --append");
+    // A sink can name an option of the source.
+    const order = text.includes("copy/to:") ? sides.toReversed() : sides;
     const flags = Array.from(text.matchAll(NAMED)).flatMap(([, verb, name = "", value]) => {
       // Most names are ordinary words too.
       const isOption = verb === "set" || value !== undefined || /[A-Z]/.test(name);
-      if (side === undefined || !isOption || !side.names.includes(name)) return [];
+      const side = order.find(({ names }) => names.includes(name));
+      if (side === undefined || !isOption || !/copy\/(from|to):/.test(text)) return [];
       return side.own.get(name) ?? `${side.flag} ${name}=${value ?? "VALUE"}`;
     });
     const line = `  with copy: ${[...new Set(flags)].join(" or ")}\n`;

@@ -56,7 +56,11 @@ export class JobReport implements JobListener {
     this.#line.clear();
     const { io, rejects, deadLetterCount, remainingCount } = this;
     if (remainingCount !== undefined) {
-      return io.err(`${formatCount(remainingCount, "dead letter")} left in ${rejects?.path}\n`);
+      io.err(`${formatCount(remainingCount, "dead letter")} left in ${rejects?.path}\n`);
+      if (remainingCount === 0) return;
+      return io.err(
+        "the field error has each reason; a replay ignores the options of the source\n",
+      );
     }
     if (deadLetterCount === 0) return;
     const count = formatCount(deadLetterCount, "dead letter");

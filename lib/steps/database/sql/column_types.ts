@@ -27,6 +27,18 @@ export function quoteName(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
 }
 
+/** Why a database that compares names by `fold` cannot have these columns; undefined if it can. */
+export function checkLetterCase(
+  names: readonly string[],
+  fold: (name: string) => string,
+  database: string,
+): string | undefined {
+  const same = Map.groupBy(new Set(names), fold).values().find(({ length }) => length > 1);
+  if (same === undefined) return undefined;
+  const listed = same.map((name) => JSON.stringify(name)).join(" and ");
+  return `two fields differ only in case, which ${database} ignores: ${listed}; rename one`;
+}
+
 /** Placeholder for a dot that is part of a name. */
 export const DOT_IN_NAME = "\u2024";
 

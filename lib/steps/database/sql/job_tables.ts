@@ -7,7 +7,7 @@ import { type InputTable, type JobOutput, PermanentError, type StepStatus } from
 import type { Connection, Dialect, Replacement, Session } from "./dialect.ts";
 import type { SqlOptions } from "./options.ts";
 import { inAnyCase, valueRuleOf } from "./rows.ts";
-import type { Column } from "./table_shape.ts";
+import { type Column, TableShape } from "./table_shape.ts";
 import { narrowed } from "./widening.ts";
 
 /** It outlives the instances of its step. */
@@ -34,14 +34,20 @@ export class JobTables<C extends Column> implements JobOutput {
   async expect(tables: readonly InputTable[], signal: AbortSignal): Promise<void> {
     const { options: { table: template, create }, dialect: { names, normalize } } = this;
     const targets = targetsOfTables(template, tables, valueRuleOf(template, names), normalize);
-    for (const [name, shape] of targets) {
+    for (const [name, table] of targets) {
       const error = (template.fixed === undefined ? names.checkTable(name, true) : undefined) ??
-        names.checkNames(shape?.fields.map((field) => field.name) ?? []);
+        names.checkNames(table?.shape.fields.map((field) => field.name) ?? []);
       if (error !== undefined) throw new PermanentError(error);
     }
     for (const table of tables) checkKey(this.options.key, table);
     await this.#claim([...targets.keys()], signal);
-    for (const [name, shape] of create ? targets : []) if (shape) this.#declared.set(name, shape);
+    for (const [name, table] of targets) {
+      if (table === undefined) continue;
+      if (needsColumnCheck(table)) {
+        await this.#run(signal, (session) => this.#checkColumns(session, name, table));
+      }
+      if (create) this.#declared.set(name, table.shape);
+    }
   }
 
   /** Call before each write. */
@@ -114,6 +120,34 @@ export class JobTables<C extends Column> implements JobOutput {
     );
   }
 
+  /** The database would guess what the source has left open, or shift times, without a word. */
+  async #checkColumns(session: Session<C>, name: string, input: InputTable): Promise<void> {
+    const { dialect, options, status } = this;
+    const found = await session.readTable(name, undefined, false);
+    const table = new TableShape(dialect, { ...options, table: name }, found);
+    for (const field of input.shape.fields) {
+      const column = table.find(field.name);
+      if (column === undefined) continue;
+      const { type, hasEmptyString } = dialect.valuesOf(column);
+      const place = `column "${column.name}" of table ${name}`;
+      const doubt = input.ambiguities?.get(field.name);
+      if (doubt !== undefined && !hasEmptyString) {
+        throw new PermanentError(`${place} is not text, and in the input ${doubt}`);
+      }
+      if (type?.kind !== "timestamp" || field.type.kind !== "timestamp") continue;
+      const [own] = await session.typesOf([{
+        ...field,
+        type: { ...field.type, hasZone: type.hasZone },
+      }]);
+      const [other] = await session.typesOf([field]);
+      if (own === other || field.native !== undefined) continue;
+      const change = type.hasZone
+        ? "has a time zone, so times without one are taken for UTC"
+        : "has no time zone, so times with one are converted to UTC";
+      status.setWarning(`zone of ${place}`, `${place} ${change}`);
+    }
+  }
+
   async #create(session: Session<C>, name: string, shape: Shape): Promise<void> {
     const { key: given, createKey } = this.options;
     const { fields } = shape;
@@ -130,6 +164,11 @@ export class JobTables<C extends Column> implements JobOutput {
     const columns = fields.map(({ name }, i) => ({ name, type: types[i] as string }));
     await session.alter(name, table, { kind: "create", columns, key }, false);
   }
+}
+
+function needsColumnCheck({ ambiguities, shape }: InputTable): boolean {
+  const hasTimes = shape.fields.some(({ type, native }) => type.kind === "timestamp" && !native);
+  return hasTimes || (ambiguities?.size ?? 0) > 0;
 }
 
 /** Otherwise every row would be a dead letter. */

@@ -20,6 +20,8 @@ export type Verdict = {
   readonly reading?: Reading;
   /** Why the column is a string, and the option that changes this. */
   readonly doubt?: string | undefined;
+  /** Its values can be read in two ways. */
+  readonly isAmbiguous?: boolean;
   /** Whether the point of `1.234` can separate thousands in this table. */
   readonly doubtsPoint?: boolean;
 };
@@ -97,7 +99,8 @@ export class ColumnSurvey {
     return withWords(`${values}|null`, this.#strays.all.map((it) => JSON.stringify(it)));
   }
 
-  judge(doubtsPoint: boolean): Verdict {
+  /** `hasDialects`: its files need not share their decimal mark. */
+  judge(doubtsPoint: boolean, hasDialects: boolean): Verdict {
     if (this.#hasNested) return { type: { kind: "json" } };
     const [reading, other] = this.#readings ?? [];
     const type = reading?.type;
@@ -113,7 +116,12 @@ export class ColumnSurvey {
       const doubt = isNumber
         ? `${quote(value)} can be read in two ways; set decimalMark to "." or ","`
         : `day and month of ${quote(value)} can be read in two ways; set dateOrder to dmy or mdy`;
-      return { type: STRING, doubt };
+      return { type: STRING, doubt, isAmbiguous: true };
+    }
+    if (isNumber && reading.hasSeparators && hasDialects && !this.options.decimalMark) {
+      const doubt = "its files have different delimiters, so a point or comma can be read in two " +
+        'ways; set decimalMark to "." or ",", or read them one by one';
+      return { type: STRING, doubt, isAmbiguous: true };
     }
     if (this.#strays.all.length === 0) return { type, reading };
     const doubt = this.#strays.explainAmong(reading.family, this.#readCount);

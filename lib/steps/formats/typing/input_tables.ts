@@ -190,9 +190,9 @@ export class InputTables {
     const tables = [...this.#tables.values()].flatMap(({ typed }) => {
       if (typed?.shape === undefined) return [];
       const metadata = new Map(typed.name === undefined ? [] : [["table", typed.name]]);
-      return { metadata, shape: typed.shape };
+      return { metadata, shape: typed.shape, ambiguities: typed.ambiguities };
     });
-    if (tables.length > 0) await job?.declareTables?.(pipelineId, stageId, tables);
+    await job?.declareTables?.(pipelineId, stageId, tables);
     this.#isDeclared = true;
   }
 

@@ -25,6 +25,7 @@ import type {
   TypingOptions,
 } from "./typing.ts";
 
+const MARKUP = /^<(!doctype\s|html[\s>]|\?xml\s)/i;
 const NO_LABEL: TableLabel = { name: undefined, shape: undefined };
 /** Beyond them, a pattern is slow to compile. */
 const MAX_PATTERN_FIELDS = 100;
@@ -39,6 +40,7 @@ export class TableSurvey {
   readonly #titles = new Map<string, string>();
   /** Files of regions with a decimal comma have semicolons. */
   #hasSemicolons = false;
+  #hasOtherDelimiters = false;
 
   constructor(private readonly options: TypingOptions) {}
 
@@ -46,12 +48,15 @@ export class TableSurvey {
   judge(): Map<string, Verdict> {
     const marks = new Set(this.#columns.values().map((it) => it.decimalMark));
     const doubtsPoint = marks.has(",") || (this.#hasSemicolons && !marks.has("."));
+    const hasDialects = this.#hasSemicolons && this.#hasOtherDelimiters;
     return new Map(
       this.#columns.entries().map(([name, column]) => {
         const type = this.#stated.get(name);
         return [
           name,
-          type === undefined ? { ...column.judge(doubtsPoint), doubtsPoint } : { type },
+          type === undefined
+            ? { ...column.judge(doubtsPoint, hasDialects), doubtsPoint }
+            : { type },
         ];
       }),
     );
@@ -76,6 +81,10 @@ export class TableSurvey {
     // Without detection, the cells of a workbook keep their own kinds.
     this.hasHeader ||= delimiter !== undefined || this.options.detectTypes === true;
     this.#hasSemicolons ||= delimiter === ";";
+    this.#hasOtherDelimiters ||= delimiter !== undefined && delimiter !== ";";
+    if (delimiter !== undefined && MARKUP.test(originals[0] ?? "")) {
+      throw new FileError("is HTML or XML, not CSV; check how it was downloaded");
+    }
     const renamed = new ColumnNames(this.options);
     const names = originals.map((name) => renamed.of(name));
     const columns = names.slice(0, namedCount).map((name) => this.#columnOf(name));

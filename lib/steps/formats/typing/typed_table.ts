@@ -23,6 +23,8 @@ export class TypedTable {
   readonly shape: Shape | undefined;
   /** By column: why it is a string. */
   readonly doubts = new Map<string, string>();
+  /** Those of `doubts` whose values can be read in two ways. */
+  readonly ambiguities = new Map<string, string>();
   readonly #declared: ReadonlyMap<string, FieldType>;
   readonly #columns = new Map<string, TypedColumn>();
   readonly #isSurveyed: boolean;
@@ -39,7 +41,9 @@ export class TypedTable {
       const isUsed = options.detectTypes || survey?.isStated(name);
       const column = this.#toColumn(name, isUsed ? found : { ...found, type: STRING });
       this.#columns.set(name, column);
-      if (isUsed && found.doubt && !column.declared) this.doubts.set(name, found.doubt);
+      if (!isUsed || found.doubt === undefined || column.declared) continue;
+      this.doubts.set(name, found.doubt);
+      if (found.isAmbiguous) this.ambiguities.set(name, found.doubt);
     }
     const isKnown = survey?.hasHeader || (options.detectTypes && this.#columns.size > 0);
     this.shape = isKnown ? shapeOf([...this.#columns.values()]) : undefined;
