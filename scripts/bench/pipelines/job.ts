@@ -130,7 +130,11 @@ export async function runCommand(
 export async function runSampled([command = "", ...args]: readonly string[]): Promise<Run> {
   const start = performance.now();
   const child = new Deno.Command(command, { args, stdout: "null", stderr: "piped" }).spawn();
-  const ended = child.output().then((output) => ({ ...output, at: performance.now() }));
+  const ended = child.output().then(({ success, stderr }) => ({
+    success,
+    stderr,
+    at: performance.now(),
+  }));
   let usage = usageOf(child.pid);
   for (;;) {
     const result = await Promise.race([ended, sleep(100)]);
