@@ -100,7 +100,7 @@ export class ColumnSurvey {
   }
 
   /** `hasDialects`: its files need not share their decimal mark. */
-  judge(doubtsPoint: boolean, hasDialects: boolean): Verdict {
+  judge(doubtsPoint: boolean, hasDialects = false): Verdict {
     if (this.#hasNested) return { type: { kind: "json" } };
     const [reading, other] = this.#readings ?? [];
     const type = reading?.type;
