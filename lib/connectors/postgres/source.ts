@@ -41,7 +41,7 @@ vacuum do not. A time in whole seconds is read when its second has passed.
 
 | Situation                                                                                  | Result                                                                                      |
 | ------------------------------------------------------------------------------------------ | ------------------------------------------------------------------------------------------- |
-| a cursor column is null                                                                    | the row is not read, and is counted as skipped; a job exits with 1 |
+| a cursor column is null                                                                    | the row is not read, and is counted as skipped; a job exits with 1                          |
 | a time in the future                                                                       | with \`follow\`, the row is read at that time; a warning                                      |
 | a key without a sequence, a sequence with \`cache\`, a date as the cursor, a standby server  | a warning: rows can be missed                                                               |
 | \`truncate … restart identity\`                                                              | the table is read from its start; if it has already regrown to the position, only a warning |

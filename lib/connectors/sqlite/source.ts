@@ -34,16 +34,16 @@ to the same database. A pattern selects neither views nor virtual tables.
 
 A column of SQLite can hold any value. So it gets its declared type only if all its values fit:
 
-| Declared type                     | Values                                        | Type                                            |
-| --------------------------------- | --------------------------------------------- | ----------------------------------------------- |
-| \`boolean\`                         | 0 and 1                                       | boolean                                         |
-| \`decimal\`, \`numeric\`              | numbers                                       | decimal, with more digits if a value needs them |
-| \`date\`, \`time\`                    | \`2026-03-01\`, \`12:00:00\`                      | date, time                                      |
-| \`datetime\`, \`timestamp\`, \`date\`   | \`2026-03-01 12:00:00\`, all with a zone or none | timestamp, written with \`T\`                     |
-| \`json\`                            | JSON text                                     | JSON                                            |
-| any                               | integers; reals; text; blobs                  | 64-bit integer; double; string; bytes           |
-| any                               | numbers and text                              | string, with a warning                          |
-| any                               | blobs or invalid text among other values      | bytes, with a warning                           |
+| Declared type                   | Values                                         | Type                                            |
+| ------------------------------- | ---------------------------------------------- | ----------------------------------------------- |
+| \`boolean\`                       | 0 and 1                                        | boolean                                         |
+| \`decimal\`, \`numeric\`            | numbers                                        | decimal, with more digits if a value needs them |
+| \`date\`, \`time\`                  | \`2026-03-01\`, \`12:00:00\`                       | date, time                                      |
+| \`datetime\`, \`timestamp\`, \`date\` | \`2026-03-01 12:00:00\`, all with a zone or none | timestamp, written with \`T\`                     |
+| \`json\`                          | JSON text                                      | JSON                                            |
+| any                             | integers; reals; text; blobs                   | 64-bit integer; double; string; bytes           |
+| any                             | numbers and text                               | string, with a warning                          |
+| any                             | blobs or invalid text among other values       | bytes, with a warning                           |
 
 In a column that the sink has created, long numbers are decimals again, and objects and lists are JSON.`,
   example: `sqlite:
