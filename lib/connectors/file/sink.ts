@@ -14,7 +14,7 @@ import {
   repairEnd,
   rotate,
 } from "../../steps/files/line_file.ts";
-import { compressionOfName, withoutCompression } from "../../steps/formats/compression.ts";
+import { compressionOfName } from "../../steps/formats/compression.ts";
 import { OUTPUT_NAMES, outputOf } from "../../steps/formats/formats.ts";
 import { outerCompression } from "../../steps/formats/output.ts";
 import { Encoders } from "../../steps/objects/encoders.ts";
@@ -22,7 +22,7 @@ import { explained, FileStore } from "./file_store.ts";
 import { FileLayout, optionsOfFiles } from "../../steps/objects/file_layout.ts";
 import { objectStep } from "../../steps/objects/object_sink.ts";
 import { checkLayout, LAYOUT_OPTIONS, logsChanges } from "../../steps/options/layout_options.ts";
-import { checkOutput, outputOptions, size } from "../../steps/options/output_options.ts";
+import { outputOptions, size } from "../../steps/options/output_options.ts";
 import { inSlices } from "../../steps/in_slices.ts";
 import {
   checkWhole,
@@ -42,7 +42,6 @@ import {
 import type { RecordList } from "../../model/record/mod.ts";
 import { withTimeLimit } from "../../steps/time_limit.ts";
 import {
-  type Finding,
   type InputTable,
   type Step,
   type StepContext,
@@ -52,6 +51,7 @@ import {
 import { WriteError, writeRecords } from "../../steps/write_records.ts";
 import { toLine, toLines } from "../../steps/lines.ts";
 import { samplePath } from "./sample_path.ts";
+import { checkFormat, checkStream, formatOf } from "./sink_checks.ts";
 import { FILE_LIMITS } from "./limits.ts";
 
 const PERIODS = { hour: 3_600_000, day: 86_400_000 } as const satisfies Record<string, Millis>;
@@ -151,51 +151,13 @@ ${TEMPLATE_DETAILS} For folders such as \`country=DE/\`, use [\`partitionBy\`](.
   isBulk: true,
   targetRules: { value: FILE_NAME },
   outputPath: samplePath,
-  whyJobOnly: whyWholeNeedsJob,
+  // A node of 0.4.0 accepts `replace`, and blocks.
+  whyJobOnly: ({ requireEmpty }) => whyWholeNeedsJob({ requireEmpty }),
   replacedTarget: replacedTarget("path"),
   logsChanges: (config) =>
     logsChanges(config, formatOf({ format: config.get("format"), path: config.get("path") })),
   create: createSink,
 });
-
-function checkStream(path: unknown): Finding[] {
-  if (path !== "-" && path !== "/dev/stdout") return [];
-  const file = path === "-" ? ", or ./- for a file with this name" : "";
-  const message = `${path} is not standard output here; write stdout: {} for that${file}`;
-  return [{ severity: "error", path: "path", message }];
-}
-
-function formatOf(
-  { format, path }: { readonly format?: unknown; readonly path?: unknown },
-): unknown {
-  return format ?? (/\.parquet$/i.test(String(path)) ? "parquet" : "jsonl");
-}
-
-function checkFormat(written: Readonly<Record<string, unknown>>): Finding[] {
-  const [path, format] = [withoutCompression(String(written.path)), formatOf(written)];
-  const findings = checkOutput(written, format);
-  const whole = ["replace", "requireEmpty"].find((name) => written[name] === true);
-  for (const name of whole ? ["maxBytes", "every", "keep"] : []) {
-    const message = `has no effect with ${whole}, which writes one file; remove it`;
-    if (name in written) findings.push({ severity: "error", path: name, message });
-  }
-  const warn = (
-    message: string,
-  ): Finding[] => [...findings, { severity: "warning", path: "path", message }];
-  if (format === "csv" && !("delimiter" in written) && /\.(tsv|tab)$/i.test(path)) {
-    return warn(
-      'names a file with tabs, but the sink writes commas; set delimiter: tab, or delimiter: ","',
-    );
-  }
-  const [extension] = /\.(csv|tsv|xlsx?|parquet|zip)$/i.exec(path) ?? [];
-  if (format !== "jsonl" || extension === undefined) return findings;
-  const remedy = /sv$/i.test(extension)
-    ? `set format: csv${/t/i.test(extension) ? " and delimiter: tab" : ""}, or `
-    : "";
-  return warn(
-    `ends with ${extension}, but the sink writes JSON lines; ${remedy}name the file .jsonl`,
-  );
-}
 
 function createSink(given: Options, context: StepContext, previous: Step | undefined): Step {
   const {

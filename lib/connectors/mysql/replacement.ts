@@ -89,7 +89,8 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
     const renames: string[] = [];
     const deletes: string[] = [];
     for (const [name, { exists, alterations }] of this.#tables) {
-      const [table, staging] = [name, stagingNameOf(name)].map(quoteTable);
+      const table = quoteTable(name);
+      const staging = quoteTable(stagingNameOf(name));
       const { columns } = await readTable(client, stagingNameOf(name));
       if (!exists) {
         if (columns.length > 0) renames.push(`${staging} to ${table}`);

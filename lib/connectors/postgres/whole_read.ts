@@ -74,7 +74,8 @@ async function openTable(
   run: Run,
 ): Promise<WholeTable> {
   const isView = table.kind === "v";
-  if (isView) await warnOfPolicies(link, `view ${table.sqlName}`, table.sqlName, run);
+  const subject = `${isView ? "view" : "table"} ${table.sqlName}`;
+  if (isView || table.isHidden) await warnOfPolicies(link, subject, table.sqlName, run);
   const key = table.key.length > 0 ? table.key : table.deferredKey;
   const ordered = { ...table, key: [...new Set([...findCursor(cursor, table.columns), ...key])] };
   const scanner = new PostgresScanner(link, isView || cursor.length > 0 ? COMPUTES : undefined);
@@ -124,7 +125,7 @@ function explain(error: unknown): never {
   throw isInvalid ? new PermanentError(unavailable(error).message) : error;
 }
 
-/** A view or query can be meant to give only what its role may see, so this is no error. */
+/** One table, a view or a query can be meant to give only what its role may see, so this is no error. */
 async function warnOfPolicies(link: Link, subject: string, from: string, run: Run): Promise<void> {
   const probe = `select from ${from} limit 0`;
   await link.query("set local row_security = off; savepoint probe");
@@ -144,10 +145,9 @@ async function warnOfPolicies(link: Link, subject: string, from: string, run: Ru
 
 function whyUnreadable(table: Table, isListed: boolean): string | undefined {
   if (!/[rpvmfu]/.test(table.kind)) return `${table.sqlName} is not a table or view`;
+  if (!isListed) return whyRowsAreHidden({ ...table, isHidden: false });
   const problem = whyRowsAreHidden(table);
-  if (problem === undefined) return undefined;
-  if (isListed) return `${problem}, or add it to exclude`;
-  return table.isHidden ? `${problem}, or read the visible rows with a query` : problem;
+  return problem && `${problem}, or add it to exclude`;
 }
 
 async function findNamed(query: Query, name: string): Promise<Table> {

@@ -14,7 +14,9 @@ export type Reading = {
 /** What the declared type asks for. `number` and `text` are columns that the sink has created. */
 type Intent = "boolean" | "date" | "time" | "timestamp" | "json" | "decimal" | "number" | "text";
 
-const [MAX_DIGITS, COMMON_DIGITS, TIME_DIGITS] = [38, 18, 6];
+const MAX_DIGITS = 38;
+const COMMON_DIGITS = 18;
+const TIME_DIGITS = 6;
 const TIME = String.raw`(?:[01]\d|2[0-3]):[0-5]\d(?::[0-5]\d(?:\.\d{1,6})?)?`;
 const ZONE = String.raw`Z|[+-](?:0\d|1[0-5]):[0-5]\d`;
 const MOMENT = new RegExp(String.raw`^(?!0000)(\d{4}-\d\d-\d\d)(?:[ T](${TIME})(${ZONE})?)?$`);

@@ -12,7 +12,9 @@ Deno.test("every source writes the same output, however it is run", (t) =>
     await using stack = new AsyncDisposableStack();
     const systems = await startSystems(stack, folder);
     for (const kind of STEPS) {
-      if (kind.role === "source" && !kind.runsEverywhere) {
+      // A source that only a job can run has one way to be run.
+      const hasOneWay = kind.whyJobOnly?.({ table: "t" }) !== undefined;
+      if (kind.role === "source" && !kind.runsEverywhere && !hasOneWay) {
         assert.ok(kind.name in systems.sources, kind.name);
       }
     }

@@ -2,8 +2,15 @@
 import { Semaphore } from "../../../base/concurrency.ts";
 import { closestMatch, didYouMean } from "../../../base/config/mod.ts";
 import type { Shape } from "../../../model/record/mod.ts";
-import { targetHasData, targetsOfTables } from "../../options/job_target.ts";
-import { type InputTable, type JobOutput, PermanentError, type StepStatus } from "../../step.ts";
+import { isWhole, targetHasData, targetsOfTables } from "../../options/job_target.ts";
+import {
+  type InputTable,
+  type JobOutput,
+  PermanentError,
+  type StepContext,
+  type StepStatus,
+  StepUnavailableError,
+} from "../../step.ts";
 import type { Connection, Dialect, Replacement, Session } from "./dialect.ts";
 import type { SqlOptions } from "./options.ts";
 import { inAnyCase, valueRuleOf } from "./rows.ts";
@@ -54,6 +61,34 @@ export class JobTables<C extends Column> implements JobOutput {
   async admit(names: readonly string[], signal: AbortSignal): Promise<void> {
     await this.#claim(names, signal);
     for (const name of names) this.#written.add(name);
+  }
+
+  /** Warns if `count` rows without a key are written again, after a commit with an unknown outcome. */
+  async watchCommit<T>(
+    count: number,
+    transact: (body: (session: Session<C>) => Promise<T>) => Promise<T>,
+    body: (session: Session<C>) => Promise<T>,
+  ): Promise<T> {
+    const { key, deletes, exactlyOnce } = this.options;
+    let isSent = false;
+    try {
+      return await transact(async (session) => {
+        const result = await body(session);
+        isSent = true;
+        return result;
+      });
+    } catch (error) {
+      const canRepeat = isSent && key.length === 0 && !deletes && !exactlyOnce;
+      const known = canRepeat ? this.dialect.toWriteError(error) : undefined;
+      if (known instanceof StepUnavailableError && !(known instanceof PermanentError)) {
+        this.status.setWarning(
+          Symbol(),
+          `a commit got no answer, so ${count} rows can be written twice; to rule that out, run ` +
+            "the job again with replace or key",
+        );
+      }
+      throw error;
+    }
   }
 
   async prepare(): Promise<void> {
@@ -164,6 +199,22 @@ export class JobTables<C extends Column> implements JobOutput {
     const columns = fields.map(({ name }, i) => ({ name, type: types[i] as string }));
     await session.alter(name, table, { kind: "create", columns, key }, false);
   }
+}
+
+/** Undefined on a node. */
+export function openJob<C extends Column>(
+  dialect: Dialect<C>,
+  connect: () => Connection<C>,
+  options: SqlOptions,
+  context: StepContext,
+): JobTables<C> | undefined {
+  const { job, pipelineId, stageId } = context;
+  // A source of changes opens the sink too, only to read.
+  const isInJob = isWhole(options, context) || job !== undefined;
+  if (!isInJob || context.stage === undefined) return undefined;
+  const tables = new JobTables(dialect, connect(), options, context.status);
+  job?.addOutput?.(pipelineId, stageId, tables);
+  return tables;
 }
 
 function needsColumnCheck({ ambiguities, shape }: InputTable): boolean {

@@ -3,7 +3,7 @@ import { EvaluationError } from "../../../model/expressions/mod.ts";
 import { LayoutMatcher, RecordError, type RecordList } from "../../../model/record/mod.ts";
 import { inSlices } from "../../in_slices.ts";
 import type { Replica } from "../mirror/ports.ts";
-import { isWhole, renderForMetadata } from "../../options/job_target.ts";
+import { renderForMetadata } from "../../options/job_target.ts";
 import { OpenTargets } from "../../options/open_targets.ts";
 import {
   type InputTable,
@@ -19,7 +19,7 @@ import type { Connection, Dialect, Session } from "./dialect.ts";
 import { type Admitted, Progress } from "./exactly_once/progress.ts";
 import { warnOfTimes } from "./guessed_times.ts";
 import { IgnoredDeletes } from "./ignored_deletes.ts";
-import { JobTables } from "./job_tables.ts";
+import { type JobTables, openJob } from "./job_tables.ts";
 import type { SqlOptions } from "./options.ts";
 import { explainRefusal, findCell, findRefusal } from "./refusals.ts";
 import {
@@ -211,8 +211,9 @@ export class SqlSink<C extends Column> implements Step {
 
   /** `within`: an open transaction. */
   async #write(rows: readonly Row[], signal: AbortSignal, within?: Session<C>): Promise<void> {
+    const commit: Transact<C> = (body) => this.#writer.transaction(signal, body);
     const transact: Transact<C> = (body) =>
-      within?.attempt(body) ?? this.#commit(rows.length, signal, body);
+      within?.attempt(body) ?? this.#job?.watchCommit(rows.length, commit, body) ?? commit(body);
     const widening = this.#newWidening();
     for (;;) {
       try {
@@ -220,34 +221,6 @@ export class SqlSink<C extends Column> implements Step {
       } catch (error) {
         if (!(error instanceof NarrowColumn)) throw error;
       }
-    }
-  }
-
-  /** A job warns if rows without a key are written again after a commit with an unknown outcome. */
-  async #commit<T>(
-    count: number,
-    signal: AbortSignal,
-    body: (session: Session<C>) => Promise<T>,
-  ): Promise<T> {
-    const { options: { key, deletes, exactlyOnce }, context: { job, status } } = this;
-    let isSent = false;
-    try {
-      return await this.#writer.transaction(signal, async (session) => {
-        const result = await body(session);
-        isSent = true;
-        return result;
-      });
-    } catch (error) {
-      const canRepeat = isSent && job !== undefined && key.length === 0 && !deletes && !exactlyOnce;
-      const known = canRepeat ? this.dialect.toWriteError(error) : undefined;
-      if (known instanceof StepUnavailableError && !(known instanceof PermanentError)) {
-        status.setWarning(
-          Symbol(),
-          `a commit got no answer, so ${count} rows can be written twice; to rule that out, run ` +
-            "the job again with replace or key",
-        );
-      }
-      throw error;
     }
   }
 
@@ -390,20 +363,4 @@ export class SqlSink<C extends Column> implements Step {
       throw error;
     }
   }
-}
-
-/** Undefined on a node. */
-function openJob<C extends Column>(
-  dialect: Dialect<C>,
-  connect: () => Connection<C>,
-  options: SqlOptions,
-  context: StepContext,
-): JobTables<C> | undefined {
-  const { job, pipelineId, stageId } = context;
-  // A source of changes opens the sink too, only to read.
-  const isInJob = isWhole(options, context) || job !== undefined;
-  if (!isInJob || context.stage === undefined) return undefined;
-  const tables = new JobTables(dialect, connect(), options, context.status);
-  job?.addOutput?.(pipelineId, stageId, tables);
-  return tables;
 }
