@@ -85,6 +85,8 @@ function echoTcp(socket: Socket): void {
   });
 }
 
+const JOB_ONLY = /only `once` without --data-dir|needs the end of a job/;
+
 type Places = { readonly dir: string; readonly http: string; readonly tcp: string };
 type Case = { readonly kind: StepKind; readonly options: unknown; readonly value: string };
 
@@ -147,7 +149,6 @@ function* variantsOf({ options }: Case): Generator<unknown> {
   const { table: _table, cursor: _cursor, ...rest } = Object(options);
   yield { tables: ["*"], ...rest };
   const { prefix: _prefix, follow: _follow, ...whole } = Object(options);
-  yield { ...whole, replace: true };
   yield { ...whole, detectTypes: true };
   for (const format of ["csv", "parquet", "xlsx"]) {
     for (const name of ["format", "batch"]) yield { ...options as object, [name]: format };
@@ -155,6 +156,7 @@ function* variantsOf({ options }: Case): Generator<unknown> {
   for (const more of [{ body: { a: "${since}" } }, { with: "last" }, { encryption: "aws:kms" }]) {
     yield { ...options as object, ...more };
   }
+  yield { ...whole, replace: true };
 }
 
 function manifestOf(id: string, { role, name }: StepKind, options: unknown, dir: string): string {
@@ -226,10 +228,8 @@ Deno.test("no part of a secret in any option of any step is shown or stored", ()
           const manifest = manifestOf(id, one.kind, options, dir);
           const { status, body } = await api.request("POST /api/manifests/apply", { manifest });
           if (status === 200 && body.pipelines.length > 0) {
-            // A node stores no source that only a job can run.
-            if (body.pipelines[0]?.error.includes("only `once` without --data-dir")) {
-              cases.delete(id);
-            }
+            // A node stores no step that only a job can run.
+            if (JOB_ONLY.test(body.pipelines[0]?.error ?? "")) cases.delete(id);
             errors.length = 0;
             break;
           }
