@@ -174,9 +174,8 @@ class OutputFile {
       num_rows: BigInt(rowGroupSize),
       total_byte_size: groups.reduce((sum, it) => sum + it.total_byte_size, 0n),
     });
-    // The footer keeps them, and a slice of a string keeps the whole of it.
     for (const { meta_data } of groups.flatMap(({ columns }) => columns)) {
-      if (meta_data?.statistics) meta_data.statistics = structuredClone(meta_data.statistics);
+      if (meta_data?.statistics) meta_data.statistics = detached(meta_data.statistics);
     }
     [writer.num_rows, this.#rowCount] = [rowsBefore + BigInt(rowGroupSize), 0];
     return this.#take();
@@ -197,6 +196,14 @@ class OutputFile {
     this.#bytes.index = 0;
     return bytes;
   }
+}
+
+/** The footer keeps the statistics, and a slice of a string or buffer keeps the whole of it. */
+export function detached<T extends object>(statistics: T): T {
+  const entries = Object.entries(statistics).map(([name, value]) => {
+    return [name, value instanceof Uint8Array ? new Uint8Array(value) : structuredClone(value)];
+  });
+  return Object.fromEntries(entries);
 }
 
 /** Undefined if the library may use a dictionary. In that, 0 and -0 would be one entry. */
