@@ -17,12 +17,13 @@ const REFERRERS = `${WITH_REPLACED}
   from pg_constraint where contype = 'f' and confrelid in (select id from replaced)
     and conrelid not in (select id from replaced)`;
 
-/** A replica checks no deferrable unique key. */
+/** A replica checks no deferrable unique key, and a view or rule passes rows to tables that are not checked here. */
 const RULES = `${WITH_REPLACED}
   select array(select distinct tgrelid::regclass::text from pg_trigger
       where tgrelid in (select id from replaced) and not tgisinternal and tgenabled = 'O') as triggered,
     exists (select from pg_constraint where conrelid in (select id from replaced)
-      and contype in ('p', 'u', 'x') and condeferrable) as "needsTriggers"`;
+      and contype in ('p', 'u', 'x') and condeferrable)
+    or exists (select from pg_class where oid in (select id from replaced) and relhasrules) as "needsTriggers"`;
 
 /** `statement` selects a value that the parent lacks. */
 const FOREIGN_KEYS = `${WITH_REPLACED}

@@ -22,6 +22,14 @@ Deno.test("a job replaces the rows of a PostgreSQL table", async (t) => {
   await using target = await openTarget();
   await testReplace(t, target);
 
+  await t.step("the table behind a view keeps its foreign keys", async () => {
+    await using folder = await jobFolder({ "behind.csv": "id\n9\n" });
+    await target.run(`create table owners (id int primary key);
+      create table base (id int references owners); create view behind as table base`);
+    assert.equal((await copy(folder.path, ["behind.csv", target.location, "--replace"])).code, 3);
+    assert.deepEqual(await target.run("table base"), []);
+  });
+
   await t.step("a commit without an answer is repeated, with a warning", async () => {
     await using folder = await jobFolder({ "doubt.csv": "id\n1\n2\n" });
     await target.run(`create table doubt (id int); create sequence commits;
