@@ -149,13 +149,13 @@ pq.write_table(pa.table({'id': range(500)}), 'small.parquet', row_group_size=1)`
     });
 
     await t.step("a footer beyond the limit is refused without reading it", async () => {
-      const bytes = Buffer.alloc(17 << 20, "PAR1\x15", "latin1");
+      const bytes = Buffer.alloc(65 << 20, "PAR1\x15", "latin1");
       bytes.writeUint32LE(bytes.length - 12, bytes.length - 8);
       bytes.write("PAR1", bytes.length - 4);
       await Deno.writeFile(join(folder, "footer.parquet"), bytes);
       await assert.rejects(
         read("footer.parquet"),
-        /its footer is \d+ bytes; the limit is 16777216/,
+        /its footer is \d+ bytes; the limit is 67108864/,
       );
     });
 

@@ -70,7 +70,7 @@ export const STEP_LIMITS = {
   /** Files in the archive of a workbook. */
   workbookParts: 100_000,
   /** Bytes of the footer of a Parquet file. */
-  parquetFooterBytes: 16 * MIB,
+  parquetFooterBytes: 64 * MIB,
   /** Bytes of the dictionary and one page of each column of a row group, unpacked, with 8 per value. */
   parquetPageBytes: 256 * MIB,
   /** Columns of a Parquet file that is written, and objects or lists in each other. */

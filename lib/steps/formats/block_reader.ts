@@ -9,6 +9,8 @@ export type Block =
   | {
     /** JSON on one line each; at least one, and about as many as a source pushes at once. */
     readonly rows: readonly string[];
+    /** The rows, each followed by a line break, if they are cut from one text. */
+    readonly text?: string | undefined;
     /** By index: why a row is a dead letter. */
     readonly errors?: ReadonlyMap<number, string> | undefined;
     readonly shape?: Shape | undefined;
@@ -110,38 +112,43 @@ class BlockRecords implements Records {
   }
 
   toSourceRecords(origin: FileOrigin): SourceRecords {
-    const { block: { rows, ...details }, from, checksum } = this;
+    const { block: { rows, text, ...details }, from, checksum } = this;
     const { errors } = details;
-    const { content, ranges } = payloadsOf(rows);
+    const payloads = payloadsOf(rows, text);
     const numbers = new Float64Array(rows.length);
     for (let i = 0; i < rows.length; i++) numbers[i] = i + 1;
     const batch = new SourceBatch({
-      payloads: { content, ranges, areLines: !errors?.size },
+      payloads: { ...payloads, areLines: !errors?.size },
       base: origin.base + BigInt(from),
       numbers,
       failed: new Set(errors?.keys()),
       detailBytes: 0,
       ...describeRows(origin, { ...details, from, checksum }),
     });
-    return content.length > LARGE_BYTES ? [...batch] : batch;
+    return (payloads.ranges.at(-1) as number) >= LARGE_BYTES ? [...batch] : batch;
   }
 }
 
 /** No row has a line break. */
-export function payloadsOf(rows: readonly string[]): SourceBatch["parts"]["payloads"] {
-  const text = `${rows.join("\n")}\n`;
-  const content = Buffer.byteLength(text) === text.length ? text : new TextEncoder().encode(text);
-  const ranges = new Uint32Array(2 * rows.length);
+export function payloadsOf(
+  rows: readonly string[],
+  text = `${rows.join("\n")}\n`,
+): SourceBatch["parts"]["payloads"] {
+  const textRanges = rangesOf(rows.length, (at, i) => at + (rows[i] as string).length);
+  if (Buffer.byteLength(text) === text.length) return { content: text, ranges: textRanges };
+  const bytes = new TextEncoder().encode(text);
+  const ranges = rangesOf(rows.length, (at) => bytes.indexOf(0x0a, at));
+  return text.isWellFormed() ? { content: text, ranges, textRanges } : { content: bytes, ranges };
+}
+
+function rangesOf(count: number, endOf: (start: number, index: number) => number): Uint32Array {
+  const ranges = new Uint32Array(2 * count);
   let at = 0;
-  for (let i = 0; i < rows.length; i++) {
-    const end = typeof content === "string"
-      ? at + (rows[i] as string).length
-      : content.indexOf(0x0a, at);
+  for (let i = 0; i < count; i++) {
     ranges[2 * i] = at;
-    ranges[2 * i + 1] = end;
-    at = end + 1;
+    at = (ranges[2 * i + 1] = endOf(at, i)) + 1;
   }
-  return { content, ranges };
+  return ranges;
 }
 
 /** Outside `toSourceRecords`, where the closures would keep the rows. */

@@ -24,7 +24,7 @@ export const STEPS: Layers = {
       "hyparquet",
       "seek-bzip",
       "xz-decompress",
-      "hyparquet/src/column.js",
+      "hyparquet/src/constants.js",
       "hyparquet/src/datapage.js",
       "hyparquet/src/plain.js",
       "hyparquet-compressors",

@@ -1,79 +1,147 @@
 /** The levels and values of a data page. */
-import type { PageHeader, SchemaTree } from "hyparquet";
+import type { SchemaElement } from "hyparquet";
 import { readDataPage } from "hyparquet/src/datapage.js";
+import { readPlain } from "hyparquet/src/plain.js";
+import type { JsonBytes } from "./json_bytes.ts";
+import type { PageHeader } from "./page_header.ts";
+import type { ToJson } from "./values.ts";
+
+/** What the pages of a column share, in all row groups. */
+export type Column = {
+  readonly element: SchemaElement;
+  readonly toJson: ToJson;
+  /** Whether its values are UTF-8, and become JSON strings. */
+  readonly isString: boolean;
+  /** The highest levels. */
+  readonly definition: number;
+  readonly repetition: number;
+};
+
+export type Values = ArrayLike<unknown> | ByteArrays;
 
 export type PageValues = {
-  readonly definitions: ArrayLike<number>;
-  readonly repetitions: ArrayLike<number>;
-  /** Or their indexes in the dictionary. */
-  readonly values: ArrayLike<unknown>;
+  readonly definitions: Uint16Array;
+  readonly repetitions: Uint16Array;
+  readonly values: Values;
+  /** In place of `values`, in a column with a dictionary. */
+  readonly indexes: Uint32Array | undefined;
 };
+
+const NO_LEVELS = new Uint16Array();
+const LENGTH_BYTES = 4;
 
 export function decodePage(
   bytes: Uint8Array,
   header: PageHeader,
-  path: readonly SchemaTree[],
+  column: Column,
   unpack: (bytes: Uint8Array, length: number) => Uint8Array,
 ): PageValues {
-  const { data_page_header: first, data_page_header_v2: second, uncompressed_page_size } = header;
-  const { num_values: count, encoding } = (first ?? second)!;
-  let rest = first ? unpack(bytes, uncompressed_page_size) : bytes;
-  const take = (length: number) => {
-    const taken = rest.subarray(0, length);
-    rest = rest.subarray(length);
-    return taken;
+  const { kind, count, encoding, fullSize } = header;
+  const page = kind === "data" ? unpack(bytes, fullSize) : bytes;
+  let at = 0;
+  const readLevels = (max: number, length: number | undefined, encoding: string): Uint16Array => {
+    if (max === 0) {
+      at += length ?? 0;
+      return NO_LEVELS;
+    }
+    if (encoding !== "RLE") throw new Error(`levels in ${encoding} are not supported`);
+    const start = length === undefined ? at + LENGTH_BYTES : at;
+    at = start + (length ?? lengthAt(page, at));
+    return readRuns(page, start, at, 32 - Math.clz32(max), new Uint16Array(count));
   };
-  const takeSized = () => take(readerOf(take(4)).view.getUint32(0, true));
-  const readLevels = (max: number, length: number | undefined, encoding = "RLE") => {
-    if (max > 0 && encoding !== "RLE") throw new Error(`levels in ${encoding} are not supported`);
-    const runs = length === undefined && max > 0 ? takeSized() : take(length ?? 0);
-    return readRuns(runs, 32 - Math.clz32(max), new Uint16Array(max === 0 ? 0 : count));
-  };
-  const kinds = path.slice(1).map(({ element }) => element.repetition_type ?? "REQUIRED");
-  const defined = kinds.filter((kind) => kind !== "REQUIRED").length;
-  const repetitions = readLevels(
-    kinds.filter((kind) => kind === "REPEATED").length,
-    second?.repetition_levels_byte_length,
-    first?.repetition_level_encoding,
-  );
-  const definitions = readLevels(
-    defined,
-    second?.definition_levels_byte_length,
-    first?.definition_level_encoding,
-  );
+  const { definition, repetition, element } = column;
+  const repetitions = readLevels(repetition, header.repetitionBytes, header.repetitionEncoding);
+  const definitions = readLevels(definition, header.definitionBytes, header.definitionEncoding);
   let valueCount = count;
-  for (let i = 0; i < definitions.length; i++) if (definitions[i] !== defined) valueCount--;
-  if (valueCount === 0) return { definitions, repetitions, values: [] };
-  if (second && second.is_compressed !== false) {
-    rest = unpack(rest, uncompressed_page_size - (bytes.length - rest.length));
+  for (let i = 0; i < definitions.length; i++) if (definitions[i] !== definition) valueCount--;
+  if (valueCount === 0) return { definitions, repetitions, values: [], indexes: undefined };
+  const isPacked = kind === "data2" && header.isCompressed;
+  const data = isPacked ? unpack(page.subarray(at), fullSize - at) : page;
+  if (isPacked) at = 0;
+  if (encoding === "RLE_DICTIONARY" || encoding === "PLAIN_DICTIONARY") {
+    const indexes = readRuns(data, at + 1, data.length, data[at] ?? 0, new Uint32Array(valueCount));
+    return { definitions, repetitions, values: [], indexes };
   }
-  if (encoding.endsWith("_DICTIONARY")) {
-    const values = readRuns(rest.subarray(1), rest[0] ?? 0, new Uint32Array(valueCount));
-    return { definitions, repetitions, values };
+  let values: Values;
+  if (encoding === "PLAIN") values = plainValues(data.subarray(at), column, valueCount);
+  else if (encoding === "RLE") {
+    const start = at + LENGTH_BYTES;
+    const bits = readRuns(data, start, start + lengthAt(data, at), 1, new Uint16Array(valueCount));
+    values = Array.from(bits, Boolean);
+  } else {
+    // A copy, since the library can read beyond a view. As a required column, the page has no levels.
+    values = readDataPage(
+      data.slice(at),
+      { num_values: valueCount, encoding } as never,
+      { type: element.type, element, schemaPath: [] } as never,
+    ).dataPage;
   }
-  if (encoding === "RLE") {
-    const values = Array.from(readRuns(takeSized(), 1, new Uint16Array(valueCount)), Boolean);
-    return { definitions, repetitions, values };
+  return { definitions, repetitions, values, indexes: undefined };
+}
+
+export function plainValues(bytes: Uint8Array, { element }: Column, count: number): Values {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  if (element.type === "BYTE_ARRAY") return new ByteArrays(bytes, view, count);
+  const reader = { view, offset: 0 };
+  const values = readPlain(reader, element.type as never, count, element.type_length);
+  if (reader.offset > bytes.length) throw new Error("its values end early");
+  return values;
+}
+
+/** Values that follow their lengths. The library makes an object of each. */
+export class ByteArrays {
+  /** Of each length, and the end. */
+  readonly #starts: Uint32Array;
+
+  constructor(
+    private readonly bytes: Uint8Array,
+    private readonly view: DataView,
+    readonly length: number,
+  ) {
+    const starts = this.#starts = new Uint32Array(length + 1);
+    let at = 0;
+    for (let i = 1; i <= length; i++) {
+      at += LENGTH_BYTES + view.getUint32(at, true);
+      if (at > bytes.length) throw new Error("its values end early");
+      starts[i] = at;
+    }
   }
-  // As a required column, the page has no levels.
-  const { element } = path.at(-1) as SchemaTree;
-  const { dataPage: values } = readDataPage(
-    rest,
-    { num_values: valueCount, encoding } as never,
-    { type: element.type, element, schemaPath: path.slice(0, 1) } as never,
-  );
-  return { definitions, repetitions, values };
+
+  at(index: number): Uint8Array | undefined {
+    if (!(index < this.length)) return undefined;
+    return this.bytes.subarray(this.#startOf(index), this.#starts[index + 1]);
+  }
+
+  /** As `tryString` of the output. */
+  tryToWrite(index: number, output: JsonBytes): boolean {
+    return index < this.length &&
+      output.tryString(this.view, this.#startOf(index), this.#starts[index + 1] as number);
+  }
+
+  #startOf(index: number): number {
+    return (this.#starts[index] as number) + LENGTH_BYTES;
+  }
+}
+
+function lengthAt(bytes: Uint8Array, at: number): number {
+  if (at + LENGTH_BYTES > bytes.length) throw new Error("its runs end early");
+  let length = 0;
+  for (let i = LENGTH_BYTES - 1; i >= 0; i--) length = 256 * length + (bytes[at + i] as number);
+  return length;
 }
 
 /** The hybrid of run-length and bit packing. In the library, a damaged length can exhaust the memory. */
 function readRuns<T extends Uint16Array | Uint32Array>(
   bytes: Uint8Array,
+  from: number,
+  to: number,
   width: number,
   values: T,
 ): T {
-  let at = 0;
+  const limit = Math.min(to, bytes.length);
+  let at = from;
   const next = () => {
-    if (at >= bytes.length || width > 32) throw new Error("its runs end early");
+    if (at >= limit || width > 32) throw new Error("its runs end early");
     return bytes[at++] as number;
   };
   for (let i = 0; i < values.length && width > 0;) {
@@ -107,10 +175,4 @@ function readRuns<T extends Uint16Array | Uint32Array>(
     }
   }
   return values;
-}
-
-export function readerOf(
-  { buffer, byteOffset, length }: Uint8Array,
-): { view: DataView; offset: number } {
-  return { view: new DataView(buffer, byteOffset, length), offset: 0 };
 }

@@ -1,13 +1,13 @@
 /** The pages of one column of a row group, decoded one at a time. */
-import type { Buffer } from "node:buffer";
 import { brotliDecompressSync, crc32, gunzipSync, zstdDecompressSync } from "node:zlib";
-import type { ColumnMetaData, Compressors, SchemaTree } from "hyparquet";
-import { parquetHeader } from "hyparquet/src/column.js";
+import type { Compressors } from "hyparquet";
 import { decompressPage } from "hyparquet/src/datapage.js";
-import { readPlain } from "hyparquet/src/plain.js";
 import { STEP_LIMITS } from "../../../base/mod.ts";
-import { decodePage, readerOf } from "./page_values.ts";
-import type { ToJson } from "./values.ts";
+import type { Chunk } from "./footer.ts";
+import type { JsonBytes } from "./json_bytes.ts";
+import { type PageHeader, readPageHeader } from "./page_header.ts";
+import { ByteArrays, type Column, decodePage, plainValues, type Values } from "./page_values.ts";
+import { ThriftReader } from "./thrift.ts";
 
 /** A row group cannot be read. */
 export class GroupError extends Error {}
@@ -16,16 +16,18 @@ export type Page = {
   /** Of values, nulls and empty lists. */
   readonly count: number;
   /** Empty if every level is 0. */
-  readonly definitions: ArrayLike<number>;
-  readonly repetitions: ArrayLike<number>;
-  /** The JSON of a value. Nulls have no index. */
-  readonly jsonAt: (index: number) => string;
+  readonly definitions: Uint16Array;
+  readonly repetitions: Uint16Array;
+  /** Nulls have none. */
+  readonly values: JsonValues;
+  /** Set if `values` is a dictionary. */
+  readonly indexes: Uint32Array | undefined;
 };
 
-export type ChunkOptions = {
-  readonly path: readonly SchemaTree[];
-  readonly toJson: ToJson;
-  readonly read: (at: number, count: number) => Promise<Buffer>;
+/** What the columns of a row group share. */
+export type GroupSource = {
+  readonly compressors: Compressors;
+  readonly read: (at: number, count: number) => Promise<Uint8Array>;
   /** Bytes that are read at once. */
   readonly readBytes: number;
   /** Counts the memory of a page that replaces another. Throws GroupError. */
@@ -33,97 +35,157 @@ export type ChunkOptions = {
 };
 
 const upTo = (length: number) => ({ maxOutputLength: length + 1, chunkSize: Math.max(64, length) });
-/** Views of a Node Buffer are several times slower. */
-const plain = ({ buffer, byteOffset, length }: Uint8Array) =>
-  new Uint8Array(buffer, byteOffset, length);
 
-const COMPRESSORS: Compressors = {
-  GZIP: (bytes, length) => plain(gunzipSync(bytes, upTo(length))),
-  ZSTD: (bytes, length) => plain(zstdDecompressSync(bytes, upTo(length))),
-  BROTLI: (bytes, length) => plain(brotliDecompressSync(bytes, upTo(length))),
-};
+/** Views of a Node Buffer are several times slower. */
+export function plain({ buffer, byteOffset, length }: Uint8Array): Uint8Array {
+  return new Uint8Array(buffer, byteOffset, length);
+}
+
+export async function loadCompressors(hasLz4: boolean): Promise<Compressors> {
+  return {
+    ...hasLz4 && (await import("hyparquet-compressors")).compressors,
+    GZIP: (bytes, length) => plain(gunzipSync(bytes, upTo(length))),
+    ZSTD: (bytes, length) => plain(zstdDecompressSync(bytes, upTo(length))),
+    BROTLI: (bytes, length) => plain(brotliDecompressSync(bytes, upTo(length))),
+  };
+}
 
 /** A header can have the least and the greatest value of its page. */
-const HEADER_BYTES = [16 * 1024, 16 * 1024 ** 2];
+const HEADER_BYTES = 16 * 1024;
+const MAX_HEADER_BYTES = 16 * 1024 ** 2;
 
-/** Throws GroupError, and the errors of `read`. */
-export async function* readPages(
-  chunk: ColumnMetaData,
-  { path, toJson, read, readBytes, reserve }: ChunkOptions,
-): AsyncGenerator<Page> {
-  const { element } = path.at(-1) as SchemaTree;
-  const { type, codec, data_page_offset: data, dictionary_page_offset: first } = chunk;
-  const lz4 = codec.startsWith("LZ4") ? (await import("hyparquet-compressors")).compressors : {};
-  const compressors = { ...lz4, ...COMPRESSORS };
-  const unpack = (bytes: Uint8Array, length: number) =>
-    decompressPage(bytes, length, codec, compressors);
-  let at = Number(first && (first < data || data === 0n) ? first : data);
-  const end = at + Number(chunk.total_compressed_size);
-  let buffer: Uint8Array = new Uint8Array();
-  const peek = async (count: number) => {
-    if (buffer.length < Math.min(count, end - at)) {
-      buffer = plain(await read(at, Math.min(end - at, Math.max(count, readBytes))));
+export class ChunkPages {
+  /** Where the next page or its header starts. */
+  #at: number;
+  /** Bytes from `#at` on that `next` has lacked. */
+  #neededBytes = 0;
+  #header: PageHeader | undefined;
+  #dictionary: JsonValues | undefined;
+  #pageBytes = 0;
+
+  /** `bytes`: those of the file from `bytesAt` on that are in memory. */
+  constructor(
+    private readonly chunk: Chunk,
+    private readonly column: Column,
+    private readonly source: GroupSource,
+    private bytes: Uint8Array,
+    private bytesAt: number,
+  ) {
+    this.#at = chunk.start;
+  }
+
+  get isAtEnd(): boolean {
+    return this.#header === undefined && !(this.#at < this.chunk.end);
+  }
+
+  /** Undefined at the end, or if it needs `fetch`. Throws GroupError. */
+  next(): Page | undefined {
+    while (!this.isAtEnd) {
+      const header = this.#header ??= this.#readHeader();
+      if (header === undefined || !this.#has(header.size)) return undefined;
+      const start = this.#at - this.bytesAt;
+      this.#at += header.size;
+      this.#header = undefined;
+      const page = this.#decode(header, this.bytes.subarray(start, start + header.size));
+      if (page !== undefined) return page;
     }
-    return buffer.subarray(0, count);
-  };
-  const advance = (count: number) => void ([buffer, at] = [buffer.subarray(count), at + count]);
-  const readHeader = async () => {
-    for (const count of HEADER_BYTES) {
-      const reader = readerOf(await peek(count));
-      try {
-        const header = parquetHeader(reader);
-        if (reader.offset >= count) continue;
-        advance(reader.offset);
-        return header;
-      } catch {
-        continue;
-      }
+    return undefined;
+  }
+
+  /** Throws GroupError, and the errors of `read`. */
+  async fetch(): Promise<void> {
+    const { read, readBytes } = this.source;
+    const count = Math.min(this.chunk.end - this.#at, Math.max(this.#neededBytes, readBytes));
+    this.bytes = await read(this.#at, count);
+    this.bytesAt = this.#at;
+    if (this.bytes.length < count) failDamaged("the file ends within it");
+  }
+
+  #has(count: number): boolean {
+    this.#neededBytes = count;
+    return Math.min(this.#at + count, this.chunk.end) <= this.bytesAt + this.bytes.length;
+  }
+
+  #readHeader(): PageHeader | undefined {
+    if (!this.#has(HEADER_BYTES)) return undefined;
+    const input = new ThriftReader(this.bytes, this.#at - this.bytesAt);
+    let header: PageHeader | undefined;
+    try {
+      header = readPageHeader(input);
+    } catch {
+      if (!this.#has(MAX_HEADER_BYTES)) return undefined;
     }
-    throw new GroupError("the header of a page is damaged");
-  };
-  let dictionary: Page["jsonAt"] = () => failDamaged("an index has no dictionary");
-  for (let pageBytes = 0; at < end;) {
-    const header = await readHeader();
-    const { compressed_page_size: size, uncompressed_page_size: fullSize, crc } = header;
-    const inner = header.data_page_header ?? header.data_page_header_v2;
-    const count = (inner ?? header.dictionary_page_header)?.num_values ?? 0;
-    if (!(size >= 0 && size <= end - at && fullSize >= 0 && count >= 0)) {
+    this.#at = this.bytesAt + input.at;
+    if (header === undefined || !isPossible(header, this.chunk.end - this.#at)) {
       throw new GroupError("the header of a page is damaged");
     }
-    const bytesNeeded = Math.max(size, fullSize) + 8 * count;
-    reserve(bytesNeeded - (inner ? pageBytes : 0));
-    if (inner) pageBytes = bytesNeeded;
-    const bytes = await peek(size);
-    advance(size);
+    const isData = header.kind === "data" || header.kind === "data2";
+    const bytes = Math.max(header.size, header.fullSize) + 8 * header.count;
+    this.source.reserve(bytes - (isData ? this.#pageBytes : 0));
+    if (isData) this.#pageBytes = bytes;
+    return header;
+  }
+
+  /** Undefined unless it is a data page with values. */
+  #decode(header: PageHeader, bytes: Uint8Array): Page | undefined {
+    const { column, chunk: { codec }, source: { compressors } } = this;
+    const { kind, count, crc } = header;
     if (crc !== undefined && (crc32(bytes) | 0) !== crc) failDamaged("its checksum is wrong");
-    if (header.type === "DICTIONARY_PAGE") {
-      const values = guarded(() =>
-        readPlain(readerOf(unpack(bytes, fullSize)), type, count, element.type_length)
+    const unpack = (bytes: Uint8Array, length: number): Uint8Array =>
+      decompressPage(bytes, length, codec as never, compressors);
+    try {
+      if (kind === "dictionary") {
+        const values = plainValues(unpack(bytes, header.fullSize), column, count);
+        this.#dictionary = new JsonValues(values, column, true);
+      }
+      if (kind === "dictionary" || kind === "other" || count === 0) return undefined;
+      const { definitions, repetitions, values, indexes } = decodePage(
+        bytes,
+        header,
+        column,
+        unpack,
       );
-      dictionary = cached(values, toJson);
-    } else if (inner !== undefined && count > 0) {
-      const { values, ...levels } = guarded(() => decodePage(bytes, header, path, unpack));
-      const lookUp = dictionary;
-      const jsonAt = inner.encoding.endsWith("_DICTIONARY")
-        ? (index: number) => lookUp(values[index] as number)
-        : (index: number) => toJson(values[index] ?? failDamaged("it lacks values"));
-      yield { count, ...levels, jsonAt };
+      const dictionary = indexes && this.#dictionary;
+      const own = dictionary ?? new JsonValues(values, column, indexes !== undefined);
+      return { count, definitions, repetitions, values: own, indexes };
+    } catch (error) {
+      // The library throws all kinds of errors for damaged input.
+      throw new GroupError(`a page cannot be decoded (${(error as Error).message})`);
     }
   }
 }
 
-function cached(values: ArrayLike<unknown>, toJson: ToJson): Page["jsonAt"] {
-  const texts = new Array<string | undefined>(values.length);
-  return (index) =>
-    texts[index] ??= toJson(values[index] ?? failDamaged("an index is not in its dictionary"));
+function isPossible({ size, fullSize, count }: PageHeader, restBytes: number): boolean {
+  return size >= 0 && size <= restBytes && fullSize >= 0 && count >= 0;
 }
 
-/** The library throws all kinds of errors for damaged input. */
-function guarded<T>(decode: () => T): T {
-  try {
-    return decode();
-  } catch (error) {
-    throw new GroupError(`a page cannot be decoded (${(error as Error).message})`);
+/** The values of a page or a dictionary. */
+export class JsonValues {
+  /** Set if they are strings that can be copied. */
+  readonly #strings: ByteArrays | undefined;
+  /** Of a dictionary. */
+  #texts: (string | undefined)[] | undefined;
+
+  constructor(
+    private readonly values: Values,
+    private readonly column: Column,
+    private readonly isDictionary: boolean,
+  ) {
+    this.#strings = column.isString && values instanceof ByteArrays ? values : undefined;
+  }
+
+  /** Throws GroupError or RecordError, and then adds nothing. */
+  write(index: number, output: JsonBytes): void {
+    if (this.#strings?.tryToWrite(index, output)) return;
+    if (!this.isDictionary) return output.text(this.#textAt(index, "it lacks values"));
+    const texts = this.#texts ??= new Array(this.values.length);
+    output.text(texts[index] ??= this.#textAt(index, "an index is not in its dictionary"));
+  }
+
+  #textAt(index: number, problem: string): string {
+    const { values } = this;
+    const value = values instanceof ByteArrays ? values.at(index) : values[index];
+    return this.column.toJson(value ?? failDamaged(problem));
   }
 }
 
@@ -132,7 +194,7 @@ function failDamaged(cause: string): never {
 }
 
 /** Counts the pages of a row group that are in memory together. */
-export function pageBudget(): ChunkOptions["reserve"] {
+export function pageBudget(): GroupSource["reserve"] {
   const { parquetPageBytes: limit } = STEP_LIMITS;
   let used = 0;
   return (bytes) => {

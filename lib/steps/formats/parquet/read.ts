@@ -1,8 +1,8 @@
 /** Reads a Parquet file page by page, so that memory does not depend on the size of its row groups. */
 import type { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
-import { type FileMetaData, parquetMetadata, parquetSchema, type RowGroup } from "hyparquet";
-import { STEP_LIMITS } from "../../../base/mod.ts";
+import { type Compressors, parquetSchema } from "hyparquet";
+import { NO_BYTES, STEP_LIMITS } from "../../../base/mod.ts";
 import { systemTimers } from "../../../base/system.ts";
 import { yieldToIo } from "../../../base/wait.ts";
 import type { Shape } from "../../../model/record/mod.ts";
@@ -10,26 +10,29 @@ import type { Block, BlockFile } from "../block_reader.ts";
 import { FileError } from "../file_text.ts";
 import { PATH_TYPES_KEY } from "../hive_paths.ts";
 import type { ReadableFile } from "../input.ts";
-import { GroupError, pageBudget, readPages } from "./pages.ts";
+import { type Footer, parseFooter, type RowGroup } from "./footer.ts";
+import { JsonBytes } from "./json_bytes.ts";
+import { ChunkPages, GroupError, loadCompressors, pageBudget, plain } from "./pages.ts";
 import { RowReader } from "./rows.ts";
 
 const MIB = 1024 ** 2;
 /** What all columns together read ahead. A smaller row group is read with one request. */
 const READ_BYTES = 16 * MIB;
-const AHEAD_BYTES = MIB;
-const SMALL_BYTES = MIB / 16;
-const BLOCK_CHARS = STEP_LIMITS.pushBytes / 4;
+/** Of a request for several row groups. */
+const SHARED_BYTES = 2 * MIB;
+const BLOCK_BYTES = STEP_LIMITS.pushBytes / 4;
+const NEWLINE = 0x0a;
 
 /** Throws FileError. */
 export async function readShape(file: ReadableFile): Promise<Shape> {
-  const { reader } = parseFooter(await readFooter(file, await file.readSize()));
+  const { reader } = openFooter(await readFooter(file, await file.readSize()));
   return { fields: reader.fields, key: [] };
 }
 
 export async function openParquet(file: ReadableFile): Promise<BlockFile> {
   const size = await file.readSize();
   const footer = await readFooter(file, size);
-  const { metadata, reader } = parseFooter(footer);
+  const { metadata, groups, reader } = openFooter(footer);
   const variant = metadata.schema.find((it) => it.logical_type?.type === "VARIANT");
   if (variant !== undefined) {
     throw new FileError(
@@ -37,26 +40,28 @@ export async function openParquet(file: ReadableFile): Promise<BlockFile> {
     );
   }
   const shape: Shape = { fields: reader.fields, key: [] };
+  const hasLz4 = groups.some(({ chunks }) => chunks.some((it) => it?.codec?.startsWith("LZ4")));
+  const compressors = await loadCompressors(hasLz4);
   return {
     checksum: crc32(footer),
     shape,
     pathTypes: metadata.key_value_metadata?.find(({ key }) => key === PATH_TYPES_KEY)?.value,
     async *blocksFrom(from) {
-      const bytes = readingAhead(file, size);
-      const block = new OpenBlock(shape);
+      const opener = new GroupOpener(file, size, groups, compressors);
+      const block = new OpenBlock(reader, shape);
       let end = 0;
-      for (const [i, group] of metadata.row_groups.entries()) {
+      for (const [i, group] of groups.entries()) {
         const start = end;
         const first = Math.max(from, start);
-        if (first >= (end += Number(group.num_rows))) continue;
+        if (first >= (end += group.rowCount)) continue;
         const countBefore = block.totalCount;
         try {
-          await openColumns(bytes, size, group, reader);
+          await opener.open(i, reader);
           yield* readGroup(group, reader, first - start, block);
         } catch (error) {
           if (!(error instanceof GroupError)) throw error;
           const row = first + block.totalCount - countBefore;
-          const place = `rows ${row + 1} to ${end} in row group ${i + 1}`;
+          const place = `rows ${row + 1} to ${end} in row group ${group.number}`;
           yield* block.take();
           yield { lostRows: end - row, error: `${place} cannot be read: ${error.message}` };
         }
@@ -70,46 +75,94 @@ export async function openParquet(file: ReadableFile): Promise<BlockFile> {
 class OpenBlock {
   /** With the rows that were taken. */
   totalCount = 0;
-  #rows: string[] = [];
+  #count = 0;
+  /** Of the whole rows in the output. */
+  #bytes = 0;
   #errors = new Map<number, string>();
-  #chars = 0;
 
-  constructor(private readonly shape: Shape) {}
-
-  get isFull(): boolean {
-    return this.#chars >= BLOCK_CHARS || this.#rows.length >= STEP_LIMITS.pushRecords;
+  constructor(private readonly reader: RowReader, private readonly shape: Shape) {
+    reader.output.length = 0;
   }
 
-  add(json: string, error: string | undefined): void {
-    if (error !== undefined) this.#errors.set(this.#rows.length, error);
-    this.#rows.push(json);
-    this.#chars += json.length;
+  get isFull(): boolean {
+    return this.#bytes >= BLOCK_BYTES || this.#count >= STEP_LIMITS.pushRecords;
+  }
+
+  /** Throws GroupError. */
+  addRow(): void {
+    const { reader } = this;
+    reader.error = undefined;
+    reader.write();
+    reader.output.byte(NEWLINE);
+    if (reader.error !== undefined) this.#errors.set(this.#count, reader.error);
+    this.#bytes = reader.output.length;
+    this.#count++;
     this.totalCount++;
   }
 
-  /** None if it is empty. */
+  /** None if it is empty. Discards the start of a row that has failed. */
   take(): Block[] {
-    if (this.#rows.length === 0) return [];
-    const block = { rows: this.#rows, errors: this.#errors, shape: this.shape };
-    this.#rows = [];
+    const { output } = this.reader;
+    output.length = this.#bytes;
+    if (this.#count === 0) return [];
+    const text = output.takeFrom(0);
+    const rows = text.split("\n", this.#count);
+    const block = { rows, text, errors: this.#errors, shape: this.shape };
     this.#errors = new Map();
-    this.#chars = 0;
+    this.#bytes = this.#count = 0;
     return [block];
   }
 }
 
-type Read = (at: number, count: number) => Promise<Buffer>;
-
 /** Small row groups share one request. */
-function readingAhead(file: ReadableFile, size: number): Read {
-  let ahead: { readonly at: number; readonly bytes: Buffer } | undefined;
-  return async (at, count) => {
-    if (count >= SMALL_BYTES) return await file.read(at, count);
-    if (ahead === undefined || at < ahead.at || at + count > ahead.at + ahead.bytes.length) {
-      ahead = { at, bytes: await file.read(at, Math.min(AHEAD_BYTES, size - at)) };
+class GroupOpener {
+  #bytes: Uint8Array = NO_BYTES;
+  #bytesAt = 0;
+  readonly #read = async (at: number, count: number): Promise<Uint8Array> =>
+    plain(await this.file.read(at, count));
+
+  constructor(
+    private readonly file: ReadableFile,
+    private readonly size: number,
+    private readonly groups: readonly RowGroup[],
+    private readonly compressors: Compressors,
+  ) {}
+
+  /** Moves the leaves to the start of a row group. Throws GroupError. */
+  async open(index: number, { leaves }: RowReader): Promise<void> {
+    const { start, end, chunks } = this.groups[index] as RowGroup;
+    if (!(start >= 0 && start <= end && end <= this.size)) {
+      throw new GroupError("a column is not in this file");
     }
-    return ahead.bytes.subarray(at - ahead.at, at - ahead.at + count);
-  };
+    if (start < this.#bytesAt || end > this.#bytesAt + this.#bytes.length) {
+      this.#bytes = NO_BYTES;
+      this.#bytesAt = start;
+      if (end - start <= READ_BYTES) this.#bytes = await this.#read(start, this.#countFrom(index));
+    }
+    const source = {
+      compressors: this.compressors,
+      read: this.#read,
+      readBytes: Math.min(4 * MIB, Math.max(MIB / 16, Math.floor(READ_BYTES / leaves.length))),
+      reserve: pageBudget(),
+    };
+    leaves.forEach((leaf, i) => {
+      const chunk = chunks[i]!;
+      const { column } = leaf;
+      if (chunk.type !== column.element.type) throw new GroupError("a column has a wrong type");
+      leaf.open(new ChunkPages(chunk, column, source, this.#bytes, this.#bytesAt));
+    });
+  }
+
+  /** The bytes of a row group, and of the next ones that fit the request. */
+  #countFrom(index: number): number {
+    const { start, end: firstEnd } = this.groups[index] as RowGroup;
+    const limit = Math.min(this.size, start + SHARED_BYTES);
+    let end = firstEnd;
+    for (let next; (next = this.groups[++index]) && next.start >= start && next.end <= limit;) {
+      end = Math.max(end, next.end);
+    }
+    return end - start;
+  }
 }
 
 async function readFooter(file: ReadableFile, size: number): Promise<Buffer> {
@@ -125,17 +178,15 @@ async function readFooter(file: ReadableFile, size: number): Promise<Buffer> {
   throw new FileError(`its footer is ${length} bytes; the limit is ${limit}; split the file`);
 }
 
-function parseFooter(footer: Buffer): { metadata: FileMetaData; reader: RowReader } {
+function openFooter(footer: Buffer): Footer & { readonly reader: RowReader } {
   try {
-    const metadata = parquetMetadata(new Uint8Array(footer).buffer, { geoparquet: false });
-    const reader = new RowReader(parquetSchema(metadata));
+    const { metadata, groups } = parseFooter(plain(footer));
+    const reader = new RowReader(parquetSchema(metadata), new JsonBytes());
     const { leaves: { length } } = reader;
-    const total = metadata.row_groups.reduce((sum, it) => sum + Number(it.num_rows), 0);
-    const isValid = ({ num_rows, columns }: RowGroup) =>
-      num_rows >= 0 && (num_rows === 0n || (length > 0 && columns.length === length));
-    if (Number.isSafeInteger(total) && metadata.row_groups.every(isValid)) {
-      return { metadata, reader };
-    }
+    const total = groups.reduce((sum, it) => sum + it.rowCount, 0);
+    const isValid = ({ rowCount, chunks }: RowGroup) =>
+      rowCount > 0 && length > 0 && chunks.length === length;
+    if (Number.isSafeInteger(total) && groups.every(isValid)) return { metadata, groups, reader };
     throw new Error("its row groups do not fit its schema");
   } catch (error) {
     throw new FileError(
@@ -152,21 +203,21 @@ async function* readGroup(
   block: OpenBlock,
 ): AsyncGenerator<Block> {
   const { leaves } = reader;
-  const total = Number(group.num_rows);
+  const total = group.rowCount;
   let loaded = 0;
   for (let row = 0; row < total;) {
     if (loaded === 0) {
       loaded = total - row;
-      for (const leaf of leaves) loaded = Math.min(loaded, await leaf.load());
+      for (const leaf of leaves) {
+        while (!leaf.decode()) await leaf.fetch();
+        loaded = Math.min(loaded, leaf.rowCount);
+      }
       if (loaded <= 0) throw new GroupError("a column has too few values");
     }
     let count = Math.min(loaded, Math.max(0, skipped - row));
     const hasSkipped = count > 0;
     for (const leaf of leaves) for (let i = 0; i < count; i++) leaf.skipRow();
-    for (; count < loaded && !block.isFull; count++) {
-      reader.error = undefined;
-      block.add(reader.read(), reader.error);
-    }
+    for (; count < loaded && !block.isFull; count++) block.addRow();
     for (const leaf of leaves) leaf.onRowsRead(count);
     row += count;
     loaded -= count;
@@ -175,37 +226,4 @@ async function* readGroup(
     // Pages in memory need no I/O, which would let other work run.
     await yieldToIo(systemTimers);
   }
-}
-
-async function openColumns(
-  readFile: Read,
-  size: number,
-  { columns }: RowGroup,
-  { leaves }: RowReader,
-): Promise<void> {
-  const chunks = columns.map(({ meta_data: chunk, file_path }) => {
-    if (chunk === undefined || file_path) throw new GroupError("a column is not in this file");
-    return chunk;
-  });
-  let [from, to] = [size, 0];
-  for (const { dictionary_page_offset: first, data_page_offset: data, ...chunk } of chunks) {
-    const start = Number(first && (first < data || data === 0n) ? first : data);
-    [from, to] = [Math.min(from, start), Math.max(to, start + Number(chunk.total_compressed_size))];
-  }
-  if (!(from >= 0 && from <= to && to <= size)) {
-    throw new GroupError("a column is not in this file");
-  }
-  const whole = to - from <= READ_BYTES ? await readFile(from, to - from) : undefined;
-  // A copy, since the text of a column is made of its whole buffer.
-  const read = async (at: number, count: number) =>
-    whole === undefined
-      ? await readFile(at, count)
-      : Uint8Array.prototype.slice.call(whole, at - from, at - from + count) as Buffer;
-  const readBytes = Math.min(4 * MIB, Math.max(MIB / 16, Math.floor(READ_BYTES / leaves.length)));
-  const reserve = pageBudget();
-  leaves.forEach((leaf, i) => {
-    const [{ path, toJson }, chunk] = [leaf, chunks[i]!];
-    if (chunk.type !== path.at(-1)?.element.type) throw new GroupError("a column has a wrong type");
-    leaf.open(readPages(chunk, { path, toJson, read, readBytes, reserve }));
-  });
 }

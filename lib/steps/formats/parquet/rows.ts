@@ -1,49 +1,58 @@
 /** Puts the columns of a row group together as JSON, by their levels of definition and repetition. */
 import type { SchemaTree } from "hyparquet";
 import { type Field, type FieldType, quoteString, RecordError } from "../../../model/record/mod.ts";
-import { GroupError, type Page } from "./pages.ts";
-import { leafTypeOf, type ToJson } from "./values.ts";
+import type { JsonBytes } from "./json_bytes.ts";
+import type { Column } from "./page_values.ts";
+import { type ChunkPages, GroupError, type Page } from "./pages.ts";
+import { leafTypeOf } from "./values.ts";
 
-const NO_PAGE: Page = { count: 0, definitions: [], repetitions: [], jsonAt: () => "null" };
+const COMMA = 0x2c;
+const COLON = 0x3a;
+const CLOSE_BRACE = 0x7d;
 
 /** A position in the pages of a column. */
 export class Leaf {
-  #page = NO_PAGE;
+  #page: Page | undefined;
   #at = 0;
   #valueAt = 0;
   #next: Page[] = [];
-  #pages: AsyncIterator<Page> | undefined;
-  /** Rows that start in the loaded pages and were not read. */
+  #pages: ChunkPages | undefined;
+  /** Rows that start in the decoded pages and were not read. */
   #rowStarts = 0;
 
-  constructor(
-    readonly path: readonly SchemaTree[],
-    readonly toJson: ToJson,
-    private readonly definedAt: number,
-    private readonly isRepeated: boolean,
-  ) {}
+  constructor(readonly column: Column) {}
 
-  open(pages: AsyncIterator<Page>): void {
-    [this.#page, this.#at, this.#next, this.#pages, this.#rowStarts] = [NO_PAGE, 0, [], pages, 0];
+  open(pages: ChunkPages): void {
+    this.#page = undefined;
+    this.#next = [];
+    this.#pages = pages;
+    this.#rowStarts = 0;
   }
 
-  /** Loads pages until they have a whole row. Returns how many they have. */
-  async load(): Promise<number> {
-    // The last row can continue in the next page.
-    const count = () => this.#rowStarts - Number(this.isRepeated && this.#pages !== undefined);
-    while (count() <= 0 && this.#pages !== undefined) {
-      const { done, value: page } = await this.#pages.next();
-      if (done) this.#pages = undefined;
-      else {
+  /** The whole rows in the decoded pages. The last row can continue in the next page. */
+  get rowCount(): number {
+    return this.#rowStarts - Number(this.column.repetition > 0 && this.#pages !== undefined);
+  }
+
+  /** Decodes pages until they have a whole row, or end. False if it needs `fetch` first. */
+  decode(): boolean {
+    while (this.rowCount <= 0 && this.#pages !== undefined) {
+      const page = this.#pages.next();
+      if (page !== undefined) {
         this.#next.push(page);
         this.#rowStarts += page.count;
         for (let i = 0; i < page.repetitions.length; i++) {
           if (page.repetitions[i]) this.#rowStarts--;
         }
-      }
+      } else if (this.#pages.isAtEnd) this.#pages = undefined;
+      else return false;
     }
-    if (this.#at >= this.#page.count) this.#turnPage();
-    return count();
+    if (this.#page === undefined) this.#turnPage();
+    return true;
+  }
+
+  async fetch(): Promise<void> {
+    await this.#pages?.fetch();
   }
 
   onRowsRead(count: number): void {
@@ -51,54 +60,58 @@ export class Leaf {
   }
 
   get definition(): number {
-    return this.#page.definitions[this.#at] ?? 0;
+    return this.#page?.definitions[this.#at] ?? 0;
   }
 
   /** 0 at the end. */
   get repetition(): number {
-    return this.#page.repetitions[this.#at] ?? 0;
+    return this.#page?.repetitions[this.#at] ?? 0;
   }
 
   skip(): void {
-    if (++this.#at >= this.#page.count) this.#turnPage();
+    if (++this.#at >= (this.#page?.count ?? 0)) this.#turnPage();
   }
 
   skipRow(): void {
     do {
-      if (this.definition === this.definedAt) this.#valueAt++;
+      if (this.definition === this.column.definition) this.#valueAt++;
       this.skip();
-    } while (this.isRepeated && this.repetition > 0);
+    } while (this.column.repetition > 0 && this.repetition > 0);
   }
 
   /** Moves on also if it throws. */
-  take(): string {
+  write(output: JsonBytes): void {
     const page = this.#page;
-    if (page === NO_PAGE) throw new GroupError("its columns have different numbers of values");
+    if (page === undefined) throw new GroupError("its columns have different numbers of values");
     const index = this.#valueAt++;
     this.skip();
-    return page.jsonAt(index);
+    const { values, indexes } = page;
+    values.write(indexes === undefined ? index : indexes[index] ?? Infinity, output);
   }
 
   #turnPage(): void {
-    this.#page = this.#next.shift() ?? NO_PAGE;
+    this.#page = this.#next.shift();
     this.#at = this.#valueAt = 0;
   }
 }
 
-type Node = { readonly type: FieldType; readonly read: () => string };
+/** `write` adds the next value to the output. */
+type Node = { readonly type: FieldType; readonly write: () => void };
 type Levels = { readonly definition: number; readonly repetition: number };
 
 export class RowReader {
   /** In the order of the columns of a row group. */
   readonly leaves: Leaf[] = [];
   readonly fields: readonly Field[];
-  readonly read: () => string;
+  /** Adds the next row to the output. */
+  readonly write: () => void;
   /** About a value of the last row, which has `null` in its place. The caller resets it. */
   error: string | undefined;
 
-  constructor(root: SchemaTree) {
-    const { type, read } = this.#struct([root], { definition: 0, repetition: 0 });
-    [this.fields, this.read] = [type.kind === "object" ? type.fields : [], read];
+  constructor(root: SchemaTree, readonly output: JsonBytes) {
+    const { type, write } = this.#struct([root], { definition: 0, repetition: 0 });
+    this.fields = type.kind === "object" ? type.fields : [];
+    this.write = write;
   }
 
   #field(path: readonly SchemaTree[], levels: Levels): Node {
@@ -106,10 +119,10 @@ export class RowReader {
     if (kind === "REPEATED") return this.#list(levels, (inner) => this.#value(path, inner));
     if (kind !== "OPTIONAL") return this.#value(path, levels);
     const definition = levels.definition + 1;
-    const { type, read, first, skip } = this.#within(() =>
+    const { type, write, first, skip } = this.#within(() =>
       this.#value(path, { ...levels, definition })
     );
-    return { type, read: () => first.definition < definition ? skip("null") : read() };
+    return { type, write: () => first.definition < definition ? skip("null") : write() };
   }
 
   #value(path: readonly SchemaTree[], levels: Levels): Node {
@@ -134,71 +147,88 @@ export class RowReader {
   }
 
   #leaf(path: readonly SchemaTree[], { definition, repetition }: Levels): Node {
-    const { type, toJson } = leafTypeOf(last(path).element);
-    const leaf = new Leaf(path, toJson, definition, repetition > 0);
+    const { element } = last(path);
+    const { type, toJson, isString = false } = leafTypeOf(element);
+    const leaf = new Leaf({ element, toJson, isString, definition, repetition });
     this.leaves.push(leaf);
-    const read = () => {
+    const { output } = this;
+    const write = (): void => {
       try {
-        return leaf.take();
+        leaf.write(output);
       } catch (error) {
         if (!(error instanceof RecordError)) throw error;
         this.error ??= error.message;
-        return "null";
+        output.text("null");
       }
     };
-    return { type, read };
+    return { type, write };
   }
 
   #struct(path: readonly SchemaTree[], levels: Levels): Node {
     const { children } = last(path);
+    const { output } = this;
     const nodes = children.map((child) => this.#field([...path, child], levels));
     const prefixes = children.map(({ element }, i) =>
-      `${i ? "," : ""}${quoteString(element.name)}:`
+      output.constant(`${i ? "," : "{"}${quoteString(element.name)}:`)
     );
     const fields = children.map(({ element: { name, repetition_type } }, i): Field => {
       return { name, type: nodes[i]!.type, isNullable: repetition_type === "OPTIONAL" };
     });
-    const read = () => {
-      let json = "{";
-      for (let i = 0; i < nodes.length; i++) json += prefixes[i]! + nodes[i]!.read();
-      return `${json}}`;
+    const write = (): void => {
+      for (let i = 0; i < nodes.length; i++) {
+        prefixes[i]!();
+        nodes[i]!.write();
+      }
+      output.byte(CLOSE_BRACE);
     };
-    return { type: { kind: "object", fields }, read };
+    return { type: { kind: "object", fields }, write };
   }
 
   #map(path: readonly SchemaTree[], levels: Levels): Node {
-    const { read } = this.#list(levels, (inner) => {
+    const { output } = this;
+    const { write } = this.#list(levels, (inner) => {
       const [key, value] = last(path).children.map((it) => this.#field([...path, it], inner));
-      const read = () => {
-        const name = key!.read();
-        return `${name[0] === '"' ? name : quoteString(name)}:${value?.read() ?? "null"}`;
+      const write = (): void => {
+        const start = output.length;
+        key!.write();
+        if (!output.isStringAt(start)) output.text(quoteString(output.takeFrom(start)));
+        output.byte(COLON);
+        if (value === undefined) output.text("null");
+        else value.write();
       };
-      return { type: { kind: "json" }, read };
+      return { type: { kind: "json" }, write };
     }, "{}");
-    return { type: { kind: "json" }, read };
+    return { type: { kind: "json" }, write };
   }
 
   #list(outer: Levels, item: (levels: Levels) => Node, marks = "[]"): Node {
-    const [definition, repetition] = [outer.definition + 1, outer.repetition + 1];
-    const { type, read, first, skip } = this.#within(() => item({ definition, repetition }));
+    const { output } = this;
+    const definition = outer.definition + 1;
+    const repetition = outer.repetition + 1;
+    const { type, write, first, skip } = this.#within(() => item({ definition, repetition }));
     return {
       type: { kind: "list", items: type },
-      read() {
+      write() {
         if (first.definition < definition) return skip(marks);
-        let json = marks[0] + read();
-        while (first.repetition === repetition) json += `,${read()}`;
-        return json + marks[1];
+        output.byte(marks.charCodeAt(0));
+        write();
+        while (first.repetition === repetition) {
+          output.byte(COMMA);
+          write();
+        }
+        output.byte(marks.charCodeAt(1));
       },
     };
   }
 
   /** Adds the first column of the node, and a function that passes an absent value in all. */
-  #within(create: () => Node): Node & { readonly first: Leaf; skip(json: string): string } {
+  #within(create: () => Node): Node & { readonly first: Leaf; skip(json: string): void } {
     const start = this.leaves.length;
-    const [node, leaves] = [create(), this.leaves.slice(start)];
-    const skip = (json: string) => {
+    const node = create();
+    const leaves = this.leaves.slice(start);
+    const skip = (json: string): void => {
       for (const leaf of leaves) leaf.skip();
-      return json;
+      this.output.text(json);
     };
     return { ...node, first: leaves[0] as Leaf, skip };
   }

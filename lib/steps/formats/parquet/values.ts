@@ -1,7 +1,7 @@
 /** The values of a Parquet column as JSON, without loss. */
 import { Buffer, isUtf8 } from "node:buffer";
 import type { SchemaElement } from "hyparquet";
-import { type FieldType, isJson, RecordError } from "../../../model/record/mod.ts";
+import { type FieldType, isJson, quoteString, RecordError } from "../../../model/record/mod.ts";
 import {
   decimalText,
   floatText,
@@ -15,7 +15,12 @@ import {
 // deno-lint-ignore no-explicit-any
 export type ToJson = (value: any) => string;
 
-export type LeafType = { readonly type: FieldType; readonly toJson: ToJson };
+export type LeafType = {
+  readonly type: FieldType;
+  readonly toJson: ToJson;
+  /** Its values are UTF-8. */
+  readonly isString?: true;
+};
 
 const DIGITS = { MILLIS: 3, MICROS: 6, NANOS: 9 } as const;
 const JULIAN_1970 = 2_440_588n;
@@ -82,7 +87,8 @@ export function leafTypeOf(element: SchemaElement): LeafType {
   }
   if (name === "JSON") return { type: { kind: "json" }, toJson: (it) => jsonOf(it, element.name) };
   if (/^(STRING|UTF8|ENUM)$/.test(name)) {
-    return { type: { kind: "string" }, toJson: strings(element.name) };
+    const toJson: ToJson = (bytes) => quoteString(textOf(bytes, element.name));
+    return { type: { kind: "string" }, toJson, isString: true };
   }
   return leafOf({ kind: "bytes", encoding: "base64" });
 }
@@ -92,19 +98,6 @@ function intervalOf({ buffer, byteOffset }: Uint8Array): string {
   const view = new DataView(buffer, byteOffset, INTERVAL_BYTES);
   const [months, days, ms = 0] = [0, 4, 8].map((at) => view.getUint32(at, true));
   return `"P${months}M${days}DT${ms / 1_000}S"`;
-}
-
-const NOT_PLAIN = /[^ !#-[\]-~]/;
-
-/** The values of a page are views of one buffer. Slices of its text cost less than decoding each. */
-function strings(column: string): ToJson {
-  let [known, text]: [ArrayBufferLike | undefined, string] = [undefined, ""];
-  return (bytes: Uint8Array) => {
-    const { buffer, byteOffset, length } = bytes;
-    if (buffer !== known) text = Buffer.from(known = buffer).toString("latin1");
-    const value = text.slice(byteOffset, byteOffset + length);
-    return NOT_PLAIN.test(value) ? JSON.stringify(textOf(bytes, column)) : `"${value}"`;
-  };
 }
 
 function textOf(bytes: Uint8Array, column: string): string {
