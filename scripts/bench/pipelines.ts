@@ -1,5 +1,5 @@
 import { type Bench, format, percentile } from "./bench.ts";
-import { exportJob, loadJob } from "./pipelines/copy_job.ts";
+import { exportJob, loadJob, tableJob } from "./pipelines/copy_job.ts";
 import { fileJob, nestedJob } from "./pipelines/file_job.ts";
 import type { Job, Run } from "./pipelines/job.ts";
 import { avroJob, kafkaJob } from "./pipelines/kafka_job.ts";
@@ -41,12 +41,14 @@ const JOBS: readonly Job[] = [
   fromLakeJob,
 ];
 
+const COPY_JOBS: readonly Job[] = [loadJob, exportJob, tableJob];
+
 export const pipelines = benchOf("pipelines", "whole jobs with built-in steps", JOBS);
 
-export const copy = benchOf("copy", "whole loads and exports", [loadJob, exportJob]);
+export const copy = benchOf("copy", "whole loads and exports", COPY_JOBS);
 
 /** Each job of `pipelines` and `copy` by itself. */
-export const pipelineJobs: readonly Bench[] = [...JOBS, loadJob, exportJob]
+export const pipelineJobs: readonly Bench[] = [...JOBS, ...COPY_JOBS]
   .map((job) => benchOf(`pipelines:${job.name}`, job.title, [job]));
 
 async function measure(job: Job, count: number, rounds: number): Promise<string[][]> {

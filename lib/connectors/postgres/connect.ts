@@ -147,6 +147,8 @@ async function createClient(
   catchParserErrors(client);
   const logIn = async () => {
     await client.connect();
+    // The input of `COPY` is sent behind its statement. The library would answer that it has none.
+    client.connection.removeAllListeners("copyInResponse");
     if (binding === "require" && !hasProvedItself) throw new Error(NO_BINDING);
   };
   return { client, logIn };

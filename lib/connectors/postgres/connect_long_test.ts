@@ -223,5 +223,13 @@ Deno.test("connections to PostgreSQL", (test) =>
         '{"id":1,"f":0.30000000000000004}',
         '{"id":2,"f":null}',
       ]);
+      await sql`create table loaded (id int, via text default left(current_query(), 4))`;
+      await withSink(POSTGRES_SINK, { url: pooler.url, table: "loaded" }, context, async (sink) => {
+        const records = Array.from({ length: 100 }, (_, id) => record({ id }));
+        await call(sink, records);
+        await call(sink, records.with(99, record({ id: "x" })));
+      });
+      const ways = await sql`select via, count(*) from loaded group by 1 order by 1`.values();
+      assert.deepEqual(ways.map(String), ["copy,100", "inse,99"]);
     });
   }));

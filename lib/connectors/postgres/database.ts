@@ -1,3 +1,4 @@
+import { Buffer } from "node:buffer";
 import { Semaphore } from "../../base/concurrency.ts";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import type { StepContext } from "../../steps/step.ts";
@@ -20,18 +21,25 @@ const FORMATS = [
   ["standard_conforming_strings", "on"],
 ] as const;
 
+/** Parts of the lines. */
+export type CopyInput = readonly (string | Buffer)[];
+
 /**
  * Runs a statement of a transaction. It is sent at once, without waiting for those before it, and fails
- * with the error of the first that has failed.
+ * with the error of the first that has failed. `input`: the lines for `copy … from stdin`.
  */
 export type Query = <Row = unknown>(
   statement: string,
   parameters?: readonly string[],
+  input?: CopyInput,
 ) => Promise<readonly Row[]>;
 
 /** Only such a statement can follow an error. */
 const ROLL_BACK_TO = "rollback to ";
 export const ROLL_BACK_ATTEMPT: string = `${ROLL_BACK_TO}attempt`;
+
+/** The types of the library lack them. */
+type CopyWire = { sendCopyFromChunk(chunk: Buffer): void; endCopyFrom(): void };
 
 type ResultField = {
   readonly name: string;
@@ -63,6 +71,8 @@ export class Database {
   readonly #slots: Semaphore;
   /** With the function that cancels the end of each. */
   readonly #idle = new Map<Connection, () => void>();
+  /** A pooler can lose track of a session in which `COPY` has failed before it read its input. */
+  readonly #spent = new WeakSet<Connection>();
   #isClosed = false;
 
   constructor(
@@ -110,10 +120,19 @@ export class Database {
     await Promise.all([...this.#idle.keys()].map((connection) => this.#end(connection)));
   }
 
-  #createQuery({ client, name }: Connection, signal: AbortSignal, limitMs: number): Query {
+  #createQuery(connection: Connection, signal: AbortSignal, limitMs: number): Query {
+    const { client, name } = connection;
     let last: Promise<unknown> = Promise.resolve();
-    return <Row>(statement: string, parameters: readonly string[] = []) => {
-      const sent = client.query(statement, [...parameters]);
+    return <Row>(
+      statement: string,
+      parameters?: readonly string[],
+      input?: CopyInput,
+    ) => {
+      const sent = client.query(statement, [...parameters ?? []]);
+      if (input !== undefined) {
+        sendInput(connection, input);
+        sent.catch(() => this.#spent.add(connection));
+      }
       const wait = async () => {
         try {
           const limit = { waitsFor: name, signal, limitMs };
@@ -143,7 +162,8 @@ export class Database {
   }
 
   async #release(connection: Connection): Promise<void> {
-    if (this.#isClosed || !isOpen(connection)) return await this.#end(connection);
+    const isUsable = !this.#isClosed && isOpen(connection) && !this.#spent.has(connection);
+    if (!isUsable) return await this.#end(connection);
     const cancelEnd = this.context.timers.after(IDLE_MS, () => void this.#end(connection));
     this.#idle.set(connection, cancelEnd);
   }
@@ -158,6 +178,15 @@ export class Database {
     cancel();
     destroy(connection.client);
   }
+}
+
+/** It does not wait until the server asks for it: after an error, the server ignores these messages. */
+function sendInput({ client }: Connection, input: CopyInput): void {
+  const wire = client.connection as unknown as CopyWire;
+  for (const part of input) {
+    wire.sendCopyFromChunk(typeof part === "string" ? Buffer.from(part) : part);
+  }
+  wire.endCopyFrom();
 }
 
 function isOpen({ client }: Connection): boolean {

@@ -13,6 +13,7 @@ import {
   tableOptions,
 } from "../../steps/database/sql/options.ts";
 import { SqlSink } from "../../steps/database/sql/sink.ts";
+import { Loads } from "./loads.ts";
 import { NAME_RULES } from "./table.ts";
 
 const OPTIONS = z.strictObject({
@@ -55,6 +56,11 @@ records one by one.
 \`"tomorrow"\` are dead letters. A created column has a comment that names its field, so it is not created again after a
 rename. A column that is dropped while the step runs is not created again either.
 
+Batches of 100 rows or more are loaded with \`COPY\` if there is no \`key\`, or if it is the primary key of a table that was empty.
+That needs a plain table without triggers, rules or row level security. Arrays and composite values are loaded this way only if
+they come unchanged from PostgreSQL. If \`COPY\` fails, as for a repeated key, the server logs the error, and the batch is written
+with \`insert\`. The result is the same.
+
 A missing table or column blocks the stage, as do [other errors](README.md#errors-and-warnings) that every record gets.
 After a statement has timed out, the sink writes smaller batches.
 
@@ -79,8 +85,10 @@ ${CHANGE_DETAILS}
   appliesDeletes: true,
   takesCutover: true,
   create(options, context, previous) {
-    const connect = () => new PostgresConnection(options, context);
+    const loads = (previous as { readonly loads: Loads } | undefined)?.loads ?? new Loads();
+    const connect = () => new PostgresConnection(options, context, loads);
     return Object.assign(new SqlSink(POSTGRES, connect, options, context, previous), {
+      loads,
       withDestination: <T>(signal: AbortSignal, task: (destination: Destination) => Promise<T>) =>
         withDestination(options, context, signal, task),
     });

@@ -27,6 +27,13 @@ Deno.test("the postgres sink", async (test) => {
     }
   };
 
+  await test.step("many rows need no COPY, which PGlite lacks", async () => {
+    await write({ table: "many", create: true }, async (sink) => {
+      await call(sink, Array.from({ length: 100 }, (_, id) => record({ id })));
+    });
+    assert.deepEqual(await select("select count(*)::int from many"), [[100]]);
+  });
+
   await test.step("creates the table, and columns that come later", async () => {
     await write({ table: "orders", key: ["id"], create: true }, async (sink) => {
       const first = { id: 1, note: null, paid: true, at: "2026-12-17T10:00:00+01:00", items: [1] };

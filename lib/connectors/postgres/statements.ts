@@ -1,18 +1,29 @@
 /** The statements that write rows to their tables, with the result of writing them one by one. */
+import type { BulkLines } from "../../steps/database/sql/bulk_lines.ts";
 import { valueIn } from "../../steps/database/sql/cells.ts";
-import type { Cells } from "../../steps/database/sql/dialect.ts";
+import type { Cells, RowCells } from "../../steps/database/sql/dialect.ts";
 import { netChanges, splitByOperation, withKey } from "../../steps/database/sql/changes.ts";
 import { quoteTable } from "../../steps/database/sql/column_types.ts";
 import { isPartial, type Row, type Run, splitIntoRuns } from "../../steps/database/sql/rows.ts";
 import type { TableShape } from "../../steps/database/sql/table_shape.ts";
+import { canEncode, copyStatement, encodeLines, readsAsWritten } from "./copy_format.ts";
+import type { CopyInput } from "./database.ts";
+import { type Loads, MIN_COPIED_ROWS } from "./loads.ts";
 import { canReorder, mergeRuns } from "./merge_runs.ts";
 import type { PostgresColumn, PostgresTable } from "./table.ts";
 import { deleteStatement, upsertStatement } from "./upsert.ts";
 import { encodeRows, withLiterals } from "./values.ts";
 
-export type Statement = {
+export type Statement =
+  | { readonly text: string; readonly parameters: () => readonly string[] }
+  | Copy;
+
+export type Copy = {
   readonly text: string;
-  readonly parameters: () => readonly string[];
+  readonly table: string;
+  readonly count: number;
+  /** Undefined if a row needs the ordinary statement. */
+  readonly input: () => CopyInput | undefined;
 };
 
 /** Of one statement: the server runs it while the next one is encoded. */
@@ -25,7 +36,31 @@ export type Plan = {
   readonly deletes: boolean;
   /** The statements get no rows. */
   readonly isEmpty: boolean;
+  /** Set if the rows may be copied. */
+  readonly loads: Loads | undefined;
 };
+
+/** Undefined unless each value of the lines has a column that stores it unchanged. */
+export function planLines(
+  shape: TableShape<PostgresColumn>,
+  { first, count, lines }: BulkLines,
+): Copy | undefined {
+  const byField = new Map(Array.from(shape.fieldsOf(first), ([column, name]) => [name, column]));
+  const fields = first.shape?.fields ?? [];
+  const columns = fields.flatMap((field) => {
+    const column = byField.get(field.name);
+    return column !== undefined && readsAsWritten(column, field) ? column : [];
+  });
+  // The sink refuses a row without a key, and takes JSON `null` for none.
+  const hasKey = shape.key.length === 0
+    ? !first.isChange || first.record.key.length === 0
+    : shape.key.every((name) => columns.some((it) => it.name === name && it.baseType !== "jsonb"));
+  if (!hasKey || columns.length < fields.length || fields.length !== first.names.length) {
+    return undefined;
+  }
+  const { table } = first;
+  return { text: copyStatement(table, columns), table, count, input: () => lines };
+}
 
 export function planStatements(rows: readonly Row[], plan: Plan): Statement[] {
   const tableOf = (name: string) => plan.tables.get(name) as TableShape<PostgresColumn>;
@@ -52,7 +87,7 @@ export function planStatements(rows: readonly Row[], plan: Plan): Statement[] {
 function planPart(
   rows: readonly [Row, ...Row[]],
   shape: TableShape<PostgresColumn>,
-  { cells, isEmpty }: Plan,
+  { cells, isEmpty, loads }: Plan,
 ): Statement[] {
   const [{ op, table }, { key }] = [rows[0], shape];
   const { canTruncate, isOnly, hasSpecialKey } = shape.table as PostgresTable;
@@ -84,7 +119,33 @@ function planPart(
       return withRows(deleteStatement(target, columns, hasValue), { columns, rows });
     });
   }
-  return mergeRuns(splitIntoRuns(rows, columnsOf), shape.columns, key).flatMap((run) =>
-    withRows(upsertStatement(target, shape.columns, run.columns, isPartial(run.rows[0])), run)
+  const mayCopy = loads?.admit(table, shape, rows.length) === true;
+  const isCopied = ({ columns, rows }: Run<PostgresColumn>): boolean =>
+    mayCopy && rows.length >= MIN_COPIED_ROWS && !isPartial(rows[0]) && columns.every(canEncode);
+  // The primary key finds a repeated key, at no cost.
+  const alike = mayCopy ? splitIntoRuns(rows, columnsOf, false) : [];
+  const runs = mayCopy && alike.every(isCopied)
+    ? alike
+    : mergeRuns(splitIntoRuns(rows, columnsOf), shape.columns, key);
+  return runs.flatMap((run): Statement[] =>
+    isCopied(run)
+      ? planCopies(table, run, (row) => cells.of(row, shape))
+      : withRows(upsertStatement(target, shape.columns, run.columns, isPartial(run.rows[0])), run)
   );
+}
+
+function planCopies(
+  table: string,
+  { columns, rows }: Run<PostgresColumn>,
+  cellsOf: (row: Row) => RowCells<PostgresColumn>,
+): Copy[] {
+  const text = copyStatement(table, columns);
+  return Array.from({ length: Math.ceil(rows.length / STATEMENT_ROWS) }, (_, i) => {
+    const part = rows.slice(i * STATEMENT_ROWS, (i + 1) * STATEMENT_ROWS);
+    const input = (): CopyInput | undefined => {
+      const lines = encodeLines({ columns, rows: part }, cellsOf);
+      return lines === undefined ? undefined : [lines];
+    };
+    return { text, table, count: part.length, input };
+  });
 }

@@ -19,6 +19,9 @@ export type PostgresColumn = Column & {
   readonly hasEmptyString: boolean;
   /** The session reads 03/04/2026 as 3 April. */
   readonly isDayFirst: boolean;
+  /** Of the session, and of the database. */
+  readonly isInUtc: boolean;
+  readonly isInUtf8: boolean;
   readonly isArray: boolean;
   readonly isComposite: boolean;
   /** Its values come in the notation of PostgreSQL. */
@@ -29,6 +32,8 @@ export type PostgresColumn = Column & {
   readonly isNeededToInsert: boolean;
   /** Its table has triggers or foreign keys, or is not a plain one. */
   readonly hasTriggers: boolean;
+  /** `COPY` adds rows to its table as `insert` does. */
+  readonly takesCopy: boolean;
   /** Its default may show the order of the inserts. */
   readonly hasRisingDefault: boolean;
   readonly comment: string | null;
@@ -80,7 +85,10 @@ const FACTS = `
     quote_ident(current_user) as role
   from (select) one left join pg_class c on c.oid = to_regclass($1) left join (${KEY}) key on true`;
 
-/** `$2`: only the triggers of a replica fire. */
+/**
+ * `$2`: only the triggers of a replica fire. `COPY` ignores rules and refuses policies. Triggers, and a foreign key to
+ * the table itself, can tell it from `insert`. PGlite, which is built with Emscripten, cannot wait for its input.
+ */
 const COLUMNS = `
   select attname as name, attgenerated <> '' as "isGenerated", format_type(atttypid, atttypmod) as type,
     format_type(atttypid, atttypmod) || coalesce((
@@ -88,6 +96,7 @@ const COLUMNS = `
       where oid = attcollation and not collisdeterministic), '') as definition,
     base.name as "baseType", base.is_array as "isArray", base.kind = 'c' as "isComposite",
     base.oid as "baseId", base.modifier, current_setting('DateStyle') like '%DMY' as "isDayFirst",
+    current_setting('TimeZone') = 'UTC' as "isInUtc", getdatabaseencoding() = 'UTF8' as "isInUtf8",
     not base.is_array and base.name !~ '^(uuid|macaddr8?)$' and case base.category
       when 'E' then exists (select from pg_enum where enumtypid = base.oid and enumlabel = '')
       else base.category in ('S', 'U', 'V', 'X', 'Z') end as "hasEmptyString",
@@ -96,6 +105,9 @@ const COLUMNS = `
       or relrowsecurity or (attnotnull and not atthasdef and attidentity = '')) as "isNeededToInsert",
     relhasrules or relkind <> 'r' or (relhastriggers and (not $2::boolean or exists (
       select from pg_trigger where tgrelid = attrelid and tgenabled in ('A', 'R')))) as "hasTriggers",
+    relkind = 'r' and not relhasrules and not relrowsecurity and version() !~* 'emscripten' and not exists (
+      select from pg_trigger where tgrelid = attrelid and (not tgisinternal or tgconstrrelid = tgrelid)
+        and (not $2::boolean or tgenabled in ('A', 'R'))) as "takesCopy",
     attidentity <> '' or base.is_domain or exists (
       select from pg_attrdef where adrelid = attrelid and adnum = attnum and attgenerated = ''
         and pg_get_expr(adbin, adrelid) ~ '(?<!now)[(]') as "hasRisingDefault",

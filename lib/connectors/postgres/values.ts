@@ -7,7 +7,7 @@ import { invalidValue, parseString, type Row, type Run } from "../../steps/datab
 import type { PostgresColumn } from "./table.ts";
 
 /** Returns the JSON text that PostgreSQL gets for a value. */
-type Convert = (json: string, field: string) => string;
+export type Convert = (json: string, field: string) => string;
 
 const RELATIVE_TIME = /\b(now|today|tomorrow|yesterday)\b/i;
 
@@ -64,7 +64,7 @@ function planFor(columns: readonly PostgresColumn[], cells: RowCells<PostgresCol
   return { cells, names, isRenamed, steps: stepsFor(false), usualSteps: stepsFor(true) };
 }
 
-function converterFor(column: PostgresColumn, { field, check }: Cell): Convert | undefined {
+export function converterFor(column: PostgresColumn, { field, check }: Cell): Convert | undefined {
   if (column.isLiteral) return () => JSON.stringify(field?.literal);
   if (column.isGenerated) return undefined;
   const ofItem = itemConverterFor(column.baseType, field?.type);
@@ -97,7 +97,7 @@ function isLike({ isArray, isComposite, baseType }: PostgresColumn, type: FieldT
   return kind === "object" ? isComposite : (kind === "json") === /^jsonb?$/.test(baseType);
 }
 
-function convertValid(convert: Convert, json: string, field: string): string {
+export function convertValid(convert: Convert, json: string, field: string): string {
   try {
     return convert(json, field);
   } catch (error) {

@@ -7,6 +7,7 @@ import {
   type ReadBatch,
   RecordList,
   type RecordOrigin,
+  type Shape,
   splitAnnotation,
   StepRecord,
 } from "../../model/record/mod.ts";
@@ -95,8 +96,8 @@ class BatchOrigin implements RecordOrigin<StepRecord> {
     return record;
   }
 
-  linesOf(from: number, to: number): Lines | undefined {
-    return this.batch.records.linesOf(this.from + from, this.from + to);
+  linesOf(from: number, to: number, bulkShape?: Shape): Lines | undefined {
+    return this.batch.records.linesOf(this.from + from, this.from + to, bulkShape);
   }
 }
 

@@ -71,7 +71,7 @@ export class Outputs implements RecordOrigin<StepRecord> {
     return input.restore(text, this.#sizes[at] as number, layout, shape);
   }
 
-  linesOf(from: number, to: number): Lines | undefined {
+  linesOf(from: number, to: number, bulkShape?: Shape): Lines | undefined {
     const parts: string[] = [];
     let end = from;
     for (let at = from; at < to; at = end) {
@@ -79,8 +79,9 @@ export class Outputs implements RecordOrigin<StepRecord> {
       while (end < to && this.#pageNumbers[end] === number) end++;
       const page = this.#pages[number];
       const own = page === undefined
-        ? this.inputs.pick(this.#positions.slice(at, end)).lines()
-        : page.isLines && [page.text.slice(this.#startOf(at, page), this.#ends[end - 1])];
+        ? this.inputs.pick(this.#positions.slice(at, end)).lines(bulkShape)
+        : page.isLines && bulkShape === undefined &&
+          [page.text.slice(this.#startOf(at, page), this.#ends[end - 1])];
       if (!own) return undefined;
       for (const part of own) parts.push(part);
     }

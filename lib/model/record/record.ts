@@ -200,6 +200,13 @@ export class StepRecord implements ConditionRecord {
     return origin.records.parts.shapeAt?.(this.#at);
   }
 
+  /** Set while it is a line in the format in which its database loads a table: the shape of that table. */
+  get bulkShape(): Shape | undefined {
+    const origin = this.#origin;
+    const isAsRead = origin instanceof ReadBatch && !this.#isChanged;
+    return isAsRead ? origin.records.parts.payloads.bulk?.shape : undefined;
+  }
+
   /** For a stored record or the result of `withPayload`, before it is passed on. */
   adoptShape(shape: Shape | undefined): void {
     this.#shape = shape;

@@ -1,5 +1,6 @@
 /** What waits for a stage: two numbers per record. A record is an object only while something reads it. */
 import type { StepRecord } from "./record.ts";
+import type { Shape } from "./shape.ts";
 
 /** `index` is that of the source record in the batch that is being delivered. */
 export type Listed = { readonly index: number; readonly size: number };
@@ -9,7 +10,7 @@ export interface RecordOrigin<R> {
   /** May return a new object at each call. */
   recordAt(at: number): R;
   /** The payloads from `from` up to and excluding `to` as lines, if that needs no record. */
-  linesOf?(from: number, to: number): Lines | undefined;
+  linesOf?(from: number, to: number, bulkShape?: Shape): Lines | undefined;
 }
 
 /** Parts of a text in which each payload is a line, with its newline. */
@@ -121,11 +122,11 @@ export class RecordList<R extends Listed = StepRecord> implements Iterable<R> {
     return RecordList.from({ recordAt: (at) => change(this.at(at), at) }, this.indexes, this.sizes);
   }
 
-  /** Undefined unless the payloads are at hand as lines. */
-  lines(): Lines | undefined {
+  /** Undefined unless the payloads are at hand as lines. With `bulkShape`: the rows of that table, as read. */
+  lines(bulkShape?: Shape): Lines | undefined {
     const parts: string[] = [];
     for (const { origin, from, count } of this.spans) {
-      const own = origin.linesOf?.(from, from + count);
+      const own = origin.linesOf?.(from, from + count, bulkShape);
       if (own === undefined) return undefined;
       for (const part of own) parts.push(part);
     }

@@ -53,7 +53,12 @@ export type Payloads = {
   /** Each range is valid UTF-8 without a line break. */
   readonly areLines?: boolean;
   /** Set if the ranges are rows, such as those of CSV, which the payloads are made of. */
-  readonly toRow?: ((text: string) => Row) | undefined;
+  readonly toRow?: ((text: string, index: number) => Row) | undefined;
+  /**
+   * Set if the rows are lines in the format in which their database loads a table. `shape`: that of the table.
+   * `addedBytes`: about how much larger a payload is than its line.
+   */
+  readonly bulk?: { readonly shape: Shape; readonly addedBytes: number } | undefined;
   /** Set if all ranges are JSON that fits it. */
   readonly fit?: Fit | undefined;
   /** By index: those that are not what their range has. */
@@ -122,9 +127,9 @@ export class SourceBatch implements Iterable<SourceRecord> {
 
   /** Of the payload, or of the row that it is made of. */
   sizeAt(index: number): number {
-    const { ranges, others } = this.parts.payloads;
+    const { ranges, others, bulk } = this.parts.payloads;
     return others?.get(index)?.length ??
-      (ranges[2 * index + 1] as number) - (ranges[2 * index] as number);
+      (ranges[2 * index + 1] as number) - (ranges[2 * index] as number) + (bulk?.addedBytes ?? 0);
   }
 
   /** Whether `textAt` costs less than `payloadAt`, and does not fail. */
@@ -137,7 +142,7 @@ export class SourceBatch implements Iterable<SourceRecord> {
   objectAt(index: number): JsonObject | undefined {
     const { toRow, fit, others } = this.parts.payloads;
     if (others?.has(index)) return undefined;
-    if (fit === undefined) return toRow && JsonObject.ofRow(toRow(this.#rangeAt(index)));
+    if (fit === undefined) return toRow && JsonObject.ofRow(toRow(this.#rangeAt(index), index));
     return JsonObject.ofFit(fit, this.#rangeAt(index));
   }
 
@@ -158,10 +163,12 @@ export class SourceBatch implements Iterable<SourceRecord> {
     return this.#bytes.subarray(ranges[2 * index], ranges[2 * index + 1]);
   }
 
-  /** Undefined unless the source has read them as lines of text that end with LF. */
-  linesOf(from: number, to: number): string[] | undefined {
-    const { content, toRow, others, areLines, ranges, textRanges = ranges } = this.parts.payloads;
-    if (!areLines || toRow !== undefined || typeof content !== "string") return undefined;
+  /** Undefined unless the source has read them as lines of text that end with LF. See `RecordList.lines`. */
+  linesOf(from: number, to: number, bulkShape?: Shape): string[] | undefined {
+    const { payloads } = this.parts;
+    const { content, toRow, bulk, others, areLines, ranges, textRanges = ranges } = payloads;
+    const isAsked = bulkShape === undefined ? toRow === undefined : bulkShape === bulk?.shape;
+    if (!areLines || !isAsked || typeof content !== "string") return undefined;
     const parts: string[] = [];
     let start = textRanges[2 * from];
     for (let i = from; i < to; i++) {

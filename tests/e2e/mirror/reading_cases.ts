@@ -43,6 +43,20 @@ export const READING_CASES: Cases = {
     await m.equal(SUM);
   },
 
+  async "the first read passes the lines of COPY on, and changes follow"(m) {
+    // Arrays reach COPY only as lines.
+    const columns = "id int primary key, v text[]";
+    await m.from(`create table t (${columns});
+      insert into t select i, array['é', E'\\t' || i] from generate_series(1, 12000) i`);
+    await m.to(`create table t (${columns}, via text default left(current_query(), 4))`);
+    await m.apply();
+    const sum = "select count(*), sum(hashtext(row(id, v)::text)) from t";
+    await m.equal(sum);
+    assert.deepEqual(await m.to("select bool_or(via = 'copy') from t"), ["true"]);
+    await m.from("update t set v = null where id = 1; delete from t where id = 12000");
+    await m.equal(sum);
+  },
+
   async "verify says what transforms keep it from comparing"(m) {
     await m.from(T);
     await m.apply({}, {}, { steps: [{ rename: { id: "n" } }, { mask: ["v"] }] });

@@ -8,6 +8,16 @@ export class Inbox implements Iterable<Buffer> {
   readonly #ends: number[] = [];
   size = 0;
 
+  /** All messages. */
+  get bytes(): Buffer {
+    return this.#bytes.subarray(0, this.size);
+  }
+
+  /** Of each message in `bytes`. */
+  get ends(): readonly number[] {
+    return this.#ends;
+  }
+
   add(message: Uint8Array): void {
     const end = this.size + message.length;
     if (end > this.#bytes.length) {

@@ -106,7 +106,7 @@ export class Link implements Disposable {
   }
 
   /** The output of `copy` or `START_REPLICATION`, in the parts in which it has arrived. */
-  async *stream(statement: string, wait: Wait): AsyncGenerator<Iterable<Buffer>> {
+  async *stream(statement: string, wait: Wait): AsyncGenerator<Inbox> {
     const { client } = this.connection;
     this.#isReplicating = statement.startsWith("START_REPLICATION");
     let hasEnded = false;

@@ -109,10 +109,7 @@ function readRelation(reader: Reader): Message {
 
 /** A line in the text format of `copy`. */
 export function decodeCopyRow(line: Buffer): Tuple {
-  if (line.length <= SHORT_BYTES) {
-    const text = line.toString("utf8", 0, line.length - 1);
-    return text.includes("\\") ? text.split("\t").map(unescape) : text.split("\t");
-  }
+  if (line.length <= SHORT_BYTES) return decodeCopyLine(line.toString("utf8", 0, line.length - 1));
   const values: (string | null)[] = [];
   for (let from = 0; from < line.length;) {
     const tab = line.indexOf(TAB, from);
@@ -121,6 +118,11 @@ export function decodeCopyRow(line: Buffer): Tuple {
     from = to + 1;
   }
   return values;
+}
+
+/** The same as text, without its LF. */
+export function decodeCopyLine(line: string): Tuple {
+  return line.includes("\\") ? line.split("\t").map(unescape) : line.split("\t");
 }
 
 function unescape(text: string): string | null {

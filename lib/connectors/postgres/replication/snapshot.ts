@@ -3,15 +3,15 @@ import {
   CatalogChanged,
   hasKey,
   type IsVisible,
+  type ScannedRows,
   type Scanner,
-  type Tuple,
 } from "../../../steps/database/changes/ports.ts";
 import { quoteText } from "../database.ts";
 import { messageOf, sqlState } from "../errors.ts";
 import { quoteName } from "../../../steps/database/sql/column_types.ts";
 import { PermanentError } from "../../../steps/step.ts";
+import { CopiedRows } from "./copied_rows.ts";
 import type { Link, Wait } from "./link.ts";
-import { decodeCopyRow } from "./pgoutput.ts";
 import { type Table, treeOf } from "./tables.ts";
 import { parseSnapshot, SNAPSHOT } from "./visibility.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
@@ -40,7 +40,7 @@ export class PostgresScanner implements Scanner<Table> {
     table: Table,
     after: readonly string[],
     limit: number,
-  ): AsyncGenerator<Iterable<Tuple>> {
+  ): AsyncGenerator<ScannedRows> {
     const select = `${selectOf(table, after)} ${limit < Infinity ? `limit ${limit}` : ""}`;
     try {
       yield* copyRows(this.link, select, this.wait);
@@ -67,9 +67,9 @@ export async function* copyRows(
   link: Link,
   select: string,
   wait: Wait,
-): AsyncGenerator<Iterable<Tuple>> {
+): AsyncGenerator<ScannedRows> {
   for await (const lines of link.stream(`copy (${select}) to stdout`, wait)) {
-    yield Iterator.from(lines).map((line) => decodeCopyRow(line));
+    yield new CopiedRows(lines);
   }
 }
 

@@ -1,7 +1,18 @@
 /** Reads the existing rows of a table. */
+import { linesOf, toLineBatch } from "./line_batch.ts";
 import { ChangeMetadata } from "./metadata.ts";
 import type { Outbox } from "./outbox.ts";
-import { hasKey, type LoggedDatabase, type LoggedTable, type Run, type Scanner } from "./ports.ts";
+import {
+  hasKey,
+  isFirstRead,
+  type LoggedDatabase,
+  type LoggedTable,
+  type LogPosition,
+  type RowLines,
+  type Run,
+  type Scanner,
+  type Tuple,
+} from "./ports.ts";
 import type { RowFormat } from "./row_format.ts";
 
 export type Copy<T> = {
@@ -49,19 +60,43 @@ export async function copyTable<T extends LoggedTable>(
     isClosed = true;
     scanner[Symbol.dispose]();
   };
-  for await (const rows of scanner.scan(table, after, limit)) {
-    if (copy.isCancelled?.()) return close(), "closed";
-    const before = total;
+  const positionAfter = (row: Tuple, before: LogPosition): LogPosition => ({
+    ...before,
+    copy: { table: id, after: key.map((i) => row[i] ?? "") },
+  });
+  const pushLines = (lines: RowLines): Promise<void> => {
+    const { content, textRanges, decode } = lines;
+    const { position } = outbox;
+    const last = decode(content.slice(textRanges.at(-2), textRanges.at(-1)));
+    total += textRanges.length / 2;
+    return outbox.pushBatch(positionAfter(last, position), (base, encode) =>
+      toLineBatch(lines, {
+        format,
+        metadata,
+        hasKeys: true,
+        base,
+        positionAfter: (row) => encode(positionAfter(row, position)),
+      }));
+  };
+  const pushRows = (rows: Iterable<Tuple>): Promise<void> => {
     for (const row of rows) {
-      const after = key.map((i) => row[i] ?? "");
-      outbox.position = { ...outbox.position, copy: { table: id, after } };
+      outbox.position = positionAfter(row, outbox.position);
       const [payload, shape] = [format.payloadOf(row), format.shapeOf(row)];
       outbox.add({ payload, key: format.keyOf(row), metadata, shape });
       total++;
     }
+    return outbox.flush();
+  };
+  for await (const rows of scanner.scan(table, after, limit)) {
+    if (copy.isCancelled?.()) return close(), "closed";
+    const before = total;
+    // A table that is read again shares the outbox with the changes.
+    const isAlone = isFirstRead(outbox.position) && !outbox.isHolding;
+    const lines = isAlone ? linesOf(rows, format) : undefined;
+    const pushed = lines === undefined ? pushRows(rows) : pushLines(lines);
     copy.onRows(total - before);
     const cancel = patienceMs < Infinity && run.context.timers.after(patienceMs, close);
-    await outbox.flush().finally(cancel || undefined);
+    await pushed.finally(cancel || undefined);
     if (isClosed) return "closed";
   }
   await scanner.unlock();

@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { Semaphore } from "../../../base/concurrency.ts";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
-import type { Shape } from "../../../model/record/mod.ts";
+import type { Shape, SourceBatch } from "../../../model/record/mod.ts";
 import type { SourceRecord } from "../../step.ts";
 import { ChangeMetadata } from "./metadata.ts";
 import type { LoggedTable, LogPosition, PositionFormat, Run } from "./ports.ts";
@@ -181,6 +181,23 @@ export class Outbox<P extends LogPosition = LogPosition> {
 
   flush(): Promise<void> {
     return this.#order.run(() => this.#push());
+  }
+
+  /**
+   * Pushes a batch after what was added, and moves to `position`. Nothing else may add records meanwhile. Those of
+   * the batch get the numbers after `base`.
+   */
+  async pushBatch(
+    position: P,
+    toBatch: (base: bigint, encode: (position: LogPosition) => Uint8Array) => SourceBatch,
+  ): Promise<void> {
+    await this.#order.run(async () => {
+      await this.#push();
+      const batch = toBatch(this.sequence, this.#encode);
+      this.sequence += BigInt(batch.length);
+      this.#stored = this.position = position;
+      await this.run.push(batch);
+    });
   }
 
   /** Has `position` committed after the records before it, unless some are held back. */

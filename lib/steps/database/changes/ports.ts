@@ -1,5 +1,6 @@
 /** What a database gives a source of changes. */
 import { STEP_LIMITS } from "../../../base/mod.ts";
+import type { Shape } from "../../../model/record/mod.ts";
 import type { Key, RowReader } from "../mirror/ports.ts";
 import { type Progress, type Push, type StepContext, StepUnavailableError } from "../../step.ts";
 import { SELECTION_SINCE } from "./selection.ts";
@@ -13,6 +14,21 @@ export type Run = {
 
 /** The text of each value; undefined for one that the log leaves out. */
 export type Tuple = readonly (string | null | undefined)[];
+
+/** Rows in the format in which their database loads a table. Each line ends with LF. */
+export type RowLines = {
+  readonly content: string;
+  /** Start and end of each line without its LF, in bytes and in UTF-16 units. */
+  readonly ranges: Uint32Array;
+  readonly textRanges: Uint32Array;
+  readonly decode: (line: string) => Tuple;
+};
+
+/** Rows that have arrived together. */
+export interface ScannedRows extends Iterable<Tuple> {
+  /** Undefined if a line is longer, or a value of the shape would have space around its JSON. */
+  toLines?(shape: Shape, maxLineBytes: number): RowLines | undefined;
+}
 
 export type LoggedTable = {
   /** Identifies it in a position. */
@@ -81,7 +97,7 @@ export interface Scanner<T> extends Disposable {
   /** Keeps the table from being altered until `unlock`. Throws CatalogChanged if it was. */
   lock(table: T): Promise<void>;
   /** In the order of their key, if there is one. */
-  scan(table: T, after: readonly string[], limit: number): AsyncIterable<Iterable<Tuple>>;
+  scan(table: T, after: readonly string[], limit: number): AsyncIterable<ScannedRows>;
   unlock(): Promise<void>;
   commit(): Promise<void>;
 }

@@ -3,9 +3,13 @@ import type { Field, FieldType } from "../../../model/record/mod.ts";
 import type { RowReader } from "../mirror/ports.ts";
 import type { StepUnavailableError } from "../../step.ts";
 import type { WriteError } from "../../write_records.ts";
+import type { BulkLines } from "./bulk_lines.ts";
 import type { ValueType } from "./column_types.ts";
 import type { NameRules, Row } from "./rows.ts";
 import type { Column, ColumnRules, Table, TableShape } from "./table_shape.ts";
+
+/** Rolls a write back, which is then repeated. */
+export class RepeatWrite extends Error {}
 
 export type NewColumn = { readonly name: string; readonly type: string };
 
@@ -111,6 +115,8 @@ export type Dialect<C extends Column> = ColumnRules & {
 export interface Connection<C extends Column> {
   /** Whether its sessions have `writeIfUnchanged`. */
   readonly sendsAhead?: boolean;
+  /** Whether `writeIfUnchanged` can load the lines into the table as they are. */
+  takesLines?(table: TableShape<C>, bulk: BulkLines): boolean;
   /** Commits unless `body` throws. It can call `body` again after a rollback. */
   transaction<T>(signal: AbortSignal, body: (session: Session<C>) => Promise<T>): Promise<T>;
   /** Runs a call of the sink; one at a time if the database has one writer. */
@@ -167,7 +173,7 @@ export interface Session<C extends Column> {
   writeNote(owner: string, note: Note, oldName: string): Promise<void>;
   /** Runs a statement with a `?` for each value, after those that were started before it. */
   execute(statement: string, values: readonly string[]): Promise<readonly TextRow[]>;
-  /** Has the result of writing the rows one by one. `tables`: by name. */
+  /** Has the result of writing the rows one by one. `tables`: by name. It can throw RepeatWrite. */
   write(
     tables: ReadonlyMap<string, TableShape<C>>,
     rows: readonly Row[],
@@ -175,13 +181,15 @@ export interface Session<C extends Column> {
   ): Promise<void>;
   /**
    * As `write`, without waiting for the check that the tables are still as known. If it returns false, they are
-   * not, and the transaction must be rolled back. `areChanges`: as `isMirror`, for all rows.
+   * not, and the transaction must be rolled back. `areChanges`: as `isMirror`, for all rows. With `bulk`,
+   * its lines are written in place of their first row.
    */
   writeIfUnchanged?(
     tables: ReadonlyMap<string, TableShape<C>>,
     rows: readonly Row[],
     cells: Cells<C>,
     areChanges: boolean,
+    bulk?: BulkLines,
   ): Promise<boolean>;
   /** Runs the statements for `rows` without them. */
   rehearse?(

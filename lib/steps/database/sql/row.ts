@@ -68,6 +68,11 @@ export class Row {
     return this.fields ?? this.kind.payloads.objectAt(this.index, this.kind.layout);
   }
 
+  /** True only if it has the same table, fields and shape. */
+  isLike(other: Row): boolean {
+    return this.kind === other.kind && this.fields === other.fields;
+  }
+
   withFields(fields: JsonObject): Row {
     return new Row(this.kind, this.index, this.key, fields);
   }

@@ -198,29 +198,29 @@ export function inAnyCase(names: readonly string[], name: string): string {
 /** Consecutive rows that have the same columns. */
 export type Run<C> = { readonly columns: readonly C[]; readonly rows: readonly Row[] };
 
-/** Splits rows where their columns change or a key occurs again. The order stays. */
+/** Splits rows where their columns change, or with `byKey`, where a key occurs again. The order stays. */
 export function splitIntoRuns<C>(
   rows: readonly Row[],
   columnsOf: (row: Row) => readonly C[],
+  byKey = true,
 ): Run<C>[] {
-  const runs: { readonly columns: readonly C[]; readonly rows: Row[] }[] = [];
-  const keys = new Set<string | undefined>();
-  let names: readonly string[] | undefined;
+  const runs: Run<C>[] = [];
+  const keys = new Set<string>();
+  let run: { readonly columns: readonly C[]; readonly rows: Row[] } | undefined;
+  let last: Row | undefined;
   for (const row of rows) {
-    const run = runs.at(-1);
-    const columns = run && names && !row.literals && isSame(names, row.names)
-      ? run.columns
-      : columnsOf(row);
-    if (
-      run && isSame(run.columns, columns) && !keys.has(row.key) &&
-      isPartial(row) === isPartial(run.rows[0])
-    ) run.rows.push(row);
+    const key = byKey ? row.key : undefined;
+    const isLike = last !== undefined && row.isLike(last);
+    const columns = run && isLike ? run.columns : columnsOf(row);
+    const fits = run !== undefined &&
+      (isLike || (isSame(run.columns, columns) && isPartial(row) === isPartial(last)));
+    if (fits && (key === undefined || keys.size < keys.add(key).size)) run?.rows.push(row);
     else {
-      runs.push({ columns, rows: [row] });
+      runs.push(run = { columns, rows: [row] });
       keys.clear();
+      if (key !== undefined) keys.add(key);
     }
-    if (row.key !== undefined) keys.add(row.key);
-    names = row.literals ? undefined : row.names;
+    last = row;
   }
   return runs;
 }

@@ -6,6 +6,7 @@ import type { Replica } from "../mirror/ports.ts";
 import { renderForMetadata } from "../../options/job_target.ts";
 import { OpenTargets } from "../../options/open_targets.ts";
 import {
+  DONE,
   type InputTable,
   PermanentError,
   type Step,
@@ -14,8 +15,9 @@ import {
   StepUnavailableError,
 } from "../../step.ts";
 import { WriteError, writeRecords } from "../../write_records.ts";
+import { type BulkLines, findBulkLines } from "./bulk_lines.ts";
 import { CheckedCells } from "./cells.ts";
-import type { Connection, Dialect, Session } from "./dialect.ts";
+import { type Connection, type Dialect, RepeatWrite, type Session } from "./dialect.ts";
 import { type Admitted, Progress } from "./exactly_once/progress.ts";
 import { warnOfTimes } from "./guessed_times.ts";
 import { IgnoredDeletes } from "./ignored_deletes.ts";
@@ -87,6 +89,7 @@ export class SqlSink<C extends Column> implements Step {
         throw new PermanentError("exactlyOnce is for the sink of a pipeline");
       }
       await this.#progress?.prepare(connection, signal);
+      if (await this.#writeLines(records, signal)) return records.indexes.map(() => DONE);
       const work = toRows(records, options, dialect.names, context.clock, this.#matchers);
       const found = await inSlices(context, work);
       await this.#job?.admit(tablesOf(found), signal);
@@ -132,6 +135,25 @@ export class SqlSink<C extends Column> implements Step {
 
   close(): Promise<void> {
     return this.#connection.close();
+  }
+
+  /** Makes no rows. False if nothing is written: the rows then show whose fault an error is. */
+  async #writeLines(records: RecordList, signal: AbortSignal): Promise<boolean> {
+    const { dialect, options, context } = this;
+    const connection = this.#connection;
+    if (connection.takesLines === undefined || records.length > this.#maxRows) return false;
+    const bulk = findBulkLines(records, options, dialect.names, context.clock, this.#matchers);
+    const table = bulk && this.#tables.known.get(bulk.first.table).value?.shape;
+    if (!bulk || !table || !connection.takesLines(table, bulk)) return false;
+    const transact = this.#transact(bulk.count, signal);
+    try {
+      return await this.#writeAsExpected([bulk.first], this.#newWidening(), transact, bulk);
+    } catch (thrown) {
+      if (thrown instanceof RepeatWrite) return false;
+      const error = dialect.toWriteError(thrown);
+      if (error instanceof WriteError) return false;
+      throw error;
+    }
   }
 
   async #writeAll(found: Rows, signal: AbortSignal): Promise<readonly StepResult[]> {
@@ -211,17 +233,21 @@ export class SqlSink<C extends Column> implements Step {
 
   /** `within`: an open transaction. */
   async #write(rows: readonly Row[], signal: AbortSignal, within?: Session<C>): Promise<void> {
-    const commit: Transact<C> = (body) => this.#writer.transaction(signal, body);
-    const transact: Transact<C> = (body) =>
-      within?.attempt(body) ?? this.#job?.watchCommit(rows.length, commit, body) ?? commit(body);
+    const transact = this.#transact(rows.length, signal, within);
     const widening = this.#newWidening();
     for (;;) {
       try {
         return await this.#attempt(rows, widening, transact, signal);
       } catch (error) {
-        if (!(error instanceof NarrowColumn)) throw error;
+        if (!(error instanceof RepeatWrite)) throw error;
       }
     }
+  }
+
+  #transact(count: number, signal: AbortSignal, within?: Session<C>): Transact<C> {
+    const commit: Transact<C> = (body) => this.#writer.transaction(signal, body);
+    return (body) =>
+      within?.attempt(body) ?? this.#job?.watchCommit(count, commit, body) ?? commit(body);
   }
 
   #newWidening(): Widening<C> {
@@ -269,7 +295,7 @@ export class SqlSink<C extends Column> implements Step {
       for (const { onCommitted } of admitted) onCommitted();
       cells.changed.report(this.context.status);
     } catch (thrown) {
-      if (thrown instanceof NarrowColumn) throw thrown;
+      if (thrown instanceof RepeatWrite) throw thrown;
       const [row] = rows;
       const table = row && (prepared.get(row.table) ?? known.get(row.table).value);
       const error = this.dialect.toWriteError(thrown);
@@ -298,6 +324,7 @@ export class SqlSink<C extends Column> implements Step {
     rows: readonly Row[],
     widening: Widening<C>,
     transact: Transact<C>,
+    bulk?: BulkLines,
   ): Promise<boolean> {
     const areChanges = rows[0]?.isChange ?? false;
     const isPlain = this.#connection.sendsAhead && this.#progress === undefined &&
@@ -307,7 +334,8 @@ export class SqlSink<C extends Column> implements Step {
     try {
       const { changed } = await transact(async (session) => {
         const cells = this.#newCells(widening);
-        if (!await session.writeIfUnchanged?.(tables, rows, cells, areChanges)) throw ROLL_BACK;
+        const isWritten = await session.writeIfUnchanged?.(tables, rows, cells, areChanges, bulk);
+        if (!isWritten) throw ROLL_BACK;
         return cells;
       });
       changed.report(this.context.status);

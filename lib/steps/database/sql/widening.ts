@@ -2,11 +2,10 @@
 import type { Field, FieldType } from "../../../model/record/mod.ts";
 import { fitOf, isSameType, splitDateTime, typeName, widen } from "../../../model/values/mod.ts";
 import { PermanentError, type StepContext } from "../../step.ts";
-import type { Dialect, Session } from "./dialect.ts";
+import { type Dialect, RepeatWrite, type Session } from "./dialect.ts";
 import type { Column, TableShape } from "./table_shape.ts";
 
-/** Rolls a write back, which is then repeated. */
-export class NarrowColumn extends Error {}
+export class NarrowColumn extends RepeatWrite {}
 
 /** Of times in SQL. A finer one needs a column of text. */
 const SQL_TIME_DIGITS = 6;

@@ -1,7 +1,10 @@
 /** Reads tables or a query once, from one snapshot, for a job that keeps no position. */
+import { NO_BYTES } from "../../../base/mod.ts";
+import type { SourceRecords } from "../../../model/record/mod.ts";
 import { baseNumber } from "../../numbering.ts";
 import { PermanentError, type ResumePoint, type StepContext } from "../../step.ts";
-import { CatalogChanged, type Run, type Tuple } from "../changes/ports.ts";
+import { linesOf, toLineBatch } from "../changes/line_batch.ts";
+import { CatalogChanged, type Run, type ScannedRows } from "../changes/ports.ts";
 import type { RowFormat } from "../changes/row_format.ts";
 import type { SkippedTable, TableName } from "../changes/selection.ts";
 import { RowBatch } from "./row_batch.ts";
@@ -12,7 +15,7 @@ export type WholeTable = {
   readonly name: TableName | undefined;
   readonly format: RowFormat;
   /** Called once. */
-  scan(): AsyncIterable<Iterable<Tuple>>;
+  scan(): AsyncIterable<ScannedRows>;
 };
 
 export type WholeDatabase = {
@@ -43,15 +46,19 @@ export async function readWhole(
   let sequence = baseNumber("records", context.clock.wall());
   for (const table of tables) {
     const start = sequence;
-    const batch = new RowBatch(table.format, metadataOf(table));
-    const flush = async (): Promise<void> => {
-      const records = batch.take(sequence);
+    const { format } = table;
+    const metadata = metadataOf(table);
+    const origin = { format, metadata, hasKeys: false, positionAfter: () => NO_BYTES };
+    const batch = new RowBatch(format, metadata);
+    const flush = async (records: SourceRecords = batch.take(sequence)): Promise<void> => {
       await push(records);
       sequence += BigInt(records.length);
     };
     try {
       for await (const rows of table.scan()) {
-        for (const row of rows) {
+        const lines = linesOf(rows, format);
+        if (lines !== undefined) await flush(toLineBatch(lines, { ...origin, base: sequence }));
+        for (const row of lines === undefined ? rows : []) {
           batch.add(row);
           if (batch.isFull) await flush();
         }

@@ -1,0 +1,141 @@
+/** Rows as lines of `COPY`, where it gives their columns the same values as the ordinary statement. */
+import type { Buffer } from "node:buffer";
+import {
+  type Field,
+  isJson,
+  type JsonObject,
+  type Layout,
+  stringOf,
+} from "../../model/record/mod.ts";
+import type { RowCells } from "../../steps/database/sql/dialect.ts";
+import { quoteName, quoteTable } from "../../steps/database/sql/column_types.ts";
+import type { Row, Run } from "../../steps/database/sql/rows.ts";
+import { CopyBuffer } from "./copy_buffer.ts";
+import type { PostgresColumn } from "./table.ts";
+import { type Convert, converterFor, convertValid } from "./values.ts";
+
+type ColumnPlan = {
+  readonly name: string;
+  /** In the values of the layout; -1 without one. */
+  readonly index: number;
+  readonly ofString: Convert | undefined;
+  readonly ofOther: Convert | undefined;
+  /** What the JSON of a value must match. */
+  readonly pattern: RegExp | undefined;
+  /** A string keeps its quotes. */
+  readonly takesJson: boolean;
+  readonly column: PostgresColumn;
+};
+
+const QUOTE = 0x22;
+const SURROGATE_PAIR = /(?<!\\)\\ud[89ab]..\\ud[c-f]../gi;
+const NO_CHARACTER = /\\u(?:0000|d[89a-f])/i;
+/** The types without a time zone would ignore any other offset. */
+const IN_UTC: ReadonlyMap<string, RegExp> = new Map([
+  ["timestamp", /^"\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d{1,6})?)?(?:Z|\+00:00)?)?"$/],
+  ["time", /^"\d\d:\d\d(?::\d\d(?:\.\d{1,6})?)?"$/],
+]);
+
+export function copyStatement(table: string, columns: readonly PostgresColumn[]): string {
+  return `copy ${quoteTable(table)} (${columns.map(({ name }) => quoteName(name))}) from stdin`;
+}
+
+/** Whether `encodeLines` can write the column. The server makes arrays and composite values of JSON. */
+export function canEncode(column: PostgresColumn): boolean {
+  return isPlain(column) && !column.isArray && !column.isComposite && !column.isLiteral;
+}
+
+/** Whether the column reads the text that PostgreSQL has written for the field as the same value. */
+export function readsAsWritten(column: PostgresColumn, { native, type }: Field): boolean {
+  if (native?.dialect !== "postgres" || !isPlain(column)) return false;
+  return column.type === native.name || (column.type === "text" && type.kind === "string");
+}
+
+function isPlain({ isGenerated, baseType, isInUtc }: PostgresColumn): boolean {
+  return !isGenerated && (isInUtc || !IN_UTC.has(baseType));
+}
+
+/** Undefined if a value needs the ordinary statement, which refuses or converts it. */
+export function encodeLines(
+  { columns, rows }: Run<PostgresColumn>,
+  cellsOf: (row: Row) => RowCells<PostgresColumn>,
+): Buffer | undefined {
+  let lastCells: RowCells<PostgresColumn> | undefined;
+  let lastLayout: Layout | undefined;
+  let plans: readonly ColumnPlan[] = [];
+  const buffer = new CopyBuffer();
+  for (const row of rows) {
+    const cells = cellsOf(row);
+    const { object } = row;
+    const { layout } = object;
+    if (cells !== lastCells || layout !== lastLayout) {
+      plans = columns.map((column) => planFor(column, cells, layout));
+      lastCells = cells;
+      lastLayout = layout;
+    }
+    if (!isValid(object, columns.length) || !addLine(buffer, object, plans)) return undefined;
+  }
+  return buffer.bytes;
+}
+
+/** The ordinary statement parses the whole payload, with the fields that have no column. */
+function isValid(object: JsonObject, columnCount: number): boolean {
+  if (object.layout === undefined && !isJson(object.toString())) return false;
+  return object.names.length === columnCount || !object.toString().includes("\\u");
+}
+
+function addLine(buffer: CopyBuffer, object: JsonObject, plans: readonly ColumnPlan[]): boolean {
+  const values = object.layout && object.values;
+  for (let i = 0; i < plans.length; i++) {
+    const plan = plans[i] as ColumnPlan;
+    const { name, index } = plan;
+    const given = (values === undefined ? object.get(name)?.trim() : values[index]) ?? "null";
+    const convert = given.charCodeAt(0) === QUOTE ? plan.ofString : plan.ofOther;
+    const json = convert === undefined ? given : convertValid(convert, given, name);
+    if (!addValue(buffer, json, plan)) return false;
+  }
+  buffer.endLine();
+  return true;
+}
+
+function planFor(
+  column: PostgresColumn,
+  cells: RowCells<PostgresColumn>,
+  layout: Layout | undefined,
+): ColumnPlan {
+  const cell = cells.get(column);
+  const name = cell?.name ?? column.name;
+  const check = cell?.isForOddStrings ? undefined : cell?.check;
+  return {
+    name,
+    index: layout?.indexOf(name) ?? -1,
+    ofString: cell && converterFor(column, cell),
+    ofOther: cell && converterFor(column, { ...cell, check }),
+    pattern: IN_UTC.get(column.baseType),
+    takesJson: /^jsonb?$/.test(column.baseType),
+    column,
+  };
+}
+
+/** As `json_to_recordset` gives the value to the input function of the type. */
+function addValue(buffer: CopyBuffer, json: string, plan: ColumnPlan): boolean {
+  const { pattern, takesJson, column } = plan;
+  const isString = json.charCodeAt(0) === QUOTE;
+  if (!isString && json === "null" && !(takesJson && column.isNotNull)) {
+    buffer.addNull();
+    return true;
+  }
+  if (pattern?.test(json) === false) return false;
+  const quotes = isString && !takesJson ? 1 : 0;
+  if (buffer.addPlain(json, quotes, json.length - quotes)) return true;
+  if (json.includes("\\u") && (!column.isInUtf8 || hasNoCharacter(json))) return false;
+  const text = isString ? stringOf(json) : json;
+  // The server writes the escapes of such a string anew.
+  buffer.add(isString && takesJson ? JSON.stringify(text) : text);
+  return true;
+}
+
+/** False unless an escape can be NUL or half of a surrogate pair. */
+function hasNoCharacter(json: string): boolean {
+  return NO_CHARACTER.test(json.replaceAll(SURROGATE_PAIR, ""));
+}
