@@ -7,9 +7,13 @@ export type Work<T> = Generator<void, T, void>;
 
 type Time = Pick<StepContext, "clock" | "timers">;
 
+/** About the time of a request to a server nearby. */
+const SHORT_SLICE_MS: Millis = 0.5;
+
 /** Lets other work of the node run every `sliceMs`, also over many short calls. */
 export class Slices {
   #until: Millis;
+  #lengthMs: Millis = STEP_LIMITS.sliceMs;
 
   constructor(private readonly time: Time) {
     this.#until = time.clock.monotonic() + STEP_LIMITS.sliceMs;
@@ -19,10 +23,17 @@ export class Slices {
     return this.time.clock.monotonic() >= this.#until;
   }
 
+  /** The next slice is short, and each one after it twice as long. */
+  startShort(): void {
+    this.#lengthMs = SHORT_SLICE_MS / 2;
+    this.#until = Math.min(this.#until, this.time.clock.monotonic() + SHORT_SLICE_MS);
+  }
+
   async pause(): Promise<void> {
     const { clock, timers } = this.time;
     await yieldToIo(timers);
-    this.#until = clock.monotonic() + STEP_LIMITS.sliceMs;
+    this.#lengthMs = Math.min(2 * this.#lengthMs, STEP_LIMITS.sliceMs);
+    this.#until = clock.monotonic() + this.#lengthMs;
   }
 }
 

@@ -1,4 +1,5 @@
 /** Runs consecutive built-in transforms on one record after the other, so that no form in between is kept. */
+import { DELIVERY_LIMITS } from "../../base/mod.ts";
 import {
   DONE,
   type InnerStep,
@@ -82,6 +83,8 @@ class Pass {
   async run(records: RecordList): Promise<PassOutcome> {
     const { slices, signal } = this.options;
     const [results, outputs] = [[] as StepResult[], new Outputs(records)];
+    // A bulk sink starts a call at the same time. Its server is idle until it has handled a few short answers.
+    if (records.length > DELIVERY_LIMITS.batchRecords) slices.startShort();
     try {
       while (!this.#runSlice(records, results, outputs)) {
         // Expressions can be expensive; the node must answer heartbeats in between.
