@@ -12,7 +12,15 @@ export { type Origin, ReadBatch, withMetadata } from "./envelope.ts";
 export { FaultSearch } from "./fault_search.ts";
 export * from "./json/find_error.ts";
 export { JsonObject } from "./json/json_object.ts";
-export { type Fit, Layout, LayoutMatcher, MAX_MATCHED_CHARS, valuePattern } from "./json/layout.ts";
+export {
+  type Fields,
+  fieldsOf,
+  type Fit,
+  Layout,
+  LayoutMatcher,
+  MAX_MATCHED_CHARS,
+  valuePattern,
+} from "./json/layout.ts";
 export { type Row, TextRow } from "./json/row.ts";
 export * from "./json/scan.ts";
 export { countOutputs, Outputs, outputsOf } from "./outputs.ts";

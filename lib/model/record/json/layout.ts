@@ -98,12 +98,17 @@ export type Fit = {
   readonly pattern: RegExp;
 };
 
+/** The names of an object, and the JSON of their values. */
+export type Fields = { readonly names: readonly string[]; readonly values: readonly string[] };
+
 /** Texts that do not fit before the first pattern is made, and at most between two. */
 const [FIRST_MISSES, MAX_MISSES] = [8, 65_536];
 
 /** Learns the layout of the texts that it gets. */
 export class LayoutMatcher {
   #known: Fit | undefined;
+  /** The pattern of `#known` with a group for each value. */
+  #cutter: RegExp | undefined;
   /** Misses less matches. */
   #balance = 0;
   #missesToLearn = FIRST_MISSES;
@@ -123,6 +128,17 @@ export class LayoutMatcher {
     return undefined;
   }
 
+  /** As `fieldsOf`, and several times as fast for the known layout. */
+  cut(text: string): Fields | undefined {
+    const match = text.length <= MAX_MATCHED_CHARS ? this.#cutter?.exec(text) : undefined;
+    if (match) {
+      if (this.#balance > 0) this.#balance--;
+      return { names: (this.#known as Fit).layout.names, values: match.slice(1) };
+    }
+    if (++this.#balance >= this.#missesToLearn) this.#learn(text);
+    return fieldsOf(text);
+  }
+
   #learn(text: string): void {
     [this.#balance, this.#missesToLearn] = [0, Math.min(MAX_MISSES, 2 * this.#missesToLearn)];
     const members = text.length <= MAX_MATCHED_CHARS ? scan(text) : [];
@@ -135,12 +151,26 @@ export class LayoutMatcher {
     // A scan does not look inside names.
     if (!prefixes.every((prefix) => PREFIX.test(prefix))) return;
     const isCompact = text.length === members.reduce((sum, it) => sum + it.text.length + 1, 1);
-    const fields = prefixes.map((prefix, i) =>
-      `${escape(prefix)}(?:${valuePattern(isNested[i] ? MAX_DEPTH : 0)})`
-    );
-    const pattern = new RegExp(`\\{${fields.join(isCompact ? "," : ", ?")}\\}`, "y");
+    const sourceWith = (group: string): string => {
+      const fields = prefixes.map((prefix, i) =>
+        `${escape(prefix)}${group}${valuePattern(isNested[i] ? MAX_DEPTH : 0)})`
+      );
+      return `\\{${fields.join(isCompact ? "," : ", ?")}\\}`;
+    };
+    // V8 compiles a pattern at its first use.
+    const pattern = new RegExp(sourceWith("(?:"), "y");
+    this.#cutter = new RegExp(`^${sourceWith("(")}$`);
     this.#known = { layout: new Layout(names, prefixes), isCompact, pattern };
   }
+}
+
+/** Undefined if `text` is not an object. Throws InvalidJsonError. */
+export function fieldsOf(text: string): Fields | undefined {
+  const members = membersOf(text);
+  return members && {
+    names: members.map(({ key }) => key),
+    values: members.map(({ text, valueAt }) => text.slice(valueAt)),
+  };
 }
 
 const PREFIX = new RegExp(`^${STRING}: ?$`);
