@@ -24,10 +24,11 @@ import { CONFLICTS, DENIED, errorNumber, MISFITS, NO_TABLE, READ_ONLY } from "./
 import { tableError, toWriteError, unavailable } from "./errors.ts";
 import { quoteName, quoteTable, quoteText } from "./quote.ts";
 import { hasRows, MysqlReplacement, type Staging } from "./replacement.ts";
+import { Misfit } from "./row_literals.ts";
 import { MysqlRows } from "./row_reader.ts";
 import { type MysqlColumn, type MysqlTable, NAME_RULES, readTable } from "./table.ts";
 import { columnTypeOf, valuesOf } from "./types.ts";
-import { Misfit, RowWriter } from "./write_rows.ts";
+import { RowWriter } from "./write_rows.ts";
 import { MYSQL_LIMITS } from "./limits.ts";
 
 export const MYSQL: Dialect<MysqlColumn> = {

@@ -1,41 +1,45 @@
 /** Writes rows to their tables, with the result of writing them one by one. */
 import { Buffer } from "node:buffer";
 import { valueIn } from "../../steps/database/sql/cells.ts";
-import type { Cells } from "../../steps/database/sql/dialect.ts";
+import type { Cells, RowCells } from "../../steps/database/sql/dialect.ts";
 import { netChanges, splitByOperation, withKey } from "../../steps/database/sql/changes.ts";
-import {
-  invalidValue,
-  isPartial,
-  type Row,
-  type Run,
-  splitIntoRuns,
-} from "../../steps/database/sql/rows.ts";
+import { isPartial, type Row } from "../../steps/database/sql/rows.ts";
 import type { TableShape } from "../../steps/database/sql/table_shape.ts";
 import { TimeLimitError } from "../../steps/time_limit.ts";
 import { TargetError, WriteError } from "../../steps/write_records.ts";
 import type { Client } from "./database.ts";
 import { MISFITS } from "./errors.ts";
 import { quoteName, quoteTable } from "./quote.ts";
+import { literalOf, rowLiterals } from "./row_literals.ts";
 import type { MysqlColumn, MysqlTable } from "./table.ts";
-import { exactly, matches, toLiteral, toText } from "./write_values.ts";
+import { exactly, matches } from "./write_values.ts";
 
 type Shape = TableShape<MysqlColumn>;
 type Options = { readonly deletes: boolean };
 /** Rows that share a statement. */
 type Batch = { readonly head: string; readonly tail: string; values: string };
+/** How the rows with the same cells are written. */
+type Plan = {
+  readonly cells: RowCells<MysqlColumn>;
+  readonly target: string;
+  readonly columns: readonly MysqlColumn[];
+  readonly head: string;
+  /** Undefined if each row needs an update first. */
+  readonly tail: string | undefined;
+  readonly literalsOf: (row: Row) => string;
+};
 
-/** Of one statement: the server runs it while the next one is encoded. */
-const STATEMENT_CHARS = 128 * 1_024;
+/** Of the first statement. The server runs each while the next one is encoded, so that can be twice as long. */
+const FIRST_CHARS = 32 * 1_024;
+const STATEMENT_CHARS = 256 * 1_024;
 const DELETED_KEYS = 500;
 /** MySQL has no statement that raises an error within an insert. */
 const FAIL = "(select 1 union all select 2)";
 
-/** A value does not fit its column, so no row has it. */
-export class Misfit extends WriteError {}
-
 export class RowWriter {
   #running: Promise<unknown> = Promise.resolve();
   #batch: Batch | undefined;
+  #batchChars = FIRST_CHARS;
 
   /** `nameOf` gives the table that takes the rows. */
   constructor(
@@ -96,56 +100,59 @@ export class RowWriter {
     }
   }
 
+  /** The server writes the rows of a statement in order, so a key can occur again. */
   async #upsert(name: string, shape: Shape, rows: readonly Row[]): Promise<void> {
-    const target = quoteTable(this.nameOf(name));
-    const table = shape.table as MysqlTable;
-    const key = shape.keyColumns();
-    checkKey(name, table, key);
-    for (const run of splitIntoRuns(rows, (row) => shape.columnsOf(row))) {
-      const columns = run.columns.filter(({ isGenerated }) => !isGenerated);
-      // An insert checks its row before it looks for the key.
-      const lacksValues = table.columns.some((it) =>
-        !it.isGenerated && !columns.includes(it) &&
-        (it.isRequired || table.hasChecks || table.hasTriggers)
-      );
-      const head = `insert into ${target} (${columns.map((it) => quoteName(it.name))}) values `;
-      const isUnguarded = table.isView || key.some(({ isGenerated }) => isGenerated);
-      if (key.length > 0 && (lacksValues || isPartial(run.rows[0]) || isUnguarded)) {
-        await this.#updateOrInsert(target, head, shape, { columns, rows: run.rows });
+    checkKey(name, shape.table as MysqlTable, shape.keyColumns());
+    let plan: Plan | undefined;
+    for (const row of rows) {
+      const cells = this.cells.of(row, shape);
+      if (plan?.cells !== cells) plan = this.#plan(name, shape, row, cells);
+      const { head, tail } = plan;
+      if (tail === undefined || (isPartial(row) && shape.key.length > 0)) {
+        await this.#updateOrInsert(plan, shape, row);
         continue;
       }
-      const tail = key.length === 0 ? "" : this.#onDuplicate(target, table, key, columns);
-      if (this.#batch?.head !== head) await this.#flush();
-      for (const row of run.rows) {
-        let values = "";
-        for (const column of columns) {
-          values += `${values === "" ? "(" : ","}${this.#literalOf(row, shape, column)}`;
-        }
-        if ((this.#batch?.values.length ?? 0) + values.length > STATEMENT_CHARS) {
-          await this.#flush();
-        }
-        if (this.#batch === undefined) this.#batch = { head, tail, values: `${values})` };
-        else this.#batch.values += `,${values})`;
+      const values = plan.literalsOf(row);
+      if (this.#batch !== undefined && this.#batch.head !== head) await this.#flush();
+      if ((this.#batch?.values.length ?? 0) + values.length > this.#batchChars) {
+        await this.#flush();
+        this.#batchChars = Math.min(2 * this.#batchChars, STATEMENT_CHARS);
       }
+      if (this.#batch === undefined) this.#batch = { head, tail, values };
+      else this.#batch.values += `,${values}`;
     }
   }
 
-  async #updateOrInsert(
-    target: string,
-    head: string,
-    shape: Shape,
-    run: Run<MysqlColumn>,
-  ): Promise<void> {
+  #plan(name: string, shape: Shape, row: Row, cells: RowCells<MysqlColumn>): Plan {
+    const target = quoteTable(this.nameOf(name));
+    const table = shape.table as MysqlTable;
+    const key = shape.keyColumns();
+    const columns = shape.columnsOf(row).filter(({ isGenerated }) => !isGenerated);
+    // An insert checks its row before it looks for the key.
+    const lacksValues = table.columns.some((it) =>
+      !it.isGenerated && !columns.includes(it) &&
+      (it.isRequired || table.hasChecks || table.hasTriggers)
+    );
+    const isUnguarded = table.isView || key.some(({ isGenerated }) => isGenerated);
+    const head = `insert into ${target} (${columns.map((it) => quoteName(it.name))}) values `;
+    const tail = key.length === 0
+      ? ""
+      : lacksValues || isUnguarded
+      ? undefined
+      : this.#onDuplicate(target, table, key, columns);
+    const literalsOf = rowLiterals(columns, row.names, cells);
+    return { cells, target, columns, head, tail, literalsOf };
+  }
+
+  async #updateOrInsert({ target, columns, head }: Plan, shape: Shape, row: Row): Promise<void> {
     const key = shape.keyColumns();
     await this.#flush();
     await this.#running;
-    for (const row of run.rows) {
-      const literals = run.columns.map((it) => this.#literalOf(row, shape, it));
-      const changes = run.columns.map(({ name }, i) => `${quoteName(name)} = ${literals[i]}`);
-      const where = whereOf(key, [key.map((it) => this.#literalOf(row, shape, it))]);
-      const found = await this.#execute(`update ${target} set ${changes} where ${where}`);
-      if (found === 0 && !isPartial(row)) await this.#execute(`${head}(${literals})`);
-    }
+    const literals = columns.map((it) => this.#literalOf(row, shape, it));
+    const changes = columns.map(({ name }, i) => `${quoteName(name)} = ${literals[i]}`);
+    const where = whereOf(key, [key.map((it) => this.#literalOf(row, shape, it))]);
+    const found = await this.#execute(`update ${target} set ${changes} where ${where}`);
+    if (found === 0 && !isPartial(row)) await this.#execute(`${head}(${literals})`);
   }
 
   /** The clause applies to a row that any unique index finds, so it fails unless that row has the key. */
@@ -172,24 +179,8 @@ export class RowWriter {
   }
 
   #literalOf(row: Row, shape: Shape, column: MysqlColumn): string {
-    const { family } = column;
     const cell = this.cells.of(row, shape).get(column);
-    const field = cell?.name ?? column.name;
-    const json = valueIn(row.object, cell);
-    if (json === "null") {
-      if (
-        family === "json" &&
-        (column.isNotNull || row.literals?.get(field)?.literal?.trim() === "null")
-      ) return "'null'";
-      // A `timestamp` can take the current time for it.
-      if (!column.isNotNull || family !== "timestamp") return "null";
-      throw invalidValue(field, json, "is not allowed in its column");
-    }
-    try {
-      return toLiteral(toText(json, column, cell?.field?.type), column);
-    } catch (error) {
-      throw error instanceof WriteError ? new Misfit(error.message, "record") : error;
-    }
+    return literalOf(valueIn(row.object, cell), row, column, cell);
   }
 
   async #flush(): Promise<void> {
