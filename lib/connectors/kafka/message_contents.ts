@@ -20,7 +20,7 @@ export type ContentOptions = {
 
 export type Content = {
   readonly key: Buffer | null;
-  readonly value: Buffer | null;
+  readonly value: Uint8Array | null;
   readonly metadata?: ReadonlyMap<string, string> | undefined;
   readonly shape?: Shape | undefined;
 };
@@ -54,6 +54,11 @@ export class MessageContents {
     const key = decodedKey === undefined ? message.key : toKey(decodedKey.json);
     // Debezium sends a tombstone after the change that has deleted the row.
     if (message.value === null) return isChange ? undefined : { key, value: null };
+    if (!isChange && this.#decoder !== undefined) {
+      const { bytes, type } = this.#decoder.decodeValueBytes(message.value);
+      const shape = type && this.#shapeOf(type, decodedKey);
+      return { key, value: bytes, metadata: undefined, shape };
+    }
     const decoded = this.#decoder?.decodeValue(message.value) ?? plainJson(message.value);
     if (decoded === undefined) throw new RecordError(whyNotJson(message.value));
     const change = isChange ? unwrap(decoded, decodedKey?.json) : undefined;

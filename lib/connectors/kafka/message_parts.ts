@@ -14,7 +14,7 @@ type Header = readonly [name: Buffer | null, value: Buffer | null];
 
 export type MessageParts = {
   readonly key: Buffer | null;
-  readonly value: Buffer | null;
+  readonly value: Uint8Array | null;
   readonly headers: readonly Header[];
 };
 

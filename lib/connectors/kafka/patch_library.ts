@@ -2,7 +2,27 @@
 import type { Socket } from "node:net";
 import type * as Kafka from "@platformatic/kafka";
 
-export function patchLibrary({ Connection, Writer }: typeof Kafka): void {
+/** The library compiles 40 validators as it loads, which takes longer than all its modules, and uses few of them. */
+export async function importLibrary(): Promise<typeof Kafka> {
+  const { prototype } = (await import("ajv/dist/2020.js")).Ajv2020;
+  const { compile } = prototype;
+  prototype.compile = function (this: typeof prototype, schema: never) {
+    // Only the library is strict. Other schemas can be compiled meanwhile.
+    if (this.opts.strict !== true) return compile.call(this, schema);
+    let compiled: ReturnType<typeof compile> | undefined;
+    const validate = (value: unknown): unknown => (compiled ??= compile.call(this, schema))(value);
+    return Object.defineProperty(validate, "errors", { get: () => compiled?.errors });
+  } as never;
+  try {
+    const kafka = await import("@platformatic/kafka");
+    patchLibrary(kafka);
+    return kafka;
+  } finally {
+    prototype.compile = compile;
+  }
+}
+
+function patchLibrary({ Connection, Writer }: typeof Kafka): void {
   // The library shifts by 31 bits, which changes timestamps that are 25 days from the first of a batch.
   Writer.prototype.appendVarInt64 = function (value: bigint, append?: boolean) {
     return this.appendUnsignedVarInt64((value << 1n) ^ (value >> 63n), append);

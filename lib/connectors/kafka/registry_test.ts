@@ -34,8 +34,8 @@ function sourceOf(options: ContentOptions) {
     const message = { key: bytes(key), value: bytes(value) };
     await contents.prepare([message], signal);
     const content = contents.decode(message);
-    return content &&
-      { ...content, key: content.key?.toString(), value: content.value?.toString() };
+    const text = content?.value ? Buffer.from(content.value).toString() : undefined;
+    return content && { ...content, key: content.key?.toString(), value: text };
   };
 }
 

@@ -42,7 +42,7 @@ class Sink {
     for (const message of messages) {
       const written = { key: null, value: message.value as Buffer };
       if (!errors.has(message)) await contents.prepare([written], signal);
-      results.push(errors.get(message) ?? `${contents.decode(written)?.value}`);
+      results.push(errors.get(message) ?? `${Buffer.from(contents.decode(written)?.value ?? [])}`);
     }
     return results;
   }

@@ -1,9 +1,11 @@
 /** Decodes the keys and values of one topic by the schemas whose ids they start with. */
+import { Buffer } from "node:buffer";
 import type { Millis } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import { type FieldType, RecordError } from "../../../model/record/mod.ts";
 import { ByteReader } from "../../../steps/formats/schemas/bytes.ts";
-import type { Codec } from "../../../steps/formats/schemas/codec.ts";
+import type { Codec, Decoder } from "../../../steps/formats/schemas/codec.ts";
+import { JsonBytes } from "../../../steps/formats/schemas/json_bytes.ts";
 import { PermanentError, type StepContext } from "../../../steps/step.ts";
 import { adviseOnKeys, RegistryClient } from "./client.ts";
 import { codecOf, HEADER_BYTES } from "./codecs.ts";
@@ -12,9 +14,12 @@ import type { SkippedFields } from "./skipped_fields.ts";
 import { KAFKA_LIMITS } from "../limits.ts";
 
 export type Decoded = { readonly json: string; readonly type: FieldType | undefined };
+export type DecodedBytes = { readonly bytes: Uint8Array; readonly type: FieldType | undefined };
 export type Message = { readonly key: Uint8Array | null; readonly value: Uint8Array | null };
 
 const RETRY_MS = 1_000;
+/** Of a buffer that decoded values share. */
+const OUTPUT_BYTES = 64 * 1_024;
 
 export class MessageDecoder {
   readonly #client: RegistryClient;
@@ -24,6 +29,7 @@ export class MessageDecoder {
   #skippedField: string | undefined;
   readonly #onSkip = (field: string): void => void (this.#skippedField = field);
   #hasKeySchema: boolean | undefined;
+  #output = new JsonBytes();
   readonly #plainKeyIds = new Set<number>();
   /** Until when an unknown id is asked for again, after a registry has last known one. */
   #waitsUntil: Millis | undefined;
@@ -51,28 +57,43 @@ export class MessageDecoder {
 
   /** Undefined if the key stays as it is. Throws RecordError. */
   decodeKey(key: Uint8Array): Decoded | undefined {
-    return this.#hasKeySchema && idOf(key) >= 0 ? this.#decode(key, "key") : undefined;
+    return this.#hasKeySchema && idOf(key) >= 0 ? this.#decode(key, "key", readText) : undefined;
   }
 
   /** Throws RecordError. */
   decodeValue(value: Uint8Array): Decoded {
-    if (idOf(value) >= 0) return this.#decode(value, "value");
-    throw new RecordError("the value lacks the registry's header, a zero and the id of a schema");
+    return this.#decode(value, "value", readText);
   }
 
-  #decode(bytes: Uint8Array, part: string): Decoded {
+  /** As `decodeValue`, in UTF-8. */
+  decodeValueBytes(value: Uint8Array): DecodedBytes {
+    return this.#decode(value, "value", this.#readBytes);
+  }
+
+  readonly #readBytes = ({ type, read, readInto }: Decoder, input: ByteReader): DecodedBytes => {
+    if (readInto === undefined) return { bytes: Buffer.from(read(input)), type };
+    if (this.#output.length > 0.9 * OUTPUT_BYTES) this.#output = new JsonBytes(OUTPUT_BYTES);
+    const output = this.#output;
+    const start = output.length;
+    readInto(input, output);
+    return { bytes: output.viewFrom(start), type };
+  };
+
+  #decode<T>(bytes: Uint8Array, part: string, read: (decoder: Decoder, input: ByteReader) => T): T {
     const id = idOf(bytes);
+    if (id < 0) {
+      throw new RecordError("the value lacks the registry's header, a zero and the id of a schema");
+    }
     const codec = this.#codecs.get(id);
     if (!codec) throw new RecordError(`the ${part} names schema ${id}, which the registry lacks`);
     this.#skippedField = undefined;
     try {
       const input = new ByteReader(bytes, HEADER_BYTES);
-      const { type, read } = codec.open(input);
-      const json = read(input);
+      const decoded = read(codec.open(input), input);
       if (!input.isAtEnd) throw new RecordError(`it has ${input.end - input.at} more bytes`);
       const field = this.#skippedField;
       if (field !== undefined) this.skipped.report(this.topic, id, field, this.context.status);
-      return { json, type };
+      return decoded;
     } catch (error) {
       if (!(error instanceof RecordError)) throw error;
       throw new RecordError(`the ${part} does not fit schema ${id}: ${error.message}`);
@@ -124,6 +145,10 @@ export class MessageDecoder {
   async #hasSubject(part: string, signal: AbortSignal): Promise<boolean> {
     return await this.#client.findVersion(`${this.topic}-${part}`, "latest", signal) !== undefined;
   }
+}
+
+function readText({ type, read }: Decoder, input: ByteReader): Decoded {
+  return { json: read(input), type };
 }
 
 /** -1 without the header. */

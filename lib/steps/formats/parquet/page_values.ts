@@ -2,7 +2,7 @@
 import type { SchemaElement } from "hyparquet";
 import { readDataPage } from "hyparquet/src/datapage.js";
 import { readPlain } from "hyparquet/src/plain.js";
-import type { JsonBytes } from "./json_bytes.ts";
+import type { JsonBytes } from "../schemas/json_bytes.ts";
 import type { PageHeader } from "./page_header.ts";
 import type { ToJson } from "./values.ts";
 

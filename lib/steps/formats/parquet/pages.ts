@@ -4,7 +4,7 @@ import type { Compressors } from "hyparquet";
 import { decompressPage } from "hyparquet/src/datapage.js";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { Chunk } from "./footer.ts";
-import type { JsonBytes } from "./json_bytes.ts";
+import type { JsonBytes } from "../schemas/json_bytes.ts";
 import { type PageHeader, readPageHeader } from "./page_header.ts";
 import { ByteArrays, type Column, decodePage, plainValues, type Values } from "./page_values.ts";
 import { ThriftReader } from "./thrift.ts";

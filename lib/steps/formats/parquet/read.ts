@@ -11,7 +11,7 @@ import { FileError } from "../file_text.ts";
 import { PATH_TYPES_KEY } from "../hive_paths.ts";
 import type { ReadableFile } from "../input.ts";
 import { type Footer, parseFooter, type RowGroup } from "./footer.ts";
-import { JsonBytes } from "./json_bytes.ts";
+import { JsonBytes } from "../schemas/json_bytes.ts";
 import { ChunkPages, GroupError, loadCompressors, pageBudget, plain } from "./pages.ts";
 import { RowReader } from "./rows.ts";
 

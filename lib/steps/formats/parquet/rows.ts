@@ -1,7 +1,7 @@
 /** Puts the columns of a row group together as JSON, by their levels of definition and repetition. */
 import type { SchemaTree } from "hyparquet";
 import { type Field, type FieldType, quoteString, RecordError } from "../../../model/record/mod.ts";
-import type { JsonBytes } from "./json_bytes.ts";
+import { constantOf, type JsonBytes } from "../schemas/json_bytes.ts";
 import type { Column } from "./page_values.ts";
 import { type ChunkPages, GroupError, type Page } from "./pages.ts";
 import { leafTypeOf } from "./values.ts";
@@ -169,14 +169,14 @@ export class RowReader {
     const { output } = this;
     const nodes = children.map((child) => this.#field([...path, child], levels));
     const prefixes = children.map(({ element }, i) =>
-      output.constant(`${i ? "," : "{"}${quoteString(element.name)}:`)
+      constantOf(`${i ? "," : "{"}${quoteString(element.name)}:`)
     );
     const fields = children.map(({ element: { name, repetition_type } }, i): Field => {
       return { name, type: nodes[i]!.type, isNullable: repetition_type === "OPTIONAL" };
     });
     const write = (): void => {
       for (let i = 0; i < nodes.length; i++) {
-        prefixes[i]!();
+        output.constant(prefixes[i]!);
         nodes[i]!.write();
       }
       output.byte(CLOSE_BRACE);

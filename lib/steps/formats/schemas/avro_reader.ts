@@ -1,17 +1,59 @@
-/** Turns Avro's binary encoding into JSON text, without objects in between. */
+/** Turns Avro's binary encoding into JSON, without objects in between. */
+import { STEP_LIMITS } from "../../../base/mod.ts";
 import { parseJson } from "../../../model/expressions/mod.ts";
 import { quoteString, RecordError } from "../../../model/record/mod.ts";
 import { bytesText, floatText, uuidText } from "../../../model/values/mod.ts";
 import { type AvroRecord, type AvroType, twinsIn } from "./avro_schema.ts";
 import { ByteReader, type Integer } from "./bytes.ts";
 import { checkDepth, checkLength } from "./codec.ts";
+import { constantOf, type JsonBytes } from "./json_bytes.ts";
 import { decimalOf, valuePrinter } from "./values.ts";
 
-/** Throws RecordError. */
-export type Read = (input: ByteReader) => string;
+/** Adds the next value to the output. Throws RecordError. */
+export type Read = (input: ByteReader, output: JsonBytes) => void;
+
+const COMMA = 0x2c;
+const COLON = 0x3a;
+const CLOSE_BRACE = 0x7d;
 
 /** `known`: the readers of the records that were compiled so far. */
 export function avroReader(type: AvroType, known: Map<AvroType, Read> = new Map()): Read {
+  switch (type.kind) {
+    case "string":
+      return readString;
+    case "array":
+      return blocksReader("[]", avroReader(type.items, known));
+    case "map": {
+      const read = avroReader(type.items, known);
+      return blocksReader("{}", (input, output) => {
+        readString(input, output);
+        output.byte(COLON);
+        read(input, output);
+      });
+    }
+    case "union": {
+      const twins = twinsIn(type.branches);
+      const branches = type.branches.map((branch): Read => {
+        const read = avroReader(branch, known);
+        const twin = twins.find((it) => it === branch);
+        return twin ? objectReader([twin.name], [read]) : read;
+      });
+      return (input, output) => choose(branches, input.zigzag(), "a union")(input, output);
+    }
+    case "record":
+      return known.get(type) ?? recordReader(type, known);
+    default: {
+      const read = scalarReader(type);
+      return (input, output) => output.text(read(input));
+    }
+  }
+}
+
+function scalarReader(
+  type: AvroType & {
+    kind: Exclude<AvroType["kind"], "string" | "array" | "map" | "union" | "record">;
+  },
+): (input: ByteReader) => string {
   switch (type.kind) {
     case "null":
       return () => "null";
@@ -25,8 +67,6 @@ export function avroReader(type: AvroType, known: Map<AvroType, Read> = new Map(
       return type.bits === 32
         ? (input) => floatText(input.fixed(4).getFloat32(0, true), 32)
         : (input) => floatText(input.fixed(8).getFloat64(0, true), 64);
-    case "string":
-      return readString;
     case "json":
       return (input) => inPlace(input.string(input.zigzag()));
     case "bytes": {
@@ -49,25 +89,6 @@ export function avroReader(type: AvroType, known: Map<AvroType, Read> = new Map(
       const symbols = type.symbols.map(quoteString);
       return (input) => choose(symbols, input.zigzag(), "an enum");
     }
-    case "array": {
-      const read = avroReader(type.items, known);
-      return (input) => `[${readBlocks(input, read)}]`;
-    }
-    case "map": {
-      const read = avroReader(type.items, known);
-      const readEntry: Read = (input) => `${readString(input)}:${read(input)}`;
-      return (input) => `{${readBlocks(input, readEntry)}}`;
-    }
-    case "union": {
-      const twins = twinsIn(type.branches);
-      const branches = type.branches.map((branch): Read => {
-        const [read, twin] = [avroReader(branch, known), twins.find((it) => it === branch)];
-        return twin ? (input) => `{${quoteString(twin.name)}:${read(input)}}` : read;
-      });
-      return (input) => choose(branches, input.zigzag(), "a union")(input);
-    }
-    case "record":
-      return known.get(type) ?? recordReader(type, known);
     default: {
       const rest: never = type;
       return rest;
@@ -88,32 +109,60 @@ function choose<T>(choices: readonly T[], index: Integer, owner: string): T {
   return choice;
 }
 
-function readString(input: ByteReader): string {
-  return quoteString(input.string(input.zigzag()));
+function readString(input: ByteReader, output: JsonBytes): void {
+  const count = input.zigzag();
+  const start = input.skip(count);
+  if (output.tryString(input.dataView, start, input.at)) return;
+  input.at = start;
+  output.text(quoteString(input.string(count)));
 }
 
-function readBlocks(input: ByteReader, read: Read): string {
-  let text = "";
-  for (let count; (count = Number(input.zigzag())) !== 0;) {
-    // A negative count is followed by the size of the block.
-    if (count < 0) input.zigzag();
-    for (let i = Math.abs(count); i > 0; i--) {
-      checkLength(text += text === "" ? read(input) : `,${read(input)}`);
+function blocksReader(marks: string, read: Read): Read {
+  return (input, output) => {
+    output.byte(marks.charCodeAt(0));
+    const start = output.length;
+    for (let count; (count = Number(input.zigzag())) !== 0;) {
+      // A negative count is followed by the size of the block.
+      if (count < 0) input.zigzag();
+      for (let i = Math.abs(count); i > 0; i--) {
+        if (output.length > start) output.byte(COMMA);
+        read(input, output);
+        // A character has at most 3 bytes, so this check is the last one.
+        if (output.length - start > 3 * STEP_LIMITS.sourceRecordBytes) checkFrom(start, output);
+      }
     }
-  }
-  return text;
+    checkFrom(start, output);
+    output.byte(marks.charCodeAt(1));
+  };
+}
+
+function checkFrom(start: number, output: JsonBytes): void {
+  if (output.length - start > STEP_LIMITS.sourceRecordBytes) checkLength(output.textFrom(start));
+}
+
+function objectReader(names: readonly string[], readers: readonly Read[]): Read {
+  if (names.length === 0) return (_, output) => output.text("{}");
+  const prefixes = names.map((name, i) =>
+    constantOf(`${i === 0 ? "{" : ","}${quoteString(name)}:`)
+  );
+  return (input, output) => {
+    const start = output.length;
+    for (let i = 0; i < prefixes.length; i++) {
+      output.constant(prefixes[i]!);
+      (readers[i] as Read)(input, output);
+    }
+    checkFrom(start, output);
+    output.byte(CLOSE_BRACE);
+  };
 }
 
 function recordReader(type: AvroRecord, known: Map<AvroType, Read>): Read {
-  const prefixes = type.fields.map(({ name }, i) => `${i === 0 ? "" : ","}${quoteString(name)}:`);
   const readers: Read[] = [];
-  const read: Read = (input) => {
+  const readFields = objectReader(type.fields.map(({ name }) => name), readers);
+  const read: Read = (input, output) => {
     checkDepth(++input.depth);
-    let text = "{";
-    for (let i = 0; i < readers.length; i++) text += prefixes[i] + (readers[i] as Read)(input);
+    readFields(input, output);
     input.depth--;
-    checkLength(text);
-    return `${text}}`;
   };
   known.set(type, read);
   for (const field of type.fields) readers.push(avroReader(field.type, known));

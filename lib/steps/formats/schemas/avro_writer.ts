@@ -1,6 +1,7 @@
 /** Turns JSON text into Avro's binary encoding. A value is written exactly, or refused. */
 import { Buffer } from "node:buffer";
 import { jsonText } from "../../../model/expressions/mod.ts";
+import { type Fields, fieldsOf, LayoutMatcher } from "../../../model/record/mod.ts";
 import { bytesOfInteger } from "../../../model/values/mod.ts";
 import {
   type AvroDecimal,
@@ -77,7 +78,7 @@ function compile(type: AvroType, known: Known): Write {
     case "string":
       return (json, output) => {
         if (type.holds?.kind === "uuid") toUuid(json);
-        writeString(toString(json), output);
+        if (!output.tryString(json)) writeString(toString(json), output);
       };
     case "json":
       return writeString;
@@ -163,19 +164,29 @@ function collectionWriter(kind: "array" | "map", write: Write): Write {
 function recordWriter(type: AvroRecord, known: Known): Write {
   const { fields } = type;
   const indexes = new Map(fields.map(({ name }, i) => [name, i]));
+  // The pattern of nested values is slow to compile, and a schema can have many records.
+  const matcher = fields.every(({ type }) => isFlat(type)) ? new LayoutMatcher() : undefined;
+  /** The last names that were those of the fields, in their order. */
+  let ownNames: readonly string[] | undefined;
+  const arrange = ({ names, values }: Fields): readonly (string | undefined)[] => {
+    if (names === ownNames) return values;
+    const arranged = new Array<string | undefined>(fields.length);
+    let isInOrder = true;
+    names.forEach((name, i) => {
+      const index = fields[i]?.name === name ? i : indexes.get(name);
+      isInOrder &&= index === i;
+      if (index !== undefined) arranged[index] = values[i];
+      else if (values[i] !== "null") throw new ValueError("is not in the schema", [name]);
+    });
+    if (isInOrder) ownNames = names;
+    return arranged;
+  };
   const writers: Write[] = [];
   const write: Write = (json, output, state) => {
     checkDepth(++state.depth);
-    const values = new Array<string | undefined>(fields.length);
-    const members = membersIn(json, "an object");
-    for (let i = 0; i < members.length; i++) {
-      const member = members[i] as typeof members[number];
-      const index = fields[i]?.name === member.key ? i : indexes.get(member.key);
-      if (index !== undefined) values[index] = valueOf(member);
-      else if (valueOf(member) !== "null") {
-        throw new ValueError("is not in the schema", [member.key]);
-      }
-    }
+    const values = arrange(
+      (matcher ? matcher.cut(json) : fieldsOf(json)) ?? fail(json, "an object"),
+    );
     for (let i = 0; i < fields.length; i++) {
       const [field, value] = [fields[i] as AvroField, values[i]];
       try {
@@ -191,6 +202,11 @@ function recordWriter(type: AvroRecord, known: Known): Write {
   known.set(type, write);
   for (const field of fields) writers.push(compile(field.type, known));
   return write;
+}
+
+function isFlat(type: AvroType): boolean {
+  if (type.kind === "union") return type.branches.every(isFlat);
+  return !["record", "array", "map", "json"].includes(type.kind);
 }
 
 function writeDefault(field: AvroField, write: Write, output: ByteWriter, state: State): void {

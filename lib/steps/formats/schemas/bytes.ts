@@ -10,6 +10,10 @@ export type { Integer };
 
 const SCRATCH = new DataView(new ArrayBuffer(8));
 const SCRATCH_BYTES = new Uint8Array(SCRATCH.buffer);
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
+/** For a longer string, the calls of the runtime cost less than a loop. */
+const LOOP_CHARS = 256;
 const VARINT_BYTES = 10;
 /** Twice such a number is still exact. */
 const MAX_SMALL = 2 ** 51;
@@ -18,11 +22,18 @@ const MAX_SMALL = 2 ** 51;
 export class ByteReader {
   /** Of the value that is being read. */
   depth = 0;
+  #dataView: DataView | undefined;
 
   constructor(readonly bytes: Uint8Array, public at = 0, readonly end = bytes.length) {}
 
   get isAtEnd(): boolean {
     return this.at >= this.end;
+  }
+
+  /** Of `bytes`. */
+  get dataView(): DataView {
+    const { bytes } = this;
+    return this.#dataView ??= new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   }
 
   byte(): number {
@@ -136,6 +147,25 @@ export class ByteWriter {
     const at = this.skip(byteCount);
     if (byteCount !== text.length || byteCount > 32) return void this.#buffer.write(text, at);
     for (let i = 0; i < byteCount; i++) this.#buffer[at + i] = text.charCodeAt(i);
+  }
+
+  /** Adds the length and content of a JSON string that is ASCII without an escape. Otherwise it returns false. */
+  tryString(json: string): boolean {
+    const count = json.length - 2;
+    if (json.charCodeAt(0) !== QUOTE || count < 0 || count > LOOP_CHARS) return false;
+    const { length } = this;
+    this.zigzag(count);
+    const before = this.skip(count) - 1;
+    const buffer = this.#buffer;
+    for (let i = 1; i <= count; i++) {
+      const unit = json.charCodeAt(i);
+      if (unit >= 0x80 || unit === BACKSLASH) {
+        this.length = length;
+        return false;
+      }
+      buffer[before + i] = unit;
+    }
+    return true;
   }
 
   /** Later writes can change the view. */

@@ -2,6 +2,7 @@ import { STEP_LIMITS } from "../../../base/mod.ts";
 import { type FieldType, RecordError } from "../../../model/record/mod.ts";
 import { isExactFloat } from "../../../model/values/mod.ts";
 import type { ByteReader, ByteWriter } from "./bytes.ts";
+import type { JsonBytes } from "./json_bytes.ts";
 
 /** Converts between JSON text and the values of one schema. Both directions throw RecordError. */
 export type Codec = {
@@ -11,7 +12,12 @@ export type Codec = {
   encoder(message?: string): Encoder;
 };
 
-export type Decoder = { readonly type: FieldType; readonly read: (input: ByteReader) => string };
+export type Decoder = {
+  readonly type: FieldType;
+  readonly read: (input: ByteReader) => string;
+  /** As `read`, without a string. */
+  readonly readInto?: (input: ByteReader, output: JsonBytes) => void;
+};
 
 export type Encoder = {
   readonly type: FieldType;

@@ -5,11 +5,26 @@ const ENCODER = new TextEncoder();
 /** For a long text, five times as fast as a Buffer. */
 const DECODER = new TextDecoder();
 
+/** A text that is added often, in groups of four bytes. */
+export type Constant = { readonly words: Int32Array; readonly length: number };
+
+export function constantOf(text: string): Constant {
+  const bytes = ENCODER.encode(text);
+  const words = new Int32Array(Math.ceil(bytes.length / 4));
+  bytes.forEach((byte, i) => words[i >> 2]! |= byte << 8 * (i % 4));
+  return { words, length: bytes.length };
+}
+
 export class JsonBytes {
   /** Lowering it discards the end. */
   length = 0;
-  #bytes = new Uint8Array(1_024);
-  #view = new DataView(this.#bytes.buffer);
+  #bytes: Uint8Array;
+  #view: DataView;
+
+  constructor(expectedBytes = 1_024) {
+    this.#bytes = new Uint8Array(expectedBytes);
+    this.#view = new DataView(this.#bytes.buffer);
+  }
 
   byte(value: number): void {
     this.#reserve(1);
@@ -32,20 +47,13 @@ export class JsonBytes {
     this.length = at;
   }
 
-  /** Returns a function that adds `text`, faster than the method. */
-  constant(text: string): () => void {
-    const bytes = ENCODER.encode(text);
-    const { length } = bytes;
-    const padded = new Uint8Array(4 * Math.ceil(length / 4));
-    padded.set(bytes);
-    const source = new DataView(padded.buffer);
-    return () => {
-      this.#reserve(length + 3);
-      const view = this.#view;
-      const at = this.length;
-      for (let i = 0; i < length; i += 4) view.setInt32(at + i, source.getInt32(i, true), true);
-      this.length = at + length;
-    };
+  /** Faster than `text`. */
+  constant({ words, length }: Constant): void {
+    this.#reserve(length + 3);
+    const view = this.#view;
+    const at = this.length;
+    for (let i = 0; i < words.length; i++) view.setInt32(at + 4 * i, words[i] as number, true);
+    this.length = at + length;
   }
 
   /** Adds the bytes in quotes if they are ASCII that needs no escape. Otherwise it returns false. */
@@ -74,9 +82,18 @@ export class JsonBytes {
     return this.#bytes[at] === QUOTE;
   }
 
+  /** It stays valid unless these bytes are discarded. */
+  viewFrom(start: number): Uint8Array {
+    return this.#bytes.subarray(start, this.length);
+  }
+
+  textFrom(start: number): string {
+    return DECODER.decode(this.viewFrom(start));
+  }
+
   /** Removes the end, and returns it. */
   takeFrom(start: number): string {
-    const text = DECODER.decode(this.#bytes.subarray(start, this.length));
+    const text = this.textFrom(start);
     this.length = start;
     return text;
   }
