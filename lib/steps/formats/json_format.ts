@@ -1,11 +1,6 @@
 /** JSON values in a file: one per line, indented over several lines, or as the items of an array. */
 import { Buffer } from "node:buffer";
-import {
-  LayoutMatcher,
-  MAX_MATCHED_CHARS,
-  RecordError,
-  valuePattern,
-} from "../../model/record/mod.ts";
+import { LayoutMatcher, MAX_MATCHED_CHARS, RecordError } from "../../model/record/mod.ts";
 import {
   type Cut,
   cutAt,
@@ -15,6 +10,7 @@ import {
   NO_LINE_END,
   type PlainLines,
 } from "./file_text.ts";
+import { JsonPattern } from "./json_pattern.ts";
 import type { LinePattern } from "./typing/pattern_chain.ts";
 
 /** When an array at the start of a file is a list of records, and not one record. */
@@ -24,7 +20,7 @@ const NO_VALUE_END: Incomplete = { waitsFor: "the end of the JSON value" };
 const BYTE_ORDER_MARK = "\xef\xbb\xbf";
 
 /** Matching it costs a quarter of parsing the line. */
-const PLAIN: PlainLines = { pattern: new RegExp(`(?=[{[])(?:${valuePattern(4)})`, "y") };
+const PLAIN: PlainLines = { pattern: new JsonPattern() };
 
 export function jsonValues(rule: ArrayRule): DetectFormat {
   return (head, detected) => {

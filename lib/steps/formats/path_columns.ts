@@ -1,5 +1,5 @@
 /** The option `partitions` of a source: records get the columns in the path of their file. */
-import { z } from "zod";
+import * as z from "zod";
 import { parseJson } from "../../model/expressions/mod.ts";
 import type { Field, FieldType, SourceRecords } from "../../model/record/mod.ts";
 import { daysOf } from "../../model/values/mod.ts";
