@@ -1,15 +1,12 @@
 /** The program that tests and benchmarks start: the binary in NODE_BINARY, the bundle in NODE_BUNDLE, or the source. */
 import { fromFileUrl, join } from "@std/path";
-import manifest from "../deno.json" with { type: "json" };
-import { RUN_FLAGS } from "./package/deno_flags.ts";
+import { RUN_FLAGS, START } from "./package/deno_flags.ts";
 
 export const ROOT = fromFileUrl(new URL("..", import.meta.url));
 
 /** An absolute path or one below ROOT. Without prefix CONVEYOR_: nodes reject unknown settings. */
 const VARIABLE = "NODE_BINARY";
 
-/** The arguments of `deno task start`: `run … main.ts --node-id 1`. */
-const START = manifest.tasks.start.command.split(" ").slice(1);
 const NODE_FLAGS = START.slice(START.indexOf("main.ts") + 1);
 
 /** Undefined if the program runs from source. */

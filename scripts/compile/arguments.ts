@@ -1,6 +1,6 @@
 /** Arguments of `deno compile`. */
 import { PROGRAM_FLAGS } from "../package/deno_flags.ts";
-import { ASSETS, BESIDE, BUNDLE } from "./bundle.ts";
+import { ASSETS, BUNDLE } from "./bundle.ts";
 
 /** Platforms with a Deno runtime. */
 export const TARGETS = [
@@ -15,8 +15,8 @@ export type Target = typeof TARGETS[number];
 
 export const PROGRAM = "conveyor-etl-router";
 
-/** Files that the program reads from the binary. */
-const EMBEDDED = [...ASSETS, BESIDE.build, BESIDE.protos, BESIDE.kafka];
+/** Files that the program reads from the binary. Deno cannot follow the imports of the bundle. */
+const EMBEDDED = [...ASSETS, BUNDLE];
 
 export type CompileOptions = {
   /** Path of the binary. */

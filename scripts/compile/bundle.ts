@@ -24,7 +24,7 @@ export const ASSETS = [
 ] as const;
 
 /** Files beside the bundle that the program reads at run time. */
-export const BESIDE = {
+const BESIDE = {
   build: `${BUNDLE}/build.json`,
   protos: `${BUNDLE}/proto`,
   kafka: `${BUNDLE}/kafka.wasm`,
@@ -78,7 +78,10 @@ export async function bundleInto(root: string, folder: string): Promise<string |
   for (const file of filesBelow(folder)) {
     const path = join(folder, file);
     const code = await Deno.readTextFile(path);
-    await Deno.writeTextFile(path, PREFACE + code.replace(KAFKA_MODULE, "./kafka.wasm"));
+    await Deno.writeTextFile(
+      path,
+      PREFACE + hideImports(code).replace(KAFKA_MODULE, "./kafka.wasm"),
+    );
   }
   const beside = (path: string): string => join(folder, basename(path));
   await bundleEditor();
@@ -87,6 +90,11 @@ export async function bundleInto(root: string, folder: string): Promise<string |
   await Deno.writeTextFile(beside(BESIDE.flags), JSON.stringify(RUN_FLAGS));
   await Deno.writeTextFile(join(folder, SCHEMA_FILE), formatManifestSchema());
   return undefined;
+}
+
+/** With an empty cache, Deno parses every chunk that an `import()` names, before it runs any. */
+function hideImports(code: string): string {
+  return code.replaceAll(/\bimport\(("\.\/[^"]+\.js")\)/g, "import(String($1))");
 }
 
 /** Writes what `version` prints. */

@@ -5,7 +5,7 @@ set -u
 
 is_complete() {
   [ -x "$1/deno" ] || return 1
-  for file in @FILES@; do [ -s "$1/$file" ] || return 1; done
+  for file in @FILES@; do [ -s "$1/@PACKAGE@/$file" ] || return 1; done
 }
 
 # Unpacks into the new folder $1, or prints why it cannot.
@@ -14,9 +14,10 @@ unpack() {
   "$1/probe" 2> /dev/null || { echo "programs cannot run there (noexec)"; return 1; }
   rm "$1/probe"
   tail -c +@DENO_START@ < "$self" | head -c @DENO_BYTES@ | tar -xzof - -C "$1" package/deno &&
-    tail -c +@PROGRAM_START@ < "$self" | tar -xzof - -C "$1" &&
+    mkdir -p "$1/@PACKAGE@" &&
+    tail -c +@PROGRAM_START@ < "$self" | tar -xzof - -C "$1/@PACKAGE@" &&
     mv "$1/package/deno" "$1/deno" && rmdir "$1/package" && chmod +x "$1/deno" && is_complete "$1" &&
-    { sync "$1/deno" "$1/dist/bundle/main.js" 2> /dev/null || sync; }
+    { sync "$1/deno" "$1/@PACKAGE@/dist/bundle/main.js" 2> /dev/null || sync; }
 }
 
 # Makes $1/@ID@ a link to a complete folder, or prints why it cannot. Processes that start at the same
@@ -35,21 +36,14 @@ prepare() {
   ln -sfn "${new##*/}" "$1/@ID@" && trap - EXIT
 }
 
-# Deno keeps 100 MB from its first analysis of the program, so a process that ends at once does that.
-warm_up() {
-  DENO_NO_UPDATE_CHECK=1 DENO_DIR="$1/cache" "$1/deno" run @FLAGS@ "$1/dist/bundle/main.js" version \
-    < /dev/null > /dev/null 2>&1
-}
-
 self=$0
 case $self in */*) ;; *) self=./$self ;; esac
 problems=
 for cache in "${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/conveyor-etl-router" \
   "${TMPDIR:-/tmp}/conveyor-etl-router-$(id -u)"; do
   if problem=$(umask 077; prepare "$cache" 2>&1) && folder=$(cd -P "$cache/@ID@" && pwd); then
-    [ -d "$folder/cache" ] || warm_up "$folder"
     export ROUTER_STARTED_AS="$self" DENO_NO_UPDATE_CHECK=1 DENO_DIR="$folder/cache"
-    exec "$folder/deno" run @FLAGS@ "$folder/dist/bundle/main.js" "$@"
+    exec "$folder/deno" run @FLAGS@ "$folder/@PACKAGE@/dist/bundle/main.js" "$@"
   fi
   problems="$problems
   $cache: $(echo "$problem" | head -n 2 | tr '\n' ' ')"

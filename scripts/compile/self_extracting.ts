@@ -18,6 +18,9 @@ const DENO_PACKAGES: Readonly<Record<string, string>> = {
 /** The script is padded to this length, since it contains the offsets of the archives. */
 const SCRIPT_BYTES = 16_384;
 
+/** Where the program is unpacked, beside Deno. RUN_FLAGS has the reason for this name. */
+export const UNPACKED_PACKAGE = `node_modules/${npmPackage.name}`;
+
 export function canSelfExtract(target: string): boolean {
   return target in DENO_PACKAGES;
 }
@@ -36,7 +39,7 @@ export async function writeSelfExtracting(
   target: string,
   output: string,
 ): Promise<void> {
-  const files = [BUNDLE, ...ASSETS].flatMap((path) => listFiles(root, path));
+  const files = ["package.json", BUNDLE, ...ASSETS].flatMap((path) => listFiles(root, path));
   const scratch = await Deno.makeTempDir();
   try {
     const spec = `${DENO_PACKAGES[target]}@${npmPackage.peerDependencies.deno}`;
@@ -47,6 +50,7 @@ export async function writeSelfExtracting(
     const script = await fillScript({
       ID: createHash("sha256").update(deno).update(program).digest("hex").slice(0, 16),
       FILES: files.join(" "),
+      PACKAGE: UNPACKED_PACKAGE,
       FLAGS: RUN_FLAGS.join(" "),
       DENO_START: SCRIPT_BYTES + 1,
       DENO_BYTES: deno.length,

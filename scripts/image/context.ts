@@ -3,7 +3,7 @@ import { dirname, join } from "@std/path";
 import manifest from "../../deno.json" with { type: "json" };
 import { BUNDLE } from "../compile/bundle.ts";
 import { runTool } from "../compile/run_tool.ts";
-import { isSelfExtracting } from "../compile/self_extracting.ts";
+import { isSelfExtracting, UNPACKED_PACKAGE } from "../compile/self_extracting.ts";
 import { filesBelow } from "../files.ts";
 
 /** Path of the binary in the image. */
@@ -18,7 +18,7 @@ const UNPACKED = "opt/conveyor-etl-router";
  */
 const COMMAND = `#!/${UNPACKED}/deno -qRWNES
 Deno.env.set("ROUTER_STARTED_AS", "/${PROGRAM}");
-const { main } = await import("/${UNPACKED}/${BUNDLE}/main.js");
+const { main } = await import("/${UNPACKED}/${UNPACKED_PACKAGE}/${BUNDLE}/main.js");
 Deno.exit(await main());
 `;
 
@@ -61,7 +61,7 @@ async function copyUnpacked(binary: string, root: string): Promise<string> {
     await Deno.remove(cache, { recursive: true });
   }
   await Deno.writeTextFile(join(root, PROGRAM), COMMAND, { mode: 0o755 });
-  const config = { unstable: manifest.unstable, lock: false };
+  const config = { unstable: manifest.unstable, lock: false, nodeModulesDir: "manual" };
   await Deno.writeTextFile(join(root, "deno.json"), JSON.stringify(config));
   return join(root, UNPACKED, "deno");
 }

@@ -1,7 +1,9 @@
 /** Flags of Deno in all distributions. */
 import manifest from "../../deno.json" with { type: "json" };
 
-const START = manifest.tasks.start.command.split(" ");
+/** The arguments of Deno with which `deno task start` runs the node: `run … main.ts --node-id 1`. */
+export const START: readonly string[] = manifest.tasks.start.command.split(" && deno ").at(-1)!
+  .split(" ");
 
 /** lib/app/README.md explains them. */
 export const V8_FLAGS: string = START.find((arg) => arg.startsWith("--v8-flags="))!.split(
@@ -15,12 +17,17 @@ export const PROGRAM_FLAGS: readonly string[] = [
   "--no-prompt",
   "--no-remote",
   ...START.filter((arg) => arg.startsWith("--allow-")),
-  `--v8-flags=${V8_FLAGS}`,
+  // The code cache then has every function, not only those that a module runs when it loads.
+  `--v8-flags=${V8_FLAGS},--no-lazy`,
 ];
 
 /** For `deno run` of the bundle, which must not depend on the project in the user's folder. */
 export const RUN_FLAGS: readonly string[] = [
   ...PROGRAM_FLAGS,
-  ...["--no-config", "--no-lock", "--no-npm"],
+  "--no-config",
+  "--no-lock",
+  "--no-npm",
+  // Deno then runs the files in a folder `node_modules` without parsing them first.
+  "--node-modules-dir=manual",
   ...manifest.unstable.map((feature) => `--unstable-${feature}`),
 ];
