@@ -13,7 +13,6 @@ import {
   type Reloaded,
   type TlsServerOptions,
 } from "../base/credentials/mod.ts";
-import { type ServiceSecurity, serviceSecurity } from "../base/credentials/channel.ts";
 import type { GrpcAccess } from "../api/grpc/mod.ts";
 import { BrowserSessions, type HttpAccess } from "../api/http/mod.ts";
 import type { ControlPlane } from "../cluster/node/mod.ts";
@@ -34,7 +33,7 @@ export type NodeAccess = {
   /** For connections between the nodes. */
   readonly sockets: Sockets;
   /** For connections to services. */
-  readonly services: ServiceSecurity;
+  readonly serviceCertificates: NodeCredentials["tls"]["grpc"];
   readonly certificateExpiries: NodeCredentials["expiries"];
   readonly audit: Pick<AuditLog, "droppedCount" | "flush">;
   stop(): Promise<void>;
@@ -120,7 +119,7 @@ export function openNodeAccess(
     sockets: cluster.secret === undefined
       ? plainOrTls
       : secretSockets(plainOrTls, cluster.secret, systemTimers),
-    services: serviceSecurity(credentials.tls.grpc),
+    serviceCertificates: credentials.tls.grpc,
     certificateExpiries: credentials.expiries,
     audit,
     async stop() {

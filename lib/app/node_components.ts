@@ -269,7 +269,7 @@ export async function start(
     plane,
     nodeId,
     logger,
-    serviceSecurity: access.services,
+    certificates: access.serviceCertificates,
     limits: {
       storedDeadLetterBytes: config.records.maxDeadLetterBytes,
       deadLettersInARow: config.records.maxDeadLettersInARow,

@@ -18,3 +18,8 @@ export function hasControlCharacter(value: string): boolean {
   }
   return false;
 }
+
+/** `1,000,000` for an integer. The first use of `Intl` would load locale data, which delays the start. */
+export function groupDigits(integer: number): string {
+  return String(integer).replace(/\B(?=(\d{3})+$)/g, ",");
+}

@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { Ajv } from "ajv";
 import { parse, parseAllDocuments } from "yaml";
-import { loadPipelines } from "../../lib/api/operations/load_pipelines.ts";
+import { MANIFEST_STEPS } from "../../lib/engine/catalog/mod.ts";
+import { loadManifests } from "../../lib/model/manifest/mod.ts";
 import { manifestSchema } from "../../lib/api/operations/manifest_schema.ts";
 import { PAGES, read } from "./commands.ts";
 
@@ -12,7 +13,8 @@ const matchesSchema = ajv.compile(manifestSchema());
 
 /** Steps in other files are not the schema's concern. */
 const errorsOf = (manifest: unknown) =>
-  loadPipelines([{ name: "manifest", content: JSON.stringify(manifest) }]).errors
+  loadManifests([{ name: "manifest", content: JSON.stringify(manifest) }], MANIFEST_STEPS, [])
+    .errors
     .filter(({ isUnknownStep }) => !isUnknownStep);
 
 const pipeline = (spec: object) => ({

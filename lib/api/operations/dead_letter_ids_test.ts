@@ -1,12 +1,8 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import type { DeadRecord__Output } from "../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
-import {
-  findDeadLetters,
-  formatDeadLetterIds,
-  formatRecordId,
-  parseDeadLetterId,
-} from "./dead_letter_ids.ts";
+import { formatDeadLetterIds, formatRecordId, parseDeadLetterId } from "./dead_letter_ids.ts";
+import { findDeadLetters } from "./find_dead_letters.ts";
 
 function letter(sequence: number, key: string, payload: string, stage_id = "sink") {
   const id = {

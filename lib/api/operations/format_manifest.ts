@@ -2,12 +2,12 @@
 import { parseStageOptions } from "../grpc/pipelines/stage_options.ts";
 import { loadProtos } from "../grpc/rpc/protos.ts";
 import { changedOptions, nestValues } from "../../model/pipeline/mod.ts";
-import { findStep } from "../../engine/catalog/mod.ts";
+import { findStep, MANIFEST_STEPS } from "../../engine/catalog/mod.ts";
 import type { DeadLetter__Output } from "../../../proto/gen/conveyor_etl/router/DeadLetter.ts";
 import type { PipelineConfig__Output } from "../../../proto/gen/conveyor_etl/router/PipelineConfig.ts";
 import type { Stage__Output } from "../../../proto/gen/conveyor_etl/router/Stage.ts";
 import { formatYaml } from "./format_yaml.ts";
-import { loadPipelines } from "./load_pipelines.ts";
+import { loadManifests } from "../../model/manifest/mod.ts";
 import { diffPipelines } from "./pipeline_diff.ts";
 import { toStoredPipeline } from "./proto_pipeline.ts";
 
@@ -26,7 +26,11 @@ export function formatManifest(config: PipelineConfig__Output): string | undefin
   const content = documentsOf(config)
     .map((document) => formatYaml(withoutUndefined(document)))
     .join("---\n");
-  const { pipelines: [compiled], errors } = loadPipelines([{ name: config.id, content }]);
+  const { pipelines: [compiled], errors } = loadManifests(
+    [{ name: config.id, content }],
+    MANIFEST_STEPS,
+    [],
+  );
   if (compiled === undefined || errors.length > 0) return undefined;
   const stored = toStoredPipeline(loadProtos().admin, compiled.spec);
   return diffPipelines(config, stored).length === 0 ? content : undefined;

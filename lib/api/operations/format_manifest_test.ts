@@ -1,11 +1,16 @@
 import assert from "node:assert/strict";
 import { loadProtos } from "../grpc/rpc/protos.ts";
 import { formatManifest } from "./format_manifest.ts";
-import { loadPipelines } from "./load_pipelines.ts";
+import { MANIFEST_STEPS } from "../../engine/catalog/mod.ts";
+import { loadManifests } from "../../model/manifest/mod.ts";
 import { toStoredPipeline } from "./proto_pipeline.ts";
 
 function store(content: string) {
-  const { pipelines: [compiled], errors } = loadPipelines([{ name: "test", content }]);
+  const { pipelines: [compiled], errors } = loadManifests(
+    [{ name: "test", content }],
+    MANIFEST_STEPS,
+    [],
+  );
   assert.deepEqual(errors, []);
   assert.ok(compiled !== undefined);
   return toStoredPipeline(loadProtos().admin, compiled.spec);

@@ -1,6 +1,5 @@
 import { PIPELINE_LIMITS } from "../../base/mod.ts";
 import { toPipelineConfig } from "../grpc/pipelines/pipeline_config.ts";
-import { loadProtos } from "../grpc/rpc/protos.ts";
 import {
   type CompiledPipeline,
   loadManifests,
@@ -12,19 +11,23 @@ import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { MANIFEST_STEPS } from "../../engine/catalog/mod.ts";
 
 /** Compiles the pipelines in manifests, which can refer to steps of `served` pipelines. */
-export function loadPipelines(
+export async function loadPipelines(
   files: readonly ManifestFile[],
   served: readonly PipelineSpec[] = [],
-): Manifests {
+): Promise<Manifests> {
   const manifests = loadManifests(files, MANIFEST_STEPS, served);
-  const sizeErrors = manifests.pipelines.flatMap(checkSize);
+  const sizeErrors = (await Promise.all(manifests.pipelines.map(checkSize))).flat();
   return { ...manifests, errors: [...manifests.errors, ...sizeErrors] };
 }
 
 /** The server limits the size of the encoded pipeline. */
-function checkSize({ spec, location }: CompiledPipeline): ManifestError[] {
+async function checkSize({ spec, location }: CompiledPipeline): Promise<ManifestError[]> {
+  const config = toPipelineConfig(spec);
+  // Loading the protos is slow. A character of the JSON is at most three bytes of protobuf.
+  if (3 * JSON.stringify(config).length <= PIPELINE_LIMITS.bytes) return [];
+  const { loadProtos } = await import("../grpc/rpc/protos.ts");
   const { requestSerialize } = loadProtos().admin.CreatePipeline;
-  const byteCount = requestSerialize({ config: toPipelineConfig(spec) }).length;
+  const byteCount = requestSerialize({ config }).length;
   if (byteCount <= PIPELINE_LIMITS.bytes) return [];
   const message = `pipeline is ${byteCount} bytes, the limit is ${PIPELINE_LIMITS.bytes}`;
   return [{ ...location, path: "", message }];

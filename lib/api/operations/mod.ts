@@ -9,7 +9,15 @@
  */
 export { type AppliedPipeline, type ApplyOptions, applyPipeline } from "./apply_pipeline.ts";
 export * from "./cutover.ts";
-export * from "./dead_letter_ids.ts";
+export {
+  type DeadLetterId,
+  formatDeadLetterIds,
+  formatRecordId,
+  ID_FORMAT,
+  isNamedBy,
+  parseDeadLetterId,
+} from "./dead_letter_ids.ts";
+export * from "./find_dead_letters.ts";
 export { formatCondition } from "./format_condition.ts";
 export { toStoredPipeline } from "./proto_pipeline.ts";
 export { type OffsetReset, resetOffsets } from "./reset_offsets.ts";

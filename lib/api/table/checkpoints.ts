@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { CheckpointInfo__Output } from "../../../proto/gen/conveyor_etl/checkpoint/CheckpointInfo.ts";
 import { allow, EVERYONE, operate, READERS } from "../../base/auth/mod.ts";
 import { ConveyorError } from "../../base/mod.ts";

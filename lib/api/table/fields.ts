@@ -1,5 +1,5 @@
 /** Fields that many requests and responses of the HTTP API have. */
-import { z } from "zod";
+import * as z from "zod";
 
 /** A time in RFC 3339. */
 export const time = z.iso.datetime();

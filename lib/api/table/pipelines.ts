@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { operate } from "../../base/auth/mod.ts";
 import { count } from "./fields.ts";
 import { formatCount } from "./format.ts";

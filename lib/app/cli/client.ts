@@ -9,12 +9,8 @@ import {
 import type { MethodDefinition } from "@grpc/proto-loader";
 import { CLI_LIMITS } from "../../base/mod.ts";
 import type { Address } from "../../base/config/mod.ts";
-import {
-  connectionFailure,
-  PLAIN,
-  proxyOptions,
-  tlsChannel,
-} from "../../base/credentials/channel.ts";
+import { connectionFailure } from "../../base/credentials/mod.ts";
+import { PLAIN, proxyOptions, tlsChannel } from "../../base/credentials/channel.ts";
 import type { Connection } from "./connection.ts";
 import { CommandError, TLS_HINT } from "./errors.ts";
 import { TOKEN_VARIABLE } from "./flags.ts";

@@ -3,7 +3,7 @@ import { join } from "@std/path";
 import { FatalError, type Incarnation, nodeId, STOP_GRACE_MS } from "../../base/mod.ts";
 import { randomHex, systemClock, systemRng, systemTimers } from "../../base/system.ts";
 import type { Config } from "../../base/config/mod.ts";
-import type { ServiceSecurity } from "../../base/credentials/channel.ts";
+import type { Certificates, Reloaded } from "../../base/credentials/mod.ts";
 import { Dispatcher, PipelineStatsReader, RecordRouter, SourceManager } from "../../engine/mod.ts";
 import { type CompiledPipeline, keepStageIds } from "../../model/manifest/mod.ts";
 import { freeMemoryForSteps } from "../../api/metrics/memory_guard.ts";
@@ -20,7 +20,7 @@ import { AllowedFiles, type JobContext, StandardInput } from "../../steps/mod.ts
 import { Mirrors } from "../../engine/catalog/mod.ts";
 import { FILE_NAMES, type RecordStore } from "../../cluster/storage/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
-import { portWithoutPeers } from "../../cluster/transport/mod.ts";
+import { portWithoutPeers } from "../../cluster/transport/without_peers.ts";
 
 type Pipeline = Pick<CompiledPipeline, "spec" | "unnamedIds">;
 
@@ -28,7 +28,8 @@ export type JobNodeOptions = {
   readonly pipelines: readonly Pipeline[];
   readonly dataDir: string;
   readonly config: Pick<Config, "buffer" | "cluster" | "limits" | "records">;
-  readonly serviceSecurity: ServiceSecurity;
+  /** For calls to services over TLS. */
+  readonly certificates: Reloaded<Certificates> | undefined;
   readonly onFatal: (error: FatalError) => void;
 };
 
@@ -62,7 +63,7 @@ const system = { clock: systemClock, timers: systemTimers, rng: systemRng };
 
 /** Throws FatalError if the directory cannot be used. */
 export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
-  const { pipelines, dataDir, config, serviceSecurity, onFatal } = options;
+  const { pipelines, dataDir, config, certificates, onFatal } = options;
   const logger = silentLogger();
   await markDirectory(dataDir);
   const dir = await openMigratedDataDir(dataDir, ID, () => randomHex(8) as Incarnation, logger);
@@ -107,7 +108,7 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
       });
       const stepAccess = { ...lent, mirrors };
       const dispatcher = Dispatcher.start({
-        ...{ ...common, records, stepAccess, serviceSecurity },
+        ...{ ...common, records, stepAccess, certificates },
         limits: {
           storedDeadLetterBytes: config.records.maxDeadLetterBytes,
           deadLettersInARow: Infinity,

@@ -2,7 +2,7 @@
  * Schema of the settings file, and the only description of each setting: help, errors,
  * config/router.yaml and docs/configuration.md are generated from it.
  */
-import { z } from "zod";
+import * as z from "zod";
 import { type Address, isUnspecified, parseAddress } from "./address.ts";
 import { CONFIG_LIMITS } from "./limits.ts";
 import { checkFiles, findOpenAddresses } from "./security.ts";

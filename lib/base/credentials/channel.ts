@@ -9,7 +9,7 @@ import { type PeerCertificate, rootCertificates } from "node:tls";
 import { type ChannelCredentials, type ChannelOptions, credentials } from "@grpc/grpc-js";
 import type { Endpoint } from "../mod.ts";
 import type { Certificates } from "./certificates.ts";
-import { bypassesProxy, describeProxyFailure } from "./proxy.ts";
+import { bypassesProxy } from "./proxy.ts";
 import type { Reloaded } from "./reloaded.ts";
 import { serverCheck } from "./verify_chain.ts";
 
@@ -45,34 +45,25 @@ export function tlsChannel(
   };
 }
 
-/** How the node connects to a service that it delivers records to. */
-export type ServiceSecurity = (endpoint: Endpoint) => ChannelSecurity;
-
 /**
+ * For a service that the node delivers records to.
  * With TLS, the service's certificate must be signed by a public authority or by the CA of the node.
  * The node shows its own certificate if the service requests one. Call it for every new connection,
  * since the certificates may change.
  */
-export function serviceSecurity(certificates: Reloaded<Certificates> | undefined): ServiceSecurity {
-  return ({ host, useTls }) => {
-    if (!useTls) return PLAIN;
-    const { ca, cert, key } = certificates?.current ?? {};
-    return tlsChannel(host, {
-      ca: Buffer.from([...rootCertificates, ca ?? ""].join("\n")),
-      cert,
-      key,
-    });
-  };
+export function serviceChannel(
+  { host, useTls }: Endpoint,
+  certificates: Reloaded<Certificates> | undefined,
+): ChannelSecurity {
+  if (!useTls) return PLAIN;
+  const { ca, cert, key } = certificates?.current ?? {};
+  return tlsChannel(host, {
+    ca: Buffer.from([...rootCertificates, ca ?? ""].join("\n")),
+    cert,
+    key,
+  });
 }
 
 export function proxyOptions(host: string, port: number): ChannelOptions {
   return bypassesProxy(host, port, env) ? { "grpc.enable_http_proxy": 0 } : {};
-}
-
-/** The reason in grpc-js's description of a failed connection, such as `connect ECONNREFUSED …`. */
-export function connectionFailure(details: string): string | undefined {
-  const [, reason] =
-    /Last error: (?:\w*Error(?: \[\w+\])?: )?(.*?)\.? Resolution note/.exec(details) ??
-      [];
-  return reason === "undefined" ? describeProxyFailure(env) : reason;
 }

@@ -8,6 +8,7 @@
  * Never: decides what an identified client may do; `auth/` does.
  */
 export { type Certificates, openCertificates } from "./certificates.ts";
+export { connectionFailure } from "./connection_failure.ts";
 export { HandshakeThrottle } from "./handshake_throttle.ts";
 export { type NodeCredentials, openNodeCredentials } from "./node_credentials.ts";
 export { formatCertificates, type PemFile, readCertificates, readKeyPair } from "./pem.ts";

@@ -20,4 +20,3 @@ export {
 } from "./tcp/sockets.ts";
 export { openRaftPort } from "./tcp/tcp_port.ts";
 export { tlsSockets } from "./tcp/tls_sockets.ts";
-export { portWithoutPeers } from "./without_peers.ts";

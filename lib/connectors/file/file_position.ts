@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { Mark } from "../../steps/formats/input.ts";
 import type { ResumePoint } from "../../steps/step.ts";
 import type { FileState } from "../../steps/files/open_file.ts";

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { extname } from "@std/path";
-import { z } from "zod";
+import * as z from "zod";
 import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { formatValue } from "../../base/config/mod.ts";
 import { sink } from "../../steps/define_step.ts";

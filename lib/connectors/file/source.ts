@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import { resolve } from "@std/path";
-import { z } from "zod";
+import * as z from "zod";
 import { Semaphore } from "../../base/concurrency.ts";
 import { sleep } from "../../base/wait.ts";
 import { source } from "../../steps/define_step.ts";

@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { z } from "zod";
+import * as z from "zod";
 import { Semaphore } from "../../base/concurrency.ts";
 import { formatValue } from "../../base/config/mod.ts";
 import type { RecordList } from "../../model/record/mod.ts";

@@ -1,5 +1,5 @@
 /** The options of steps that send requests. */
-import { z } from "zod";
+import * as z from "zod";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { formatName } from "../../base/config/mod.ts";
 import { integer } from "../../steps/options/schema.ts";

@@ -1,6 +1,6 @@
 import { Buffer, isUtf8 } from "node:buffer";
 import { hash } from "node:crypto";
-import { z } from "zod";
+import * as z from "zod";
 import { Semaphore } from "../../base/concurrency.ts";
 import { DELIVERY_LIMITS, type Millis } from "../../base/mod.ts";
 import { explainPayload } from "../../model/expressions/mod.ts";

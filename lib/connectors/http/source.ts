@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { createHash, hash, randomUUID, timingSafeEqual } from "node:crypto";
-import { z } from "zod";
+import * as z from "zod";
 import { concatBytes, ConveyorError, NO_BYTES, RECORD_LIMITS } from "../../base/mod.ts";
 import { source } from "../../steps/define_step.ts";
 import type { Finding, HttpRequest, HttpResponse, Push, SourceRecord } from "../../steps/step.ts";

@@ -1,5 +1,5 @@
 /** The option `url` of the sink, whose path and query can have expressions. */
-import { z } from "zod";
+import * as z from "zod";
 import { parseTemplate, type Template } from "../../steps/options/template.ts";
 import type { ValueRule } from "../../steps/options/value_rule.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";

@@ -3,7 +3,7 @@
  * are a map of strings, so two reserved entries carry the rest from a source to a sink.
  */
 import { Buffer, isUtf8 } from "node:buffer";
-import { z } from "zod";
+import * as z from "zod";
 import { RecordError, type StepRecord } from "../../model/record/mod.ts";
 import { EMPTY_PARTS } from "../../steps/tombstone.ts";
 

@@ -1,5 +1,5 @@
 /** How to connect to Kafka, for sources and sinks. */
-import { z } from "zod";
+import * as z from "zod";
 import { parseAddress } from "../../base/config/mod.ts";
 import type { Finding } from "../../steps/step.ts";
 

@@ -1,6 +1,6 @@
 /** What the offset of a Kafka source is an offset of. */
 import { Buffer } from "node:buffer";
-import { z } from "zod";
+import * as z from "zod";
 
 const POSITION = z.object({
   version: z.literal(2),

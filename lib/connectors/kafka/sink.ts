@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import type { Producer } from "@platformatic/kafka";
-import { z } from "zod";
+import * as z from "zod";
 import { EvaluationContext, EvaluationError } from "../../model/expressions/mod.ts";
 import { formatValue } from "../../base/config/mod.ts";
 import { sink } from "../../steps/define_step.ts";

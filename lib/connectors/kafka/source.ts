@@ -1,5 +1,5 @@
 import type { Consumer } from "@platformatic/kafka";
-import { z } from "zod";
+import * as z from "zod";
 import { source } from "../../steps/define_step.ts";
 import { callBrokers, clientOptions, closeClient, findTopic, loadKafka } from "./client.ts";
 import { GroupInUseError, unavailable } from "./errors.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { ConveyorError } from "../../base/mod.ts";
 import { type LogPorts, MysqlLog } from "./binlog/log.ts";
 import { namesOf } from "./binlog/names.ts";

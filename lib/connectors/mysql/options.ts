@@ -1,5 +1,5 @@
 /** What the steps for MySQL share of their options. */
-import { z } from "zod";
+import * as z from "zod";
 import { type Finding, StepUnavailableError } from "../../steps/step.ts";
 import { parseUrl } from "./url.ts";
 import { MYSQL_LIMITS } from "./limits.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { sink } from "../../steps/define_step.ts";
 import { MYSQL, MysqlConnection } from "./dialect.ts";
 import { checkOptions, URL_OPTION } from "./options.ts";

@@ -1,5 +1,5 @@
 /** The option `zeroDates`: a date whose year, month or day is 0 can be read as null. */
-import { z } from "zod";
+import * as z from "zod";
 import type { NamedColumn } from "./result_columns.ts";
 
 export const ZERO_DATES_OPTION = z.union([z.enum(["keep", "null"]), z.null()], {

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { ConveyorError } from "../../base/mod.ts";
 import { type OpenLog, readChanges } from "../../steps/database/changes/change_reader.ts";
 import {

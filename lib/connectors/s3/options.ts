@@ -1,6 +1,6 @@
 /** What the `s3` source and sink have in common. */
 import { Minimatch } from "minimatch";
-import { z } from "zod";
+import * as z from "zod";
 import { isWorkFolder, namesHidden } from "../../steps/formats/data_sets.ts";
 import type { Finding } from "../../steps/step.ts";
 

@@ -1,6 +1,6 @@
 /** The position of an `s3` source. */
 import { Buffer } from "node:buffer";
-import { z } from "zod";
+import * as z from "zod";
 import type { Listed } from "./bucket.ts";
 import { CELLS, type Digest, emptySketch, type Pass, type Sketch } from "./finished.ts";
 

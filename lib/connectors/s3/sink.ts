@@ -1,5 +1,5 @@
-import { z } from "zod";
-import { DELIVERY_LIMITS, STEP_LIMITS } from "../../base/mod.ts";
+import * as z from "zod";
+import { DELIVERY_LIMITS, groupDigits, STEP_LIMITS } from "../../base/mod.ts";
 import { sink } from "../../steps/define_step.ts";
 import { COMPRESSIONS } from "../../steps/formats/compression.ts";
 import { OUTPUT_NAMES, outputOf } from "../../steps/formats/formats.ts";
@@ -76,9 +76,9 @@ are outside the limits of the buffer. The sink collects them in a temporary file
 All open objects of a sink are written together, when the first of these happens:
 
 - One has reached \`maxBytes\`, or the oldest record has waited for \`every\`.
-- ${DELIVERY_LIMITS.heldRecords.toLocaleString("en")} records, ${
+- ${groupDigits(DELIVERY_LIMITS.heldRecords)} records, ${
       DELIVERY_LIMITS.heldBytes / 1024 ** 3
-    } GiB of them, or ${STEP_LIMITS.openObjects.toLocaleString("en")} prefixes wait.
+    } GiB of them, or ${groupDigits(STEP_LIMITS.openObjects)} prefixes wait.
 - A job ends, the node stops, or the sink is edited.
 
 A failed upload blocks the stage, and is retried. If you then edit the sink, the records are delivered again with the new

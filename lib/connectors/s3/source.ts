@@ -1,5 +1,6 @@
 import { hash } from "node:crypto";
-import { z } from "zod";
+import * as z from "zod";
+import { groupDigits } from "../../base/mod.ts";
 import { source } from "../../steps/define_step.ts";
 import { restartRemedy } from "../../steps/job.ts";
 import {
@@ -64,9 +65,7 @@ supported, since a node starts no programs. See [security](../security.md#cloud-
 again, so renewed credentials need no restart. A public bucket needs \`anonymous: true\`.
 
 A directory bucket (S3 Express One Zone) needs \`region\` and \`s3express:CreateSession\`. The source sorts its listing in
-memory, and blocks if the prefix has more than ${
-      S3_LIMITS.directoryObjects.toLocaleString("en")
-    } objects.
+memory, and blocks if the prefix has more than ${groupDigits(S3_LIMITS.directoryObjects)} objects.
 
 ### Errors
 

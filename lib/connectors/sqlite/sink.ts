@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { sink } from "../../steps/define_step.ts";
 import { replacedTarget, whyWholeNeedsJob } from "../../steps/options/job_target.ts";
 import { checkTemplate } from "../../steps/options/template.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { z } from "zod";
+import * as z from "zod";
 import { until } from "../../../tests/support/until.ts";
 import { createLogger } from "../../base/telemetry/mod.ts";
 import { systemClock, systemTimers } from "../../base/system.ts";

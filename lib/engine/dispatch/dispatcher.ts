@@ -11,14 +11,15 @@ import {
 } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { Partition } from "../buffer/mod.ts";
-import type { ServiceSecurity } from "../../base/credentials/channel.ts";
+import type { Certificates, Reloaded } from "../../base/credentials/mod.ts";
 import type { Deferral } from "./core/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { type Logger, rateLimited } from "../../base/telemetry/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { EvaluationBudget } from "../routing/evaluation_budget.ts";
 import { ChannelPool } from "../services/channel_pool.ts";
-import { type Connect, connectByGrpc } from "../services/connection.ts";
+import { connectByGrpc } from "../services/connect_by_grpc.ts";
+import type { Connect } from "../services/connection.ts";
 import { InFlightRecords } from "../services/in_flight_records.ts";
 import type { StepAccess } from "../services/step_service.ts";
 import { StageTaps } from "../taps/stage_taps.ts";
@@ -42,8 +43,8 @@ export type DispatcherOptions = {
   readonly stepAccess: StepAccess;
   /** Replaces some of `DELIVERY_LIMITS` in tests. */
   readonly limits?: Partial<DeliveryLimits>;
-  /** How services are called over TLS. */
-  readonly serviceSecurity?: ServiceSecurity;
+  /** For calls to services over TLS. */
+  readonly certificates?: Reloaded<Certificates> | undefined;
   /** Replaces gRPC in the simulator. */
   readonly connect?: Connect;
 };
@@ -79,7 +80,8 @@ export class Dispatcher implements RunnerEvents {
   private constructor(options: DispatcherOptions) {
     const { clock, rng, records, nodeId, logger, timers } = options;
     const limits = { ...DELIVERY_LIMITS, ...options.limits };
-    const connect = options.connect ?? connectByGrpc({ limits, security: options.serviceSecurity });
+    const connect = options.connect ??
+      connectByGrpc({ limits, certificates: options.certificates });
     const startedAt = Math.round(clock.wall()).toString(36);
     let batchCount = 0;
     this.taps = new StageTaps(options);

@@ -1,11 +1,11 @@
 import type { Buffer } from "node:buffer";
-import { status as Code } from "@grpc/grpc-js";
 import { type Endpoint, messageOf, type Millis } from "../../base/mod.ts";
-import { connectionFailure } from "../../base/credentials/channel.ts";
+import { connectionFailure } from "../../base/credentials/mod.ts";
 import { CallBackoff, type CallBackoffOptions } from "./call_backoff.ts";
 import type { Connect, ServiceConnection } from "./connection.ts";
 import { ConnectionPool } from "./connection_pool.ts";
 import { ServiceCallError } from "./service_call_error.ts";
+import { Code } from "./status_code.ts";
 
 export type ChannelOptions = CallBackoffOptions & { readonly connect: Connect };
 

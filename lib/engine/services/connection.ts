@@ -1,19 +1,6 @@
-import { Buffer } from "node:buffer";
-import {
-  Client,
-  connectivityState,
-  Metadata,
-  type ServiceError,
-  status as Code,
-} from "@grpc/grpc-js";
+import type { Buffer } from "node:buffer";
 import type { DeliveryLimits, Endpoint } from "../../base/mod.ts";
-import { systemClock } from "../../base/system.ts";
-import {
-  proxyOptions,
-  type ServiceSecurity,
-  serviceSecurity,
-} from "../../base/credentials/channel.ts";
-import { ServiceCallError } from "./service_call_error.ts";
+import type { Certificates, Reloaded } from "../../base/credentials/mod.ts";
 
 /** Carries unary calls to one service. */
 export interface ServiceConnection {
@@ -27,82 +14,10 @@ export type Connect = (endpoint: Endpoint) => ServiceConnection;
 
 export type GrpcConnectionOptions = {
   readonly limits: DeliveryLimits;
-  /** Without it, TLS accepts certificates of public authorities only. */
-  readonly security?: ServiceSecurity | undefined;
+  /** Without them, TLS accepts certificates of public authorities only. */
+  readonly certificates?: Reloaded<Certificates> | undefined;
 };
-
-export function connectByGrpc(options: GrpcConnectionOptions): Connect {
-  return (endpoint) => new GrpcConnection(endpoint, options);
-}
-
-class GrpcConnection implements ServiceConnection {
-  readonly #client: Client;
-
-  constructor(endpoint: Endpoint, private readonly options: GrpcConnectionOptions) {
-    this.#client = createClient(endpoint, options);
-  }
-
-  get isConnected(): boolean {
-    return this.#client.getChannel().getConnectivityState(false) === connectivityState.READY;
-  }
-
-  call(path: string, request: Buffer, signal: AbortSignal): Promise<Buffer> {
-    // grpc-js compares it with the time of the system.
-    const options = { deadline: systemClock.wall() + this.options.limits.callTimeoutMs };
-    return new Promise<Buffer>((resolve, reject) => {
-      if (signal.aborted) {
-        return reject(new ServiceCallError(Code.CANCELLED, "the node is stopping"));
-      }
-      const cancel = () => call.cancel();
-      const onResponse = (error: ServiceError | null, response?: Buffer) => {
-        signal.removeEventListener("abort", cancel);
-        if (error !== null) reject(error);
-        else resolve(response ?? Buffer.alloc(0));
-      };
-      const metadata = new Metadata();
-      const call = this.#client.makeUnaryRequest(
-        path,
-        identity,
-        identity,
-        request,
-        metadata,
-        options,
-        onResponse,
-      );
-      signal.addEventListener("abort", cancel);
-    });
-  }
-
-  close(): void {
-    this.#client.close();
-  }
-}
-
-function createClient(
-  endpoint: Endpoint,
-  { limits, security = serviceSecurity(undefined) }: GrpcConnectionOptions,
-): Client {
-  const { credentials, options } = security(endpoint);
-  return new Client(addressOf(endpoint), credentials, {
-    ...options,
-    ...proxyOptions(endpoint.host, endpoint.port),
-    "grpc.max_receive_message_length": limits.responseBytes,
-    "grpc.max_send_message_length": -1,
-    "grpc-node.flow_control_window": limits.responseWindowBytes,
-    "grpc.enable_channelz": 0,
-    "grpc.enable_retries": 0,
-    // Else a new client would reuse the connection that timed out.
-    "grpc.use_local_subchannel_pool": 1,
-    "grpc.initial_reconnect_backoff_ms": limits.coolDownMs,
-    "grpc.min_reconnect_backoff_ms": limits.coolDownMs,
-    "grpc.max_reconnect_backoff_ms": limits.coolDownMaxMs,
-  });
-}
 
 export function addressOf({ host, port }: Endpoint): string {
   return host.includes(":") && !host.startsWith("[") ? `[${host}]:${port}` : `${host}:${port}`;
-}
-
-function identity(bytes: Buffer): Buffer {
-  return bytes;
 }

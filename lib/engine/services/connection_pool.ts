@@ -1,8 +1,8 @@
 import type { Buffer } from "node:buffer";
-import { status as Code } from "@grpc/grpc-js";
 import type { Clock, DeliveryLimits, Millis } from "../../base/mod.ts";
 import type { ServiceConnection } from "./connection.ts";
 import { ServiceCallError } from "./service_call_error.ts";
+import { Code } from "./status_code.ts";
 
 export type ConnectionPoolOptions = { readonly clock: Clock; readonly limits: DeliveryLimits };
 

@@ -1,5 +1,4 @@
 import { Buffer } from "node:buffer";
-import { status as Code } from "@grpc/grpc-js";
 import type { Stage } from "../../model/pipeline/mod.ts";
 import type { RecordList } from "../../model/record/mod.ts";
 import { PATHS } from "../wire/service_messages.ts";
@@ -7,6 +6,7 @@ import type { Channel } from "./channel.ts";
 import { ServiceCallError } from "./service_call_error.ts";
 import { callSink, callTransform } from "./service_calls.ts";
 import type { StageResults, StageService } from "./stage_service.ts";
+import { Code } from "./status_code.ts";
 
 export type CallOptions = {
   readonly timeoutMs: number;

@@ -1,4 +1,4 @@
-import { status as Code } from "@grpc/grpc-js";
+import { Code } from "./status_code.ts";
 
 /** The service responded, but it can't serve any record. */
 const MISCONFIGURED: ReadonlySet<Code> = new Set([

@@ -1,4 +1,3 @@
-import { status as Code } from "@grpc/grpc-js";
 import { ConveyorError, type Millis } from "../../base/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
 import type { RecordList } from "../../model/record/mod.ts";
@@ -22,6 +21,7 @@ import {
   sinkResults,
   transformResults,
 } from "./service_results.ts";
+import { Code } from "./status_code.ts";
 
 export type CallContext = {
   readonly call: Call;

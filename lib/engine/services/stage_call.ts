@@ -1,4 +1,3 @@
-import { status as Code } from "@grpc/grpc-js";
 import { type Clock, messageOf, NO_BYTES } from "../../base/mod.ts";
 import type { CallFailure, CallKind, CallOutcome, Deferral } from "../dispatch/core/mod.ts";
 import type { RecordList, StepRecord } from "../../model/record/mod.ts";
@@ -6,6 +5,7 @@ import { type JobContext, type StepResult, StepUnavailableError } from "../../st
 import type { InFlightRecords } from "./in_flight_records.ts";
 import { ServiceCallError } from "./service_call_error.ts";
 import type { StageService, StageServices } from "./stage_service.ts";
+import { Code } from "./status_code.ts";
 
 export type StageCallOptions = {
   readonly clock: Clock;

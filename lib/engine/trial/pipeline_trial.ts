@@ -13,7 +13,7 @@ import { BatchRouter } from "../routing/batch_router.ts";
 import { EvaluationBudget } from "../routing/evaluation_budget.ts";
 import { PipelineRoutes } from "../routing/pipeline_routes.ts";
 import { ChannelPool } from "../services/channel_pool.ts";
-import { connectByGrpc } from "../services/connection.ts";
+import { connectByGrpc } from "../services/connect_by_grpc.ts";
 import { GrpcStageService } from "../services/grpc_stage_service.ts";
 import { ServiceCallError } from "../services/service_call_error.ts";
 import type { StageService } from "../services/stage_service.ts";

@@ -1,6 +1,6 @@
 /** The JSON Schema of manifests, from the schemas that validate them. */
 import { parse } from "yaml";
-import { z } from "zod";
+import * as z from "zod";
 import { describeBatch, type StageType } from "../pipeline/mod.ts";
 import { API_VERSIONS, KINDS, SCHEMAS } from "./schema.ts";
 import { PROCESSORS, STEP_SHAPES } from "./step_schema.ts";

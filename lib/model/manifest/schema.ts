@@ -1,5 +1,5 @@
 /** Schemas of the manifests. */
-import { z } from "zod";
+import * as z from "zod";
 import { DELIVERY_LIMITS, PIPELINE_LIMITS } from "../../base/mod.ts";
 import { PIPELINE_DEFAULTS } from "../pipeline/mod.ts";
 import { DEFAULT_NAMESPACE } from "./pipeline_id.ts";

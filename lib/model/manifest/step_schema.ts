@@ -1,5 +1,5 @@
 /** Schemas of steps: with a manifest of their own, and written into a pipeline. */
-import { z } from "zod";
+import * as z from "zod";
 import { closestMatch, issueMessage } from "../../base/config/mod.ts";
 import {
   type OptionField,

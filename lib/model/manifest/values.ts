@@ -1,5 +1,5 @@
 /** Schemas of values in manifests. */
-import { z } from "zod";
+import * as z from "zod";
 import { MANIFEST_LIMITS } from "../../base/mod.ts";
 import { type Address, formatValue, parseAddress } from "../../base/config/mod.ts";
 

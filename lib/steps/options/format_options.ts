@@ -1,5 +1,5 @@
 /** How a file is read, whatever its transport. */
-import { z } from "zod";
+import * as z from "zod";
 import { FORMAT_NAMES, type FormatName, FORMATS } from "../formats/formats.ts";
 import type { Feature, Finding } from "../step.ts";
 import { encoding, integer } from "./schema.ts";

@@ -1,5 +1,5 @@
 /** What the sinks share that a job can write whole. */
-import { z } from "zod";
+import * as z from "zod";
 import { NO_BYTES } from "../../base/mod.ts";
 import { EvaluationContext, EvaluationError } from "../../model/expressions/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";

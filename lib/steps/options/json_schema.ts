@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { StepKind } from "../step.ts";
 
 /** The part of JSON Schema that describes options. */

@@ -1,5 +1,5 @@
 /** The options that make the files of a sink a data set. */
-import { z } from "zod";
+import * as z from "zod";
 import { parseJson } from "../../model/expressions/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
 import type { Finding } from "../step.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { z } from "zod";
+import * as z from "zod";
 import { testContext, withFolder } from "../fixtures_test.ts";
 import type { StepKind } from "../step.ts";
 import { findStep } from "../../engine/catalog/steps.ts";

@@ -1,5 +1,5 @@
 /** How records are written, whatever the transport. */
-import { z } from "zod";
+import * as z from "zod";
 import { type DeclaredTypes, parseType, TYPE_NAMES } from "../../model/values/mod.ts";
 import type { Finding } from "../step.ts";
 import { fields, integer } from "./schema.ts";

@@ -1,5 +1,5 @@
 /** The option `key` of `dedupe` and `lookup`: an expression, or a list of them. */
-import { z } from "zod";
+import * as z from "zod";
 import { PIPELINE_LIMITS } from "../../base/mod.ts";
 import {
   compileJson,

@@ -1,5 +1,5 @@
 /** Common types of options. */
-import { z } from "zod";
+import * as z from "zod";
 import { PIPELINE_LIMITS } from "../../base/mod.ts";
 import {
   compileExpression,

@@ -10,7 +10,7 @@
  * - `${"$"}{` is a literal `${`.
  * - `OpenTargets` (open_targets.ts) bounds what a sink keeps per target.
  */
-import { z } from "zod";
+import * as z from "zod";
 import { type Clock, PIPELINE_LIMITS } from "../../base/mod.ts";
 import {
   compileJson,

@@ -1,5 +1,5 @@
 /** The names and types of the columns that a source reads from files. */
-import { z } from "zod";
+import * as z from "zod";
 import { parseType, TYPE_NAMES } from "../../model/values/mod.ts";
 import type { TypingOptions } from "../formats/typing/typing.ts";
 import type { Finding } from "../step.ts";

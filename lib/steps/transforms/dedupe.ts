@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { transform } from "../define_step.ts";
 import { checkRecordKey, CONSTANT_KEY, newerKeyValues, recordKey } from "../options/record_key.ts";

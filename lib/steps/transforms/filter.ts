@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { transform } from "../define_step.ts";
 import { checkExpression } from "../options/check_expression.ts";
 import { condition } from "../options/schema.ts";

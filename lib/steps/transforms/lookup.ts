@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { Semaphore } from "../../base/concurrency.ts";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";

@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { z } from "zod";
+import * as z from "zod";
 import { transform } from "../define_step.ts";
 import { stringOf, withoutFields } from "../../model/record/mod.ts";
 import { fields, integer } from "../options/schema.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { formatName } from "../../base/config/mod.ts";
 import { EvaluationError, isTimeZone, patternError } from "../../model/expressions/mod.ts";
 import { csvObject, parseCsvRow } from "../csv.ts";

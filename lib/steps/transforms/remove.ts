@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { withoutFields } from "../../model/record/mod.ts";
 import { transform } from "../define_step.ts";
 import { fields } from "../options/schema.ts";

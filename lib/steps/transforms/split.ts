@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { z } from "zod";
+import * as z from "zod";
 import { DELIVERY_LIMITS } from "../../base/mod.ts";
 import { transform } from "../define_step.ts";
 import { cachedByShape, itemsOf, RecordError, type StepRecord } from "../../model/record/mod.ts";

@@ -20,7 +20,7 @@ export const ENGINE: Layers = {
       "engine/dispatch/core",
       "engine/history",
     ],
-    packages: ["@grpc/grpc-js"],
+    packages: ["@grpc/grpc-js", "@grpc/grpc-js/build/src/constants.js"],
     subfolders: {
       wire: { purpose: "Codecs of records, batches and messages", folders: [] },
       routing: { purpose: "Stages that a record enters next", folders: ["wire", "taps"] },

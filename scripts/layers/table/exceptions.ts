@@ -11,6 +11,9 @@ export const ENTRIES: readonly string[] = [
   "engine/trial/mod.ts",
   // Apart from api/metrics/mod.ts, so that a job does not load prom-client.
   "api/metrics/memory_guard.ts",
+  // Apart from their mod.ts, so that a job loads neither protobufjs nor grpc-js.
+  "cluster/transport/without_peers.ts",
+  "api/operations/dead_letter_ids.ts",
   // The types of a node without its implementation.
   "cluster/node/api.ts",
   // The gRPC method definitions without the server, for clients.

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { ConveyorError, invalidArgument } from "../../../base/mod.ts";
 import type { RouteName } from "./contract.ts";
 import { type Route, ROUTES } from "./routes.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { RouteName } from "./contract.ts";
 import { type Route, ROUTES } from "./routes.ts";
 import { error } from "./schemas/common.ts";

@@ -4,7 +4,7 @@
  * `input` has the parameters of a request by name. Those in the path replace `{name}`; the others are
  * query parameters of GET and DELETE requests, and members of the JSON body of POST requests.
  */
-import { z } from "zod";
+import * as z from "zod";
 import { EVERYONE, PUBLIC, READERS } from "../../../base/auth/mod.ts";
 import { COMMANDS } from "./commands.ts";
 import * as cluster from "./schemas/cluster.ts";

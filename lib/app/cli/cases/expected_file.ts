@@ -1,5 +1,5 @@
 /** The file of a test case that says what is given, and what becomes of the records. */
-import { z } from "zod";
+import * as z from "zod";
 import {
   closestMatch,
   didYouMean,

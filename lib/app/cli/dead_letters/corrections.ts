@@ -1,5 +1,5 @@
 import type { Buffer } from "node:buffer";
-import { z } from "zod";
+import * as z from "zod";
 import type { Record as WireRecord } from "../../../../proto/gen/conveyor_etl/common/Record.ts";
 import { EXPORTED_RECORD, toBytes } from "./exported_record.ts";
 import { CommandError } from "../errors.ts";

@@ -2,7 +2,7 @@ import type { DeadRecord__Output } from "../../../../proto/gen/conveyor_etl/rout
 import type { OutputFormat } from "../flags.ts";
 import { formatTime } from "../format.ts";
 import { bytesData, payloadData } from "../records/payload.ts";
-import { formatRecordId } from "../../../api/operations/mod.ts";
+import { formatRecordId } from "../../../api/operations/dead_letter_ids.ts";
 
 /** A dead letter as data. `dead replay --from` reads it. */
 export function deadLetterData(

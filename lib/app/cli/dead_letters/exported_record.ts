@@ -1,6 +1,6 @@
 /** The fields of a record in a line of `dead export` or `--rejects`. */
 import { Buffer } from "node:buffer";
-import { z } from "zod";
+import * as z from "zod";
 
 export const EXPORTED_RECORD = z.object({
   id: z.string(),

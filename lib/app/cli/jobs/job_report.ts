@@ -1,9 +1,8 @@
 import { Buffer } from "node:buffer";
 import type { DeadRecord__Output } from "../../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
 import type { Millis } from "../../../base/mod.ts";
-import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import type { JobDeadLetter, JobListener, JobProgress } from "../../once/mod.ts";
-import { formatRecordId } from "../../../api/operations/mod.ts";
+import { formatRecordId } from "../../../api/operations/dead_letter_ids.ts";
 import { ProtobufWriter } from "../../../base/protobuf/mod.ts";
 import { escapeControlCharacters, formatCount } from "../format.ts";
 import type { Io } from "../io.ts";
@@ -45,7 +44,7 @@ export class JobReport implements JobListener {
   }
 
   async onDeadLetters(letters: readonly JobDeadLetter[]): Promise<void> {
-    const decoded = decodeLetters(letters.map(({ encoded }) => encoded));
+    const decoded = await decodeLetters(letters.map(({ encoded }) => encoded));
     if (this.rejects === undefined) this.#print(decoded.map(formatLetter).join(""));
     else await this.rejects.append(decoded.map((it, i) => formatReject(it, letters[i]!)));
     this.deadLetterCount += letters.length;
@@ -78,7 +77,10 @@ export class JobReport implements JobListener {
   }
 }
 
-function decodeLetters(encoded: readonly Uint8Array[]): readonly DeadRecord__Output[] {
+async function decodeLetters(
+  encoded: readonly Uint8Array[],
+): Promise<readonly DeadRecord__Output[]> {
+  const { loadProtos } = await import("../../../api/grpc/rpc/protos.ts");
   const writer = new ProtobufWriter(encoded.reduce((sum, { length }) => sum + length + 16, 0));
   for (const letter of encoded) writer.bytes(1, letter);
   return loadProtos().admin.ListDeadRecords.responseDeserialize(Buffer.from(writer.finish()))

@@ -1,9 +1,9 @@
 /** A line of `--rejects`: as one of `dead export`, with all that a replay without a node needs. */
 import { Buffer } from "node:buffer";
-import { z } from "zod";
+import * as z from "zod";
 import type { DeadRecord__Output } from "../../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
 import type { JobDeadLetter, RejectedRecord } from "../../once/mod.ts";
-import { ID_FORMAT, parseDeadLetterId } from "../../../api/operations/mod.ts";
+import { ID_FORMAT, parseDeadLetterId } from "../../../api/operations/dead_letter_ids.ts";
 import { ProtobufWriter } from "../../../base/protobuf/mod.ts";
 import {
   findDeliveryId,

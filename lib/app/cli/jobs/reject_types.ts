@@ -1,5 +1,5 @@
 /** The field `types` in a line of `--rejects`: the shape of its record. */
-import { z } from "zod";
+import * as z from "zod";
 import type { Field, FieldType, Shape } from "../../../model/record/mod.ts";
 
 const TYPE: z.ZodType<FieldType> = z.lazy(() =>

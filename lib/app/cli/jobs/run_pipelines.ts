@@ -1,7 +1,6 @@
 /** Runs pipelines as a job, for `once` and `copy`. */
 import { FatalError } from "../../../base/mod.ts";
 import { type Config, formatConfigErrors, resolveConfig } from "../../../base/config/mod.ts";
-import { serviceSecurity } from "../../../base/credentials/channel.ts";
 import { openNodeCredentials } from "../../../base/credentials/mod.ts";
 import type { CompiledPipeline } from "../../../model/manifest/mod.ts";
 import {
@@ -73,7 +72,7 @@ export async function runPipelines(
       signal: signals.signal,
       onFatal: failure.reject,
       keepsPositions,
-      serviceSecurity: serviceSecurity(credentials.tls.grpc),
+      certificates: credentials.tls.grpc,
     };
     const result = await Promise.race([failure.promise, runJob(options)]);
     report.end(keepsPositions);

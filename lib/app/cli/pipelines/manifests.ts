@@ -17,12 +17,12 @@ import { readManifestFiles } from "./manifest_files.ts";
  * Reads and validates manifests, which can refer to steps of `served` pipelines. Throws CommandError if a
  * file cannot be read, or if there are none.
  */
-export function readManifests(
+export async function readManifests(
   paths: readonly string[],
   served: readonly PipelineSpec[] = [],
-): Manifests {
+): Promise<Manifests> {
   const { files, errors } = readManifestFiles(paths);
-  const loaded = loadPipelines(files, served);
+  const loaded = await loadPipelines(files, served);
   const manifests = { ...loaded, errors: [...errors, ...loaded.errors] };
   const isEmpty = Object.values(manifests.counts).every((count) => count === 0);
   if (isEmpty && manifests.errors.length === 0) {
@@ -34,8 +34,10 @@ export function readManifests(
 }
 
 /** Reads the pipelines in manifests. Throws CommandError with all errors. */
-export function readPipelines(paths: readonly string[]): readonly CompiledPipeline[] {
-  return validPipelines(readManifests(paths));
+export async function readPipelines(
+  paths: readonly string[],
+): Promise<readonly CompiledPipeline[]> {
+  return validPipelines(await readManifests(paths));
 }
 
 /** As `readPipelines`. Steps that are not in the manifests are looked up on the server. */
@@ -43,12 +45,12 @@ export async function readPipelinesFor(
   paths: readonly string[],
   listServed: () => Promise<readonly PipelineSpec[]>,
 ): Promise<readonly CompiledPipeline[]> {
-  const manifests = readManifests(paths);
+  const manifests = await readManifests(paths);
   const { errors } = manifests;
   if (errors.length === 0 || !errors.every(({ isUnknownStep }) => isUnknownStep)) {
     return validPipelines(manifests);
   }
-  return validPipelines(readManifests(paths, await listServed()));
+  return validPipelines(await readManifests(paths, await listServed()));
 }
 
 function validPipelines({ pipelines, errors }: Manifests): readonly CompiledPipeline[] {

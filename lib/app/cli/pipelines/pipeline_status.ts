@@ -6,7 +6,7 @@ import type { PipelineStatus__Output } from "../../../../proto/gen/conveyor_etl/
 import type { StageStatus__Output } from "../../../../proto/gen/conveyor_etl/router/StageStatus.ts";
 import { CLI_LIMITS, HELD_PARTITIONS_PER_SOURCE } from "../../../base/mod.ts";
 import { formatCount, formatTime } from "../format.ts";
-import { formatTable } from "../output.ts";
+import { formatTable } from "../table.ts";
 
 /** UTF-16 units of an error message in a list of pipelines. */
 const MAX_LISTED_ERROR = 100;

@@ -2,7 +2,7 @@ import type { GetClusterStatusResponse__Output } from "../../../../proto/gen/con
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import type { ClusterClient } from "../client.ts";
 import { formatEnum, toPlainData } from "../format.ts";
-import { formatTable } from "../output.ts";
+import { formatTable } from "../table.ts";
 import type { ResourceList } from "./resource.ts";
 
 export async function getCluster(client: ClusterClient): Promise<ResourceList> {

@@ -2,7 +2,7 @@ import type { GroupMember__Output } from "../../../../proto/gen/conveyor_etl/reg
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import type { ClusterClient } from "../client.ts";
 import { toPlainData } from "../format.ts";
-import { formatTable } from "../output.ts";
+import { formatTable } from "../table.ts";
 import { readAllPages } from "../read_all_pages.ts";
 import type { ResourceList } from "./resource.ts";
 

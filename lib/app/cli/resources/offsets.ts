@@ -4,7 +4,7 @@ import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import { isUnderName } from "../../../api/table/mod.ts";
 import type { ClusterClient } from "../client.ts";
 import { formatTime } from "../format.ts";
-import { formatTable } from "../output.ts";
+import { formatTable } from "../table.ts";
 import { readAllPages } from "../read_all_pages.ts";
 import type { ResourceList } from "./resource.ts";
 

@@ -4,7 +4,7 @@ import type { PipelineStatus__Output } from "../../../../proto/gen/conveyor_etl/
 import { CLI_LIMITS } from "../../../base/mod.ts";
 import type { ClusterClient } from "../client.ts";
 import { toPlainData } from "../format.ts";
-import { formatTable } from "../output.ts";
+import { formatTable } from "../table.ts";
 import { isFinished, summarizeProblems } from "../pipelines/pipeline_status.ts";
 import { findPipeline, listPipelines, pipelineNotFound } from "../pipelines/pipelines.ts";
 import { isSelected, type ResourceList } from "./resource.ts";

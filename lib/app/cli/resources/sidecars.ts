@@ -3,7 +3,7 @@ import type { SidecarInfo__Output } from "../../../../proto/gen/conveyor_etl/sid
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import type { ClusterClient } from "../client.ts";
 import { toPlainData } from "../format.ts";
-import { formatTable } from "../output.ts";
+import { formatTable } from "../table.ts";
 import { readAllPages } from "../read_all_pages.ts";
 import type { ResourceList } from "./resource.ts";
 

@@ -1,6 +1,7 @@
+import { groupDigits } from "../../../base/mod.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
 
-const KNOWN_ITEMS = HTTP_STEP_LIMITS.pollKnownItems.toLocaleString("en-US");
+const KNOWN_ITEMS = groupDigits(HTTP_STEP_LIMITS.pollKnownItems);
 
 /** The page of the step. A test runs its manifests. */
 export const POLL_DETAILS: string =

@@ -1,5 +1,5 @@
 /** The options of the `poll` source. */
-import { z } from "zod";
+import * as z from "zod";
 import { FORMAT_NAMES } from "../../../steps/formats/formats.ts";
 import { fieldPath, PAYLOAD } from "../../../steps/options/field_paths.ts";
 import { formatOptions } from "../../../steps/options/format_options.ts";

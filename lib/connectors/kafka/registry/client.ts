@@ -1,6 +1,6 @@
 /** The REST API of Confluent's schema registry, which others offer too. */
 import { Buffer } from "node:buffer";
-import { z } from "zod";
+import * as z from "zod";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import { exchange } from "../../../steps/http_request.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";

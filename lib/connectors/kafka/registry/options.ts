@@ -1,5 +1,5 @@
 /** The option `registry` of the Kafka source and sink. */
-import { z } from "zod";
+import * as z from "zod";
 
 const ADDRESS_RULE = "must be the URL of the registry, such as http://registry:8081";
 const ADDRESS = z.string().refine((text) => /^https?:$/.test(URL.parse(text)?.protocol ?? ""), {

@@ -122,7 +122,10 @@ export class SubjectWriter {
 
   *#encodeAll(values: readonly Value[]): Work<Attempt> {
     const current = this.#current;
-    if (current === undefined) return { encoded: values.map(() => NO_SCHEMA), rounded: [] };
+    if (current === undefined) {
+      const error = new RecordError("there is no schema");
+      return { encoded: values.map(() => error), rounded: [] };
+    }
     const versions = [...current.earlier, current];
     const output = new ByteWriter(256 * values.length);
     const attempt: Attempt = { encoded: [], rounded: [] };
@@ -265,5 +268,3 @@ export class SubjectWriter {
     );
   }
 }
-
-const NO_SCHEMA = new RecordError("there is no schema");

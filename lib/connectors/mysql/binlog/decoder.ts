@@ -45,19 +45,22 @@ export type DecoderPorts = {
 
 type Events = Generator<LogEvent<Table, Position> | Promise<unknown>, void>;
 
-const LOST_XA = new Undecodable(
-  "commits an XA transaction whose rows are unknown: it was prepared before the source started " +
-    `on this server, its part of the log is purged, or open ones exceed ${MYSQL_LIMITS.binlogHeldBytes} bytes`,
-  "let open XA transactions end (`xa recover` lists them)",
-);
-const ROLLBACK = new Undecodable(
-  "takes back rows of its transaction",
-  "keep temporary tables and tables without transactions out of transactions that roll back",
-);
-const STATEMENT = new Undecodable(
-  "has a statement in place of rows",
-  "set binlog_format to 'ROW' in all sessions",
-);
+const lostXa = (): Undecodable =>
+  new Undecodable(
+    "commits an XA transaction whose rows are unknown: it was prepared before the source started " +
+      `on this server, its part of the log is purged, or open ones exceed ${MYSQL_LIMITS.binlogHeldBytes} bytes`,
+    "let open XA transactions end (`xa recover` lists them)",
+  );
+const partialRollback = (): Undecodable =>
+  new Undecodable(
+    "takes back rows of its transaction",
+    "keep temporary tables and tables without transactions out of transactions that roll back",
+  );
+const statementInLog = (): Undecodable =>
+  new Undecodable(
+    "has a statement in place of rows",
+    "set binlog_format to 'ROW' in all sessions",
+  );
 
 export class Decoder {
   readonly #reader = new EventReader();
@@ -107,7 +110,7 @@ export class Decoder {
     const { transactions, tables, cursor, settings } = this.ports;
     const { events, ends } = transactions.take(event);
     if (event.type === "begin") return yield this.#begin(event);
-    if (events === "lost") yield* this.#miss(tables.catalog.tables, LOST_XA);
+    if (events === "lost") yield* this.#miss(tables.catalog.tables, lostXa());
     else for (const one of events) yield* this.#translate(one);
     if (ends) return yield this.#end();
     if (transactions.current !== undefined) return;
@@ -157,7 +160,7 @@ export class Decoder {
   *#run(event: QueryEvent, index: number): Events {
     const { tables, database, options, cursor, transactions } = this.ports;
     if (/^ROLLBACK\b/i.test(event.text)) {
-      return yield* this.#miss([...this.#touched], ROLLBACK, index);
+      return yield* this.#miss([...this.#touched], partialRollback(), index);
     }
     const text = yield* awaited(textOf(event, tables, database));
     const statement = parseStatement(text, event);
@@ -167,7 +170,7 @@ export class Decoder {
         names.has(name.toLowerCase()) &&
         (schema === event.database || names.has(schema.toLowerCase()))
       );
-      return yield* this.#miss(written, STATEMENT, index);
+      return yield* this.#miss(written, statementInLog(), index);
     }
     const seed = transactions.current?.lsn ?? 0n;
     const migration = planMigration(effects, tables, options, cursor().position.aliases, seed);

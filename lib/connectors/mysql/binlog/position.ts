@@ -1,6 +1,6 @@
 /** The position of a `mysql_changes` source: a line of JSON, then the ids of the tables that were read. */
 import { Buffer } from "node:buffer";
-import { z } from "zod";
+import * as z from "zod";
 import { packIds, unpackIds } from "../../../steps/database/changes/packed_ids.ts";
 import {
   type LogPosition,

@@ -1,6 +1,6 @@
 /** The position of a `postgres_changes` source: a line of JSON, the ids of the tables that were read, their marks. */
 import { Buffer } from "node:buffer";
-import { z } from "zod";
+import * as z from "zod";
 import { packIds, unpackIds } from "../../../steps/database/changes/packed_ids.ts";
 import {
   type LogPosition,

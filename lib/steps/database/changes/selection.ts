@@ -1,6 +1,6 @@
 /** The options `tables` and `exclude` of a source. */
 import { crc32 } from "node:zlib";
-import { z } from "zod";
+import * as z from "zod";
 import type { ConfiguredStep, Feature, Finding } from "../../step.ts";
 
 export type Selection = {

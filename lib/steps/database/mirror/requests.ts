@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { Original, ReadRequest } from "./ports.ts";
 
 const REQUEST = z.object({

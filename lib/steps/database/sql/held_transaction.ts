@@ -14,8 +14,6 @@ type Open<S> = {
   readonly end: (commits: boolean) => Promise<void>;
 };
 
-const ROLL_BACK = new Error("the job has not succeeded");
-
 export class HeldTransaction<S extends Savepoints<S>> {
   readonly #turn = new Semaphore(1);
   #open: Open<S> | undefined;
@@ -68,7 +66,7 @@ export class HeldTransaction<S extends Savepoints<S>> {
     };
     const ended = this.begin(async (session) => {
       started.resolve({ session, end });
-      if (!await decided.promise) throw ROLL_BACK;
+      if (!await decided.promise) throw new Error("the job has not succeeded");
     });
     ended.catch(started.reject);
     return started.promise;

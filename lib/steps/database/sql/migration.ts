@@ -1,5 +1,5 @@
 /** What a table of a sink needs in order to follow the table of its source. */
-import { z } from "zod";
+import * as z from "zod";
 import { cachedByShape, type Shape } from "../../../model/record/mod.ts";
 import type { Alteration, Dialect, Note } from "./dialect.ts";
 import type { Column, Table } from "./table_shape.ts";

@@ -1,5 +1,5 @@
 /** The options that the SQL sinks share. */
-import { z } from "zod";
+import * as z from "zod";
 import { checkWhole, wholeOptions } from "../../options/job_target.ts";
 import type { Finding } from "../../step.ts";
 import { template, TEMPLATE_DETAILS } from "../../options/template.ts";

@@ -41,7 +41,9 @@ import { NarrowColumn, Widening } from "./widening.ts";
 
 /** By which the size of writes recovers with each call, after the server was overloaded. */
 const GROWTH = 1.05;
-const ROLL_BACK = new Error("the transaction is not to be committed");
+
+/** Ends a transaction that is not to be committed. */
+class RollBack extends Error {}
 
 /** Runs `body` in a transaction, or behind a savepoint. */
 type Transact<C extends Column> = <T>(body: (session: Session<C>) => Promise<T>) => Promise<T>;
@@ -191,9 +193,9 @@ export class SqlSink<C extends Column> implements Step {
     return this.#writer.transaction(signal, async (session) => {
       const tables = await this.#prepare(session, [row], prepared, signal);
       await session.write(tables, [row], this.#newCells(this.#newWidening()));
-      throw ROLL_BACK;
+      throw new RollBack();
     }).catch((thrown: unknown) => {
-      if (thrown === ROLL_BACK) return true;
+      if (thrown instanceof RollBack) return true;
       const error = dialect.toWriteError(thrown);
       const table = prepared.get(row.table)?.shape;
       if (!(error instanceof WriteError) || table === undefined) return false;
@@ -335,13 +337,13 @@ export class SqlSink<C extends Column> implements Step {
       const { changed } = await transact(async (session) => {
         const cells = this.#newCells(widening);
         const isWritten = await session.writeIfUnchanged?.(tables, rows, cells, areChanges, bulk);
-        if (!isWritten) throw ROLL_BACK;
+        if (!isWritten) throw new RollBack();
         return cells;
       });
       changed.report(this.context.status);
       return true;
     } catch (error) {
-      if (error !== ROLL_BACK) throw error;
+      if (!(error instanceof RollBack)) throw error;
       return false;
     }
   }
@@ -353,9 +355,9 @@ export class SqlSink<C extends Column> implements Step {
       if (session.rehearse === undefined) return;
       await session.rehearse(tables, part, this.#newCells(this.#newWidening()));
       // Takes back the new columns.
-      throw ROLL_BACK;
+      throw new RollBack();
     }).catch((error: unknown) => {
-      if (error !== ROLL_BACK) throw this.dialect.toTableError(error);
+      if (!(error instanceof RollBack)) throw this.dialect.toTableError(error);
     });
   }
 

@@ -1,5 +1,5 @@
 /** The options that say what a source reads of a database. */
-import { z } from "zod";
+import * as z from "zod";
 import type { Finding } from "../../step.ts";
 import { EXCLUDE_OPTION, type Selection } from "../changes/selection.ts";
 

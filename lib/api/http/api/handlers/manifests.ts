@@ -19,7 +19,7 @@ async function applyManifest(
   content: string,
   optionsOf: (pipelineId: string) => ApplyOptions,
 ): Promise<Output<"POST /api/manifests/apply">> {
-  const { pipelines, errors } = loadPipelines([{ name: "manifest", content }]);
+  const { pipelines, errors } = await loadPipelines([{ name: "manifest", content }]);
   const located = (findings: typeof errors) =>
     findings.map(({ line, path, message }) => ({ line, path, message }));
   const warnings = located(pipelines.flatMap(({ warnings }) => warnings));

@@ -10,7 +10,7 @@ let schema: Record<string, unknown> | undefined;
 export const TRIAL_HANDLERS: Handlers<"GET /api/manifests/schema" | "POST /api/manifests/try"> = {
   "GET /api/manifests/schema": () => Promise.resolve(schema ??= manifestSchema()),
   "POST /api/manifests/try": async ({ manifest, pipeline_id: id, records }, { grpc, runTrial }) => {
-    const { pipelines, errors } = loadPipelines([{ name: "manifest", content: manifest }]);
+    const { pipelines, errors } = await loadPipelines([{ name: "manifest", content: manifest }]);
     if (errors.length > 0) {
       throw invalidArgument(errors.map(({ path, message }) => ({ path, message })));
     }

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { fields } from "../../../table/mod.ts";
 
 export const { count, next, offset, page, time } = fields;

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { API_LIMITS } from "../../../../base/mod.ts";
 import { bytes, count } from "./common.ts";
 

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 
 export const verification = z.object({
   equal: z.boolean().describe("All tables were compared, and are equal or repaired"),

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { mapFigures } from "../../../../base/mod.ts";
 import { count, offset, record, searchCounts, time } from "./common.ts";
 

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { count, offset, time } from "./common.ts";
 
 const serviceType = z.enum(["source", "transform", "sink", "lookup", "unspecified"]);

@@ -6,7 +6,8 @@ import type { Invocation } from "../../command.ts";
 import { EXIT, UsageError } from "../../errors.ts";
 import { formatEnum, formatTime, toPlainData } from "../../format.ts";
 import type { Io } from "../../io.ts";
-import { formatTable, printResult } from "../../output.ts";
+import { printResult } from "../../output.ts";
+import { formatTable } from "../../table.ts";
 import { parseSeconds } from "../../parse_seconds.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {

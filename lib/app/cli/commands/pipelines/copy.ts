@@ -26,7 +26,7 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   }
   const steps = planCopy(origin.place, target.place, request);
   const content = formatYaml(manifestOf(steps));
-  const pipelines = compile(content, io);
+  const pipelines = await compile(content, io);
   const secrets = Object.entries({ ...origin.secrets, ...target.secrets });
   if (flagValues.has("print")) {
     for (const [name] of secrets) io.out(`# Set ${name} to the URL with its password.\n`);
@@ -39,8 +39,8 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   return await runPipelines(pipelines, invocation, hinting, { canContinue: false });
 }
 
-function compile(content: string, io: Io): readonly CompiledPipeline[] {
-  const { pipelines, errors } = loadPipelines([{ name: "copy", content }]);
+async function compile(content: string, io: Io): Promise<readonly CompiledPipeline[]> {
+  const { pipelines, errors } = await loadPipelines([{ name: "copy", content }]);
   if (errors.length > 0) throw new UsageError(errors.map(describe).join("\n"));
   for (const warning of pipelines.flatMap(({ warnings }) => warnings)) {
     io.err(`warning: ${escapeControlCharacters(describe(warning))}\n`);

@@ -14,7 +14,8 @@ import {
   toPlainData,
 } from "../../format.ts";
 import type { Io } from "../../io.ts";
-import { formatTable, printResult } from "../../output.ts";
+import { printResult } from "../../output.ts";
+import { formatTable } from "../../table.ts";
 import { drawGraph, formatRetries, hasDeadLetterService } from "../../pipelines/pipeline_graph.ts";
 import {
   formatLag,

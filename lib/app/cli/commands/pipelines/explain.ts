@@ -7,7 +7,8 @@ import type { Invocation } from "../../command.ts";
 import { EXIT } from "../../errors.ts";
 import { formatCount, toPlainData } from "../../format.ts";
 import type { Io } from "../../io.ts";
-import { formatTable, printResult } from "../../output.ts";
+import { printResult } from "../../output.ts";
+import { formatTable } from "../../table.ts";
 
 type Explanation = Pick<
   ExplainStageResponse__Output,

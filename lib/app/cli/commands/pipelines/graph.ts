@@ -11,15 +11,15 @@ import { toStoredPipeline } from "../../../../api/operations/mod.ts";
 
 export async function run({ files, servers, args, format }: Invocation, io: Io): Promise<number> {
   const pipelines = files.length > 0
-    ? fromManifests(files)
+    ? await fromManifests(files)
     : await withClient(servers, io, listPipelines);
   io.out(drawGraph(selectPipelines(pipelines, args), format));
   return EXIT.ok;
 }
 
-function fromManifests(paths: readonly string[]): PipelineConfig__Output[] {
+async function fromManifests(paths: readonly string[]): Promise<PipelineConfig__Output[]> {
   const { admin } = loadProtos();
-  return readPipelines(paths).map(({ spec }) => toStoredPipeline(admin, spec));
+  return (await readPipelines(paths)).map(({ spec }) => toStoredPipeline(admin, spec));
 }
 
 function selectPipelines(

@@ -42,7 +42,7 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
 
 async function runChecked(invocation: Invocation, io: Io): Promise<number> {
   const { args: [id], files, input = "", flagValues } = invocation;
-  const pipelines = readPipelines(files);
+  const pipelines = await readPipelines(files);
   const dir = flagValues.get("cases")?.at(-1);
   if (dir !== undefined) return await runFolder(dir, pipelines, invocation, io);
   const spec = selectPipeline(pipelines.map(({ spec }) => spec), id);

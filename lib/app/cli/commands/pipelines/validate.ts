@@ -6,8 +6,8 @@ import type { Io } from "../../io.ts";
 import { formatManifestErrors, printWarnings, readManifests } from "../../pipelines/manifests.ts";
 import { printResult } from "../../output.ts";
 
-export function run(invocation: Invocation, io: Io): number {
-  const manifests = readManifests(invocation.files);
+export async function run(invocation: Invocation, io: Io): Promise<number> {
+  const manifests = await readManifests(invocation.files);
   const { counts, pipelines, errors } = manifests;
   const isValid = errors.length === 0;
   const data = {

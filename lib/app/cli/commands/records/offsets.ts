@@ -5,7 +5,8 @@ import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT, UsageError } from "../../errors.ts";
 import { formatCount } from "../../format.ts";
 import type { Io } from "../../io.ts";
-import { formatTable, printResult } from "../../output.ts";
+import { printResult } from "../../output.ts";
+import { formatTable } from "../../table.ts";
 
 const MAX_OFFSET = 2n ** 64n - 1n;
 const MAX_PARTITION = 2n ** 32n - 1n;

@@ -6,7 +6,8 @@ import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";
 import { formatTime } from "../../format.ts";
 import type { Io } from "../../io.ts";
-import { formatTable, printResult } from "../../output.ts";
+import { printResult } from "../../output.ts";
+import { formatTable } from "../../table.ts";
 import { bytesData, formatBytes, payloadData } from "../../records/payload.ts";
 
 /** UTF-16 units of a payload in the table. */

@@ -1,5 +1,5 @@
 /** What a sink has stored about one partition, and how a write changes it. */
-import { z } from "zod";
+import * as z from "zod";
 import type { Numbering, Owner } from "../../../../model/record/mod.ts";
 import type { IdRange } from "./id_list.ts";
 

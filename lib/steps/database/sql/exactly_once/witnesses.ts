@@ -1,5 +1,5 @@
 /** What a sink knows of its committed writes without its database. A head with fewer writes has gone back. */
-import { z } from "zod";
+import * as z from "zod";
 import type { ClusterMemory } from "../../../step.ts";
 
 /** The last write of a partition. */

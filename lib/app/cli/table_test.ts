@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { parse } from "@std/yaml";
 import { formatYaml } from "../../api/operations/format_yaml.ts";
-import { formatTable, GrowingTable } from "./output.ts";
+import { formatTable, GrowingTable } from "./table.ts";
 
 Deno.test("columns are aligned by their width in a terminal", () => {
   const table = formatTable(["NAME", "STATE"], [["注文処理", "ok"], ["a\nb", ""]], "none");

@@ -1,0 +1,76 @@
+import { Buffer } from "node:buffer";
+import { Client, connectivityState, Metadata, type ServiceError } from "@grpc/grpc-js";
+import type { Endpoint } from "../../base/mod.ts";
+import { systemClock } from "../../base/system.ts";
+import { proxyOptions, serviceChannel } from "../../base/credentials/channel.ts";
+import { addressOf, type GrpcConnectionOptions, type ServiceConnection } from "./connection.ts";
+import { ServiceCallError } from "./service_call_error.ts";
+import { Code } from "./status_code.ts";
+
+export class GrpcConnection implements ServiceConnection {
+  readonly #client: Client;
+
+  constructor(endpoint: Endpoint, private readonly options: GrpcConnectionOptions) {
+    this.#client = createClient(endpoint, options);
+  }
+
+  get isConnected(): boolean {
+    return this.#client.getChannel().getConnectivityState(false) === connectivityState.READY;
+  }
+
+  call(path: string, request: Buffer, signal: AbortSignal): Promise<Buffer> {
+    // grpc-js compares it with the time of the system.
+    const options = { deadline: systemClock.wall() + this.options.limits.callTimeoutMs };
+    return new Promise<Buffer>((resolve, reject) => {
+      if (signal.aborted) {
+        return reject(new ServiceCallError(Code.CANCELLED, "the node is stopping"));
+      }
+      const cancel = () => call.cancel();
+      const onResponse = (error: ServiceError | null, response?: Buffer) => {
+        signal.removeEventListener("abort", cancel);
+        if (error !== null) reject(error);
+        else resolve(response ?? Buffer.alloc(0));
+      };
+      const metadata = new Metadata();
+      const call = this.#client.makeUnaryRequest(
+        path,
+        identity,
+        identity,
+        request,
+        metadata,
+        options,
+        onResponse,
+      );
+      signal.addEventListener("abort", cancel);
+    });
+  }
+
+  close(): void {
+    this.#client.close();
+  }
+}
+
+function createClient(
+  endpoint: Endpoint,
+  { limits, certificates }: GrpcConnectionOptions,
+): Client {
+  const { credentials, options } = serviceChannel(endpoint, certificates);
+  return new Client(addressOf(endpoint), credentials, {
+    ...options,
+    ...proxyOptions(endpoint.host, endpoint.port),
+    "grpc.max_receive_message_length": limits.responseBytes,
+    "grpc.max_send_message_length": -1,
+    "grpc-node.flow_control_window": limits.responseWindowBytes,
+    "grpc.enable_channelz": 0,
+    "grpc.enable_retries": 0,
+    // Else a new client would reuse the connection that timed out.
+    "grpc.use_local_subchannel_pool": 1,
+    "grpc.initial_reconnect_backoff_ms": limits.coolDownMs,
+    "grpc.min_reconnect_backoff_ms": limits.coolDownMs,
+    "grpc.max_reconnect_backoff_ms": limits.coolDownMaxMs,
+  });
+}
+
+function identity(bytes: Buffer): Buffer {
+  return bytes;
+}

@@ -1,0 +1,56 @@
+// Each module delays the start. A job on files loads nothing that only servers or other steps need.
+
+import assert from "node:assert/strict";
+import { join } from "@std/path";
+import { writeManifest } from "../support/jobs.ts";
+import { ROOT, runDeno, withTempDir } from "../support/nodes.ts";
+
+const PACKAGE = /\/npm\/[^/]+\/((?:@[^/]+\/)?[^/]+)\/\d[^/]*\/(.*)/;
+
+Deno.test("a job on files loads only these packages and folders", () =>
+  withTempDir(async (cwd) => {
+    await Deno.writeTextFile(join(cwd, "in.jsonl"), '{"id":1}\n{"id":2}\n');
+    await writeManifest(
+      cwd,
+      'source: { file: in.jsonl }, steps: [filter: "record.json.id > 1"], sink: { file: out.jsonl }',
+    );
+    const { code, stderr } = await runDeno([
+      "run",
+      "--allow-all",
+      `--preload=${import.meta.resolve("../support/list_modules.ts")}`,
+      join(ROOT, "main.ts"),
+      "once",
+      "--file=job.yaml",
+    ], { cwd });
+    assert.equal(code, 0, stderr);
+    assert.equal(await Deno.readTextFile(join(cwd, "out.jsonl")), '{"id":2}\n');
+
+    const urls = (await Deno.readTextFile(join(cwd, "modules.txt"))).split("\n");
+    const find = (pattern: RegExp, group: number, among = urls) =>
+      [...new Set(among.flatMap((url) => pattern.exec(url)?.[group] ?? []))].sort();
+    assert.deepEqual(find(PACKAGE, 1), [
+      "@grpc/grpc-js",
+      "@marcbachmann/cel-js",
+      "@msgpack/msgpack",
+      "deno-std",
+      "fastest-levenshtein",
+      "minimatch",
+      "re2js",
+      "yaml",
+      "zod",
+    ]);
+    const ofGrpc = urls.filter((url) => url.includes("/@grpc/"));
+    assert.deepEqual(find(PACKAGE, 2, ofGrpc), ["build/src/constants.js"]);
+    assert.deepEqual(
+      find(/\/lib\/api\/(\w+\/\w+)[/.]/, 1).filter((it) => !it.startsWith("table/")),
+      [
+        "grpc/pipelines",
+        "grpc/rpc",
+        "metrics/memory_guard",
+        "operations/dead_letter_ids",
+        "operations/format_yaml",
+        "operations/load_pipelines",
+      ],
+    );
+    assert.deepEqual(find(/^node:(https?|http2|sqlite|child_process)$/, 1), []);
+  }));
