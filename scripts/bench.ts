@@ -19,6 +19,7 @@ import { copy, pipelineJobs, pipelines } from "./bench/pipelines.ts";
 import { records } from "./bench/records.ts";
 import { registry } from "./bench/registry.ts";
 import { restart } from "./bench/restart.ts";
+import { start } from "./bench/start.ts";
 import { steps } from "./bench/steps.ts";
 import { tls } from "./bench/tls.ts";
 import { MissingTool } from "./bench/tools.ts";
@@ -41,6 +42,7 @@ const BENCHES: readonly Bench[] = [
   copies,
   delivery,
   steps,
+  start,
   pipelines,
   copy,
   mirror,

@@ -1,0 +1,95 @@
+/** The start of a job. `BASELINE_BUNDLE` names the bundle of another version, which runs beside it. */
+import { join, resolve } from "@std/path";
+import { PROGRAM } from "../program.ts";
+import { type Bench, format, percentile } from "./bench.ts";
+import { orderOf, STEPS, writeLines } from "./pipelines/job.ts";
+import { isInstalled } from "./tools.ts";
+
+type Run = { readonly seconds: number; readonly peakMib: number };
+
+/** GNU time: the process ends too early for samples of its memory. */
+const TIME = "/usr/bin/time";
+
+export const start: Bench = {
+  name: "start",
+  title: "once on three lines; medians of alternating runs",
+  async run({ rounds }) {
+    const dir = await Deno.makeTempDir({ prefix: "conveyor-bench-" });
+    try {
+      await writeJob(dir);
+      const programs = await findPrograms();
+      return [
+        ["Deno's cache", "program", "seconds", "our time is", "peak MiB"],
+        ...await compare(programs, dir, "filled", rounds),
+        ...await compare(programs, dir, "empty", rounds),
+      ];
+    } finally {
+      await Deno.remove(dir, { recursive: true });
+    }
+  },
+};
+
+async function writeJob(dir: string): Promise<void> {
+  const input = join(dir, "in.jsonl");
+  await writeLines(input, 3, (id) => JSON.stringify(orderOf(id)));
+  const manifest = {
+    apiVersion: "conveyor.etl/v1",
+    kind: "Pipeline",
+    metadata: { name: "job" },
+    spec: { source: { file: input }, steps: STEPS, sink: { file: join(dir, "out.jsonl") } },
+  };
+  await Deno.writeTextFile(join(dir, "job.yaml"), JSON.stringify(manifest));
+}
+
+async function findPrograms(): Promise<Map<string, readonly string[]>> {
+  const programs = new Map([["conveyor", PROGRAM.command]]);
+  const baseline = Deno.env.get("BASELINE_BUNDLE");
+  if (baseline === undefined) return programs;
+  const flags = JSON.parse(await Deno.readTextFile(join(baseline, "deno_flags.json"))) as string[];
+  return programs.set("baseline", [Deno.execPath(), "run", ...flags, resolve(baseline, "main.js")]);
+}
+
+async function compare(
+  programs: ReadonlyMap<string, readonly string[]>,
+  dir: string,
+  cache: "filled" | "empty",
+  rounds: number,
+): Promise<string[][]> {
+  const runs = new Map(Array.from(programs.keys(), (name) => [name, new Array<Run>()]));
+  if (cache === "filled") {
+    for (const command of programs.values()) await runJob(command, dir, {});
+  }
+  for (let round = 0; round < rounds; round++) {
+    for (const [name, command] of programs) {
+      const env = cache === "empty" ? { DENO_DIR: await Deno.makeTempDir({ dir }) } : {};
+      runs.get(name)?.push(await runJob(command, dir, env));
+    }
+  }
+  const median = (all: readonly Run[], key: keyof Run) =>
+    percentile(all.map((run) => run[key]), 0.5);
+  const [ours = []] = runs.values();
+  return Array.from(runs, ([name, all]) => [
+    cache,
+    name,
+    format(median(all, "seconds"), 2),
+    `${format(median(ours, "seconds") / median(all, "seconds"), 2)} x`,
+    format(median(all, "peakMib")),
+  ]);
+}
+
+async function runJob(
+  program: readonly string[],
+  dir: string,
+  env: Record<string, string>,
+): Promise<Run> {
+  const timer = isInstalled(TIME) ? [TIME, "--format=peak %M"] : [];
+  const [command = "", ...args] = [...timer, ...program, "once", "-f", join(dir, "job.yaml")];
+  const startedAt = performance.now();
+  const { success, stderr } = await new Deno.Command(command, { args, env, cwd: PROGRAM.cwd })
+    .output();
+  const seconds = (performance.now() - startedAt) / 1_000;
+  const errors = new TextDecoder().decode(stderr);
+  if (!success) throw new Error(`the job has failed: ${errors}`);
+  await Deno.remove(join(dir, "out.jsonl"));
+  return { seconds, peakMib: Number(/^peak (\d+)$/m.exec(errors)?.[1]) / 1_024 };
+}
