@@ -118,3 +118,16 @@ Deno.test("task bench lists the benchmarks if the name is unknown", async () => 
   assert.equal(code, 2);
   assert.match(stderr, /unheard: unknown benchmark; available:\n {2}writes: /);
 });
+
+Deno.test("task bench start shows the time of a job with a filled and an empty cache", async () => {
+  const { code, stdout, stderr } = await runDeno([
+    "task",
+    "--quiet",
+    "bench",
+    "start",
+    "--rounds=1",
+  ]);
+  assert.equal(code, 0, stderr);
+  assert.match(stdout, /^filled +conveyor +\d+\.\d+ +1\.00 x/m);
+  assert.match(stdout, /^empty +conveyor +\d+\.\d+ +1\.00 x/m);
+});

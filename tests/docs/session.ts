@@ -4,14 +4,18 @@ import { freeAddress } from "../../scripts/ports.ts";
 import manifest from "../../deno.json" with { type: "json" };
 import { PROGRAM, ROOT } from "../../scripts/program.ts";
 
+/** The tasks that run one program, without the commands that only fill Deno's cache. */
+const TASKS = Object.entries(manifest.tasks)
+  .map(([name, { command }]) => ({ name, command: command.replace(/^.*deno cache [^&]*&& /, "") }))
+  .filter(({ command }) => /^deno run [^&]*$/.test(command));
+
 /** What readers type for the program and for Deno, as scripts that are found first. */
 const SHIMS = {
   "conveyor-etl-router": (program: string) => `ROUTER_STARTED_AS=$0 exec ${program} "$@"`,
   // `npx -y deno@2.8.3 task NAME` runs in the repository, in place of the reader's folder.
   npx: (_program: string, deno: string) =>
     `export INIT_CWD="$PWD"; shift 3; name=$1; shift; case $name in\n${
-      Object.entries(manifest.tasks).filter(([, { command }]) => /^deno run [^&]*$/.test(command))
-        .map(([name, { command }]) => `${name}) exec ${inRoot(command, deno)} "$@" ;;`).join("\n")
+      TASKS.map(({ name, command }) => `${name}) exec ${inRoot(command, deno)} "$@" ;;`).join("\n")
     }\nesac`,
 } as const;
 
