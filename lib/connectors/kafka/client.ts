@@ -6,7 +6,6 @@ import { serverCheck } from "../../base/credentials/mod.ts";
 import { PermanentError } from "../../steps/step.ts";
 import { type WaitContext, withTimeLimit } from "../../steps/time_limit.ts";
 import { type Connection, isPem } from "./options.ts";
-import { importLibrary } from "./patch_library.ts";
 
 type Client = Pick<Kafka.Producer, "metadata" | "connections"> & {
   close(force: boolean): Promise<void>;
@@ -16,7 +15,7 @@ let library: Promise<typeof Kafka> | undefined;
 
 /** Loaded when it is needed: a node without such a step saves the memory. */
 export function loadKafka(): Promise<typeof Kafka> {
-  return library ??= importLibrary();
+  return library ??= import("./patch_library.ts").then(({ importLibrary }) => importLibrary());
 }
 
 /** Options that all clients have. */

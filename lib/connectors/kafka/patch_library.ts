@@ -1,10 +1,12 @@
 /** Works around defects of @platformatic/kafka 2.15. Check them when you upgrade it. */
 import type { Socket } from "node:net";
 import type * as Kafka from "@platformatic/kafka";
+// In the bundle, `import()` of a CommonJS module has no named exports.
+import { Ajv2020 } from "ajv/dist/2020.js";
 
 /** The library compiles 40 validators as it loads, which takes longer than all its modules, and uses few of them. */
 export async function importLibrary(): Promise<typeof Kafka> {
-  const { prototype } = (await import("ajv/dist/2020.js")).Ajv2020;
+  const { prototype } = Ajv2020;
   const { compile } = prototype;
   prototype.compile = function (this: typeof prototype, schema: never) {
     // Only the library is strict. Other schemas can be compiled meanwhile.
