@@ -1,9 +1,16 @@
 /** The bytes of lines for `COPY`. Joining the values as strings takes several times as long. */
 import { Buffer } from "node:buffer";
 
-const FIRST_BYTES = 65_536;
 const TAB = 0x09;
 const NEWLINE = 0x0a;
+const SPACE = 0x20;
+const QUOTE = 0x22;
+const COMMA = 0x2c;
+const CAPITAL_N = 0x4e;
+const SMALL_N = 0x6e;
+const OPEN_BRACKET = 0x5b;
+const OPEN_BRACE = 0x7b;
+const CLOSE_BRACE = 0x7d;
 const BACKSLASH = 0x5c;
 const SPECIAL = /[\\\t\n\r]/g;
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -14,13 +21,20 @@ const ESCAPES: Readonly<Record<string, string>> = {
 };
 /** A longer text is encoded faster by the runtime. */
 const SHORT_CHARS = 256;
+const KEPT_BYTES = 2 ** 20;
 
 export class CopyBuffer {
-  #bytes: Buffer = Buffer.allocUnsafeSlow(FIRST_BYTES);
+  #bytes: Buffer = Buffer.alloc(0);
   #at = 0;
+  #lineStart = 0;
 
   get bytes(): Buffer {
     return this.#bytes.subarray(0, this.#at);
+  }
+
+  clear(): void {
+    if (this.#bytes.length > KEPT_BYTES) this.#bytes = Buffer.alloc(0);
+    this.#at = this.#lineStart = 0;
   }
 
   /** Adds a part of the text as a value, if it is short ASCII that needs no escape. */
@@ -40,23 +54,68 @@ export class CopyBuffer {
 
   add(text: string): void {
     const escaped = text.replace(SPECIAL, (char) => ESCAPES[char] as string);
-    // A UTF-16 unit has at most 3 bytes in UTF-8.
-    const size = escaped.length > FIRST_BYTES ? Buffer.byteLength(escaped) : 3 * escaped.length;
-    const bytes = this.#reserve(size);
+    const bytes = this.#reserve(maxBytesOf(escaped));
     this.#at += bytes.write(escaped, this.#at);
     bytes[this.#at++] = TAB;
+  }
+
+  /**
+   * Adds all values of a valid JSON object, by removing the rest of its bytes. `nameBytes`: of each name with its
+   * colon. `places` gets the start and end of each value in those bytes. Returns the number of bytes; or 0, with
+   * nothing added, if a value is nested, or has an escape or space around it.
+   */
+  addObject(json: string, nameBytes: readonly number[], places: Uint32Array): number {
+    const bytes = this.#reserve(maxBytesOf(json));
+    const start = this.#at;
+    const size = bytes.write(json, start);
+    let at = start;
+    let from = start;
+    for (let i = 0; i < nameBytes.length; i++) {
+      from += (bytes[from + 1] === SPACE ? 2 : 1) + (nameBytes[i] as number);
+      places[2 * i] = from - start;
+      let byte = bytes[from] as number;
+      if (byte === QUOTE) {
+        for (from++; (byte = bytes[from++] as number) !== QUOTE; bytes[at++] = byte) {
+          if (byte === BACKSLASH) return 0;
+        }
+      } else if (byte === SMALL_N) {
+        bytes[at++] = BACKSLASH;
+        bytes[at++] = CAPITAL_N;
+        from += "null".length;
+      } else if (byte === OPEN_BRACE || byte === OPEN_BRACKET) return 0;
+      else {
+        for (
+          ;
+          byte > SPACE && byte !== COMMA && byte !== CLOSE_BRACE;
+          byte = bytes[++from] as number
+        ) {
+          bytes[at++] = byte;
+        }
+      }
+      if (bytes[from] !== COMMA && bytes[from] !== CLOSE_BRACE) return 0;
+      places[2 * i + 1] = from - start;
+      bytes[at++] = TAB;
+    }
+    this.#at = at;
+    return size;
+  }
+
+  /** Takes back the values of the current line. */
+  clearLine(): void {
+    this.#at = this.#lineStart;
   }
 
   addNull(): void {
     const bytes = this.#reserve(2);
     bytes[this.#at++] = BACKSLASH;
-    bytes[this.#at++] = 0x4e;
+    bytes[this.#at++] = CAPITAL_N;
     bytes[this.#at++] = TAB;
   }
 
   /** Call after the last value of a row. */
   endLine(): void {
     this.#bytes[this.#at - 1] = NEWLINE;
+    this.#lineStart = this.#at;
   }
 
   /** Makes room for a value and its delimiter. */
@@ -67,4 +126,9 @@ export class CopyBuffer {
     larger.set(this.bytes);
     return this.#bytes = larger;
   }
+}
+
+/** A UTF-16 unit has at most 3 bytes in UTF-8. */
+function maxBytesOf(text: string): number {
+  return text.length > 16 * SHORT_CHARS ? Buffer.byteLength(text) : 3 * text.length;
 }

@@ -152,8 +152,8 @@ function pick<T>(rng: Rng, items: readonly T[]): T {
   return items[integerBetween(rng, 0, items.length)] as T;
 }
 
-function payloadOf(id: number | string, values: readonly string[]): string {
-  return `{"id":${id},${values.map((value, i) => `"c${i}":${value}`)}}`;
+function payloadOf(id: number | string, values: readonly string[], space = ""): string {
+  return `{"id":${id},${values.map((value, i) => `${space}"c${i}":${space}${value}`)}}`;
 }
 
 function valuesFor(rng: Rng, types: readonly string[]): string[] {
@@ -176,7 +176,7 @@ export async function compareRecords(target: TestTarget, rounds: number): Promis
     );
     const payloads = Array.from(
       { length: MIN_COPIED_ROWS },
-      (_, id) => payloadOf(id, valuesFor(rng, types)),
+      (_, id) => payloadOf(id, valuesFor(rng, types), round % 4 < 2 ? "" : " "),
     );
     if (!isClean) {
       const values = valuesFor(rng, types).with(0, pick(rng, ALL_VALUES));

@@ -1,5 +1,5 @@
 /** Rows as lines of `COPY`, where it gives their columns the same values as the ordinary statement. */
-import type { Buffer } from "node:buffer";
+import { Buffer } from "node:buffer";
 import {
   type Field,
   isJson,
@@ -27,6 +27,17 @@ type ColumnPlan = {
   readonly column: PostgresColumn;
 };
 
+type Plan = {
+  readonly cells: RowCells<PostgresColumn>;
+  readonly layout: Layout | undefined;
+  readonly columns: readonly ColumnPlan[];
+  /** For `CopyBuffer.addObject`. Set if the fields are the columns, in their order. */
+  readonly nameBytes: readonly number[] | undefined;
+  readonly places: Uint32Array;
+};
+
+/** One for all statements: V8 lets 64 MB of unused buffers gather. */
+const BUFFER = new CopyBuffer();
 const QUOTE = 0x22;
 const SURROGATE_PAIR = /(?<!\\)\\ud[89ab]..\\ud[c-f]../gi;
 const NO_CHARACTER = /\\u(?:0000|d[89a-f])/i;
@@ -55,27 +66,25 @@ function isPlain({ isGenerated, baseType, isInUtc }: PostgresColumn): boolean {
   return !isGenerated && (isInUtc || !IN_UTC.has(baseType));
 }
 
-/** Undefined if a value needs the ordinary statement, which refuses or converts it. */
+/**
+ * The next call overwrites the result. Undefined if a value needs the ordinary statement, which refuses or
+ * converts it.
+ */
 export function encodeLines(
   { columns, rows }: Run<PostgresColumn>,
   cellsOf: (row: Row) => RowCells<PostgresColumn>,
 ): Buffer | undefined {
-  let lastCells: RowCells<PostgresColumn> | undefined;
-  let lastLayout: Layout | undefined;
-  let plans: readonly ColumnPlan[] = [];
-  const buffer = new CopyBuffer();
+  let plan: Plan | undefined;
+  BUFFER.clear();
   for (const row of rows) {
     const cells = cellsOf(row);
     const { object } = row;
     const { layout } = object;
-    if (cells !== lastCells || layout !== lastLayout) {
-      plans = columns.map((column) => planFor(column, cells, layout));
-      lastCells = cells;
-      lastLayout = layout;
-    }
-    if (!isValid(object, columns.length) || !addLine(buffer, object, plans)) return undefined;
+    if (plan?.cells !== cells || plan.layout !== layout) plan = planFor(columns, cells, layout);
+    if (!isValid(object, columns.length) || !addLine(BUFFER, object, plan)) return undefined;
+    BUFFER.endLine();
   }
-  return buffer.bytes;
+  return BUFFER.bytes;
 }
 
 /** The ordinary statement parses the whole payload, with the fields that have no column. */
@@ -84,21 +93,51 @@ function isValid(object: JsonObject, columnCount: number): boolean {
   return object.names.length === columnCount || !object.toString().includes("\\u");
 }
 
-function addLine(buffer: CopyBuffer, object: JsonObject, plans: readonly ColumnPlan[]): boolean {
-  const values = object.layout && object.values;
-  for (let i = 0; i < plans.length; i++) {
-    const plan = plans[i] as ColumnPlan;
-    const { name, index } = plan;
-    const given = (values === undefined ? object.get(name)?.trim() : values[index]) ?? "null";
-    const convert = given.charCodeAt(0) === QUOTE ? plan.ofString : plan.ofOther;
-    const json = convert === undefined ? given : convertValid(convert, given, name);
-    if (!addValue(buffer, json, plan)) return false;
+/** Most rows are added whole, and only the values with a check are cut out of them. */
+function addLine(buffer: CopyBuffer, object: JsonObject, plan: Plan): boolean {
+  const { columns, nameBytes, places } = plan;
+  const text = object.knownText ?? "";
+  const size = nameBytes && text !== "" ? buffer.addObject(text, nameBytes, places) : 0;
+  const hasPlaces = size > 0 && size === text.length;
+  let changes: string[] | undefined;
+  for (let i = 0; i < columns.length; i++) {
+    const column = columns[i] as ColumnPlan;
+    const { ofString, ofOther, pattern } = column;
+    if (ofString === undefined && pattern === undefined) continue;
+    const given = hasPlaces
+      ? text.slice(places[2 * i], places[2 * i + 1])
+      : valueOf(object, column);
+    const convert = given.charCodeAt(0) === QUOTE ? ofString : ofOther;
+    const json = convert === undefined ? given : convertValid(convert, given, column.name);
+    if (pattern?.test(json) === false && json !== "null") return false;
+    if (json !== given) (changes ??= [])[i] = json;
   }
-  buffer.endLine();
+  if (size > 0 && changes === undefined) return true;
+  buffer.clearLine();
+  for (let i = 0; i < columns.length; i++) {
+    const column = columns[i] as ColumnPlan;
+    if (!addValue(buffer, changes?.[i] ?? valueOf(object, column), column)) return false;
+  }
   return true;
 }
 
+function valueOf(object: JsonObject, { name, index }: ColumnPlan): string {
+  return (index < 0 ? object.get(name)?.trim() : object.values[index]) ?? "null";
+}
+
 function planFor(
+  given: readonly PostgresColumn[],
+  cells: RowCells<PostgresColumn>,
+  layout: Layout | undefined,
+): Plan {
+  const columns = given.map((column) => planColumn(column, cells, layout));
+  const isInOrder = layout?.names.length === columns.length &&
+    columns.every(({ index, takesJson }, i) => index === i && !takesJson);
+  const nameBytes = isInOrder ? layout.prefixes.map((it) => Buffer.byteLength(it)) : undefined;
+  return { cells, layout, columns, nameBytes, places: new Uint32Array(2 * columns.length) };
+}
+
+function planColumn(
   column: PostgresColumn,
   cells: RowCells<PostgresColumn>,
   layout: Layout | undefined,
@@ -119,13 +158,12 @@ function planFor(
 
 /** As `json_to_recordset` gives the value to the input function of the type. */
 function addValue(buffer: CopyBuffer, json: string, plan: ColumnPlan): boolean {
-  const { pattern, takesJson, column } = plan;
+  const { takesJson, column } = plan;
   const isString = json.charCodeAt(0) === QUOTE;
   if (!isString && json === "null" && !(takesJson && column.isNotNull)) {
     buffer.addNull();
     return true;
   }
-  if (pattern?.test(json) === false) return false;
   const quotes = isString && !takesJson ? 1 : 0;
   if (buffer.addPlain(json, quotes, json.length - quotes)) return true;
   if (json.includes("\\u") && (!column.isInUtf8 || hasNoCharacter(json))) return false;

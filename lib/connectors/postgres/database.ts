@@ -1,4 +1,6 @@
 import { Buffer } from "node:buffer";
+// @ts-types="@types/pg"
+import type { QueryResult } from "pg";
 import { Semaphore } from "../../base/concurrency.ts";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import type { StepContext } from "../../steps/step.ts";
@@ -128,11 +130,10 @@ export class Database {
       parameters?: readonly string[],
       input?: CopyInput,
     ) => {
-      const sent = client.query(statement, [...parameters ?? []]);
-      if (input !== undefined) {
-        sendInput(connection, input);
-        sent.catch(() => this.#spent.add(connection));
-      }
+      const sent = input === undefined
+        ? client.query(statement, [...parameters ?? []])
+        : sendCopy(connection, statement, input);
+      if (input !== undefined) sent.catch(() => this.#spent.add(connection));
       const wait = async () => {
         try {
           const limit = { waitsFor: name, signal, limitMs };
@@ -180,13 +181,22 @@ export class Database {
   }
 }
 
-/** It does not wait until the server asks for it: after an error, the server ignores these messages. */
-function sendInput({ client }: Connection, input: CopyInput): void {
+/** It does not wait until the server asks for the input. After an error, the server ignores these messages. */
+function sendCopy(
+  { client }: Connection,
+  statement: string,
+  input: CopyInput,
+): Promise<QueryResult> {
+  const { stream } = client.connection;
+  stream.cork();
+  const sent = client.query(statement);
   const wire = client.connection as unknown as CopyWire;
   for (const part of input) {
     wire.sendCopyFromChunk(typeof part === "string" ? Buffer.from(part) : part);
   }
   wire.endCopyFrom();
+  stream.uncork();
+  return sent;
 }
 
 function isOpen({ client }: Connection): boolean {

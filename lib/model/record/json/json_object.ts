@@ -99,6 +99,11 @@ export class JsonObject {
     return this.#isPadded ? undefined : this.#row?.layout;
   }
 
+  /** Its text, if that is at hand. */
+  get knownText(): string | undefined {
+    return this.#text;
+  }
+
   /** Of its text. */
   get length(): number {
     if (this.#text !== undefined) return this.#text.length;
