@@ -110,6 +110,7 @@ export async function writeInCalls(
   options: object,
   records: RecordList,
   size: number,
+  afterCall?: () => Promise<unknown>,
 ): Promise<Written> {
   const status = new StageNotices(systemClock);
   const sink = openStep(POSTGRES_SINK, { table: "t", ...options }, testContext({ status }));
@@ -119,6 +120,7 @@ export async function writeInCalls(
     for (let at = 0; at < records.length; at += size) {
       const some = await sink.call(records.pick(positions.slice(at, at + size)), NEVER);
       results.push(...some.map((it) => it.kind === "failed" ? it.error : it.kind));
+      await afterCall?.();
     }
   } finally {
     await sink.close();
@@ -228,7 +230,7 @@ export async function compareLines(
 }
 
 /** The records of a whole read, as delivery gives them to a sink. */
-async function readLines(url: string, table: string): Promise<RecordList> {
+export async function readLines(url: string, table: string): Promise<RecordList> {
   const lists: RecordList[] = [];
   const context = testContext({ job: { keepsPositions: false } });
   await openSource(POSTGRES_SOURCE, { url, table }, context).run(0, undefined, (pushed) => {

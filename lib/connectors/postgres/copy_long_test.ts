@@ -6,6 +6,7 @@ import {
   compareRecords,
   createTarget,
   ODD_SETTINGS,
+  readLines,
   VIA,
   writeInCalls,
 } from "./copy_fixtures_test.ts";
@@ -28,6 +29,18 @@ Deno.test("COPY has the result of the ordinary statement", async (t) => {
     await using source = await createTarget();
     await compareLines(source, target);
   });
+
+  await t.step(
+    "lines are taken back if the table was altered, so that rounding is reported",
+    async () => {
+      await reset(`create table t (n numeric, ${VIA});
+      create table u as select 0.25 as n from generate_series(1, 200)`);
+      const alter = () => run("alter table t alter n type numeric(2, 1)");
+      const { warnings } = await writeInCalls({ url }, await readLines(url, "u"), 100, alter);
+      assert.match(warnings.join(), /^100 values were rounded/);
+      assert.deepEqual(await ways(), ["copy,200"]);
+    },
+  );
 
   await t.step("defaults and identity columns work as they do there", async () => {
     await reset(`create table t (id int generated always as identity, n serial, ${VIA})`);

@@ -156,15 +156,13 @@ export class PostgresSession implements Session<PostgresColumn> {
     areChanges: boolean,
     bulk?: BulkLines,
   ): Promise<boolean> {
-    const copy = bulk &&
-      planLines(tables.get(bulk.first.table) as TableShape<PostgresColumn>, bulk);
-    if (bulk !== undefined && copy === undefined) return false;
     const isMuted = areChanges && !this.parts.options.triggers && await this.#mute();
+    if (bulk !== undefined) return await this.#writeLines(tables, bulk, isMuted);
     const checks = Array.from(
       tables,
       ([name, { table }]) => isUnchanged(this.query, name, table as PostgresTable, isMuted),
     );
-    const written = copy ? this.#run(tables, [copy]) : this.write(tables, rows, cells);
+    const written = this.write(tables, rows, cells);
     // Its error counts only if the tables are unchanged, and no statement may follow the rollback.
     await Promise.allSettled([written, ...checks]);
     const areSame = await Promise.all(checks).catch((error: unknown) => {
@@ -183,6 +181,19 @@ export class PostgresSession implements Session<PostgresColumn> {
     const { deletes } = this.parts.options;
     const plan = { deletes, tables, cells, loads: undefined, isEmpty: true };
     await this.#run(tables, planStatements(rows, plan));
+  }
+
+  /** `COPY` has locked the table before the check, so no second one is needed. */
+  async #writeLines(tables: Shapes, bulk: BulkLines, isMuted: boolean): Promise<boolean> {
+    const { table: name } = bulk.first;
+    const shape = tables.get(name) as TableShape<PostgresColumn>;
+    const copy = planLines(shape, bulk);
+    if (copy === undefined) return false;
+    const copied = this.#copy(copy);
+    const isSame = isUnchanged(this.query, name, shape.table as PostgresTable, isMuted);
+    isSame.catch(() => {});
+    await copied;
+    return await isSame;
   }
 
   /** Each statement is sent when it is encoded, so the server runs it while the next one is. */
