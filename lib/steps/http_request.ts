@@ -61,17 +61,18 @@ export async function exchange<T>(
   }
 }
 
-/** Discards the body, but for the beginning of an error. */
+/** Discards the body, but for the beginning of an error. `option` is the one that has the URL. */
 export async function answerOf(
   response: Response,
   url: string,
   context: StepContext,
+  option = "url",
 ): Promise<Answer> {
   const { host } = new URL(url);
   const { status, headers, ok } = response;
   const reading = readStart(response, context, ok ? SUCCESS_BODY_MS : ERROR_BODY_MS);
   if (ok) return { status, message: "", retryAfterMs: 0 };
-  const text = redirection(response, url) ?? await reading;
+  const text = redirection(response, url, option) ?? (await reading).trim().replaceAll(/\s+/g, " ");
   return {
     status,
     message: `${host} responded with ${status}${text && `: ${text}`}`,
@@ -79,12 +80,16 @@ export async function answerOf(
   };
 }
 
-function redirection({ status, headers }: Response, url: string): string | undefined {
+function redirection(
+  { status, headers }: Response,
+  url: string,
+  option: string,
+): string | undefined {
   const target = status < 400 ? URL.parse(headers.get("location") ?? "//", url) : null;
   // The query can repeat a secret of the URL.
   return target === null
     ? undefined
-    : `it redirects to ${target.origin}${target.pathname}; if that is right, set url to it`;
+    : `it redirects to ${target.origin}${target.pathname}; if that is right, set ${option} to it`;
 }
 
 /** Seconds or a date (RFC 9110, 10.2.3). A date counts from the service's own clock. */
@@ -119,18 +124,18 @@ function parseDate(text: string): number {
 }
 
 /** The beginning of the body, as far as it comes in time. Never fails. */
-async function readStart(
+export async function readStart(
   { body }: Response,
   { timers }: StepContext,
   limitMs: Millis,
+  maxBytes: number = STEP_LIMITS.httpResponseBytes,
 ): Promise<string> {
   if (body === null) return "";
   const reader = body.getReader();
   const stop = () => void reader.cancel().catch(() => {});
   const cancelTimer = timers.after(limitMs, stop);
-  const { httpResponseBytes } = STEP_LIMITS;
   const parts: Uint8Array[] = [];
-  for (let length = 0; length < httpResponseBytes;) {
+  for (let length = 0; length < maxBytes;) {
     // The status is known, so that the rest does not matter.
     const part = (await reader.read().catch(() => undefined))?.value;
     if (part === undefined) break;
@@ -139,6 +144,5 @@ async function readStart(
   }
   cancelTimer();
   stop();
-  const text = Buffer.concat(parts).subarray(0, httpResponseBytes).toString();
-  return text.trim().replaceAll(/\s+/g, " ");
+  return Buffer.concat(parts).subarray(0, maxBytes).toString();
 }

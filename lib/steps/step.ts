@@ -147,6 +147,8 @@ export type StepContext = {
   readonly status: StepStatus;
   /** Removes the values of the step's references. Its errors, notices and logs are redacted anyway. */
   readonly redact?: (text: string) => string;
+  /** Redacts a secret that another system has issued, such as an access token. */
+  readonly addSecret?: (value: string) => void;
   /** Of the stage of a transform or sink. */
   readonly stage?:
     & Pick<Stage, "ordering" | "parallelism">
@@ -341,9 +343,14 @@ export interface HttpRoutes {
   /**
    * Passes POST requests for `path` to `handler` until the returned function is called. If the node
    * authenticates clients, they need the role `source` for `sourceId`; without it, the handler
-   * authenticates them.
+   * authenticates them. `onRefusal` gets the requests that do not reach the handler.
    */
-  add(path: string, handler: HttpHandler, sourceId?: string): () => void;
+  add(
+    path: string,
+    handler: HttpHandler,
+    sourceId?: string,
+    onRefusal?: (status: number, reason: string) => void,
+  ): () => void;
 }
 
 export type HttpHandler = (request: HttpRequest) => Promise<HttpResponse>;

@@ -28,6 +28,8 @@ export type PostRoute = {
   readonly handler: PostHandler;
   /** What a client must have the role `source` for; undefined if the handler authenticates it. */
   readonly sourceId: string | undefined;
+  /** For the requests that the server refuses before the handler. */
+  readonly onRefusal: ((status: number, reason: string) => void) | undefined;
 };
 
 /** Paths that take POST requests, which are added and removed while the server runs. */
@@ -35,11 +37,16 @@ export class PostRoutes {
   readonly #routes = new Map<string, PostRoute>();
 
   /** Returns a function that removes the path. Throws `already_exists` if it is taken. */
-  add(path: string, handler: PostHandler, sourceId?: string): () => void {
+  add(
+    path: string,
+    handler: PostHandler,
+    sourceId?: string,
+    onRefusal?: PostRoute["onRefusal"],
+  ): () => void {
     if (this.#routes.has(path)) {
       throw new ConveyorError("already_exists", `the HTTP path ${path} is used by another source`);
     }
-    this.#routes.set(path, { handler, sourceId });
+    this.#routes.set(path, { handler, sourceId, onRefusal });
     return () => this.#routes.delete(path);
   }
 

@@ -172,7 +172,10 @@ async function route(
   const post = isPush ? await options.posts?.waitFor(path, systemTimers) : undefined;
   if (post !== undefined) {
     const refusal = await refusePost(request, post, options);
-    if (refusal !== undefined) return refusal;
+    if (refusal !== undefined) {
+      post.onRefusal?.(refusal.status, String(refusal.body).trim());
+      return refusal;
+    }
     const cancel = systemTimers.after(HTTP_LIMITS.bodyMs, () => request.destroy());
     request.once("end", cancel);
     request.once("close", cancel);

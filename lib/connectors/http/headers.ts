@@ -5,10 +5,15 @@ import { formatName } from "../../base/config/mod.ts";
 import { integer } from "../../steps/options/schema.ts";
 import { type Finding, StepUnavailableError } from "../../steps/step.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
+import { OAUTH2_OPTION, OAUTH2_SECRETS } from "./oauth2.ts";
 
 /** These headers carry credentials. */
-export const SECRET_HEADERS =
-  /^headers\.(.*authorization|cookie|.*(api-?key|token|secret|password).*)$/i;
+const SECRET_HEADERS = /^headers\.(.*authorization|cookie|.*(api-?key|token|secret|password).*)$/i;
+
+export const REQUEST_SECRETS: RegExp = new RegExp(
+  `${SECRET_HEADERS.source}|${OAUTH2_SECRETS.source}`,
+  "i",
+);
 
 export const REQUEST_OPTIONS = {
   headers: z.record(z.string().min(1), z.string(), { error: "must be a map of headers" })
@@ -16,6 +21,7 @@ export const REQUEST_OPTIONS = {
       description:
         "Further headers, which replace the defaults; those with credentials must be references",
     }),
+  oauth2: OAUTH2_OPTION,
   timeoutMs: integer(1, HTTP_STEP_LIMITS.timeoutMs).default(STEP_LIMITS.callTimeoutMs).meta({
     since: 3,
     description: "Time for the service to answer a request",
@@ -23,6 +29,11 @@ export const REQUEST_OPTIONS = {
 };
 
 export const HEADER_NAME = /^[\w!#$%&'*+.^`|~-]+$/;
+
+export function headerName(): z.ZodString {
+  return z.string().regex(HEADER_NAME, { error: "must be the name of a header, such as X-Event" });
+}
+
 /** `fetch` removes white space at the ends, and sends a character as one byte. */
 const VALUE = /^[\t -~\x80-\xff]*$/;
 /** `fetch` drops or replaces these. */

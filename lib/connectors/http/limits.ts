@@ -18,6 +18,17 @@ export const HTTP_STEP_LIMITS = {
   bytesInFlight: 64 * MIB,
   /** Bytes of the headers and parameters of a request that each of its records gets. */
   metadataBytes: 4 * KIB,
+  /** Default of `signature.maxAge`, as in the libraries of the senders. */
+  signatureAgeMs: 300_000,
+  /** Time without a refused request, after which the warning about them ends. */
+  refusalShownMs: 3_600_000,
+  /** Time before its expiry at which an access token is renewed. */
+  tokenMarginMs: 60_000,
+  /** Time between requests for a token that fail. */
+  tokenRetryMs: 2_000,
+  /** Time between renewals while the API refuses every token. */
+  refusedTokenMs: 60_000,
+  tokenResponseBytes: 256 * KIB,
   /** Fields of a form. */
   formFields: 10_000,
   /** Bytes of a response to the `poll` source, unpacked. */

@@ -1,11 +1,14 @@
 import { Buffer, isUtf8 } from "node:buffer";
 import { hash } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
 import * as z from "zod";
 import { Semaphore } from "../../base/concurrency.ts";
 import { DELIVERY_LIMITS, type Millis } from "../../base/mod.ts";
 import { explainPayload } from "../../model/expressions/mod.ts";
 import { sink } from "../../steps/define_step.ts";
-import { checkHeaders, mergeHeaders, REQUEST_OPTIONS, SECRET_HEADERS } from "./headers.ts";
+import { AccessTokens } from "./access_tokens.ts";
+import { checkOAuth2 } from "./oauth2.ts";
+import { checkHeaders, mergeHeaders, REQUEST_OPTIONS, REQUEST_SECRETS } from "./headers.ts";
 import { type Answer, NoResponseError, request } from "../../steps/http_request.ts";
 import { URL_SEGMENT, urlTemplate } from "./url_template.ts";
 import { COMPRESSIONS } from "../../steps/formats/compression.ts";
@@ -84,13 +87,14 @@ A status that makes the stage wait counts as a refusal by its URL; 408, 425 and 
   example: `http:
   url: https://example.com/orders
   headers: { Authorization: { env: ORDERS_AUTHORIZATION } }`,
-  secrets: SECRET_HEADERS,
+  secrets: REQUEST_SECRETS,
   options: OPTIONS,
   check: (
     written,
   ) => [
     ...checkTemplate("url", written.url),
     ...checkHeaders(written),
+    ...checkOAuth2(written),
     ...checkOutput(written, written.batch ?? "none", "batch"),
   ],
   newerValues: ({ batch }) => isFile(batch) ? [{ name: `batch: ${batch}`, since: 4 }] : [],
@@ -134,6 +138,7 @@ type History = {
 
 class HttpSink implements Step {
   readonly #history: History;
+  readonly #tokens: AccessTokens | undefined;
   /** Of one call. */
   readonly #concurrency: number;
 
@@ -145,6 +150,10 @@ class HttpSink implements Step {
     const { ordering, parallelism } = context.stage ?? {};
     const limit = ordering === "none" ? parallelism || HTTP_STEP_LIMITS.requestsAtOnce : undefined;
     this.#concurrency = limit ?? 1;
+    const tokens = previous instanceof HttpSink ? previous.#tokens : undefined;
+    this.#tokens = isDeepStrictEqual(tokens?.options, options.oauth2)
+      ? tokens
+      : options.oauth2 && new AccessTokens(options.oauth2, context);
     this.#history = previous instanceof HttpSink ? previous.#history : {
       encoders: isFile(options.batch)
         ? new Encoders(outputOf(options.batch), options, toLine)
@@ -275,14 +284,20 @@ class HttpSink implements Step {
   }
 
   /** Throws StepUnavailableError for as long as the service has asked for a pause. */
-  async #request(url: string, init: RequestInit, signal: AbortSignal): Promise<Answer> {
+  async #request(
+    url: string,
+    init: RequestInit & { readonly headers: Headers },
+    signal: AbortSignal,
+  ): Promise<Answer> {
     const { clock } = this.context;
     const { pause } = this.#history;
     if (pause && clock.monotonic() < pause.until) throw new StepUnavailableError(pause.reason);
-    const answer = await request(url, init, this.context, {
-      signal,
-      limitMs: this.options.timeoutMs,
-    });
+    const limit = { signal, limitMs: this.options.timeoutMs };
+    const send = (authorization?: string) => {
+      if (authorization !== undefined) init.headers.set("authorization", authorization);
+      return request(url, init, this.context, limit);
+    };
+    const answer = await (this.#tokens?.authorize(limit, send) ?? send());
     const { status, message, retryAfterMs } = answer;
     if (retryAfterMs === 0) return answer;
     const until = clock.monotonic() + retryAfterMs;

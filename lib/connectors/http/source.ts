@@ -1,12 +1,20 @@
 import { Buffer } from "node:buffer";
 import { createHash, hash, randomUUID, timingSafeEqual } from "node:crypto";
 import * as z from "zod";
-import { concatBytes, ConveyorError, NO_BYTES, RECORD_LIMITS } from "../../base/mod.ts";
+import { type Clock, concatBytes, ConveyorError, NO_BYTES, RECORD_LIMITS } from "../../base/mod.ts";
 import { source } from "../../steps/define_step.ts";
 import type { Finding, HttpRequest, HttpResponse, Push, SourceRecord } from "../../steps/step.ts";
 import { decompress, isCompressed, readAsFile, RequestError, splitBody } from "./body.ts";
-import { HEADER_NAME } from "./headers.ts";
-import { expectSignature, metadataOf, readForm } from "./webhooks.ts";
+import { headerName } from "./headers.ts";
+import { Refusals } from "./refusals.ts";
+import {
+  challengeOf,
+  checkSignatureOptions,
+  readClaim,
+  SIGNATURE_OPTIONS,
+  verifyClaim,
+} from "./signature.ts";
+import { metadataOf, readForm } from "./webhooks.ts";
 import { checkCsvOptions, formatOptions, newerFormat } from "../../steps/options/format_options.ts";
 import { fromStageConfig } from "../../steps/options/stage_config.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
@@ -15,8 +23,6 @@ const FORMAT = formatOptions({ encoding: 4, skipRows: 4, delimiter: 4, columns: 
 const PREFIX = "/push/";
 const RETRY_SECONDS = "1";
 
-const header = () =>
-  z.string().regex(HEADER_NAME, { error: "must be the name of a header, such as X-Event" });
 /** They can have a client's token for the node. */
 const CREDENTIALS = /^((proxy-)?authorization|cookie)$/i;
 
@@ -26,12 +32,12 @@ const OPTIONS = z.strictObject({
   token: z.string().min(1).optional().meta({
     description: "Requests need the header `Authorization: Bearer TOKEN`",
   }),
-  signature: z.strictObject({ header: header(), secret: z.string().min(1) }).optional().meta({
+  signature: SIGNATURE_OPTIONS.optional().meta({
     since: 3,
-    description: "Requests need the HMAC-SHA256 of their body under `secret` in that `header`",
+    description: "Requests need a [signature](../apis.md#signatures) made with `secret`",
   }),
   headers: z.array(
-    header().refine((name) => !CREDENTIALS.test(name), {
+    headerName().refine((name) => !CREDENTIALS.test(name), {
       error: "must not be a header with credentials",
     }),
   )
@@ -83,11 +89,9 @@ With \`format\`, a request that has a row which cannot be read gets status 400, 
 With \`form: true\`, a URL-encoded or multipart form is one record with a string per field, or a list for a repeated one.
 Files in a form are refused.
 
-For the webhooks of GitHub, write \`signature: { header: X-Hub-Signature-256, secret: { env: HOOK_SECRET } }\`. The signature
-is that of the body as it was sent, as hex or Base64, with or without \`sha256=\`. It does not cover headers and parameters,
-and does not prevent a request from being sent again.
-
 Without \`token\` and \`signature\`, a node with authentication requires a token of the role \`source\` for the pipeline's id.
+
+Refused requests are a warning of the source, with their count and the last reason, until an hour passes without one.
 
 The response \`{"accepted": 1}\` comes when the records are on disk, in a cluster on two. A request that cannot be
 stored within ${
@@ -99,8 +103,9 @@ client closes the connection.
 A request waits until there is room for all its records. Only one that could never fit is accepted in parts.
 [Limits](../limits.md#http-sources) has the maximum sizes.`,
   example: "http: { token: { env: ORDERS_TOKEN } }",
-  secrets: /^(token|signature\.secret)$/,
-  check: (written) => [...checkMetadata(written), ...checkFormat(written)],
+  secrets: /^(token|signature\.(secret|previousSecret))$/,
+  check: (written) =>
+    [checkMetadata, checkFormat, checkSignatureOptions].flatMap((check) => check(written)),
   runsEverywhere: true,
   input: () => "transient",
   exactlyOnceSince: () => 4,
@@ -110,13 +115,20 @@ A request waits until there is room for all its records. Only one that could nev
     const { path = pipelineId } = fromStageConfig(config);
     return typeof path === "string" ? pushPath(path) : undefined;
   },
-  create: (options, { http, pipelineId }) => ({
+  create: (options, context) => ({
     partitions: () => Promise.resolve([0]),
     async run(_partition, _from, push, signal) {
-      const receiver = new Receiver(options, push);
+      const { http, pipelineId, clock } = context;
+      const refusals = new Refusals(context);
+      const receiver = new Receiver(options, push, clock, refusals);
       const path = pushPath(options.path ?? pipelineId);
       const sourceId = (options.token ?? options.signature) === undefined ? pipelineId : undefined;
-      const remove = http.add(path, (request) => receiver.receive(request, signal), sourceId);
+      const remove = http.add(
+        path,
+        (request) => receiver.receive(request, signal),
+        sourceId,
+        (status, reason) => refusals.add(status, reason),
+      );
       try {
         await new Promise<void>((resolve) => {
           if (signal.aborted) resolve();
@@ -124,6 +136,7 @@ A request waits until there is room for all its records. Only one that could nev
         });
       } finally {
         remove();
+        refusals.clear();
       }
     },
   }),
@@ -154,7 +167,12 @@ type Ack = { readonly accepted: number; readonly duplicates?: number };
 class Receiver {
   #bytesInFlight = 0;
 
-  constructor(private readonly options: Options, private readonly push: Push) {}
+  constructor(
+    private readonly options: Options,
+    private readonly push: Push,
+    private readonly clock: Clock,
+    private readonly refusals: Refusals,
+  ) {}
 
   async receive(request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {
     try {
@@ -163,6 +181,7 @@ class Receiver {
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       const { status, message, headers } = error;
+      this.refusals.add(status, message);
       return { status, body: `${JSON.stringify({ error: message })}\n`, headers };
     }
   }
@@ -175,11 +194,16 @@ class Receiver {
   }
 
   /** Resolves when the records are on disk. */
-  async #accept(request: HttpRequest, signal: AbortSignal): Promise<Ack> {
-    const [{ headers, body }, { signature, form }] = [request, this.options];
-    const checkSignature = signature && expectSignature(signature, request);
+  async #accept(
+    request: HttpRequest,
+    signal: AbortSignal,
+  ): Promise<Ack | { readonly challenge: string }> {
+    const { headers, body } = request;
+    const { signature, form } = this.options;
+    const claim = signature && readClaim(signature, headers);
     const metadata = metadataOf(this.options, request);
-    const { "idempotency-key": key = "", "content-encoding": encoding = "" } = headers;
+    const key = claim?.eventId ?? headers["idempotency-key"] ?? "";
+    const encoding = headers["content-encoding"] ?? "";
     if (Buffer.byteLength(key) > MAX_KEY_BYTES) {
       throw new RequestError(400, `the Idempotency-Key is longer than ${MAX_KEY_BYTES} bytes`);
     }
@@ -197,7 +221,11 @@ class Receiver {
     };
     try {
       const sent = await read(body, "request");
-      checkSignature?.(sent);
+      if (claim !== undefined && signature !== undefined) {
+        verifyClaim(claim, sent, signature, this.clock.wall());
+        const challenge = challengeOf(signature, sent);
+        if (challenge !== undefined) return { challenge };
+      }
       const unpacked = isCompressed(encoding)
         ? await read(decompress(sent, encoding), "unpacked request")
         : sent;

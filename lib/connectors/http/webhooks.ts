@@ -1,32 +1,8 @@
-/** What the `http` source reads of a request besides JSON: signatures, forms, headers and parameters. */
+/** What the `http` source reads of a request besides JSON: forms, headers and parameters. */
 import { Buffer } from "node:buffer";
-import { createHmac, timingSafeEqual } from "node:crypto";
 import type { HttpRequest } from "../../steps/step.ts";
 import { RequestError } from "./body.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
-
-export type Signature = { readonly header: string; readonly secret: string };
-
-const SIGNATURE = /^(?:sha256=)?(?:([\da-f]{64})|([\w+/-]{43}=?))$/i;
-
-/** Returns the check of the body. Both throw RequestError, this one before the body is read. */
-export function expectSignature(
-  { header, secret }: Signature,
-  { headers }: HttpRequest,
-): (body: Uint8Array) => void {
-  const [, hex, base64] = SIGNATURE.exec(headers[header.toLowerCase()] ?? "") ?? [];
-  if (hex === undefined && base64 === undefined) {
-    throw new RequestError(
-      401,
-      `the header ${header} must have the HMAC-SHA256 of the body, as hex or Base64`,
-    );
-  }
-  const given = hex === undefined ? Buffer.from(base64 ?? "", "base64") : Buffer.from(hex, "hex");
-  return (body) => {
-    if (timingSafeEqual(given, createHmac("sha256", secret).update(body).digest())) return;
-    throw new RequestError(401, `the signature in ${header} does not match the body`);
-  };
-}
 
 /** The named headers and parameters that the request has. Throws RequestError. */
 export function metadataOf(

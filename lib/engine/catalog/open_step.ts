@@ -150,6 +150,7 @@ class Opener<T> {
       logger: this.#redactor.wrap(context.logger),
       status: this.#redactor.wrapStatus(context.status),
       redact: (text) => this.#redactor.redact(text),
+      addSecret: (value) => this.#redactor.addIssued(value),
       refresh: () => this.use(() => Promise.resolve()),
     };
   }

@@ -8,11 +8,14 @@ import { formsOf, lettersOf } from "./secret_forms.ts";
 const MIN_SECRET_CHARS = 4;
 /** Letters and digits in a row that count as a part of a value, and that do even if they spell words. */
 const [PART_CHARS, WORDS_CHARS] = [8, 12];
+const ISSUED_VALUES = 4;
 
 /** Removes the values of references from messages: whole or in part, plain or encoded. */
 export class Redactor {
   /** Also those that were replaced: they can still be valid. */
   readonly #values = new Set<string>();
+  /** Apart from `#values`, which they would displace. */
+  #issued: readonly string[] = [];
   #secrets: string[] = [];
   /** Every `PART_CHARS` letters in a row of the forms of the values. */
   readonly #parts = new Set<string>();
@@ -21,9 +24,25 @@ export class Redactor {
     const isKnown = this.#values.delete(value);
     this.#values.add(value);
     if (isKnown) return;
-    const values = [...this.#values];
-    if (values.length > STEP_LIMITS.redactedValues) this.#values.delete(values.shift() ?? "");
-    const secrets = values.flatMap(secretParts).filter(({ length }) => length >= MIN_SECRET_CHARS);
+    const [oldest = ""] = this.#values;
+    if (this.#values.size > STEP_LIMITS.redactedValues) this.#values.delete(oldest);
+    this.#collectSecrets();
+  }
+
+  /** For a value that replaces the previous one soon, such as an access token. */
+  addIssued(value: string): void {
+    this.#issued = [...this.#issued, value].slice(-ISSUED_VALUES);
+    this.#collectSecrets();
+  }
+
+  get #allValues(): string[] {
+    return [...this.#values, ...this.#issued];
+  }
+
+  #collectSecrets(): void {
+    const secrets = this.#allValues.flatMap(secretParts).filter(({ length }) =>
+      length >= MIN_SECRET_CHARS
+    );
     // The longest first, since one can contain another.
     this.#secrets = [...new Set(secrets)].sort((a, b) => b.length - a.length);
     this.#parts.clear();
@@ -52,14 +71,14 @@ export class Redactor {
       const [start = 0, end = 0] = [starts[from], ends[to - 1]];
       const found = message.slice(start, end);
       const isWords = to - from < WORDS_CHARS && !/\d/.test(found) &&
-        !(/.\p{Lu}/u.test(found) && this.#values.values().some((it) => it.includes(found)));
+        !(/.\p{Lu}/u.test(found) && this.#allValues.some((it) => it.includes(found)));
       if (!isWords) yield [start, end];
       from = to - 1;
     }
   }
 
   #collectParts(): ReadonlySet<string> {
-    for (const form of new Set([...this.#values].flatMap(formsOf))) {
+    for (const form of new Set(this.#allValues.flatMap(formsOf))) {
       const { text } = lettersOf(form);
       for (let at = 0; at + PART_CHARS <= text.length; at++) {
         this.#parts.add(text.slice(at, at + PART_CHARS));

@@ -135,7 +135,9 @@ function casesOf(kind: StepKind, { dir, http, tcp }: Places): Case[] {
 /** Without the options of the example that exclude the planted one, or with those that it needs. */
 function* variantsOf({ options }: Case): Generator<unknown> {
   yield options;
-  const { tls, registry } = Object(options);
+  const { tls, registry, signature } = Object(options);
+  if (signature) yield { ...options as object, signature: { header: "a", ...signature } };
+  if (signature) yield { ...options as object, signature: { scheme: "slack", ...signature } };
   if (registry) {
     const pair = { cert: OTHER, key: OTHER, ...registry.tls };
     yield { ...options as object, registry: { username: OTHER, ...registry, tls: pair } };

@@ -66,7 +66,7 @@ different page.
 | has pages that circle, stay empty or exceed \`maxPages\`   | the same                                                    |
 | seems to have more, as by \`has_more\` or \`total\`          | a warning                                                   |
 
-\`headers\`, \`body\` and the user of \`url\` go only to its own scheme, host and port, not to others that a next page or a
+\`headers\`, \`body\`, the token of \`oauth2\` and the user of \`url\` go only to its own scheme, host and port, not to others that a next page or a
 redirect names. A response has a [size limit](../limits.md#http-sources). It is requested without compression, unless \`headers\` has
 \`Accept-Encoding\`; then only the first member of a gzip response is read, and \`apply\` warns of that.
 

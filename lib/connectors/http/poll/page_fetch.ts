@@ -11,6 +11,7 @@ import {
   rateLimitMs,
   retryAfterMs,
 } from "../../../steps/http_request.ts";
+import type { AccessTokens } from "../access_tokens.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
 
 export type PageResponse = {
@@ -40,16 +41,20 @@ export class PageError extends StepUnavailableError {
   }
 }
 
+export type Api = { readonly origin: string; readonly tokens: AccessTokens | undefined };
+
+type Redirection = { readonly status: number; readonly target: URL };
+
 export const RATE_LIMITED = /rate.?limit|throttl|too many requests|quota|limit.?exceeded/i;
 
 const READ_BYTES = 64 * 1024;
 const REDIRECTS: readonly number[] = [301, 302, 303, 307, 308];
 const TRANSIENT: readonly number[] = [408, 409, 423, 425, 429];
 
-/** Only `origin` gets the headers and body. Throws StepUnavailableError. */
+/** Only the API's origin gets the headers, the token and the body. Throws StepUnavailableError. */
 export async function fetchPage(
   request: PageRequest,
-  origin: string,
+  { origin, tokens }: Api,
   context: StepContext,
   limit: Limit,
 ): Promise<PageResponse> {
@@ -62,27 +67,50 @@ export async function fetchPage(
     // Otherwise `fetch` unpacks gzip itself, and drops all of it after the first member.
     if (!headers.has("accept-encoding")) headers.set("accept-encoding", "identity");
     const init = isOwn ? { method, headers, body: body ?? null } : { headers };
-    const result = await exchange(url.href, init, context, limit, async (response) => {
-      const { status, headers, ok } = response;
-      const now = context.clock.wall();
-      const pauseMs = retryAfterMs(headers, now) || rateLimitMs(status, headers, now);
-      if (ok) return { url, status, headers, pauseMs, bytes: await readBody(response, url) };
-      const { message } = await answerOf(response, url.href, context);
-      const location = headers.get("location");
-      if (status === 303) [method, body] = ["GET", undefined];
-      if (REDIRECTS.includes(status) && location !== null) return resolveLink(location, url);
-      const note = isOwn ? "" : `; it got no headers, since ${url.origin} is not the origin of url`;
-      const isTransient = status >= 500 || TRANSIENT.includes(status) ||
-        (status !== 401 && (pauseMs > 0 || RATE_LIMITED.test(message)));
-      throw new PageError(message + note, isTransient ? "likely" : "none", status, pauseMs);
-    });
-    if (!(result instanceof URL)) return result;
-    url = result;
+    const send = (authorization?: string) => {
+      if (authorization !== undefined) headers.set("authorization", authorization);
+      return exchange(
+        url.href,
+        init,
+        context,
+        limit,
+        (it) => readResponse(it, url, isOwn, context),
+      );
+    };
+    const result = await (isOwn && tokens ? tokens.authorize(limit, send) : send());
+    if (result instanceof PageError) throw result;
+    if (!("target" in result)) return result;
+    url = result.target;
+    if (result.status === 303) {
+      method = "GET";
+      body = undefined;
+    }
   }
   throw new PageError(
     `${request.url.host} redirects more than ${HTTP_STEP_LIMITS.pollRedirects} times; check url`,
     "none",
   );
+}
+
+async function readResponse(
+  response: Response,
+  url: URL,
+  isOwn: boolean,
+  context: StepContext,
+): Promise<PageResponse | Redirection | PageError> {
+  const { status, headers, ok } = response;
+  const now = context.clock.wall();
+  const pauseMs = retryAfterMs(headers, now) || rateLimitMs(status, headers, now);
+  if (ok) return { url, status, headers, pauseMs, bytes: await readBody(response, url) };
+  const { message } = await answerOf(response, url.href, context);
+  const location = headers.get("location");
+  if (REDIRECTS.includes(status) && location !== null) {
+    return { status, target: resolveLink(location, url) };
+  }
+  const note = isOwn ? "" : `; it got no headers, since ${url.origin} is not the origin of url`;
+  const isTransient = status >= 500 || TRANSIENT.includes(status) ||
+    (status !== 401 && (pauseMs > 0 || RATE_LIMITED.test(message)));
+  return new PageError(message + note, isTransient ? "likely" : "none", status, pauseMs);
 }
 
 export function resolveLink(target: string, base: URL): URL {

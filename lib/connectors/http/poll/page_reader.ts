@@ -2,6 +2,8 @@
 import type { Millis } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
+import { AccessTokens } from "../access_tokens.ts";
+import { GrantRefusedError } from "../oauth2.ts";
 import { unpackPage } from "./page_content.ts";
 import { fetchPage, PageError, type PageResponse } from "./page_fetch.ts";
 import type { PageRequest, Place } from "./page_request.ts";
@@ -18,12 +20,15 @@ export class PageReader {
   #pausedUntil: Millis = 0;
   /** Requests for the latest page. */
   tryCount = 0;
+  readonly #tokens: AccessTokens | undefined;
 
   constructor(
     private readonly options: PollOptions,
     private readonly context: StepContext,
     private readonly signal: AbortSignal,
-  ) {}
+  ) {
+    this.#tokens = options.oauth2 && new AccessTokens(options.oauth2, context);
+  }
 
   /**
    * Retries until `parse` accepts the response. A job gets a PermanentError if no retry can help. A node
@@ -81,10 +86,11 @@ export class PageReader {
       );
       await sleep(timers, leftMs, signal).finally(() => status.setWait("pause", undefined));
     }
-    const response = await fetchPage(request, origin, context, { signal, limitMs: timeoutMs })
+    const api = { origin, tokens: this.#tokens };
+    const response = await fetchPage(request, api, context, { signal, limitMs: timeoutMs })
       .catch((error: unknown) => {
         if (error instanceof PageError) this.#pausedUntil = clock.monotonic() + error.pauseMs;
-        throw error;
+        throw error instanceof GrantRefusedError ? new PageError(error.message, "none") : error;
       });
     this.#pausedUntil = clock.monotonic() + response.pauseMs;
     const page = parse(await unpackPage(response, this.options));

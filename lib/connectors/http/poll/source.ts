@@ -1,5 +1,6 @@
 import { source } from "../../../steps/define_step.ts";
-import { checkHeaders, HEADER_NAME, SECRET_HEADERS } from "../headers.ts";
+import { checkHeaders, HEADER_NAME, REQUEST_SECRETS } from "../headers.ts";
+import { checkOAuth2 } from "../oauth2.ts";
 import { templatesIn } from "./page_request.ts";
 import { POLL_OPTIONS, type PollOptions } from "./poll_options.ts";
 import { PollRun } from "./poll_run.ts";
@@ -32,10 +33,18 @@ export const POLL = source({
   items: data
   cursor: { field: next_cursor, parameter: cursor }`,
   shorthand: "url",
-  secrets: new RegExp(`${SECRET_HEADERS.source}|${SECRET_FIELDS.source}`, "i"),
+  secrets: new RegExp(`${REQUEST_SECRETS.source}|${SECRET_FIELDS.source}`, "i"),
   options: POLL_OPTIONS,
   check: (written) =>
-    [checkHeaders, checkEncoding, checkCsvOptions, checkPaths, checkPaging, checkTemplates].flatMap(
+    [
+      checkHeaders,
+      checkOAuth2,
+      checkEncoding,
+      checkCsvOptions,
+      checkPaths,
+      checkPaging,
+      checkTemplates,
+    ].flatMap(
       (check) => check(written),
     ),
   input: () => "rereadable",

@@ -1,0 +1,100 @@
+import type { Millis } from "../../base/mod.ts";
+import type { Limit } from "../../steps/http_request.ts";
+import type { StepContext } from "../../steps/step.ts";
+import { HTTP_STEP_LIMITS } from "./limits.ts";
+import {
+  type ClientAuthentication,
+  type Grant,
+  GrantDelayedError,
+  GrantRefusedError,
+  type OAuth2Options,
+  requestGrant,
+} from "./oauth2.ts";
+
+/** Times are on the monotonic clock. */
+type Token = { readonly value: string; readonly renewAt: Millis; readonly expiresAt: Millis };
+
+/** Keeps the access token of a step, in memory only. */
+export class AccessTokens {
+  #token: Token | undefined;
+  /** Concurrent requests share it. */
+  #renewal: Promise<Token> | undefined;
+  #failure: { readonly error: unknown; readonly until: Millis } | undefined;
+  /** Until then a 401 renews no token, since the last renewal has not helped. */
+  #keepUntil: Millis = -Infinity;
+  #authentication: ClientAuthentication = "header";
+
+  constructor(readonly options: OAuth2Options, private readonly context: StepContext) {}
+
+  /**
+   * Calls `send` with the value for the header Authorization, and after status 401 once more with a new
+   * token. Throws StepUnavailableError if there is no token.
+   */
+  async authorize<T extends { readonly status: number }>(
+    limit: Limit,
+    send: (authorization: string) => Promise<T>,
+  ): Promise<T> {
+    const token = await this.#get(limit);
+    let answer = await send(`Bearer ${token.value}`);
+    if (answer.status === 401 && this.#discard(token)) {
+      answer = await send(`Bearer ${(await this.#get(limit)).value}`);
+    }
+    if (answer.status !== 401) this.#keepUntil = -Infinity;
+    return answer;
+  }
+
+  /** Returns whether the next token is another one. */
+  #discard(refused: Token): boolean {
+    if (this.#token !== refused) return true;
+    const now = this.context.clock.monotonic();
+    if (now < this.#keepUntil) return false;
+    this.#keepUntil = now + HTTP_STEP_LIMITS.refusedTokenMs;
+    this.#token = undefined;
+    return true;
+  }
+
+  async #get(limit: Limit): Promise<Token> {
+    const { clock } = this.context;
+    if (this.#token && clock.monotonic() < this.#token.renewAt) return this.#token;
+    try {
+      return await (this.#renewal ??= this.#renew(limit).finally(() => this.#renewal = undefined));
+    } catch (error) {
+      if (this.#token && clock.monotonic() < this.#token.expiresAt) return this.#token;
+      throw error;
+    }
+  }
+
+  async #renew(limit: Limit): Promise<Token> {
+    const { clock, addSecret } = this.context;
+    const requestedAt = clock.monotonic();
+    if (this.#failure && requestedAt < this.#failure.until) throw this.#failure.error;
+    const { accessToken, lifetimeMs } = await this.#requestGrant(limit).catch((error: unknown) => {
+      const askedMs = error instanceof GrantDelayedError ? error.retryAfterMs : 0;
+      const until = clock.monotonic() + Math.max(askedMs, HTTP_STEP_LIMITS.tokenRetryMs);
+      if (!limit.signal.aborted) this.#failure = { error, until };
+      throw error;
+    });
+    addSecret?.(accessToken);
+    const expiresAt = requestedAt + lifetimeMs;
+    const renewAt = expiresAt - Math.min(HTTP_STEP_LIMITS.tokenMarginMs, lifetimeMs / 2);
+    return this.#token = { value: accessToken, renewAt, expiresAt };
+  }
+
+  async #requestGrant(limit: Limit): Promise<Grant> {
+    const { options, context } = this;
+    try {
+      return await requestGrant(options, this.#authentication, context, limit);
+    } catch (first) {
+      if (!(first instanceof GrantRefusedError)) throw first;
+      const other = this.#authentication === "header" ? "body" : "header";
+      const grant = await requestGrant(options, other, context, limit).catch((second: unknown) => {
+        // The way that the server does not support hides the cause behind invalid_client.
+        const hidesCause = second instanceof GrantRefusedError &&
+          second.message.includes("invalid_client");
+        throw hidesCause ? first : second;
+      });
+      this.#authentication = other;
+      return grant;
+    }
+  }
+}

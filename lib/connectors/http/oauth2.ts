@@ -1,0 +1,144 @@
+/** OAuth2 with client credentials (RFC 6749, 4.4): the options, and the request for a token. */
+import * as z from "zod";
+import type { Millis } from "../../base/mod.ts";
+import { answerOf, exchange, type Limit, readStart } from "../../steps/http_request.ts";
+import {
+  type Finding,
+  PermanentError,
+  type StepContext,
+  StepUnavailableError,
+} from "../../steps/step.ts";
+import { HTTP_STEP_LIMITS } from "./limits.ts";
+import { HTTP_URL } from "./url_template.ts";
+
+export const OAUTH2_OPTION = z.strictObject({
+  tokenUrl: HTTP_URL,
+  clientId: z.string().min(1),
+  clientSecret: z.string().min(1),
+  scopes: z.array(z.string().min(1)).default([]),
+  parameters: z.record(z.string().min(1), z.string(), { error: "must be a map" }).default({}),
+}).optional().meta({
+  since: 5,
+  description: "Gets a bearer token with [client credentials](../apis.md#oauth2)",
+});
+
+export type OAuth2Options = NonNullable<z.output<typeof OAUTH2_OPTION>>;
+
+export const OAUTH2_SECRETS =
+  /^oauth2\.(clientSecret|parameters\..*(secret|password|token|assertion))$/i;
+
+/** Where a request has the id and secret. Servers accept one of them, or both. */
+export type ClientAuthentication = "header" | "body";
+
+export type Grant = {
+  readonly accessToken: string;
+  /** Infinity if the server does not say. */
+  readonly lifetimeMs: Millis;
+};
+
+/** The server refuses the client or its request. */
+export class GrantRefusedError extends PermanentError {}
+
+/** The server asks for a pause. */
+export class GrantDelayedError extends StepUnavailableError {
+  constructor(message: string, readonly retryAfterMs: Millis) {
+    super(message);
+  }
+}
+
+const TRANSIENT: readonly number[] = [408, 425, 429];
+const LOOPBACK = /^(localhost|127\.[\d.]+|\[::1\])$/;
+
+export function checkOAuth2(
+  { oauth2, headers, url }: Readonly<Record<string, unknown>>,
+): Finding[] {
+  if (oauth2 === undefined) return [];
+  const message = "cannot be used with oauth2, which sets the header Authorization; remove one";
+  const paths = Object.keys(Object(headers)).filter((name) => /^authorization$/i.test(name))
+    .map((name) => `headers.${name}`);
+  const findings = paths.map((path): Finding => ({ severity: "error", path, message }));
+  if (URL.parse(String(url))?.username) {
+    findings.push({ severity: "error", path: "url", message: `has a user, so it ${message}` });
+  }
+  const tokenUrl = URL.parse(String(Object(oauth2).tokenUrl));
+  if (tokenUrl?.protocol !== "http:" || LOOPBACK.test(tokenUrl.hostname)) return findings;
+  const risk = "sends the secret without encryption; use https";
+  return [...findings, { severity: "warning", path: "oauth2.tokenUrl", message: risk }];
+}
+
+/** Throws StepUnavailableError. */
+export async function requestGrant(
+  options: OAuth2Options,
+  authentication: ClientAuthentication,
+  context: StepContext,
+  limit: Limit,
+): Promise<Grant> {
+  const { tokenUrl } = options;
+  const read = async (response: Response): Promise<Grant> => {
+    if (response.ok) {
+      const { tokenResponseBytes } = HTTP_STEP_LIMITS;
+      return toGrant(
+        await readStart(response, context, limit.limitMs, tokenResponseBytes),
+        options,
+      );
+    }
+    const answer = await answerOf(response, tokenUrl, context, "oauth2.tokenUrl");
+    const message = `cannot get a token: ${answer.message}`;
+    if (answer.status >= 500 || TRANSIENT.includes(answer.status)) {
+      throw new GrantDelayedError(message, answer.retryAfterMs);
+    }
+    throw new GrantRefusedError(`${message}; check the options of oauth2`);
+  };
+  try {
+    return await exchange(tokenUrl, toRequest(options, authentication), context, limit, read);
+  } catch (error) {
+    if (error instanceof GrantRefusedError || error instanceof GrantDelayedError) throw error;
+    // A sink would blame its records for a request without a response.
+    throw new StepUnavailableError(`cannot get a token: ${(error as Error).message}`);
+  }
+}
+
+function toRequest(
+  { clientId, clientSecret, scopes, parameters }: OAuth2Options,
+  authentication: ClientAuthentication,
+): RequestInit {
+  const headers = new Headers({ accept: "application/json" });
+  const body = new URLSearchParams({ grant_type: "client_credentials", ...parameters });
+  if (scopes.length > 0) body.set("scope", scopes.join(" "));
+  if (authentication === "body") {
+    body.set("client_id", clientId);
+    body.set("client_secret", clientSecret);
+  } else {
+    const pair = [clientId, clientSecret].map((text) => encodeURIComponent(text.toWellFormed()));
+    headers.set("authorization", `Basic ${btoa(pair.join(":"))}`);
+  }
+  return { method: "POST", headers, body };
+}
+
+/** Its errors leave out the response, which can have a token under another name. */
+function toGrant(text: string, { tokenUrl }: OAuth2Options): Grant {
+  const fields = parseFields(text);
+  const { access_token: accessToken, token_type: type, expires_in: seconds, error } = fields;
+  const start = `cannot get a token: ${new URL(tokenUrl).host} responded`;
+  if (typeof accessToken !== "string" || !/^[ -~]+$/.test(accessToken)) {
+    const problem = typeof error === "string"
+      ? `with ${error.slice(0, 100)}`
+      : "without access_token";
+    throw new GrantRefusedError(`${start} ${problem}; check the options of oauth2`);
+  }
+  if (typeof type === "string" && /^(dpop|mac)$/i.test(type)) {
+    throw new GrantRefusedError(
+      `${start} with a ${type} token; allow bearer tokens for the client`,
+    );
+  }
+  return { accessToken, lifetimeMs: Number(seconds) > 0 ? Number(seconds) * 1_000 : Infinity };
+}
+
+/** Some servers answer with a form. */
+function parseFields(text: string): Readonly<Record<string, unknown>> {
+  try {
+    return Object(JSON.parse(text));
+  } catch {
+    return Object.fromEntries(new URLSearchParams(text));
+  }
+}
