@@ -1,5 +1,6 @@
 import type { Consumer } from "@platformatic/kafka";
 import * as z from "zod";
+import { isMap } from "../../steps/options/schema.ts";
 import { source } from "../../steps/define_step.ts";
 import { callBrokers, clientOptions, closeClient, findTopic, loadKafka } from "./client.ts";
 import { GroupInUseError, unavailable } from "./errors.ts";
@@ -39,8 +40,10 @@ const OPTIONS = z.strictObject({
 }).refine(({ topic, topics }) => topic !== undefined || topics !== undefined, {
   path: ["topic"],
   error: "is missing; name a topic, or several in topics",
+  when: isMap,
 }).refine(({ topic, topics }) => topic === undefined || topics === undefined, {
   error: "needs either topic or topics",
+  when: isMap,
 }).refine(({ topics = [] }) => new Set(topics.map(blockOf)).size === new Set(topics).size, {
   path: ["topics"],
   error: "has two names that get the same partition numbers; divide them among two pipelines",

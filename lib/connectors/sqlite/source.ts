@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { isMap } from "../../steps/options/schema.ts";
 import {
   checkInput,
   hasOneInput,
@@ -19,7 +20,7 @@ const OPTIONS = z.strictObject({
   table: z.string().min(1).optional().meta({ description: "Name of a table or view" }),
   query: QUERY_OPTION,
   ...TABLES_OPTIONS,
-}).refine(hasOneInput, { error: NEEDS_ONE_INPUT });
+}).refine(hasOneInput, { error: NEEDS_ONE_INPUT, when: isMap });
 
 const NEEDS_JOB = `${JOB_ONLY} can read SQLite, since this source has no cursor; run it that way`;
 

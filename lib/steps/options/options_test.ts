@@ -199,3 +199,28 @@ Deno.test("references, secrets and PEM texts are found in the maps of a stage's 
     message: "is not PEM text; to read a file, write `ca: { file: ca.pem }`",
   }]);
 });
+
+Deno.test("a reference turns off no rule about the other options", () => {
+  const reference = { env: "VALUE" };
+  const cases: [string, object, RegExp][] = [
+    ["postgres", { url: reference }, /table/],
+    ["mysql", { url: reference, table: "a", query: "select 1" }, /table/],
+    ["sqlite", { path: reference }, /table/],
+    ["kafka", { brokers: [reference] }, /name a topic/],
+    ["kafka", { brokers: ["a:1"], topic: reference, topics: ["b"] }, /either topic or topics/],
+    ["poll", { url: "https://a.example", cursor: { parameter: reference } }, /one of field/],
+  ];
+  for (const [name, options, expected] of cases) {
+    const errors = validateOptions(kind("source", name), options);
+    assert.equal(errors.length, 1, name);
+    assert.match(errors[0]?.message ?? "", expected);
+  }
+  assert.deepEqual(
+    validateOptions(kind("source", "postgres"), { url: reference, table: reference }),
+    [],
+  );
+  assert.deepEqual(
+    validateOptions(kind("source", "poll"), { url: reference, cursor: reference }),
+    [],
+  );
+});

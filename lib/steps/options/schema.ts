@@ -99,3 +99,11 @@ function isEncoding(name: string): boolean {
     return false;
   }
 }
+
+/**
+ * The `when` of a rule about which options of a map are set. Zod skips other rules after an invalid value,
+ * which a reference is until it is resolved.
+ */
+export function isMap({ value }: { readonly value: unknown }): boolean {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}

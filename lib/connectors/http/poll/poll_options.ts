@@ -4,7 +4,7 @@ import { FORMAT_NAMES } from "../../../steps/formats/formats.ts";
 import { fieldPath, PAYLOAD } from "../../../steps/options/field_paths.ts";
 import { formatOptions } from "../../../steps/options/format_options.ts";
 import { asReference } from "../../../steps/options/reference.ts";
-import { duration, encoding, field, integer } from "../../../steps/options/schema.ts";
+import { duration, encoding, field, integer, isMap } from "../../../steps/options/schema.ts";
 import { HEADER_NAME, REQUEST_OPTIONS } from "../headers.ts";
 import { isStart } from "./since.ts";
 import { HTTP_URL } from "../url_template.ts";
@@ -80,6 +80,7 @@ export const POLL_OPTIONS = z.strictObject({
     ...TARGET,
   }).refine((it) => [it.field, it.itemField, it.header].filter(Boolean).length === 1, {
     error: "must have parameter, and one of field, itemField and header",
+    when: isMap,
   }).optional().meta({
     description: "Field or header whose value asks for the next page, and its `parameter`",
   }),

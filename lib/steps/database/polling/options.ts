@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { integer } from "../../options/schema.ts";
+import { integer, isMap } from "../../options/schema.ts";
 import { PermanentError } from "../../step.ts";
 import {
   hasOneInput,
@@ -32,7 +32,7 @@ export function pollingOptions(
     intervalMs: integer(100, 86_400_000).default(1_000).meta({
       description: "Polling interval",
     }),
-  }).refine(hasOneInput, { error: NEEDS_ONE_INPUT });
+  }).refine(hasOneInput, { error: NEEDS_ONE_INPUT, when: isMap });
 }
 
 /** For `whyJobOnly`. */
