@@ -32,7 +32,9 @@ export function checkFormat(written: Readonly<Record<string, unknown>>): Finding
       'names a file with tabs, but the sink writes commas; set delimiter: tab, or delimiter: ","',
     );
   }
-  const [extension] = /\.(csv|tsv|xlsx?|parquet|zip)$/i.exec(path) ?? [];
+  const [extension] =
+    /\.(csv|tsv|xlsx?|ods|parquet|avro|orc|arrow|feather|xml|sql|sqlite3?|db|zip)$/i.exec(path) ??
+      [];
   if (format !== "jsonl" || extension === undefined) return findings;
   const remedy = /sv$/i.test(extension)
     ? `set format: csv${/t/i.test(extension) ? " and delimiter: tab" : ""}, or `

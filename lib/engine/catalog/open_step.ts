@@ -268,7 +268,8 @@ class Opener<T> {
     const values = new ReferencedValues(this.#context);
     const step = resolveOptions(this.kind, this.options, async (reference, path) => {
       const text = await values.resolve(reference, path);
-      this.#redactor.add(text);
+      const namesFile = (path === "path" || path === "file") && "env" in reference;
+      this.#redactor.add(text, namesFile ? `$${reference.env}` : undefined);
       return text;
     }).then((options) => {
       // The schema of the kind has validated the options.

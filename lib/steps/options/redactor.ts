@@ -16,16 +16,22 @@ export class Redactor {
   readonly #values = new Set<string>();
   /** Apart from `#values`, which they would displace. */
   #issued: readonly string[] = [];
+  readonly #names = new Map<string, string>();
   #secrets: string[] = [];
   /** Every `PART_CHARS` letters in a row of the forms of the values. */
   readonly #parts = new Set<string>();
 
-  add(value: string): void {
+  /** `name` replaces the whole value in place of `***`. */
+  add(value: string, name?: string): void {
+    if (name !== undefined) this.#names.set(value, name);
     const isKnown = this.#values.delete(value);
     this.#values.add(value);
     if (isKnown) return;
     const [oldest = ""] = this.#values;
-    if (this.#values.size > STEP_LIMITS.redactedValues) this.#values.delete(oldest);
+    if (this.#values.size > STEP_LIMITS.redactedValues) {
+      this.#values.delete(oldest);
+      this.#names.delete(oldest);
+    }
     this.#collectSecrets();
   }
 
@@ -50,7 +56,10 @@ export class Redactor {
 
   redact(message: string): string {
     if (this.#secrets.length === 0) return message;
-    const rest = this.#secrets.reduce((text, secret) => text.replaceAll(secret, "***"), message);
+    const rest = this.#secrets.reduce(
+      (text, secret) => text.replaceAll(secret, () => this.#names.get(secret) ?? "***"),
+      message,
+    );
     let [redacted, at] = ["", 0];
     for (const [start, end] of this.#findParts(rest)) {
       redacted += `${rest.slice(at, start)}***`;
