@@ -58,6 +58,12 @@ export class Search {
     }
   }
 
+  /** The expression is then most likely wrong. */
+  get hasFailedForAll(): boolean {
+    const { searched, failed } = this.#report;
+    return failed > 0 && failed === searched;
+  }
+
   printWarnings(): void {
     const { warnings } = this.#report;
     if (warnings !== "") this.io.err(warnings);

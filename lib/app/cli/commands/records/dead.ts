@@ -64,11 +64,13 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   }
   const search = where === undefined ? undefined : new Search(where, io);
   try {
-    return await withClient(
+    const code = await withClient(
       invocation.servers,
       io,
       (client) => action(client, { ...selection, search }, invocation, io),
     );
+    const isChange = action === replay || action === discard;
+    return isChange && search?.hasFailedForAll ? EXIT.failure : code;
   } finally {
     search?.printWarnings();
   }
