@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
-import { jobFolder, writeManifest } from "../support/jobs.ts";
+import { jobFolder, once, rows, start, writeManifest } from "../support/jobs.ts";
 import { runProgram } from "../support/nodes.ts";
 
 Deno.test("a path from a variable is shown by its name, and a wrong extension is a warning", async () => {
@@ -14,4 +14,23 @@ Deno.test("a path from a variable is shown by its name, and a wrong extension is
   const { stderr } = await runProgram(["once", "-f", join(folder.path, "job.yaml")], { env });
   assert.match(stderr, /^job\/source: \$INPUT does not exist/m);
   assert.match(stderr, /ends with .avro, but the sink writes JSON lines/);
+});
+
+Deno.test("one mistake is printed ten times and counted, unless the output is the only copy", async () => {
+  await using folder = await jobFolder({ "in.jsonl": `${rows(1, 50)}{bad\n` });
+  const rest = 'steps: [filter: "record.json.idd > 1"], sink: { file: out.jsonl }';
+  const printedCount = (text: string) => text.match(/^ {2}\{"id"/gm)?.length;
+  await writeManifest(folder.path, `source: { file: in.jsonl }, ${rest}`);
+  const { code, err } = await once(folder.path);
+  assert.equal(code, 3);
+  assert.equal(printedCount(err), 10);
+  assert.match(err, /^40 more dead letters: job\/filter: .*no "idd".*\nto get all of them/m);
+  assert.match(err, /^in.jsonl:51: .*not valid JSON/m);
+  assert.equal(printedCount((await once(folder.path, ["--data-dir=state"])).err), 50);
+
+  await writeManifest(folder.path, `source: { file: "-" }, ${rest}`);
+  const job = start(folder.path, []);
+  await job.write(rows(1, 50));
+  await job.close();
+  assert.equal(printedCount((await job.ended).err), 50);
 });

@@ -10,6 +10,7 @@ import { ProgressLine } from "../progress.ts";
 import { formatBytes } from "../records/payload.ts";
 import { formatProgress } from "./format_progress.ts";
 import { formatReject } from "./reject_line.ts";
+import type { RepeatedReasons } from "./repeated_reasons.ts";
 import type { RejectsFile } from "./rejects_file.ts";
 
 const PROGRESS_INTERVAL_MS: Millis = 500;
@@ -23,7 +24,12 @@ export class JobReport implements JobListener {
   readonly #startedAt: Millis;
   #shownAt: Millis;
 
-  constructor(private readonly io: Io, private readonly rejects: RejectsFile | undefined) {
+  /** Without `repeats`, every dead letter is printed. */
+  constructor(
+    private readonly io: Io,
+    private readonly rejects: RejectsFile | undefined,
+    private readonly repeats?: RepeatedReasons,
+  ) {
     this.#line = new ProgressLine(io);
     this.#startedAt = this.#shownAt = io.clock.monotonic();
   }
@@ -45,7 +51,7 @@ export class JobReport implements JobListener {
 
   async onDeadLetters(letters: readonly JobDeadLetter[]): Promise<void> {
     const decoded = await decodeLetters(letters.map(({ encoded }) => encoded));
-    if (this.rejects === undefined) this.#print(decoded.map(formatLetter).join(""));
+    if (this.rejects === undefined) this.#printLetters(decoded);
     else await this.rejects.append(decoded.map((it, i) => formatReject(it, letters[i]!)));
     this.deadLetterCount += letters.length;
   }
@@ -62,6 +68,7 @@ export class JobReport implements JobListener {
       );
     }
     if (deadLetterCount === 0) return;
+    io.err(this.repeats?.summary ?? "");
     const count = formatCount(deadLetterCount, "dead letter");
     if (rejects !== undefined) {
       const remedy = rejects.isRegular ? "; after a correction, run with --replay" : "";
@@ -69,6 +76,17 @@ export class JobReport implements JobListener {
     } else if (keepsPositions) {
       io.err(`the next run skips the ${count}; with --from-start it reads everything again\n`);
     }
+  }
+
+  #printLetters(letters: readonly DeadRecord__Output[]): void {
+    const printed = letters.map(describeLetter).filter(({ reason }) =>
+      this.repeats?.add(reason) ?? true
+    );
+    this.#print(
+      printed.map(({ place, reason, payload }) =>
+        `${place}: ${reason}\n  ${formatBytes(payload)}\n`
+      ).join(""),
+    );
   }
 
   #print(text: string): void {
@@ -87,13 +105,18 @@ async function decodeLetters(
     .records;
 }
 
-function formatLetter({ record, pipeline_id, stage_id, error }: DeadRecord__Output): string {
+function describeLetter(
+  { record, pipeline_id, stage_id, error }: DeadRecord__Output,
+): { readonly place: string; readonly reason: string; readonly payload: Uint8Array } {
   const { file, line } = record?.metadata ?? {};
   const place = file !== undefined && line !== undefined
     ? `${file}:${line}`
     : formatRecordId(record?.id);
   // The errors of a source begin with the place.
   const reason = error.startsWith(`${place}: `) ? error.slice(place.length + 2) : error;
-  const head = escapeControlCharacters(`${place}: ${pipeline_id}/${stage_id}: ${reason}`);
-  return `${head}\n  ${formatBytes(record?.payload ?? new Uint8Array())}\n`;
+  return {
+    place: escapeControlCharacters(place),
+    reason: escapeControlCharacters(`${pipeline_id}/${stage_id}: ${reason}`),
+    payload: record?.payload ?? new Uint8Array(),
+  };
 }

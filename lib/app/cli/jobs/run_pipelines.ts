@@ -14,12 +14,14 @@ import {
 } from "../../once/mod.ts";
 import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
 import { silentLogger } from "../../../base/telemetry/mod.ts";
+import { fromStageConfig } from "../../../steps/mod.ts";
 import type { Invocation } from "../command.ts";
 import { CommandError, EXIT, UsageError } from "../errors.ts";
 import { escapeControlCharacters, formatCount } from "../format.ts";
 import type { Io } from "../io.ts";
 import { JobReport } from "./job_report.ts";
 import { RejectsFile } from "./rejects_file.ts";
+import { RepeatedReasons } from "./repeated_reasons.ts";
 import { printResult } from "../output.ts";
 import { parseSeconds } from "../parse_seconds.ts";
 import { findStep, sinksOf } from "../../../engine/catalog/mod.ts";
@@ -53,7 +55,9 @@ export async function runPipelines(
   if (flagValues.has("replay")) await checkReplay(invocation, rejectsPath);
   else if (rejectsPath !== undefined) checkRejects(specs, rejectsPath);
   using rejects = rejectsPath === undefined ? undefined : await RejectsFile.open(rejectsPath);
-  const report = new JobReport(io, rejects);
+  // Otherwise the output can be the only copy of a dead letter.
+  const canRepeat = invocation.dataDir === undefined && !specs.some(hasTransientInput);
+  const report = new JobReport(io, rejects, canRepeat ? new RepeatedReasons() : undefined);
   const input = inputOf(invocation, specs, rejects, report);
   const dataDir = invocation.dataDir ?? await Deno.makeTempDir({ prefix: "conveyor-once-" });
   const keepsPositions = invocation.dataDir !== undefined;
@@ -92,6 +96,13 @@ export async function runPipelines(
     credentials.stop();
     if (invocation.dataDir === undefined) await Deno.remove(dataDir, { recursive: true });
   }
+}
+
+function hasTransientInput({ stages }: PipelineSpec): boolean {
+  return stages.some(({ stageType, builtin, config }) =>
+    stageType === "source" &&
+    findStep("source", builtin)?.input(fromStageConfig(config)) === "transient"
+  );
 }
 
 function checkRejects(specs: readonly PipelineSpec[], path: string): void {
