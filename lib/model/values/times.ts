@@ -13,6 +13,9 @@ const CLOCK = new RegExp(String.raw`^(-?)(\d{1,3})${MINUTES}$`);
 const DATE_TIME = new RegExp(
   String.raw`^([-+]?\d{4,7}-\d\d-\d\d)(?:[Tt ]([01]\d|2[0-4])${MINUTES}(?: ?(${OFFSET}))?)?( BC)?$`,
 );
+/** The usual form of a timestamp, whose parts have fixed places. */
+const PLAIN_TIMESTAMP =
+  /^[1-9]\d{3}-\d\d-\d\dT(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?(?:Z|\+00:00)?$/;
 
 export type Clock = {
   readonly seconds: number;
@@ -56,6 +59,10 @@ export function parseTime(text: string, type: TimeType, notation: Notation): Int
     const count = countOf(time.seconds, time.fraction, type.precision);
     return count !== undefined && time.isNegative ? -count : count;
   }
+  if (type.kind === "timestamp" && PLAIN_TIMESTAMP.test(text)) {
+    const zoneChars = text.endsWith("Z") ? 1 : text[text.length - 6] === "+" ? 6 : 0;
+    if (type.hasZone === zoneChars > 0) return parsePlain(text, zoneChars, type.precision);
+  }
   const parts = splitDateTime(text);
   const days = parts && daysIn(parts);
   if (parts === undefined || days === undefined) return undefined;
@@ -70,6 +77,20 @@ export function parseTime(text: string, type: TimeType, notation: Notation): Int
   if (!isAccepted) return undefined;
   const seconds = days * DAY_SECONDS + (clock?.seconds ?? 0) - (offsetSeconds ?? 0);
   return countOf(seconds, clock?.fraction ?? "", type.precision);
+}
+
+function parsePlain(text: string, zoneChars: number, precision: number): Integer | undefined {
+  const year = 100 * twoDigitsAt(text, 0) + twoDigitsAt(text, 2);
+  const days = daysOf(year, twoDigitsAt(text, 5), twoDigitsAt(text, 8));
+  if (days === undefined) return undefined;
+  const clock = 3_600 * twoDigitsAt(text, 11) + 60 * twoDigitsAt(text, 14) + twoDigitsAt(text, 17);
+  let end = text.length - zoneChars;
+  while (end > 20 && text[end - 1] === "0") end--;
+  return countOf(days * DAY_SECONDS + clock, text.slice(20, end), precision);
+}
+
+function twoDigitsAt(text: string, at: number): number {
+  return 10 * (text.charCodeAt(at) - 0x30) + text.charCodeAt(at + 1) - 0x30;
 }
 
 /** The function returns JSON. */
@@ -155,7 +176,7 @@ function isAfterDay({ seconds, fraction }: Clock): boolean {
 /** Undefined if digits would be lost. */
 function countOf(seconds: number, fraction: string, precision: number): Integer | undefined {
   if (fraction.length > precision) return undefined;
-  const part = Number(fraction.padEnd(precision, "0"));
+  const part = fraction === "" ? 0 : Number(fraction.padEnd(precision, "0"));
   const whole = seconds * 10 ** precision;
   if (Math.abs(whole) + part <= Number.MAX_SAFE_INTEGER) return whole + part;
   return BigInt(seconds) * 10n ** BigInt(precision) + BigInt(part);

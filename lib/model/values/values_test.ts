@@ -172,3 +172,16 @@ Deno.test("two types widen to one that has the values of both", () => {
   const wide = typeOf("decimal(12,4)");
   assert.equal(widen(wide, typeOf("decimal(9,2)")), wide);
 });
+
+Deno.test("a timestamp in the usual form has the value that it has with a space", () => {
+  const dates = ["1000-01-01", "1969-12-31", "2024-02-29", "2026-02-29", "2026-13-01", "9999-12-31"];
+  const clocks = ["00:00:00", "23:59:50", "10:00:00.000", "10:00:00.120", "01:02:03.123456789"];
+  for (const name of ["timestamp(3)", "timestamp(9)", "local_timestamp(6)"]) {
+    const parse = parserOf(typeOf(name), {});
+    for (const text of dates.flatMap((date) => clocks.map((clock) => `${date}T${clock}`))) {
+      for (const json of ["", "Z", "+00:00"].map((zone) => `"${text}${zone}"`)) {
+        assert.equal(parse(json), parse(json.replace("T", " ")), `${name} ${json}`);
+      }
+    }
+  }
+});

@@ -29,6 +29,8 @@ export const STEPS: Layers = {
       "hyparquet/src/plain.js",
       "hyparquet-compressors",
       "hyparquet-writer",
+      "hyparquet-writer/src/datapage.js",
+      "hyparquet-writer/src/encoding.js",
       "numfmt",
       "saxen",
       "yauzl",

@@ -1,5 +1,4 @@
 /** Writes records as a Parquet file, one row group at a time. */
-import { Buffer } from "node:buffer";
 import { gzipSync, zstdCompressSync } from "node:zlib";
 import type { SchemaElement } from "hyparquet";
 import { ByteWriter, ParquetWriter } from "hyparquet-writer";
@@ -7,32 +6,27 @@ import { STEP_LIMITS } from "../../../base/mod.ts";
 import { systemTimers } from "../../../base/system.ts";
 import { yieldToIo } from "../../../base/wait.ts";
 import {
+  type Fields,
   itemsOf,
   LayoutMatcher,
   membersOf,
   RecordError,
   type Shape,
   type StepRecord,
-  TextRow,
 } from "../../../model/record/mod.ts";
 import type { ScalarType } from "../../../model/values/mod.ts";
 import type { OutputNotices } from "../../changed_values.ts";
 import { PATH_TYPES_KEY } from "../hive_paths.ts";
 import type { ReadableFile } from "../input.ts";
 import { type Encoder, type Lines, type OutputOptions, splitLines } from "../output.ts";
+import type { ColumnChunk } from "./chunk_writer.ts";
 import { type Column, Columns, type Struct, typesIn } from "./columns.ts";
+import { FlatColumn, type GroupColumn } from "./flat_column.ts";
+import { LibraryColumn } from "./library_column.ts";
 import { typeOfNumbers } from "./numbers.ts";
 import { type Convert, converterOf, elementOf, NULL_ELEMENT } from "./scalars.ts";
 
 const CODECS = { none: "UNCOMPRESSED", snappy: "SNAPPY", gzip: "GZIP", zstd: "ZSTD" } as const;
-
-type Fields = { readonly names: readonly string[]; readonly values: readonly string[] };
-type Stored = {
-  readonly convert: Convert;
-  readonly isText: boolean;
-  readonly hasFloats: boolean;
-  data: unknown[];
-};
 
 export class ParquetEncoder implements Encoder {
   readonly #columns: Columns;
@@ -104,31 +98,35 @@ export class ParquetEncoder implements Encoder {
   }
 
   #fieldsOf(text: string): Fields {
-    const { layout } = this.#matcher.find(text) ?? {};
-    if (layout) return { names: layout.names, values: new TextRow(layout, text).values };
-    const members = membersOf(text);
-    if (members === undefined) throw new RecordError("the payload is not a JSON object");
-    const values = members.map(({ text, valueAt }) => text.slice(valueAt));
-    return { names: members.map(({ key }) => key), values };
+    const fields = this.#matcher.cut(text);
+    if (fields === undefined) throw new RecordError("the payload is not a JSON object");
+    return fields;
   }
 }
 
 class OutputFile {
   readonly #bytes = new ByteWriter();
   readonly #writer: ParquetWriter;
-  readonly #columns = new Map<string, Stored>();
+  readonly #columns = new Map<string, GroupColumn>();
   #rowCount = 0;
+  /** Of the last row. */
+  #names: readonly string[] = [];
+  /** Where they have the value for each column. Of equal names, the last counts. */
+  #indexes: ReadonlyMap<GroupColumn, number> = new Map();
 
   constructor({ fields }: Struct, { compression = "zstd", types }: OutputOptions) {
     const schema: SchemaElement[] = [{ name: "schema", num_children: fields.size }];
     for (const [name, column] of fields) {
       const start = schema.length;
       const convert = describe(name, column, schema, types === "spark");
-      const isText = schema[start]?.converted_type === "UTF8";
+      const element = schema[start] as SchemaElement;
       const hasFloats = schema.slice(start).some(({ type }) =>
         type === "FLOAT" || type === "DOUBLE"
       );
-      this.#columns.set(name, { convert, isText, hasFloats, data: [] });
+      const stored = FlatColumn.supports(element)
+        ? new FlatColumn(element, convert)
+        : new LibraryColumn(name, convert, hasFloats);
+      this.#columns.set(name, stored);
     }
     const compressors = { GZIP: gzipSync, ZSTD: zstdCompressSync };
     this.#writer = new ParquetWriter({
@@ -147,37 +145,26 @@ class OutputFile {
   }
 
   add({ names, values }: Fields): void {
-    const row = this.#rowCount++;
-    for (let i = 0; i < names.length; i++) {
-      const { convert, data } = this.#columns.get(names[i] as string)!;
-      while (data.length < row) data.push(null);
-      data[row] = convert(values[i] as string);
+    if (names !== this.#names) {
+      this.#names = names;
+      this.#indexes = new Map(names.map((name, i) => [this.#columns.get(name)!, i]));
     }
+    const row = this.#rowCount++;
+    this.#indexes.forEach((index, column) => column.set(row, values[index] as string));
   }
 
-  /** The library writes a group per call. Those of the columns are merged, to pause between them. */
   async writeGroup(): Promise<Uint8Array> {
-    const [writer, rowGroupSize] = [this.#writer, this.#rowCount];
-    const [{ num_rows: rowsBefore }, first] = [writer, writer.row_groups.length];
-    for (const [name, column] of this.#columns) {
-      const { data } = column;
-      column.data = [];
-      while (data.length < rowGroupSize) data.push(null);
-      const plain = plainValuesOf(column, data);
-      const values = plain === undefined ? { data } : { data: plain, encoding: "PLAIN" as const };
-      writer.write({ columnData: [{ name, ...values, offsetIndex: false }], rowGroupSize });
+    const writer = this.#writer;
+    const columns: ColumnChunk[] = [];
+    for (const column of this.#columns.values()) {
+      columns.push(...column.write(writer, this.#rowCount));
       await yieldToIo(systemTimers);
     }
-    const groups = writer.row_groups.splice(first);
-    writer.row_groups.push({
-      columns: groups.flatMap(({ columns }) => columns),
-      num_rows: BigInt(rowGroupSize),
-      total_byte_size: groups.reduce((sum, it) => sum + it.total_byte_size, 0n),
-    });
-    for (const { meta_data } of groups.flatMap(({ columns }) => columns)) {
-      if (meta_data?.statistics) meta_data.statistics = detached(meta_data.statistics);
-    }
-    [writer.num_rows, this.#rowCount] = [rowsBefore + BigInt(rowGroupSize), 0];
+    const rowCount = BigInt(this.#rowCount);
+    const size = columns.reduce((sum, it) => sum + it.meta_data!.total_uncompressed_size, 0n);
+    writer.row_groups.push({ columns, num_rows: rowCount, total_byte_size: size });
+    writer.num_rows += rowCount;
+    this.#rowCount = 0;
     return this.#take();
   }
 
@@ -196,46 +183,6 @@ class OutputFile {
     this.#bytes.index = 0;
     return bytes;
   }
-}
-
-/** The footer keeps the statistics, and a slice of a string or buffer keeps the whole of it. */
-export function detached<T extends object>(statistics: T): T {
-  const entries = Object.entries(statistics).map(([name, value]) => {
-    return [name, value instanceof Uint8Array ? new Uint8Array(value) : structuredClone(value)];
-  });
-  return Object.fromEntries(entries);
-}
-
-/** Undefined if the library may use a dictionary. In that, 0 and -0 would be one entry. */
-function plainValuesOf({ isText, hasFloats }: Stored, data: unknown[]): unknown[] | undefined {
-  if (isText) return isVaried(data) ? toUtf8(data as (string | null)[]) : undefined;
-  return hasFloats && data.some(hasNegativeZero) ? data : undefined;
-}
-
-function hasNegativeZero(value: unknown): boolean {
-  if (typeof value !== "object" || value === null) return Object.is(value, -0);
-  return !(value instanceof Uint8Array) && Object.values(value).some(hasNegativeZero);
-}
-
-const SAMPLE_VALUES = 1_000;
-
-/** Whether a dictionary would save little. */
-function isVaried(values: readonly unknown[]): boolean {
-  const stride = Math.ceil(values.length / SAMPLE_VALUES);
-  const sample = values.filter((value, i) => i % stride === 0 && value !== null);
-  return new Set(sample).size > 0.8 * sample.length;
-}
-
-/** Views of one buffer. The library allocates one per string, which takes longer than all else. */
-function toUtf8(texts: readonly (string | null)[]): (Uint8Array | null)[] {
-  const joined = texts.join("");
-  const { buffer, byteOffset, length } = Buffer.from(joined);
-  let at = byteOffset;
-  return texts.map((text) => {
-    if (text === null) return null;
-    const count = length === joined.length ? text.length : Buffer.byteLength(text);
-    return new Uint8Array(buffer, (at += count) - count, count);
-  });
 }
 
 /** Appends the elements of a column to `schema`. Returns what makes its values of JSON. */

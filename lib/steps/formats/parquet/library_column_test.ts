@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { detached } from "./write.ts";
+import { detached } from "./library_column.ts";
 
 Deno.test("the statistics of a row group keep nothing of its buffers", () => {
   const column = new Uint8Array(1_000).fill(7);

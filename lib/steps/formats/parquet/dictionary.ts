@@ -1,0 +1,76 @@
+/** Whether a column gets a dictionary. The rules are those of the library, which writes the nested columns. */
+import type { PlainValues } from "./plain_values.ts";
+
+export type Dictionary = {
+  /** Where each entry is among the values, in the order of their first use. */
+  readonly entries: readonly number[];
+  /** The entry of each value. */
+  readonly indexes: Uint32Array;
+};
+
+const SAMPLE_ROWS = 1_000;
+/** Values can be made to collide. Beyond so many probes per value, the column does without a dictionary. */
+const MAX_PROBES = 64;
+
+/** `rows`: the number of the value in each, or -1 for null. Undefined if a dictionary would save little. */
+export function findDictionary(
+  values: PlainValues,
+  rows: readonly number[],
+  isText: boolean,
+): Dictionary | undefined {
+  const sizeAt = (index: number): number => values.lengthAt(index) + values.prefixBytes;
+  const sizeOf = (indexes: readonly number[]): number =>
+    indexes.reduce((sum, it) => sum + sizeAt(it), 0);
+  if (values.count === 0 || (isText && isVaried(values, rows))) return undefined;
+  const count = Math.min(rows.length, SAMPLE_ROWS);
+  const sample = sampleOf(rows, count, (i) => Math.floor(i * (rows.length - 1) / (count - 1 || 1)));
+  const distinct = distinctIn(values, sample)?.entries ?? sample;
+  if (sample.length === 0 || sizeOf(distinct) / sizeOf(sample) > 0.9) return undefined;
+  const dictionary = distinctIn(values, undefined);
+  if (dictionary === undefined) return undefined;
+  const { entries, indexes } = dictionary;
+  const sizes = entries.map(sizeAt);
+  let plainSize = 0;
+  for (let i = 0; i < indexes.length; i++) plainSize += sizes[indexes[i]!]!;
+  const indexSize = Math.ceil(values.count * Math.ceil(Math.log2(entries.length)) / 8);
+  return 2 * (sizeOf(entries) + indexSize) > plainSize ? undefined : dictionary;
+}
+
+function isVaried(values: PlainValues, rows: readonly number[]): boolean {
+  const stride = Math.ceil(rows.length / SAMPLE_ROWS);
+  const sample = sampleOf(rows, Math.ceil(rows.length / stride), (i) => i * stride);
+  return (distinctIn(values, sample)?.entries ?? sample).length > 0.8 * sample.length;
+}
+
+function sampleOf(rows: readonly number[], count: number, rowOf: (i: number) => number): number[] {
+  const sample: number[] = [];
+  for (let i = 0; i < count; i++) {
+    const index = rows[rowOf(i)] as number;
+    if (index >= 0) sample.push(index);
+  }
+  return sample;
+}
+
+/** Of `some` values, or of all. Undefined if too many collide. */
+function distinctIn(
+  values: PlainValues,
+  some: readonly number[] | undefined,
+): Dictionary | undefined {
+  const count = some?.length ?? values.count;
+  const mask = 2 ** (33 - Math.clz32(count)) - 1;
+  // Each slot has the number of an entry plus 1.
+  const slots = new Uint32Array(mask + 1);
+  const indexes = new Uint32Array(count);
+  const entries: number[] = [];
+  let probesLeft = MAX_PROBES * count;
+  for (let i = 0; i < count; i++) {
+    const index = some === undefined ? i : some[i] as number;
+    let slot = values.hashAt(index) & mask;
+    while (slots[slot] !== 0 && values.compare(entries[slots[slot]! - 1]!, index) !== 0) {
+      if (--probesLeft < 0) return undefined;
+      slot = slot + 1 & mask;
+    }
+    indexes[i] = (slots[slot] ||= entries.push(index)) - 1;
+  }
+  return { entries, indexes };
+}

@@ -1,0 +1,125 @@
+/** A column of scalars in a row group. Its values wait as bytes; the library would need several objects for each. */
+import type { SchemaElement } from "hyparquet";
+import type { ParquetWriter } from "hyparquet-writer";
+import { type ColumnChunk, type Statistics, writeChunk } from "./chunk_writer.ts";
+import { findDictionary } from "./dictionary.ts";
+import { PlainValues } from "./plain_values.ts";
+import type { Convert } from "./scalars.ts";
+
+/** A top-level column, for one row group after the other. */
+export interface GroupColumn {
+  /** For a row after the last one that was set. The rows in between are null. */
+  set(row: number, json: string): void;
+  /** Writes the pages, and starts the next group. */
+  write(writer: ParquetWriter, rowCount: number): ColumnChunk[];
+}
+
+type Ordered = number | bigint;
+
+export class FlatColumn implements GroupColumn {
+  readonly #values: PlainValues;
+  /** Its values are the content of JSON strings. */
+  readonly #isString: boolean;
+  /** The number of the value in each, or -1 for null. */
+  #rows: number[] = [];
+  /** Of numbers. */
+  #min: Ordered | undefined;
+  #max: Ordered | undefined;
+  #nanCount = 0;
+  #hasNegativeZero = false;
+
+  constructor(private readonly element: SchemaElement, private readonly convert: Convert) {
+    this.#values = new PlainValues(element.type === "BYTE_ARRAY" ? 4 : 0);
+    this.#isString = element.logical_type?.type === "STRING";
+  }
+
+  static supports({ type }: SchemaElement): boolean {
+    return type !== undefined && type !== "BOOLEAN";
+  }
+
+  set(row: number, json: string): void {
+    const values = this.#values;
+    const index = values.count;
+    if (!this.#isString || !values.tryString(json)) this.#add(this.convert(json));
+    while (this.#rows.length < row) this.#rows.push(-1);
+    this.#rows.push(values.count > index ? index : -1);
+  }
+
+  write(writer: ParquetWriter, rowCount: number): ColumnChunk[] {
+    const { element } = this;
+    const values = this.#values;
+    const rows = this.#rows;
+    while (rows.length < rowCount) rows.push(-1);
+    // As in a nested column, where the library would take 0 and -0 for one entry.
+    const dictionary = this.#hasNegativeZero
+      ? undefined
+      : findDictionary(values, rows, element.converted_type === "UTF8");
+    const statistics = this.#statistics(dictionary?.entries);
+    const chunk = writeChunk(writer, { element, values, rows, dictionary, statistics });
+    values.clear();
+    this.#rows = [];
+    this.#min = this.#max = undefined;
+    this.#nanCount = 0;
+    this.#hasNegativeZero = false;
+    return [chunk];
+  }
+
+  #add(value: unknown): void {
+    if (typeof value === "number" || typeof value === "bigint") this.#addNumber(value);
+    else if (typeof value === "string") this.#values.addText(value);
+    else if (value instanceof Uint8Array) this.#values.addBytes(value);
+  }
+
+  #addNumber(value: Ordered): void {
+    const values = this.#values;
+    const { type, type_length: length } = this.element;
+    const size = length ?? (type === "INT32" || type === "FLOAT" ? 4 : 8);
+    const at = values.addFixed(size);
+    const { view } = values;
+    if (type === "INT64") view.setBigInt64(at, value as bigint, true);
+    else if (type === "DOUBLE") view.setFloat64(at, value as number, true);
+    else if (type === "INT32") view.setInt32(at, Number(value), true);
+    else if (type === "FLOAT") view.setFloat32(at, value as number, true);
+    else setDecimal(view, at, size, value as bigint);
+    if (Number.isNaN(value)) return void this.#nanCount++;
+    this.#hasNegativeZero ||= isFloat(this.element) && Object.is(value, -0);
+    if (this.#min === undefined || value < this.#min) this.#min = value;
+    if (this.#max === undefined || value > this.#max) this.#max = value;
+  }
+
+  /** `distinct`: the values that have to be compared, if they are not all. */
+  #statistics(distinct: readonly number[] | undefined): Statistics {
+    const values = this.#values;
+    const counts = {
+      null_count: BigInt(this.#rows.length - values.count),
+      ...isFloat(this.element) && { nan_count: BigInt(this.#nanCount) },
+    };
+    if (values.count === this.#nanCount) return counts;
+    const min = this.#min;
+    const max = this.#max;
+    if (min !== undefined && max !== undefined) {
+      // The bounds include both zeros.
+      return { ...counts, min_value: min === 0 ? -0 : min, max_value: max === 0 ? 0 : max };
+    }
+    let least = 0;
+    let greatest = 0;
+    for (let i = 1; i < (distinct?.length ?? values.count); i++) {
+      const index = distinct?.[i] ?? i;
+      if (values.compare(index, greatest) > 0) greatest = index;
+      else if (values.compare(index, least) < 0) least = index;
+    }
+    return { ...counts, min_value: values.valueAt(least), max_value: values.valueAt(greatest) };
+  }
+}
+
+function isFloat({ type }: SchemaElement): boolean {
+  return type === "FLOAT" || type === "DOUBLE";
+}
+
+/** In big-endian order. */
+function setDecimal(view: DataView, at: number, size: number, value: bigint): void {
+  let rest = value;
+  let end = at + size;
+  for (; end - 8 >= at; end -= 8, rest >>= 64n) view.setBigInt64(end - 8, rest);
+  for (; end > at; end--, rest >>= 8n) view.setUint8(end - 1, Number(rest & 0xffn));
+}

@@ -1,0 +1,144 @@
+/** The values of a column other than null, in the encoding PLAIN. */
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
+/** For a longer string, the calls of the runtime cost less than a loop. */
+const LOOP_CHARS = 256;
+const ENCODER = new TextEncoder();
+
+export class PlainValues {
+  count = 0;
+  /** Whether the characters of some string differ in number from its bytes. */
+  #hasWideText = false;
+  #bytes = new Uint8Array(64);
+  #view = new DataView(this.#bytes.buffer);
+  /** Of each value, and the end. */
+  #starts = new Uint32Array(16);
+
+  /** `prefixBytes`: 4 if each value follows its length, else 0. */
+  constructor(readonly prefixBytes: number) {}
+
+  /** Keeps the memory. */
+  clear(): void {
+    this.count = 0;
+    this.#hasWideText = false;
+  }
+
+  /** Adds a value of a fixed size, which the caller sets in `view` at the returned place. */
+  addFixed(size: number): number {
+    const at = this.#reserve(size);
+    this.#starts[++this.count] = at + size;
+    return at;
+  }
+
+  /** Adding a value can replace it. */
+  get view(): DataView {
+    return this.#view;
+  }
+
+  addBytes(bytes: Uint8Array): void {
+    const at = this.#reserve(bytes.length);
+    this.#bytes.set(bytes, at);
+    this.#end(at, bytes.length);
+  }
+
+  addText(text: string): void {
+    // A UTF-16 unit has at most 3 bytes in UTF-8.
+    const at = this.#reserve(3 * text.length);
+    const { written } = ENCODER.encodeInto(text, this.#bytes.subarray(at));
+    this.#hasWideText ||= written !== text.length;
+    this.#end(at, written);
+  }
+
+  /** Adds the content of a JSON string that is ASCII without an escape. Otherwise it returns false. */
+  tryString(json: string): boolean {
+    const size = json.length - 2;
+    if (json.charCodeAt(0) !== QUOTE || size > LOOP_CHARS) return false;
+    const at = this.#reserve(size);
+    const bytes = this.#bytes;
+    for (let i = 0; i < size; i++) {
+      const unit = json.charCodeAt(i + 1);
+      if (unit >= 0x80 || unit === BACKSLASH) return false;
+      bytes[at + i] = unit;
+    }
+    this.#end(at, size);
+    return true;
+  }
+
+  /** The values from `from` up to and excluding `to`, as a page has them. */
+  encoded(from: number, to: number): Uint8Array {
+    return this.#bytes.subarray(this.#starts[from], this.#starts[to]);
+  }
+
+  /** A copy. */
+  valueAt(index: number): Uint8Array {
+    return this.encoded(index, index + 1).slice(this.prefixBytes);
+  }
+
+  sizeAt(index: number): number {
+    return this.#starts[index + 1]! - this.#starts[index]! - this.prefixBytes;
+  }
+
+  /** As `sizeAt`, but the UTF-16 units of a string. */
+  lengthAt(index: number): number {
+    if (!this.#hasWideText) return this.sizeAt(index);
+    let length = 0;
+    for (let at = this.#starts[index]! + this.prefixBytes; at < this.#starts[index + 1]!; at++) {
+      const byte = this.#bytes[at] as number;
+      length += byte >= 0xf0 ? 2 : Number(byte < 0x80 || byte >= 0xc0);
+    }
+    return length;
+  }
+
+  hashAt(index: number): number {
+    const view = this.#view;
+    const end = this.#starts[index + 1] as number;
+    let at = this.#starts[index] as number;
+    let hash = 1;
+    for (; at + 4 <= end; at += 4) hash = mix(hash ^ view.getInt32(at, true));
+    for (; at < end; at++) hash = mix(hash ^ view.getUint8(at));
+    return mix(hash);
+  }
+
+  /** In the order of their bytes. */
+  compare(first: number, second: number): number {
+    const view = this.#view;
+    const a = this.#starts[first]! + this.prefixBytes;
+    const b = this.#starts[second]! + this.prefixBytes;
+    const size = Math.min(this.sizeAt(first), this.sizeAt(second));
+    let i = 0;
+    while (i + 4 <= size && view.getInt32(a + i, true) === view.getInt32(b + i, true)) i += 4;
+    for (; i < size; i++) {
+      const difference = view.getUint8(a + i) - view.getUint8(b + i);
+      if (difference !== 0) return difference;
+    }
+    return this.sizeAt(first) - this.sizeAt(second);
+  }
+
+  /** Returns where the next value starts, behind its length. */
+  #reserve(size: number): number {
+    const at = (this.#starts[this.count] as number) + this.prefixBytes;
+    if (at + size > this.#bytes.length) {
+      this.#bytes = copied(this.#bytes, new Uint8Array(2 * at + size));
+      this.#view = new DataView(this.#bytes.buffer);
+    }
+    if (this.count + 2 > this.#starts.length) {
+      this.#starts = copied(this.#starts, new Uint32Array(2 * this.#starts.length));
+    }
+    return at;
+  }
+
+  #end(at: number, size: number): void {
+    if (this.prefixBytes > 0) this.#view.setUint32(at - this.prefixBytes, size, true);
+    this.#starts[++this.count] = at + size;
+  }
+}
+
+function copied<T extends Uint8Array | Uint32Array>(from: T, to: T): T {
+  to.set(from);
+  return to;
+}
+
+function mix(hash: number): number {
+  const product = Math.imul(hash, 0x85ebca6b);
+  return product ^ product >>> 15;
+}
