@@ -1,4 +1,5 @@
 /** How a sink keeps records beyond a call, until the object that has them is complete. */
+import type { Millis } from "../base/mod.ts";
 import type { StepResult } from "../model/record/mod.ts";
 
 export interface Hold {
@@ -7,6 +8,8 @@ export interface Hold {
   readonly state: "pending" | "failing" | "written" | "lost";
   /** False once the sink has begun to write it. */
   readonly isOpen?: boolean;
+  /** Until the sink begins to write it, unless it is full or flushed before. */
+  readonly remainingMs?: Millis;
   /** Resolves when it is written or lost. */
   readonly ended: Promise<void>;
   /** Writes the records without waiting for more. */

@@ -25,6 +25,8 @@ export const RECORD_LIMITS = {
   /** Memory for the records of one source until then, and of all on a node. */
   unstoredSourceBytes: 16 * MIB,
   unstoredBytes: 64 * MIB,
+  /** The same for one source, with the records that sinks hold for an object. */
+  unstoredHeldBytes: 24 * MIB,
   /** Records per pushed batch. */
   batchRecords: 100_000,
   /** Bytes of an idempotency key. */

@@ -9,6 +9,7 @@ export class ProvisionalRuns {
   onEnded: (run: RecordRun, isAccepted: boolean) => void = () => {};
   readonly #runs = new Map<RecordRun, Entry>();
   readonly #bytesBySource = new Map<string, number>();
+  readonly #totalBySource = new Map<string, number>();
   #bytes = 0;
 
   /** The size of their batches. */
@@ -21,6 +22,11 @@ export class ProvisionalRuns {
     return this.#bytesBySource.get(sourceId) ?? 0;
   }
 
+  /** With held runs. */
+  totalBytesOf(sourceId: string): number {
+    return this.#totalBySource.get(sourceId) ?? 0;
+  }
+
   *entries(): Generator<{ readonly run: RecordRun; readonly partition: Partition }> {
     for (const [run, { partition }] of this.#runs) yield { run, partition };
   }
@@ -28,14 +34,15 @@ export class ProvisionalRuns {
   add(partition: Partition, run: RecordRun, bytes: number): void {
     this.#runs.set(run, { partition, bytes, isHeld: false });
     this.#bytes += bytes;
-    this.#count(partition, bytes);
+    addTo(this.#bytesBySource, partition, bytes);
+    addTo(this.#totalBySource, partition, bytes);
   }
 
   onHeld(run: RecordRun): void {
     const entry = this.#runs.get(run);
     if (entry?.isHeld !== false) return;
     entry.isHeld = true;
-    this.#count(entry.partition, -entry.bytes);
+    addTo(this.#bytesBySource, entry.partition, -entry.bytes);
   }
 
   end(run: RecordRun, isAccepted: boolean): void {
@@ -43,14 +50,15 @@ export class ProvisionalRuns {
     if (entry === undefined) return;
     this.#runs.delete(run);
     this.#bytes -= entry.bytes;
-    if (!entry.isHeld) this.#count(entry.partition, -entry.bytes);
+    if (!entry.isHeld) addTo(this.#bytesBySource, entry.partition, -entry.bytes);
+    addTo(this.#totalBySource, entry.partition, -entry.bytes);
     run.provisional = undefined;
     this.onEnded(run, isAccepted);
   }
+}
 
-  #count({ sourceId }: Partition, bytes: number): void {
-    const ofSource = this.bytesOf(sourceId) + bytes;
-    if (ofSource > 0) this.#bytesBySource.set(sourceId, ofSource);
-    else this.#bytesBySource.delete(sourceId);
-  }
+function addTo(sums: Map<string, number>, { sourceId }: Partition, bytes: number): void {
+  const sum = (sums.get(sourceId) ?? 0) + bytes;
+  if (sum > 0) sums.set(sourceId, sum);
+  else sums.delete(sourceId);
 }

@@ -54,6 +54,8 @@ export type Provisional = {
   phase: "memory" | "writing" | "copying";
   /** Whether the sinks that hold its records are writing them now. */
   isFinishing?: () => boolean;
+  /** Whether a sink will hold its records for longer than they can stay unstored. */
+  isLasting?: () => boolean;
 };
 
 /** Whether one run can have both numbers: distances are exact up to 2^53. */

@@ -2,7 +2,7 @@
  * Batches that have passed all stages, while a sink holds their records for an object. They are outside the
  * core and the limits of the buffer, and wait on disk until the object is written.
  */
-import type { DeliveryLimits, Timers } from "../../base/mod.ts";
+import { type DeliveryLimits, RECORD_LIMITS, type Timers } from "../../base/mod.ts";
 import type { Partition, Slice } from "../buffer/mod.ts";
 import type { Hold } from "../../steps/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
@@ -89,7 +89,9 @@ export class HeldBatches {
     const isRoom = pipeline.weight <= MAX_WEIGHT;
     if (isRoom) buffer.hold(slice, 1);
     for (const { run: { provisional } } of holds.length > 0 ? slice.parts : []) {
-      if (provisional) provisional.isFinishing = () => holds.every(isFinishing);
+      if (provisional === undefined) continue;
+      provisional.isFinishing = () => holds.every(isFinishing);
+      provisional.isLasting = () => holds.some(isLasting);
     }
     if (!pipeline.lanes.has(lane)) pipeline.lanes.set(lane, []);
     pipeline.lanes.get(lane)?.push({ ...batch, isRoom, weight });
@@ -197,6 +199,10 @@ export class HeldBatches {
 
 function isFinishing({ isOpen, state }: Hold): boolean {
   return isOpen === false && (state === "pending" || state === "written");
+}
+
+function isLasting({ remainingMs = 0 }: Hold): boolean {
+  return remainingMs > RECORD_LIMITS.unstoredMs;
 }
 
 function isCurrent({ slice }: Entry): boolean {

@@ -116,8 +116,13 @@ export class LateWrites {
     for (const [partition, entries] of Map.groupBy(unstored, (it) => it.partition)) {
       const isFinishing = entries[0]?.run.provisional?.isFinishing?.();
       const readBefore = now - (isFinishing ? RECORD_LIMITS.finishingMs : RECORD_LIMITS.unstoredMs);
+      // The source would run out of memory, and wait for a write that is certain to come.
+      const isUrgent = !isFinishing &&
+        buffer.provisional.totalBytesOf(partition.sourceId) > RECORD_LIMITS.unstoredSourceBytes;
+      const isLate = (run: RecordRun): boolean =>
+        run.storedAt <= readBefore || (isUrgent && run.provisional?.isLasting?.() === true);
       const isDue = ({ run }: Entry): boolean =>
-        this.#awaited.has(run) || (run.storedAt <= readBefore && !this.#losesTypes(run));
+        this.#awaited.has(run) || (isLate(run) && !this.#losesTypes(run));
       const due = entries.slice(0, entries.findLastIndex(isDue) + 1);
       for (const entry of canStore(partition, due) ? due : []) {
         found.push(entry);

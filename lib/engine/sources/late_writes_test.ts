@@ -66,6 +66,30 @@ Deno.test("records that finish at once are never stored, and count from their co
   ]);
 });
 
+Deno.test("held records pause their source at a limit, or are stored at once if their object stays open", async () => {
+  const limit = RECORD_LIMITS.unstoredHeldBytes / 2 ** 20;
+  for (const isLasting of [false, true]) {
+    const { test, node } = await start(1);
+    const { buffer, reads } = node.router;
+    const payload = Buffer.alloc(2 ** 20);
+    const reading = { signal, storesFirst: false, seal: (it: Uint8Array) => it };
+    let count = 0;
+    void (async () => {
+      for (; count < limit + 2; count++) {
+        const record = { sequence: 100n + BigInt(count), payload, position: Buffer.from("p") };
+        await reads.add(node.partition(), [record], reading);
+        const { run } = node.partition().numbered.last!;
+        buffer.provisional.onHeld(run);
+        run.provisional!.isLasting = () => isLasting;
+      }
+    })();
+    await test.time.advance(RECORD_LIMITS.unstoredMs / 2);
+    assert.deepEqual([count, acceptedOn(node) > 0], [isLasting ? limit + 2 : limit, isLasting]);
+    await test.time.advance(RECORD_LIMITS.unstoredMs);
+    assert.equal(count, limit + 2);
+  }
+});
+
 Deno.test("records that wait outlive their node, with their types and their position", async () => {
   const { test, node } = await start(3);
   await test.time.advance(2 * RECORD_LIMITS.unstoredMs);

@@ -138,7 +138,8 @@ export class ReadIntake {
   #findRoom({ sourceId, numbered }: Partition, pipelineIds: readonly string[]): number {
     const { buffer, onFull } = this.options;
     const lacksMemory = buffer.provisional.bytes >= RECORD_LIMITS.unstoredBytes ||
-      buffer.provisional.bytesOf(sourceId) >= RECORD_LIMITS.unstoredSourceBytes;
+      buffer.provisional.bytesOf(sourceId) >= RECORD_LIMITS.unstoredSourceBytes ||
+      buffer.provisional.totalBytesOf(sourceId) >= RECORD_LIMITS.unstoredHeldBytes;
     // Each partition can have one batch.
     if (lacksMemory && numbered.last?.run.provisional !== undefined) return 0;
     const room = buffer.freeCapacity(pipelineIds);

@@ -33,18 +33,24 @@ export class Round implements Hold {
   readonly #flushed = Promise.withResolvers<void>();
   readonly #abort = new AbortController();
   readonly #cancelTimer: Cancel;
+  readonly #closesAt: Millis;
   readonly #notice = Symbol();
   #isRetired = false;
 
   constructor(private readonly options: RoundOptions) {
-    const { context: { timers, spoolDir }, everyMs } = options;
+    const { context: { clock, timers, spoolDir }, everyMs } = options;
     this.objects = new OpenObjects(spoolDir);
+    this.#closesAt = clock.monotonic() + everyMs;
     this.#cancelTimer = timers.after(everyMs, () => this.flush());
     this.ended = this.#run(options.after);
   }
 
   get stageId(): string {
     return this.options.context.stageId;
+  }
+
+  get remainingMs(): Millis {
+    return this.isOpen ? this.#closesAt - this.options.context.clock.monotonic() : 0;
   }
 
   flush(): void {

@@ -28,7 +28,11 @@ export class Spool<Key> {
 
   /** Moves the bytes to the file if they take too much memory. A failure loses none. */
   async spill(): Promise<void> {
-    if (this.#memoryBytes < STEP_LIMITS.spoolMemoryBytes) return;
+    const isFull = this.#memoryBytes >= STEP_LIMITS.spoolMemoryBytes;
+    // V8 frees a buffer that has waited only in a major collection. So the few that are large move at once.
+    const isLarge = this.#file !== undefined &&
+      this.#memoryBytes >= EXTENT_BYTES * this.#sequences.size;
+    if (!isFull && !isLarge) return;
     await this.#turn.run(async () => {
       for (const { extents, parts } of this.#sequences.values()) {
         while (parts.length > 0) {

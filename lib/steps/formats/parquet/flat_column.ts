@@ -12,6 +12,8 @@ export interface GroupColumn {
   set(row: number, json: string): void;
   /** Writes the pages, and starts the next group. */
   write(writer: ParquetWriter, rowCount: number): ColumnChunk[];
+  /** After the last group. */
+  free?(): void;
 }
 
 type Ordered = number | bigint;
@@ -62,6 +64,10 @@ export class FlatColumn implements GroupColumn {
     this.#nanCount = 0;
     this.#hasNegativeZero = false;
     return [chunk];
+  }
+
+  free(): void {
+    this.#values.free();
   }
 
   #add(value: unknown): void {

@@ -23,6 +23,12 @@ export class PlainValues {
     this.#hasWideText = false;
   }
 
+  /** Ends its use. V8 lets 64 MB of unused buffers gather. */
+  free(): void {
+    this.#bytes.buffer.transfer(0);
+    this.#starts.buffer.transfer(0);
+  }
+
   /** Adds a value of a fixed size, which the caller sets in `view` at the returned place. */
   addFixed(size: number): number {
     const at = this.#reserve(size);
@@ -64,7 +70,7 @@ export class PlainValues {
     return true;
   }
 
-  /** The values from `from` up to and excluding `to`, as a page has them. */
+  /** The values from `from` up to and excluding `to`, as a page has them. Valid until the next change. */
   encoded(from: number, to: number): Uint8Array {
     return this.#bytes.subarray(this.#starts[from], this.#starts[to]);
   }
@@ -118,11 +124,11 @@ export class PlainValues {
   #reserve(size: number): number {
     const at = (this.#starts[this.count] as number) + this.prefixBytes;
     if (at + size > this.#bytes.length) {
-      this.#bytes = copied(this.#bytes, new Uint8Array(2 * at + size));
+      this.#bytes = new Uint8Array(this.#bytes.buffer.transfer(2 * at + size));
       this.#view = new DataView(this.#bytes.buffer);
     }
     if (this.count + 2 > this.#starts.length) {
-      this.#starts = copied(this.#starts, new Uint32Array(2 * this.#starts.length));
+      this.#starts = new Uint32Array(this.#starts.buffer.transfer(2 * this.#starts.byteLength));
     }
     return at;
   }
@@ -131,11 +137,6 @@ export class PlainValues {
     if (this.prefixBytes > 0) this.#view.setUint32(at - this.prefixBytes, size, true);
     this.#starts[++this.count] = at + size;
   }
-}
-
-function copied<T extends Uint8Array | Uint32Array>(from: T, to: T): T {
-  to.set(from);
-  return to;
 }
 
 function mix(hash: number): number {

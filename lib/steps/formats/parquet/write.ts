@@ -169,6 +169,7 @@ class OutputFile {
   }
 
   finish(pathTypes: string | undefined): Uint8Array {
+    for (const column of this.#columns.values()) column.free?.();
     if (pathTypes) this.#writer.kvMetadata = [{ key: PATH_TYPES_KEY, value: pathTypes }];
     // With this mark, the library would have taken the text for a value, and quoted it.
     this.#writer.schema = this.#writer.schema.map((it) =>
