@@ -39,6 +39,15 @@ export type SourceDetails = {
   readonly error?: string | undefined;
 };
 
+/** For ranges that are lines in the format in which their database loads a table. */
+export type BulkRows = {
+  /** Of the table. */
+  readonly shape: Shape;
+  /** About how much larger a payload is than its line. */
+  readonly addedBytes: number;
+  readonly payloadAt: (index: number) => string;
+};
+
 /** Payloads as ranges of one buffer. */
 export type Payloads = {
   /**
@@ -53,12 +62,8 @@ export type Payloads = {
   /** Each range is valid UTF-8 without a line break. */
   readonly areLines?: boolean;
   /** Set if the ranges are rows, such as those of CSV, which the payloads are made of. */
-  readonly toRow?: ((text: string, index: number) => Row) | undefined;
-  /**
-   * Set if the rows are lines in the format in which their database loads a table. `shape`: that of the table.
-   * `addedBytes`: about how much larger a payload is than its line.
-   */
-  readonly bulk?: { readonly shape: Shape; readonly addedBytes: number } | undefined;
+  readonly toRow?: ((text: string) => Row) | undefined;
+  readonly bulk?: BulkRows | undefined;
   /** Set if all ranges are JSON that fits it. */
   readonly fit?: Fit | undefined;
   /** By index: those that are not what their range has. */
@@ -142,23 +147,24 @@ export class SourceBatch implements Iterable<SourceRecord> {
   objectAt(index: number): JsonObject | undefined {
     const { toRow, fit, others } = this.parts.payloads;
     if (others?.has(index)) return undefined;
-    if (fit === undefined) return toRow && JsonObject.ofRow(toRow(this.#rangeAt(index), index));
+    if (fit === undefined) return toRow && JsonObject.ofRow(toRow(this.#rangeAt(index)));
     return JsonObject.ofFit(fit, this.#rangeAt(index));
   }
 
   /** Throws ConveyorError if the payload is not UTF-8. */
   textAt(index: number): string {
-    const { toRow, others } = this.parts.payloads;
+    const { toRow, bulk, others } = this.parts.payloads;
+    if (bulk !== undefined) return bulk.payloadAt(index);
     const other = others?.get(index);
     if (other !== undefined) return decodeString(other);
     return toRow ? `${this.objectAt(index)}` : this.#rangeAt(index);
   }
 
   payloadAt(index: number): Uint8Array {
-    const { content, ranges, toRow, others } = this.parts.payloads;
+    const { content, ranges, toRow, bulk, others } = this.parts.payloads;
     const other = others?.get(index);
     if (other !== undefined) return other;
-    if (toRow !== undefined) return Buffer.from(this.textAt(index));
+    if ((toRow ?? bulk) !== undefined) return Buffer.from(this.textAt(index));
     this.#bytes ??= typeof content === "string" ? ENCODER.encode(content) : content;
     return this.#bytes.subarray(ranges[2 * index], ranges[2 * index + 1]);
   }
@@ -167,7 +173,7 @@ export class SourceBatch implements Iterable<SourceRecord> {
   linesOf(from: number, to: number, bulkShape?: Shape): string[] | undefined {
     const { payloads } = this.parts;
     const { content, toRow, bulk, others, areLines, ranges, textRanges = ranges } = payloads;
-    const isAsked = bulkShape === undefined ? toRow === undefined : bulkShape === bulk?.shape;
+    const isAsked = toRow === undefined && bulkShape === bulk?.shape;
     if (!areLines || !isAsked || typeof content !== "string") return undefined;
     const parts: string[] = [];
     let start = textRanges[2 * from];

@@ -1,18 +1,8 @@
 /** The rows that `copy` has sent at once. */
 import { type Buffer, isAscii } from "node:buffer";
-import { cachedByShape, type Shape } from "../../../model/record/mod.ts";
 import type { RowLines, ScannedRows, Tuple } from "../../../steps/database/changes/ports.ts";
 import type { Inbox } from "./inbox.ts";
 import { decodeCopyLine, decodeCopyRow } from "./pgoutput.ts";
-
-/** The type `json` keeps the space around a value, which the value of a row must not have. */
-const paddingsOf = cachedByShape(({ fields }): readonly RegExp[] => {
-  const space = String.raw`(?: |\\[nrt])`;
-  const padded = String.raw`${space}|[^\t\n]*${space}[\t\n]`;
-  return fields.flatMap(({ native }, i) =>
-    native?.name === "json" ? new RegExp(String.raw`(?:^|\n)(?:[^\t\n]*\t){${i}}(?:${padded})`) : []
-  );
-});
 
 export class CopiedRows implements ScannedRows {
   constructor(private readonly inbox: Inbox) {}
@@ -21,7 +11,7 @@ export class CopiedRows implements ScannedRows {
     return Iterator.from<Buffer>(this.inbox).map((line) => decodeCopyRow(line));
   }
 
-  toLines(shape: Shape, maxLineBytes: number): RowLines | undefined {
+  toLines(maxLineBytes: number): RowLines | undefined {
     const { bytes, ends } = this.inbox;
     const ranges = new Uint32Array(2 * ends.length);
     let start = 0;
@@ -34,7 +24,6 @@ export class CopiedRows implements ScannedRows {
     }
     const isPlain = isAscii(bytes);
     const content = bytes.toString(isPlain ? "latin1" : "utf8");
-    if (paddingsOf(shape).some((it) => it.test(content))) return undefined;
     const textRanges = isPlain ? ranges : findLines(content, ends.length);
     return { content, ranges, textRanges, decode: decodeCopyLine };
   }

@@ -1,5 +1,5 @@
 /** Reads the existing rows of a table. */
-import { linesOf, toLineBatch } from "./line_batch.ts";
+import { linesOf, RecentPages, toLineBatch } from "./line_batch.ts";
 import { ChangeMetadata } from "./metadata.ts";
 import type { Outbox } from "./outbox.ts";
 import {
@@ -64,6 +64,7 @@ export async function copyTable<T extends LoggedTable>(
     ...before,
     copy: { table: id, after: key.map((i) => row[i] ?? "") },
   });
+  const recent = new RecentPages();
   const pushLines = (lines: RowLines): Promise<void> => {
     const { content, textRanges, decode } = lines;
     const { position } = outbox;
@@ -74,6 +75,7 @@ export async function copyTable<T extends LoggedTable>(
         format,
         metadata,
         hasKeys: true,
+        recent,
         base,
         positionAfter: (row) => encode(positionAfter(row, position)),
       }));

@@ -1,17 +1,51 @@
 /** Rows as the lines in which their database has sent them. They become JSON only if something reads them. */
 import { Buffer } from "node:buffer";
-import { STEP_LIMITS } from "../../../base/mod.ts";
-import { SourceBatch } from "../../../model/record/mod.ts";
+import { DELIVERY_LIMITS, STEP_LIMITS } from "../../../base/mod.ts";
+import { type Shape, SourceBatch } from "../../../model/record/mod.ts";
 import type { RowLines, ScannedRows, Tuple } from "./ports.ts";
 import type { RowFormat } from "./row_format.ts";
 
 /** The JSON of a longer line could exceed the limit of a record, which only a list is checked for. */
 const MAX_LINE_BYTES = STEP_LIMITS.sourceRecordBytes / 128;
 
+/** Lines become JSON a page at a time, so that a look at one record costs little. */
+const PAGE_ROWS = 32;
+const KEPT_CHARS = 1.25 * DELIVERY_LIMITS.batchBytes;
+
+/** A sink reads a record several times. A string for each would cost the collector more. */
+type Page = {
+  readonly payloads: string;
+  readonly keys: Uint8Array;
+  /** Of each row, after a 0. */
+  readonly payloadEnds: readonly number[];
+  readonly keyEnds: readonly number[];
+  readonly shapes: readonly Shape[];
+};
+
+type Pages = (Page | undefined)[];
+
+/** Keeps the pages of about one call. Their batches stay until they are committed, which is much longer. */
+export class RecentPages {
+  readonly #places: { readonly pages: Pages; readonly at: number }[] = [];
+  #chars = 0;
+
+  keep(page: Page, pages: Pages, at: number): Page {
+    for (let oldest; this.#chars > KEPT_CHARS && (oldest = this.#places.shift());) {
+      this.#chars -= oldest.pages[oldest.at]?.payloads.length ?? 0;
+      oldest.pages[oldest.at] = undefined;
+    }
+    this.#places.push({ pages, at });
+    this.#chars += page.payloads.length;
+    return pages[at] = page;
+  }
+}
+
 export type LineOrigin = {
   readonly format: RowFormat;
   readonly metadata: ReadonlyMap<string, string>;
   readonly hasKeys: boolean;
+  /** One for all batches of a table. */
+  readonly recent: RecentPages;
   /** The records get the numbers after it. */
   readonly base: bigint;
   readonly positionAfter: (row: Tuple) => Uint8Array;
@@ -19,43 +53,77 @@ export type LineOrigin = {
 
 /** Undefined if the rows must be taken one by one. */
 export function linesOf(rows: ScannedRows, format: RowFormat): RowLines | undefined {
-  return format.columns.length > 0 ? rows.toLines?.(format.shape, MAX_LINE_BYTES) : undefined;
+  return format.columns.length > 0 ? rows.toLines?.(MAX_LINE_BYTES) : undefined;
 }
 
 export function toLineBatch(lines: RowLines, origin: LineOrigin): SourceBatch {
   const { content, ranges, textRanges, decode } = lines;
-  const { format, metadata, hasKeys, base, positionAfter } = origin;
-  const numbers = new Float64Array(ranges.length / 2);
-  for (let i = 0; i < numbers.length; i++) numbers[i] = i + 1;
-  const lineAt = (index: number): string =>
-    content.slice(textRanges[2 * index], textRanges[2 * index + 1]);
-  // The payload, the key and the shape of a record are read after each other.
-  let lastIndex = -1;
-  let lastTuple: Tuple = [];
-  const tupleAt = (index: number, line?: string): Tuple => {
-    if (index !== lastIndex) lastTuple = decode(line ?? lineAt(index));
-    lastIndex = index;
-    return lastTuple;
+  const { format, metadata, hasKeys, recent, base, positionAfter } = origin;
+  const count = ranges.length / 2;
+  const numbers = new Float64Array(count);
+  for (let i = 0; i < count; i++) numbers[i] = i + 1;
+  const tupleAt = (index: number): Tuple =>
+    decode(content.slice(textRanges[2 * index], textRanges[2 * index + 1]));
+  const pages = new Array<Page | undefined>(Math.ceil(count / PAGE_ROWS));
+  const pageOf = (index: number): Page => {
+    const first = index - index % PAGE_ROWS;
+    const end = Math.min(count, first + PAGE_ROWS);
+    const at = first / PAGE_ROWS;
+    return pages[at] ?? recent.keep(toPage(tupleAt, first, end, origin), pages, at);
+  };
+  const payloadAt = (index: number): string => {
+    const { payloads, payloadEnds } = pageOf(index);
+    return payloads.slice(payloadEnds[index % PAGE_ROWS], payloadEnds[index % PAGE_ROWS + 1]);
+  };
+  const keyAt = (index: number): Uint8Array => {
+    const { keys, keyEnds } = pageOf(index);
+    return keys.subarray(keyEnds[index % PAGE_ROWS], keyEnds[index % PAGE_ROWS + 1]);
   };
   const details = { metadata };
+  const bulk = { shape: format.shape, addedBytes: format.punctuationChars, payloadAt };
   return new SourceBatch({
-    payloads: {
-      content,
-      ranges,
-      textRanges,
-      areLines: true,
-      toRow: (line, index) => format.rowOf(tupleAt(index, line)),
-      bulk: { shape: format.shape, addedBytes: format.layout.punctuationChars },
-    },
+    payloads: { content, ranges, textRanges, areLines: true, bulk },
     base,
     numbers,
     failed: new Set(),
     // A source reads as far ahead as it would with JSON.
-    detailBytes: numbers.length * format.layout.punctuationChars,
-    detailsAt: hasKeys && format.key.length > 0
-      ? (index) => ({ metadata, key: Buffer.from(format.keyOf(tupleAt(index))) })
-      : () => details,
+    detailBytes: count * bulk.addedBytes,
+    detailsAt: hasKeys ? (index) => ({ metadata, key: keyAt(index) }) : () => details,
     positionAt: (index) => positionAfter(tupleAt(index)),
-    shapeAt: format.hasLiterals ? (index) => format.shapeOf(tupleAt(index)) : () => format.shape,
+    shapeAt: (index) => pageOf(index).shapes[index % PAGE_ROWS],
   });
+}
+
+function toPage(
+  tupleAt: (index: number) => Tuple,
+  first: number,
+  end: number,
+  { format, hasKeys }: LineOrigin,
+): Page {
+  const payloads: string[] = [];
+  const keys: string[] = [];
+  const shapes: Shape[] = [];
+  for (let index = first; index < end; index++) {
+    const tuple = tupleAt(index);
+    payloads.push(format.payloadOf(tuple));
+    shapes.push(format.shapeOf(tuple));
+    if (hasKeys) keys.push(format.keyOf(tuple));
+  }
+  const keyText = keys.join("");
+  const { buffer, byteOffset, length } = Buffer.from(keyText);
+  return {
+    payloads: payloads.join(""),
+    // Views of a Node Buffer are several times slower.
+    keys: new Uint8Array(buffer, byteOffset, length),
+    payloadEnds: endsOf(payloads, (it) => it.length),
+    keyEnds: endsOf(keys, (it) => length === keyText.length ? it.length : Buffer.byteLength(it)),
+    shapes,
+  };
+}
+
+function endsOf(texts: readonly string[], sizeOf: (text: string) => number): number[] {
+  const ends = [0];
+  let end = 0;
+  for (const text of texts) ends.push(end += sizeOf(text));
+  return ends;
 }

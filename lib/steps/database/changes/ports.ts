@@ -1,6 +1,5 @@
 /** What a database gives a source of changes. */
 import { STEP_LIMITS } from "../../../base/mod.ts";
-import type { Shape } from "../../../model/record/mod.ts";
 import type { Key, RowReader } from "../mirror/ports.ts";
 import { type Progress, type Push, type StepContext, StepUnavailableError } from "../../step.ts";
 import { SELECTION_SINCE } from "./selection.ts";
@@ -26,8 +25,8 @@ export type RowLines = {
 
 /** Rows that have arrived together. */
 export interface ScannedRows extends Iterable<Tuple> {
-  /** Undefined if a line is longer, or a value of the shape would have space around its JSON. */
-  toLines?(shape: Shape, maxLineBytes: number): RowLines | undefined;
+  /** Undefined if a line is longer. */
+  toLines?(maxLineBytes: number): RowLines | undefined;
 }
 
 export type LoggedTable = {

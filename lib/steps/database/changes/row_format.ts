@@ -1,11 +1,5 @@
 import { STEP_LIMITS } from "../../../base/mod.ts";
-import {
-  type Field,
-  Layout,
-  quoteString,
-  type Row,
-  type Shape,
-} from "../../../model/record/mod.ts";
+import { type Field, quoteString, type Shape } from "../../../model/record/mod.ts";
 import type { Tuple } from "./ports.ts";
 
 export type ToJson = (text: string) => string;
@@ -25,7 +19,6 @@ export class RowFormat {
   /** The columns whose JSON can stand for several values. */
   readonly #inexact: readonly (readonly [position: number, isInexact: IsInexact])[];
   readonly #partial: Shape;
-  #layout: Layout | undefined;
 
   /** `key`: positions in `columns`, which are fields of `shape`. */
   constructor(
@@ -44,13 +37,9 @@ export class RowFormat {
     this.#partial = { ...shape, isPartial: shape.table?.isComplete };
   }
 
-  get layout(): Layout {
-    return this.#layout ??= new Layout(this.columns.map(({ name }) => name));
-  }
-
-  /** Otherwise all whole rows have `shape`. */
-  get hasLiterals(): boolean {
-    return this.#inexact.length > 0;
+  /** Of a payload without its values. */
+  get punctuationChars(): number {
+    return this.#prefixes.reduce((sum, { length }) => sum + length + 1, 1);
   }
 
   /** For changes from before the other columns were added. */
@@ -78,16 +67,6 @@ export class RowFormat {
       }`;
     }
     return `{${json}}`;
-  }
-
-  /** As `payloadOf`, for a short tuple with all values. */
-  rowOf(tuple: Tuple): Row {
-    const values = new Array<string>(this.columns.length);
-    for (let i = 0; i < values.length; i++) {
-      const text = tuple[i] as string | null;
-      values[i] = text === null ? "null" : (this.converters[i] as ToJson)(text);
-    }
-    return { layout: this.layout, values };
   }
 
   /** Empty for a table without a key. */

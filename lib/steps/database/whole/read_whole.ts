@@ -3,7 +3,7 @@ import { NO_BYTES } from "../../../base/mod.ts";
 import type { SourceRecords } from "../../../model/record/mod.ts";
 import { baseNumber } from "../../numbering.ts";
 import { PermanentError, type ResumePoint, type StepContext } from "../../step.ts";
-import { linesOf, toLineBatch } from "../changes/line_batch.ts";
+import { linesOf, RecentPages, toLineBatch } from "../changes/line_batch.ts";
 import { CatalogChanged, type Run, type ScannedRows } from "../changes/ports.ts";
 import type { RowFormat } from "../changes/row_format.ts";
 import type { SkippedTable, TableName } from "../changes/selection.ts";
@@ -48,7 +48,8 @@ export async function readWhole(
     const start = sequence;
     const { format } = table;
     const metadata = metadataOf(table);
-    const origin = { format, metadata, hasKeys: false, positionAfter: () => NO_BYTES };
+    const recent = new RecentPages();
+    const origin = { format, metadata, recent, hasKeys: false, positionAfter: () => NO_BYTES };
     const batch = new RowBatch(format, metadata);
     const flush = async (records: SourceRecords = batch.take(sequence)): Promise<void> => {
       await push(records);
