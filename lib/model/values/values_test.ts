@@ -174,7 +174,14 @@ Deno.test("two types widen to one that has the values of both", () => {
 });
 
 Deno.test("a timestamp in the usual form has the value that it has with a space", () => {
-  const dates = ["1000-01-01", "1969-12-31", "2024-02-29", "2026-02-29", "2026-13-01", "9999-12-31"];
+  const dates = [
+    "1000-01-01",
+    "1969-12-31",
+    "2024-02-29",
+    "2026-02-29",
+    "2026-13-01",
+    "9999-12-31",
+  ];
   const clocks = ["00:00:00", "23:59:50", "10:00:00.000", "10:00:00.120", "01:02:03.123456789"];
   for (const name of ["timestamp(3)", "timestamp(9)", "local_timestamp(6)"]) {
     const parse = parserOf(typeOf(name), {});

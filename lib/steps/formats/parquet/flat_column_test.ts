@@ -36,7 +36,8 @@ function assertSameFile(name: string, groups: readonly (readonly (string | undef
   const type = (parseType(name) ?? { kind: "integer", bits, isSigned: false }) as ScalarType;
   const element = { ...elementOf(type), name: "v", repetition_type: "OPTIONAL" as const };
   const parse = converterOf(type);
-  const convert = (json: string): unknown => json === "null" ? null : parse(json) ?? assert.fail(json);
+  const convert = (json: string): unknown =>
+    json === "null" ? null : parse(json) ?? assert.fail(json);
   const fileOf = (column: GroupColumn): Buffer => {
     const bytes = new ByteWriter();
     const schema = [{ name: "schema", num_children: 1 }, element];
