@@ -310,6 +310,7 @@ export async function start(
     dispatcher,
     stats,
     history,
+    manifestFileOf: (id) => components.pipelineFiles?.fileOf(id),
     readUsage: async () => ({ version, httpUrl, ...await readNodeUsage(node.dataDir) }),
   });
   components.clusterRecords = clusterRecords;

@@ -1,8 +1,16 @@
 // Edits of a pipeline while records wait or are dead letters. Every pipeline posts to its own paths.
 
 import assert from "node:assert/strict";
+import { join } from "@std/path";
 import { HttpApiClient } from "../support/http_api.ts";
-import { PROTOS, type TestNode, testsWithSharedNode } from "../support/nodes.ts";
+import { writeManifest } from "../support/jobs.ts";
+import {
+  PROTOS,
+  type TestNode,
+  testsWithSharedNode,
+  withNode,
+  withTempDir,
+} from "../support/nodes.ts";
 import { until } from "../support/until.ts";
 
 const test = testsWithSharedNode();
@@ -166,3 +174,34 @@ test("apply does not warn of a removed input, since its waiting records are stor
   assert.doesNotMatch((await p.apply([], ["erp"])).join(), /no longer read/);
   await p.waits(3);
 });
+
+Deno.test("an edit that a folder of manifests will undo gets a warning with the file", () =>
+  withTempDir(async (folder) => {
+    await writeManifest(folder, "source: { http: {} }, sink: { stdout: {} }", "owned");
+    await withNode(async (node) => {
+      await until("the manifest is applied", async () => {
+        const { status } = await node.call(PROTOS.admin.GetPipeline, { pipeline_id: "owned" });
+        return status?.manifest_files[0];
+      });
+      const api = await HttpApiClient.connect(
+        `http://${(await node.process.event("serving")).http}`,
+      );
+      const warningsOf = async (name: string, steps: object[]) => {
+        const spec = { source: { http: {} }, steps, sink: { stdout: {} } };
+        const manifest = JSON.stringify({
+          apiVersion: "conveyor.etl/v1",
+          kind: "Pipeline",
+          metadata: { name },
+          spec,
+        });
+        const { pipelines } = await api.call("POST /api/manifests/apply", { manifest });
+        return pipelines.flatMap(({ effects }) => effects).map(({ message }) => message).join();
+      };
+      assert.equal(await warningsOf("owned", []), "");
+      assert.ok(
+        (await warningsOf("owned", [MASK])).includes(`${join(folder, "owned.yaml")}, and undoes`),
+      );
+      await warningsOf("free", []);
+      assert.doesNotMatch(await warningsOf("free", [MASK]), /undoes/);
+    }, { flags: [`--pipelines=${folder}`] });
+  }));

@@ -70,8 +70,15 @@ export async function applyPipeline(
     version,
     changes,
     edits: edits.length > 0 ? edits : changes,
-    effects,
+    effects: [...effects, ...(current.status?.manifest_files ?? []).map(warnOfManifest)],
   };
+}
+
+function warnOfManifest(file: string): EditEffect {
+  const message =
+    `a node applies this pipeline from ${file}, and undoes the edit when it restarts ` +
+    "or a manifest in that folder changes; make the edit in that file";
+  return { severity: "warning", message };
 }
 
 const NO_CHANGES = { changes: [], edits: [], effects: [] } as const;

@@ -54,6 +54,10 @@ export class PipelineFiles {
     return files;
   }
 
+  fileOf(pipelineId: string): string | undefined {
+    return this.#files.get(pipelineId);
+  }
+
   stop(): void {
     this.#isStopped = true;
     this.#cancelTimer();

@@ -41,6 +41,7 @@ export type PendingRecords = {
 export type PipelineReport = {
   readonly stages: ReadonlyMap<string, StageProgress>;
   readonly ledger: LedgerReport;
+  readonly manifestFiles: readonly string[];
 };
 
 /** State of pipelines over all nodes, by id. */
@@ -109,6 +110,7 @@ export class ClusterProgress {
         ...partitions,
         ...(unreachable.length > 0 && { unreachable }),
       },
+      manifestFiles: [...new Set(nodes.flatMap(({ manifestFile }) => manifestFile ?? []))],
     };
   }
 

@@ -22,6 +22,7 @@ export type MemberRequestOptions = {
   readonly stats: PipelineStatsReader;
   readonly readUsage: () => Promise<Omit<NodeUsage, "nodeId" | "deadLetters">>;
   readonly history?: Pick<HistoryRecorder, "read">;
+  readonly manifestFileOf?: (pipelineId: string) => string | undefined;
   readonly clock: Clock;
   readonly timers: Timers;
 };
@@ -132,6 +133,7 @@ export class MemberRequestHandler {
       ...unacceptedCount > 0 && { unacceptedCount },
       replays,
       onOneDisk,
+      manifestFile: this.options.manifestFileOf?.(pipelineId),
       ...this.#readCopies()(pipelineId),
       stages: Object.fromEntries(stages.map(({ stageId, ...progress }) => [stageId, progress])),
     };

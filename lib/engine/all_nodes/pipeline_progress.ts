@@ -24,6 +24,8 @@ export type PipelineProgress = NodeCopies & {
   readonly replays: ReplayCounts;
   /** Waiting records without a copy. Nodes that make no copies yet omit it. */
   readonly onOneDisk?: number | undefined;
+  /** Set if the node applies the pipeline from its directory of manifests. */
+  readonly manifestFile?: string | undefined;
 };
 
 export type StageProblem = {

@@ -138,8 +138,11 @@ function addQueries(
     const [pipeline, hosting, notices] = found;
     // Taken first, so that records do not seem younger than they are.
     const wallMs = clock.wall();
-    const { stages, ledger } = await progress.report(pipelineId);
-    const status = toPipelineStatus(pipeline, stages, ledger, hosting, notices, wallMs);
+    const { stages, ledger, manifestFiles = [] } = await progress.report(pipelineId);
+    const status = {
+      ...toPipelineStatus(pipeline, stages, ledger, hosting, notices, wallMs),
+      manifest_files: [...manifestFiles],
+    };
     return { found: true, config: toPipelineConfig(pipeline.spec), status };
   });
 

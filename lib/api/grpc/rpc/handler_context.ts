@@ -89,6 +89,7 @@ export interface PipelineProgress {
     readonly stages: ReadonlyMap<string, StageProgress & StageDetails>;
     /** Undefined if the pipeline has no records. */
     readonly ledger?: RecordLedger | undefined;
+    readonly manifestFiles?: readonly string[];
   }>;
   /** Versions and resources of the healthy nodes. */
   usage?(): Promise<readonly NodeUsage[]>;

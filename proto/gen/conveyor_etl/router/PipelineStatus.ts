@@ -51,6 +51,10 @@ export interface PipelineStatus {
    * Not set if there is none.
    */
   "vanished_input"?: _conveyor_etl_router_VanishedInput | null;
+  /**
+   * Paths on the nodes that apply the pipeline from a directory of manifests, and so undo other changes.
+   */
+  "manifest_files"?: (string)[];
 }
 
 export interface PipelineStatus__Output {
@@ -82,4 +86,8 @@ export interface PipelineStatus__Output {
    * Not set if there is none.
    */
   "vanished_input": _conveyor_etl_router_VanishedInput__Output | null;
+  /**
+   * Paths on the nodes that apply the pipeline from a directory of manifests, and so undo other changes.
+   */
+  "manifest_files": (string)[];
 }
