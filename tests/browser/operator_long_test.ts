@@ -40,6 +40,7 @@ testInBrowser("an operator creates, watches, repairs and corrects a pipeline", a
       const { page, errors } = await openPage(browser, url);
 
       await createPipeline(page, manifest(sink.url));
+      await page.getByText(`Post records to ${url}/push/orders`).waitFor();
       await push({ id: 1, net: 10, note: MARKUP });
       await ledgerShows(page, "Delivered", 1);
       // The sample shows payloads as text.

@@ -58,6 +58,13 @@ testInBrowser(
         await search("record.json.customer ==");
         await page.getByRole("alert").getByText(/where: /).waitFor();
 
+        await search("id");
+        await page.getByRole("link", { name: "orders.jsonl line 18", exact: true }).waitFor();
+        assert.match(
+          await page.getByRole("searchbox", { name: "Where" }).inputValue(),
+          /contains\("id"\)/,
+        );
+
         // The first part ends at its first match, and the second is held back until the cancellation.
         await page.route(/dead-letters\/search/, (route, request) => {
           if (!request.url().includes("after=")) {

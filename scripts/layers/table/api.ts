@@ -75,6 +75,7 @@ export const API: Layers = {
       "base/credentials",
       "model/manifest",
       "engine",
+      "engine/catalog",
       "api/table",
       "api/grpc",
       "api/operations",

@@ -4,6 +4,7 @@ import type { Stage__Output } from "../../../../../proto/gen/conveyor_etl/router
 import type { StageStatus__Output } from "../../../../../proto/gen/conveyor_etl/router/StageStatus.ts";
 import { formatCondition } from "../../../operations/mod.ts";
 import { mapFigures } from "../../../../base/mod.ts";
+import { findStep } from "../../../../engine/catalog/mod.ts";
 import type { Edge, Ledger, Pipeline, PipelineState, PipelineSummary, Stage } from "../contract.ts";
 import { toAddress, toEnum, toHeldPartition, toTime } from "../convert.ts";
 import type { RateMeter } from "../rate_meter.ts";
@@ -62,6 +63,7 @@ function toStage(
   rates: RateMeter,
 ): Stage {
   const { id, name, builtin, endpoint, config, parallelism } = stage;
+  const source = stage.stage_type === "STAGE_TYPE_SOURCE" ? findStep("source", builtin) : undefined;
   const isRegistered = builtin === "" && endpoint === null;
   const processed = Number(status?.records_processed ?? 0);
   const errorAt = toTime(status?.last_error_at);
@@ -72,6 +74,7 @@ function toStage(
     builtin,
     service: builtin === "" ? stage.service_selector?.service_name ?? "" : "",
     endpoint: toAddress(endpoint),
+    push_path: source?.pushPath?.(new Map(Object.entries(config)), pipelineId) ?? "",
     config,
     parallelism,
     healthy_instances: isRegistered ? status?.healthy_instances ?? 0 : null,

@@ -57,6 +57,9 @@ export const stage = z.object({
   builtin: z.string().describe("Kind of a built-in step; empty for a service"),
   service: z.string(),
   endpoint: z.string().describe("Fixed address of the service; empty if it registers itself"),
+  push_path: z.string().describe(
+    "Where an `http` source takes records; empty for other stages, and for a reference",
+  ),
   config: z.record(z.string(), z.string()),
   parallelism: count,
   healthy_instances: count.nullable().describe("Null unless services register for the stage"),

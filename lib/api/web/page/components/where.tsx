@@ -1,6 +1,7 @@
 import type { JSX } from "preact";
 import type { SearchCounts } from "../../../http/api/contract.ts";
 import { formatCount, plural } from "../format.ts";
+import { toExpression } from "../search_words.ts";
 import { query, setQuery } from "../state/address.ts";
 
 /** The expression that selects records; undefined for all. */
@@ -8,12 +9,13 @@ export function whereInAddress(): string | undefined {
   return query.value.get("where") ?? undefined;
 }
 
-/** A field for an expression, which goes into the address when it is submitted. */
+/** A field for words or an expression, which goes into the address when it is submitted. */
 export function WhereForm({ onSearch }: { readonly onSearch?: () => void }): JSX.Element {
   const where = whereInAddress();
   const search = (text: string) => {
-    setQuery({ where: text.trim(), id: undefined, record: undefined });
-    if (text.trim() === where) onSearch?.();
+    const expression = toExpression(text.trim());
+    setQuery({ where: expression, id: undefined, record: undefined });
+    if (expression === where) onSearch?.();
   };
   return (
     <form

@@ -139,7 +139,7 @@ const COLUMNS: readonly Column<DeadLetter>[] = [
     cell: ({ id, record, error }) => (
       <>
         <a class="open" href={letterAddress(id)}>
-          {record.source_id}/{record.partition} <span class="muted">{record.offset}</span>
+          <Place record={record} />
         </a>
         <small class="clamp">{error}</small>
       </>
@@ -152,6 +152,21 @@ const COLUMNS: readonly Column<DeadLetter>[] = [
     cell: ({ failed_at: at }) => <Time at={at} precision="seconds" />,
   },
 ];
+
+function Place({ record }: Pick<DeadLetter, "record">): JSX.Element {
+  const { file, line } = record.metadata;
+  return file !== undefined && line !== undefined
+    ? (
+      <>
+        {file.split("/").at(-1)} <span class="muted">line {line}</span>
+      </>
+    )
+    : (
+      <>
+        {record.source_id}/{record.partition} <span class="muted">{record.offset}</span>
+      </>
+    );
+}
 
 function letterAddress(id: string): string {
   return addressOf(path.value, { ...Object.fromEntries(query.value), id });

@@ -17,6 +17,7 @@ import { MirrorPanel } from "./mirror.tsx";
 import { PipelineNotice, StageWarnings } from "./notice.tsx";
 import { TapPanel } from "./tap.tsx";
 import { WaitingPanel } from "./waiting.tsx";
+import { WebhookUrls } from "./webhooks.tsx";
 
 export function PipelinePage(): JSX.Element {
   const id = path.value[1] ?? "";
@@ -73,6 +74,7 @@ function Panels({ pipeline }: { readonly pipeline: Pipeline }): JSX.Element {
         </header>
         <div class="body">
           <StageGraph pipeline={pipeline} selected={tapped?.id} />
+          <WebhookUrls pipeline={pipeline} />
         </div>
       </section>
       <LedgerPanel pipeline={pipeline} />
