@@ -10,13 +10,19 @@ export const ROW_TRAITS: DatabaseTraits = { normalizesJson: true };
 /** An expression for the text of a value, with all its digits. Bytes are in hex. */
 export function textOf(column: string, { family, isZeroNull }: MysqlType): string {
   if (family === "bytes") return `lower(hex(${column}))`;
-  const value = family === "float" || family === "double"
-    ? `${column} + 0e0`
-    : family === "bit" || family === "year"
-    ? `cast(${column} as unsigned)`
-    : column;
+  if (family === "float" || family === "double") return floatTextOf(column);
+  const value = family === "bit" || family === "year" ? `cast(${column} as unsigned)` : column;
   const text = `convert(${value} using utf8mb4)`;
   return isZeroNull ? `if(${text} regexp '${ZERO_DATE.source}', null, ${text})` : text;
+}
+
+/**
+ * MySQL rounds the text of a double to 22 characters, except in JSON. MariaDB does not round, and skips
+ * comments with this version. Without `.0`, both give the same text, and so the same checksum.
+ */
+function floatTextOf(column: string): string {
+  const exact = `/*!50708 cast( */ ${column} + 0e0 /*!50708 as json) */`;
+  return `trim(trailing '.0' from convert(${exact} using utf8mb4))`;
 }
 
 export function converterOf({ family, isZeroNull }: MysqlType): ToJson {
