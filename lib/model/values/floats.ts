@@ -36,7 +36,23 @@ export function isExactFloat(text: string, bits: Bits): boolean {
   return isSameNumber(text, floatText(value, bits)) || isSameNumber(text, `${value}`) ||
     isSameNumber(text, value.toPrecision(PRINTED_DIGITS[bits])) ||
     isSameNumber(text, value.toPrecision(PRINTED_DIGITS[64])) ||
-    (Number.isInteger(value) && isSameNumber(text, `${BigInt(value)}`));
+    (Number.isInteger(value) && isSameNumber(text, `${BigInt(value)}`)) ||
+    isOtherShortest(text, value, bits);
+}
+
+/**
+ * Programs differ in the shortest text of a float. PostgreSQL rounds a tie to an even digit, and prints more
+ * digits if the shortest text lies halfway between two floats, as 1e23 does.
+ */
+function isOtherShortest(text: string, value: number, bits: Bits): boolean {
+  const digits = parseDecimal(text)?.digits ?? "";
+  if (digits === "" || digits.length > PRINTED_DIGITS[bits] || value === 0) return false;
+  const shortest = parseDecimal(floatText(value, bits))?.digits ?? "";
+  if (digits.length < shortest.length) return true;
+  // A longer text without an exponent is more likely an id or an amount.
+  if (digits.length > shortest.length && !/e/i.test(text)) return false;
+  const isTie = parseDecimal(value.toPrecision(100))?.digits === `${digits}5`;
+  return isTie || isSameNumber(text, value.toPrecision(digits.length));
 }
 
 /** The shortest JSON that gives the same float. */
