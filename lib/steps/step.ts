@@ -408,8 +408,15 @@ type Kind<Role, Created, Options> = {
   readonly isLocal?: boolean;
   /** The path or pattern of the files that it reads. That of a source is part of its delivery ids. */
   readonly inputPath?: (config: Stage["config"]) => string | undefined;
-  /** `previous`: the instance that this one replaces after a failure, or for a new secret. */
-  create(options: Options, context: StepContext, previous?: Created): Created;
+  /**
+   * `previous`: the instance that this one replaces after a failure, or for a new secret. A large step imports
+   * its code here, since every command loads all declarations.
+   */
+  create(
+    options: Options,
+    context: StepContext,
+    previous: Created | undefined,
+  ): Created | Promise<Created>;
 };
 
 /**

@@ -52,5 +52,9 @@ Deno.test("a job on files loads only these packages and folders", () =>
         "operations/load_pipelines",
       ],
     );
+    assert.deepEqual(
+      find(/\/lib\/(connectors\/\w+\/(open_\w+|dialect)|steps\/database\/sql\/sink)\b/, 1),
+      [],
+    );
     assert.deepEqual(find(/^node:(https?|http2|sqlite|child_process)$/, 1), []);
   }));

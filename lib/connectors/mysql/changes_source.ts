@@ -1,18 +1,10 @@
 import * as z from "zod";
-import { ConveyorError } from "../../base/mod.ts";
-import { type LogPorts, MysqlLog } from "./binlog/log.ts";
-import { namesOf } from "./binlog/names.ts";
-import { MysqlOriginal } from "./binlog/original.ts";
-import { readChanges } from "../../steps/database/changes/change_reader.ts";
 import {
   checkOwnTables,
   EXCLUDE_OPTION,
   selectionFeatures,
 } from "../../steps/database/changes/selection.ts";
 import { source } from "../../steps/define_step.ts";
-import { MysqlOrigin } from "./cutover/origin.ts";
-import { Database } from "./database.ts";
-import { unavailable } from "./errors.ts";
 import { checkOptions, URL_OPTION } from "./options.ts";
 import { ZERO_DATES_OPTION } from "./zero_dates.ts";
 
@@ -64,34 +56,6 @@ A changed key is a \`delete\` and an \`insert\`, and so is every update of a tab
   newerValues: selectionFeatures,
   input: () => "rereadable",
   hasChanges: true,
-  create(options, context) {
-    const names = namesOf(`${context.pipelineId}/${context.stageId}`, context.job !== undefined);
-    const withDatabase = async <T>(task: (database: Database) => Promise<T>): Promise<T> => {
-      using database = new Database(options.url, 2, context);
-      return await task(database).catch((error: unknown) => {
-        throw error instanceof ConveyorError ? error : unavailable(error);
-      });
-    };
-    return {
-      partitions: () => Promise.resolve([0]),
-      run: (_partition, from, push, stop, progress) =>
-        withDatabase((database) =>
-          readChanges(
-            (run, cursor: LogPorts["cursor"]) =>
-              new MysqlLog({ options, names, database, run, cursor }),
-            options,
-            from,
-            { push, progress, context, signal: stop },
-          )
-        ),
-      withOrigin: (signal, task) =>
-        withDatabase((database) =>
-          task(new MysqlOrigin(database, options.zeroDates !== "keep", signal))
-        ),
-      withOriginal: (signal, task) =>
-        withDatabase((database) =>
-          task(new MysqlOriginal(database, names, options, signal, options))
-        ),
-    };
-  },
+  create: async (options, context) =>
+    (await import("./open_changes_source.ts")).openChanges(options, context),
 });

@@ -65,7 +65,7 @@ export const MYSQL: Dialect<MysqlColumn> = {
   },
 };
 
-type Options = SqlOptions & {
+export type Options = SqlOptions & {
   readonly url: string;
   readonly connections: number;
   readonly triggers: boolean;

@@ -1,6 +1,5 @@
 import * as z from "zod";
 import { sink } from "../../steps/define_step.ts";
-import { MYSQL, MysqlConnection } from "./dialect.ts";
 import { checkOptions, URL_OPTION } from "./options.ts";
 import { integer } from "../../steps/options/schema.ts";
 import { replacedTarget, whyWholeNeedsJob } from "../../steps/options/job_target.ts";
@@ -10,7 +9,6 @@ import {
   checkTableOptions,
   tableOptions,
 } from "../../steps/database/sql/options.ts";
-import { SqlSink } from "../../steps/database/sql/sink.ts";
 import { NAME_RULES } from "./table.ts";
 
 const OPTIONS = z.strictObject({
@@ -69,6 +67,5 @@ ${CHANGE_DETAILS}
   whyJobOnly: whyWholeNeedsJob,
   replacedTarget: replacedTarget("table", "table"),
   appliesDeletes: true,
-  create: (options, context, previous) =>
-    new SqlSink(MYSQL, () => new MysqlConnection(options, context), options, context, previous),
+  create: async (...args) => (await import("./open_sink.ts")).openSink(...args),
 });

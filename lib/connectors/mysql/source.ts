@@ -1,14 +1,8 @@
 import { source } from "../../steps/define_step.ts";
-import { Database } from "./database.ts";
-import { unavailable } from "./errors.ts";
 import { checkOptions, URL_OPTION } from "./options.ts";
-import { MysqlPolled } from "./polled.ts";
 import { URL_DETAILS } from "./url.ts";
-import { openWhole } from "./whole_read.ts";
 import { checkInput } from "../../steps/database/whole/options.ts";
-import { readsWhole, readWhole } from "../../steps/database/whole/read_whole.ts";
-import { checkPolled, pollingOptions, whyNotPolled } from "../../steps/database/polling/options.ts";
-import { Reader } from "../../steps/database/polling/reader.ts";
+import { pollingOptions, whyNotPolled } from "../../steps/database/polling/options.ts";
 
 export const MYSQL_SOURCE = source({
   name: "mysql",
@@ -34,22 +28,6 @@ ${URL_DETAILS}`,
   check: (written) => [...checkOptions(written), ...checkInput(written)],
   whyJobOnly: whyNotPolled,
   input: () => "rereadable",
-  create: (options, context) => ({
-    partitions: () => Promise.resolve([0]),
-    async run(_partition, from, push, signal, progress) {
-      using database = new Database(options.url, 1, context);
-      if (readsWhole(context)) {
-        const run = { push, progress, context, signal };
-        const open = (cleanUp: AsyncDisposableStack) => openWhole(options, database, run, cleanUp);
-        return await readWhole({ open, toError: unavailable }, from, run);
-      }
-      checkPolled(options);
-      try {
-        const polled = await MysqlPolled.open(options, database, context, signal);
-        await new Reader(options, polled, context, { push, signal, from, progress }).poll();
-      } catch (error) {
-        throw signal.aborted ? error : unavailable(error);
-      }
-    },
-  }),
+  create: async (options, context) =>
+    (await import("./open_source.ts")).openSource(options, context),
 });

@@ -1,6 +1,4 @@
 import * as z from "zod";
-import { ConveyorError } from "../../base/mod.ts";
-import { type OpenLog, readChanges } from "../../steps/database/changes/change_reader.ts";
 import {
   checkOwnTables,
   EXCLUDE_OPTION,
@@ -8,20 +6,8 @@ import {
   selectionFeatures,
 } from "../../steps/database/changes/selection.ts";
 import { source } from "../../steps/define_step.ts";
-import type { Original } from "../../steps/database/mirror/ports.ts";
 import { checkOptions, isTooLong } from "./checks.ts";
-import { PostgresOrigin } from "./cutover/origin.ts";
-import type { Origin } from "../../steps/database/cutover/ports.ts";
-import { Database, type Query } from "./database.ts";
-import { unavailable } from "./errors.ts";
-import { READER_NAME } from "./open_transactions.ts";
-import { PostgresLog } from "./replication/log.ts";
-import { dropSlotStatement, type Names, namesOf } from "./replication/names.ts";
-import { PostgresOriginal, rowsOf } from "./replication/original.ts";
-import type { Position } from "./replication/position.ts";
-import { readFreeSlot, readSlot } from "./replication/slot.ts";
-import type { Table } from "./replication/tables.ts";
-import { type SourceStep, type StepContext } from "../../steps/step.ts";
+import { dropSlotStatement, namesOf } from "./replication/names.ts";
 import { POSTGRES_LIMITS } from "./limits.ts";
 
 const OPTIONS = z.strictObject({
@@ -48,8 +34,6 @@ const OPTIONS = z.strictObject({
       "Whether an update has the old row as JSON in the metadata `old`; needs `replica identity full`",
   }),
 });
-
-type Options = z.output<typeof OPTIONS>;
 
 export const POSTGRES_CHANGES = source({
   name: "postgres_changes",
@@ -97,98 +81,6 @@ dropped. With \`publication\`, the default and the patterns select among its tab
   },
   input: () => "rereadable",
   hasChanges: true,
-  create: (options, context) => new ChangesSource(options, context),
+  create: async (options, context) =>
+    (await import("./open_changes_source.ts")).openChanges(options, context),
 });
-
-class ChangesSource implements SourceStep {
-  readonly #names: Names;
-
-  constructor(private readonly options: Options, private readonly context: StepContext) {
-    this.#names = namesOf(
-      options,
-      `${context.pipelineId}/${context.stageId}`,
-      context.job !== undefined,
-    );
-  }
-
-  partitions(): Promise<readonly number[]> {
-    return Promise.resolve([0]);
-  }
-
-  async run(...[_, from, push, stop, progress]: Parameters<SourceStep["run"]>): Promise<void> {
-    const { options, context } = this;
-    const names = this.#names;
-    const openLog = (database: Database): OpenLog<Table, Position> => (run, cursor) => {
-      const { signal } = run;
-      const rows = (tables: readonly Table[]) => rowsOf(database, signal, () => tables);
-      return new PostgresLog({
-        options,
-        names,
-        query: queryOf(database, signal),
-        rows,
-        run,
-        cursor,
-      });
-    };
-    const run = { push, progress, context, signal: stop };
-    await this.#withDatabase(
-      stop,
-      (_, database) => readChanges(openLog(database), options, from, run),
-    );
-  }
-
-  withOriginal<T>(signal: AbortSignal, task: (original: Original) => Promise<T>): Promise<T> {
-    return this.#withDatabase(
-      signal,
-      (query, database) =>
-        task(new PostgresOriginal(database, query, this.#names, this.options, signal)),
-    );
-  }
-
-  withOrigin<T>(signal: AbortSignal, task: (origin: Origin) => Promise<T>): Promise<T> {
-    return this.#withDatabase(signal, (_, database) => task(new PostgresOrigin(database, signal)));
-  }
-
-  measure(signal: AbortSignal): Promise<void> {
-    return this.#withDatabase(signal, async (query) => {
-      const slot = await readSlot(query, this.#names);
-      this.context.status.setRetainedBytes(slot?.retainedBytes ?? undefined);
-    });
-  }
-
-  cleanUp(signal: AbortSignal): Promise<string | undefined> {
-    const names = this.#names;
-    return this.#withDatabase(signal, async (query) => {
-      const slot = names.ownsSlot
-        ? await readFreeSlot(query, names, this.context, signal)
-        : await readSlot(query, names);
-      if (slot?.fits && names.ownsSlot) await query(dropSlotStatement(names));
-      if (names.ownsPublication) await query(`drop publication if exists ${names.publication}`);
-      if (!slot?.fits || names.ownsSlot) return undefined;
-      return `slot ${names.slot} stays, and retains WAL until you run \`${
-        dropSlotStatement(names)
-      }\``;
-    });
-  }
-
-  async #withDatabase<T>(
-    signal: AbortSignal,
-    task: (query: Query, database: Database) => Promise<T>,
-  ): Promise<T> {
-    const options = { url: this.options.url, connections: 2, applicationName: READER_NAME };
-    const database = new Database(options, this.context);
-    try {
-      return await task(queryOf(database, signal), database);
-    } catch (error) {
-      throw error instanceof ConveyorError ? error : unavailable(error);
-    } finally {
-      await database.close();
-    }
-  }
-}
-
-/** Each statement is a transaction. */
-function queryOf(database: Database, signal: AbortSignal): Query {
-  return (statement, parameters) =>
-    database.transaction(signal, (query) => query(statement, parameters));
-}

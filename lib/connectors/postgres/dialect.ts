@@ -62,7 +62,7 @@ export const POSTGRES: Dialect<PostgresColumn> = {
   },
 };
 
-type Options = SqlOptions & {
+export type Options = SqlOptions & {
   readonly url: string;
   readonly connections: number;
   readonly triggers: boolean;

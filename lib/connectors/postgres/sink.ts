@@ -4,16 +4,11 @@ import { integer } from "../../steps/options/schema.ts";
 import { replacedTarget, whyWholeNeedsJob } from "../../steps/options/job_target.ts";
 import { checkTemplate, parseTemplate } from "../../steps/options/template.ts";
 import { checkOptions } from "./checks.ts";
-import { withDestination } from "./cutover/destination.ts";
-import type { Destination } from "../../steps/database/cutover/ports.ts";
-import { POSTGRES, PostgresConnection } from "./dialect.ts";
 import {
   CHANGE_DETAILS,
   checkTableOptions,
   tableOptions,
 } from "../../steps/database/sql/options.ts";
-import { SqlSink } from "../../steps/database/sql/sink.ts";
-import { Loads } from "./loads.ts";
 import { NAME_RULES } from "./table.ts";
 
 const OPTIONS = z.strictObject({
@@ -84,13 +79,5 @@ ${CHANGE_DETAILS}
   replacedTarget: replacedTarget("table", "table"),
   appliesDeletes: true,
   takesCutover: true,
-  create(options, context, previous) {
-    const loads = (previous as { readonly loads: Loads } | undefined)?.loads ?? new Loads();
-    const connect = () => new PostgresConnection(options, context, loads);
-    return Object.assign(new SqlSink(POSTGRES, connect, options, context, previous), {
-      loads,
-      withDestination: <T>(signal: AbortSignal, task: (destination: Destination) => Promise<T>) =>
-        withDestination(options, context, signal, task),
-    });
-  },
+  create: async (...args) => (await import("./open_sink.ts")).openSink(...args),
 });

@@ -1,19 +1,9 @@
 import * as z from "zod";
-import { STEP_LIMITS } from "../../base/mod.ts";
 import { source } from "../../steps/define_step.ts";
 import { checkInput } from "../../steps/database/whole/options.ts";
-import { readsWhole, readWhole } from "../../steps/database/whole/read_whole.ts";
-import { checkPolled, pollingOptions, whyNotPolled } from "../../steps/database/polling/options.ts";
-import { Reader } from "../../steps/database/polling/reader.ts";
+import { pollingOptions, whyNotPolled } from "../../steps/database/polling/options.ts";
 import { checkOptions } from "./checks.ts";
-import { Database, type Query } from "./database.ts";
-import { sqlState, STATEMENT_TIMEOUT, unavailable } from "./errors.ts";
-import { READER_NAME } from "./open_transactions.ts";
-import { PostgresPolled } from "./polled.ts";
-import { readRelation } from "./relation.ts";
 import { URL_DETAILS } from "./url_details.ts";
-import { openWhole } from "./whole_read.ts";
-import { POSTGRES_LIMITS } from "./limits.ts";
 
 const OPTIONS = pollingOptions(
   z.string().regex(/^postgres(ql)?:\/\//, {
@@ -57,47 +47,6 @@ ${URL_DETAILS}`,
   check: (written) => [...checkOptions(written), ...checkInput(written)],
   whyJobOnly: whyNotPolled,
   input: () => "rereadable",
-  create: (options, context) => ({
-    partitions: () => Promise.resolve([0]),
-    async run(_partition, from, push, signal, progress) {
-      if (readsWhole(context)) {
-        const run = { push, progress, context, signal };
-        const open = (cleanUp: AsyncDisposableStack) => openWhole(options, run, cleanUp);
-        return await readWhole({ open, toError: unavailable }, from, run);
-      }
-      checkPolled(options);
-      const { url } = options;
-      const database = new Database({ url, connections: 1, applicationName: READER_NAME }, context);
-      try {
-        const query = createQuery(database, signal);
-        const relation = await readRelation(query, options);
-        const polled = new PostgresPolled(options, relation, query, context, signal);
-        await new Reader(options, polled, context, { push, signal, from, progress }).poll();
-      } catch (error) {
-        throw signal.aborted ? error : unavailable(error);
-      } finally {
-        await database.close();
-      }
-    },
-  }),
+  create: async (options, context) =>
+    (await import("./open_source.ts")).openSource(options, context),
 });
-
-/** Runs each statement in a transaction. A server that works but is too slow gets more time. */
-function createQuery(database: Database, signal: AbortSignal): Query {
-  let limitMs: number = STEP_LIMITS.callTimeoutMs;
-  return async <Row>(statement: string, parameters?: readonly string[]) => {
-    for (;;) {
-      try {
-        return await database.transaction(
-          signal,
-          (query) => query<Row>(statement, parameters),
-          limitMs,
-        );
-      } catch (error) {
-        const { readMs } = POSTGRES_LIMITS;
-        if (sqlState(error) !== STATEMENT_TIMEOUT || limitMs === readMs) throw error;
-        limitMs = Math.min(2 * limitMs, readMs);
-      }
-    }
-  };
-}

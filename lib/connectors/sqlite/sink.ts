@@ -8,8 +8,6 @@ import {
   tableOptions,
 } from "../../steps/database/sql/options.ts";
 import type { Finding } from "../../steps/step.ts";
-import { SqlSink } from "../../steps/database/sql/sink.ts";
-import { SQLITE, SqliteConnection } from "./dialect.ts";
 import { NAME_RULES } from "./table.ts";
 
 const OPTIONS = z.strictObject({
@@ -61,8 +59,7 @@ ${CHANGE_DETAILS}`,
   appliesDeletes: true,
   normalizeTable: (name) => name.toLowerCase(),
   outputPath: (config) => config.get("path"),
-  create: (options, context, previous) =>
-    new SqlSink(SQLITE, () => new SqliteConnection(options, context), options, context, previous),
+  create: async (...args) => (await import("./open_sink.ts")).openSink(...args),
 });
 
 /** `verify` compares bytes as text. */

@@ -3,17 +3,13 @@ import { isMap } from "../../steps/options/schema.ts";
 import {
   checkInput,
   hasOneInput,
-  JOB_ONLY,
   NEEDS_ONE_INPUT,
   QUERY_OPTION,
   TABLES_OPTIONS,
   WHOLE_SINCE,
 } from "../../steps/database/whole/options.ts";
-import { readsWhole, readWhole } from "../../steps/database/whole/read_whole.ts";
 import { source } from "../../steps/define_step.ts";
-import { PermanentError } from "../../steps/step.ts";
-import { unavailable } from "./errors.ts";
-import { openWhole } from "./whole_read.ts";
+import { NEEDS_JOB } from "./errors.ts";
 
 const OPTIONS = z.strictObject({
   path: z.string().min(1).meta({ description: "Path of the database file" }),
@@ -21,8 +17,6 @@ const OPTIONS = z.strictObject({
   query: QUERY_OPTION,
   ...TABLES_OPTIONS,
 }).refine(hasOneInput, { error: NEEDS_ONE_INPUT, when: isMap });
-
-const NEEDS_JOB = `${JOB_ONLY} can read SQLite, since this source has no cursor; run it that way`;
 
 export const SQLITE_SOURCE = source({
   name: "sqlite",
@@ -55,14 +49,6 @@ In a column that the sink has created, long numbers are decimals again, and obje
   check: checkInput,
   whyJobOnly: () => NEEDS_JOB,
   input: () => "rereadable",
-  create: (options, context) => ({
-    partitions: () => Promise.resolve([0]),
-    async run(_partition, from, push, signal, progress) {
-      if (!readsWhole(context)) throw new PermanentError(NEEDS_JOB);
-      const run = { push, progress, context, signal };
-      const open = (cleanUp: AsyncDisposableStack) => openWhole(options, run, cleanUp);
-      const toError = (error: unknown) => new PermanentError(unavailable(error).message);
-      await readWhole({ open, toError }, from, run);
-    },
-  }),
+  create: async (options, context) =>
+    (await import("./open_source.ts")).openSource(options, context),
 });

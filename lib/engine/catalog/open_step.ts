@@ -271,9 +271,9 @@ class Opener<T> {
       const namesFile = (path === "path" || path === "file") && "env" in reference;
       this.#redactor.add(text, namesFile ? `$${reference.env}` : undefined);
       return text;
-    }).then((options) => {
+    }).then(async (options) => {
       // The schema of the kind has validated the options.
-      const step = this.kind.create(options as never, this.#context, this.#previous as never);
+      const step = await this.kind.create(options as never, this.#context, this.#previous as never);
       return this.#previous = step as T;
     });
     return { step, values, replaced: new AbortController(), openUses: 0 };

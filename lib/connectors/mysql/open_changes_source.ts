@@ -1,0 +1,44 @@
+import { ConveyorError } from "../../base/mod.ts";
+import { type LogPorts, MysqlLog } from "./binlog/log.ts";
+import { namesOf } from "./binlog/names.ts";
+import { MysqlOriginal } from "./binlog/original.ts";
+import { readChanges } from "../../steps/database/changes/change_reader.ts";
+import { MysqlOrigin } from "./cutover/origin.ts";
+import { Database } from "./database.ts";
+import { unavailable } from "./errors.ts";
+import type { SourceStep, StepContext } from "../../steps/step.ts";
+import type { ReaderOptions } from "./binlog/logged_tables.ts";
+import type { ZeroDates } from "./zero_dates.ts";
+
+type Options = ReaderOptions & ZeroDates;
+
+export function openChanges(options: Options, context: StepContext): SourceStep {
+  const names = namesOf(`${context.pipelineId}/${context.stageId}`, context.job !== undefined);
+  const withDatabase = async <T>(task: (database: Database) => Promise<T>): Promise<T> => {
+    using database = new Database(options.url, 2, context);
+    return await task(database).catch((error: unknown) => {
+      throw error instanceof ConveyorError ? error : unavailable(error);
+    });
+  };
+  return {
+    partitions: () => Promise.resolve([0]),
+    run: (_partition, from, push, stop, progress) =>
+      withDatabase((database) =>
+        readChanges(
+          (run, cursor: LogPorts["cursor"]) =>
+            new MysqlLog({ options, names, database, run, cursor }),
+          options,
+          from,
+          { push, progress, context, signal: stop },
+        )
+      ),
+    withOrigin: (signal, task) =>
+      withDatabase((database) =>
+        task(new MysqlOrigin(database, options.zeroDates !== "keep", signal))
+      ),
+    withOriginal: (signal, task) =>
+      withDatabase((database) =>
+        task(new MysqlOriginal(database, names, options, signal, options))
+      ),
+  };
+}

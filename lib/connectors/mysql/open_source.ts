@@ -1,0 +1,29 @@
+import { Database } from "./database.ts";
+import { unavailable } from "./errors.ts";
+import { MysqlPolled } from "./polled.ts";
+import { openWhole } from "./whole_read.ts";
+import { readsWhole, readWhole } from "../../steps/database/whole/read_whole.ts";
+import { checkPolled, type SourceOptions } from "../../steps/database/polling/options.ts";
+import { Reader } from "../../steps/database/polling/reader.ts";
+import type { SourceStep, StepContext } from "../../steps/step.ts";
+
+export function openSource(options: SourceOptions, context: StepContext): SourceStep {
+  return {
+    partitions: () => Promise.resolve([0]),
+    async run(_partition, from, push, signal, progress) {
+      using database = new Database(options.url, 1, context);
+      if (readsWhole(context)) {
+        const run = { push, progress, context, signal };
+        const open = (cleanUp: AsyncDisposableStack) => openWhole(options, database, run, cleanUp);
+        return await readWhole({ open, toError: unavailable }, from, run);
+      }
+      checkPolled(options);
+      try {
+        const polled = await MysqlPolled.open(options, database, context, signal);
+        await new Reader(options, polled, context, { push, signal, from, progress }).poll();
+      } catch (error) {
+        throw signal.aborted ? error : unavailable(error);
+      }
+    },
+  };
+}

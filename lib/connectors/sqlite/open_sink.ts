@@ -1,0 +1,16 @@
+import { SqlSink } from "../../steps/database/sql/sink.ts";
+import { SQLITE, SqliteConnection } from "./dialect.ts";
+import type { Step, StepContext } from "../../steps/step.ts";
+import type { SqlOptions } from "../../steps/database/sql/options.ts";
+
+type Options = SqlOptions & { readonly path: string };
+
+export function openSink(options: Options, context: StepContext, previous: Step | undefined): Step {
+  return new SqlSink(
+    SQLITE,
+    () => new SqliteConnection(options, context),
+    options,
+    context,
+    previous,
+  );
+}
