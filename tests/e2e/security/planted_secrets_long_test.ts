@@ -135,7 +135,8 @@ function casesOf(kind: StepKind, { dir, http, tcp }: Places): Case[] {
 /** Without the options of the example that exclude the planted one, or with those that it needs. */
 function* variantsOf({ options }: Case): Generator<unknown> {
   yield options;
-  const { tls, registry, signature } = Object(options);
+  const { tls, registry, signature, cursor } = Object(options);
+  if (cursor?.parameter) yield { ...options as object, cursor: { field: "next", ...cursor } };
   if (signature) yield { ...options as object, signature: { header: "a", ...signature } };
   if (signature) yield { ...options as object, signature: { scheme: "slack", ...signature } };
   if (registry) {
