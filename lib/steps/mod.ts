@@ -10,12 +10,12 @@
  */
 export * from "./step.ts";
 export type {
-  Copies,
-  Copy,
   MirrorAccess,
   MirroredTable,
-  Original,
+  MirrorSource,
   ReadRequest,
+  TargetTable,
+  TargetTables,
 } from "./database/mirror/ports.ts";
 export { changeIn } from "./changed_values.ts";
 export { listNames } from "./database/changes/selection.ts";

@@ -4,7 +4,7 @@ import type { Clock, FieldError, Millis, Rng, Timers } from "../base/mod.ts";
 import type { Stage } from "../model/pipeline/mod.ts";
 import type { Logger } from "../base/telemetry/mod.ts";
 import type { Destination, Origin } from "./database/cutover/ports.ts";
-import type { MirrorAccess, Original, Replica } from "./database/mirror/ports.ts";
+import type { MirrorAccess, MirrorSource, Replica } from "./database/mirror/ports.ts";
 import type { StandardInput } from "./files/standard_input.ts";
 import type {
   Numbering,
@@ -128,7 +128,10 @@ export interface SourceStep {
   /** Removes what the source has created in the other system. Returns a note if something stays. */
   cleanUp?(signal: AbortSignal): Promise<string | undefined>;
   /** Of a source that `hasChanges`. */
-  withOriginal?<T>(signal: AbortSignal, task: (original: Original) => Promise<T>): Promise<T>;
+  withMirrorSource?<T>(
+    signal: AbortSignal,
+    task: (mirrorSource: MirrorSource) => Promise<T>,
+  ): Promise<T>;
   /** Of a source that `hasChanges`, for a cut-over. */
   withOrigin?<T>(signal: AbortSignal, task: (origin: Origin) => Promise<T>): Promise<T>;
 }
@@ -448,7 +451,7 @@ export type SourceKind<Options = unknown> = Kind<"source", SourceStep, Options> 
   readonly earliestOffset?: (current: ResumePoint) => bigint;
   /** The first feature version in which its records keep their ids for `exactlyOnce`; undefined if they do not. */
   readonly exactlyOnceSince?: (written: Readonly<Record<string, unknown>>) => number | undefined;
-  /** Reads the changes of tables, and so has `withOriginal`. Its name ends with `_changes`. */
+  /** Reads the changes of tables, and so has `withMirrorSource`. Its name ends with `_changes`. */
   readonly hasChanges?: boolean;
   /** Runs on all nodes, not only on the owner of a partition. */
   readonly runsEverywhere?: boolean;

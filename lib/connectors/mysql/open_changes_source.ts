@@ -1,7 +1,7 @@
 import { ConveyorError } from "../../base/mod.ts";
 import { type LogPorts, MysqlLog } from "./binlog/log.ts";
 import { namesOf } from "./binlog/names.ts";
-import { MysqlOriginal } from "./binlog/original.ts";
+import { MysqlMirrorSource } from "./binlog/mirror_source.ts";
 import { readChanges } from "../../steps/database/changes/change_reader.ts";
 import { MysqlOrigin } from "./cutover/origin.ts";
 import { Database } from "./database.ts";
@@ -36,9 +36,9 @@ export function openChanges(options: Options, context: StepContext): SourceStep 
       withDatabase((database) =>
         task(new MysqlOrigin(database, options.zeroDates !== "keep", signal))
       ),
-    withOriginal: (signal, task) =>
+    withMirrorSource: (signal, task) =>
       withDatabase((database) =>
-        task(new MysqlOriginal(database, names, options, signal, options))
+        task(new MysqlMirrorSource(database, names, options, signal, options))
       ),
   };
 }

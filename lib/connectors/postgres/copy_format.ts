@@ -168,7 +168,7 @@ function addValue(buffer: CopyBuffer, json: string, plan: ColumnPlan): boolean {
   if (buffer.addPlain(json, quotes, json.length - quotes)) return true;
   if (json.includes("\\u") && (!column.isInUtf8 || hasNoCharacter(json))) return false;
   const text = isString ? stringOf(json) : json;
-  // The server writes the escapes of such a string anew.
+  // The server normalizes the escapes of a JSON string, so COPY does the same.
   buffer.add(isString && takesJson ? JSON.stringify(text) : text);
   return true;
 }

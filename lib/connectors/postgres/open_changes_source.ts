@@ -1,6 +1,6 @@
 import { ConveyorError } from "../../base/mod.ts";
 import { type OpenLog, readChanges } from "../../steps/database/changes/change_reader.ts";
-import type { Original } from "../../steps/database/mirror/ports.ts";
+import type { MirrorSource } from "../../steps/database/mirror/ports.ts";
 import { PostgresOrigin } from "./cutover/origin.ts";
 import type { Origin } from "../../steps/database/cutover/ports.ts";
 import { Database, type Query } from "./database.ts";
@@ -8,7 +8,7 @@ import { unavailable } from "./errors.ts";
 import { READER_NAME } from "./open_transactions.ts";
 import { PostgresLog } from "./replication/log.ts";
 import { dropSlotStatement, type Names, namesOf } from "./replication/names.ts";
-import { PostgresOriginal, rowsOf } from "./replication/original.ts";
+import { PostgresMirrorSource, rowsOf } from "./replication/mirror_source.ts";
 import type { Position } from "./replication/position.ts";
 import { readFreeSlot, readSlot } from "./replication/slot.ts";
 import type { Table } from "./replication/tables.ts";
@@ -58,11 +58,14 @@ class ChangesSource implements SourceStep {
     );
   }
 
-  withOriginal<T>(signal: AbortSignal, task: (original: Original) => Promise<T>): Promise<T> {
+  withMirrorSource<T>(
+    signal: AbortSignal,
+    task: (mirrorSource: MirrorSource) => Promise<T>,
+  ): Promise<T> {
     return this.#withDatabase(
       signal,
       (query, database) =>
-        task(new PostgresOriginal(database, query, this.#names, this.options, signal)),
+        task(new PostgresMirrorSource(database, query, this.#names, this.options, signal)),
     );
   }
 

@@ -5,7 +5,7 @@ import type { Listed } from "./bucket.ts";
 import { CELLS, type Digest, emptySketch, type Pass, type Sketch } from "./finished.ts";
 
 /** Where a pass is. */
-export type Place = {
+export type ListingCursor = {
   /** The last object that it has started. */
   readonly object: Listed;
   /** Behind the last record; undefined if the object is finished. */
@@ -14,7 +14,11 @@ export type Place = {
 };
 
 /** Between two passes, `place` is undefined and `pass` is the one that has ended. */
-export type Position = { readonly scope: string; readonly pass: Pass; readonly place?: Place };
+export type Position = {
+  readonly scope: string;
+  readonly pass: Pass;
+  readonly place?: ListingCursor;
+};
 
 const DIGEST_BYTES = 6;
 

@@ -24,7 +24,7 @@ import {
 import { TableWarnings } from "./find_tables.ts";
 import { ObjectFile } from "./object_file.ts";
 import { keyFilter } from "./options.ts";
-import { encodePosition, type Place, type Position } from "./position.ts";
+import { encodePosition, type ListingCursor, type Position } from "./position.ts";
 import { S3_LIMITS } from "./limits.ts";
 
 export type PrefixOptions = Omit<ReadOptions, "name"> & {
@@ -187,7 +187,7 @@ export class PrefixReader {
   async #pass(
     pass: Pass,
     listed: readonly Listed[] | undefined,
-    from: Place | undefined,
+    from: ListingCursor | undefined,
   ): Promise<Millis> {
     const { bucket, options: { prefix }, run: { signal } } = this;
     if (from?.offset !== undefined) {
@@ -210,7 +210,7 @@ export class PrefixReader {
     return waitingMs;
   }
 
-  async #readObject(pass: Pass, file: ObjectFile, from: Place | undefined): Promise<void> {
+  async #readObject(pass: Pass, file: ObjectFile, from: ListingCursor | undefined): Promise<void> {
     const { options: { scope, bucket }, run: { context: { status, clock } } } = this;
     const [{ object }, { size: knownCount }] = [file, pass.known];
     const name = `s3://${bucket}/${object.key}`;
@@ -323,7 +323,7 @@ export class PrefixReader {
 /** Outside the reader, where the closure would keep its buffers. */
 function positionsIn(
   position: Position,
-  place: Omit<Place, "offset">,
+  place: Omit<ListingCursor, "offset">,
   knownCount: number,
 ): FileOrigin["positionAt"] {
   return ({ offset }) => encodePosition({ ...position, place: { ...place, offset } }, knownCount);

@@ -83,10 +83,10 @@ async function withMove(
   task: (move: Move) => Promise<Plan>,
 ): Promise<Plan> {
   const { pipelineId, report, signal } = request;
-  const { spec, original, contextOf } = mirror;
+  const { spec, mirrorSource, contextOf } = mirror;
   const from = sourceOfChanges(spec) as Stage;
   const to = targetOf(mirror);
-  const tables = await original.tables();
+  const tables = await mirrorSource.tables();
   const mappings = await mappingsOf(mirror, tables, to);
   const source = openSource(
     findStep("source", from.builtin) as SourceKind,
@@ -130,13 +130,13 @@ function targetOf({ spec }: OpenMirror): Stage {
 }
 
 async function mappingsOf(
-  { copies, spec, original }: OpenMirror,
+  { copies, spec, mirrorSource }: OpenMirror,
   tables: readonly MirroredTable[],
   to: Stage,
 ): Promise<Mapping[]> {
   const at = replicasOf(spec).indexOf(to);
   const mappings: Mapping[] = [];
-  const problems = original.skipped.map(({ problem }) => problem);
+  const problems = mirrorSource.skipped.map(({ problem }) => problem);
   if (tables.length + problems.length === 0) {
     problems.push(`the source reads no table; see \`describe pipeline ${spec.id}\``);
   }

@@ -3,13 +3,13 @@ import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import type { Shape } from "../../model/record/mod.ts";
 import { openStep } from "./open_step.ts";
 import {
-  type Copies,
-  type Copy,
   fromStageConfig,
   type MirroredTable,
   type OtherSink,
   sharesTarget,
   type StepContext,
+  type TargetTable,
+  type TargetTables,
 } from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
 import { reshapeOf } from "./trace_tables.ts";
@@ -29,7 +29,7 @@ export function isReplica({ stageType, builtin, config }: Stage): boolean {
   return stageType === "sink" && builtin !== "" && (config.get("deletes") ?? "false") !== "false";
 }
 
-export class PipelineCopies implements Copies {
+export class PipelineTargetTables implements TargetTables {
   readonly #steps = new Map<string, ReturnType<typeof openStep>>();
   /** By stage. */
   readonly #otherSinks = new Map<string, Promise<readonly OtherSink[]>>();
@@ -42,7 +42,7 @@ export class PipelineCopies implements Copies {
     private readonly signal: AbortSignal,
   ) {}
 
-  of(table: MirroredTable): Promise<readonly (Copy | string)[]> {
+  of(table: MirroredTable): Promise<readonly (TargetTable | string)[]> {
     return Promise.all(replicasOf(this.spec).map((stage) => this.#copyIn(stage, table)));
   }
 
@@ -50,7 +50,7 @@ export class PipelineCopies implements Copies {
     await Promise.allSettled(this.#steps.values().map((step) => step.close()));
   }
 
-  async #copyIn(stage: Stage, table: MirroredTable): Promise<Copy | string> {
+  async #copyIn(stage: Stage, table: MirroredTable): Promise<TargetTable | string> {
     const kind = findStep("sink", stage.builtin);
     if (kind === undefined) return `stage ${stage.id} is not known to this version`;
     const step = this.#steps.get(stage.id) ??
@@ -70,7 +70,8 @@ export class PipelineCopies implements Copies {
       return field === undefined ? [] : [[name, field.name]];
     }));
     const own = { sink: stage, table, target: target.table, normalize: kind.normalizeTable };
-    const read: Copy["read"] = (task) => step.withReplica((it) => task(it.reader(this.signal)));
+    const read: TargetTable["read"] = (task) =>
+      step.withReplica((it) => task(it.reader(this.signal)));
     const others = this.#otherSinks.get(stage.id) ?? this.#findOtherSinks(stage, step);
     this.#otherSinks.set(stage.id, others);
     const shares = (await others).map((it) => ({ ...it, shares: sharesTarget(own, it) }));
@@ -111,7 +112,7 @@ export class PipelineCopies implements Copies {
   async #trace(
     stage: Stage,
     given: Shape,
-  ): Promise<{ readonly shape: Shape | undefined } & Pick<Copy, "isDirect" | "obstacle">> {
+  ): Promise<{ readonly shape: Shape | undefined } & Pick<TargetTable, "isDirect" | "obstacle">> {
     const { stages, edges } = this.spec;
     const [edge, ...more] = edges.filter(({ toStage }) => toStage === stage.id);
     const from = stages.find(({ id }) => id === edge?.fromStage);

@@ -5,25 +5,25 @@ import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import type { StepRecord } from "../../model/record/mod.ts";
 import { openSource } from "./open_step.ts";
 import {
-  type Copies,
-  type Copy,
   fromStageConfig,
   listNames,
   type MirrorAccess,
   type MirroredTable,
+  type MirrorSource,
   newVerdict,
-  type Original,
   type ReadRequest,
   sendRequests,
   type SourceKind,
   StageNotices,
   type StepContext,
   StepUnavailableError,
+  type TargetTable,
+  type TargetTables,
   type Verdict,
   Verification,
 } from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
-import { PipelineCopies, replicasOf, sourceOfChanges } from "./mirror_copies.ts";
+import { PipelineTargetTables, replicasOf, sourceOfChanges } from "./mirror_copies.ts";
 import { openPosition } from "./position_envelope.ts";
 
 type Committed = {
@@ -49,8 +49,8 @@ export type TableVerdict = Readonly<Verdict> & { readonly table: string; readonl
 /** For a cut-over. */
 export type OpenMirror = {
   readonly spec: PipelineSpec;
-  readonly original: Original;
-  readonly copies: Copies;
+  readonly mirrorSource: MirrorSource;
+  readonly copies: TargetTables;
   readonly contextOf: (stage: Stage) => StepContext;
   /** The committed one of the source. */
   readonly offset: () => bigint | undefined;
@@ -66,9 +66,9 @@ export class Mirrors implements MirrorAccess {
   /** Returns the name of the table once the request is durable. */
   async reread(pipelineId: string, name: string, signal: AbortSignal): Promise<string> {
     const spec = this.#mirror(pipelineId);
-    return await this.#withOriginal(spec, signal, async (original) => {
-      const [table] = choose(original, await original.tables(), name) as [MirroredTable];
-      await original.request({ schema: table.schema, name: table.name });
+    return await this.#withMirrorSource(spec, signal, async (mirrorSource) => {
+      const [table] = choose(mirrorSource, await mirrorSource.tables(), name) as [MirroredTable];
+      await mirrorSource.request({ schema: table.schema, name: table.name });
       return table.sqlName;
     }).catch(throwForClient);
   }
@@ -83,23 +83,23 @@ export class Mirrors implements MirrorAccess {
     const spec = this.#mirror(pipelineId);
     const replicas = this.#checkReplicas(spec);
     await using copies = this.openCopies(pipelineId, signal);
-    return await this.#withOriginal(spec, signal, async (original) => {
+    return await this.#withMirrorSource(spec, signal, async (mirrorSource) => {
       const verdicts: TableVerdict[] = [];
       const stall: { error?: Error } = {};
-      const tables = await original.tables();
+      const tables = await mirrorSource.tables();
       const all = (await Promise.all(tables.map((it) => copies.of(it)))).flat();
-      const isMerged = ({ stageId, table }: Copy) =>
+      const isMerged = ({ stageId, table }: TargetTable) =>
         all.filter((it) => typeof it !== "string" && it.stageId === stageId && it.table === table)
           .length > 1;
-      for (const table of choose(original, tables, name)) {
-        const catchUp = () => this.#catchUp(spec, original, table, stall, signal);
+      for (const table of choose(mirrorSource, tables, name)) {
+        const catchUp = () => this.#catchUp(spec, mirrorSource, table, stall, signal);
         for (const [i, found] of (await copies.of(table)).entries()) {
           const copy = typeof found !== "string" && isMerged(found)
             ? `other tables write to table ${found.table} too`
             : found;
           const verification = typeof copy === "string"
             ? undefined
-            : new Verification({ pipelineId, original, table, copy, repairs, catchUp });
+            : new Verification({ pipelineId, mirrorSource, table, copy, repairs, catchUp });
           const verdict = verification?.verdict ?? newVerdict(String(copy));
           await verification?.run().catch((error: Error) => {
             signal.throwIfAborted();
@@ -108,7 +108,7 @@ export class Mirrors implements MirrorAccess {
           verdicts.push({ ...verdict, table: table.sqlName, stageId: replicas[i]?.id ?? "" });
         }
       }
-      for (const { sqlName, problem } of name === "" ? original.skipped : []) {
+      for (const { sqlName, problem } of name === "" ? mirrorSource.skipped : []) {
         verdicts.push({ ...newVerdict(problem), table: sqlName, stageId: replicas[0]?.id ?? "" });
       }
       return verdicts;
@@ -122,10 +122,10 @@ export class Mirrors implements MirrorAccess {
   ): Promise<T> {
     const spec = this.#mirror(pipelineId);
     await using copies = this.openCopies(pipelineId, signal);
-    return await this.#withOriginal(spec, signal, (original) => {
+    return await this.#withMirrorSource(spec, signal, (mirrorSource) => {
       const catchUp = async (table: MirroredTable) => {
         const stall: { error?: Error } = {};
-        await this.#catchUp(spec, original, table, stall, signal).catch((error: unknown) => {
+        await this.#catchUp(spec, mirrorSource, table, stall, signal).catch((error: unknown) => {
           if (error !== stall.error) throw error;
         });
         return stall.error === undefined;
@@ -133,7 +133,7 @@ export class Mirrors implements MirrorAccess {
       const contextOf = (stage: Stage) => this.#contextOf(spec, stage);
       const sourceId = sourceOfChanges(spec)?.selector.serviceName ?? "";
       const offset = () => this.options.state().offsets.get(sourceId)?.get(0)?.offset;
-      return task({ spec, original, copies, contextOf, offset, catchUp });
+      return task({ spec, mirrorSource, copies, contextOf, offset, catchUp });
     }).catch(throwForClient);
   }
 
@@ -148,12 +148,12 @@ export class Mirrors implements MirrorAccess {
     };
   }
 
-  openCopies(pipelineId: string, signal: AbortSignal): Copies {
+  openCopies(pipelineId: string, signal: AbortSignal): TargetTables {
     const spec = this.#mirror(pipelineId);
     const others = () =>
       Array.from(this.options.state().pipelines.values(), (it) => it.spec)
         .filter(({ id, enabled }) => id !== pipelineId && enabled);
-    return new PipelineCopies(spec, others, (stage) => this.#contextOf(spec, stage), signal);
+    return new PipelineTargetTables(spec, others, (stage) => this.#contextOf(spec, stage), signal);
   }
 
   isReplayed({ sourceId, partition, sequenceNumber }: StepRecord): boolean {
@@ -166,22 +166,22 @@ export class Mirrors implements MirrorAccess {
     requests: readonly ReadRequest[],
     signal: AbortSignal,
   ): Promise<void> {
-    await this.withOriginal(sourceId, signal, (it) => sendRequests(it, requests));
+    await this.withMirrorSource(sourceId, signal, (it) => sendRequests(it, requests));
   }
 
-  async withOriginal<T>(
+  async withMirrorSource<T>(
     sourceId: string,
     signal: AbortSignal,
-    task: (original: Original) => Promise<T>,
+    task: (mirrorSource: MirrorSource) => Promise<T>,
   ): Promise<T | undefined> {
     const spec = this.#readBy(sourceId);
-    return spec && await this.#withOriginal(spec, signal, task);
+    return spec && await this.#withMirrorSource(spec, signal, task);
   }
 
   /** `stall` keeps the other tables from waiting as well. */
   async #catchUp(
     spec: PipelineSpec,
-    original: Original,
+    mirrorSource: MirrorSource,
     table: MirroredTable,
     stall: { error?: Error },
     signal: AbortSignal,
@@ -189,7 +189,7 @@ export class Mirrors implements MirrorAccess {
     if (stall.error !== undefined) throw stall.error;
     const { clock, timers } = this.options.context;
     const sourceId = sourceOfChanges(spec)?.selector.serviceName ?? "";
-    const isReached = await original.barrier(table);
+    const isReached = await mirrorSource.barrier(table);
     const startMs = clock.monotonic();
     for (let [offset, movedMs] = [-1n, startMs];; await sleep(timers, POLL_MS, signal)) {
       const committed = this.options.state().offsets.get(sourceId)?.get(0);
@@ -221,15 +221,15 @@ export class Mirrors implements MirrorAccess {
     );
   }
 
-  #withOriginal<T>(
+  #withMirrorSource<T>(
     spec: PipelineSpec,
     signal: AbortSignal,
-    task: (original: Original) => Promise<T>,
+    task: (mirrorSource: MirrorSource) => Promise<T>,
   ): Promise<T> {
     const stage = sourceOfChanges(spec) as Stage;
     const kind = findStep("source", stage.builtin) as SourceKind;
     const source = openSource(kind, fromStageConfig(stage.config), this.#contextOf(spec, stage));
-    return source.withOriginal?.(signal, task) as Promise<T>;
+    return source.withMirrorSource?.(signal, task) as Promise<T>;
   }
 
   #contextOf({ id: pipelineId }: PipelineSpec, { id: stageId }: Stage): StepContext {
@@ -259,7 +259,7 @@ export class Mirrors implements MirrorAccess {
 
 /** All tables for an empty name. */
 function choose(
-  { skipped }: Original,
+  { skipped }: MirrorSource,
   tables: readonly MirroredTable[],
   name: string,
 ): readonly MirroredTable[] {

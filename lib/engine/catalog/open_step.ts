@@ -108,10 +108,13 @@ export function openSource(
     },
     measure: (signal) => opener.use(async (source) => await source.measure?.(signal)),
     cleanUp: (signal) => opener.use(async (source) => await source.cleanUp?.(signal)),
-    withOriginal: (signal, task) =>
+    withMirrorSource: (signal, task) =>
       opener.use((source) => {
-        assertInvariant(source.withOriginal !== undefined, "only sources of changes are originals");
-        return source.withOriginal(signal, task);
+        assertInvariant(
+          source.withMirrorSource !== undefined,
+          "only sources of changes are originals",
+        );
+        return source.withMirrorSource(signal, task);
       }),
     withOrigin: (signal, task) =>
       opener.use((source) => {

@@ -60,12 +60,12 @@ export type Open<T> = (folder: string, context: StepContext) => Promise<T>;
 /** Registers a part of the contract; a real server needs only one start for all of them. */
 export type Register = (name: string, body: () => Promise<void>) => unknown;
 
-/** Time limits are 20 times shorter while `isHurried` is set. */
+/** Time limits are 20 times shorter while `hasShortLimits` is set. */
 class TestTimers implements Timers {
-  isHurried = false;
+  hasShortLimits = false;
 
   after(ms: number, callback: () => void) {
-    const isLimit = this.isHurried && ms >= STEP_LIMITS.slowCallMs;
+    const isLimit = this.hasShortLimits && ms >= STEP_LIMITS.slowCallMs;
     return systemTimers.after(isLimit ? ms / 20 : ms, callback);
   }
 }
@@ -184,11 +184,11 @@ export async function testSink(
         await deliver(sink, [1]);
         const end = await system.hang!();
         try {
-          timers.isHurried = true;
+          timers.hasShortLimits = true;
           const { length } = status.shownWaits;
           await assert.rejects(write(sink, [2]), StepUnavailableError);
           assert.match(status.shownWaits[length] ?? "no wait", /^waiting for /);
-          timers.isHurried = false;
+          timers.hasShortLimits = false;
           const stop = new AbortController();
           const stopped = assert.rejects(write(sink, [2], stop.signal));
           systemTimers.after(50, () => stop.abort());
@@ -280,13 +280,13 @@ export async function testSource(
       await system.add([2]);
       const end = await system[kind]!();
       try {
-        timers.isHurried = true;
+        timers.hasShortLimits = true;
         const blocked = start(first.resumeAfter(0));
         await until("a reason", () => status.wait ?? blocked.error);
         await blocked.stop().catch((error) => assert(error instanceof StepUnavailableError));
         assert.deepEqual(blocked.records, []);
       } finally {
-        timers.isHurried = false;
+        timers.hasShortLimits = false;
         await end();
       }
       await system.add([3]);

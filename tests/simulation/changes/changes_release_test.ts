@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Outbox } from "../../../lib/steps/database/changes/outbox.ts";
+import { ChangeBatcher } from "../../../lib/steps/database/changes/change_batcher.ts";
 import { Rereads } from "../../../lib/steps/database/changes/rereads.ts";
 import { Review } from "../../../lib/steps/database/changes/review.ts";
 import { simulateChanges } from "./run.ts";
@@ -14,15 +14,23 @@ const BUGS: Record<string, readonly [object, string, () => unknown]> = {
   "changes are repeated on a table without a key": [Rereads.prototype, "covers", () => false],
   "a migration is ignored": [Rereads.prototype, "schedule", () => {}],
   "a gap is ignored": [Review.prototype, "closeGap", () => {}],
-  "a table is not emptied before it is read again": [Outbox.prototype, "addTruncate", () => {}],
-  "a sweep does not wait for the sink": [Outbox.prototype, "commit", () => Promise.resolve()],
+  "a table is not emptied before it is read again": [
+    ChangeBatcher.prototype,
+    "addTruncate",
+    () => {},
+  ],
+  "a sweep does not wait for the sink": [
+    ChangeBatcher.prototype,
+    "commit",
+    () => Promise.resolve(),
+  ],
 };
 
 for (const [name, [prototype, method, bug]] of Object.entries(BUGS)) {
   Deno.test(`the simulator finds that ${name}`, async () => {
-    const original = Reflect.get(prototype, method);
+    const mirrorSource = Reflect.get(prototype, method);
     Reflect.set(prototype, method, bug);
     await assert.rejects(sweep(500), assert.AssertionError)
-      .finally(() => Reflect.set(prototype, method, original));
+      .finally(() => Reflect.set(prototype, method, mirrorSource));
   });
 }

@@ -54,7 +54,7 @@ export class SimulatedPipeline {
     sinksOf: () => ({ hasReplica: true, hasLog: false, hasPlainFiles: false }),
     isReplayed: () => false,
     request: () => Promise.resolve(),
-    withOriginal: () => Promise.reject(new Error("only a SQL sink asks for it")),
+    withMirrorSource: () => Promise.reject(new Error("only a SQL sink asks for it")),
     openCopies: () => ({
       of: ({ name }) =>
         Promise.resolve([{

@@ -6,7 +6,7 @@ import { AccessTokens } from "../access_tokens.ts";
 import { GrantRefusedError } from "../oauth2.ts";
 import { unpackPage } from "./page_content.ts";
 import { fetchPage, PageError, type PageResponse } from "./page_fetch.ts";
-import type { PageRequest, Place } from "./page_request.ts";
+import type { PageCursor, PageRequest } from "./page_request.ts";
 import type { PollOptions } from "./poll_options.ts";
 
 const [MIN_RETRY_MS, MAX_RETRY_MS] = [500, 60_000];
@@ -34,13 +34,13 @@ export class PageReader {
    * Retries until `parse` accepts the response. A job gets a PermanentError if no retry can help. A node
    * retries here: a run that fails starts again within seconds, whatever the API asks for.
    */
-  read<T>(place: Place, request: PageRequest, parse: (it: PageResponse) => T): Promise<T> {
+  read<T>(place: PageCursor, request: PageRequest, parse: (it: PageResponse) => T): Promise<T> {
     return this.#retry(place, () => this.readOnce(request, parse));
   }
 
   /** The same, but undefined if the API has no such page. */
   readUnlessGone<T>(
-    place: Place,
+    place: PageCursor,
     request: PageRequest,
     parse: (it: PageResponse) => T,
   ): Promise<T | undefined> {
@@ -51,7 +51,7 @@ export class PageReader {
       }));
   }
 
-  async #retry<T>(place: Place, attempt: () => Promise<T>): Promise<T> {
+  async #retry<T>(place: PageCursor, attempt: () => Promise<T>): Promise<T> {
     const { clock, status, endsWithInput } = this.context;
     let doubtfulCount = 0;
     this.tryCount = 0;
@@ -98,7 +98,7 @@ export class PageReader {
     return page;
   }
 
-  #hintFor(error: StepUnavailableError, place: Place): string {
+  #hintFor(error: StepUnavailableError, place: PageCursor): string {
     if (!(error instanceof PageError)) return "";
     if (error.pauseMs > 0) return `; waiting ${Math.ceil(error.pauseMs / 1_000)} s, as it asks`;
     if (!NO_SUCH_PAGE.includes(error.status) || place.kind === "first") return "";

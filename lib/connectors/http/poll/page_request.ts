@@ -9,13 +9,13 @@ import { parsePollTemplate, renderJson, renderText, type Variables } from "./pol
 import { URL_SEGMENT } from "../url_template.ts";
 
 /** Names a page. */
-export type Place =
+export type PageCursor =
   | { readonly kind: "first" }
   | { readonly kind: "link"; readonly text: string }
   /** A cursor, page number or offset as JSON. */
   | { readonly kind: "value"; readonly text: string };
 
-export const FIRST: Place = { kind: "first" };
+export const FIRST: PageCursor = { kind: "first" };
 
 export type PageRequest = {
   readonly url: URL;
@@ -41,7 +41,11 @@ export function templatesIn({ url, body }: { url?: unknown; body?: unknown }): [
 }
 
 /** Throws StepUnavailableError. */
-export function requestFor(place: Place, options: PollOptions, variables: Variables): PageRequest {
+export function requestFor(
+  place: PageCursor,
+  options: PollOptions,
+  variables: Variables,
+): PageRequest {
   const first = firstRequest(options, variables);
   const { cursor, page, offset } = options;
   const [target, counted] = [cursor ?? page ?? offset, page ?? offset];

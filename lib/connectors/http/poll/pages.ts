@@ -3,15 +3,15 @@ import { JsonObject } from "../../../model/record/mod.ts";
 import { PAYLOAD } from "../../../steps/options/field_paths.ts";
 import { type Content, describeFields } from "./page_content.ts";
 import { PageError, type PageResponse, resolveLink } from "./page_fetch.ts";
-import { type Place, textOf } from "./page_request.ts";
+import { type PageCursor, textOf } from "./page_request.ts";
 import { aboutPages, type Counts, findSignOfMore, leavesOfHeaders } from "./page_signs.ts";
 import type { PollOptions } from "./poll_options.ts";
 
 export type Sequel =
   /** `isPromised`: a field says that there is more. */
-  | { readonly kind: "next"; readonly place: Place; readonly isPromised: boolean }
+  | { readonly kind: "next"; readonly place: PageCursor; readonly isPromised: boolean }
   /** `later`: a cursor for the items that are not there yet. */
-  | { readonly kind: "end"; readonly later?: Place; readonly warning?: string }
+  | { readonly kind: "end"; readonly later?: PageCursor; readonly warning?: string }
   /** There is more, but no way to it. */
   | { readonly kind: "lost"; readonly problem: string };
 
@@ -20,7 +20,7 @@ const PARAMETER = /;\s*([\w*-]+)\s*=\s*(?:"([^"]*)"|([^\s;,]*))/g;
 
 /** `read` includes the page at `place`. Throws PageError. */
 export function findSequel(
-  place: Place,
+  place: PageCursor,
   response: PageResponse,
   content: Content,
   read: Counts,
@@ -89,11 +89,11 @@ function remedyFor({ json }: Content, options: PollOptions): string {
 }
 
 function countOn(
-  place: Place,
+  place: PageCursor,
   { rows }: Content,
   isPromised: boolean,
   { page, offset }: PollOptions,
-): Place | undefined {
+): PageCursor | undefined {
   if (rows.length === 0 && !(page && isPromised)) return undefined;
   const number = place.kind === "value" ? Number(place.text) : (page ?? offset)?.start ?? 0;
   return { kind: "value", text: String(number + (page ? 1 : rows.length)) };
@@ -105,7 +105,7 @@ function findCursor(
   body: JsonObject | undefined,
   isPromised: boolean,
   { field = "", itemField, header, in: part }: NonNullable<PollOptions["cursor"]>,
-): Place | undefined {
+): PageCursor | undefined {
   const at = (object: JsonObject | undefined, path: string) =>
     cursorAt(object, path, part === "body");
   let json: string | undefined;
@@ -133,7 +133,7 @@ function findLink(
   { headers, url }: PageResponse,
   body: JsonObject | undefined,
   next: string | undefined,
-): Place | undefined {
+): PageCursor | undefined {
   const json = next && cursorAt(body, next, false);
   const target = next === undefined ? linkOf(headers) : json && textOf(json);
   return target === undefined ? undefined : { kind: "link", text: resolveLink(target, url).href };

@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { StepContext } from "../../../steps/step.ts";
-import { FIRST, type Place, requestFor, templatesIn, withoutUser } from "./page_request.ts";
+import { FIRST, type PageCursor, requestFor, templatesIn, withoutUser } from "./page_request.ts";
 import type { Counts } from "./page_signs.ts";
 import { type Hidden, identify, OptionWords } from "./poll_identity.ts";
 import type { PollOptions } from "./poll_options.ts";
@@ -19,7 +19,7 @@ import { parsePollTemplate } from "./poll_template.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
 
 export type PollState = {
-  readonly place: Place;
+  readonly place: PageCursor;
   /** Of the page at `place`. */
   readonly seen: Seen;
   /** Before that page. */
@@ -50,7 +50,7 @@ type Stored = {
   readonly v: typeof VERSION;
   readonly exact: string;
   readonly loose: string;
-  readonly place: readonly [Place["kind"], ...Hidden];
+  readonly place: readonly [PageCursor["kind"], ...Hidden];
   readonly seen: readonly [count: number, prefix: string];
   readonly read?: Counts;
   readonly hasHead: boolean;
@@ -94,7 +94,7 @@ export class PollStates {
   }
 
   /** Why no position can name the page, to follow "the URL or cursor of a page". */
-  findObstacle(place: Place): string | undefined {
+  findObstacle(place: PageCursor): string | undefined {
     if (place.kind === "first") return undefined;
     const [writer1, secret] = [this.#writer1, "repeats a part of a secret"];
     if (writer1 !== undefined) {
@@ -187,13 +187,13 @@ export class PollStates {
     if (page === undefined || seen === undefined) return undefined;
     if (page.href === withoutUser(this.options.url).href) return { ...START, seen };
     const cursor = this.options.cursor && page.searchParams.get(this.options.cursor.parameter);
-    const place: Place = typeof cursor === "string"
+    const place: PageCursor = typeof cursor === "string"
       ? { kind: "value", text: JSON.stringify(cursor) }
       : { kind: "link", text: page.href };
     return { place, seen, read: undefined };
   }
 
-  #urlOf(place: Place): URL {
+  #urlOf(place: PageCursor): URL {
     return requestFor(place, this.options, { since: undefined, nowMs: 0 }).url;
   }
 }

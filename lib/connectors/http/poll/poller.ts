@@ -5,7 +5,7 @@ import { PermanentError, type StepContext, StepUnavailableError } from "../../..
 import { type Content, describeFields, type Item, readContent } from "./page_content.ts";
 import { PageError, type PageResponse } from "./page_fetch.ts";
 import { PageReader } from "./page_reader.ts";
-import { FIRST, type PageRequest, type Place, requestFor, textOf } from "./page_request.ts";
+import { FIRST, type PageCursor, type PageRequest, requestFor, textOf } from "./page_request.ts";
 import type { Counts } from "./page_signs.ts";
 import { findSequel, type Sequel, valueAt } from "./pages.ts";
 import type { PollOptions } from "./poll_options.ts";
@@ -159,7 +159,7 @@ export class Poller {
   }
 
   /** Pushes the new items, and moves the state behind the page. */
-  async #deliver(page: Page, place: Place, wasSeen: readonly boolean[]) {
+  async #deliver(page: Page, place: PageCursor, wasSeen: readonly boolean[]) {
     const { run } = this;
     const { items, digests, traces, lacksPath, warning } = page;
     const { scan } = run.state;
@@ -249,13 +249,13 @@ export class Poller {
     }
   }
 
-  #requestFor(place: Place): PageRequest {
+  #requestFor(place: PageCursor): PageRequest {
     const { options, run: { state: { scan } } } = this;
     const since = options.since && formatLevel(scan?.since, options.since);
     return requestFor(place, options, { since, nowMs: scan?.startedAt ?? 0 });
   }
 
-  #parse(response: PageResponse, place: Place, before: Counts): Page {
+  #parse(response: PageResponse, place: PageCursor, before: Counts): Page {
     const content = readContent(response, this.options, place.kind === "first");
     const { rows, items } = content;
     const digests = items.map(({ text }) => digestOf(text));

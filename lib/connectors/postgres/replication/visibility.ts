@@ -42,7 +42,7 @@ export class RecentTransactions {
   }
 }
 
-/** What a transaction has written before the table was published is in no stream. */
+/** The stream lacks what a transaction wrote before the table was published. */
 export async function waitForWriters(
   query: Query,
   { context, signal }: Run,

@@ -31,15 +31,15 @@ export function itemsOf(text: string): Entry[] | undefined {
 }
 
 /** Where a member starts, where its value starts, and where both end. */
-export type Place = { readonly start: number; readonly valueAt: number; readonly end: number };
+export type MemberSpan = { readonly start: number; readonly valueAt: number; readonly end: number };
 
 /**
  * Finds a member of a valid object without making entries. Undefined unless the object has it once, and has
  * neither an escape in a name nor space between its members.
  */
-export function findPlain(object: string, name: string): Place | undefined {
+export function findPlain(object: string, name: string): MemberSpan | undefined {
   if (object.charCodeAt(0) !== OPEN_BRACE) return undefined;
-  let place: Place | undefined;
+  let place: MemberSpan | undefined;
   for (let start = 1; object.charCodeAt(start) === QUOTE;) {
     let at = start + 1;
     for (let unit; (unit = object.charCodeAt(at)) !== QUOTE; at++) {

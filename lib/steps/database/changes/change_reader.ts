@@ -14,7 +14,7 @@ import type { ChangeLog, LogCursor } from "./change_log.ts";
 import { ChangeEmitter, type EmitterPorts } from "./emitter.ts";
 import { type FirstRead, inspectCopies, NOT_STARTED, readFirst } from "./first_read.ts";
 import { LogLag } from "./log_lag.ts";
-import { Outbox } from "./outbox.ts";
+import { ChangeBatcher } from "./change_batcher.ts";
 import {
   CatalogChanged,
   isFirstRead,
@@ -65,18 +65,18 @@ export async function readChanges<T extends LoggedTable, P extends LogPosition>(
 ): Promise<void> {
   const ended = new AbortController();
   const run = { ...given, signal: AbortSignal.any([given.signal, ended.signal]) };
-  const log: ChangeLog<T, P> = openLog(run, () => outbox);
+  const log: ChangeLog<T, P> = openLog(run, () => batcher);
   const needsLog = run.context.job?.keepsPositions !== false;
   const { position, micros } = await (needsLog ? log.open(from?.position) : log.openWithoutLog());
   const copy = from === undefined && options.snapshot ? NOT_STARTED : position.copy;
   const sequence = baseNumber("records", Number(micros / 1_000n), from, run.progress);
-  const outbox = new Outbox(
+  const batcher = new ChangeBatcher(
     run,
     log.format,
     { ...position, copy, run: micros.toString(36) },
     sequence,
   );
-  const reader = new ChangeReader(log, outbox, options, run, micros);
+  const reader = new ChangeReader(log, batcher, options, run, micros);
   await runTasks(ended, needsLog ? reader.tasks(from === undefined) : [reader.readRows()]);
   log.tables.throwIfSkipped();
 }
@@ -97,7 +97,7 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
 
   constructor(
     private readonly log: ChangeLog<T, P>,
-    private readonly outbox: Outbox<P>,
+    private readonly batcher: ChangeBatcher<P>,
     private readonly options: ReaderOptions,
     private readonly run: Run,
     micros: bigint,
@@ -105,13 +105,13 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
     const { database, tables } = log;
     const { snapshot, oldValues } = options;
     const isListed = (): boolean =>
-      options.tables !== undefined && outbox.position.listed === this.#listed;
-    const rereads = new Rereads({ database, run, outbox, tables, isListed });
-    const ports = { log, outbox, rereads, run, snapshot };
+      options.tables !== undefined && batcher.position.listed === this.#listed;
+    const rereads = new Rereads({ database, run, batcher, tables, isListed });
+    const ports = { log, batcher, rereads, run, snapshot };
     this.#ports = { ...ports, review: new Review(ports), lag: new LogLag(), oldValues };
     this.#listed = checksumOf(options);
     this.#serverOffsetMs = Number(micros / 1_000n) - run.context.clock.monotonic();
-    this.#startPosition = outbox.position;
+    this.#startPosition = batcher.position;
     this.#startMs = Number(micros / 1_000n);
   }
 
@@ -151,44 +151,44 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
   }
 
   async #start(): Promise<Phase<T>> {
-    const { log, outbox, review, snapshot: readsRows } = this.#ports;
+    const { log, batcher, review, snapshot: readsRows } = this.#ports;
     const { place, snapshot } = await log.start(() => review.refresh());
     using cleanUp = new DisposableStack();
     cleanUp.use(snapshot);
     const defined = readsRows ? this.#checksumOfMarks() : undefined;
-    outbox.position = { ...outbox.position, ...place, defined };
-    this.#startPosition = outbox.position;
+    batcher.position = { ...batcher.position, ...place, defined };
+    this.#startPosition = batcher.position;
     this.#isNew = true;
-    await outbox.commit();
+    await batcher.commit();
     if (snapshot === undefined || !readsRows) return { name: "aligning" };
     cleanUp.move();
     return { name: "firstRead", exact: snapshot };
   }
 
   async #align(): Promise<Phase<T>> {
-    const { log, outbox, review, rereads } = this.#ports;
+    const { log, batcher, review, rereads } = this.#ports;
     await log.checkPosition();
     await review.refresh();
-    if (outbox.position.hasGap) this.#closeGap();
+    if (batcher.position.hasGap) this.#closeGap();
     const enableLogging = await log.planLogging();
     if (enableLogging !== undefined) {
       // The position must forget a table before the log hides that it was missing.
-      await outbox.commit();
+      await batcher.commit();
       await enableLogging();
       this.#warnOfUnloggedChanges();
       return { name: "aligning" };
     }
-    if (isFirstRead(outbox.position)) {
-      const { defined } = outbox.position;
+    if (isFirstRead(batcher.position)) {
+      const { defined } = batcher.position;
       if (!log.tables.hasCopies || defined === undefined || defined === this.#checksumOfMarks()) {
         return { name: "firstRead" };
       }
       // Changes from before a migration would undo it. A table that is read between the changes follows them.
-      outbox.position = { ...outbox.position, isRereading: true, defined: undefined };
+      batcher.position = { ...batcher.position, isRereading: true, defined: undefined };
       return { name: "aligning" };
     }
-    if (outbox.position.defined !== undefined) {
-      outbox.position = { ...outbox.position, defined: undefined };
+    if (batcher.position.defined !== undefined) {
+      batcher.position = { ...batcher.position, defined: undefined };
     }
     await rereads.turn.run(() => review.announce());
     return { name: "following" };
@@ -211,14 +211,14 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
   }
 
   #closeGap(): void {
-    const { log, outbox, review } = this.#ports;
+    const { log, batcher, review } = this.#ports;
     review.closeGap({
       tables: log.tables.catalog.tables,
       cause: "the server has run without logging the changes",
       remedy: "",
     });
-    outbox.position = {
-      ...outbox.position,
+    batcher.position = {
+      ...batcher.position,
       hasGap: undefined,
       copy: undefined,
       isRereading: undefined,
@@ -244,15 +244,15 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
   }
 
   async #readTables(scanner: Scanner<T>, snapshot: FirstRead<T>["snapshot"]): Promise<void> {
-    const { log: { database, tables }, outbox, run } = this;
+    const { log: { database, tables }, batcher, run } = this;
     const missing = await inspectCopies(tables, this.#isNew);
     this.#isNew = false;
-    await readFirst({ database, scanner, run, outbox, tables, snapshot, missing });
+    await readFirst({ database, scanner, run, batcher, tables, snapshot, missing });
   }
 
   async #follow(): Promise<Phase<T>> {
-    const { log, outbox, rereads, run: { context } } = this.#ports;
-    if (context.endsWithInput) this.#untilLsn ??= (await log.measure(outbox.position.lsn)).end;
+    const { log, batcher, rereads, run: { context } } = this.#ports;
+    if (context.endsWithInput) this.#untilLsn ??= (await log.measure(batcher.position.lsn)).end;
     const stream = log.openStream();
     const emitter = new ChangeEmitter(this.#ports, stream);
     let markedAt = context.clock.monotonic();
@@ -261,36 +261,36 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
       for await (const events of stream.batches()) {
         await rereads.turn.run(() => emitter.emit(events));
         // Aligning can commit, which would cut a transaction that is held back.
-        if (log.tables.isOutdated && !outbox.isHolding) break;
+        if (log.tables.isOutdated && !batcher.isHolding) break;
         if (this.#noteAllRead() && this.#isAtEnd) {
-          await outbox.commit();
+          await batcher.commit();
           await stream.confirm?.();
           return { name: "done" };
         }
         // After a quiet time, the next position is stored at once: `verify` may wait for it.
-        if (outbox.isStored || context.clock.monotonic() - markedAt < MARK_MS) continue;
+        if (batcher.isStored || context.clock.monotonic() - markedAt < MARK_MS) continue;
         markedAt = context.clock.monotonic();
-        await outbox.mark();
+        await batcher.mark();
       }
     } catch (error) {
       // The changes before an event that blocks the source are delivered.
-      if (error instanceof PermanentError) await outbox.mark();
+      if (error instanceof PermanentError) await batcher.mark();
       throw error;
     }
     return { name: "aligning" };
   }
 
   get #isAtEnd(): boolean {
-    const { position, isHolding } = this.outbox;
+    const { position, isHolding } = this.batcher;
     return this.#untilLsn !== undefined && position.lsn >= this.#untilLsn && !isHolding;
   }
 
   /** Returns whether all tables are read. */
   #noteAllRead(): boolean {
-    const { outbox, rereads } = this.#ports;
+    const { batcher, rereads } = this.#ports;
     if (rereads.pending.length > 0) return false;
-    if (outbox.position.listed !== this.#listed) {
-      outbox.position = { ...outbox.position, listed: this.#listed };
+    if (batcher.position.listed !== this.#listed) {
+      batcher.position = { ...batcher.position, listed: this.#listed };
     }
     return true;
   }
@@ -313,8 +313,8 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
   }
 
   async #measureLag(): Promise<void> {
-    const { log, outbox, lag, run: { context } } = this.#ports;
-    const committed = outbox.committed ?? this.#startPosition;
+    const { log, batcher, lag, run: { context } } = this.#ports;
+    const committed = batcher.committed ?? this.#startPosition;
     // Also after a failover, until the new server has sent its place.
     if (committed.lsn === 0n) return;
     const { end, bytes } = await log.measure(committed.lsn);

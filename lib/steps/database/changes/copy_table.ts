@@ -1,7 +1,7 @@
 /** Reads the existing rows of a table. */
 import { linesOf, RecentPages, toLineBatch } from "./line_batch.ts";
 import { ChangeMetadata } from "./metadata.ts";
-import type { Outbox } from "./outbox.ts";
+import type { ChangeBatcher } from "./change_batcher.ts";
 import {
   hasKey,
   isFirstRead,
@@ -20,7 +20,7 @@ export type Copy<T> = {
   /** In a transaction. */
   readonly scanner: Scanner<T>;
   readonly run: Run;
-  readonly outbox: Outbox;
+  readonly batcher: ChangeBatcher;
   readonly table: T;
   readonly format: RowFormat;
   /** A `truncate` precedes the first row of the table. */
@@ -42,18 +42,18 @@ export function copyIdOf<T extends LoggedTable>(table: T, database: LoggedDataba
 export async function copyTable<T extends LoggedTable>(
   copy: Copy<T>,
 ): Promise<"done" | "more" | "closed"> {
-  const { database, scanner, run, outbox, table, format, maxRows = Infinity, patienceMs } = copy;
+  const { database, scanner, run, batcher, table, format, maxRows = Infinity, patienceMs } = copy;
   await scanner.lock(table);
   if (copy.isCancelled?.()) return "more";
   // In the order of the index.
   const key = hasKey(table)
     ? table.key.map((name) => table.columns.findIndex((column) => column.name === name))
     : [];
-  const [id, stored] = [copyIdOf(table, database), outbox.position.copy];
+  const [id, stored] = [copyIdOf(table, database), batcher.position.copy];
   const after = stored?.table === id ? stored.after : [];
-  outbox.position = { ...outbox.position, copy: { table: id, after } };
-  if (copy.replaces && after.length === 0) outbox.addTruncate(table, format);
-  const metadata = new ChangeMetadata("read", table, { lsn: outbox.lsn });
+  batcher.position = { ...batcher.position, copy: { table: id, after } };
+  if (copy.replaces && after.length === 0) batcher.addTruncate(table, format);
+  const metadata = new ChangeMetadata("read", table, { lsn: batcher.lsn });
   const limit = key.length > 0 ? maxRows : Infinity;
   let [total, isClosed] = [0, false];
   const close = () => {
@@ -67,10 +67,10 @@ export async function copyTable<T extends LoggedTable>(
   const recent = new RecentPages();
   const pushLines = (lines: RowLines): Promise<void> => {
     const { content, textRanges, decode } = lines;
-    const { position } = outbox;
+    const { position } = batcher;
     const last = decode(content.slice(textRanges.at(-2), textRanges.at(-1)));
     total += textRanges.length / 2;
-    return outbox.pushBatch(positionAfter(last, position), (base, encode) =>
+    return batcher.pushBatch(positionAfter(last, position), (base, encode) =>
       toLineBatch(lines, {
         format,
         metadata,
@@ -82,18 +82,18 @@ export async function copyTable<T extends LoggedTable>(
   };
   const pushRows = (rows: Iterable<Tuple>): Promise<void> => {
     for (const row of rows) {
-      outbox.position = positionAfter(row, outbox.position);
+      batcher.position = positionAfter(row, batcher.position);
       const [payload, shape] = [format.payloadOf(row), format.shapeOf(row)];
-      outbox.add({ payload, key: format.keyOf(row), metadata, shape });
+      batcher.add({ payload, key: format.keyOf(row), metadata, shape });
       total++;
     }
-    return outbox.flush();
+    return batcher.flush();
   };
   for await (const rows of scanner.scan(table, after, limit)) {
     if (copy.isCancelled?.()) return close(), "closed";
     const before = total;
-    // A table that is read again shares the outbox with the changes.
-    const isAlone = isFirstRead(outbox.position) && !outbox.isHolding;
+    // A table that is read again shares the batcher with the changes.
+    const isAlone = isFirstRead(batcher.position) && !batcher.isHolding;
     const lines = isAlone ? linesOf(rows, format) : undefined;
     const pushed = lines === undefined ? pushRows(rows) : pushLines(lines);
     copy.onRows(total - before);

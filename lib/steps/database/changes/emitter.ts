@@ -48,14 +48,14 @@ export class ChangeEmitter<T extends LoggedTable, P extends LogPosition> {
 
   /** The caller must hold the stream lock. */
   async emit(events: LogEvents<T, P>): Promise<void> {
-    const { outbox } = this.ports;
+    const { batcher } = this.ports;
     for (const event of events) {
       const waiting = event instanceof Promise ? event : this.#take(event);
       if (waiting !== undefined) await waiting;
       // One message of the log can hold a whole transaction.
-      if (outbox.size >= 2 * STEP_LIMITS.pushRecords) await outbox.flush();
+      if (batcher.size >= 2 * STEP_LIMITS.pushRecords) await batcher.flush();
     }
-    await outbox.flush();
+    await batcher.flush();
   }
 
   /** Returns a promise only if it must wait. */
@@ -65,7 +65,7 @@ export class ChangeEmitter<T extends LoggedTable, P extends LogPosition> {
         return this.#begin(event.transaction, event.readCount);
       case "commit":
         // A new stream can repeat earlier transactions before one that is held back.
-        if (this.#readCount < Infinity) this.ports.outbox.endTransaction();
+        if (this.#readCount < Infinity) this.ports.batcher.endTransaction();
         this.#readCount = 0;
         return this.#move(event.place);
       case "passed":
@@ -76,7 +76,7 @@ export class ChangeEmitter<T extends LoggedTable, P extends LogPosition> {
   }
 
   #begin(transaction: Transaction, readCount: number): void {
-    const { log, outbox, lag } = this.ports;
+    const { log, batcher, lag } = this.ports;
     const { lsn, micros } = transaction;
     const eventTimeMs = Math.floor(micros / 1_000);
     if (eventTimeMs !== this.#eventTimeMs) {
@@ -88,12 +88,12 @@ export class ChangeEmitter<T extends LoggedTable, P extends LogPosition> {
     this.#details = { lsn: log.format.formatLsn(lsn), commitTime };
     this.#transaction = transaction;
     this.#readCount = readCount;
-    if (log.tables.hasCopies) outbox.beginTransaction();
+    if (log.tables.hasCopies) batcher.beginTransaction();
   }
 
   #move(place: Partial<P>): void {
-    const { outbox } = this.ports;
-    outbox.position = { ...outbox.position, ...place };
+    const { batcher } = this.ports;
+    batcher.position = { ...batcher.position, ...place };
   }
 
   #carryOut(operation: Operation<T, P>): Promise<void> | void {
@@ -113,8 +113,8 @@ export class ChangeEmitter<T extends LoggedTable, P extends LogPosition> {
   }
 
   async #migrate({ names, place, doubts }: Operation<T, P> & { type: "schema" }): Promise<void> {
-    const { outbox, review } = this.ports;
-    const { position } = outbox;
+    const { batcher, review } = this.ports;
+    const { position } = batcher;
     this.#move(place);
     await review.refresh(names, doubts).catch((error: unknown) => {
       // The statement is read again, and must find the same fields.
@@ -126,13 +126,13 @@ export class ChangeEmitter<T extends LoggedTable, P extends LogPosition> {
   }
 
   async #truncate(named: readonly T[], index: number): Promise<void> {
-    const { log, outbox, rereads } = this.ports;
+    const { log, batcher, rereads } = this.ports;
     const tables = named.filter((table) => !rereads.covers(table, this.#transaction.id));
     const formats = await Promise.all(tables.map((table) => log.tables.formatOf(table)));
     for (const [i, table] of tables.entries()) {
       const isLast = i === tables.length - 1;
       if (isLast) this.#move(this.stream.placeAfter(index));
-      outbox.add({
+      batcher.add({
         payload: "{}",
         key: "",
         metadata: new ChangeMetadata("truncate", table, this.#details),
@@ -204,7 +204,7 @@ export class ChangeEmitter<T extends LoggedTable, P extends LogPosition> {
       details = { ...details, unchanged: format.absentIn(row) };
     }
     if (ends !== undefined) this.#move(this.stream.placeAfter(ends));
-    this.ports.outbox.add({
+    this.ports.batcher.add({
       payload: format.payloadOf(row, columns),
       key: format.keyOf(row),
       metadata: new ChangeMetadata(op, table, details),

@@ -3,7 +3,7 @@ import { STEP_LIMITS } from "../../../base/mod.ts";
 import { keyViewOf } from "../mirror/keys.ts";
 import { copyIdOf, copyTable } from "./copy_table.ts";
 import { type MirroredTables, toMirrored } from "./mirrored_tables.ts";
-import type { Outbox } from "./outbox.ts";
+import type { ChangeBatcher } from "./change_batcher.ts";
 import { hasKey, type LoggedDatabase, type LoggedTable, type Run, type Scanner } from "./ports.ts";
 
 export const NOT_STARTED = { table: "", after: [] };
@@ -15,7 +15,7 @@ export type FirstRead<T extends LoggedTable> = {
   /** In a transaction. */
   readonly scanner: Scanner<T>;
   readonly run: Run;
-  readonly outbox: Outbox;
+  readonly batcher: ChangeBatcher;
   readonly tables: MirroredTables<T>;
   /** `exact`: the changes start at the snapshot. `alone`: none follow. */
   readonly snapshot: "exact" | "newer" | "alone";
@@ -25,10 +25,10 @@ export type FirstRead<T extends LoggedTable> = {
 
 /** Returns early, with `copy` still in the position, if it had to close the scanner. */
 export async function readFirst<T extends LoggedTable>(read: FirstRead<T>): Promise<void> {
-  const { database, scanner, run, outbox, tables, snapshot, missing } = read;
+  const { database, scanner, run, batcher, tables, snapshot, missing } = read;
   const startMs = run.context.clock.monotonic();
   for (const table of tables.catalog.tables) {
-    const { tables: done, copy } = outbox.position;
+    const { tables: done, copy } = batcher.position;
     const isChanged = copy?.table.startsWith(`${table.oid} `) &&
       copy.table !== copyIdOf(table, database);
     const isRepeated = snapshot === "newer" || (snapshot === "exact" && table.lacksSnapshots);
@@ -45,7 +45,7 @@ export async function readFirst<T extends LoggedTable>(read: FirstRead<T>): Prom
       database,
       scanner,
       run,
-      outbox,
+      batcher,
       table,
       format,
       replaces: tables.truncatesFirst,
@@ -54,12 +54,12 @@ export async function readFirst<T extends LoggedTable>(read: FirstRead<T>): Prom
     });
     if (result === "closed") return;
     // It carries the definition to the sink.
-    if (progress.count === 0 && missing.has(table.oid)) outbox.addTruncate(table, format);
-    outbox.markRead(table.oid, database.markOf(table), NOT_STARTED);
-    await outbox.mark();
+    if (progress.count === 0 && missing.has(table.oid)) batcher.addTruncate(table, format);
+    batcher.markRead(table.oid, database.markOf(table), NOT_STARTED);
+    await batcher.mark();
   }
-  outbox.position = { ...outbox.position, copy: undefined };
-  await outbox.mark();
+  batcher.position = { ...batcher.position, copy: undefined };
+  await batcher.mark();
 }
 
 /** Returns the tables that `create` has yet to make. `isNew`: warns of those that have rows already. */

@@ -1,7 +1,7 @@
 /** The tables of one run of a source: their catalog as it was last read, their formats and their copies. */
 import type { SourceTable } from "../../../model/record/mod.ts";
 import { rereadCommand } from "../mirror/keys.ts";
-import type { ChangeSinks, Copies, Copy, MirroredTable } from "../mirror/ports.ts";
+import type { ChangeSinks, MirroredTable, TargetTable, TargetTables } from "../mirror/ports.ts";
 import { PermanentError } from "../../step.ts";
 import { CatalogChanged, hasKey, type LoggedTable, type Run } from "./ports.ts";
 import type { RowFormat } from "./row_format.ts";
@@ -142,10 +142,10 @@ export abstract class MirroredTables<
 
   /** Lends the tables of the sinks to `task`. A string says why one is not known. */
   async withCopies<R>(
-    task: (copiesOf: (table: T) => Promise<readonly (Copy | string)[]>) => Promise<R>,
+    task: (copiesOf: (table: T) => Promise<readonly (TargetTable | string)[]>) => Promise<R>,
   ): Promise<R> {
     const { context: { mirrors, pipelineId }, signal } = this.run;
-    await using copies: Copies | undefined = mirrors?.openCopies(pipelineId, signal);
+    await using copies: TargetTables | undefined = mirrors?.openCopies(pipelineId, signal);
     return await task(async (table) => await copies?.of(toMirrored(table)) ?? []);
   }
 

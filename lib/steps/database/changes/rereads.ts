@@ -15,7 +15,7 @@ import { copyIdOf, copyTable } from "./copy_table.ts";
 import { ReadProgress } from "./first_read.ts";
 import { ChangeMetadata } from "./metadata.ts";
 import { type MirroredTables, toMirrored } from "./mirrored_tables.ts";
-import type { Outbox } from "./outbox.ts";
+import type { ChangeBatcher } from "./change_batcher.ts";
 import type { IsVisible, LoggedDatabase, LoggedTable, Run, Scanner } from "./ports.ts";
 import { CatalogChanged, hasKey, isFirstRead } from "./ports.ts";
 import { listNames } from "./selection.ts";
@@ -23,7 +23,7 @@ import { listNames } from "./selection.ts";
 export type RereadPorts<T extends LoggedTable> = {
   readonly database: LoggedDatabase<T>;
   readonly run: Run;
-  readonly outbox: Outbox;
+  readonly batcher: ChangeBatcher;
   readonly tables: MirroredTables<T>;
   /** The option `tables` has had this table's name before. */
   readonly isListed: () => boolean;
@@ -40,7 +40,7 @@ const [POLL_MS, RETRY_MS] = [50, 1_000];
 const [TURN_ROWS, LOOKUP_KEYS] = [5_000, 200];
 
 export class Rereads<T extends LoggedTable> {
-  /** The stream lock: it is held while records are added to the outbox. */
+  /** The stream lock: it is held while records are added to the batcher. */
   readonly turn: Semaphore = new Semaphore(1);
   /** Tables that were scheduled in this run. The others that the position lacks may be new. */
   readonly scheduled: Set<number> = new Set();
@@ -55,8 +55,8 @@ export class Rereads<T extends LoggedTable> {
   constructor(private readonly ports: RereadPorts<T>) {}
 
   get pending(): readonly T[] {
-    const { outbox, tables, database } = this.ports;
-    const { tables: oids } = outbox.position;
+    const { batcher, tables, database } = this.ports;
+    const { tables: oids } = batcher.position;
     const { catalog } = tables;
     if (this.#pending?.oids !== oids || this.#pending.catalog !== catalog) {
       const read = new Set(oids);
@@ -68,18 +68,18 @@ export class Rereads<T extends LoggedTable> {
 
   /** Has the table read from its beginning. */
   schedule(table: T): void {
-    const [{ outbox, run }, { oid, sqlName }] = [this.ports, table];
+    const [{ batcher, run }, { oid, sqlName }] = [this.ports, table];
     if (!hasKey(table) && this.ports.tables.isMerged(table)) {
       const warning =
         `table ${sqlName} can differ from its copy, and is not read again: it has no ` +
         "key, and other tables write to the same one; add a primary key";
       return run.context.status.setWarning(`stays ${oid}`, warning);
     }
-    const { tables, copy } = outbox.position;
+    const { tables, copy } = batcher.position;
     if (this.#job?.table.oid === oid) this.#job.isCancelled = true;
     this.scheduled.add(oid);
-    outbox.position = {
-      ...outbox.position,
+    batcher.position = {
+      ...batcher.position,
       tables: tables.filter((it) => it !== oid),
       copy: copy?.table.startsWith(`${oid} `) ? undefined : copy,
     };
@@ -96,7 +96,9 @@ export class Rereads<T extends LoggedTable> {
 
   /** Whether the rows that are read have the changes of a transaction, or will. */
   covers(table: T, transaction: number | bigint): boolean {
-    if (table.key.length > 0 || this.ports.outbox.position.tables.includes(table.oid)) return false;
+    if (table.key.length > 0 || this.ports.batcher.position.tables.includes(table.oid)) {
+      return false;
+    }
     const job = this.#job?.table.oid === table.oid && !this.#job.isCancelled
       ? this.#job
       : undefined;
@@ -136,10 +138,10 @@ export class Rereads<T extends LoggedTable> {
 
   /** Ends only with an error. A table that cannot be read holds up no other. */
   async run(): Promise<never> {
-    const { outbox, tables, database, run: { context, signal } } = this.ports;
+    const { batcher, tables, database, run: { context, signal } } = this.ports;
     for (let failures = 0;;) {
-      const { copy } = outbox.position;
-      const pending = isFirstRead(outbox.position) ? [] : this.pending;
+      const { copy } = batcher.position;
+      const pending = isFirstRead(batcher.position) ? [] : this.pending;
       const begun = failures === 0 && pending.find((it) => copy?.table === this.#idOf(it));
       const table = begun || pending[failures % pending.length];
       const waiting = listNames(pending.filter((it) => it !== table));
@@ -176,7 +178,7 @@ export class Rereads<T extends LoggedTable> {
   }
 
   async #read(job: Job<T>): Promise<void> {
-    const { database, run, outbox, tables } = this.ports;
+    const { database, run, batcher, tables } = this.ports;
     const { table } = job;
     using progress = new ReadProgress(run, table, await database.estimateRows(table));
     progress.add(0);
@@ -195,7 +197,7 @@ export class Rereads<T extends LoggedTable> {
       await this.#readRows(job, progress, replaces);
       if (!hasKey(table)) await this.#waitForStream(job);
       progress.show("rows that are gone are deleted");
-      if (!replaces && swept.length > 0 && !job.isCancelled) await outbox.commit();
+      if (!replaces && swept.length > 0 && !job.isCancelled) await batcher.commit();
       let stays = replaces ? 0 : all.length;
       for (const copy of replaces ? [] : swept) {
         const isSwept = await sweep(mirrored, copy, this.ports.database.rows(), {
@@ -206,7 +208,7 @@ export class Rereads<T extends LoggedTable> {
       }
       if (job.isCancelled) return;
       // It carries the definition to the sinks.
-      const isEmpty = progress.count === 0 && outbox.position.copy?.after.length === 0;
+      const isEmpty = progress.count === 0 && batcher.position.copy?.after.length === 0;
       if (isEmpty && !replaces && swept.length > 0 && swept.length === all.length) {
         await this.#announceEmpty(job);
         stays = 0;
@@ -220,21 +222,21 @@ export class Rereads<T extends LoggedTable> {
         `rows that table ${table.sqlName} has lost can remain in the sink, since ${cause}; ` +
         "delete them there";
       run.context.status.setWarning(`stays ${table.oid}`, stays > 0 ? warning : undefined);
-      outbox.markRead(table.oid, database.markOf(table), undefined);
+      batcher.markRead(table.oid, database.markOf(table), undefined);
     });
-    await outbox.mark();
+    await batcher.mark();
   }
 
   async #readRows(job: Job<T>, progress: ReadProgress, replaces: boolean): Promise<void> {
-    const { database, run, outbox, tables } = this.ports;
+    const { database, run, batcher, tables } = this.ports;
     const { table } = job;
     const format = await tables.formatOf(table);
     const readPart = async (scanner: Scanner<T>) => {
       await database.waitUntilVisible();
       const isVisible = await scanner.begin(table);
-      outbox.position = { ...outbox.position, isRereading: true };
+      batcher.position = { ...batcher.position, isRereading: true };
       const result = await copyTable({
-        ...{ database, scanner, run, outbox, table, format, replaces, maxRows: TURN_ROWS },
+        ...{ database, scanner, run, batcher, table, format, replaces, maxRows: TURN_ROWS },
         patienceMs: hasKey(table) ? STEP_LIMITS.snapshotStallMs : this.#patienceMs,
         onRows: (count) => progress.add(count),
         isCancelled: () => job.isCancelled,
@@ -256,13 +258,13 @@ export class Rereads<T extends LoggedTable> {
       }
       if (result !== "closed" || hasKey(table) || job.isCancelled) continue;
       [this.#patienceMs, progress.count] = [2 * this.#patienceMs, 0];
-      await outbox.commit();
+      await batcher.commit();
     }
   }
 
   /** A row that has arrived since must stay. */
   #announceEmpty(job: Job<T>): Promise<void> {
-    const { database, outbox, tables } = this.ports;
+    const { database, batcher, tables } = this.ports;
     const { table } = job;
     return this.turn.run(async () => {
       await database.waitUntilVisible();
@@ -272,14 +274,14 @@ export class Rereads<T extends LoggedTable> {
         {},
         1,
       );
-      if (found.length === 0 && !job.isCancelled) outbox.addTruncate(table, format);
+      if (found.length === 0 && !job.isCancelled) batcher.addTruncate(table, format);
     });
   }
 
   /** Adds the rows as they are now, and deletes for those that do not exist. It needs the stream lock. */
   async #readKeys(table: T, keys: readonly Key[], job?: Job<T>): Promise<void> {
-    const { database, outbox, tables } = this.ports;
-    const [format, details] = [await tables.formatOf(table), { lsn: outbox.lsn }];
+    const { database, batcher, tables } = this.ports;
+    const [format, details] = [await tables.formatOf(table), { lsn: batcher.lsn }];
     await database.waitUntilVisible();
     for (let from = 0; from < keys.length; from += LOOKUP_KEYS) {
       const some = keys.slice(from, from + LOOKUP_KEYS);
@@ -289,14 +291,14 @@ export class Rereads<T extends LoggedTable> {
       for (const [i, key] of some.entries()) {
         const row = found[i];
         const recordKey = row ? format.keyOf(row) : toRecordKey(table.key, key);
-        outbox.add({
+        batcher.add({
           payload: row ? format.payloadOf(row) : recordKey,
           key: recordKey,
           metadata: new ChangeMetadata(row ? "read" : "delete", table, details),
           shape: format.shapeOf(row ?? []),
         });
       }
-      await outbox.flush();
+      await batcher.flush();
     }
   }
 
@@ -305,9 +307,9 @@ export class Rereads<T extends LoggedTable> {
   }
 
   async #waitForStream(job: Job<T>): Promise<void> {
-    const { database, outbox, run: { context, signal } } = this.ports;
+    const { database, batcher, run: { context, signal } } = this.ports;
     const lsn = await database.currentLsn();
-    while (outbox.position.lsn < lsn && !job.isCancelled) {
+    while (batcher.position.lsn < lsn && !job.isCancelled) {
       await sleep(context.timers, POLL_MS, signal);
     }
   }

@@ -1,14 +1,14 @@
 /** Keeps the position true to the catalog: a table whose copies can differ leaves it, and is read again. */
 import { PermanentError } from "../../step.ts";
 import type { ChangeLog, Difference, Gap } from "./change_log.ts";
-import type { Outbox } from "./outbox.ts";
+import type { ChangeBatcher } from "./change_batcher.ts";
 import { isFirstRead, type LoggedTable, type LogPosition, type Run } from "./ports.ts";
 import type { Rereads } from "./rereads.ts";
 import { listNames } from "./selection.ts";
 
 export type ReviewPorts<T extends LoggedTable, P extends LogPosition> = {
   readonly log: ChangeLog<T, P>;
-  readonly outbox: Outbox<P>;
+  readonly batcher: ChangeBatcher<P>;
   readonly rereads: Rereads<T>;
   readonly run: Run;
   /** The option. */
@@ -46,11 +46,11 @@ export class Review<T extends LoggedTable, P extends LogPosition> {
 
   /** A mirror reads the tables again, which replaces the changes. Any other pipeline would lack them. */
   closeGap({ tables, cause, remedy }: Gap<T>): void {
-    const { log, outbox, rereads, run } = this.ports;
+    const { log, batcher, rereads, run } = this.ports;
     const names = listNames(tables);
     if (!log.tables.isComplete) {
       throw new PermanentError(
-        `changes of ${names} after ${outbox.lsn} are missing: ${cause}; ` +
+        `changes of ${names} after ${batcher.lsn} are missing: ${cause}; ` +
           `${remedy}${remedy && ", then "}${log.startAgain}`,
       );
     }
@@ -62,19 +62,19 @@ export class Review<T extends LoggedTable, P extends LogPosition> {
   }
 
   #compareAll(before: readonly T[]): void {
-    const { log, outbox, rereads, snapshot } = this.ports;
+    const { log, batcher, rereads, snapshot } = this.ports;
     rereads.cancelIfChanged();
     const logged = log.tables.catalog.tables.filter((it) => log.database.isLogged(it));
-    const { position } = outbox;
+    const { position } = batcher;
     const read = new Set(position.tables);
     const isAskedFor = (oid: number): boolean =>
       snapshot || rereads.scheduled.has(oid) || position.copy?.table.startsWith(`${oid} `) === true;
     const tables = logged.map(({ oid }) => oid).filter((oid) => read.has(oid) || !isAskedFor(oid));
-    outbox.position = { ...position, tables };
+    batcher.position = { ...position, tables };
     // The marks stay, so that a difference shows once the first read has ended.
     if (isFirstRead(position) && snapshot) return;
-    outbox.position = {
-      ...outbox.position,
+    batcher.position = {
+      ...batcher.position,
       marks: new Map(logged.map((it) => [it.oid, log.database.markOf(it)])),
       copy: isFirstRead(position) ? undefined : position.copy,
     };

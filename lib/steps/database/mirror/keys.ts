@@ -1,5 +1,5 @@
 import { itemsOf, JsonObject, quoteString } from "../../../model/record/mod.ts";
-import type { Copy, Key, MirroredTable, View } from "./ports.ts";
+import type { Key, MirroredTable, TargetTable, View } from "./ports.ts";
 
 /** As JSON. */
 export function valuesOf(list: string): string[] {
@@ -20,7 +20,10 @@ export function fromRecordKey(names: readonly string[], recordKey: string): Key 
 }
 
 /** The keys of a copy; undefined if a transform changes them. */
-export function keyViewOf({ shape }: MirroredTable, { table, names }: Copy): View | undefined {
+export function keyViewOf(
+  { shape }: MirroredTable,
+  { table, names }: TargetTable,
+): View | undefined {
   const key = shape.key.flatMap((name) => names.get(name) ?? []);
   return key.length === shape.key.length ? { table, key, columns: [] } : undefined;
 }

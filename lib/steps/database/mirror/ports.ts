@@ -73,7 +73,7 @@ export type ReadRequest = {
 };
 
 /** A source of changes, on any node. */
-export interface Original {
+export interface MirrorSource {
   readonly reader: RowReader;
   tables(): Promise<readonly MirroredTable[]>;
   /** The selected tables that the last call of `tables` has left out, and why. */
@@ -85,7 +85,7 @@ export interface Original {
 }
 
 /** The table of one sink for one table of the source. */
-export type Copy = {
+export type TargetTable = {
   readonly stageId: string;
   readonly table: string;
   readonly creates: boolean;
@@ -101,9 +101,9 @@ export type Copy = {
 };
 
 /** The sinks of a pipeline that apply changes. */
-export interface Copies extends AsyncDisposable {
+export interface TargetTables extends AsyncDisposable {
   /** A string says why the table of a sink is not known. */
-  of(table: MirroredTable): Promise<readonly (Copy | string)[]>;
+  of(table: MirroredTable): Promise<readonly (TargetTable | string)[]>;
 }
 
 /** What the sinks of a pipeline make of its changes. */
@@ -119,14 +119,14 @@ export type ChangeSinks = {
 /** What a node lends the steps of a mirror. */
 export interface MirrorAccess {
   sinksOf(pipelineId: string): ChangeSinks;
-  openCopies(pipelineId: string, signal: AbortSignal): Copies;
+  openCopies(pipelineId: string, signal: AbortSignal): TargetTables;
   /** Whether the record is a change that later ones may have passed. */
   isReplayed(record: StepRecord): boolean;
   request(sourceId: string, requests: readonly ReadRequest[], signal: AbortSignal): Promise<void>;
   /** Undefined unless it is a source of changes. */
-  withOriginal<T>(
+  withMirrorSource<T>(
     sourceId: string,
     signal: AbortSignal,
-    task: (original: Original) => Promise<T>,
+    task: (mirrorSource: MirrorSource) => Promise<T>,
   ): Promise<T | undefined>;
 }

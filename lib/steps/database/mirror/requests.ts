@@ -1,5 +1,5 @@
 import * as z from "zod";
-import type { Original, ReadRequest } from "./ports.ts";
+import type { MirrorSource, ReadRequest } from "./ports.ts";
 
 const REQUEST = z.object({
   schema: z.string(),
@@ -19,16 +19,16 @@ export function parseRequest(text: string): ReadRequest | undefined {
 
 /** Merges the requests for one table, and splits large ones. */
 export async function sendRequests(
-  original: Original,
+  mirrorSource: MirrorSource,
   requests: readonly ReadRequest[],
 ): Promise<void> {
   for (const some of Map.groupBy(requests, (it) => `${it.schema}\0${it.name}`).values()) {
     const { schema, name } = some[0] as ReadRequest;
     const isWhole = some.some(({ keys }) => keys === undefined);
-    if (isWhole) await original.request({ schema, name });
+    if (isWhole) await mirrorSource.request({ schema, name });
     const keys = isWhole ? [] : [...new Set(some.flatMap(({ keys = [] }) => keys))];
     for (let from = 0; from < keys.length; from += REQUEST_KEYS) {
-      await original.request({ schema, name, keys: keys.slice(from, from + REQUEST_KEYS) });
+      await mirrorSource.request({ schema, name, keys: keys.slice(from, from + REQUEST_KEYS) });
     }
   }
 }

@@ -1,6 +1,6 @@
 /** Finds the rows of a copy that its source does not have. */
 import { keyViewOf } from "./keys.ts";
-import type { Copy, Key, MirroredTable, RowDigest, RowReader } from "./ports.ts";
+import type { Key, MirroredTable, RowDigest, RowReader, TargetTable } from "./ports.ts";
 
 const PAGE_KEYS = 5_000;
 
@@ -15,14 +15,14 @@ export type Sweep = {
   ) => Promise<void>;
 };
 
-export function canSweep(table: MirroredTable, copy: Copy): boolean {
+export function canSweep(table: MirroredTable, copy: TargetTable): boolean {
   return copy.sharedWith === undefined && (keyViewOf(table, copy)?.key.length ?? 0) > 0;
 }
 
 /** Returns false if the copy lacks the columns of the key. */
 export async function sweep(
   table: MirroredTable,
-  copy: Copy,
+  copy: TargetTable,
   original: RowReader,
   { isCancelled, onGone, onPage }: Sweep,
 ): Promise<boolean> {

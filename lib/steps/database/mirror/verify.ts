@@ -6,13 +6,13 @@ import { hash } from "node:crypto";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import { rereadCommand, toRecordKey } from "./keys.ts";
 import type {
-  Copy,
   Key,
   KeyRange,
   MirroredTable,
-  Original,
+  MirrorSource,
   RowDigest,
   RowReader,
+  TargetTable,
   View,
 } from "./ports.ts";
 import { sendRequests } from "./requests.ts";
@@ -38,9 +38,9 @@ export type Verdict = {
 
 export type Comparison = {
   readonly pipelineId: string;
-  readonly original: Original;
+  readonly mirrorSource: MirrorSource;
   readonly table: MirroredTable;
-  readonly copy: Copy;
+  readonly copy: TargetTable;
   readonly repairs: boolean;
   /** Resolves when the copy has all changes so far. */
   readonly catchUp: () => Promise<void>;
@@ -73,7 +73,7 @@ export class Verification {
   }
 
   async #prepare(): Promise<{ readonly text: string; readonly isOfSchema?: true } | undefined> {
-    const { original: { reader }, table: { sqlName, shape }, copy } = this.comparison;
+    const { mirrorSource: { reader }, table: { sqlName, shape }, copy } = this.comparison;
     const key = shape.key.flatMap((name) => copy.names.get(name) ?? []);
     if (copy.obstacle !== undefined) return { text: copy.obstacle };
     if (key.length < shape.key.length) return { text: "a transform changes the key" };
@@ -120,7 +120,7 @@ export class Verification {
   }
 
   async #compareRanges(): Promise<void> {
-    const { original: { reader }, copy } = this.comparison;
+    const { mirrorSource: { reader }, copy } = this.comparison;
     let after: Key | undefined;
     do {
       const range = { after, upTo: await reader.endOfRange?.(this.#own, after, RANGE_ROWS) };
@@ -136,7 +136,7 @@ export class Verification {
 
   /** The copy can sort or write its keys in another way, so what has no equal here is looked up. */
   async #compareRows(range: KeyRange): Promise<void> {
-    const { original: { reader }, copy } = this.comparison;
+    const { mirrorSource: { reader }, copy } = this.comparison;
     const rows = await reader.list(this.#own, range, 4 * RANGE_ROWS);
     const unmatched = new Map(rows.map((row) => [row.key, row]));
     for (let { after } = range;;) {
@@ -156,7 +156,7 @@ export class Verification {
   }
 
   async #compareValues(): Promise<void> {
-    const { original: { reader }, table, copy } = this.comparison;
+    const { mirrorSource: { reader }, table, copy } = this.comparison;
     let after: Key | undefined;
     for (;;) {
       const rows = await reader.list(this.#own, { after }, VALUE_ROWS);
@@ -200,7 +200,7 @@ export class Verification {
   }
 
   async #settle(): Promise<void> {
-    const { original, table: { schema, name, shape }, repairs } = this.comparison;
+    const { mirrorSource, table: { schema, name, shape }, repairs } = this.comparison;
     const { verdict } = this;
     const { different, unsettled } = await this.#confirm([...this.#suspects]);
     this.#suspects = new Set();
@@ -209,7 +209,7 @@ export class Verification {
     verdict.unsettled += unsettled;
     verdict.differences.push(...found.slice(0, STEP_LIMITS.shownKeys - verdict.differences.length));
     if (!repairs || found.length === 0) return;
-    await sendRequests(original, [{ schema, name, keys: found.map(({ key }) => key) }]);
+    await sendRequests(mirrorSource, [{ schema, name, keys: found.map(({ key }) => key) }]);
     verdict.repaired += found.length - (await this.#confirm([...different.keys()])).different.size;
   }
 
@@ -245,7 +245,7 @@ export class Verification {
     for (let from = 0; from < keys.length; from += step) {
       const some = keys.slice(from, from + step);
       rows.push(
-        ...await this.#asInCopy(await this.comparison.original.reader.find(this.#own, some)),
+        ...await this.#asInCopy(await this.comparison.mirrorSource.reader.find(this.#own, some)),
       );
     }
     return rows;
@@ -263,18 +263,18 @@ export class Verification {
   }
 
   async #compareWhole(): Promise<void> {
-    const { original, table: { schema, name }, repairs } = this.comparison;
+    const { mirrorSource, table: { schema, name }, repairs } = this.comparison;
     const result = await this.#confirmWhole();
     if (result === "unsettled") this.verdict.problem = "it has no key, and changes all the time";
     if (result !== "different") return;
     this.verdict.differing = 1;
     if (!repairs) return;
-    await original.request({ schema, name });
+    await mirrorSource.request({ schema, name });
     if (await this.#confirmWhole() === "equal") this.verdict.repaired = 1;
   }
 
   async #confirmWhole(): Promise<"equal" | "different" | "unsettled"> {
-    const { original: { reader }, copy, catchUp } = this.comparison;
+    const { mirrorSource: { reader }, copy, catchUp } = this.comparison;
     const { givesValues } = this.#own;
     const inCopy = (values: readonly string[]) =>
       copy.read(async (it) => await it.digestsOf?.(this.#other, values) ?? []);

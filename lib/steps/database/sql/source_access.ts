@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import { JsonObject } from "../../../model/record/mod.ts";
 import { DONE, PermanentError, rejected, type StepContext } from "../../step.ts";
 import { fromRecordKey, valuesOf } from "../mirror/keys.ts";
-import type { Original, ReadRequest } from "../mirror/ports.ts";
+import type { MirrorSource, ReadRequest } from "../mirror/ports.ts";
 import type { Row, Rows } from "./rows.ts";
 
 /** A change that blocks the sink, and the fields that can be the cause. */
@@ -64,7 +64,7 @@ export class SourceAccess {
       found.results[it.index] === undefined && valuesIn(it, names) === refused
     );
     const now = await mirrors
-      ?.withOriginal(row.record.sourceId, signal, (it) => findValues(it, refusal, alike)) ?? [];
+      ?.withMirrorSource(row.record.sourceId, signal, (it) => findValues(it, refusal, alike)) ?? [];
     const current = now[alike.indexOf(row)];
     const values = current?.join() ?? refused;
     if (values === refused || this.#isAnswer(row, values)) return false;
@@ -85,7 +85,7 @@ export class SourceAccess {
   /** Whether the source of the row has a table with this name now. */
   async hasTable({ record }: Row, sqlName: string, signal: AbortSignal): Promise<boolean> {
     const tables = await this.context.mirrors
-      ?.withOriginal(record.sourceId, signal, (it) => it.tables());
+      ?.withMirrorSource(record.sourceId, signal, (it) => it.tables());
     return tables?.some((it) => it.sqlName === sqlName) ?? false;
   }
 
@@ -127,11 +127,11 @@ function valuesIn({ object }: Row, names: readonly string[]): string {
 
 /** The values of each of the rows, and none for one that is gone. Empty if the table is not as it was. */
 async function findValues(
-  original: Original,
+  mirrorSource: MirrorSource,
   { row: { shape, record }, names }: Refusal,
   rows: readonly Row[],
 ): Promise<readonly string[][]> {
-  const table = (await original.tables()).find((it) => it.sqlName === shape?.table?.name);
+  const table = (await mirrorSource.tables()).find((it) => it.sqlName === shape?.table?.name);
   const columns = names.flatMap((name) => {
     const id = shape?.fields.find((it) => it.name === name)?.id;
     const own = table?.shape.fields.find((it) => it.id === id) ??
@@ -141,7 +141,7 @@ async function findValues(
   const key = JsonObject.parse(Buffer.from(record.key).toString())?.names ?? [];
   const keys = rows.flatMap((it) => fromRecordKey(key, keyOf(it)) ?? []);
   if (table === undefined || columns.length < names.length || keys.length < rows.length) return [];
-  const found = await original.reader
+  const found = await mirrorSource.reader
     .find({ table: table.sqlName, key, columns, givesValues: true }, keys);
   return found.map((it) => valuesOf(it?.digest ?? "[]"));
 }

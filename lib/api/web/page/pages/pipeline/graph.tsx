@@ -5,7 +5,7 @@ import { whereInAddress } from "../../components/where.tsx";
 import { formatRate } from "../../format.ts";
 import { addressOf, query } from "../../state/address.ts";
 import { now } from "../../state/clock.ts";
-import { type GraphLayout, layOut, type Place } from "./layout.ts";
+import { type GraphLayout, layOut, type StagePosition } from "./layout.ts";
 import { backlogText, describeStage, kindOf, problemOf } from "./stage_text.ts";
 
 /** Width of a line in px: it shows which edges carry most. */
@@ -110,7 +110,7 @@ function Edges({ layout, edges, stages }: EdgesProps): JSX.Element {
 
 type StageProps = {
   readonly stage: Stage;
-  readonly place: Place;
+  readonly place: StagePosition;
   readonly incoming: readonly Edge[];
   readonly isSelected: boolean;
   readonly href: string;

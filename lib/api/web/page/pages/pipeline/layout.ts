@@ -18,13 +18,13 @@ const FITTING_COLUMNS = 4;
 /** Width of all stages of a row in percent, where there are more columns. */
 const DENSE_WIDTHS = 77;
 
-export type Place = {
+export type StagePosition = {
   /** Left edge in percent, upper edge in px. */
   readonly x: number;
   readonly y: number;
 };
 
-type EdgePlace = Place & {
+type EdgePlace = StagePosition & {
   readonly from: string;
   readonly to: string;
   /** SVG path; x from 0 to 1000. */
@@ -39,7 +39,7 @@ export type GraphLayout = {
   /** Of a stage, in percent. */
   readonly width: number;
   /** In the order of flow. */
-  readonly stages: ReadonlyMap<string, Place>;
+  readonly stages: ReadonlyMap<string, StagePosition>;
   /** With the place of the label. */
   readonly edges: readonly EdgePlace[];
 };
@@ -114,7 +114,7 @@ function inGivenOrder(
   return new Map(ordered);
 }
 
-function centerOf(place: Place = { x: 0, y: 0 }): Place {
+function centerOf(place: StagePosition = { x: 0, y: 0 }): StagePosition {
   return { x: place.x, y: place.y + STAGE_HEIGHT / 2 };
 }
 
@@ -122,8 +122,8 @@ function centerOf(place: Place = { x: 0, y: 0 }): Place {
 function exitOf(
   { from, to }: Link,
   links: readonly Link[],
-  places: ReadonlyMap<string, Place>,
-): Place {
+  places: ReadonlyMap<string, StagePosition>,
+): StagePosition {
   const targets = links.filter((link) => link.from === from).map((link) => link.to)
     .sort((a, b) => centerOf(places.get(a)).y - centerOf(places.get(b)).y);
   const center = centerOf(places.get(from));
@@ -131,7 +131,7 @@ function exitOf(
 }
 
 /** From the right edge of a column to the left edge of the next, and on through it. */
-function curve(from: Place, to: Place): string {
+function curve(from: StagePosition, to: StagePosition): string {
   const middle = (from.x + to.x) / 2;
   return `L${point(from.x, from.y)} C${point(middle, from.y)} ${point(middle, to.y)} ${
     point(to.x, to.y)

@@ -1,7 +1,11 @@
 /** A `postgres_changes` source as `reread` and `verify` see it. Requests reach the running one through the log. */
 import { toMirrored } from "../../../steps/database/changes/mirrored_tables.ts";
 import type { Selection, SkippedTable } from "../../../steps/database/changes/selection.ts";
-import type { MirroredTable, Original, ReadRequest } from "../../../steps/database/mirror/ports.ts";
+import type {
+  MirroredTable,
+  MirrorSource,
+  ReadRequest,
+} from "../../../steps/database/mirror/ports.ts";
 import type { Database, Query } from "../database.ts";
 import { PostgresRows } from "../row_reader.ts";
 import { PermanentError } from "../../../steps/step.ts";
@@ -26,7 +30,7 @@ export function rowsOf(
   });
 }
 
-export class PostgresOriginal implements Original {
+export class PostgresMirrorSource implements MirrorSource {
   readonly reader: PostgresRows;
   skipped: readonly SkippedTable[] = [];
   #tables: readonly Table[] = [];

@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { SourceRecord } from "../../step.ts";
-import { Outbox } from "./outbox.ts";
+import { ChangeBatcher } from "./change_batcher.ts";
 
 async function pushesOf(eventRows: number, eventCount: number) {
   const sizes: number[] = [];
   const run = { push: (records: unknown[]) => sizes.push(records.length) };
-  const outbox = new Outbox(run as never, {} as never, { run: "" } as never, 0n);
+  const batcher = new ChangeBatcher(run as never, {} as never, { run: "" } as never, 0n);
   for (let row = 1; row <= eventRows * eventCount; row++) {
     const isWithinEvent = row % eventRows > 0;
-    outbox.add({ payload: "{}", key: "", metadata: new Map(), shape: undefined, isWithinEvent });
+    batcher.add({ payload: "{}", key: "", metadata: new Map(), shape: undefined, isWithinEvent });
   }
-  await outbox.flush();
+  await batcher.flush();
   return sizes;
 }
 
@@ -27,32 +27,37 @@ function transactions() {
     push: (records: SourceRecord[]) => pushes.push(records),
     context: { status: { setWarning: (_: string, text: string) => warnings.push(text) } },
   };
-  const outbox = new Outbox(run as never, { formatLsn: String } as never, { run: "" } as never, 0n);
+  const batcher = new ChangeBatcher(
+    run as never,
+    { formatLsn: String } as never,
+    { run: "" } as never,
+    0n,
+  );
   const begin = (count: number) => {
-    outbox.beginTransaction();
+    batcher.beginTransaction();
     for (let i = 0; i < count; i++) {
-      outbox.add({ payload: "{}", key: "", metadata: new Map(), shape: undefined });
+      batcher.add({ payload: "{}", key: "", metadata: new Map(), shape: undefined });
     }
   };
-  return { outbox, begin, pushes, warnings };
+  return { batcher, begin, pushes, warnings };
 }
 
 Deno.test("a transaction is held back until its end, and is pushed whole", async () => {
-  const { outbox, begin, pushes } = transactions();
+  const { batcher, begin, pushes } = transactions();
   begin(2);
-  outbox.endTransaction();
+  batcher.endTransaction();
   begin(STEP_LIMITS.transactionRecords);
-  await outbox.mark();
+  await batcher.mark();
   assert.deepEqual(pushes.flat().map((it) => it.isWithinTransaction), [true, false]);
-  outbox.endTransaction();
-  await outbox.flush();
+  batcher.endTransaction();
+  await batcher.flush();
   assert.deepEqual(pushes.map((it) => it.length), [2, STEP_LIMITS.transactionRecords]);
 });
 
 Deno.test("a transaction above the limit is pushed in parts, with a warning", async () => {
-  const { outbox, begin, pushes, warnings } = transactions();
+  const { batcher, begin, pushes, warnings } = transactions();
   begin(STEP_LIMITS.transactionRecords + 1);
-  await outbox.flush();
+  await batcher.flush();
   assert.equal(pushes.flat().length, STEP_LIMITS.transactionRecords + 1);
   assert.ok(pushes.flat().every((it) => !it.isWithinTransaction));
   assert.match(warnings.join(), /more than 10000 changes/);

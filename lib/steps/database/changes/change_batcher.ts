@@ -74,11 +74,11 @@ class ChangeRecord implements SourceRecord {
   }
 }
 
-/** A transaction whose records are held back. They are the last ones of the outbox. */
+/** A transaction whose records are held back. They are the last ones of the batcher. */
 type Open<P> = { readonly before: P; count: number; bytes: number };
 
 /** Numbers the records of a run, pushes them, and stores the positions between them. Calls can overlap. */
-export class Outbox<P extends LogPosition = LogPosition> {
+export class ChangeBatcher<P extends LogPosition = LogPosition> {
   #records: ChangeRecord[] = [];
   #open: Open<P> | undefined;
   readonly #texts = new Texts();
@@ -166,7 +166,7 @@ export class Outbox<P extends LogPosition = LogPosition> {
     );
   }
 
-  /** One that the source's table has not had. */
+  /** Emits a synthetic truncate. */
   addTruncate(table: LoggedTable, { shape }: RowFormat): void {
     const metadata = new ChangeMetadata("truncate", table, { lsn: this.lsn });
     this.add({ payload: "{}", key: "", metadata, shape });

@@ -1,7 +1,11 @@
 /** A `mysql_changes` source as `reread` and `verify` see it. Requests reach the running one through the log. */
 import { toMirrored } from "../../../steps/database/changes/mirrored_tables.ts";
 import type { Selection, SkippedTable } from "../../../steps/database/changes/selection.ts";
-import type { MirroredTable, Original, ReadRequest } from "../../../steps/database/mirror/ports.ts";
+import type {
+  MirroredTable,
+  MirrorSource,
+  ReadRequest,
+} from "../../../steps/database/mirror/ports.ts";
 import type { Client, Database } from "../database.ts";
 import { DENIED, errorNumber, messageOf, NO_TABLE, READ_ONLY } from "../errors.ts";
 import { quoteName, quoteText } from "../quote.ts";
@@ -14,7 +18,7 @@ import { POSITION_FORMAT } from "./position.ts";
 import { serverHash } from "./resume.ts";
 import { readEnd } from "./server.ts";
 
-export class MysqlOriginal implements Original {
+export class MysqlMirrorSource implements MirrorSource {
   readonly reader: MysqlRows;
   skipped: readonly SkippedTable[] = [];
   #tables: readonly Table[] = [];
