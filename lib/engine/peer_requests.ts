@@ -91,6 +91,10 @@ const ROWS = {
   search: row(c.fields<{ query: SearchQuery; range: DeadLetterRange }>(), c.json<SearchResult>()),
   history: row(c.fields<{ pipelineId: string; from: number }>(), c.json<PipelineHistory>()),
   waiting: row(c.fields<{ pipelineId: string; limit: number }>(), c.json<all.WaitingRecord[]>()),
+  search_waiting: row(
+    c.fields<{ pipelineId: string; limit: number; where: string }>(),
+    c.json<all.WaitingMatches>(),
+  ),
   tap: row(c.fields<{ id: string; filter: TapFilter }>(), {
     encode: joinEvents,
     decode: splitEvents,

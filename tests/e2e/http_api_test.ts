@@ -121,6 +121,16 @@ Deno.test("an operator does everything with the HTTP API, as its document descri
         return (await api.call("GET /api/pipelines/{id}/waiting", { id: "orders" })).records[0];
       });
       assert.equal(oldest.record.payload.value, '{"net":7}');
+      await Deno.writeTextFile(orders, '{"net":8,"id":17}\n', { append: true });
+      const selected = await until("the second record is found", async () => {
+        const input = { id: "orders", where: "record.json.id == 17" };
+        const response = await api.call("GET /api/pipelines/{id}/waiting", input);
+        return response.records.length > 0 ? response : undefined;
+      });
+      assert.deepEqual(selected.records.map((it) => it.record.payload.value), [
+        '{"net":8,"id":17}',
+      ]);
+      assert.deepEqual([selected.search?.searched, selected.search?.failed], [2, 1]);
       await api.call("POST /api/pipelines/{id}/resume", { id: "orders", stage_id: "sink" });
       assert.equal(
         (await api.call("POST /api/pipelines/{id}/dismiss", { id: "orders" })).notices,

@@ -94,6 +94,10 @@ export const PEER_SAMPLES: Samples = {
     { pipelineId, limit: 1 },
     [{ record: "AQ==", nodeId: origin, since: 5, isTruncated: false, stageId: "s" }],
   ],
+  search_waiting: [
+    { pipelineId, limit: 1, where: "true" },
+    { records: [], counts: { searched: 2, failed: 1, firstError: "e", unsearched: 3 } },
+  ],
   tap: [{ id: "1-1", filter: { ...stage, recordsPerSecond: 5 } }, [bytes, bytes]],
   release: [{ sourceId: "a", partitions: [1] }, undefined],
   retire: [{ successors: [origin] }, { deadLetters: 2, replays: 1 }],

@@ -233,4 +233,6 @@ export const SEARCH_LIMITS = {
   waitingRecordsMax: 1_000,
   /** Bytes of a list of waiting records. */
   waitingBytes: 2 * MIB,
+  /** A search of waiting records counts those that it has not reached by then. */
+  waitingSearchMs: 3_000,
 } as const;

@@ -11,10 +11,18 @@ import {
   type SearchQuery,
   type SearchResult,
 } from "../dead_letters/dead_letter_search.ts";
-import { compileWhere, NO_COUNTS, RecordSearch, writeCounts } from "../search/record_search.ts";
+import {
+  compileWhere,
+  NO_COUNTS,
+  RecordSearch,
+  sumCounts,
+  writeCounts,
+} from "../search/record_search.ts";
 import { listCopiedLetters } from "./copied_letters.ts";
 import { decodeCursor, encodeCursor } from "./dead_letter_pages.ts";
 import { isUnreachable, type MemberCalls } from "./member_calls.ts";
+import type { WaitingMatches } from "./messages.ts";
+import type { WaitingQuery } from "./waiting_records.ts";
 
 const SEARCH_FEATURE_VERSION = 4;
 const NOTHING: SearchResult = { records: [], matched: 0, counts: NO_COUNTS };
@@ -92,13 +100,12 @@ export class ClusterSearch {
   }
 
   /** Returns a `router.ListWaitingRecordsResponse`. */
-  async listWaitingRecords(pipelineId: string, limit: number): Promise<Buffer> {
-    const request = { pipelineId, limit };
-    const { responses, unreachable } = await this.calls.callAll("waiting", request);
-    const all = responses.flat();
+  async listWaitingRecords(query: WaitingQuery): Promise<Buffer> {
+    const { responses, unreachable } = await this.#findWaiting(query);
+    const all = responses.flatMap(({ records }) => records);
     const writer = new ProtobufWriter();
     let bytes = 0;
-    for (const waiting of all.sort((a, b) => a.since - b.since).slice(0, limit)) {
+    for (const waiting of all.sort((a, b) => a.since - b.since).slice(0, query.limit)) {
       const record = Buffer.from(waiting.record, "base64");
       if ((bytes += record.length) > SEARCH_LIMITS.waitingBytes) break;
       writer.message(1, () => {
@@ -110,7 +117,22 @@ export class ClusterSearch {
       });
     }
     writer.numbers(2, unreachable);
+    if (query.where !== "") writeCounts(writer, 3, sumCounts(responses.map((it) => it.counts)));
     return writer.finish();
+  }
+
+  /** Nodes of 0.4.0 answer only without `where`. */
+  async #findWaiting(
+    query: WaitingQuery,
+  ): Promise<{ responses: readonly WaitingMatches[]; unreachable: readonly NodeId[] }> {
+    const { pipelineId, limit, where } = query;
+    if (where !== "") {
+      compileWhere(where);
+      const timeoutMs = 2 * SEARCH_LIMITS.waitingSearchMs;
+      return await this.calls.callAll("search_waiting", query, undefined, timeoutMs);
+    }
+    const { responses, unreachable } = await this.calls.callAll("waiting", { pipelineId, limit });
+    return { responses: responses.map((records) => ({ records, counts: NO_COUNTS })), unreachable };
   }
 }
 

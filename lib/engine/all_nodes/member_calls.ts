@@ -40,10 +40,11 @@ export class MemberCalls {
     type: Type,
     request: RequestOf<Type>,
     nodeIds?: Iterable<NodeId>,
+    timeoutMs: number = DELIVERY_LIMITS.statusTimeoutMs,
   ): Promise<Answers<Type>> {
     const timeout = new AbortController();
     const { timers } = this.options;
-    const cancel = timers.after(DELIVERY_LIMITS.statusTimeoutMs, () => timeout.abort());
+    const cancel = timers.after(timeoutMs, () => timeout.abort());
     const responses: ResponseOf<Type>[] = [];
     const responders: NodeId[] = [];
     const unreachable: NodeId[] = [];

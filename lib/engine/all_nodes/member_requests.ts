@@ -7,7 +7,7 @@ import type { PipelineStatsReader } from "../dispatch/pipeline_stats.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { DeadLetterSearch } from "../dead_letters/dead_letter_search.ts";
 import type { PeerHandlers } from "../peer_requests.ts";
-import { listWaitingRecords } from "./waiting_records.ts";
+import { findWaitingRecords } from "./waiting_records.ts";
 import { decodeSelection, type NodeUsage } from "./messages.ts";
 import type { RetireResponse } from "./node_removal.ts";
 import type { NodeCopies, PipelineProgress } from "./pipeline_progress.ts";
@@ -82,7 +82,10 @@ export class MemberRequestHandler {
         if (history === undefined) throw new ConveyorError("unimplemented", "no history");
         return history;
       },
-      waiting: ({ pipelineId, limit }) => listWaitingRecords(records, clock, pipelineId, limit),
+      waiting: async (
+        query,
+      ) => [...(await findWaitingRecords(records, clock, { ...query, where: "true" })).records],
+      search_waiting: (query) => findWaitingRecords(records, clock, query),
       tap: ({ id, filter }) => dispatcher.taps.read(id, filter),
       release: ({ sourceId, partitions: numbers }) =>
         partitions.release(numbers.map((partition) => ({ sourceId, partition })), {}),

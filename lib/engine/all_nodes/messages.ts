@@ -5,6 +5,7 @@ import type { DeadLetterCount, DeadLetterKey } from "../../cluster/storage/mod.t
 import { decodeRecordId } from "../../model/record/mod.ts";
 import type { DeadLetterFilter, DeadLetterRange } from "../dead_letters/dead_letter_manager.ts";
 import { RecordSelection, type SelectedRecord } from "../dead_letters/record_selection.ts";
+import type { SearchCounts } from "../search/record_search.ts";
 
 /** Version and resources of a node. */
 export type NodeUsage = {
@@ -30,6 +31,11 @@ export type WaitingRecord = {
   readonly since: Millis;
   readonly isTruncated: boolean;
   readonly stageId: string;
+};
+
+export type WaitingMatches = {
+  readonly records: readonly WaitingRecord[];
+  readonly counts: SearchCounts;
 };
 
 /** The copies that a node has of the dead letters of another. */

@@ -1,60 +1,85 @@
 import { Buffer } from "node:buffer";
 import { type Clock, SEARCH_LIMITS } from "../../base/mod.ts";
 import { type RecordLog, type RunPart, STATUS } from "../buffer/mod.ts";
-import { splitAnnotation } from "../../model/record/mod.ts";
+import { splitAnnotation, StepRecord } from "../../model/record/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
+import { RecordSearch } from "../search/record_search.ts";
 import { positionsOf } from "../store/record_writer.ts";
 import { isLarge, truncate } from "../taps/tap_event.ts";
 import { withWholeId } from "../wire/record.ts";
-import type { WaitingRecord } from "./messages.ts";
+import type { WaitingMatches, WaitingRecord } from "./messages.ts";
 
 type Records = Pick<RecordRouter, "buffer" | "writer" | "nodeId">;
 
-/** The records of this node that have waited longest for a pipeline. Delivery does not notice it. */
-export async function listWaitingRecords(
+export type WaitingQuery = {
+  readonly pipelineId: string;
+  readonly limit: number;
+  readonly where: string;
+};
+
+/** The records of this node that have waited longest for a pipeline, of those that match. Delivery does not notice it. */
+export async function findWaitingRecords(
   { buffer, writer, nodeId }: Records,
   clock: Clock,
-  pipelineId: string,
-  limit: number,
-): Promise<WaitingRecord[]> {
-  let oldest: RunPart[] = [];
-  const trim = () => oldest.sort((a, b) => a.run.storedAt - b.run.storedAt).slice(0, limit);
-  for (const source of buffer.sources()) {
-    for (const partition of source.partitions()) {
-      for (const log of partition.logs()) oldest.push(...waitingIn(log, pipelineId).take(limit));
-      if (oldest.length > 2 * limit) oldest = trim();
+  { pipelineId, limit, where }: WaitingQuery,
+): Promise<WaitingMatches> {
+  const search = new RecordSearch(where, clock);
+  const endsAt = clock.monotonic() + SEARCH_LIMITS.waitingSearchMs;
+  const epoch = clock.wall() - clock.monotonic();
+  const records: WaitingRecord[] = [];
+  let bytes = 0;
+  for (const { run, from, to } of oldestFirst(buffer, pipelineId)) {
+    // Records can have been delivered while the previous ones were read.
+    const waiting = [...waitingIn({ run, from, to }, pipelineId)];
+    if (clock.monotonic() > endsAt) {
+      search.skip(waiting.length);
+      continue;
+    }
+    for (const stored of await writer.readItems(positionsOf(waiting))) {
+      if (stored === undefined) continue;
+      const whole = withWholeId(splitAnnotation(stored).record);
+      if (!search.matches(new StepRecord(whole))) continue;
+      const record = isLarge(whole) ? truncate(whole) : whole;
+      bytes += record.length;
+      if (bytes > SEARCH_LIMITS.waitingBytes) return { records, counts: search.counts };
+      records.push({
+        record: Buffer.from(record).toString("base64"),
+        nodeId,
+        since: Math.round(epoch + run.storedAt),
+        isTruncated: isLarge(whole),
+        stageId: run.audience.stageId ?? "",
+      });
+      if (records.length === limit) return { records, counts: search.counts };
     }
   }
-  const epoch = clock.wall() - clock.monotonic();
-  const found: WaitingRecord[] = [];
-  let bytes = 0;
-  for (const part of trim()) {
-    const { run, from } = part;
-    // It can have been delivered while the previous one was read.
-    if (run.statusOf(from, run.slotOf(pipelineId)) !== STATUS.waiting) continue;
-    const [stored] = await writer.readItems(positionsOf([part]));
-    if (stored === undefined) continue;
-    const whole = splitAnnotation(stored).record;
-    const record = isLarge(whole) ? truncate(withWholeId(whole)) : withWholeId(whole);
-    if ((bytes += record.length) > SEARCH_LIMITS.waitingBytes) break;
-    found.push({
-      record: Buffer.from(record).toString("base64"),
-      nodeId,
-      since: Math.round(epoch + run.storedAt),
-      isTruncated: isLarge(whole),
-      stageId: run.audience.stageId ?? "",
-    });
+  return { records, counts: search.counts };
+}
+
+function oldestFirst(buffer: Records["buffer"], pipelineId: string): RunPart[] {
+  const parts: RunPart[] = [];
+  for (const source of buffer.sources()) {
+    for (const partition of source.partitions()) {
+      for (const log of partition.logs()) {
+        for (const part of storedParts(log, pipelineId)) parts.push(part);
+      }
+    }
   }
-  return found;
+  return parts.sort((a, b) => a.run.storedAt - b.run.storedAt);
+}
+
+function* storedParts(log: RecordLog, pipelineId: string): Generator<RunPart> {
+  for (const { run, from, to } of log.parts()) {
+    if (run.slotOf(pipelineId) < 0 || !run.isStored || run.provisional) continue;
+    for (let at = from; at < to; at += SEARCH_LIMITS.readRecords) {
+      yield { run, from: at, to: Math.min(to, at + SEARCH_LIMITS.readRecords) };
+    }
+  }
 }
 
 /** Each part is one record. */
-function* waitingIn(log: RecordLog, pipelineId: string): Generator<RunPart> {
-  for (const { run, from, to } of log.parts()) {
-    const slot = run.slotOf(pipelineId);
-    if (slot < 0 || !run.isStored || run.provisional) continue;
-    for (let i = from; i < to; i++) {
-      if (run.statusOf(i, slot) === STATUS.waiting) yield { run, from: i, to: i + 1 };
-    }
+function* waitingIn({ run, from, to }: RunPart, pipelineId: string): Generator<RunPart> {
+  const slot = run.slotOf(pipelineId);
+  for (let i = from; i < to; i++) {
+    if (run.statusOf(i, slot) === STATUS.waiting) yield { run, from: i, to: i + 1 };
   }
 }

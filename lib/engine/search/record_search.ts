@@ -73,6 +73,15 @@ export class RecordSearch {
   }
 }
 
+export function sumCounts(parts: readonly SearchCounts[]): SearchCounts {
+  return parts.reduce((sum, part) => ({
+    searched: sum.searched + part.searched,
+    failed: sum.failed + part.failed,
+    firstError: sum.firstError || part.firstError,
+    unsearched: sum.unsearched + part.unsearched,
+  }), NO_COUNTS);
+}
+
 export function writeCounts(writer: ProtobufWriter, field: number, counts: SearchCounts): void {
   writer.message(field, () => {
     writer.number(1, counts.searched);

@@ -41,7 +41,8 @@ export function addSearch(
     });
   }
 
-  methods.unaryChunked(definition.ListWaitingRecords, async ({ pipeline_id: id, limit }, call) => {
+  methods.unaryChunked(definition.ListWaitingRecords, async (request, call) => {
+    const { pipeline_id: id, limit, where } = request;
     const { waitingRecords, waitingRecordsMax } = SEARCH_LIMITS;
     const errors = new RequestErrors();
     checkId(errors, "pipeline_id", id);
@@ -50,6 +51,7 @@ export function addSearch(
     if (await plane.read(({ pipelines }) => pipelines.get(id), call.readOptions()) === undefined) {
       throw new ConveyorError("not_found", `pipeline ${JSON.stringify(id)} not found`);
     }
-    return singleChunk(await search.listWaitingRecords(id, limit || waitingRecords));
+    const query = { pipelineId: id, limit: limit || waitingRecords, where };
+    return singleChunk(await search.listWaitingRecords(query));
   });
 }

@@ -38,7 +38,8 @@ export const COMMANDS = {
     command("delete", "pipeline", id, ...(force ? ["--force"] : [])),
   tapPipeline: ({ id, stage_id, where }: Stage & { readonly where?: string | undefined }) =>
     command("tap", id, ...(stage_id ? [stage_id] : []), ...flag("where", where)),
-  peekPipeline: ({ id }: Pipeline) => command("peek", id),
+  peekPipeline: ({ id, where }: Pipeline & { readonly where?: string | undefined }) =>
+    command("peek", id, ...flag("where", where)),
   validateManifest: () => command("apply", "-f", "pipeline.yaml", "--dry-run"),
   applyManifest: () => command("apply", "-f", "pipeline.yaml"),
   listDeadLetters: (letters: DeadLetters) => command("dead", "list", ...selection(letters)),

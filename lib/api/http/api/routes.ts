@@ -8,7 +8,7 @@ import * as z from "zod";
 import { EVERYONE, PUBLIC, READERS } from "../../../base/auth/mod.ts";
 import { COMMANDS } from "./commands.ts";
 import * as cluster from "./schemas/cluster.ts";
-import { next, page, unreachable } from "./schemas/common.ts";
+import { next, page, searchCounts, unreachable } from "./schemas/common.ts";
 import * as letters from "./schemas/dead_letters.ts";
 import { history } from "./schemas/history.ts";
 import * as manifests from "./schemas/manifests.ts";
@@ -163,9 +163,13 @@ export const ROUTES = {
   "GET /api/pipelines/{id}/waiting": {
     summary: "List the records that have waited longest; long payloads are truncated",
     roles: admin.ListWaitingRecords.roles,
-    input: pipelineId.extend({ limit: page.limit }),
+    input: pipelineId.extend({
+      limit: page.limit,
+      where: z.string().min(1).optional().describe("CEL expression; only records that match"),
+    }),
     output: z.object({
       records: z.array(pipelines.waitingRecord),
+      search: searchCounts.optional().describe("With `where`"),
       unreachable_nodes: unreachable.describe("Nodes whose records are missing"),
     }),
     command: COMMANDS.peekPipeline,

@@ -18,6 +18,9 @@ export class SearchReport {
   unsearched = 0;
   firstError = "";
 
+  /** `gap`: why records were not searched, to follow their count. */
+  constructor(private readonly gap = "passed too fast to be searched") {}
+
   add(counts: SearchCounts__Output | null): void {
     if (counts === null) return;
     this.searched += Number(counts.searched);
@@ -31,7 +34,7 @@ export class SearchReport {
     const { searched, failed, unsearched, firstError } = this;
     const failures = `--where failed for ${failed} of ${formatCount(searched, "record")}, ` +
       `which are left out; the first error: ${escapeControlCharacters(firstError)}\n`;
-    const gaps = `${formatCount(unsearched, "record")} passed too fast to be searched\n`;
+    const gaps = `${formatCount(unsearched, "record")} ${this.gap}\n`;
     return (failed > 0 ? failures : "") + (unsearched > 0 ? gaps : "");
   }
 }

@@ -6,6 +6,10 @@ export interface ListWaitingRecordsRequest {
    * Maximum number of records. 0 selects the default.
    */
   "limit"?: number;
+  /**
+   * CEL expression. If set, only records for which it is true.
+   */
+  "where"?: string;
 }
 
 export interface ListWaitingRecordsRequest__Output {
@@ -14,4 +18,8 @@ export interface ListWaitingRecordsRequest__Output {
    * Maximum number of records. 0 selects the default.
    */
   "limit": number;
+  /**
+   * CEL expression. If set, only records for which it is true.
+   */
+  "where": string;
 }

@@ -16,7 +16,7 @@ export interface SearchCounts {
    */
   "first_error"?: string;
   /**
-   * Records that passed a tap unsearched, because delivery does not wait for it.
+   * Records that a tap, or a search of waiting records, had no time for.
    */
   "unsearched"?: number | string | Long;
 }
@@ -35,7 +35,7 @@ export interface SearchCounts__Output {
    */
   "first_error": string;
   /**
-   * Records that passed a tap unsearched, because delivery does not wait for it.
+   * Records that a tap, or a search of waiting records, had no time for.
    */
   "unsearched": string;
 }

@@ -3,7 +3,7 @@ import { API_LIMITS, ConveyorError } from "../../../../base/mod.ts";
 import { loadProtos } from "../../../grpc/rpc/protos.ts";
 import { formatManifest } from "../../../operations/format_manifest.ts";
 import type { PipelineState, PipelineSummary } from "../contract.ts";
-import { toRecord, toTime } from "../convert.ts";
+import { toRecord, toSearchCounts, toTime } from "../convert.ts";
 import type { Handlers } from "../handler.ts";
 import type { RateMeter } from "../rate_meter.ts";
 import { toPipeline } from "./pipeline_details.ts";
@@ -39,9 +39,14 @@ export const PIPELINE_HANDLERS: Handlers<PipelineRoute> = {
     if (config === null) throw notFound(pipeline_id);
     return { manifest: formatManifest(config) ?? null };
   },
-  "GET /api/pipelines/{id}/waiting": async ({ id: pipeline_id, limit = 0 }, { grpc }) => {
-    const response = await grpc.call(loadProtos().admin.ListWaitingRecords, { pipeline_id, limit });
+  "GET /api/pipelines/{id}/waiting": async (
+    { id: pipeline_id, limit = 0, where = "" },
+    { grpc },
+  ) => {
+    const request = { pipeline_id, limit, where };
+    const response = await grpc.call(loadProtos().admin.ListWaitingRecords, request);
     return {
+      ...(response.counts !== null && { search: toSearchCounts(response.counts) }),
       records: response.records.map(({ record, node_id, since, stage_id }) => ({
         node_id: Number(node_id),
         since: toTime(since) ?? new Date(0).toISOString(),

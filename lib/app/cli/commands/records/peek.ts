@@ -9,6 +9,7 @@ import type { Io } from "../../io.ts";
 import { printResult } from "../../output.ts";
 import { formatTable } from "../../table.ts";
 import { bytesData, formatBytes, payloadData } from "../../records/payload.ts";
+import { SearchReport, whereOf } from "../../records/search_report.ts";
 
 /** UTF-16 units of a payload in the table. */
 const COLUMN_LENGTH = 120;
@@ -16,12 +17,21 @@ const MAX_UINT32 = 2 ** 32 - 1;
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
   const { args: [pipeline_id = ""], servers, limit } = invocation;
-  const request = { pipeline_id, limit: limit === Infinity ? 0 : Math.min(limit, MAX_UINT32) };
-  const { records, unreachable_nodes: unreachable } = await withClient(
+  const where = whereOf(invocation) ?? "";
+  const request = {
+    pipeline_id,
+    limit: limit === Infinity ? 0 : Math.min(limit, MAX_UINT32),
+    where,
+  };
+  const { records, counts, unreachable_nodes: unreachable } = await withClient(
     servers,
     io,
     (client) => client.call(loadProtos().admin.ListWaitingRecords, request),
   );
+  if (where !== "" && counts === null) {
+    throw new CommandError("--where: the node is too old to search waiting records; upgrade it");
+  }
+  const empty = where === "" ? "no waiting records" : "no waiting record matches";
   const rows = records.map(({ record, node_id, since }) => [
     formatRecordId(record?.id),
     node_id,
@@ -32,8 +42,11 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
     io,
     invocation,
     { records: records.map((it) => toData(it, invocation)) },
-    () => formatTable(["RECORD", "NODE", "WAITING SINCE", "PAYLOAD"], rows, "no waiting records"),
+    () => formatTable(["RECORD", "NODE", "WAITING SINCE", "PAYLOAD"], rows, empty),
   );
+  const report = new SearchReport("could not be searched in time");
+  report.add(counts);
+  if (report.warnings !== "") io.err(report.warnings);
   if (unreachable.length === 0) return EXIT.ok;
   throw new CommandError(
     `the list may be incomplete: node ${unreachable.join(", ")} does not respond, or is too old`,
