@@ -26,7 +26,8 @@ export function Filters({ reasons, pipeline, selected, search }: Props): JSX.Ele
   const isPartial = search !== undefined
     ? search.state !== "finished"
     : reason !== undefined && select(ofPipeline, { stage, reason: "" }).length > 0;
-  const bound = isPartial ? "at least " : "";
+  const bound = isPartial && count > 0 ? "at least " : "";
+  const amount = count > 0 || !isPartial ? ` ${bound}${formatCount(count)}` : "";
   const isIdle = bulk.value === undefined && count > 0;
   return (
     <section class="panel filters" aria-label="Filter">
@@ -60,7 +61,7 @@ export function Filters({ reasons, pipeline, selected, search }: Props): JSX.Ele
               disabled={!isIdle}
               onClick={() => ask(bulkAction("discard", { ...selected, pipeline }, count, bound))}
             >
-              Discard {bound + formatCount(count)}…
+              Discard{amount}…
             </button>
             <button
               type="button"
@@ -68,7 +69,7 @@ export function Filters({ reasons, pipeline, selected, search }: Props): JSX.Ele
               disabled={!isIdle}
               onClick={() => ask(bulkAction("replay", { ...selected, pipeline }, count, bound))}
             >
-              Replay {bound + formatCount(count)}…
+              Replay{amount}…
             </button>
           </div>
         )}
