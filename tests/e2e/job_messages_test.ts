@@ -26,7 +26,15 @@ Deno.test("one mistake is printed ten times and counted, unless the output is th
   assert.equal(printedCount(err), 10);
   assert.match(err, /^40 more dead letters: job\/filter: .*no "idd".*\nto get all of them/m);
   assert.match(err, /^in.jsonl:51: .*not valid JSON/m);
-  assert.equal(printedCount((await once(folder.path, ["--data-dir=state"])).err), 50);
+
+  // The next run skips these records, so the directory keeps them.
+  const kept = await once(folder.path, ["--data-dir=state"]);
+  assert.equal(printedCount(kept.err), 10);
+  assert.match(kept.err, /^51 dead letters added to state\/rejects.jsonl; .* --replay$/m);
+  await writeManifest(folder.path, `source: { file: in.jsonl }, ${rest.replace("idd", "id")}`);
+  const replay = await once(folder.path, ["--data-dir=state", "--replay"]);
+  assert.match(replay.err, /^1 dead letter left in state\/rejects.jsonl$/m);
+  assert.equal(await Deno.readTextFile(join(folder.path, "out.jsonl")), rows(2, 50));
 
   await writeManifest(folder.path, `source: { file: "-" }, ${rest}`);
   const job = start(folder.path, []);

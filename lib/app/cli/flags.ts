@@ -151,7 +151,11 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
     value: "TEXT",
     help: "Only those with this reason, as the web page lists it",
   },
-  rejects: { name: "rejects", value: "FILE", help: "Append dead letters to this file" },
+  rejects: {
+    name: "rejects",
+    value: "FILE",
+    help: "Append dead letters to this file; by default rejects.jsonl in --data-dir",
+  },
   replay: {
     name: "replay",
     help: "Deliver the dead letters of --rejects again, in place of reading the sources",

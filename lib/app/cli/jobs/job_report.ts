@@ -24,7 +24,7 @@ export class JobReport implements JobListener {
   readonly #startedAt: Millis;
   #shownAt: Millis;
 
-  /** Without `repeats`, every dead letter is printed. */
+  /** Without `repeats`, no dead letter is printed. */
   constructor(
     private readonly io: Io,
     private readonly rejects: RejectsFile | undefined,
@@ -51,13 +51,13 @@ export class JobReport implements JobListener {
 
   async onDeadLetters(letters: readonly JobDeadLetter[]): Promise<void> {
     const decoded = await decodeLetters(letters.map(({ encoded }) => encoded));
-    if (this.rejects === undefined) this.#printLetters(decoded);
-    else await this.rejects.append(decoded.map((it, i) => formatReject(it, letters[i]!)));
+    this.#printLetters(decoded);
+    await this.rejects?.append(decoded.map((it, i) => formatReject(it, letters[i]!)));
     this.deadLetterCount += letters.length;
   }
 
-  /** Says what has become of the dead letters. `keepsPositions`: the next run does not read them again. */
-  end(keepsPositions: boolean): void {
+  /** Says what has become of the dead letters. */
+  end(): void {
     this.#line.clear();
     const { io, rejects, deadLetterCount, remainingCount } = this;
     if (remainingCount !== undefined) {
@@ -68,20 +68,21 @@ export class JobReport implements JobListener {
       );
     }
     if (deadLetterCount === 0) return;
-    io.err(this.repeats?.summary ?? "");
+    const summary = this.repeats?.summary ?? "";
+    io.err(summary);
     const count = formatCount(deadLetterCount, "dead letter");
     if (rejects !== undefined) {
       const remedy = rejects.isRegular ? "; after a correction, run with --replay" : "";
       io.err(`${count} added to ${rejects.path}${remedy}\n`);
-    } else if (keepsPositions) {
-      io.err(`the next run skips the ${count}; with --from-start it reads everything again\n`);
+    } else if (summary !== "") {
+      io.err("to get all of them, run with --rejects FILE\n");
     }
   }
 
   #printLetters(letters: readonly DeadRecord__Output[]): void {
-    const printed = letters.map(describeLetter).filter(({ reason }) =>
-      this.repeats?.add(reason) ?? true
-    );
+    const { repeats } = this;
+    if (repeats === undefined) return;
+    const printed = letters.map(describeLetter).filter(({ reason }) => repeats.add(reason));
     this.#print(
       printed.map(({ place, reason, payload }) =>
         `${place}: ${reason}\n  ${formatBytes(payload)}\n`

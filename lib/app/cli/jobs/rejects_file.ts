@@ -1,6 +1,6 @@
-/** The file of `--rejects`. */
+/** The file in which a job keeps its dead letters. */
 import { Buffer } from "node:buffer";
-import { type FileHandle, open } from "node:fs/promises";
+import { type FileHandle, open, stat } from "node:fs/promises";
 import type { RejectedRecord } from "../../once/mod.ts";
 import { readFileChunks, saveUserFile } from "../../../cluster/storage/mod.ts";
 import { CommandError } from "../errors.ts";
@@ -16,13 +16,16 @@ export class RejectsFile implements Disposable {
   /** `oldBytes`: what it had before this run. */
   private constructor(
     readonly path: string,
-    private readonly file: FileHandle,
+    private file: FileHandle | undefined,
     readonly isRegular: boolean,
     readonly oldBytes: number,
   ) {}
 
-  /** Throws CommandError if it cannot be written. */
-  static async open(path: string): Promise<RejectsFile> {
+  /** `isLazy`: it is created with its first dead letter. Throws CommandError if it cannot be written. */
+  static async open(path: string, { isLazy = false } = {}): Promise<RejectsFile> {
+    if (isLazy && !await Deno.stat(path).catch(() => undefined)) {
+      return new RejectsFile(path, undefined, true, 0);
+    }
     const file = await open(path, "a").catch(cannotWrite(path));
     const info = await file.stat();
     const rejects = new RejectsFile(path, file, info.isFile(), info.isFile() ? info.size : 0);
@@ -33,7 +36,8 @@ export class RejectsFile implements Disposable {
   }
 
   async append(lines: readonly string[]): Promise<void> {
-    const { file, path } = this;
+    const { path } = this;
+    const file = this.file ??= await open(path, "a", 0o600).catch(cannotWrite(path));
     const text = `${this.#needsLineBreak ? "\n" : ""}${lines.join("\n")}\n`;
     this.#needsLineBreak = false;
     await file.appendFile(text).catch(cannotWrite(path));
@@ -71,7 +75,7 @@ export class RejectsFile implements Disposable {
       }
       yield Buffer.from(chunk);
     }
-    const { mode } = await this.file.stat();
+    const { mode } = await stat(this.path);
     await Deno.realPath(this.path)
       .then((path) =>
         saveUserFile(path, keptLines(), (partial) => Deno.chmod(partial, mode & 0o777))
@@ -81,7 +85,7 @@ export class RejectsFile implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    void this.file.close();
+    void this.file?.close();
   }
 
   /** Those that are not empty. */

@@ -9,8 +9,12 @@ const COUNTED_REASONS = 10_000;
 export class RepeatedReasons {
   readonly #counts = new Map<string, number>();
 
+  /** `printsAll`: the output is the only copy of a dead letter. */
+  constructor(private readonly printsAll = false) {}
+
   /** Returns whether the dead letter is to be printed. */
   add(reason: string): boolean {
+    if (this.printsAll) return true;
     const count = (this.#counts.get(reason) ?? 0) + 1;
     if (count > 1 || this.#counts.size < COUNTED_REASONS) this.#counts.set(reason, count);
     return count <= PRINTED_LETTERS;
@@ -22,8 +26,6 @@ export class RepeatedReasons {
       .map(([reason, count]) =>
         `${formatCount(count - PRINTED_LETTERS, "more dead letter")}: ${reason}\n`
       );
-    return lines.length === 0
-      ? ""
-      : `${lines.join("")}to get all of them, run with --rejects FILE\n`;
+    return lines.join("");
   }
 }

@@ -1,4 +1,5 @@
 /** Runs pipelines as a job, for `once` and `copy`. */
+import { join } from "@std/path";
 import { FatalError } from "../../../base/mod.ts";
 import { type Config, formatConfigErrors, resolveConfig } from "../../../base/config/mod.ts";
 import { openNodeCredentials } from "../../../base/credentials/mod.ts";
@@ -27,6 +28,7 @@ import { parseSeconds } from "../parse_seconds.ts";
 import { findStep, sinksOf } from "../../../engine/catalog/mod.ts";
 
 const DEFAULT_TIMEOUT = "1m";
+const DEFAULT_REJECTS = "rejects.jsonl";
 /** As a shell reports a program that the signal has ended. */
 const SIGNAL_EXITS = { SIGINT: 130, SIGTERM: 143 } as const;
 /** Ctrl-C can arrive twice: from the terminal, and from `deno task` or the launcher. */
@@ -46,18 +48,26 @@ export async function runPipelines(
   const { clock, timers } = io;
   const files = { tls: config.tls, adminToken: undefined, hasPeers: false };
   const credentials = openNodeCredentials(files, { clock, timers, logger: silentLogger() });
-  const rejectsPath = lastValue("rejects");
+  const chosenPath = lastValue("rejects");
+  // The next run does not read the records of dead letters again.
+  const rejectsPath = chosenPath ??
+    (invocation.dataDir === undefined ? undefined : join(invocation.dataDir, DEFAULT_REJECTS));
   const { flagValues } = invocation;
   const readsAll = !flagValues.has("replay") &&
     (invocation.dataDir === undefined || flagValues.has("from-start"));
   const conflict = findReplaceConflict(specs, readsAll);
   if (conflict !== undefined) throw new UsageError(conflict);
   if (flagValues.has("replay")) await checkReplay(invocation, rejectsPath);
-  else if (rejectsPath !== undefined) checkRejects(specs, rejectsPath);
-  using rejects = rejectsPath === undefined ? undefined : await RejectsFile.open(rejectsPath);
-  // Otherwise the output can be the only copy of a dead letter.
-  const canRepeat = invocation.dataDir === undefined && !specs.some(hasTransientInput);
-  const report = new JobReport(io, rejects, canRepeat ? new RepeatedReasons() : undefined);
+  else if (chosenPath !== undefined) checkRejects(specs, chosenPath);
+  using rejects = rejectsPath === undefined
+    ? undefined
+    : await RejectsFile.open(rejectsPath, { isLazy: chosenPath === undefined });
+  const isOnlyCopy = rejects === undefined && specs.some(hasTransientInput);
+  const report = new JobReport(
+    io,
+    rejects,
+    chosenPath === undefined ? new RepeatedReasons(isOnlyCopy) : undefined,
+  );
   const input = inputOf(invocation, specs, rejects, report);
   const dataDir = invocation.dataDir ?? await Deno.makeTempDir({ prefix: "conveyor-once-" });
   const keepsPositions = invocation.dataDir !== undefined;
@@ -79,7 +89,7 @@ export async function runPipelines(
       certificates: credentials.tls.grpc,
     };
     const result = await Promise.race([failure.promise, runJob(options)]);
-    report.end(keepsPositions);
+    report.end();
     printOutcome(result, specs, invocation, io, canContinue);
     if (result.kind === "interrupted") return signals.signal.reason as number;
     if (keepsPositions) {
@@ -90,7 +100,7 @@ export async function runPipelines(
       result.ledgers.values().some(({ dead }) => dead > 0);
     return hasDead ? EXIT.deadLetters : EXIT.ok;
   } catch (error) {
-    report.end(keepsPositions);
+    report.end();
     throw error instanceof FatalError ? new CommandError(error.message) : error;
   } finally {
     credentials.stop();
@@ -111,7 +121,7 @@ function checkRejects(specs: readonly PipelineSpec[], path: string): void {
 }
 
 async function checkReplay({ flagValues }: Invocation, path: string | undefined): Promise<void> {
-  if (path === undefined) throw new UsageError("--replay: needs --rejects FILE");
+  if (path === undefined) throw new UsageError("--replay: needs --rejects FILE or --data-dir");
   if (flagValues.has("from-start")) {
     throw new UsageError("--replay: reads no source, so it cannot be combined with --from-start");
   }
