@@ -56,6 +56,7 @@ export { parseTemplate } from "./options/template.ts";
 export type { TargetRules } from "./options/value_rule.ts";
 export { readOptionsOf } from "./places/file_names.ts";
 export * from "./places/place.ts";
+export { MissingFields } from "./missing_fields.ts";
 export { StageNotices, type Wait } from "./stage_notices.ts";
 export { type PassCounts, type PassOptions, runPass } from "./transforms/pass.ts";
 export { TRANSFORMS } from "./transforms/transforms.ts";

@@ -23,6 +23,7 @@ import type { TappedResult } from "../taps/tap_event.ts";
 import { type Answer, FixedAnswers } from "./fixed_answers.ts";
 import { TrialError } from "./trial_error.ts";
 import { findSampleSource } from "./sample_source.ts";
+import { SinkFields } from "./sink_fields.ts";
 
 /** What a stage has made of a record, or of one of its outputs. */
 export type TrialStep = {
@@ -72,6 +73,7 @@ export class PipelineTrial {
   readonly #services: ReadonlyMap<string, StageService>;
   /** Sinks are not called; their expressions are evaluated. */
   readonly #sinks: ReadonlyMap<string, ReturnType<typeof recordChecker>>;
+  readonly #fields: ReadonlyMap<string, SinkFields>;
   readonly #passes: ReadonlyMap<string, TransformPass>;
   readonly #targets: ReadonlyMap<string, ReturnType<typeof targetFinder>>;
   readonly #context: typeof CONTEXT;
@@ -89,6 +91,7 @@ export class PipelineTrial {
     this.#routes = new PipelineRoutes({ ...spec, stages, deadLetter: undefined });
     const sinks = spec.stages.filter(({ stageType }) => stageType === "sink");
     this.#sinks = new Map(sinks.map((stage) => [stage.id, recordChecker(stage)]));
+    this.#fields = new Map(sinks.map((stage) => [stage.id, new SinkFields(stage)]));
     this.#targets = new Map(sinks.map((stage) => [stage.id, targetFinder(stage)]));
     this.#services = new Map(
       spec.stages.filter(({ stageType }) => stageType === "transform")
@@ -110,11 +113,14 @@ export class PipelineTrial {
     ).map(({ id }) => id);
   }
 
-  /** What the built-in transforms have reported so far, each with the id of its stage. */
+  /** What the built-in steps have reported so far, each with the id of its stage. */
   get warnings(): readonly string[] {
-    return [...this.#services].flatMap(([id, service]) =>
+    const ofTransforms = [...this.#services].flatMap(([id, service]) =>
       service instanceof StepService ? service.notices.warnings.map((it) => `${id}: ${it}`) : []
     );
+    const ofSinks = [...this.#fields]
+      .flatMap(([id, { warnings }]) => warnings.map((it) => `${id}: ${it}`));
+    return [...ofTransforms, ...ofSinks];
   }
 
   /** `encoded` enter behind the source stage. Throws TrialError. */
@@ -199,6 +205,7 @@ export class PipelineTrial {
     }
     if (outcome !== undefined) return outcome;
     if (service === undefined) {
+      for (const record of records) this.#fields.get(stageId)?.note(record);
       const check = this.#sinks.get(stageId);
       const pass = (record: StepRecord): StepResult =>
         check?.(record, this.#context.clock.wall()) ?? { kind: "outputs", records: [record] };

@@ -7,7 +7,7 @@ import {
   toSourceBatch,
 } from "../../model/record/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
-import { openSource } from "../catalog/mod.ts";
+import { findStep, openSource } from "../catalog/mod.ts";
 import { fromStageConfig, StageNotices } from "../../steps/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
 import { TRIAL_ACCESS } from "./pipeline_trial.ts";
@@ -42,11 +42,14 @@ export async function readSample(
   const encode = sampleEncoder(source, fixed?.nowMs ?? systemClock.wall());
   // The step replaces errors, so that they contain no secrets.
   let failure: unknown;
-  const push = (records: SourceRecords) =>
-    onRecords(encode(Array.from(records, (it) => fixed ? fix(it, fixed) : it))).catch((error) => {
+  const push = (records: SourceRecords) => {
+    const samples = Array.from(records, (it) => fixed ? fix(it, fixed) : it)
+      .flatMap((it) => path.endsWith(".json") ? itemsOfResponse(source, it) : [it]);
+    return onRecords(encode(samples)).catch((error) => {
       failure = error;
       throw error;
     });
+  };
   const { signal } = new AbortController();
   try {
     for (const partition of await file.partitions(signal)) {
@@ -64,9 +67,14 @@ export function sampleEncoder(
   wallMs: number,
 ): (records: readonly Omit<SourceRecord, "sequence">[]) => Uint8Array[] {
   const origin = { sourceId: source.selector.serviceName, partition: 0, wallMs };
+  const isChange = findStep("source", source.builtin)?.hasChanges === true;
   let count = 0n;
   return (records) => {
-    const numbered = records.map((record) => ({ ...record, sequence: ++count }));
+    const numbered = records.map((record) => ({
+      ...record,
+      ...(isChange && { metadata: asInsert(record.metadata ?? new Map()) }),
+      sequence: ++count,
+    }));
     const batch = new ReadBatch(toSourceBatch(numbered), origin);
     return numbered.map(({ payload }, i) => {
       const writer = new ProtobufWriter(payload.length + 1_024);
@@ -76,13 +84,31 @@ export function sampleEncoder(
   };
 }
 
+/** The record itself unless it is a whole response to its source. */
+function itemsOfResponse({ builtin, config }: Stage, record: SourceRecord): SourceRecord[] {
+  if (record.error !== undefined || record.metadata?.has("array_item")) return [record];
+  const json = new TextDecoder().decode(record.payload);
+  const items = findStep("source", builtin)?.itemsOfSample?.(json, fromStageConfig(config));
+  return items?.map((item) => ({ ...record, payload: new TextEncoder().encode(item) })) ?? [record];
+}
+
+/** A sample of changes has inserts into a table with the name of its file, unless its metadata differ. */
+function asInsert(metadata: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+  const table = nameOf(metadata.get("file") ?? "sample").replace(/\..*/, "");
+  return new Map([["op", "insert"], ["schema", "public"], ["table", table], ...metadata]);
+}
+
 /** Names the file without its folder, which differs between machines. */
 function fix(record: SourceRecord, { metadata }: FixedSample): SourceRecord {
   const path = record.metadata?.get("file") ?? "";
-  const name = path.replace(/^.*[\\/]/, "");
+  const name = nameOf(path);
   return {
     ...record,
     metadata: new Map([...record.metadata ?? [], ["file", name], ...metadata]),
     error: record.error?.replaceAll(path, () => name),
   };
+}
+
+function nameOf(path: string): string {
+  return path.replace(/^.*[\\/]/, "");
 }

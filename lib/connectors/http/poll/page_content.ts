@@ -147,6 +147,14 @@ function readJson(json: string, path: string, host: string): Content {
   };
 }
 
+/** Undefined unless `json` has a list on the path. */
+export function findItems(json: string, path: string): string[] | undefined {
+  const found = descend(json, path);
+  if (!found?.value.startsWith("[")) return undefined;
+  const rows = textsOf(found.value);
+  return found.rest === "" ? rows : itemsWithin(rows, found.rest).items.map(({ text }) => text);
+}
+
 export function describeFields(json: string, leaves = leavesOf(json)): string {
   if (leaves.length === 0) return `it is ${excerptOf(json)}`;
   const message = leaves.find(({ name }) => /^(message|msg|detail)$/.test(name));

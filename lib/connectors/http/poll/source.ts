@@ -1,6 +1,7 @@
 import { source } from "../../../steps/define_step.ts";
 import { checkHeaders, HEADER_NAME, REQUEST_SECRETS } from "../headers.ts";
 import { checkOAuth2 } from "../oauth2.ts";
+import { findItems } from "./page_content.ts";
 import { templatesIn } from "./page_request.ts";
 import { POLL_OPTIONS, type PollOptions } from "./poll_options.ts";
 import { PollRun } from "./poll_run.ts";
@@ -49,6 +50,8 @@ export const POLL = source({
     ),
   input: () => "rereadable",
   ignoresOtherPositions: true,
+  itemsOfSample: (json, { items }) =>
+    typeof items === "string" ? findItems(json, items) : undefined,
   create: (options, context, previous) => new PollSource(options, context, previous),
 });
 

@@ -117,3 +117,44 @@ Deno.test("test says what is missing", () =>
     assert.deepEqual([missing.code, missing.err], [1, `${dir}/nope does not exist\n`]);
     assert.equal((await run(["test", "-f", dir])).code, 2);
   }));
+
+async function runOn(spec: string, name: string, sample: string) {
+  const files = { "p.yaml": pipeline("p", spec), [name]: sample };
+  let result = { code: -1, out: "", err: "" };
+  await withFiles(files, async (dir) => {
+    result = await run(["test", "-f", `${dir}/p.yaml`, "--input", `${dir}/${name}`]);
+  });
+  return result;
+}
+
+Deno.test("test warns of a column of a sink that no record has", async () => {
+  const spec = `  source: { generate: {} }
+  sinks:
+    - file: { path: out.csv, format: csv, columns: [id, emial, address.zip] }
+    - file: { path: out.parquet, schema: { ID: int64 } }`;
+  const { err } = await runOn(spec, "a.jsonl", '{"id":1,"email":"a","address":{"zip":"1"}}\n');
+  assert.deepEqual(err.match(/^warning: .*/gm), [
+    "warning: sink: the field emial was in no record so far; did you mean email?",
+    "warning: sink-2: the field ID was in no record so far; did you mean id?",
+  ]);
+});
+
+Deno.test("test takes the items of a saved response, and lines as they are", async () => {
+  const spec = `  source: { poll: { url: "https://example.com", items: data } }
+  sink: { stdout: {} }`;
+  const response = '{"data":[{"id":1},{"id":9007199254740993}],"next":null}\n';
+  const records = async (name: string, text: string) =>
+    (await runOn(spec, name, text)).out.match(/(?<=^\d {2}).*/gm);
+  assert.deepEqual(await records("a.json", response), ['{"id":1}', '{"id":9007199254740993}']);
+  assert.deepEqual(await records("a.jsonl", response), [response.trim()]);
+  assert.deepEqual(await records("a.json", '{"data":{"id":1}}'), ['{"data":{"id":1}}']);
+});
+
+Deno.test("test gives the samples of a source of changes an operation and a table", async () => {
+  const spec = `  source: { postgres_changes: { url: { env: FROM } } }
+  steps: [set: { of: 'record.metadata.op + " " + record.metadata.table' }]
+  sink: { stdout: {} }`;
+  const { code, out } = await runOn(spec, "orders.jsonl", '{"id":1}\n');
+  assert.equal(code, 0);
+  assert.match(out, /"of":"insert orders"/);
+});
