@@ -146,7 +146,8 @@ Deno.test("a compressed body is unpacked, up to the limit", () =>
     const send = (body: Uint8Array, encoding: string) =>
       post(new Uint8Array(body), { "content-encoding": encoding });
     const lines = '{"a":1}\n{"a":2}\n';
-    assert.deepEqual(await send(gzipSync(lines), "GZIP"), [200, { accepted: 2 }]);
+    const members = Buffer.concat(lines.split(/^/m).map((line) => gzipSync(line)));
+    assert.deepEqual(await send(members, "GZIP"), [200, { accepted: 2 }]);
     assert.deepEqual(await send(deflateSync(lines), "deflate"), [200, { accepted: 2 }]);
     assert.deepEqual(await send(brotliCompressSync(lines), "br"), [200, { accepted: 2 }]);
     assert.equal((await send(Buffer.from(lines), "compress"))[0], 415);

@@ -68,7 +68,7 @@ different page.
 
 \`headers\`, \`body\`, the token of \`oauth2\` and the user of \`url\` go only to its own scheme, host and port, not to others that a next page or a
 redirect names. A response has a [size limit](../limits.md#http-sources). It is requested without compression, unless \`headers\` has
-\`Accept-Encoding\`; then only the first member of a gzip response is read, and \`apply\` warns of that.
+\`Accept-Encoding\`.
 
 ## Examples
 

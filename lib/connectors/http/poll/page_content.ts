@@ -1,6 +1,7 @@
 /** The records in the body of a response. */
 import { Buffer, isUtf8 } from "node:buffer";
-import { STEP_LIMITS } from "../../../base/mod.ts";
+import { brotliDecompressSync, inflateSync } from "node:zlib";
+import { messageOf, STEP_LIMITS } from "../../../base/mod.ts";
 import { readBodyRecords, unpackBody } from "../../../steps/formats/body.ts";
 import { blockFormatOf, formatOfContentType, FORMATS } from "../../../steps/formats/formats.ts";
 import { csvRows } from "../../../steps/formats/csv_format.ts";
@@ -50,7 +51,7 @@ const EMPTY: Content = { rows: [], items: [], leaves: [] };
 export async function unpackPage(response: PageResponse, options: Options): Promise<PageResponse> {
   const { pollPageBytes } = HTTP_STEP_LIMITS;
   try {
-    const bytes = await unpackBody(response.bytes, pollPageBytes);
+    const bytes = await unpackBody(decodeBody(response), pollPageBytes);
     const format = options.format ?? blockFormatOf(bytes) ?? "json";
     const isGeneric = FORMATS[format].kind === "blocks" || format === "text";
     if (!isGeneric || bytes.length === 0) return { ...response, bytes };
@@ -58,6 +59,18 @@ export async function unpackPage(response: PageResponse, options: Options): Prom
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
     throw new PageError(error.about(`the response of ${response.url.host}`), "doubtful");
+  }
+}
+
+/** Removes the encodings that the first bytes do not show. Throws FileError. */
+function decodeBody({ bytes, headers }: PageResponse): Buffer {
+  const encoding = headers.get("content-encoding")?.toLowerCase();
+  if (bytes.length === 0 || (encoding !== "br" && encoding !== "deflate")) return bytes;
+  const unpack = encoding === "br" ? brotliDecompressSync : inflateSync;
+  try {
+    return unpack(bytes, { maxOutputLength: HTTP_STEP_LIMITS.pollPageBytes });
+  } catch (error) {
+    throw new FileError(`cannot be unpacked as ${encoding}: ${messageOf(error)}`);
   }
 }
 

@@ -48,6 +48,11 @@ type Redirection = { readonly status: number; readonly target: URL };
 export const RATE_LIMITED = /rate.?limit|throttl|too many requests|quota|limit.?exceeded/i;
 
 const READ_BYTES = 64 * 1024;
+const STREAM_FORMATS: ReadonlyMap<string, CompressionFormat> = new Map([
+  ["gzip", "gzip"],
+  ["deflate", "deflate"],
+  ["br", "brotli"],
+]);
 const REDIRECTS: readonly number[] = [301, 302, 303, 307, 308];
 const TRANSIENT: readonly number[] = [408, 409, 423, 425, 429];
 
@@ -64,14 +69,12 @@ export async function fetchPage(
     const headers = new Headers(
       isOwn ? request.headers : { accept: "application/json, */*;q=0.5" },
     );
-    // Otherwise `fetch` unpacks gzip itself, and drops all of it after the first member.
-    if (!headers.has("accept-encoding")) headers.set("accept-encoding", "identity");
-    const init = isOwn ? { method, headers, body: body ?? null } : { headers };
+    const init = isOwn ? { method, body: body ?? null } : {};
     const send = (authorization?: string) => {
       if (authorization !== undefined) headers.set("authorization", authorization);
       return exchange(
         url.href,
-        init,
+        { ...init, headers: withoutUnpacking(headers) },
         context,
         limit,
         (it) => readResponse(it, url, isOwn, context),
@@ -92,6 +95,17 @@ export async function fetchPage(
   );
 }
 
+/**
+ * `fetch` drops all that follows the first member of a gzip response. It leaves the body as it is if the first
+ * `Accept-Encoding` line is `identity`; a second line adds to that list.
+ */
+function withoutUnpacking(headers: Headers): [string, string][] {
+  const others = [...headers].filter(([name, value]) =>
+    name !== "accept-encoding" || value !== "identity"
+  );
+  return [["accept-encoding", "identity"], ...others];
+}
+
 async function readResponse(
   response: Response,
   url: URL,
@@ -102,7 +116,7 @@ async function readResponse(
   const now = context.clock.wall();
   const pauseMs = retryAfterMs(headers, now) || rateLimitMs(status, headers, now);
   if (ok) return { url, status, headers, pauseMs, bytes: await readBody(response, url) };
-  const { message } = await answerOf(response, url.href, context);
+  const { message } = await answerOf(withPlainBody(response), url.href, context);
   const location = headers.get("location");
   if (REDIRECTS.includes(status) && location !== null) {
     return { status, target: resolveLink(location, url) };
@@ -113,13 +127,20 @@ async function readResponse(
   return new PageError(message + note, isTransient ? "likely" : "none", status, pauseMs);
 }
 
+/** For the text of an error. */
+function withPlainBody(response: Response): Response {
+  const { body, status, headers } = response;
+  const format = STREAM_FORMATS.get(headers.get("content-encoding")?.toLowerCase() ?? "");
+  if (body === null || format === undefined) return response;
+  return new Response(body.pipeThrough(new DecompressionStream(format)), { status, headers });
+}
+
 export function resolveLink(target: string, base: URL): URL {
   const url = URL.parse(target, base);
   if (url !== null && /^https?:$/.test(url.protocol)) return withoutUser(url);
   throw new PageError(`${base.host} names a next page that is not an HTTP URL`, "none");
 }
 
-/** Counts the bytes after they are unpacked. */
 async function readBody({ body }: Response, { host }: URL): Promise<Buffer> {
   const { pollPageBytes } = HTTP_STEP_LIMITS;
   const parts: Uint8Array[] = [];

@@ -196,10 +196,3 @@ Deno.test("options that cannot work are refused", () => {
     assert.match(JSON.stringify(errors.length > 0 ? errors : checkOptions(POLL, options)), message);
   }
 });
-
-Deno.test("a header that asks for compression gets a warning", () => {
-  const check = (value: string) =>
-    checkOptions(POLL, { url: "http://127.0.0.1/", headers: { "Accept-Encoding": value } })
-      .map(({ severity, path }) => `${severity} ${path}`);
-  assert.deepEqual([check("gzip"), check("identity")], [["warning headers.Accept-Encoding"], []]);
-});

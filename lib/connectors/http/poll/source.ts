@@ -40,7 +40,6 @@ export const POLL = source({
     [
       checkHeaders,
       checkOAuth2,
-      checkEncoding,
       checkCsvOptions,
       checkPaths,
       checkPaging,
@@ -88,14 +87,6 @@ class PollSource implements SourceStep {
 
 function error(path: string, message: string): Finding {
   return { severity: "error", path, message };
-}
-
-function checkEncoding({ headers }: Written): Finding[] {
-  const message =
-    "only the first member of a gzip response is read, so items can be missing; remove the header unless the API needs it";
-  return Object.entries(Object(headers))
-    .filter(([name, value]) => name.toLowerCase() === "accept-encoding" && value !== "identity")
-    .map(([name]) => ({ severity: "warning", path: `headers.${name}`, message }));
 }
 
 function checkPaths({ items, next, more, total, cursor, since }: Written): Finding[] {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { gzipSync } from "node:zlib";
+import { brotliCompressSync, gzipSync } from "node:zlib";
 import { until } from "../../../../tests/support/until.ts";
 import { systemClock, systemTimers } from "../../../base/system.ts";
 import { readAll, SourceRun, testContext } from "../../../steps/fixtures_test.ts";
@@ -183,4 +183,26 @@ Deno.test("all members of a response in gzip are read", async () => {
   );
   const { payloads } = await poll({ url: `http://127.0.0.1:${api.addr.port}` });
   assert.deepEqual(payloads, ['{"id":1}', '{"id":2}']);
+});
+
+Deno.test("a response is read whole in the encoding that the headers ask for", async () => {
+  const lines = ['{"id":1}\n', '{"id":2}\n'];
+  await using api = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, (request) => {
+    const encoding = request.headers.get("accept-encoding")?.split(", ").at(-1) ?? "";
+    const headers = { "content-encoding": encoding, "content-type": "application/x-ndjson" };
+    const parts = encoding === "br"
+      ? [brotliCompressSync(lines.join(""))]
+      : lines.map((line) => gzipSync(line));
+    const status = request.url.endsWith("?refused") ? 400 : 200;
+    return new Response(Buffer.concat(status === 200 ? parts : parts.slice(0, 1)), {
+      status,
+      headers,
+    });
+  });
+  const url = `http://127.0.0.1:${api.addr.port}`;
+  for (const encoding of ["gzip", "br"]) {
+    const headers = { "Accept-Encoding": encoding };
+    assert.deepEqual((await poll({ url, headers })).payloads, ['{"id":1}', '{"id":2}']);
+    assert.match(await blocked({ url: `${url}?refused`, headers }), /with 400: \{"id":1\}/);
+  }
 });
