@@ -5,7 +5,7 @@ import { RECORD_LIMITS } from "../../base/mod.ts";
 import { formatValue } from "../../base/config/mod.ts";
 import type { CsvOutput } from "../../steps/formats/csv_output.ts";
 import { TargetError } from "../../steps/write_records.ts";
-import { append, readFrom } from "../../steps/files/line_file.ts";
+import { append, type LastLine, readFrom } from "../../steps/files/line_file.ts";
 
 const [QUOTE, NEWLINE, RETURN] = [0x22, 0x0a, 0x0d];
 const SCAN_BYTES = 256 * 1024;
@@ -95,16 +95,11 @@ function checkHeader(bytes: Uint8Array, csv: CsvOutput): readonly string[] {
   );
 }
 
-/** Ends the file with a newline. A last row that a crash has left incomplete is cut off. */
-export async function repairLastRow(file: Deno.FsFile, { delimiter }: CsvOutput): Promise<void> {
-  const { size } = await file.stat();
-  if (size === 0 || (await readFrom(file, size - 1, 1))[0] === NEWLINE) return;
+export async function findLastRow(file: Deno.FsFile, { delimiter }: CsvOutput): Promise<LastLine> {
   // Only the text before a line break says whether it is within quotes.
   const scan = new RowScan(delimiter);
   for await (const bytes of partsOf(file)) scan.add(bytes);
-  const isCut = scan.isIncomplete && size - scan.rowStart <= RECORD_LIMITS.payloadBytes;
-  if (isCut) await file.truncate(scan.rowStart);
-  else await append(file, Uint8Array.of(NEWLINE));
+  return { start: scan.rowStart, state: scan.isIncomplete ? "cut" : "unknown" };
 }
 
 /**

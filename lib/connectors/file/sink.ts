@@ -5,10 +5,11 @@ import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { formatValue } from "../../base/config/mod.ts";
 import { sink } from "../../steps/define_step.ts";
 import { CsvOutput } from "../../steps/formats/csv_output.ts";
-import { addColumns, readHeader, repairLastRow } from "./csv_rows.ts";
+import { addColumns, findLastRow, readHeader } from "./csv_rows.ts";
 import {
   append,
   type FileWriters,
+  findLastLine,
   joinWriters,
   openForAppending,
   repairEnd,
@@ -87,7 +88,7 @@ export const FILE_SINK = sink({
   summary: "Writes records to files, as JSON lines, CSV or Parquet",
   details:
     `A record is delivered when its line is on disk. After a crash the last records may be written
-again.
+again. A line that the crash has cut is removed first, with a warning.
 
 With \`maxBytes\` or \`every\`, the file is renamed, for example to \`orders-20261217T101500000Z.jsonl\`, and a
 new one is started. Other programs may rename or remove the file, and several sinks may share it.
@@ -107,7 +108,7 @@ columns that the source knows and those in \`schema\`; DuckDB refuses a Parquet 
 
 ### CSV
 
-Each file starts with one header. Null and missing fields are empty, as is \`""\` without \`quoteEmpty\`. Lists and objects are written as JSON.
+Each file starts with one header. Null and missing fields are empty, as is \`""\` without \`quoteEmpty\`; a column with both gets a warning. Lists and objects are written as JSON.
 
 - **With \`columns\`**, other fields are left out. A column that no record has causes a warning, and an existing file with
   another header blocks the stage. Set \`columns\` if another program follows the file.
@@ -115,9 +116,6 @@ Each file starts with one header. Null and missing fields are empty, as is \`""\
   earlier rows. A file of more than 64 MiB is rotated instead, with a warning.
 
 A string that starts with \`=\`, \`+\`, \`-\`, \`@\`, a tab or a carriage return counts as a formula, unless it is a number.
-
-After a crash, an incomplete last row is removed. A row that was cut within its last value looks complete: it stays, and
-the whole row follows it.
 
 ### A file per value
 
@@ -308,7 +306,13 @@ class FileSink implements Step {
       let stat = await file.stat();
       const lastWriteMs = stat.mtime?.getTime() ?? 0;
       if (!writers.isRepaired && stat.size > 0) {
-        await (this.#csv ? repairLastRow(file, this.#csv) : repairEnd(file));
+        const repair = await repairEnd(
+          file,
+          (size) => this.#csv ? findLastRow(file, this.#csv) : findLastLine(file, size),
+        );
+        if (repair !== undefined) {
+          this.context.status.setWarning(`end ${path}`, `${path} ${repair}`);
+        }
         stat = await file.stat();
       }
       writers.isRepaired = true;

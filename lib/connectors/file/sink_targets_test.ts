@@ -207,3 +207,20 @@ Deno.test("a path that is meant as standard output is refused, and commas in .ts
     "",
   );
 });
+
+Deno.test("a line that a crash has cut within its last value is removed, with a warning", () =>
+  withFolder(async (folder) => {
+    for (const format of ["csv", "jsonl"]) {
+      const path = `${folder}/out.${format}`;
+      const added = format === "csv" ? "2,3\n" : '{"a":2,"b":3}\n';
+      for (const size of [4_096, 4_000]) {
+        const status = new StageNotices(systemClock);
+        const whole = `${"a,b\n1,".padEnd(size - 5, "x")}\n`;
+        await Deno.writeTextFile(path, `${whole}7,12`);
+        await write(testContext({ folder, status }), { path, format }, { a: 2, b: 3 });
+        const isCut = size === 4_096;
+        assert.equal(await Deno.readTextFile(path), whole + (isCut ? "" : "7,12\n") + added);
+        assert.match(status.warnings.join(), isCut ? /"7,12".*was removed/ : /"7,12".*line stays/);
+      }
+    }
+  }));

@@ -6,6 +6,9 @@ import { withoutCompression } from "../formats/compression.ts";
 import type { FileAccess } from "../step.ts";
 
 const NEWLINE = 0x0a;
+/** A kill or a power loss cuts a write between two pages of the file. */
+const PAGE_BYTES = 4_096;
+const SHOWN_BYTES = 200;
 
 /** The sinks of this process that write to a file. They take turns, and repair its end once. */
 export type FileWriters = {
@@ -45,18 +48,40 @@ export async function openForAppending(path: string): Promise<Deno.FsFile> {
   return await open().catch(() => Deno.mkdir(dirname(path), { recursive: true }).then(open));
 }
 
+/** The line without a newline at the end of a file. `unknown`: it would look the same if it was cut. */
+export type LastLine = { readonly start: number; readonly state: "whole" | "cut" | "unknown" };
+
 /**
- * Ends the file with a newline. A process that was killed while it wrote leaves a part of a line, which
- * is cut off: its record was not acknowledged and is written again.
+ * Ends the file with a newline. A crash during a write leaves a part of a line, which is removed: its record was
+ * not acknowledged, and is written again. Returns a warning unless the line is certainly whole, since another
+ * program may have written it.
  */
-export async function repairEnd(file: Deno.FsFile): Promise<void> {
+export async function repairEnd(
+  file: Deno.FsFile,
+  findLastLine: (size: number) => Promise<LastLine>,
+): Promise<string | undefined> {
   const { size } = await file.stat();
-  if (size === 0 || (await readFrom(file, size - 1, 1))[0] === NEWLINE) return;
-  const length = Math.min(size, RECORD_LIMITS.payloadBytes);
+  if (size === 0 || (await readFrom(file, size - 1, 1))[0] === NEWLINE) return undefined;
+  const { start, state } = await findLastLine(size);
+  const head = await readFrom(file, start, Math.min(size - start, SHOWN_BYTES));
+  const ending = `ended with ${JSON.stringify(new TextDecoder().decode(head))}` +
+    `${head.length < size - start ? "…" : ""} and no line break`;
+  const isCut = state === "cut" || (state === "unknown" && size % PAGE_BYTES === 0);
+  if (isCut && size - start <= RECORD_LIMITS.payloadBytes) {
+    await file.truncate(start);
+    return `${ending}, as after a crash; that line was removed, and the sink writes it again if it was its own`;
+  }
+  await append(file, Uint8Array.of(NEWLINE));
+  return state === "whole"
+    ? undefined
+    : `${ending}; that line stays, so remove it if it is incomplete`;
+}
+
+export async function findLastLine(file: Deno.FsFile, size: number): Promise<LastLine> {
+  const length = Math.min(size, RECORD_LIMITS.payloadBytes + 1);
   const end = await readFrom(file, size - length, length);
   const lineStart = end.lastIndexOf(NEWLINE) + 1;
-  if (isPartOfJson(end.subarray(lineStart))) await file.truncate(size - length + lineStart);
-  else await append(file, Uint8Array.of(NEWLINE));
+  return { start: size - length + lineStart, state: stateOf(end.subarray(lineStart)) };
 }
 
 export async function readFrom(
@@ -74,14 +99,14 @@ export async function readFrom(
   return bytes;
 }
 
-function isPartOfJson(line: Uint8Array): boolean {
+function stateOf(line: Uint8Array): LastLine["state"] {
   const text = new TextDecoder().decode(line);
-  if (!/^\[?\{("|$)/.test(text)) return false;
+  if (!/^\[?\{("|$)/.test(text)) return "unknown";
   try {
     JSON.parse(text);
-    return false;
+    return "whole";
   } catch {
-    return true;
+    return "cut";
   }
 }
 
