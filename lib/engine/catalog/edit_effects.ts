@@ -10,6 +10,7 @@ import {
 } from "../../model/pipeline/mod.ts";
 import { identitiesOf, targetOptions } from "./identify_stages.ts";
 import { inputOf, splitVersionOf } from "./delivery_ids.ts";
+import { findLeftBehind, findOutdatedCopies } from "./mirror_edits.ts";
 import { findStep } from "./steps.ts";
 
 type Identities = ReadonlyMap<string, StageIdentity>;
@@ -23,15 +24,18 @@ export type Backlog = {
   readonly deadCounts: ReadonlyMap<string, number>;
 };
 
-/** Without `backlog`, only the effects on offsets. */
+/** Without `backlog`, only the effects on offsets and mirrors. */
 export function findEditEffects(
   before: PipelineSpec,
   after: PipelineSpec,
   backlog?: Backlog,
 ): EditEffect[] {
-  const ofOffsets = after.stages.filter(isBuiltInSource)
-    .flatMap((source) => effectOnOffsets(source, before, after, backlog) ?? []);
-  if (backlog === undefined) return ofOffsets;
+  const ofSources = [
+    ...after.stages.filter(isBuiltInSource)
+      .flatMap((source) => effectOnOffsets(source, before, after, backlog) ?? []),
+    ...effectsOnMirror(before, after),
+  ];
+  if (backlog === undefined) return ofSources;
   const [old, current] = [identitiesOf(before), identitiesOf(after)];
   return [
     ...effectsOnWaiting(backlog.waitingCount, old, current),
@@ -40,7 +44,7 @@ export function findEditEffects(
       const failedIn = count > 0 ? old.get(id) : undefined;
       return (failedIn && effectOnDeadLetters(count, failedIn, current)) ?? [];
     }),
-    ...ofOffsets,
+    ...ofSources,
   ];
 }
 
@@ -87,6 +91,10 @@ function effectOnOffsets(
   return own === undefined ? note(`source ${id} is new, and starts without offsets`) : warning(
     `source ${id} has another input, but keeps its offsets; give it a new id to start without them`,
   );
+}
+
+function effectsOnMirror(before: PipelineSpec, after: PipelineSpec): EditEffect[] {
+  return [...findLeftBehind(before, after), ...findOutdatedCopies(before, after)].map(warning);
 }
 
 /** A waiting record can be written already, while another sink lacks it. */

@@ -40,3 +40,26 @@ Deno.test("edits that repeat rows get a warning", () => {
   assert.match(warningsOf(sinkOf({}), { source, ...sinkOf({}) }, dead), /other lines are repeated/);
   assert.match(warningsOf({}, { source }, dead), /does not read files/);
 });
+
+const changesOf = (options: object = {}) => ({
+  source: { postgres_changes: { url: "postgres://one/shop", ...options } },
+  steps: [{ filter: { where: "record.json.n > 1", deletes: true } }],
+  ...sinkOf({ deletes: true }),
+});
+
+Deno.test("an edit that leaves old rows in a mirror names reread", () => {
+  const mirror = changesOf();
+  const steps = [{ filter: { where: "record.json.n > 2", deletes: true } }];
+  assert.match(warningsOf(mirror, { ...mirror, steps }), /as the old steps.*`reread p TABLE`/);
+  assert.match(warningsOf({ ...mirror, ...sinkOf({}) }, mirror), /only the changes from now on/);
+  assert.equal(warningsOf(mirror, { ...mirror, ...sinkOf({ deletes: true, create: true }) }), "");
+});
+
+Deno.test("an edit that leaves a slot behind names its statement", () => {
+  const drop = /retains WAL until you run `select pg_drop_replication_slot\('conveyor_p_source_/;
+  assert.match(warningsOf(changesOf(), changesOf({ url: "postgres://two/shop" })), drop);
+  assert.match(warningsOf(changesOf(), changesOf({ slot: "mine" })), drop);
+  assert.match(warningsOf(changesOf(), sinkOf({})), drop);
+  assert.equal(warningsOf(changesOf(), changesOf({ tables: ["t"] })), "");
+  assert.doesNotMatch(warningsOf(changesOf(), changesOf({ publication: "mine" })), drop);
+});
