@@ -108,7 +108,11 @@ export class Mirrors implements MirrorAccess {
           verdicts.push({ ...verdict, table: table.sqlName, stageId: replicas[i]?.id ?? "" });
         }
       }
-      for (const { sqlName, problem } of name === "" ? mirrorSource.skipped : []) {
+      const { skipped, whyHidden } = mirrorSource;
+      const hidden = whyHidden === undefined
+        ? []
+        : [{ sqlName: "other tables", problem: whyHidden }];
+      for (const { sqlName, problem } of name === "" ? [...skipped, ...hidden] : []) {
         verdicts.push({ ...newVerdict(problem), table: sqlName, stageId: replicas[0]?.id ?? "" });
       }
       return verdicts;

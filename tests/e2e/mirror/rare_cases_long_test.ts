@@ -79,8 +79,10 @@ const CASES: Cases = {
       insert into t values (1), (2)`);
     await m.apply();
     await m.equal();
+    await m.to("insert into t values (9)");
     await m.from("alter table t detach partition t1");
     await m.equal();
+    await m.says(/public.t was read again, which deleted 2 rows that the source lacks/);
   },
 
   async "rows that are gone stay if a transform changes the key"(m) {

@@ -105,7 +105,10 @@ const CASES: Record<string, (m: MysqlMirror) => Promise<void>> = {
       grant replication slave, replication client on *.* to ${user}@'127.0.0.1';
       grant select on t to ${user}@'127.0.0.1'`);
     await m.apply({ url: m.server.urlOf(`${m.name}_from`, user), tables: undefined });
-    await m.from(await m.says(/left out without a word.*`(grant select .*)`, or/));
+    const grant = await m.says(/left out without a word.*`(grant select .*)`, or/);
+    await m.equal("select id, v from t order by 1");
+    assert.match((await m.post("verify")).tables.at(-1).problem, /may not read.*`grant select/);
+    await m.from(grant);
     await m.whileStopped(() => m.from("insert into u values (1, 'a')"));
     await m.equal("select * from u");
   },

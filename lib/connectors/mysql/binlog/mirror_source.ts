@@ -17,10 +17,12 @@ import { type Names, REQUESTS_TABLE } from "./names.ts";
 import { POSITION_FORMAT } from "./position.ts";
 import { serverHash } from "./resume.ts";
 import { readEnd } from "./server.ts";
+import { explainHidden } from "./warnings.ts";
 
 export class MysqlMirrorSource implements MirrorSource {
   readonly reader: MysqlRows;
   skipped: readonly SkippedTable[] = [];
+  whyHidden: string | undefined;
   #tables: readonly Table[] = [];
 
   constructor(
@@ -38,6 +40,7 @@ export class MysqlMirrorSource implements MirrorSource {
     const catalog = await this.#use((client) => readCatalog(client, this.selection, [], earlier));
     this.#tables = catalog.tables;
     this.skipped = catalog.skipped;
+    this.whyHidden = explainHidden(catalog);
     return catalog.tables.map(toMirrored);
   }
 

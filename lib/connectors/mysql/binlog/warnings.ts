@@ -26,6 +26,14 @@ export function warnOfLostGtids(
   );
 }
 
+export function explainHidden(
+  { missingGrants }: Pick<Catalog, "missingGrants">,
+): string | undefined {
+  if (missingGrants.length === 0) return undefined;
+  return "a table that the user may not read is left out without a word, also one that was " +
+    `read before; run \`${missingGrants.join("; ")}\`, or name the tables in tables`;
+}
+
 /** Throws if the log cannot have the changes of a table. */
 export function checkCatalog(
   { tables, sequences, missingGrants }: Catalog,
@@ -69,10 +77,7 @@ export function checkCatalog(
       `foreign keys of ${names} delete or change rows that the binary log does not show; run ` +
       `\`verify ${pipelineId} --repair\` after such changes, or use MySQL 9.6 without innodb_native_foreign_keys`,
   );
-  const unseen =
-    "a table that the user may not read is left out without a word, also one that was " +
-    `read before; run \`${missingGrants.join("; ")}\`, or name the tables in tables`;
-  status.setWarning("unseen", missingGrants.length > 0 ? unseen : undefined);
+  status.setWarning("unseen", explainHidden({ missingGrants }));
   const virtual = tables.flatMap(({ sqlName, facts }) =>
     facts.columns.filter((it) => it.isVirtual).map(({ name }) => ({
       sqlName: `${sqlName}.${name}`,

@@ -9,7 +9,7 @@ import { STEP_LIMITS } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import { fromRecordKey, toRecordKey } from "../mirror/keys.ts";
 import type { Key, ReadRequest } from "../mirror/ports.ts";
-import { canSweep, sweep } from "../mirror/sweep.ts";
+import { canSweep, hasRows, sweep } from "../mirror/sweep.ts";
 import { PermanentError } from "../../step.ts";
 import { copyIdOf, copyTable } from "./copy_table.ts";
 import { ReadProgress } from "./first_read.ts";
@@ -44,6 +44,8 @@ export class Rereads<T extends LoggedTable> {
   readonly turn: Semaphore = new Semaphore(1);
   /** Tables that were scheduled in this run. The others that the position lacks may be new. */
   readonly scheduled: Set<number> = new Set();
+  /** Tables whose next read an operator or a sink has asked for. */
+  readonly #requested = new Set<number>();
   #job: Job<T> | undefined;
   /** The last result of `pending`, which is asked after every batch of changes. */
   #pending:
@@ -112,6 +114,7 @@ export class Rereads<T extends LoggedTable> {
     if (table === undefined) return await this.ports.tables.throwIfChanged({ name });
     const found = keys?.flatMap((key) => fromRecordKey(table.key, key) ?? []);
     if (!hasKey(table) || found === undefined || found.length !== keys?.length) {
+      this.#requested.add(table.oid);
       this.schedule(table);
     } else await this.#readKeys(table, found);
   }
@@ -194,15 +197,21 @@ export class Rereads<T extends LoggedTable> {
       const isReplaced = this.ports.isListed() &&
         (all.length === 0 || (swept.length === 0 && !isShared && !this.scheduled.has(table.oid)));
       const replaces = tables.truncatesFirst || isReplaced || (!hasKey(table) && !isShared);
+      if (replaces && await hasRows(copies)) this.#warnOfDeletion(table, "all rows");
       await this.#readRows(job, progress, replaces);
       if (!hasKey(table)) await this.#waitForStream(job);
       progress.show("rows that are gone are deleted");
       if (!replaces && swept.length > 0 && !job.isCancelled) await batcher.commit();
       let stays = replaces ? 0 : all.length;
+      let goneCount = 0;
       for (const copy of replaces ? [] : swept) {
         const isSwept = await sweep(mirrored, copy, this.ports.database.rows(), {
           isCancelled: () => job.isCancelled,
-          onGone: (keys) => this.turn.run(() => this.#readKeys(table, keys, job)),
+          onGone: async (keys) => {
+            goneCount += await this.turn.run(() => this.#readKeys(table, keys, job));
+            const rows = goneCount === 1 ? "1 row" : `${goneCount} rows`;
+            if (goneCount > 0) this.#warnOfDeletion(table, `${rows} that the source lacks`);
+          },
         });
         if (isSwept) stays--;
       }
@@ -222,9 +231,22 @@ export class Rereads<T extends LoggedTable> {
         `rows that table ${table.sqlName} has lost can remain in the sink, since ${cause}; ` +
         "delete them there";
       run.context.status.setWarning(`stays ${table.oid}`, stays > 0 ? warning : undefined);
+      if (this.#requested.delete(table.oid)) {
+        run.context.status.setWarning(`deleted ${table.oid}`, undefined);
+      }
       batcher.markRead(table.oid, database.markOf(table), undefined);
     });
     await batcher.mark();
+  }
+
+  /** The source cannot tell the rows of another writer from those whose deletes it has missed. */
+  #warnOfDeletion({ oid, sqlName }: T, rows: string): void {
+    if (this.#requested.has(oid)) return;
+    this.ports.run.context.status.setWarning(
+      `deleted ${oid}`,
+      `table ${sqlName} was read again, which deleted ${rows} in the sink; if another program ` +
+        "writes to that table, restore its rows and give it a table of its own",
+    );
   }
 
   async #readRows(job: Job<T>, progress: ReadProgress, replaces: boolean): Promise<void> {
@@ -278,8 +300,9 @@ export class Rereads<T extends LoggedTable> {
     });
   }
 
-  /** Adds the rows as they are now, and deletes for those that do not exist. It needs the stream lock. */
-  async #readKeys(table: T, keys: readonly Key[], job?: Job<T>): Promise<void> {
+  /** Adds the rows as they are now, and deletes for the others, which it counts. It needs the stream lock. */
+  async #readKeys(table: T, keys: readonly Key[], job?: Job<T>): Promise<number> {
+    let deleteCount = 0;
     const { database, batcher, tables } = this.ports;
     const [format, details] = [await tables.formatOf(table), { lsn: batcher.lsn }];
     await database.waitUntilVisible();
@@ -287,9 +310,10 @@ export class Rereads<T extends LoggedTable> {
       const some = keys.slice(from, from + LOOKUP_KEYS);
       const found = await database.find(table, some)
         .finally(() => tables.throwIfChanged(table));
-      if (job?.isCancelled) return;
+      if (job?.isCancelled) break;
       for (const [i, key] of some.entries()) {
         const row = found[i];
+        if (!row) deleteCount++;
         const recordKey = row ? format.keyOf(row) : toRecordKey(table.key, key);
         batcher.add({
           payload: row ? format.payloadOf(row) : recordKey,
@@ -300,6 +324,7 @@ export class Rereads<T extends LoggedTable> {
       }
       await batcher.flush();
     }
+    return deleteCount;
   }
 
   #idOf(table: T): string {

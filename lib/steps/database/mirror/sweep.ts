@@ -45,3 +45,14 @@ export async function sweep(
   }
   return true;
 }
+
+/** False if that cannot be found out: not every column can be sorted. */
+export async function hasRows(copies: readonly TargetTable[]): Promise<boolean> {
+  const found = await Promise.all(copies.map(({ table, read }) =>
+    read(async (reader) => {
+      const key = [...(await reader.columns(table)).keys()].slice(0, 1);
+      return key.length > 0 ? await reader.list({ table, key, columns: [] }, {}, 1) : [];
+    }).catch(() => [])
+  ));
+  return found.some((rows) => rows.length > 0);
+}
