@@ -190,6 +190,7 @@ export const SCHEMA_CASES: Cases = {
     assert.equal((await m.post("verify")).equal, true);
     await m.from("alter table t add v text, add n text; insert into t (id, n) values (4, '007')");
     await m.equal("select id, v, n from t order by 1");
+    await m.says(/column \W*v\W* of table \S+ had the values of a dropped column/);
     await m.equal(COLUMNS);
   },
 

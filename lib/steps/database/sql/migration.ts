@@ -1,6 +1,6 @@
 /** What a table of a sink needs in order to follow the table of its source. */
 import * as z from "zod";
-import { cachedByShape, type Shape } from "../../../model/record/mod.ts";
+import { cachedByShape, type Field, type Shape } from "../../../model/record/mod.ts";
 import type { Alteration, Dialect, Note } from "./dialect.ts";
 import type { Column, Table } from "./table_shape.ts";
 
@@ -153,6 +153,19 @@ export function planMigration<C extends Column>(migration: Migration<C>): Altera
     }
   }
   return [...renames, ...changes];
+}
+
+/** The columns that keep the values of a dropped one, and that a new column of the source is about to fill. */
+export function findReusedColumns<C extends Column>(
+  { dialect: { normalize }, table, shape, before, options }: Migration<C>,
+): string[] {
+  if (!options.create || options.dropColumns || before?.id !== shape.table?.id) return [];
+  const created = new Set(table.createdFields.map(normalize))
+    .intersection(new Set(table.columns.map(({ name }) => normalize(name))));
+  const isKnown = ({ id, name }: Field): boolean =>
+    before?.fields.some((it) => it.id === id || normalize(it.name) === normalize(name)) ?? true;
+  return shape.fields.filter((it) => created.has(normalize(it.name)) && !isKnown(it))
+    .map(({ name }) => name);
 }
 
 /** `columns`: by their normalized names after the renames. */

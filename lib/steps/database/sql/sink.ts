@@ -73,7 +73,7 @@ export class SqlSink<C extends Column> implements Step {
     this.#job = before ? before.#job : openJob(dialect, connect, options, context);
     this.#connection = connect();
     this.#writer = this.#job?.replacement ?? this.#connection;
-    this.#tables = before ? before.#tables : new Tables(dialect, options, context.pipelineId);
+    this.#tables = before ? before.#tables : new Tables(dialect, options, context);
     this.#source = new SourceAccess(context, before && before.#source);
     this.#ignoredDeletes = before ? before.#ignoredDeletes : IgnoredDeletes.of(options, context);
     // A replica only reads.

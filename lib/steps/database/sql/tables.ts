@@ -3,13 +3,14 @@ import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { Field, Shape } from "../../../model/record/mod.ts";
 import { isPartOfSourceName } from "../../options/job_target.ts";
 import { OpenTargets } from "../../options/open_targets.ts";
-import { PermanentError } from "../../step.ts";
+import { PermanentError, type StepContext, type StepStatus } from "../../step.ts";
 import type { MirrorSink } from "../mirror/ports.ts";
 import { keyForNewTable } from "./changes.ts";
 import type { Alteration, Dialect, NewColumn, Note, Session } from "./dialect.ts";
 import {
   asRead,
   definitionOf,
+  findReusedColumns,
   hasEarlierName,
   leftBehind,
   parseDefinition,
@@ -45,7 +46,7 @@ export class Tables<C extends Column> {
   constructor(
     private readonly dialect: Dialect<C>,
     private readonly options: SqlOptions,
-    private readonly pipelineId: string,
+    private readonly context: Pick<StepContext, "pipelineId" | "status">,
   ) {
     const isMirror = (options.deletes || options.createKey) &&
       options.table.expressions.every(isPartOfSourceName);
@@ -81,8 +82,8 @@ export class Tables<C extends Column> {
     const names = this.options.create ? [...groups.keys()].sort() : [...groups.keys()];
     const preparations = names.map((name) => {
       const known = prepared.get(name) ?? this.known.get(name).value;
-      const { dialect, options, pipelineId } = this;
-      const target = { dialect, options, pipelineId, session, name, isInSource };
+      const { dialect, options, context: { pipelineId, status } } = this;
+      const target = { dialect, options, pipelineId, status, session, name, isInSource };
       return new Preparation(target, groups.get(name) as [Row], known);
     });
     await Promise.all(preparations.map((it) => it.read()));
@@ -106,6 +107,7 @@ type Target<C extends Column> = {
   readonly dialect: Dialect<C>;
   readonly options: SqlOptions;
   readonly pipelineId: string;
+  readonly status: StepStatus;
   readonly session: Session<C>;
   readonly name: string;
   readonly isInSource: IsInSource;
@@ -184,7 +186,8 @@ class Preparation<C extends Column> {
       const before = parseDefinition(note?.definition ?? this.known?.definition);
       const types = await session.typesOf(shape.fields);
       const { table } = this.#table;
-      const plan = planMigration({ dialect, table, shape, types, before, options });
+      const migration = { dialect, table, shape, types, before, options };
+      const plan = planMigration(migration);
       const meanwhile = dialect.commitsAlterations && before && unsettled(before, shape, plan);
       if (meanwhile && note !== undefined) {
         await session.writeNote(owner, { name, definition: meanwhile }, note.name);
@@ -194,6 +197,7 @@ class Preparation<C extends Column> {
       const lacksValues = before === undefined && wasFilled &&
         this.#table.missingColumns(this.rows).size > 0;
       await this.#alter(plan, true);
+      for (const column of findReusedColumns(migration)) this.#warnOfReuse(column);
       const isNew = (field: string) => {
         const id = shape.fields.find(({ name }) => name === field)?.id;
         return before?.fields.every((it) => it.name !== field && it.id !== id);
@@ -214,6 +218,15 @@ class Preparation<C extends Column> {
       await session.writeNote(owner, { name, definition }, note?.name ?? name);
     }
     return hasLostRows;
+  }
+
+  #warnOfReuse(column: string): void {
+    const { name, status } = this.target;
+    status.setWarning(
+      `reused ${name} ${column}`,
+      `column "${column}" of table ${name} had the values of a dropped column, and gets those of ` +
+        "the new one with its name; to keep such values, rename their column in the sink beforehand",
+    );
   }
 
   get #isNamedBySource(): boolean {
