@@ -198,12 +198,14 @@ Deno.test("unfinished work is read only if the pattern names it", () =>
   withFolder(async (folder) => {
     await create(folder, {
       "_2024/a.json": "1",
+      "_tmp_2026/a.json": "5",
+      "_tmp.-ext-10000/a.json": "6",
       "_temporary/a.json": "2",
       "_temporary/0/a.json": "3",
       ".spark-staging-1/a.json": "4",
     });
-    assert.deepEqual((await read(folder, "**/*.json")).rows, ["1"]);
-    assert.deepEqual((await read(folder, "*/*.json")).rows, ["1"]);
+    assert.deepEqual((await read(folder, "**/*.json")).rows, ["1", "5"]);
+    assert.deepEqual((await read(folder, "*/*.json")).rows, ["1", "5"]);
     assert.deepEqual((await read(folder, "_temp*/**/*.json")).rows, ["2", "3"]);
   }));
 

@@ -238,6 +238,7 @@ class FileSource implements SourceStep {
         },
         ...format,
         pathColumns: this.#pathColumns,
+        warn: (text) => context.status.setWarning(`skipped ${text}`, `${name}: ${text}`),
         findTyping: async () => {
           await this.#survey([name], signal);
           return this.#inputs?.typingOf(name);

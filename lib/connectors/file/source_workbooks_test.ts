@@ -54,3 +54,11 @@ Deno.test("with tables, each visible sheet with a header is a table", async () =
   const hidden = await readFiles({ "a.xlsx": files["a.xlsx"] }, { sheet: "Old" });
   assert.deepEqual(hidden.rows, ['{"c":2}']);
 });
+
+Deno.test("a hidden sheet is named also without an option for types", async () => {
+  const sheets = { One: rowsOf(["a"], [1]), Old: rowsOf(["c"], [2]) };
+  const files = { "a.xlsx": workbookOf(sheets, { hidden: ["Old"] }) };
+  const { warnings } = await readFiles(files, { detectTypes: false });
+  assert.match(warnings.join(), /a.xlsx: skipped what is hidden: sheet "Old"/);
+  assert.deepEqual((await readFiles(files, { detectTypes: false, sheet: "One" })).warnings, []);
+});

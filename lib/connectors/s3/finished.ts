@@ -4,12 +4,14 @@
  *
  * The newest objects are known by their digests. All up to a time count as finished, and a sketch of them
  * shows one that has appeared since. A second sketch has those that an edit of `match` has excluded, so
- * undoing the edit repeats none.
+ * undoing the edit repeats none. A removed object can hide a late one in the sketch, so a running source compares
+ * each listing with the one before it instead.
  */
 import { hash } from "node:crypto";
 import type { Millis } from "../../base/mod.ts";
 import type { Listed } from "./bucket.ts";
 import { S3_LIMITS } from "./limits.ts";
+import { ListedDigests } from "./listed_digests.ts";
 
 /** 48 bits. */
 export type Digest = number;
@@ -68,6 +70,9 @@ export class Survey {
   due: Listed[] | undefined = [];
   dueCount = 0;
   dueBytes = 0;
+  readonly listed: ListedDigests = new ListedDigests();
+  /** The objects up to `upToMs` that the listing before lacks. */
+  readonly #appeared: Digest[] = [];
   readonly #known: ReadonlySet<Digest>;
   readonly #listedKnown = new Map<Digest, Millis>();
   readonly #finished = emptySketch();
@@ -81,11 +86,12 @@ export class Survey {
   #newest: { readonly digest: Digest; readonly timeMs: Millis }[] = [];
   #freshCount = 0;
 
-  /** `settledMs`: an object that is not newer has had time to appear. `match`: for the pass. */
+  /** `settledMs`: an object that is not newer has had time to appear. `match`: for the pass. `before`: the last listing. */
   constructor(
     private readonly from: Finished,
     private readonly settledMs: Millis,
     private readonly match?: string,
+    private readonly before?: ListedDigests,
   ) {
     this.#excluded = structuredClone(from.excluded) ?? emptySketch();
     this.#known = new Set(from.known);
@@ -105,7 +111,9 @@ export class Survey {
 
   add(object: Listed, wasWanted = true): void {
     const [{ timeMs }, digest] = [object, digestOf(object)];
+    this.listed.add(digest);
     if (timeMs <= this.from.upToMs) {
+      if (this.before?.has(digest) === false) this.#appeared.push(digest);
       add(wasWanted ? this.#finished : this.#included, digest, 1);
       return add(this.#settled, digest, 1);
     }
@@ -149,10 +157,15 @@ export class Survey {
   /** Adds the objects up to `upToMs` that are not finished to `late`. Returns how many it cannot identify. */
   #findLate(late: Set<Digest>): number {
     const { sketch, excluded } = this.from;
-    let missedCount = 0;
+    // The position has room for one per cell.
+    for (const digest of this.#appeared.slice(0, CELLS)) late.add(digest);
+    let missedCount = this.#appeared.length - late.size;
     const note = (count: number, sum: number): void => {
+      if (this.before !== undefined) return;
       if (count === 1) late.add((sum + RANGE) % RANGE);
       else if (count > 1) missedCount += count;
+      // As many objects have appeared as were removed.
+      else if (count === 0 && sum !== 0) missedCount++;
     };
     for (let cell = 0; cell < CELLS; cell++) {
       const lateCount = this.#finished.counts[cell]! - sketch.counts[cell]!;

@@ -1,12 +1,18 @@
 import assert from "node:assert/strict";
 import type { Listed } from "./bucket.ts";
-import { digestOf, type Finished, needOf, NOTHING_FINISHED, Survey } from "./finished.ts";
+import { CELLS, digestOf, type Finished, needOf, NOTHING_FINISHED, Survey } from "./finished.ts";
+import type { ListedDigests } from "./listed_digests.ts";
 import { decodePosition, encodePosition } from "./position.ts";
 import { S3_LIMITS } from "./limits.ts";
 
 /** Reads what is due, and goes through a stored position. `match` is the start of the wanted keys. */
-function poll(from: Finished, objects: readonly Listed[], match = "") {
-  const survey = new Survey(from, Infinity, match);
+function poll(
+  from: Finished,
+  objects: readonly Listed[],
+  match = "",
+  before: ListedDigests | undefined = undefined,
+) {
+  const survey = new Survey(from, Infinity, match, before);
   const isWanted = ({ key }: Listed): boolean => key.startsWith(match);
   for (const object of objects) {
     const wasWanted = object.key.startsWith(from.match ?? match);
@@ -22,6 +28,7 @@ function poll(from: Finished, objects: readonly Listed[], match = "") {
   return {
     read,
     missedCount,
+    listed: survey.listed,
     bytes: bytes.length,
     finished: { ...stored, known: [...stored.known] },
   };
@@ -65,4 +72,15 @@ Deno.test("objects that an edit of match has excluded stay finished, and no othe
   const meanwhile = object("b-new", 9_000);
   const withNew = poll(later, [...objects, meanwhile]);
   assert(withNew.read.includes(meanwhile) || withNew.missedCount > 0);
+});
+
+Deno.test("a late object is found although old ones are removed", () => {
+  const objects = Array.from({ length: 6_000 }, (_, i) => object(`k${i}`, i));
+  const { finished, listed } = poll(NOTHING_FINISHED, objects);
+  const late = object("long upload", 0);
+  const running = poll(finished, [...objects.slice(3_000), late], "", listed);
+  assert.deepEqual([running.read, running.missedCount], [[late], 0]);
+  const twin = objects.find((it) => digestOf(it) % CELLS === digestOf(late) % CELLS);
+  const restarted = poll(finished, [...objects.filter((it) => it !== twin), late]);
+  assert.equal(restarted.missedCount, 1);
 });

@@ -96,3 +96,12 @@ export function keyFilter(prefix: string, match: string | undefined): (key: stri
     return !hidden.test(rest) || !rest.split("/").slice(0, -1).some(isSkipped);
   };
 }
+
+/** Returns the key if it looks like data in a folder that is left out without `match`, and is no engine's. */
+export function findHiddenRows(prefix: string, key: string): string | undefined {
+  const parts = key.slice(prefix.length).split("/");
+  const isData = /^[^_.].*\.(jsonl?|ndjson|[ct]sv|parquet|avro|xlsx)(\.gz|\.zstd?)?$/i.test(
+    parts.at(-1) ?? "",
+  );
+  return isData && !parts.some(isWorkFolder) ? key : undefined;
+}

@@ -22,9 +22,10 @@ import {
   Survey,
 } from "./finished.ts";
 import { TableWarnings } from "./find_tables.ts";
+import type { ListedDigests } from "./listed_digests.ts";
 import { ObjectFile } from "./object_file.ts";
-import { keyFilter } from "./options.ts";
 import { encodePosition, type ListingCursor, type Position } from "./position.ts";
+import { findHiddenRows, keyFilter } from "./options.ts";
 import { S3_LIMITS } from "./limits.ts";
 
 export type PrefixOptions = Omit<ReadOptions, "name"> & {
@@ -90,8 +91,10 @@ export class PrefixReader {
     await this.#tables.searchAbove(this.bucket, prefix, signal);
     await this.#findTypes();
     let finished = from === undefined ? NOTHING_FINISHED : await this.#resume(from);
+    let listed: ListedDigests | undefined;
     for (let endMs = Infinity;;) {
-      const { survey, nowMs, pageCount, count } = await this.#survey(finished);
+      const { survey, nowMs, pageCount, count } = await this.#survey(finished, listed);
+      listed = survey.listed.isComplete ? survey.listed : undefined;
       const { pass, missedCount } = survey.plan();
       // An end that moves with new objects may never come.
       if (intervalMs === undefined) endMs = Math.min(endMs, nowMs + 2_000);
@@ -149,6 +152,7 @@ export class PrefixReader {
 
   async #survey(
     finished: Finished,
+    before?: ListedDigests,
   ): Promise<{ survey: Survey; nowMs: Millis; pageCount: number; count: number }> {
     const { options: { prefix, match = "" }, run: { signal, context } } = this;
     const isEdited = finished.match !== undefined && finished.match !== match;
@@ -157,14 +161,16 @@ export class PrefixReader {
       ? match
       : undefined;
     let survey: Survey | undefined;
+    let skipped: string | undefined;
     let [nowMs, pageCount, count] = [0, 0, 0];
     for await (const page of this.bucket.list(prefix, undefined, signal)) {
-      survey ??= new Survey(finished, (nowMs = page.nowMs) - S3_LIMITS.settleMs, stored);
+      survey ??= new Survey(finished, (nowMs = page.nowMs) - S3_LIMITS.settleMs, stored, before);
       const wanted: Listed[] = [];
       for (const object of page.objects.filter(hasContent)) {
         const isWanted = this.#fits(object.key);
         const wasWanted = fitted?.(object.key) ?? isWanted;
         if (!isWanted) {
+          if (match === "") skipped ??= findHiddenRows(prefix, object.key);
           survey.addUnwanted(object, wasWanted);
           continue;
         }
@@ -176,6 +182,11 @@ export class PrefixReader {
       [pageCount, count] = [pageCount + 1, count + wanted.length];
     }
     this.#tables.report();
+    context.status.setWarning(
+      "hidden",
+      skipped &&
+        `objects such as ${skipped} are not read, since a folder starts with _ or a dot; set match to choose them`,
+    );
     return { survey: survey as Survey, nowMs, pageCount, count };
   }
 
@@ -220,7 +231,8 @@ export class PrefixReader {
     let failure: string | undefined;
     try {
       const typing = this.#inputs?.typingOf(name);
-      const options = { ...this.options, follow: false, name: object.key, typing };
+      const warn = (text: string) => status.setWarning(`skipped ${text}`, `${name}: ${text}`);
+      const options = { ...this.options, follow: false, name: object.key, typing, warn };
       const reader = await openReader(file, options, from?.detected || undefined);
       const extend = this.#pathColumns.open(object.key, reader.pathTypes);
       await reader.skipTo(from?.offset ?? 0);

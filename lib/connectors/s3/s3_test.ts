@@ -247,6 +247,7 @@ Deno.test("s3 source: unfinished work is read only if match names it, and a tabl
   assert.deepEqual(await matching("*.json"), ["0"]);
   assert.deepEqual(await matching("**/_temporary/**"), ["1"]);
   assert.deepEqual((await read(s3)).warnings.filter((it) => /Delta/.test(it)), []);
+  assert.match((await read(s3)).warnings.join(), /objects such as t\/_2024\/x.json are not read/);
   s3.put("t/k=1/x.parquet", "PAR1");
   s3.put("u/data/x.parquet", "PAR1");
   s3.put("u/metadata/00001-a.metadata.json", "{}");

@@ -4,7 +4,7 @@ export type TableFormat = "Delta Lake" | "Iceberg" | "Hudi";
 
 /** Of Hadoop, Spark, Hive and S3A, and the logs of tables. */
 const WORK_FOLDER = new RegExp(
-  "^(_temporary|_(task_)?tmp[._].*|__magic(_job-.*)?|\\.(spark|hive)-staging.*|_spark_metadata|" +
+  "^(_temporary|_(task_)?tmp\\..*|_tmp_space\\.db|__magic(_job-.*)?|\\.(spark|hive)-staging.*|_spark_metadata|" +
     "_delta_log|_change_data|\\.hoodie)$",
 );
 

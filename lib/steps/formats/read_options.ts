@@ -12,6 +12,8 @@ export type FormatOptions = CsvOptions & TypingOptions & {
   readonly maxMemoryBytes?: number;
   /** Applies the options of `TypingOptions`. */
   readonly typing?: Typing | undefined;
+  /** Gets what was skipped, if there is no `typing` to note it. */
+  readonly warn?: ((text: string) => void) | undefined;
   /** Ends a first pass, which can read for long without a record. */
   readonly signal?: AbortSignal | undefined;
 };

@@ -64,7 +64,9 @@ async function chooseSheets(workbook: Workbook, options: FormatOptions): Promise
       `only its hidden sheets can have data: ${listOf(hidden)}; choose one with sheet`,
     );
   }
-  typing?.note(`skipped what is hidden: sheet ${listOf(hidden)}; the option sheet reads one`);
+  const note = `skipped what is hidden: sheet ${listOf(hidden)}; the option sheet reads one`;
+  if (typing === undefined) options.warn?.(note);
+  else typing.note(note);
   return visible;
 }
 

@@ -1,0 +1,26 @@
+import { S3_LIMITS } from "./limits.ts";
+
+/** The digests of one listing, in 8 bytes each. */
+export class ListedDigests {
+  readonly #added: number[] = [];
+  #sorted: Float64Array | undefined;
+  /** False if the listing has too many objects. */
+  isComplete = true;
+
+  add(digest: number): void {
+    this.isComplete &&= this.#added.length < S3_LIMITS.comparedObjects;
+    if (this.isComplete) this.#added.push(digest);
+  }
+
+  /** Call it after the last `add`. */
+  has(digest: number): boolean {
+    const sorted = this.#sorted ??= Float64Array.from(this.#added.splice(0)).sort();
+    let low = 0;
+    for (let high = sorted.length; low < high;) {
+      const middle = (low + high) >>> 1;
+      if (sorted[middle]! < digest) low = middle + 1;
+      else high = middle;
+    }
+    return sorted[low] === digest;
+  }
+}
