@@ -187,6 +187,8 @@ export type StepContext = {
 export interface Backlog {
   /** Rises when records have left for another node. They can come back with other ids. */
   rewindCount(): number;
+  /** Records that this node, and the others, have delivered since the pipeline was created. */
+  deliveredCounts(): { readonly own: number; readonly others: number };
   /** Resolves when no crash can lose what was read of the partition until this monotonic time. */
   secure(sourceId: string, partition: number, untilMs: Millis): Promise<void>;
 }

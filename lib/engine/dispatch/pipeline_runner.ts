@@ -331,6 +331,17 @@ export class PipelineRunner implements PipelinePorts {
     if (access.job?.keepsPositions === false) return undefined;
     return {
       rewindCount: () => this.backlog.rewindCount,
+      deliveredCounts: () => {
+        const { plane, records: { nodeId } } = this.options;
+        const counts = { own: 0, others: 0 };
+        for (
+          const [id, { delivered }] of plane.localState.finishedCounts.get(this.routes.spec.id) ??
+            []
+        ) {
+          counts[id === nodeId ? "own" : "others"] += delivered;
+        }
+        return counts;
+      },
       secure: (sourceId, number, untilMs) => {
         const own = buffer.findPartition(sourceId, number);
         return lateWrites.secureAll(({ partition, run }) =>

@@ -14,6 +14,7 @@ import {
 import { BYTES_PER_KEY, SeenKeys } from "./seen_keys.ts";
 import { transformEach } from "./transform_each.ts";
 import { Originals } from "./originals.ts";
+import { UnknownKeys } from "./unknown_keys.ts";
 
 const OPTIONS = z.strictObject({
   key: recordKey().meta({
@@ -43,9 +44,9 @@ also passes if a service pushes it without a sequence number or idempotency key.
 record is refused.
 
 **On a node, the keys are in memory.** Nodes do not share them. They are lost at a restart, when this step changes,
-and when a partition with unfinished records moves to another node. A [job](../once.md#continuing) keeps them in its \`--data-dir\`.
-Beyond \`maxKeys\`, or when the node nears its memory limit, the oldest are forgotten early, with a warning. In all
-these cases a duplicate passes, and no record is lost. Where that must never happen, use the \`key\` of a
+and when a partition moves to another node. A [job](../once.md#continuing) keeps them in its \`--data-dir\`.
+Beyond \`maxKeys\`, or when the node nears its memory limit, the oldest are forgotten early. In all
+these cases the step warns that duplicates can pass, and no record is lost. Where that must never happen, use the \`key\` of a
 [postgres](postgres.md) or [sqlite](sqlite.md) sink.`,
   example: "dedupe: { key: record.json.id, within: 10m }",
   options: OPTIONS,
@@ -72,6 +73,7 @@ class Dedupe {
   readonly #seen: SeenKeys;
   readonly #originals: Originals;
   readonly #kept: KeptKeys | undefined;
+  readonly #unknown: UnknownKeys | undefined;
   /** Turns monotonic time into wall-clock time that does not jump. */
   readonly #wallOffsetMs: Millis;
   #loaded: Promise<void> | undefined;
@@ -87,6 +89,9 @@ class Dedupe {
     this.#originals = new Originals(context.backlog);
     this.#rewindCount = context.backlog?.rewindCount();
     this.#kept = job?.keptKeys?.(pipelineId, stageId);
+    this.#unknown = job
+      ? undefined
+      : context.backlog && new UnknownKeys(context.backlog, options.within);
     this.#wallOffsetMs = clock.wall() - clock.monotonic();
     this.step = transformEach(context, undefined, (record, _, values) => {
       const json = options.key.evaluate(values);
@@ -105,18 +110,27 @@ class Dedupe {
     await (this.#loaded ??= this.#load());
     this.#makeRoom(count);
     const rewindCount = backlog?.rewindCount();
-    if (rewindCount !== this.#rewindCount) this.#seen.clear();
+    if (count > 0) this.#unknown?.check(this.#nowMs);
+    if (rewindCount !== this.#rewindCount) this.#forget();
     this.#rewindCount = rewindCount;
     const outcome = await pass();
     await this.#originals.secure();
     if (backlog?.rewindCount() !== rewindCount) {
-      this.#seen.clear();
+      this.#forget();
       throw new StepUnavailableError("a partition has moved, so the records are compared again");
     }
     const isIncomplete = this.#nowMs < this.#seen.isIncompleteUntil;
     status.setWarning("maxKeys", isIncomplete ? this.#explainForgetting() : undefined);
+    status.setWarning("unknown", this.#unknown?.warningAt(this.#nowMs));
     if (this.#hasRecords) status.setWarning("key", this.#hasKeys ? undefined : NO_KEY);
     return outcome;
+  }
+
+  #forget(): void {
+    if (this.#seen.size > 0) {
+      this.#unknown?.note("the keys were lost when a partition moved", this.#nowMs);
+    }
+    this.#seen.clear();
   }
 
   #isFirst(json: string, id: number, record: StepRecord): boolean {
