@@ -20,10 +20,14 @@ export function compileJson(
   );
   if (!compiled.ok) return compiled;
   const evaluate = compiled.value;
+  const warning =
+    `${expression} returns times that are cut to milliseconds; write string() around a time ` +
+    "to keep its digits, or use formatTime";
   const value = (context: Parameters<typeof evaluate>[0]): string => {
     const result = evaluate(context);
     try {
-      return jsonText(result);
+      if (typeof result !== "object") return jsonText(result);
+      return jsonText(result, false, () => context.warning = warning);
     } catch (error) {
       throw evaluationError(expression, error, () => undefined);
     }

@@ -12,7 +12,7 @@ import { notA } from "./parse_values.ts";
  * Seconds from 1973 to 2286, or milliseconds from 1973. Fewer digits are rather a year, a day of a
  * spreadsheet or 20261217.
  */
-const EPOCH = /^(?:(0|\d{9,10})(?:\.(\d+))?|(\d{12,13})(?:\.\d+)?)$/;
+const EPOCH = /^(?:(0|\d{9,10})(?:\.(\d+))?|(\d{12,13})(?:\.(\d+))?)$/;
 const MONTH_DAY_HOUR = String.raw`(0[1-9]|1[0-2])(0[1-9]|[12]\d|3[01])([01]\d|2[0-3])`;
 /** 202603011000 and 260301100000. */
 const DIGITS_TO_MINUTE = new RegExp(
@@ -79,8 +79,11 @@ export function dateParser(pattern?: string, zone?: string): TimeParser {
 
 /** Undefined for digits that can also be a date. */
 function readEpoch(text: string, nowMs: number): TimeParts | undefined {
-  const [, seconds, fraction = "", ms] = EPOCH.exec(text) ?? [];
-  if (ms !== undefined) return DIGITS_TO_MINUTE.test(text) ? undefined : { epochMs: Number(ms) };
+  const [, seconds, fraction = "", ms, rest = ""] = EPOCH.exec(text) ?? [];
+  if (ms !== undefined) {
+    if (DIGITS_TO_MINUTE.test(text)) return undefined;
+    return { epochMs: Number(ms.slice(0, -3)) * 1_000, fraction: ms.slice(-3) + rest };
+  }
   if (seconds === undefined) return undefined;
   const epochMs = Number(seconds) * 1_000;
   return epochMs > nowMs + YEAR_MS && DIGITS_TO_HOUR.test(text) ? undefined : { epochMs, fraction };

@@ -5,6 +5,7 @@ import { systemClock, systemTimers } from "../../base/system.ts";
 import { call, record, testContext, transform } from "../fixtures_test.ts";
 import { openStep } from "../../engine/catalog/open_step.ts";
 import { RecordList, StepRecord } from "../../model/record/mod.ts";
+import { StageNotices } from "../stage_notices.ts";
 import { FILTER } from "./filter.ts";
 import { MASK } from "./mask.ts";
 import { PARSE } from "./parse.ts";
@@ -118,6 +119,7 @@ Deno.test("parse turns text into values, and rejects what is not in the format",
     ["csv", '"x', "a: a quote is not closed"],
     [{ csv: ["id", "name"], delimiter: ";" }, "7;Jane", '{"id":"7","name":"Jane"}'],
     [{ csv: ["id"] }, "7,8", "a: the row has 2 values for 1 columns"],
+    ["timestamp", "1797501600123.456", '"2026-12-17T10:00:00.123456Z"'],
     ["timestamp", "2026-12-17T10:00:00.123456Z", '"2026-12-17T10:00:00.123456Z"'],
     ["timestamp", "2026-12-17 10:00+01:00", '"2026-12-17T09:00:00.000Z"'],
     ["timestamp", "2026-12-17", '"2026-12-17T00:00:00.000Z"'],
@@ -217,4 +219,20 @@ Deno.test("a payload is parsed once for all steps, and encoded only on demand", 
   const changed = input.withPayload('{"ä":2}');
   assert.deepEqual([changed.json, input.json], [{ ä: 2 }, { a: 1 }]);
   assert.equal(new StepRecord(changed.bytes).text, '{"ä":2}');
+});
+
+Deno.test("set warns of a time that it cuts to milliseconds", async () => {
+  const set = async (at: string, fraction: string) => {
+    const status = new StageNotices(systemClock);
+    const step = openStep(SET, { at }, testContext({ status }));
+    const [payload] = await call(step, [record({ at: `2026-03-01T10:00:00.${fraction}Z` })]);
+    return [
+      /\.(\d+)Z/.exec(payload ?? "")?.[1],
+      /cut to milliseconds/.test(status.warnings.join()),
+    ];
+  };
+  assert.deepEqual(await set("timestamp(record.json.at)", "123456"), ["123", true]);
+  assert.deepEqual(await set("[timestamp(record.json.at)]", "123456"), ["123", true]);
+  assert.deepEqual(await set("timestamp(record.json.at)", "123000"), ["123", false]);
+  assert.deepEqual(await set("string(timestamp(record.json.at))", "123456"), ["123456", false]);
 });
