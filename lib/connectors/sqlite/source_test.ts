@@ -133,3 +133,16 @@ test("a sink writes to the file that is read, and its table reads back", async (
   await read({ table: "t" }, write);
   assert.deepEqual((await read({ table: "u" })).payloads, rows);
 });
+
+test("a read leaves no files beside a database in WAL mode", async ({ folder, read }) => {
+  const path = join(folder, "wal.db");
+  {
+    using database = new DatabaseSync(path);
+    database.exec("pragma journal_mode = wal; create table t (a); insert into t values (1)");
+  }
+  const before = await Deno.readFile(path);
+  await read({ path, table: "t" });
+  const names = (await Array.fromAsync(Deno.readDir(folder))).map(({ name }) => name);
+  assert.deepEqual(names.filter((name) => name.startsWith("wal")), ["wal.db"]);
+  assert.deepEqual(await Deno.readFile(path), before);
+});

@@ -33,28 +33,48 @@ export async function openWhole(
 ): Promise<WholeTable[]> {
   const spool = new Spool<SourceTable>(run.context.spoolDir);
   cleanUp.defer(() => spool.close());
-  const database = await openFile(options.path, run);
-  try {
-    await begin(database, run);
-    const tables: WholeTable[] = [];
-    const slices = new Slices(run.context);
-    for (const table of findTables(database, options)) {
-      const profiles = await spoolRows(database, table, spool, slices, run.signal);
-      tables.push(toWholeTable(table, profiles, spool, run));
-    }
-    return tables;
-  } finally {
-    database.close();
+  using file = await openFile(options.path, run);
+  const { database } = file;
+  await begin(database, run);
+  const tables: WholeTable[] = [];
+  const slices = new Slices(run.context);
+  for (const table of findTables(database, options)) {
+    const profiles = await spoolRows(database, table, spool, slices, run.signal);
+    tables.push(toWholeTable(table, profiles, spool, run));
   }
+  return tables;
 }
 
-async function openFile(path: string, { context }: Run): Promise<DatabaseSync> {
+async function openFile(
+  path: string,
+  { context }: Run,
+): Promise<Disposable & { readonly database: DatabaseSync }> {
   const resolved = await context.files.resolve(path, "database");
-  const isFile = await Deno.stat(resolved).then((it) => it.isFile, () => false);
-  if (!isFile) throw new PermanentError(`there is no file ${path}`);
+  if (!isFile(resolved)) throw new PermanentError(`there is no file ${path}`);
   // Loaded when it is needed: a node without such a step saves the memory.
   const { DatabaseSync } = await import("node:sqlite");
-  return new DatabaseSync(resolved, { readOnly: true, timeout: 0 });
+  const hadLog = isFile(`${resolved}-wal`);
+  const database = new DatabaseSync(resolved, { readOnly: true, timeout: 0 });
+  const close = (): void => {
+    database.close();
+    if (hadLog || !isFile(`${resolved}-wal`) || !isFile(resolved)) return;
+    // A read has created the files -wal and -shm. Only the last connection that may write removes them.
+    try {
+      using writer = new DatabaseSync(resolved, { timeout: 0 });
+      writer.exec("select count(*) from sqlite_schema");
+    } catch {
+      // They are empty, or another connection's.
+    }
+  };
+  return { database, [Symbol.dispose]: close };
+}
+
+function isFile(path: string): boolean {
+  try {
+    return Deno.statSync(path).isFile;
+  } catch {
+    return false;
+  }
 }
 
 /** Without WAL, a writer locks readers out while it commits. */
