@@ -1,4 +1,5 @@
 /** Values that a sink has changed, as its target demands. None is changed without a warning. */
+import { cachedByShape, type Field, type Shape } from "../model/record/mod.ts";
 import { MissingFields } from "./missing_fields.ts";
 import type { StepStatus } from "./step.ts";
 
@@ -25,12 +26,45 @@ export class ChangedValues {
 /** What a format notices while it writes records. */
 export class OutputNotices extends MissingFields {
   readonly changed: ChangedValues = new ChangedValues();
+  #lastShape: Shape | undefined;
+  #losses: readonly Loss[] = [];
+
+  /** Call it for each record that is written. `columns`: the fields that are; all by default. */
+  noteLosses(shape: Shape | undefined, columns?: ReadonlyMap<string, unknown>): void {
+    if (shape !== this.#lastShape) this.#losses = shape === undefined ? [] : lossesIn(shape);
+    this.#lastShape = shape;
+    for (const { name, change, remedy } of this.#losses) {
+      if (columns?.has(name) === false) continue;
+      const place = `${change} in column ${JSON.stringify(name)}`;
+      this.changed.note(place, () => `${place}; ${remedy}`);
+    }
+  }
 
   override report(status: StepStatus): void {
     super.report(status);
     this.changed.report(status);
   }
 }
+
+/** What the value of a record lacks in JSON, and only its `literal` has. */
+export type Loss = {
+  readonly kind: "null" | "bounds";
+  readonly name: string;
+  readonly change: string;
+  readonly remedy: string;
+};
+
+export function lossOf({ name, type, literal }: Field): Loss | undefined {
+  if (literal === undefined) return undefined;
+  const remedy = "to keep them, read that column as text with a query";
+  if (type.kind === "json" && literal.trim() === "null") {
+    return { kind: "null", name, change: "changed from JSON null to no value", remedy };
+  }
+  if (type.kind !== "list" || literal[0] !== "[") return undefined;
+  return { kind: "bounds", name, change: "stored without their array bounds", remedy };
+}
+
+const lossesIn = cachedByShape(({ fields }) => fields.flatMap((field) => lossOf(field) ?? []));
 
 export function changeWarning(count: number, change: string): string {
   return `${count} ${count === 1 ? "value was" : "values were"} ${change}`;

@@ -106,6 +106,23 @@ export function typedRecord(payload: string, types?: FieldTypes): StepRecord {
   return result;
 }
 
+/** A row of PostgreSQL with JSON null, an array that starts at 0, and -0. */
+export function recordWithLiterals(): StepRecord {
+  const result = typedRecord('{"id":1,"j":null,"a":[1,2],"f":-0}', {
+    id: "int32",
+    j: "json",
+    a: { kind: "list", items: { kind: "integer", bits: 32, isSigned: true } },
+    f: "double",
+  });
+  const own: Record<string, object> = {
+    j: { literal: "null", native: { dialect: "postgres", name: "jsonb" } },
+    a: { literal: "[0:1]={1,2}", native: { dialect: "postgres", name: "integer[]" } },
+  };
+  const fields = result.shape!.fields.map((field) => ({ ...field, ...own[field.name] }));
+  result.adoptShape({ fields, key: [] });
+  return result;
+}
+
 const NEVER = new AbortController().signal;
 
 /** Waits until the records that the sink holds are written. Fails as a call does while they cannot be. */

@@ -173,6 +173,7 @@ export class MysqlPolled implements Polled {
         return rows.map((row) => ({
           json: this.#format.payloadOf(row),
           cursor: JSON.stringify(places.map((i) => row[i])),
+          literals: this.#format.literalsOf(row),
         }));
       }
     });

@@ -40,7 +40,7 @@ Values are stored unchanged, whatever the server's settings. These records are d
 
 Times are in ISO 8601 and stored in UTC; one without an offset is stored as it is. \`true\` and \`false\` are 1 and 0. A binary
 column takes \`"\\\\x00ff"\` as hex. A field for a generated column is ignored. \`null\` is SQL null, also in a JSON column,
-unless that column is \`not null\`.
+unless that column is \`not null\` or a database has given JSON null.
 
 \`create\` uses the [types of the fields](../types.md), and widens its columns when needed. For other fields it makes columns of the types \`decimal(65,30)\`,
 \`longtext\`, \`tinyint(1)\`, \`datetime(6)\` and \`json\`, by the first value that is not null; in the key, \`decimal(65,0)\` and

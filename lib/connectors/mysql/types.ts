@@ -107,6 +107,7 @@ export function valuesOf(column: MysqlType): ColumnValues {
     maxChars: family === "string" ? size : undefined,
     rounds: false,
     hasEmptyString: isText || labels.includes(""),
+    lacksNegativeZero: family === "float" || family === "double",
   };
 }
 

@@ -74,6 +74,7 @@ export function valuesOf(column: PostgresColumn): ColumnValues {
     // `char` ignores spaces at the end.
     rounds: item?.kind !== "integer" && baseType !== "bpchar",
     hasEmptyString,
+    hasBounds: isArray,
     dateOrder: !hasDate ? undefined : column.isDayFirst ? "day first" : "month first",
   };
 }

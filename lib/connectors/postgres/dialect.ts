@@ -138,6 +138,7 @@ export class PostgresConnection implements Connection<PostgresColumn> {
     return {
       transaction: (_, body) => held.run(body),
       clear: (names) => held.run(({ query }) => tables.clear(query, names)),
+      mutesTriggers: () => tables.isMuted,
       check: () => held.run(({ query }) => tables.check(query)),
       commit: () => held.commit(),
       close: () => held.close(),

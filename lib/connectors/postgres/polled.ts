@@ -1,5 +1,5 @@
 /** The statements of the source that polls. */
-import type { Shape } from "../../model/record/mod.ts";
+import type { Field, Shape } from "../../model/record/mod.ts";
 import type { Cursor } from "../../steps/database/polling/cursor.ts";
 import type {
   Facts,
@@ -65,15 +65,36 @@ export class PostgresPolled implements Polled {
     return newest;
   }
 
-  readRows(last: Cursor | undefined, end: Cursor, limit: number): Promise<readonly PolledRow[]> {
+  async readRows(
+    last: Cursor | undefined,
+    end: Cursor,
+    limit: number,
+  ): Promise<readonly PolledRow[]> {
     const { from, columns } = this.relation;
-    return this.query<PolledRow>(
-      `select row_to_json(r.*)::text as json, ${this.#cursorText()} as cursor from ${from}
+    // The statement must not name a column that is gone.
+    const isPlain = this.#known?.shape.fields.every((it) => literalOf(it) === undefined);
+    const literals = isPlain
+      ? []
+      : (await this.readShape()).fields.flatMap((it) => literalOf(it) ?? []);
+    const selected = [
+      "row_to_json(r.*)::text as json",
+      `${this.#cursorText()} as cursor`,
+      ...literals.map(({ sql }, i) => `${sql} as literal_${i}`),
+    ];
+    const rows = await this.query<PolledRow & Record<`literal_${number}`, string | null>>(
+      `select ${selected.join(", ")} from ${from}
          where ${this.#hasCursor()} and ${this.#compare(">", last)} and ${
         compareCursor(columns, "<=", end)
       }
          order by ${columns.map(columnOf).join(", ")} limit ${limit}`,
     );
+    if (literals.length === 0) return rows;
+    return rows.map((row) => {
+      const found = literals.map(({ name }, i) => [name, row[`literal_${i}`]]).filter(([, it]) =>
+        it
+      );
+      return found.length === 0 ? row : { ...row, literals: Object.fromEntries(found) };
+    });
   }
 
   async readShape(): Promise<Shape> {
@@ -103,6 +124,17 @@ export class PostgresPolled implements Polled {
     const values = this.relation.columns.map((column) => `${columnOf(column)}::text`);
     return `json_build_array(${values.join(", ")})::text`;
   }
+}
+
+/** For a column of which `row_to_json` can lose something: an expression with the text of such a value. */
+function literalOf({ name, native }: Field): { name: string; sql: string } | undefined {
+  const column = columnOf(name);
+  const type = native?.name ?? "";
+  if (/^jsonb?$/.test(type)) {
+    return { name, sql: `case ${type}_typeof(${column}) when 'null' then 'null' end` };
+  }
+  if (!type.endsWith("[]")) return undefined;
+  return { name, sql: `case when array_dims(${column}) ~ '[[](?!1:)' then ${column}::text end` };
 }
 
 /** An SQL expression for the latest value that a time cursor can have by now. */

@@ -52,10 +52,13 @@ export class ReplacedTables {
   /** It has been one, so foreign keys can be broken. */
   #isReplica = false;
 
+  /** The triggers of the tables that were cleared last do not fire. */
+  isMuted = false;
+
   /** `mayMute`: triggers need not fire. */
   constructor(private readonly mayMute: boolean) {}
 
-  /** Returns the tables whose triggers fire. */
+  /** Returns the tables that have triggers. */
   async clear(query: Query, names: readonly string[]): Promise<readonly string[]> {
     const deletes: string[] = [];
     for (const name of names) {
@@ -82,7 +85,8 @@ export class ReplacedTables {
     await query(`with ${deletes.join(", ")} select`);
     this.#isReplica ||= isMuted;
     this.#sqlNames.push(...sqlNames);
-    return isMuted ? [] : triggered;
+    this.isMuted = isMuted;
+    return triggered;
   }
 
   /** Call before the commit. */

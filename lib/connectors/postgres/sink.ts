@@ -44,7 +44,7 @@ records one by one.
   for values that do not fit, and for empty cells.
 - A field for a generated column is ignored. An identity column takes the value of the record when its row
   is inserted, which advances its sequence only with \`sequences\`.
-- \`null\` is SQL null, also in a JSON column, unless that column is \`not null\`.
+- \`null\` is SQL null, also in a JSON column, unless that column is \`not null\` or a database has given JSON null.
 
 \`create\` uses the [types of the fields](../types.md), and widens its columns when needed. For a field without a type, the first value that is not null decides: \`numeric\`, \`text\`,
 \`boolean\`, \`timestamptz\` or \`jsonb\`. Later strings are converted to that type: \`"12"\` to 12, \`"no"\` to false. \`"01067"\` and

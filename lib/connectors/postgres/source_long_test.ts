@@ -42,6 +42,21 @@ async function runSteps(test: Deno.TestContext): Promise<void> {
     );
   });
 
+  await test.step("JSON null and array bounds travel with their rows", async () => {
+    await sql.unsafe(`create domain doc as jsonb;
+      create table literals (id serial primary key, j doc, k json, a int[]);
+      insert into literals (j, k, a) values (null, '1', '{1}'), ('null', ' null', '[1:1][0:0]={{7}}')`);
+    const run = follow({ table: "literals" });
+    await run.waitFor(2);
+    await sql.unsafe("alter table literals drop k; insert into literals (j) values ('null')");
+    await run.waitFor(3);
+    await run.stop();
+    assert.deepEqual(
+      run.records.map(({ shape }) => shape?.fields.flatMap(({ literal }) => literal ?? [])),
+      [[], ["null", "null", "[1:1][0:0]={{7}}"], ["null"]],
+    );
+  });
+
   await test.step("a followed table ends with its rows if the context says so", async () => {
     const once = { ...context, endsWithInput: true };
     assert.equal((await readAll(POSTGRES_SOURCE, { url, table: "types" }, once)).length, 2);

@@ -20,7 +20,12 @@ export function typeOf(type: FieldType, blobs = false): string {
 export function valuesOf({ affinity, isCreated }: SqliteColumn): ColumnValues {
   switch (affinity) {
     case "real":
-      return { type: { kind: "float", bits: 64 }, rounds: true, hasEmptyString: false };
+      return {
+        type: { kind: "float", bits: 64 },
+        rounds: true,
+        hasEmptyString: false,
+        lacksNegativeZero: true,
+      };
     case "numeric": {
       const type = { kind: "integer", bits: 64, isSigned: true } as const;
       return { type, rounds: false, hasEmptyString: false };

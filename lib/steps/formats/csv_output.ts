@@ -42,6 +42,8 @@ const NEEDS_QUOTES = /["\r\n,;\t]|^ | $/;
 export class CsvOutput {
   readonly delimiter: string;
   readonly #matcher = new LayoutMatcher();
+  /** By column: what its first empty cell stands for, as JSON. */
+  readonly #firstEmpty = new Map<string, string>();
 
   /** `missing`: those of `columns` that no record has had. */
   constructor(
@@ -104,6 +106,7 @@ export class CsvOutput {
     indexes: ReadonlyMap<string, number>,
   ): string {
     if (columns.length === 0) throw new RecordError("the payload has no field to make a column of");
+    this.missing.noteLosses(record.shape, indexes);
     const values: (string | undefined)[] = [];
     const objects: Entry[] = [];
     fields.names.forEach((key, i) => {
@@ -116,6 +119,7 @@ export class CsvOutput {
       const found = values[i] ?? nestedValue(objects, name);
       if (this.options.columns !== undefined) this.missing.note(name, found !== undefined, record);
       const json = found ?? "null";
+      if (found === "null" || found === '""') this.#noteEmpty(name, found);
       if (json === "null") return this.#nullOf(columns);
       if (json === '""' && this.options.quoteEmpty) return json;
       if (json[0] === '"') return this.#textOf(stringOf(json), name);
@@ -123,6 +127,22 @@ export class CsvOutput {
       const number = json.replace(".", ",");
       return this.delimiter === "," ? this.#quote(number) : number;
     }));
+  }
+
+  /** A column with only one of the two loses nothing. */
+  #noteEmpty(column: string, json: string): void {
+    if (this.options.quoteEmpty !== undefined) return;
+    const first = this.#firstEmpty.get(column);
+    if (first === undefined) this.#firstEmpty.set(column, json);
+    if (first === undefined || first === json) return;
+    this.missing.changed.note(
+      `empty ${column}`,
+      () =>
+        `written as an empty cell for ${json} in column ${
+          JSON.stringify(column)
+        }, where that also ` +
+        `stands for ${first}; set quoteEmpty to true to keep them apart, or to false`,
+    );
   }
 
   #nullOf(columns: readonly string[]): string {

@@ -4,12 +4,16 @@ import {
   call,
   readAll,
   record,
+  recordWithLiterals,
   SourceRun,
   testContext,
   TestRoutes,
   withFolder,
   withSink,
 } from "../fixtures_test.ts";
+import { systemClock } from "../../base/system.ts";
+import type { StepRecord } from "../../model/record/mod.ts";
+import { StageNotices } from "../stage_notices.ts";
 import { until } from "../../../tests/support/until.ts";
 import { openSource } from "../../engine/catalog/open_step.ts";
 import { FILE_SINK } from "../../connectors/file/sink.ts";
@@ -134,5 +138,37 @@ Deno.test("bodies have the formats of files: the http sink, the http source and 
       400,
     );
     assert.deepEqual(await run.stop(), expected);
+  }
+});
+
+async function warningsOf(options: object, records: readonly StepRecord[]): Promise<string> {
+  const status = new StageNotices(systemClock);
+  await withFolder(async (folder) => {
+    const all = { path: `${folder}/out`, ...options };
+    await withSink(FILE_SINK, all, testContext({ folder, status }), async (sink) => {
+      await call(sink, [...records]);
+    });
+  });
+  return status.warnings.join("\n");
+}
+
+Deno.test("csv and parquet count JSON null and array bounds", async () => {
+  for (const format of ["csv", "parquet"]) {
+    assert.match(
+      await warningsOf({ format }, [recordWithLiterals(), recordWithLiterals()]),
+      /^2 values were changed from JSON null .* "j".*\n2 values were .* array bounds in column "a"/,
+    );
+  }
+  assert.equal(await warningsOf({ format: "csv", columns: ["id"] }, [recordWithLiterals()]), "");
+});
+
+Deno.test("csv warns of a column with both null and an empty string", async () => {
+  const records = [{ a: null, b: "", c: null }, { a: "", b: "", c: null }].map((it) => record(it));
+  assert.match(
+    await warningsOf({ format: "csv" }, records),
+    /^1 value was written as an empty cell for "" in column "a", .*quoteEmpty[^\n]*$/,
+  );
+  for (const quoteEmpty of [true, false]) {
+    assert.equal(await warningsOf({ format: "csv", quoteEmpty }, records), "");
   }
 });

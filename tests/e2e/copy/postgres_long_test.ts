@@ -75,6 +75,7 @@ Deno.test("copy takes a database through SQLite and a folder, with types and key
   const run = async (...args: string[]) => {
     const { code, err } = await copy(folder.path, args, { env: { SHOP: from.location } });
     assert.equal(code, 0, err);
+    return err;
   };
   await run("env:SHOP", to.location);
   const columns =
@@ -90,7 +91,10 @@ Deno.test("copy takes a database through SQLite and a folder, with types and key
     create function log() returns trigger language plpgsql as $$
       begin insert into "no.rows" values (1, 'x'); return null; end $$;
     create trigger log after insert on orders execute function log()`);
-  await run("env:SHOP", to.location, "--replace");
+  assert.match(
+    await run("env:SHOP", to.location, "--replace"),
+    /triggers of table orders do not fire/,
+  );
   assert.deepEqual(
     await to.run('select count(*) from orders union all select count(*) from "no.rows"'),
     ["1", "0"],

@@ -36,8 +36,13 @@ export type Facts = Origin & {
     | null;
 };
 
-/** `cursor`: as JSON. */
-export type PolledRow = { readonly json: string; readonly cursor: string };
+export type PolledRow = {
+  readonly json: string;
+  /** As JSON. */
+  readonly cursor: string;
+  /** By field; see `Field.literal`. */
+  readonly literals?: Readonly<Record<string, string>> | undefined;
+};
 
 /** Where the last row is, compared with the position. */
 export type Newest = {

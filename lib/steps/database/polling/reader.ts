@@ -1,4 +1,5 @@
 import { STEP_LIMITS } from "../../../base/mod.ts";
+import type { Shape } from "../../../model/record/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import {
   PermanentError,
@@ -87,8 +88,8 @@ export class Reader {
       const last = batch.at(-1);
       if (last === undefined) return;
       const shape = await this.polled.readShape();
-      await this.run.push(batch.map(({ json, cursor }) => ({
-        shape,
+      await this.run.push(batch.map(({ json, cursor, literals }) => ({
+        shape: literals === undefined ? shape : withLiterals(shape, literals),
         sequence: ++this.#sequence,
         position: this.#advance(encode(JSON.parse(cursor))),
         payload: ENCODER.encode(json),
@@ -131,4 +132,11 @@ function tickOf({ clock }: Relation, [first = "", ...rest]: Cursor): number {
   if (clock === "date") return 0;
   const digits = /\.(\d+)/.exec(first)?.[1]?.length ?? 0;
   return digits > 3 ? 0 : 10 ** (3 - digits);
+}
+
+function withLiterals(shape: Shape, literals: Readonly<Record<string, string>>): Shape {
+  const fields = shape.fields.map((field) =>
+    Object.hasOwn(literals, field.name) ? { ...field, literal: literals[field.name] } : field
+  );
+  return { ...shape, fields };
 }

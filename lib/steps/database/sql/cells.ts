@@ -1,7 +1,7 @@
 /** The value that a row has for each column. No database changes one without a warning. */
 import { type Field, isJson, type JsonObject } from "../../../model/record/mod.ts";
 import { type Fit, fitOf, isCode, textOf, widen } from "../../../model/values/mod.ts";
-import { ChangedValues, shortValue } from "../../changed_values.ts";
+import { ChangedValues, lossOf, shortValue } from "../../changed_values.ts";
 import type { Cell, Cells, ColumnValues, Dialect, RowCells } from "./dialect.ts";
 import { invalidValue, isSame, type Row } from "./rows.ts";
 import type { Column, TableShape } from "./table_shape.ts";
@@ -56,13 +56,17 @@ export class CheckedCells<C extends Column> implements Cells<C> {
       checkCode,
       this.#checkDate(place, values),
       this.#checkJson(place, values),
+      this.#checkBytes(place, values),
+      this.#checkZero(place, values),
       this.#checkFit(place, values),
     ].filter((it) => it !== undefined);
+    const checkLoss = row.op === "upsert" ? this.#checkLoss(place, values) : undefined;
     const isKey = table.key.includes(column.name);
     // A source with types has its own null.
     const mayBeEmpty = field === undefined && (isKey || !values.hasEmptyString);
-    if (checks.length === 0 && !mayBeEmpty) return NO_CHECK;
+    if (checks.length === 0 && !mayBeEmpty && !checkLoss) return NO_CHECK;
     const check = (json: string): string => {
+      checkLoss?.(json);
       if (json === "null") return json;
       if (mayBeEmpty && json === '""') {
         if (values.hasEmptyString) {
@@ -75,7 +79,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
       for (const check of checks) check(json);
       return json;
     };
-    return { check, isForOddStrings: checks.every((it) => it === checkCode) };
+    return { check, isForOddStrings: !checkLoss && checks.every((it) => it === checkCode) };
   }
 
   #checkCode(place: Place<C>, { type }: ColumnValues): Check | undefined {
@@ -129,6 +133,38 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     };
   }
 
+  #checkLoss(place: Place<C>, { type, hasBounds }: ColumnValues): Check | undefined {
+    const loss = place.field && lossOf(place.field);
+    if (loss === undefined || (loss.kind === "null" ? type?.kind === "json" : hasBounds)) {
+      return undefined;
+    }
+    return (json) => this.#note(place, json, loss.change, loss.remedy);
+  }
+
+  #checkBytes(place: Place<C>, { type }: ColumnValues): Check | undefined {
+    if (type?.kind !== "bytes" || (place.field?.type.kind ?? "string") !== "string") {
+      return undefined;
+    }
+    const expression = `"\\\\x" + base64.decode(record.json.${place.name}).hex()`;
+    const remedy = `if they are base64, add \`set: { ${place.name}: '${expression}' }\``;
+    return (json) => {
+      if (isLikeBase64(json)) this.#note(place, json, "stored as the bytes of their text", remedy);
+    };
+  }
+
+  #checkZero(place: Place<C>, { lacksNegativeZero }: ColumnValues): Check | undefined {
+    if (!lacksNegativeZero) return undefined;
+    return (json) => {
+      if (json[0] !== "-" || json[1] !== "0" || Number(json) !== 0) return;
+      this.#note(
+        place,
+        json,
+        "stored without the sign of zero",
+        "to keep it, make the column `text`",
+      );
+    };
+  }
+
   #checkFit(place: Place<C>, values: ColumnValues): Check | undefined {
     const { row, table, column, field } = place;
     const fit = fitOfColumn(values);
@@ -151,6 +187,12 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     const place = `${change} in column "${column.name}" of table ${row.table}`;
     this.changed.note(place, () => `${place}, such as ${shortValue(json)}; ${remedy}`);
   }
+}
+
+/** A short word has only such characters too. */
+function isLikeBase64(json: string): boolean {
+  return json.length % 4 === 2 && (json.endsWith('="') || json.length > 16) &&
+    /^"[A-Za-z\d+/]+={0,2}"$/.test(json);
 }
 
 /** False if no string in the JSON is empty or a code. */

@@ -40,6 +40,10 @@ export type ColumnValues = {
   readonly rounds: boolean;
   /** Otherwise an empty cell of CSV is null. */
   readonly hasEmptyString: boolean;
+  /** It stores -0.0 as 0. */
+  readonly lacksNegativeZero?: boolean;
+  /** It stores the bounds of an array that has them in its `literal`. */
+  readonly hasBounds?: boolean;
   /** How the server reads 03/04/2026, if it does. */
   readonly dateOrder?: "month first" | "day first" | undefined;
 };
@@ -132,8 +136,10 @@ export interface Connection<C extends Column> {
 
 /** Readers see the old rows of its tables until `commit`, and then all that its transactions have written. */
 export interface Replacement<C extends Column> extends Pick<Connection<C>, "transaction"> {
-  /** Call before the first write to these tables, which need not exist. Returns those whose triggers fire. */
+  /** Call before the first write to these tables, which need not exist. Returns those that have triggers. */
   clear(names: readonly string[]): Promise<readonly string[]>;
+  /** After `clear`: whether these triggers do not fire. */
+  mutesTriggers?(): boolean;
   /** Call after the last write. Throws if the rows break a rule that no write has checked. */
   check?(): Promise<void>;
   commit(): Promise<void>;

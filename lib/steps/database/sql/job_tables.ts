@@ -132,8 +132,10 @@ export class JobTables<C extends Column> implements JobOutput {
 
   #warnOfTriggers(triggered: readonly string[], names: readonly string[]): void {
     for (const name of names.length > 1 ? triggered : []) {
-      const warning = `triggers of table ${name} fire, and can add to the rows that are copied; ` +
-        "if the source has the same triggers, disable them in the target and run the job again";
+      const warning = this.replacement?.mutesTriggers?.()
+        ? `triggers of table ${name} do not fire, since several tables are replaced; to let them fire, set triggers: true`
+        : `triggers of table ${name} fire, and can add to the rows that are copied; ` +
+          "if the source has the same triggers, disable them in the target and run the job again";
       this.status.setWarning(`triggers ${name}`, warning);
     }
   }

@@ -1,7 +1,13 @@
 /** What all SQL sinks do with a value that its column does not have exactly. */
 import assert from "node:assert/strict";
 import { systemClock } from "../../../base/system.ts";
-import { call, testContext, typedRecord, withSink } from "../../fixtures_test.ts";
+import {
+  call,
+  recordWithLiterals,
+  testContext,
+  typedRecord,
+  withSink,
+} from "../../fixtures_test.ts";
 import { StageNotices } from "../../stage_notices.ts";
 import type { SinkKind } from "../../step.ts";
 
@@ -189,7 +195,29 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
     );
   });
 
+  await t.step("JSON null, array bounds and -0 are stored, or counted", async () => {
+    await reset();
+    const status = new StageNotices(systemClock);
+    const options = { ...system.options, table: "v", create: true };
+    await withSink(kind, options, testContext({ status, folder }), async (sink) => {
+      assert.deepEqual(await call(sink, [recordWithLiterals()]), ["done"]);
+    });
+    const changed = status.warnings.map((it) => /^1 value was .* column "(.)"/.exec(it)?.[1]);
+    assert.equal(changed.sort().join(), { postgres: "", mysql: "a,f", sqlite: "a,f,j" }[dialect]);
+    if (dialect !== "sqlite") assert.deepEqual(await column("j"), ["null"]);
+    if (dialect === "postgres") assert.deepEqual(await column("a"), ["[0:1]={1,2}"]);
+  });
+
   if (dialect === "sqlite") return;
+  await t.step("base64 without a type is not stored as its text in silence", async () => {
+    await reset(`id int primary key, b ${dialect === "mysql" ? "blob" : "bytea"}`);
+    const rows = ["AP8=", "word", "\\x00ff"].map((b, id): Given => [JSON.stringify({ id, b })]);
+    assert.match(
+      (await write({}, rows)).warnings.join(),
+      /^1 value was stored as the bytes of their text in column "b" .*"AP8=".*base64.decode/,
+    );
+  });
+
   await t.step("a date with dots is a dead letter that names parse", async () => {
     await reset("id int primary key, d date");
     const { errors } = await write({}, [['{"id":1,"d":"04.03.2026"}'], [

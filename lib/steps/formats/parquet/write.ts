@@ -52,7 +52,9 @@ export class ParquetEncoder implements Encoder {
 
   accept(record: StepRecord): void {
     const { names, values } = this.#fieldsOf(record.text);
-    this.#columns.add(names, values, record.shape);
+    const { shape } = record;
+    this.#columns.add(names, values, shape);
+    this.notices.noteLosses(shape);
     if (this.#unseen.size > 0) this.#noteSeen(names, record);
   }
 
