@@ -122,6 +122,7 @@ Deno.test("exactlyOnce over crashes, resets, a new pipeline and a restored datab
         const [name, source] of Object.entries({
           objects: { s3: s3.options },
           followed: { file: { path, follow: true } },
+          touched: { file: path },
         })
       ) {
         status = 503;
@@ -132,6 +133,7 @@ Deno.test("exactlyOnce over crashes, resets, a new pipeline and a restored datab
         });
         await until("the rows", () => countOf(name) === 20 || undefined, { everyMs: 5 });
         await posting.node.crash();
+        if (name === "touched") await Deno.utime(path, new Date(), new Date());
         status = 200;
         await posting.start();
         await posting.when(name, ({ ledger }) => ledger.delivered >= 20);
