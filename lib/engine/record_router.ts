@@ -12,6 +12,7 @@ import { ANNOTATIONS_VERSION, publicSourceOf, type ReplicatedState } from "../cl
 import type { RecordStore } from "../cluster/storage/mod.ts";
 import type { Logger } from "../base/telemetry/mod.ts";
 import { Copies } from "./copies/copies.ts";
+import { DiskStamps } from "./copies/disk_stamps.ts";
 import { leave } from "./copies/leave.ts";
 import { NodeStart } from "./copies/node_start.ts";
 import { DeadLetterManager } from "./dead_letters/dead_letter_manager.ts";
@@ -116,6 +117,7 @@ export class RecordRouter {
       whenStarted: () => this.nodeStart.whenRunning(),
       repairRecords: (positions) => this.copies.recordRepair.repair(positions),
       protect: (letters, written) => this.copies.driver.protect(letters, written),
+      onDataWritten: () => stamps.onWrite(),
       onDeadLettersRemoved: (keys) => {
         this.copies.driver.onLettersRemoved(keys);
         this.#listener?.onDeadLetterSpace();
@@ -123,6 +125,15 @@ export class RecordRouter {
         this.#onCapacityReleased();
       },
     });
+    const stamps: DiskStamps = new DiskStamps({
+      ...options,
+      buffer,
+      writer,
+      stamp: recovered.stamp,
+    });
+    // A crash can have preceded the stamp of the last writes.
+    const hasData = buffer.flow.capacity.used + recovered.storedCopies.length > 0;
+    if (hasData || options.store.deadLetterCounts().length > 0) stamps.onWrite();
     const positions = this.positions = new SourcePositions({
       plane,
       writer,
@@ -137,7 +148,7 @@ export class RecordRouter {
       ...{ ...options, buffer, writer, onRemoved },
       positions: this.positions,
     });
-    const start = this.nodeStart = new NodeStart({ ...options, ...recovered, writer });
+    const start = this.nodeStart = new NodeStart({ ...options, ...recovered, writer, stamps });
     const common = { ...options, ...recovered, repair, writer, start, pipelines: this.pipelines };
     const onStored = (partition: Partition, pipelineIds: Iterable<string>) =>
       this.#listener?.onRecords(partition, pipelineIds);
@@ -154,6 +165,7 @@ export class RecordRouter {
     });
     const copies = this.copies = new Copies({
       ...{ ...common, pushTo, lease },
+      stamps,
       ownerTimeoutMs: options.ownerTimeoutMs ?? COPY_LIMITS.absenceMs,
       onOwned: (partition) => this.#resumePartition(partition),
       onDisowned: (partition) => onStored(partition, partition.pipelineIds()),
@@ -226,7 +238,11 @@ export class RecordRouter {
     router.refresh();
     router.copies.start();
     // Waits for a leader, and while the disk is full; the node starts nevertheless.
-    void router.nodeStart.run(() => router.#recover(), () => router.copies.onStarted());
+    void router.nodeStart.run({
+      onOlderCopy: () => router.copies.letterStore.forgetCompleteness(),
+      recover: () => router.#recover(),
+      onRunning: () => router.copies.onStarted(),
+    });
     return router;
   }
 

@@ -66,6 +66,8 @@ export function identify(command: Command): string {
       return `${command.type} ${describe([command])} ${command.offset}`;
     case "report_presence":
       return `${command.type} ${command.nodeId} ${command.event}`;
+    case "stamp_disk":
+      return `${command.type} ${command.nodeId} ${command.stamp}`;
     case "forget_node":
       return `${command.type} ${command.nodeId}`;
     case "clear_lost":

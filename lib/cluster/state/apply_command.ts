@@ -204,11 +204,19 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
       return sources.resetPartitionOffset(sourceTables(parts), command, context);
     case "forget_node":
       parts.presences = parts.presences.filter(({ nodeId }) => nodeId !== command.nodeId);
+      parts.diskStamps.delete(command.nodeId);
       return sources.forgetNode(sourceTables(parts), command, context);
     case "report_presence": {
       const effect = reportPresence(sourceTables(parts), command, context);
       parts.presences = effect.presences;
       return effect;
+    }
+    case "stamp_disk": {
+      const { nodeId, stamp } = command;
+      const changed = stamp > (parts.diskStamps.get(nodeId) ?? 0) &&
+        !parts.removedNodes.has(nodeId);
+      if (changed) parts.diskStamps.set(nodeId, stamp);
+      return { outcome: { ok: true, result: { changed } } };
     }
     case "set_copies":
       return sources.setCopies(sourceTables(parts), command);

@@ -467,6 +467,7 @@ function sourceCommand(
       partitions: entries(plain(place)),
       knownRevision: fc.nat({ max: 100 }),
     }),
+    plain({ type: fc.constant("stamp_disk" as const), nodeId: nodes, stamp: fc.nat({ max: 100 }) }),
     plain({
       type: fc.constant("report_presence" as const),
       nodeId: nodes,

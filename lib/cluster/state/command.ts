@@ -93,6 +93,7 @@ const RESULT_FIELDS = {
   clear_lost: "applied",
   set_copies: "applied",
   report_presence: "changed",
+  stamp_disk: "changed",
   delete_offsets: "deletedPartitions",
   delete_checkpoint: "changed",
   pause_pipeline: "changed",

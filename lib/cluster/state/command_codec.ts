@@ -73,6 +73,7 @@ const TYPE_NUMBERS: Readonly<Record<CommandType, number>> = {
   report_presence: 41,
   add_notice: 42,
   dismiss_notices: 43,
+  stamp_disk: 44,
   create_token: 60,
   revoke_token: 61,
   raise_feature_version: 70,

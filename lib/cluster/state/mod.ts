@@ -36,6 +36,7 @@ export {
   PRESENCE_VERSION,
   requireFeatureVersion,
   REWINDS_VERSION,
+  STAMPS_VERSION,
   UNSTARTED_VERSION,
 } from "./features/feature_version.ts";
 export type * from "./groups/commands.ts";

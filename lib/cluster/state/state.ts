@@ -1,5 +1,5 @@
 import type { Token } from "../../base/auth/mod.ts";
-import { FatalError, type Millis, type Revision } from "../../base/mod.ts";
+import { FatalError, type Millis, type NodeId, type Revision } from "../../base/mod.ts";
 import { applyCommand, type ApplyResult } from "./apply_command.ts";
 import { emptyParts, type StateParts } from "./state_parts.ts";
 import type { FrozenCheckpoints, ReadonlyCheckpointTable } from "./checkpoints/checkpoint_table.ts";
@@ -40,6 +40,7 @@ export type FrozenState = {
   readonly finishedCounts: readonly PipelineCounts[];
   readonly tombstones: FrozenTombstones;
   readonly presences: Presences;
+  readonly diskStamps: readonly (readonly [NodeId, number])[];
   readonly tokens: readonly Token[];
   readonly featureVersion: number;
 };
@@ -119,6 +120,11 @@ export class ReplicatedState {
     return this.#parts.presences;
   }
 
+  /** By node; see `StampDisk`. */
+  get diskStamps(): ReadonlyMap<NodeId, number> {
+    return this.#parts.diskStamps;
+  }
+
   get tokens(): ReadonlyTokenTable {
     return this.#parts.tokens;
   }
@@ -163,6 +169,7 @@ export class ReplicatedState {
       finishedCounts: parts.finishedCounts.toArray(),
       tombstones: parts.tombstones.freeze(),
       presences: parts.presences,
+      diskStamps: [...parts.diskStamps].sort(([a], [b]) => a - b),
       tokens: parts.tokens.toArray(),
       featureVersion: parts.featureVersion,
     };

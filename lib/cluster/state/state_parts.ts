@@ -1,4 +1,4 @@
-import type { Millis, Revision } from "../../base/mod.ts";
+import type { Millis, NodeId, Revision } from "../../base/mod.ts";
 import { CheckpointTable } from "./checkpoints/checkpoint_table.ts";
 import { WatermarkTable } from "./checkpoints/watermark_table.ts";
 import { FIRST_FEATURE_VERSION } from "./features/feature_version.ts";
@@ -32,6 +32,7 @@ export type StateParts = {
   readonly finishedCounts: FinishedCountTable;
   readonly tombstones: Tombstones;
   presences: Presences;
+  readonly diskStamps: Map<NodeId, number>;
   readonly tokens: TokenTable;
   featureVersion: number;
 };
@@ -53,6 +54,7 @@ export function emptyParts(): StateParts {
     finishedCounts: new FinishedCountTable(),
     tombstones: new Tombstones(),
     presences: [],
+    diskStamps: new Map(),
     tokens: new TokenTable(),
     featureVersion: FIRST_FEATURE_VERSION,
   };

@@ -205,7 +205,7 @@ function follow(watched: Map<string, Service>, { kind, service }: WatchedEvent):
 Deno.test("the generated histories cover all interesting cases", () => {
   const counts = new Map<string, number>();
   const count = (name: string) => counts.set(name, (counts.get(name) ?? 0) + 1);
-  for (const commands of fc.sample(commandHistory, { numRuns: 700, seed: 1 })) {
+  for (const commands of fc.sample(commandHistory, { numRuns: 1_000, seed: 1 })) {
     const replica = new Replica();
     for (const command of commands) {
       const { outcome, event } = replica.apply(command);

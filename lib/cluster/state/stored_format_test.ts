@@ -162,6 +162,7 @@ const COMMANDS: { readonly [Type in CommandType]: Extract<Command, { readonly ty
     removalCount: 1,
     partitions: [{ sourceId: "s", partition: 3, epoch: 4 }],
   },
+  stamp_disk: { type: "stamp_disk", nodeId: nodeId(2), stamp: 7 },
   report_presence: {
     type: "report_presence",
     nodeId: nodeId(2),
@@ -233,6 +234,7 @@ const COMMAND_BYTES: Readonly<Record<CommandType, string>> = {
   reset_partition_offset: "962002a1730309cf0000000000000008",
   forget_node: "922102",
   set_copies: "95280292a1739203040101",
+  stamp_disk: "932c0207",
   report_presence: "9529020307920102",
   clear_lost: "922292a173920302",
   delete_offsets: "9323a173c0",

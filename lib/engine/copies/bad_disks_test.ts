@@ -194,6 +194,50 @@ Deno.test("an owner that knows of its loss waits for its holder however long", a
   assert.deepEqual(test.delivered, payloads(1, 5));
 });
 
+for (const role of ["owner", "holder"]) {
+  Deno.test(`an older disk of the ${role} waits for the absent node that has the rest`, async () => {
+    const test = await startCluster();
+    const [older, absent] = role === "owner" ? [1, 2] : [2, 1];
+    await test.push(1, keyed(1, 2));
+    await test.time.advance(1_000);
+    const putBack = copyDisk(test.node(older));
+    await test.push(1, keyed(3, 5));
+    await test.time.advance(1_000);
+    test.kill(absent);
+    await restart(test, older, putBack);
+    await test.deliver(TAKEOVER_MS);
+    await test.push(older, keyed(6, 6));
+    await test.deliver(TAKEOVER_MS);
+    const held = findHeldPartitions(test.cluster.leader.state);
+    assert.deepEqual(held.map((it) => it.nodeId), [absent]);
+    await test.return(absent);
+    await test.deliver(2_000);
+    assert.deepEqual([...new Set(test.delivered)], payloads(1, 6));
+  });
+}
+
+Deno.test("records that only an older disk and a removed node had are listed as lost", async () => {
+  const test = await startCluster();
+  const putBack = copyDisk(test.node(1));
+  await test.push(1, keyed(1, 2));
+  await test.time.advance(1_000);
+  test.kill(2);
+  await restart(test, 1, putBack);
+  await test.time.advance(TAKEOVER_MS);
+  await test.remove(2);
+  assert.deepEqual(findLostRecords(test.cluster.leader.state).map((it) => it.nodeId), [2]);
+});
+
+Deno.test("an intact disk does not wait for an absent node", async () => {
+  const test = await startCluster();
+  await test.push(1, keyed(1, 2));
+  await test.time.advance(1_000);
+  test.kill(2);
+  await restart(test, 1);
+  await test.deliver(TAKEOVER_MS);
+  assert.deepEqual(test.delivered, payloads(1, 2));
+});
+
 Deno.test("after a takeover and the owner's return, a backlog is on two disks, once each", async () => {
   const test = await startCluster();
   await test.push(1, keyed(1, 50, "x".repeat(1_000)));
@@ -290,4 +334,25 @@ Deno.test("lost dead letters come back from a holder that was absent at the star
   await test.time.advance(2 * TAKEOVER_MS);
   const counts = test.nodes.map(({ disk }) => disk.deadLetters.size);
   assert.deepEqual([counts[0], counts.reduce((sum, count) => sum + count)], [3, 6]);
+});
+
+Deno.test("lost dead letters come back from an absent holder after new ones and another start", async () => {
+  const test = await startCluster(5);
+  const failAll = async () => {
+    void test.node(1).finish(test.node(1).take()!, STATUS.dead);
+    await test.time.advance(2_000);
+  };
+  const putBack = copyDisk(test.node(1));
+  await test.push(1, sequences(1, 3));
+  await failAll();
+  test.kill(2);
+  await restart(test, 1, putBack);
+  await test.time.advance(2 * TAKEOVER_MS);
+  await test.push(1, sequences(4, 7));
+  await failAll();
+  await restart(test, 1);
+  await test.time.advance(2 * TAKEOVER_MS);
+  await test.return(2);
+  await test.time.advance(2 * TAKEOVER_MS);
+  assert.equal(test.node(1).disk.deadLetters.size, 7);
 });

@@ -12,10 +12,11 @@ import { Epochs, type EpochsOptions } from "./epochs.ts";
 import { Holders, ignoreConveyorError } from "./holders.ts";
 import { LetterAdoption } from "./letter_adoption.ts";
 import { LetterCopies } from "./letter_copies.ts";
-import { LetterRecovery } from "./letter_recovery.ts";
+import { LetterRecovery, type LetterRecoveryOptions } from "./letter_recovery.ts";
 import { LetterStore, type LetterStoreOptions } from "./letter_store.ts";
 import { LostKeys } from "./lost_keys.ts";
 import { NodeHealth, type NodeHealthOptions } from "./node_health.ts";
+import type { NodeStartOptions } from "./node_start.ts";
 import { Offers } from "./offers.ts";
 import { OwnerDriver, type OwnerDriverOptions } from "./owner_driver.ts";
 import { CopyPlacement, type CopyPlacementOptions } from "./placement.ts";
@@ -29,6 +30,8 @@ export type CopiesOptions =
   & CopyStoreOptions
   & LetterStoreOptions
   & NodeHealthOptions
+  & Pick<LetterRecoveryOptions, "unaskedHolders">
+  & Pick<NodeStartOptions, "stamps">
   & Pick<CopyPlacementOptions, "makesCopies" | "pipelines">
   & Pick<EpochsOptions, "syncedRevision" | "lastReset" | "onOwned" | "onDisowned">
   & Pick<HandOverOptions, "logger" | "pushTo" | "onHandedOver">
@@ -223,6 +226,7 @@ export class Copies {
   #onStateChanged(): void {
     const { plane: { localState }, start } = this.options;
     if (!start.isRunning) return;
+    this.options.stamps.schedule();
     this.#lostKeys.update(localState);
     this.driver.updateNodes();
   }

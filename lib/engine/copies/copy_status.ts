@@ -66,6 +66,7 @@ export class CopyStatus {
       }
     };
     const byPipeline = new Map<string, ReadonlySet<unknown>>();
+    const uncommitted = new Map<string, number>();
     for (const source of this.#copiedSources()) {
       const places = new Set<unknown>();
       for (const { key, committedOffset, isEmpty } of source.partitions()) {
@@ -74,13 +75,18 @@ export class CopyStatus {
           if (last > committedOffset) places.add(place);
         }
       }
-      for (const id of pipelines.allPipelinesOf(localState, publicSourceOf(source.id))) {
+      const ids = pipelines.allPipelinesOf(localState, publicSourceOf(source.id));
+      // Finished records need their copies until the offset is committed, which takes a leader.
+      const isFinished = places.size > 0 && ids.every((id) => buffer.backlog(id).waiting === 0);
+      const finishedCount = isFinished ? countRecords(source) : 0;
+      for (const id of ids) {
+        uncommitted.set(id, (uncommitted.get(id) ?? 0) + finishedCount);
         byPipeline.set(id, places.union(byPipeline.get(id) ?? places));
       }
     }
     for (const [id, places] of byPipeline) {
       const { waiting, replays } = buffer.backlog(id);
-      add(id, places, waiting - replays.waiting);
+      add(id, places, waiting - replays.waiting || (uncommitted.get(id) ?? 0));
     }
     for (const { pipelineId, count } of replayed.withOwn.deadLetterCounts()) {
       add(pipelineId, new Set(driver.core.letters.holders), count);
@@ -125,4 +131,12 @@ export class CopyStatus {
       }
     }
   }
+}
+
+function countRecords(source: SourceState): number {
+  let count = 0;
+  for (const { numbered } of source.partitions()) {
+    for (const { from, to } of numbered.parts()) count += to - from;
+  }
+  return count;
 }

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { ConveyorError, type NodeId } from "../../base/mod.ts";
-import type { FinishedReplays } from "../../cluster/state/mod.ts";
+import { type FinishedReplays, STAMPS_VERSION } from "../../cluster/state/mod.ts";
 import {
   type DeadLetterKey,
   type NewDeadLetter,
@@ -9,6 +9,7 @@ import {
 } from "../../cluster/storage/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
 import { decodeDeadLetterInfo } from "../store/dead_letter_info.ts";
+import { encodeJson, NOTE_KEYS } from "../store/notes.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
 import { type Holders, ignoreConveyorError } from "./holders.ts";
 import { readStage } from "./letter_store.ts";
@@ -22,6 +23,8 @@ export type LetterRecoveryOptions = NodeParts & {
   readonly holders: Holders;
   readonly health: NodeHealth;
   readonly placement: CopyPlacement;
+  /** From the note of an earlier start. */
+  readonly unaskedHolders: ReadonlyMap<NodeId, number>;
   /** This node has more dead letters of its own. */
   readonly onLettersChanged: () => void;
 };
@@ -29,11 +32,15 @@ export type LetterRecoveryOptions = NodeParts & {
 /** Gets the dead letters that the disk of this node has lost back from their copies. */
 export class LetterRecovery {
   readonly #asked = new Set<NodeId>();
-  /** Nodes that were absent at the start, with the last position that the disk knew then. */
-  readonly #absent = new Map<NodeId, number>();
+  /** Nodes that have been absent since a start, with the last position that the disk knew then. */
+  readonly #absent: Map<NodeId, number>;
+  #hasNote: boolean;
   #highest = 0;
 
-  constructor(private readonly options: LetterRecoveryOptions) {}
+  constructor(private readonly options: LetterRecoveryOptions) {
+    this.#absent = new Map(options.unaskedHolders);
+    this.#hasNote = this.#absent.size > 0;
+  }
 
   /**
    * A disk loses its latest writes. So a copy behind the last position that the disk knows was lost, and one
@@ -44,10 +51,11 @@ export class LetterRecovery {
     const errors: unknown[] = [];
     for (const id of holders.all) {
       if (this.#asked.has(id)) continue;
-      this.#absent.set(id, writer.lastDeadLetter);
+      const known = this.#absent.get(id) ?? writer.lastDeadLetter;
+      this.#absent.set(id, known);
       if (health.isGone(id)) continue;
       try {
-        const count = await this.#takeFrom(id, writer.lastDeadLetter);
+        const count = await this.#takeFrom(id, known);
         if (count > 0) logger.warn("took lost dead letters back", { holder: id, count });
         this.#asked.add(id);
         this.#absent.delete(id);
@@ -56,6 +64,7 @@ export class LetterRecovery {
       }
     }
     if (errors.length > 0) throw errors[0];
+    await this.#noteAbsent();
     // Only now, so that a crash repeats it.
     await writer.raiseLastDeadLetter(this.#highest);
   }
@@ -68,10 +77,21 @@ export class LetterRecovery {
     const count = await this.#takeFrom(id, known);
     await writer.raiseLastDeadLetter(this.#highest);
     this.#absent.delete(id);
+    await this.#noteAbsent();
     if (count === 0) return false;
     logger.warn("took lost dead letters back", { holder: id, count });
     this.options.onLettersChanged();
     return true;
+  }
+
+  /** After the next start, new dead letters would hide the positions that only an absent node has. */
+  async #noteAbsent(): Promise<void> {
+    const { featureVersion, removedNodes } = this.options.plane.localState;
+    const absent = [...this.#absent].filter(([id]) => !removedNodes.has(id));
+    if (featureVersion < STAMPS_VERSION || (absent.length === 0 && !this.#hasNote)) return;
+    const value = absent.length === 0 ? undefined : encodeJson(absent);
+    await this.#write({ notes: [{ key: NOTE_KEYS.unaskedHolders, value }] });
+    this.#hasNote = absent.length > 0;
   }
 
   /** The dead letters on an older disk whose replay has finished since. */

@@ -58,6 +58,13 @@ export class LetterStore {
     return this.#complete.get(origin) === removalCount;
   }
 
+  /** For a store that is an older copy: it may lack dead letters of any node. */
+  async forgetCompleteness(): Promise<void> {
+    for (const origin of [...this.#complete.keys()]) {
+      await this.#exclusively(() => this.#setComplete(nodeId(origin), undefined));
+    }
+  }
+
   origins(): NodeId[] {
     const counts = this.options.store.deadLetterCounts();
     const ids = counts.flatMap(({ pipelineId }) => originOfCopy(pipelineId)?.nodeId ?? []);

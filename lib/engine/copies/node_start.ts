@@ -12,32 +12,42 @@ import { findPresence, PRESENCE_VERSION, type PresenceEvent } from "../../cluste
 import type { NodeParts } from "../node_parts.ts";
 import { encodeJson, NOTE_KEYS } from "../store/notes.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
+import {
+  conditionOf,
+  mustReportReturn,
+  mustReportStop,
+  type NodeFacts,
+  startEventOf,
+  type StartPhase,
+} from "./core/mod.ts";
+import type { DiskStamps } from "./disk_stamps.ts";
 import { ignoreConveyorError } from "./holders.ts";
 
 export type NodeStartOptions = NodeParts & {
   readonly writer: RecordWriter;
+  readonly stamps: DiskStamps;
   /** Whether the record store has the note that the node has been in a cluster with it. */
   readonly hasJoined: boolean;
 };
 
-type Phase =
-  /** Its start is not in the log yet. */
-  | { readonly name: "reporting" }
-  /** It gets back what its disk has lost, other than records: those are handed over. */
-  | { readonly name: "recovering"; readonly revision: Revision }
-  /** `revision` is 0 if the start was not reported. */
-  | { readonly name: "running"; readonly revision: Revision }
-  | { readonly name: "stopped" };
+/** What the rest of the node does during a start. */
+export type StartSteps = {
+  /** The store is an older copy. Runs before the log entry, after which other nodes use this one again. */
+  readonly onOlderCopy: () => Promise<void>;
+  /** Runs after the log entry. */
+  readonly recover: () => Promise<void>;
+  readonly onRunning: () => void;
+};
 
 const RETRY_MS: Millis = 100;
 const LOGGED_ATTEMPT = 30;
 
 /**
- * Reports when this node comes and goes. A node cannot know whether its disk has all that it had, so it does
- * nothing with records until its start is in the log.
+ * Reports the starts and stops of this node. Its disk may have lost its last writes, so the node handles no
+ * records until its start is in the log.
  */
 export class NodeStart {
-  #phase: Phase = { name: "reporting" };
+  #phase: StartPhase = { name: "reporting" };
   #hasJoined: boolean;
   readonly #ended = Promise.withResolvers<void>();
 
@@ -69,23 +79,22 @@ export class NodeStart {
 
   /** Whether the log has to learn that this node runs. */
   get mustReturn(): boolean {
-    const { nodeId, plane: { localState, localMembers } } = this.options;
-    return this.isRunning && localState.featureVersion >= PRESENCE_VERSION &&
-      localMembers.length > 1 && findPresence(localState.presences, nodeId)?.isAway !== false;
+    return mustReportReturn(this.#phase, this.#facts());
   }
 
-  /** `recover` runs after the log entry. A single node has no one to ask, and runs at once. */
-  async run(recover: () => Promise<void>, onRunning: () => void): Promise<void> {
+  /** A single node has no other node to ask, and runs at once. */
+  async run(steps: StartSteps): Promise<void> {
     const isAlone = this.options.plane.localMembers.length <= 1;
-    const revision = isAlone ? 0 : await this.retry(() => this.#reportStart()) ?? 0;
+    const revision = isAlone ? 0 : await this.retry(() => this.#reportStart(steps)) ?? 0;
     if (revision > 0 && !this.isStopped) {
       this.#phase = { name: "recovering", revision };
-      await this.retry(recover);
+      await this.retry(steps.recover);
     }
     if (this.isStopped) return;
     this.#phase = { name: "running", revision };
     this.#ended.resolve();
-    onRunning();
+    this.options.stamps.start();
+    steps.onRunning();
   }
 
   /** Owners then compare their records with this node again. */
@@ -108,34 +117,48 @@ export class NodeStart {
 
   /** If it fails, other nodes wait for the timeout. */
   async reportStop(): Promise<void> {
-    const { nodeId, timers, plane: { localState, localMembers } } = this.options;
-    if (localState.featureVersion < PRESENCE_VERSION || localMembers.length <= 1) return;
-    if (!this.#hasJoined || localState.removedNodes.has(nodeId)) return;
+    const { nodeId, timers, stamps } = this.options;
     const timeout = new AbortController();
     const cancel = timers.after(COPY_LIMITS.leaveMs, () => timeout.abort());
-    await this.#report(nodeId, "leave", timeout).catch(ignoreConveyorError).finally(cancel);
+    await Promise.all([
+      stamps.stop(timeout),
+      mustReportStop(this.#facts()) &&
+      this.#report(nodeId, "leave", timeout).catch(ignoreConveyorError),
+    ]).finally(cancel);
   }
 
-  async #reportStart(): Promise<Revision> {
+  async #reportStart(steps: StartSteps): Promise<Revision> {
     const { nodeId, plane, logger } = this.options;
     await plane.read(() => {}, { consistency: "linearizable" });
     if (plane.localState.featureVersion < PRESENCE_VERSION) return 0;
-    // The note is older than the first entry, so a store without it is not the one that the node had.
-    if (this.#isNew()) await this.#writeJoined();
-    const revision = await this.#report(nodeId, this.#hasJoined ? "start" : "empty_start");
+    const condition = conditionOf(this.#facts());
+    if (condition === "first") await this.#writeJoined();
+    if (condition === "older") await steps.onOlderCopy();
+    const revision = await this.#report(nodeId, startEventOf(condition));
     await plane.read(() => {}, { consistency: "linearizable" });
-    if (!this.#hasJoined) logger.warn("the record files are new; refilling them from other nodes");
+    if (condition === "emptied") {
+      logger.warn("the record files are new; refilling them from other nodes");
+    }
+    if (condition === "older") {
+      logger.warn(
+        "the record files are an older copy; refilling them from other nodes, which must all run or be removed",
+      );
+    }
     await this.#writeJoined();
     return revision;
   }
 
-  #isNew(): boolean {
-    const { nodeId, plane: { localState: { presences, offsets }, localMembers } } = this.options;
-    const presence = findPresence(presences, nodeId);
-    if (presence === undefined) return true;
-    // Others can report a node as absent before its first report. Only voters hold copies.
-    const isLearner = localMembers.some(({ id, voter }) => id === nodeId && !voter);
-    return isLearner && presence.startedAt === 0 && offsets.ownedCount(nodeId) === 0;
+  #facts(): NodeFacts {
+    const { nodeId, stamps, plane: { localState, localMembers } } = this.options;
+    return {
+      isReporting: localState.featureVersion >= PRESENCE_VERSION && localMembers.length > 1,
+      presence: findPresence(localState.presences, nodeId),
+      isLearner: localMembers.some(({ id, voter }) => id === nodeId && !voter),
+      isRemoved: localState.removedNodes.has(nodeId),
+      ownsPartitions: localState.offsets.ownedCount(nodeId) > 0,
+      hasJoined: this.#hasJoined,
+      isOlderCopy: stamps.isOlderCopy,
+    };
   }
 
   async #writeJoined(): Promise<void> {

@@ -13,6 +13,8 @@ export type LedgerWritesOptions = {
   readonly store: RecordStore;
   readonly repair: StoreRepair;
   readonly onDeadLettersRemoved?: (keys: readonly DeadLetterKey[]) => void;
+  /** Records, copies or dead letters were added, or dead letters removed. */
+  readonly onDataWritten?: () => void;
 };
 
 type RepeatedWrite = {
@@ -84,6 +86,8 @@ export class LedgerWrites {
       if (write.removedDeadLetters?.length) {
         this.#options.onDeadLettersRemoved?.(write.removedDeadLetters);
       }
+      const data = [write.items, write.packed, write.deadLetters, write.removedDeadLetters];
+      if (data.some((it) => it?.length)) this.#options.onDataWritten?.();
       return positions;
     } catch (error) {
       for (const { revert } of ledgerChanges) revert();

@@ -13,6 +13,10 @@ export const NOTE_KEYS = {
   syncedRevision: "synced_revision",
   /** The store has been used in a cluster whose nodes report their starts. */
   joined: "joined",
+  /** See `DiskStamps`. */
+  stamp: "stamp",
+  /** Nodes that may have the only copies of dead letters; see `LetterRecovery`. */
+  unaskedHolders: "unasked_holders",
   /** The highest position that a dead letter of this node has had. */
   lastDeadLetter: "last_dead_letter",
   /** No record is from before a reset of its partition up to this revision. */
@@ -39,6 +43,7 @@ export const NOTE_KEYS = {
 export type NoteKey =
   | { readonly kind: "audience"; readonly id: number }
   | { readonly kind: "synced_revision" | "joined" | "last_dead_letter" | "last_reset" }
+  | { readonly kind: "stamp" | "unasked_holders" }
   | { readonly kind: "letters"; readonly nodeId: number }
   | { readonly kind: "ledger"; readonly pipelineId: string }
   | { readonly kind: "keys"; readonly sourceId: string; readonly number: number }
@@ -56,6 +61,8 @@ export function parseNoteKey(key: string): NoteKey | undefined {
       return { kind, id: Number(first) };
     case "synced_revision":
     case "joined":
+    case "stamp":
+    case "unasked_holders":
     case "last_dead_letter":
     case "last_reset":
       return { kind };

@@ -56,6 +56,8 @@ export type RecordWriterOptions = {
     positions: readonly ItemPosition[],
   ) => Promise<ReadonlyMap<ItemPosition, ItemPosition>>;
   readonly onDeadLettersRemoved?: (keys: readonly DeadLetterKey[]) => void;
+  /** See `LedgerWritesOptions`. */
+  readonly onDataWritten?: () => void;
   /** See `OwnerDriver.protect`. */
   readonly protect?: (
     letters: readonly NewDeadLetter[],

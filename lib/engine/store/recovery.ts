@@ -1,4 +1,10 @@
-import { ConveyorError, FatalError, type Millis, type Revision } from "../../base/mod.ts";
+import {
+  ConveyorError,
+  FatalError,
+  type Millis,
+  type NodeId,
+  type Revision,
+} from "../../base/mod.ts";
 import {
   type Audience,
   fitInRun,
@@ -61,6 +67,8 @@ export type RecoveredRecords = {
   readonly syncedRevision: Revision;
   /** See `NOTE_KEYS`. */
   readonly hasJoined: boolean;
+  readonly stamp: number;
+  readonly unaskedHolders: ReadonlyMap<NodeId, number>;
   readonly lastDeadLetter: number;
   readonly lastReset: Revision;
   readonly storedCopies: readonly StoredCopy[];
@@ -91,6 +99,8 @@ export async function recoverRecords(
   const unconfirmedNotes = new Map<Partition, RecoveredUnconfirmed>();
   let count = 0;
   let hasJoined = false;
+  let stamp = 0;
+  let unaskedHolders = new Map<NodeId, number>();
   let lastDeadLetter: number | undefined;
   let lastReset: Revision = 0;
   let highestLetter = 0;
@@ -107,6 +117,12 @@ export async function recoverRecords(
           break;
         case "joined":
           hasJoined = true;
+          break;
+        case "stamp":
+          stamp = decodeJson<number>(value);
+          break;
+        case "unasked_holders":
+          unaskedHolders = new Map(decodeJson<[NodeId, number][]>(value));
           break;
         case "last_dead_letter":
           lastDeadLetter = decodeJson<number>(value);
@@ -213,6 +229,8 @@ export async function recoverRecords(
     // Version 0.3.0 does not write the note.
     lastDeadLetter: lastDeadLetter ?? highestLetter,
     lastReset,
+    stamp,
+    unaskedHolders,
     storedCopies: copies,
   };
 }

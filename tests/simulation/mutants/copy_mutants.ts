@@ -2,6 +2,7 @@
 import { COPY_LIMITS } from "../../../lib/base/mod.ts";
 import { OwnerCore, type OwnerInput, type Peer } from "../../../lib/engine/copies/core/mod.ts";
 import { CopyStore } from "../../../lib/engine/copies/copy_store.ts";
+import { DiskStamps } from "../../../lib/engine/copies/disk_stamps.ts";
 import { LetterRecovery } from "../../../lib/engine/copies/letter_recovery.ts";
 import { OwnerDriver } from "../../../lib/engine/copies/owner_driver.ts";
 import { PushAdmitter } from "../../../lib/engine/intake/push_admitter.ts";
@@ -145,6 +146,12 @@ export const COPY_MUTANTS: readonly RecordPathMutant[] = [
           ? { ...command, event: "return" }
           : command
       ),
+  },
+  {
+    name: "a node with an older disk does not wait for an absent node",
+    scenario: BAD_DISKS,
+    foundBy: AT_RISK,
+    apply: () => patchValue(DiskStamps.prototype, "isOlderCopy", false),
   },
   {
     name: "the copies of a holder count after its start",

@@ -118,7 +118,7 @@ export function drawScenario(seed: number, overrides: ScenarioOverrides = {}): S
   }
   if (features.has("bad disks")) {
     nodes = disks.pick([3, 3, 5]);
-    // One disk is bad or absent at a time, and the status of a deleted pipeline shows nothing.
+    // Only `BadDisks` makes nodes absent, and the status of a deleted pipeline shows nothing.
     faults = faults.filter((it) => it === "transfer_leadership" || it === "wall_clock_jump");
     for (const it of ["members", "disk faults", "deletions"] as const) features.delete(it);
   }

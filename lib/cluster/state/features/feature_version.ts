@@ -17,7 +17,7 @@ import type { Command, CommandType } from "../command.ts";
  * 4: steps, options and functions with `since: 4`; starts and stops of nodes, and the comparison of copies.
  * 5: records of built-in sources are stored with their types and positions, and are copied; notices;
  *    members of a group commit only their own partitions;
- *    removals of nodes that never started.
+ *    removals of nodes that never started; stamps of disks.
  */
 export const FEATURE_VERSION = 5;
 
@@ -47,6 +47,9 @@ export const OWNED_COMMITS_VERSION = 5;
 /** The removal of a node that never started does not raise `removalCount`. */
 export const UNSTARTED_VERSION = 5;
 
+/** The state has the last stamp of each record store. */
+export const STAMPS_VERSION = 5;
+
 /** The feature version of a new cluster until its leader raises it. */
 export const FIRST_FEATURE_VERSION = 1;
 
@@ -54,6 +57,7 @@ export const FIRST_FEATURE_VERSION = 1;
 const INTRODUCED_IN: Readonly<Partial<Record<CommandType, number>>> = {
   set_copies: COPIES_VERSION,
   report_presence: PRESENCE_VERSION,
+  stamp_disk: STAMPS_VERSION,
   add_notice: NOTICES_VERSION,
   dismiss_notices: NOTICES_VERSION,
 };

@@ -188,6 +188,8 @@ export class SnapshotDecoder {
         return this.#parts.tombstones.addReplays(NODE.read(fields), REPLAYS.read(fields));
       case KIND.PRESENCE:
         return void this.#presences.push(STORED_PRESENCE.read(fields));
+      case KIND.DISK_STAMP:
+        return void this.#parts.diskStamps.set(NODE.read(fields), fields.integer());
       case KIND.WATERMARK:
         return watermarks.put(fields.string(), fields.integer(), STORED_WATERMARK.read(fields));
       case KIND.GROUP_OFFSET:

@@ -101,6 +101,9 @@ function* packState(frozen: FrozenState, history?: EventHistory): Generator<Pack
     yield packed(LOSSES, losses, KIND.LOST_RECORDS, ...key);
   }
   for (const presence of frozen.presences) yield packed(STORED_PRESENCE, presence, KIND.PRESENCE);
+  for (const [nodeId, stamp] of frozen.diskStamps) {
+    yield [KIND.DISK_STAMP, packInteger(nodeId), packInteger(stamp)];
+  }
   for (const deletion of frozen.tombstones.offsets) {
     yield packed(DELETION, deletion, KIND.DELETED_OFFSETS);
   }

@@ -11,18 +11,19 @@ import { restoredState } from "./restored_state.ts";
  */
 export function nextState(state: ReplicatedState, { backup }: ApplyResult): ReplicatedState {
   if (backup === undefined) return state;
-  const { revision, time, featureVersion, removedNodes, finishedCounts, presences, tombstones } =
-    state
-      .freeze();
+  const frozen = state.freeze();
   const saved = decode(backup);
   return decode(encodeSnapshot({
-    ...restoredState(saved.freeze(), revision),
-    time,
-    featureVersion,
-    removedNodes,
-    presences,
-    tombstones,
-    finishedCounts: finishedCounts.filter(({ pipelineId }) => saved.pipelines.get(pipelineId)),
+    ...restoredState(saved.freeze(), frozen.revision),
+    time: frozen.time,
+    featureVersion: frozen.featureVersion,
+    removedNodes: frozen.removedNodes,
+    presences: frozen.presences,
+    diskStamps: frozen.diskStamps,
+    tombstones: frozen.tombstones,
+    finishedCounts: frozen.finishedCounts.filter(({ pipelineId }) =>
+      saved.pipelines.get(pipelineId)
+    ),
   }, BACKUP_LIMITS.chunkBytes));
 }
 

@@ -46,6 +46,7 @@ export const KIND = {
   NOTICES: 23,
   /** Replaces REMOVED_NODE for a node that never started. */
   REMOVED_UNSTARTED_NODE: 24,
+  DISK_STAMP: 25,
   TOKEN: 30,
   /** Before everything else, unless it is the first one. */
   FEATURES: 40,

@@ -57,6 +57,7 @@ export function restoredState(
     finishedCounts: [],
     tombstones: { offsets: [], replays: [] },
     presences: [],
+    diskStamps: [],
   };
 }
 

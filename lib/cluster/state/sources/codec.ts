@@ -101,6 +101,7 @@ export const SOURCE_COMMANDS: c.CommandCodecs<SourceCommand> = c.byType<SourceCo
     knownRevision: c.integer,
     members,
   },
+  stamp_disk: { nodeId: NODE, stamp: c.integer },
   settle_partitions: PARTITIONS,
   release_partitions: PARTITIONS,
   commit_partition_offsets: commit,

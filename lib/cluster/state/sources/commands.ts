@@ -58,6 +58,16 @@ export type ReportPresence = {
   readonly members: readonly NodeId[];
 };
 
+/**
+ * The record store of the node has this stamp, and all that was written before it. A store that has a lower
+ * one later is an older copy. A lower stamp than the known one changes nothing.
+ */
+export type StampDisk = {
+  readonly type: "stamp_disk";
+  readonly nodeId: NodeId;
+  readonly stamp: number;
+};
+
 /** Commits offsets of the owner's epochs. A lower offset than the committed one changes nothing. */
 export type CommitPartitionOffsets = {
   readonly type: "commit_partition_offsets";
@@ -147,6 +157,7 @@ export type SourceCommand =
   | ClearLost
   | SetCopies
   | ReportPresence
+  | StampDisk
   | DeleteOffsets;
 
 /** Whether each entry of the command was applied, in order. */

@@ -2,8 +2,8 @@ import type { NodeId, Revision } from "../../../base/mod.ts";
 
 /**
  * `start`: the node has started, and its disk may have less than before. `empty_start`: it is known to have
- * lost its records. `return`: it runs on after an absence. `leave`: it stops, or has been silent for the
- * owner's timeout.
+ * lost records, since its store is new or an older copy. `return`: it runs on after an absence.
+ * `leave`: it stops, or has been silent for the owner's timeout.
  */
 export const PRESENCE_EVENTS = ["start", "empty_start", "return", "leave"] as const;
 export type PresenceEvent = typeof PRESENCE_EVENTS[number];

@@ -10,3 +10,4 @@ export { OwnerCore } from "./owner_core.ts";
 export * from "./protocol.ts";
 export { ALL, type Place, type Range, type Span } from "./ranges.ts";
 export { Silences } from "./silences.ts";
+export * from "./start_rules.ts";

@@ -1,3 +1,4 @@
+import { appendTo } from "../../../../lib/base/mod.ts";
 import { decodeCopyHead } from "../../../../lib/engine/mod.ts";
 import { decodeItemHead } from "../../../../lib/engine/store/item_head.ts";
 import {
@@ -37,6 +38,8 @@ export class TwoDisks implements Invariant {
   readonly #disks = new Map<number, Contents>();
   /** The lowest internal number that a record without its own has got, by its key; 0 before copies. */
   readonly #numbers = new Map<string, bigint>();
+  /** When each node has written records, copies or dead letters. */
+  readonly #writeTimes = new Map<number, number[]>();
   /** A reset of offsets brings no records back, and a bad disk needs time. */
   isActive = true;
 
@@ -65,6 +68,7 @@ export class TwoDisks implements Invariant {
       }
       const positions = await write(change);
       contents.delete(change);
+      if (keys.length > 0) appendTo(this.#writeTimes, nodeId, this.history.world.now);
       const kind = change.removedDeadLetters?.length ? "letter" : "item";
       for (const [i, at] of positions.entries()) contents.set(at, { kind, keys: keys[i] ?? [] });
       for (const [name] of removalsOf(change, contents)) contents.delete(name);
@@ -78,6 +82,11 @@ export class TwoDisks implements Invariant {
   copy({ nodeId }: Machine): () => void {
     const contents = new Map(this.#disks.get(nodeId));
     return () => void this.#disks.set(nodeId, new Map(contents));
+  }
+
+  /** When the node first wrote records, copies or dead letters from this time on. */
+  firstWriteFrom({ nodeId }: Machine, time: number): number | undefined {
+    return this.#writeTimes.get(nodeId)?.find((at) => at >= time);
   }
 
   empty({ nodeId }: Machine): void {
