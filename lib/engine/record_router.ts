@@ -22,6 +22,7 @@ import { OwnerLease } from "./copies/ownership/owner_lease.ts";
 import { PartitionControl } from "./copies/ownership/partition_control.ts";
 import { PushRouter } from "./copies/ownership/push_router.ts";
 import type { RemotePush } from "./copies/ownership/remote_push.ts";
+import type { NodeParts } from "./node_parts.ts";
 import { prepareCall } from "./peer_requests.ts";
 import { OffsetCommitter } from "./progress/offset_committer.ts";
 import { SourcePositions } from "./progress/source_positions.ts";
@@ -108,7 +109,8 @@ export class RecordRouter {
     this.buffer = buffer;
     const repair = this.#repair = new StoreRepair(options);
     const unconfirmed = new Unconfirmed(buffer, recovered.unconfirmedNotes);
-    const { plane, nodeId } = options;
+    const { plane, nodeId, store, clock, timers, logger } = options;
+    const node: NodeParts = { nodeId, plane, buffer, store, clock, timers, logger };
     const mayAnnotate = (): boolean => plane.localState.featureVersion >= ANNOTATIONS_VERSION;
     const writer = this.writer = new RecordWriter({
       ...{ ...options, ...recovered, repair, unconfirmed },
@@ -125,15 +127,10 @@ export class RecordRouter {
         this.#onCapacityReleased();
       },
     });
-    const stamps: DiskStamps = new DiskStamps({
-      ...options,
-      buffer,
-      writer,
-      stamp: recovered.stamp,
-    });
+    const stamps: DiskStamps = new DiskStamps({ ...node, writer, stamp: recovered.stamp });
     // A crash can have preceded the stamp of the last writes.
     const hasData = buffer.flow.capacity.used + recovered.storedCopies.length > 0;
-    if (hasData || options.store.deadLetterCounts().length > 0) stamps.onWrite();
+    if (hasData || store.deadLetterCounts().length > 0) stamps.onWrite();
     const positions = this.positions = new SourcePositions({
       plane,
       writer,
@@ -148,7 +145,12 @@ export class RecordRouter {
       ...{ ...options, buffer, writer, onRemoved },
       positions: this.positions,
     });
-    const start = this.nodeStart = new NodeStart({ ...options, ...recovered, writer, stamps });
+    const start = this.nodeStart = new NodeStart({
+      ...node,
+      writer,
+      stamps,
+      hasJoined: recovered.hasJoined,
+    });
     const common = { ...options, ...recovered, repair, writer, start, pipelines: this.pipelines };
     const onStored = (partition: Partition, pipelineIds: Iterable<string>) =>
       this.#listener?.onRecords(partition, pipelineIds);
@@ -163,16 +165,23 @@ export class RecordRouter {
       onRenewed: () => this.#resume(),
       onExpired: () => this.#calls.abort(),
     });
-    const copies = this.copies = new Copies({
-      ...{ ...common, pushTo, lease },
+    const copies = this.copies = new Copies(node, {
+      writer,
+      deadLetterIndex: recovered.deadLetterIndex,
+      start,
       stamps,
+      lease,
+      pipelines: this.pipelines,
+      recovered,
+      pushTo,
+      makesCopies: options.makesCopies ?? true,
       ownerTimeoutMs: options.ownerTimeoutMs ?? COPY_LIMITS.absenceMs,
       onOwned: (partition) => this.#resumePartition(partition),
       onDisowned: (partition) => onStored(partition, partition.pipelineIds()),
       onHandedOver: (partition) => this.onProgress(partition),
       onCopied: (partition) => this.#committer.add(partition),
     });
-    const { placement, claims } = copies;
+    const { placement, claims, losses } = copies;
     const intake = this.intake = new Intake({
       ...{ ...common, onStored, placement },
       copier: copies.driver,
@@ -201,7 +210,7 @@ export class RecordRouter {
       onRecords: onStored,
       onFull: (pipelineIds) => this.#listener?.onFull(pipelineIds),
     });
-    this.pushes = new PushRouter({ ...options, intake, claims, lease, placement, pushTo });
+    this.pushes = new PushRouter({ ...options, intake, claims, losses, lease, placement, pushTo });
     this.partitions = new PartitionControl({
       ...{ ...common, claims, lease, roles: copies.driver },
       storeRead: () => lateWrites.flush(),

@@ -1,12 +1,12 @@
 /** Where a line of `--rejects` continues. The pipeline that it failed in may not be stored any more. */
-import { findPlacement, type Place, type StageIdentity } from "../../model/pipeline/mod.ts";
+import { findPlacement, type ReplayPlace, type StageIdentity } from "../../model/pipeline/mod.ts";
 
 type Identities = ReadonlyMap<string, StageIdentity>;
 
 /** Earlier releases and `dead export` write only the id. */
 export type RejectPlace = {
   readonly stageId: string;
-  readonly place: Place | undefined;
+  readonly place: ReplayPlace | undefined;
   /** For a dead letter of a sink, the keys of all sinks at that time. */
   readonly sinks: readonly string[] | undefined;
 };

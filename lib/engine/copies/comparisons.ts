@@ -17,8 +17,7 @@ import { type CountedSpan, hasAll, packSpan, unpackSpan } from "./spans.ts";
 export type ComparisonsOptions = NodeParts & {
   readonly holders: Holders;
   readonly copyStore: CopyStore;
-  /** Where the copies of its records are; undefined if they get none. */
-  readonly rangesOf: (partition: Partition) => readonly Range[] | undefined;
+  readonly driver: { rangesOf(partition: Partition): readonly Range[] | undefined };
 };
 
 /** Questions between nodes about what they have, and the answers. */
@@ -105,12 +104,12 @@ export class Comparisons {
   }
 
   holdingsOf({ sourceId, partition: number, epoch, spans }: PartitionSpans): Holding[] {
-    const { buffer, rangesOf } = this.options;
+    const { buffer, driver } = this.options;
     const partition = buffer.findPartition(sourceId, number);
     if (partition?.epoch !== epoch) {
       throw new ConveyorError("unavailable", "this node doesn't own the partition");
     }
-    const uncopied = rangesOf(partition)?.filter(({ place }) => typeof place !== "number");
+    const uncopied = driver.rangesOf(partition)?.filter(({ place }) => typeof place !== "number");
     return spans.map(unpackSpan).map((span) => {
       if (!hasAll(partition, span)) return "missing";
       return uncopied?.every(({ first }) => first > span.last) ? "copied" : "stored";

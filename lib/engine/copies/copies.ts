@@ -1,50 +1,65 @@
-import { type Cancel, ConveyorError, type NodeId, type Revision } from "../../base/mod.ts";
+import {
+  type Cancel,
+  ConveyorError,
+  type Millis,
+  type NodeId,
+  type Revision,
+} from "../../base/mod.ts";
 import { findPresence, getOwnership, PRESENCE_VERSION } from "../../cluster/state/mod.ts";
 import type { NewDeadLetter } from "../../cluster/storage/mod.ts";
+import type { Partition } from "../buffer/mod.ts";
+import type { NodeParts } from "../node_parts.ts";
+import type { PipelineView } from "../routing/pipeline_view.ts";
+import type { RecoveredRecords } from "../store/recovery.ts";
 import { Claims } from "./ownership/claims.ts";
 import { HandOver, type HandOverOptions } from "./ownership/hand_over.ts";
+import { Losses } from "./ownership/losses.ts";
 import type { CopyRequestType, PeerHandlers } from "../peer_requests.ts";
 import { Comparisons } from "./comparisons.ts";
 import { CopyRecovery } from "./copy_recovery.ts";
 import { CopyStatus } from "./copy_status.ts";
-import { CopyStore, type CopyStoreOptions } from "./copy_store.ts";
+import { CopyStore } from "./copy_store.ts";
+import type { DiskStamps } from "./disk_stamps.ts";
 import { Epochs, type EpochsOptions } from "./epochs.ts";
-import { Holders, ignoreConveyorError } from "./holders.ts";
+import { Holders } from "./holders.ts";
 import { LetterAdoption } from "./letter_adoption.ts";
 import { LetterCopies } from "./letter_copies.ts";
-import { LetterRecovery, type LetterRecoveryOptions } from "./letter_recovery.ts";
-import { LetterStore, type LetterStoreOptions } from "./letter_store.ts";
+import { LetterRecovery } from "./letter_recovery.ts";
+import { LetterStore } from "./letter_store.ts";
 import { LostKeys } from "./lost_keys.ts";
-import { NodeHealth, type NodeHealthOptions } from "./node_health.ts";
-import type { NodeStartOptions } from "./node_start.ts";
+import { NodeHealth } from "./node_health.ts";
 import { Offers } from "./offers.ts";
 import { OwnerDriver, type OwnerDriverOptions } from "./owner_driver.ts";
-import { CopyPlacement, type CopyPlacementOptions } from "./placement.ts";
+import { CopyPlacement } from "./placement.ts";
 import { RecordCopies } from "./record_copies.ts";
 import { RecordRepair } from "./record_repair.ts";
 import { ReplayedLetters } from "./replayed_letters.ts";
 import { Tasks } from "./tasks.ts";
 import { Upkeep } from "./upkeep.ts";
+import { Verification } from "./verification.ts";
 
-export type CopiesOptions =
-  & CopyStoreOptions
-  & LetterStoreOptions
-  & NodeHealthOptions
-  & Pick<LetterRecoveryOptions, "unaskedHolders">
-  & Pick<NodeStartOptions, "stamps">
-  & Pick<CopyPlacementOptions, "makesCopies" | "pipelines">
-  & Pick<EpochsOptions, "syncedRevision" | "lastReset" | "onOwned" | "onDisowned">
-  & Pick<HandOverOptions, "logger" | "pushTo" | "onHandedOver">
-  & Pick<OwnerDriverOptions, "lease" | "onCopied">;
+/** What ownership and copies use of the record path, and the events that they report to it. */
+export type CopiesPorts =
+  & Pick<EpochsOptions, "writer" | "deadLetterIndex" | "start" | "onOwned" | "onDisowned">
+  & Pick<HandOverOptions, "pushTo" | "onHandedOver">
+  & Pick<OwnerDriverOptions, "lease" | "onCopied">
+  & {
+    readonly pipelines: PipelineView;
+    readonly stamps: DiskStamps;
+    readonly recovered: Omit<RecoveredRecords, "count">;
+    /** False for `records.copies: 1`. */
+    readonly makesCopies: boolean;
+    readonly ownerTimeoutMs: Millis;
+  };
 
 /** Composes ownership and copies, and answers the requests of other nodes about them. */
 export class Copies {
   readonly holders: Holders;
   readonly placement: CopyPlacement;
   readonly claims: Claims;
+  readonly losses: Losses;
   readonly epochs: Epochs;
   readonly driver: OwnerDriver;
-  readonly comparisons: Comparisons;
   readonly recordRepair: RecordRepair;
   readonly status: CopyStatus;
   readonly letters: LetterCopies;
@@ -52,85 +67,182 @@ export class Copies {
   readonly letterRecovery: LetterRecovery;
   readonly copyStore: CopyStore;
   readonly replayed: ReplayedLetters;
+  readonly #comparisons: Comparisons;
   readonly #offers: Offers;
   readonly #lostKeys: LostKeys;
+  readonly #verification: Verification;
   readonly #upkeep: Upkeep;
-  /** What the node has read since its start: dead letters, then records and copies. */
-  #verified: "nothing" | "letters" | "all" = "nothing";
   #subscriptions: readonly Cancel[] = [];
 
-  constructor(private readonly options: CopiesOptions) {
-    const holders = this.holders = new Holders(options);
-    const copyStore = this.copyStore = new CopyStore(options);
-    const letterStore = this.letterStore = new LetterStore(options);
+  /** Each part gets only parts that are built before it. `connect` closes the one cycle. */
+  constructor(private readonly node: NodeParts, private readonly ports: CopiesPorts) {
+    const { nodeId, plane, buffer, store, timers, logger } = node;
+    const { writer, deadLetterIndex, start, pipelines, recovered, ownerTimeoutMs, pushTo } = ports;
+
+    // What this node stores, and what it knows about the others.
+    const holders = this.holders = new Holders(node);
+    const health = new NodeHealth({ ...node, start, ownerTimeoutMs });
     const placement = this.placement = new CopyPlacement({
-      ...options,
+      ...node,
+      pipelines,
       holders,
-      isOwner: (partition) => this.driver.isOwner(partition),
+      makesCopies: ports.makesCopies,
     });
-    const replayed = this.replayed = new ReplayedLetters({ ...options, letterStore });
-    const health = new NodeHealth(options);
-    const onLettersChanged = () => this.driver.onLettersChanged();
-    const parts = {
-      ...options,
-      holders,
-      health,
+    const copyStore = this.copyStore = new CopyStore({
+      ...node,
+      writer,
+      storedCopies: recovered.storedCopies,
+    });
+    const letterStore = this.letterStore = new LetterStore({
+      store,
+      writer,
+      buffer,
+      deadLetterIndex,
+      completeLetters: recovered.completeLetters,
+    });
+    const replayed = this.replayed = new ReplayedLetters({
+      nodeId,
+      buffer,
+      store,
+      writer,
+      letterStore,
+    });
+    const losses = this.losses = new Losses(node);
+    this.#lostKeys = new LostKeys(buffer, writer);
+
+    // The role of each partition.
+    const onOwned = (partition: Partition): void => {
+      ports.onOwned(partition);
+      losses.check({ sourceId: partition.sourceId, partition: partition.number });
+    };
+    const epochs = this.epochs = new Epochs({
+      ...node,
+      writer,
+      deadLetterIndex,
       copyStore,
       placement,
-      letterStore,
-      replayed,
-      onLettersChanged,
-    };
-    const comparisons = this.comparisons = new Comparisons({
-      ...parts,
-      rangesOf: (partition) => this.driver.rangesOf(partition),
+      start,
+      syncedRevision: recovered.syncedRevision,
+      lastReset: recovered.lastReset,
+      onOwned,
+      onDisowned: ports.onDisowned,
+    });
+    const driver = this.driver = new OwnerDriver({
+      ...node,
+      start,
+      holders,
+      placement,
+      epochs,
+      lease: ports.lease,
+      onCopied: ports.onCopied,
+    });
+
+    // Moves of partitions.
+    const comparisons = this.#comparisons = new Comparisons({
+      ...node,
+      holders,
+      copyStore,
+      driver,
     });
     const claims = this.claims = new Claims({
-      ...parts,
-      sync: (partitions) => this.driver.sync(partitions),
-      findRoom: (partitions) => comparisons.findRoom(partitions),
-    });
-    const epochs = this.epochs = new Epochs({
-      ...parts,
-      onOwned: (partition) => {
-        options.onOwned(partition);
-        claims.checkLosses({ sourceId: partition.sourceId, partition: partition.number });
-      },
-    });
-    this.letterRecovery = new LetterRecovery(parts);
-    const adoption = new LetterAdoption(parts);
-    const letters = this.letters = new LetterCopies({
-      ...parts,
-      getState: () => this.driver.core.letters,
-      isRepaired: () => this.#verified !== "nothing",
-      isAdopting: () => adoption.isPending,
-      takeBack: (id) => this.letterRecovery.takeBackLate(id),
+      ...node,
+      pipelines,
+      start,
+      placement,
+      comparisons,
+      roles: driver,
     });
     const handOver = new HandOver({
-      ...parts,
+      ...node,
+      writer,
       claims,
-      isCopiedBy: (...offer) => comparisons.isCopiedBy(...offer),
+      placement,
+      comparisons,
+      pushTo,
+      onHandedOver: ports.onHandedOver,
     });
-    const recovery = new CopyRecovery({ ...parts, claims, comparisons });
-    this.#offers = new Offers({ ...parts, comparisons, recovery });
-    const driver = this.driver = new OwnerDriver({
-      ...parts,
-      epochs,
+    const recovery = new CopyRecovery({ ...node, copyStore, comparisons, start, claims, pushTo });
+    this.#offers = new Offers({
+      ...node,
+      copyStore,
+      comparisons,
+      recovery,
+      onOwned: ports.onOwned,
+    });
+
+    // Repairs, and dead letters.
+    const recordRepair = this.recordRepair = new RecordRepair({
+      ...node,
+      writer,
+      holders,
+      health,
+      placement,
+      copyStore,
+      start,
+      replayed,
+    });
+    const letterRecovery = this.letterRecovery = new LetterRecovery({
+      ...node,
+      writer,
+      holders,
+      health,
+      placement,
+      driver,
+      unaskedHolders: recovered.unaskedHolders,
+    });
+    const verification = this.#verification = new Verification({
+      logger,
+      start,
+      letterRecovery,
+      recordRepair,
+      copyStore,
+    });
+    const adoption = new LetterAdoption({ ...node, holders, placement, letterStore, driver });
+    const letters = this.letters = new LetterCopies({
+      ...node,
+      holders,
+      replayed,
+      verification,
+      adoption,
+      recovery: letterRecovery,
+      state: driver.core.letters,
+    });
+
+    const upkeep = this.#upkeep = new Upkeep({
+      plane,
+      timers,
+      ownerTimeoutMs,
+      start,
+      health,
+      placement,
+      driver,
+      claims,
+      copyStore,
       letters,
-      records: new RecordCopies(parts),
-      tasks: new Tasks({ ...parts, handOver, recovery }),
-      onDependent: () => this.#upkeep.schedule(),
+      replayed,
+      adoption,
     });
-    this.#upkeep = new Upkeep({ ...parts, driver, claims, letters, adoption });
-    this.#lostKeys = new LostKeys(options.buffer, options.writer);
-    this.recordRepair = new RecordRepair({ ...parts, isStopped: () => options.start.isStopped });
-    this.status = new CopyStatus({ ...parts, driver, isVerified: () => this.#verified === "all" });
+    this.status = new CopyStatus({
+      ...node,
+      pipelines,
+      holders,
+      placement,
+      driver,
+      replayed,
+      verification,
+    });
+    driver.connect({
+      records: new RecordCopies({ ...node, writer, holders, start }),
+      letters,
+      tasks: new Tasks({ ...node, handOver, recovery }),
+      upkeep,
+    });
   }
 
   /** Call at once; `onStarted` follows. */
   start(): void {
-    const { plane, makesCopies } = this.options;
-    if (makesCopies !== false && this.holders.all.length > 0) this.epochs.holdOffsets();
+    const { plane } = this.node;
+    if (this.ports.makesCopies && this.holders.all.length > 0) this.epochs.holdOffsets();
     this.#subscriptions = [
       plane.watchState(() => this.#onStateChanged()),
       plane.watchOwnership({
@@ -151,17 +263,17 @@ export class Copies {
   /** The node has all that it can get back before its partitions are handed over. */
   onStarted(): void {
     this.#onStateChanged();
-    void this.#verify();
+    void this.#verification.run();
   }
 
   stop(): void {
     for (const cancel of this.#subscriptions) cancel();
-    for (const part of [this.options.start, this.#upkeep, this.driver, this.claims]) part.stop();
+    for (const part of [this.ports.start, this.#upkeep, this.driver, this.claims]) part.stop();
   }
 
   /** The handlers fail with ConveyorError `unavailable`. */
   createHandlers(): PeerHandlers<CopyRequestType> {
-    const { copyStore, letterStore, comparisons, options: { start, plane } } = this;
+    const { copyStore, letterStore, node: { plane }, ports: { start } } = this;
     const ifRunning = <In, Out>(handle: (request: In) => Out) => (request: In): Out => {
       if (start.isStopped) throw new ConveyorError("unavailable", "the node is stopping");
       return handle(request);
@@ -186,47 +298,31 @@ export class Copies {
       drop: ifRunning(({ origin, token, partitions }) => copyStore.drop(origin, token, partitions)),
       offer: ifRunning((offer) => this.#offers.answer(offer)),
       fetch: ifRunning(({ number, ...id }) => copyStore.find(id, BigInt(number))),
-      room: ifRunning((request) => comparisons.roomFor(request)),
+      room: ifRunning((request) => this.#comparisons.roomFor(request)),
       presence: ifRunning(() => this.presentSince() ?? null),
     };
   }
 
   /** What the store keeps of a dead letter during its replay. */
   keepReplayed(letter: NewDeadLetter): NewDeadLetter[] {
-    const isKnown = this.options.plane.localState.featureVersion >= PRESENCE_VERSION;
+    const isKnown = this.node.plane.localState.featureVersion >= PRESENCE_VERSION;
     if (!isKnown || !this.placement.isOn) return [];
     this.#upkeep.schedule();
     return [this.replayed.keep(letter)];
   }
 
-  /** Finds damage by reading all that was on disk at the start, and repairs it from other disks. */
-  async #verify(): Promise<void> {
-    const { start, logger } = this.options;
-    if (start.revision > 0) await this.letterRecovery.repair().catch(ignoreConveyorError);
-    this.#verified = "letters";
-    if (start.revision > 0) {
-      await this.recordRepair.verify();
-      const records = await this.copyStore.verify(() => start.isStopped);
-      if (records > 0) {
-        logger.warn("copies are damaged on disk; their owners send them again", { records });
-        await start.retry(() => start.reportReturn());
-      }
-    }
-    this.#verified = "all";
-  }
-
   /** The `since` of this node's presence; undefined while its copies must not count. */
   presentSince(): Revision | undefined {
-    const { nodeId, plane, start } = this.options;
+    const { node: { nodeId, plane }, ports: { start } } = this;
     const presence = findPresence(plane.localState.presences, nodeId);
-    const isPresent = start.isRunning && this.#verified === "all" && presence?.isAway !== true;
+    const isPresent = start.isRunning && this.#verification.isDone && presence?.isAway !== true;
     return isPresent ? presence?.since ?? 0 : undefined;
   }
 
   #onStateChanged(): void {
-    const { plane: { localState }, start } = this.options;
+    const { node: { plane: { localState } }, ports: { start, stamps } } = this;
     if (!start.isRunning) return;
-    this.options.stamps.schedule();
+    stamps.schedule();
     this.#lostKeys.update(localState);
     this.driver.updateNodes();
   }

@@ -8,6 +8,7 @@ import type { Reliance } from "./messages.ts";
 import type { OwnerDriver } from "./owner_driver.ts";
 import type { CopyPlacement } from "./placement.ts";
 import type { ReplayedLetters } from "./replayed_letters.ts";
+import type { Verification } from "./verification.ts";
 
 export type CopyStatusOptions = {
   readonly nodeId: NodeId;
@@ -18,8 +19,7 @@ export type CopyStatusOptions = {
   readonly placement: CopyPlacement;
   readonly driver: OwnerDriver;
   readonly replayed: ReplayedLetters;
-  /** Whether the node has read all that it had at its start. */
-  readonly isVerified: () => boolean;
+  readonly verification: Pick<Verification, "isDone">;
 };
 
 /** Says what of this node is on one disk, by pipeline. */
@@ -112,9 +112,9 @@ export class CopyStatus {
 
   /** Every status visits all partitions, so it makes no object for one that is copied. */
   *#uncopiedParts(): Generator<RunPart> {
-    const { plane: { localState }, driver: { core }, placement, isVerified } = this.options;
+    const { plane: { localState }, driver: { core }, placement, verification } = this.options;
     // Other nodes go on without this one only when they know that all is copied.
-    const isKnown = isVerified() && (core.letters.wasComplete || !placement.isOn);
+    const isKnown = verification.isDone && (core.letters.wasComplete || !placement.isOn);
     for (const source of this.#copiedSources()) {
       const offsets = localState.offsets.get(source.id);
       for (const { key, number, numbered, unnumbered } of source.partitions()) {

@@ -129,7 +129,8 @@ export class Epochs {
   onSynced(): void {
     const { writer, plane: { localState: { revision } } } = this.options;
     if (!this.#hasChanges || revision <= this.#syncedRevision) return;
-    [this.#syncedRevision, this.#hasChanges] = [revision, false];
+    this.#syncedRevision = revision;
+    this.#hasChanges = false;
     void writer.write({ notes: [{ key: NOTE_KEYS.syncedRevision, value: encodeJson(revision) }] });
   }
 

@@ -14,8 +14,7 @@ export type LetterAdoptionOptions = NodeParts & {
   readonly holders: Holders;
   readonly placement: CopyPlacement;
   readonly letterStore: LetterStore;
-  /** This node has more dead letters of its own. */
-  readonly onLettersChanged: () => void;
+  readonly driver: { onLettersChanged(): void };
 };
 
 /** The copies with the same digest that are of the newest epoch. */
@@ -38,7 +37,7 @@ export class LetterAdoption {
 
   /** Adopts what it can now; the caller repeats it while `isPending`. */
   async run(): Promise<void> {
-    const { nodeId, plane, letterStore, onLettersChanged } = this.options;
+    const { nodeId, plane, letterStore, driver } = this.options;
     if (this.#isRunning || !this.isPending) return;
     this.#isRunning = true;
     try {
@@ -54,7 +53,7 @@ export class LetterAdoption {
           await letterStore.adopt(origin, stage, await this.#findObsolete(origin, stage, replaced));
         }
         await this.#ask(nodeId, "letters/complete", { origin, removalCount: null });
-        onLettersChanged();
+        driver.onLettersChanged();
       }
       this.#silentSince.clear();
     } catch (error) {

@@ -13,21 +13,22 @@ import {
 import { type DeadLetterKey, type NewDeadLetter, originOfCopy } from "../../cluster/storage/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
 import { type Holders, ignoreConveyorError } from "./holders.ts";
+import type { LetterAdoption } from "./letter_adoption.ts";
+import type { LetterRecovery } from "./letter_recovery.ts";
 import { PAGE_LETTERS, readStage } from "./letter_store.ts";
 import type { StageKey } from "./messages.ts";
 import { FAILED, type Sent } from "./record_copies.ts";
 import type { ReplayedLetters } from "./replayed_letters.ts";
+import type { Verification } from "./verification.ts";
 
 export type LetterCopiesOptions = NodeParts & {
   readonly holders: Holders;
   readonly replayed: ReplayedLetters;
-  readonly getState: () => OwnerCore["letters"];
-  /** Whether the damaged dead letters of the start have been replaced by their copies. */
-  readonly isRepaired: () => boolean;
-  /** Whether this node has copies of a removed node's dead letters, which may be the only ones. */
-  readonly isAdopting: () => boolean;
-  /** See `LetterRecovery.takeBackLate`. */
-  readonly takeBack: (id: NodeId) => Promise<boolean>;
+  readonly state: OwnerCore["letters"];
+  readonly verification: Pick<Verification, "hasRepairedLetters">;
+  /** While it is pending, this node has copies of a removed node's dead letters, which may be the only ones. */
+  readonly adoption: Pick<LetterAdoption, "isPending">;
+  readonly recovery: Pick<LetterRecovery, "takeBackLate">;
 };
 
 /** The first dead letters of a range of positions. There are no others up to `upTo`. */
@@ -56,15 +57,15 @@ export class LetterCopies {
 
   /** Whether a replay that has ended is delivered, or a dead letter with a copy. Until then it needs its old copy. */
   get areReplaysFinished(): boolean {
-    const { buffer, isRepaired } = this.options;
-    return isRepaired() && this.#new.size === 0 &&
+    const { buffer, verification } = this.options;
+    return verification.hasRepairedLetters && this.#new.size === 0 &&
       ![...buffer.backlogs()].some(({ replays }) => replays.waiting > 0);
   }
 
   /** Replayed or discarded dead letters that the holder would still adopt. */
   get staleCount(): number {
-    const { replayed, getState } = this.options;
-    return replayed.count + (getState().holders?.length === 1 ? this.#removed.length : 0);
+    const { replayed, state } = this.options;
+    return replayed.count + (state.holders?.length === 1 ? this.#removed.length : 0);
   }
 
   async whileNew<T>(
@@ -116,10 +117,10 @@ export class LetterCopies {
 
   /** The spans in which the node has a copy of every dead letter. */
   async compare(id: NodeId, logs: readonly LogEpoch[]): Promise<Portion[]> {
-    const { nodeId: origin, holders, store, replayed, takeBack } = this.options;
+    const { nodeId: origin, holders, store, replayed, recovery } = this.options;
     const portion = logs.find(({ log }) => log === LETTERS);
     try {
-      if (portion === undefined || await takeBack(id)) return [];
+      if (portion === undefined || await recovery.takeBackLate(id)) return [];
       if ((await holders.call(id, "letters/stages", { origin })).length === 0) return [];
       // One that is being written may be in no page.
       const [firstNew] = this.#new.values().next().value ?? [];
@@ -146,20 +147,20 @@ export class LetterCopies {
 
   async #tidy(id: NodeId, isHolder: boolean): Promise<"clean" | "notified" | "failed"> {
     const { nodeId: origin, plane, store, holders } = this.options;
-    const { replayed, getState, isAdopting, takeBack } = this.options;
+    const { replayed, state, adoption, recovery } = this.options;
     // In the turn of the effect, so these are the nodes that the core knows.
     const { removalCount } = plane.localState.removedNodes;
     // Its copies may be the only ones.
-    if (await takeBack(id)) return "failed";
-    const isComplete = isHolder && !isAdopting();
+    if (await recovery.takeBackLate(id)) return "failed";
+    const isComplete = isHolder && !adoption.isPending;
     await holders.call(id, "letters/complete", {
       origin,
       removalCount: isComplete ? removalCount : null,
     });
     if (isHolder && !isComplete) return "failed";
     const mayDelete = () =>
-      this.areReplaysFinished && replayed.isEmpty && getState().holders !== undefined;
-    while (getState().holders?.[0] === id && this.#removed.length > 0 && mayDelete()) {
+      this.areReplaysFinished && replayed.isEmpty && state.holders !== undefined;
+    while (state.holders?.[0] === id && this.#removed.length > 0 && mayDelete()) {
       const [removed, keys] = [this.#removed, this.#removed.slice(0, PAGE_LETTERS)];
       await this.#inTurn(() => holders.call(id, "letters/remove", { origin, keys }));
       removed.splice(0, keys.length);
@@ -167,7 +168,7 @@ export class LetterCopies {
     let isClean = true;
     for (const stage of await holders.call(id, "letters/stages", { origin })) {
       const { pipelineId, stageId } = stage;
-      const keepsOthers = () => !(isClean &&= mayDelete() && (isHolder || getState().mayDrain(id)));
+      const keepsOthers = () => !(isClean &&= mayDelete() && (isHolder || state.mayDrain(id)));
       const own = replayed.withOwn.deadLetterCounts()
         .find((it) => it.pipelineId === pipelineId && it.stageId === stageId);
       if (keepsOthers() || (isHolder && own?.count === stage.count)) continue;

@@ -25,8 +25,7 @@ export type LetterRecoveryOptions = NodeParts & {
   readonly placement: CopyPlacement;
   /** From the note of an earlier start. */
   readonly unaskedHolders: ReadonlyMap<NodeId, number>;
-  /** This node has more dead letters of its own. */
-  readonly onLettersChanged: () => void;
+  readonly driver: { onLettersChanged(): void };
 };
 
 /** Gets the dead letters that the disk of this node has lost back from their copies. */
@@ -80,7 +79,7 @@ export class LetterRecovery {
     await this.#noteAbsent();
     if (count === 0) return false;
     logger.warn("took lost dead letters back", { holder: id, count });
-    this.options.onLettersChanged();
+    this.options.driver.onLettersChanged();
     return true;
   }
 
@@ -140,7 +139,7 @@ export class LetterRecovery {
             if (copy?.position !== letter.position || copy.payload.length === 0) continue;
             const deadLetters = [{ ...copy, position: store.nextDeadLetterPosition() }];
             await writer.write({ deadLetters, removedDeadLetters: [letter] });
-            this.options.onLettersChanged();
+            this.options.driver.onLettersChanged();
             logger.warn("replaced a damaged dead letter by its copy", { holder: id });
             break;
           }

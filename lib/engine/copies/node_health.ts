@@ -17,7 +17,7 @@ export class NodeHealth {
   constructor(private readonly options: NodeHealthOptions) {}
 
   /** Whether a node that has left before the last start has to be reported again. */
-  get hasDoubts(): boolean {
+  get hasUnconfirmedAbsence(): boolean {
     const { presences } = this.options.plane.localState;
     return presences.some(({ nodeId, isAway }) => isAway && !isAbsent(presences, nodeId));
   }

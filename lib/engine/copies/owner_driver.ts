@@ -39,13 +39,17 @@ export type OwnerDriverOptions = NodeParts & {
   readonly holders: Holders;
   readonly placement: CopyPlacement;
   readonly epochs: Epochs;
+  /** More of its records have a copy. */
+  readonly onCopied: (partition: Partition) => void;
+};
+
+/** What carries out the effects. These parts use the driver themselves, so they are built after it. */
+export type EffectHandlers = {
   readonly records: RecordCopies;
   readonly letters: LetterCopies;
   readonly tasks: Tasks;
-  /** More of its records have a copy. */
-  readonly onCopied: (partition: Partition) => void;
-  /** This node may depend on others now, which have to be watched. */
-  readonly onDependent: () => void;
+  /** Scheduled whenever this node may depend on others, which then have to be watched. */
+  readonly upkeep: { schedule(): void };
 };
 
 /** The only caller of `OwnerCore.step`. It carries out the effects, and feeds the results back. */
@@ -58,7 +62,14 @@ export class OwnerDriver implements Copier, Roles {
   #known: Readonly<Record<string, unknown>> = {};
   #tick: { readonly at: Millis; readonly cancel: Cancel } | undefined;
 
+  #handlers!: EffectHandlers;
+
   constructor(private readonly options: OwnerDriverOptions) {}
+
+  /** Must precede every other call. */
+  connect(handlers: EffectHandlers): void {
+    this.#handlers = handlers;
+  }
 
   get core(): Omit<OwnerCore, "step"> {
     return this.#core;
@@ -147,24 +158,27 @@ export class OwnerDriver implements Copier, Roles {
 
   /** Resolves with true once the dead letters that `written` stores are on two disks, or need not be. */
   protect(added: readonly NewDeadLetter[], written: Promise<boolean>): Promise<boolean> {
-    const { letters, placement, start, onDependent } = this.options;
+    const { placement, start } = this.options;
+    const { letters } = this.#handlers;
     return letters.whileNew(added, async (span) => {
       if (!await written) return false;
       if (!placement.isOn || start.isStopped) return !placement.isOn;
       this.#step({ type: "stored", lane: "letters", log: NEW_LETTERS, span });
-      onDependent();
+      this.#handlers.upkeep.schedule();
       return await new Promise((done) => this.#waiters.add(NEW_LETTERS, { upTo: span.last, done }));
     });
   }
 
   onLettersRemoved(keys: readonly DeadLetterKey[]): void {
-    const { letters, placement } = this.options;
+    const { placement } = this.options;
+    const { letters } = this.#handlers;
     if (placement.isOn && letters.onRemoved(keys)) this.#step({ type: "letters_removed" });
   }
 
   /** This node has dead letters that `protect` has not seen. */
   onLettersChanged(): void {
-    const { letters, placement: { isOn, isPossible }, start, epochs, holders } = this.options;
+    const { placement: { isOn, isPossible }, start, epochs, holders } = this.options;
+    const { letters } = this.#handlers;
     if (!start.isRunning) return;
     // Nodes that do not know copies must get no request.
     if (isPossible || holders.all.length === 0) {
@@ -181,7 +195,7 @@ export class OwnerDriver implements Copier, Roles {
 
   /** Tells the core of changed members, and of starts and stops. It precedes every other input. */
   updateNodes(): void {
-    const { plane: { localMembers, localState }, holders, start, onDependent } = this.options;
+    const { plane: { localMembers, localState }, holders, start } = this.options;
     const { presences, featureVersion, removedNodes } = localState;
     const known = this.#known;
     const { removalCount } = removedNodes;
@@ -195,7 +209,7 @@ export class OwnerDriver implements Copier, Roles {
       peers: holders.peers,
       canCompare: featureVersion >= PRESENCE_VERSION,
     });
-    onDependent();
+    this.#handlers.upkeep.schedule();
     if (isSameCluster) return;
     this.onLettersChanged();
     this.syncAll();
@@ -214,7 +228,7 @@ export class OwnerDriver implements Copier, Roles {
   }
 
   async #observe(): Promise<void> {
-    const { start, epochs, timers, onDependent } = this.options;
+    const { start, epochs, timers } = this.options;
     // Before the node runs they stay in the queue, so it owns none of them.
     while (start.isRunning && !this.#changed.isEmpty) {
       this.updateNodes();
@@ -222,7 +236,7 @@ export class OwnerDriver implements Copier, Roles {
         type: "observed",
         views: epochs.viewsOf(this.#changed.take(COPY_LIMITS.turnPartitions)),
       });
-      onDependent();
+      this.#handlers.upkeep.schedule();
       if (this.#changed.isEmpty) epochs.onSynced();
       else await sleep(timers, 0);
     }
@@ -253,7 +267,8 @@ export class OwnerDriver implements Copier, Roles {
   }
 
   #carryOut(effect: OwnerEffect): void {
-    const { buffer, epochs, records, letters, onCopied, onDependent } = this.options;
+    const { buffer, epochs, onCopied } = this.options;
+    const { records, letters } = this.#handlers;
     switch (effect.type) {
       case "own":
         return epochs.own(effect);
@@ -277,7 +292,7 @@ export class OwnerDriver implements Copier, Roles {
           partition.copiedUpTo = effect.upTo;
         }
         onCopied(partition);
-        return onDependent();
+        return this.#handlers.upkeep.schedule();
       }
       default: {
         const rest: never = effect;
@@ -287,7 +302,7 @@ export class OwnerDriver implements Copier, Roles {
   }
 
   async #run(effect: Extract<OwnerEffect, { readonly type: "run" }>): Promise<void> {
-    const finished = await this.options.tasks.run(effect);
+    const finished = await this.#handlers.tasks.run(effect);
     await this.sync(effect.partitions.map(({ log }) => idOf(log)));
     this.#step({ type: "done", task: effect.task, finished });
   }
@@ -296,7 +311,7 @@ export class OwnerDriver implements Copier, Roles {
     effect: Extract<OwnerEffect, { readonly type: "send" | "compare" }>,
   ): Promise<void> {
     const { lane } = effect;
-    const copies = this.options[lane];
+    const copies = this.#handlers[lane];
     await Promise.resolve();
     const isCurrent = ({ log, epoch }: LogEpoch) =>
       lane === "letters" || this.#pass(log)?.epoch === epoch;

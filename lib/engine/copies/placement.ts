@@ -14,10 +14,9 @@ import type { PipelineView } from "../routing/pipeline_view.ts";
 import type { Holders } from "./holders.ts";
 
 export type CopyPlacementOptions = NodeParts & {
-  readonly makesCopies?: boolean;
+  readonly makesCopies: boolean;
   readonly pipelines: PipelineView;
   readonly holders: Holders;
-  readonly isOwner: (partition: Partition) => boolean;
 };
 
 /** Decides which records are copied, and under which source they are stored. */
@@ -34,7 +33,7 @@ export class CopyPlacement implements Placement {
   }
 
   get isOn(): boolean {
-    return this.options.makesCopies !== false && this.isPossible;
+    return this.options.makesCopies && this.isPossible;
   }
 
   /** Undefined if not all nodes know copies. */
@@ -90,10 +89,6 @@ export class CopyPlacement implements Placement {
     const needsNumbers = state.offsets.get(internal) !== undefined || this.isOn ||
       pipelines.allPipelinesOf(state, sourceId).some((id) => pipelines.get(id)?.hasExactlyOnce);
     return needsNumbers ? internal : sourceId;
-  }
-
-  isOwner(partition: Partition): boolean {
-    return this.options.isOwner(partition);
   }
 
   /** Older records get their numbers first, and other nodes may still bring idempotency keys. */

@@ -21,7 +21,7 @@ export type RecordRepairOptions = NodeParts & {
   readonly health: NodeHealth;
   readonly placement: CopyPlacement;
   readonly copyStore: CopyStore;
-  readonly isStopped: () => boolean;
+  readonly start: { readonly isStopped: boolean };
   readonly replayed: ReplayedLetters;
 };
 
@@ -47,7 +47,7 @@ export class RecordRepair {
 
   /** Reads all records that can have a copy, which repairs the damaged ones. */
   async verify(): Promise<void> {
-    const { buffer, writer, placement, isStopped } = this.options;
+    const { buffer, writer, placement, start } = this.options;
     const parts = [...buffer.sources()].flatMap((source) => {
       const isCopied = placement.needsCopies(publicSourceOf(source.id));
       return [...source.partitions()].flatMap((partition) =>
@@ -59,7 +59,7 @@ export class RecordRepair {
     for (
       const { partition, run, from, to } of parts.filter(({ run }) => run.isStored)
     ) {
-      for (let i = from; i < to && !isStopped(); i++) {
+      for (let i = from; i < to && !start.isStopped; i++) {
         // Delivery continues during the check.
         if (run.first > 0n && run.numberAt(i) <= partition.committedOffset) continue;
         positions.push(run.positionOf(i));
@@ -68,7 +68,7 @@ export class RecordRepair {
         [positions, bytes] = [[], 0];
       }
     }
-    if (!isStopped()) await writer.read(positions);
+    if (!start.isStopped) await writer.read(positions);
   }
 
   /** Returns the new positions of those that it could replace. Others are deleted, or lost. */
@@ -107,7 +107,7 @@ export class RecordRepair {
   }
 
   async #repairPartition(partition: Partition, damaged: readonly Damaged[]): Promise<void> {
-    const { buffer, replayed, logger, isStopped } = this.options;
+    const { buffer, replayed, logger, start } = this.options;
     const source = publicSourceOf(partition.sourceId);
     let copy: ReadonlyMap<bigint, Uint8Array> = new Map();
     const counts = { replaced: 0, lost: 0 };
@@ -120,7 +120,7 @@ export class RecordRepair {
       const record = stageId === undefined
         ? copy.get(number)
         : await replayed.find({ pipelineId, stageId }, one.position);
-      if (isStopped() || !isWaiting(one)) continue;
+      if (start.isStopped || !isWaiting(one)) continue;
       counts[record === undefined ? "lost" : "replaced"]++;
       if (record !== undefined) writes.push(this.#replace(one, record));
       else if (run.keys !== undefined) {
@@ -137,12 +137,12 @@ export class RecordRepair {
 
   /** The records of a copy with this number. Waits until every node has answered or is absent. */
   async #fetch(partition: Partition, number: bigint): Promise<ReadonlyMap<bigint, Uint8Array>> {
-    const { plane, holders, health, copyStore, timers, isStopped } = this.options;
+    const { plane, holders, health, copyStore, timers, start } = this.options;
     const id = { sourceId: partition.sourceId, partition: partition.number };
     const own = await copyStore.find(id, number);
     if (own.length > 0) return recordsOfCopy(own);
     const asked = new Set<NodeId>();
-    while (!isStopped() && partition.numbered.look(number, 1).isKnown) {
+    while (!start.isStopped && partition.numbered.look(number, 1).isKnown) {
       const { featureVersion } = plane.localState;
       const waiting = holders.all.filter((it) => !asked.has(it) && !health.isGone(it));
       if (featureVersion < PRESENCE_VERSION || waiting.length === 0) break;

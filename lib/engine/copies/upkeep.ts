@@ -1,8 +1,18 @@
-import { type Cancel, type Millis, type NodeId, type Timers } from "../../base/mod.ts";
+import { appendTo, type Cancel, type Millis, type NodeId, type Timers } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { getOwnership, type PartitionId } from "../../cluster/state/mod.ts";
 import type { Claims } from "./ownership/claims.ts";
 import type { StoredCopy } from "../store/recovery.ts";
+import {
+  areStalled,
+  findOverdue,
+  mustCheckHealth,
+  mustSchedule,
+  nextPace,
+  type Pace,
+  pauseOf,
+  type UpkeepNeeds,
+} from "./core/mod.ts";
 import type { CopyStore } from "./copy_store.ts";
 import { ignoreConveyorError } from "./holders.ts";
 import type { LetterAdoption } from "./letter_adoption.ts";
@@ -28,12 +38,6 @@ export type UpkeepOptions = {
   readonly adoption: LetterAdoption;
 };
 
-/** Time between two rounds, while there is something to look after. */
-const UPKEEP_MS: Millis = 250;
-/** The same while only the holder of dead letters has to be watched. */
-const IDLE_UPKEEP_MS: Millis = 2_000;
-/** A round looks at the copies of every partition, so many of them make the pause longer. */
-const PARTITIONS_PER_MS = 100;
 /** Per log entry. */
 const CLAIMED_PARTITIONS = 5_000;
 
@@ -41,29 +45,36 @@ const CLAIMED_PARTITIONS = 5_000;
 export class Upkeep {
   /** Copies up to this position have waited for a round. */
   #seenPosition = 0;
-  #round: { readonly cancel: Cancel; isIdle: boolean } | undefined;
+  /** Set until the round has ended. */
+  #round: { readonly cancel: Cancel; pace: Pace } | undefined;
+  readonly #needs: UpkeepNeeds;
 
-  constructor(private readonly options: UpkeepOptions) {}
+  constructor(private readonly options: UpkeepOptions) {
+    const { start, health, driver, copyStore, adoption, replayed, placement } = options;
+    this.#needs = {
+      hasChores: () =>
+        !copyStore.isEmpty || adoption.isPending || !replayed.isEmpty || start.mustReturn,
+      dependsOnOthers: () =>
+        !start.isRunning || driver.core.hasGaps || health.hasUnconfirmedAbsence ||
+        driver.hasRecords(),
+      hasCopiedLetters: () => placement.isOn && replayed.withOwn.deadLetterCounts().length > 0,
+    };
+  }
 
-  schedule(delayMs = UPKEEP_MS): void {
-    const { start, timers, copyStore, adoption, replayed } = this.options;
-    const isIdle = delayMs === IDLE_UPKEEP_MS;
-    if (start.isStopped || (this.#round !== undefined && (isIdle || !this.#round.isIdle))) return;
+  schedule(pace: Pace = "busy"): void {
+    const { start, timers, copyStore } = this.options;
+    if (start.isStopped || !mustSchedule(pace, this.#round?.pace)) return;
     this.#round?.cancel();
-    const cancel = timers.after(
-      Math.max(delayMs, copyStore.partitionCount / PARTITIONS_PER_MS),
-      async () => {
-        round.isIdle = false;
-        // Without a leader; the next round repeats it.
-        await this.#run().catch(ignoreConveyorError);
-        this.#round = undefined;
-        const hasWork = !copyStore.isEmpty || adoption.isPending || !replayed.isEmpty ||
-          start.mustReturn;
-        if (hasWork || this.#dependsOnOthers()) this.schedule();
-        else if (this.#hasLetters()) this.schedule(IDLE_UPKEEP_MS);
-      },
-    );
-    const round = this.#round = { cancel, isIdle };
+    const cancel = timers.after(pauseOf(pace, copyStore.partitionCount), async () => {
+      // A running round is not replaced.
+      round.pace = "busy";
+      // It fails without a leader; the next round repeats it.
+      await this.#run().catch(ignoreConveyorError);
+      this.#round = undefined;
+      const next = nextPace(this.#needs);
+      if (next !== undefined) this.schedule(next);
+    });
+    const round = this.#round = { cancel, pace };
   }
 
   stop(): void {
@@ -85,41 +96,42 @@ export class Upkeep {
     // Both wait while the disk cannot be written.
     void adoption.run();
     void replayed.removeAll(() => letters.areReplaysFinished);
-    const waiting = await this.#sweep();
-    await this.#claim(undefined, waiting.get(undefined)).catch(ignoreConveyorError);
-    if (plane.localMembers.length <= 1) return;
-    if (waiting.size === 0 && !this.#dependsOnOthers() && !this.#hasLetters()) return;
+    const stalled = await this.#sweep();
+    await this.#claim(undefined, stalled.get(undefined)).catch(ignoreConveyorError);
+    if (plane.localMembers.length <= 1 || !mustCheckHealth(this.#needs, stalled.size > 0)) return;
     const silences = await health.check();
     if (silences === undefined) return;
     driver.onSilences(silences);
-    // The leader would refuse an earlier claim.
-    for (const [id, ms] of silences) {
-      if (ms >= ownerTimeoutMs) await this.#claim(id, waiting.get(id));
-    }
+    for (const id of findOverdue(silences, ownerTimeoutMs)) await this.#claim(id, stalled.get(id));
   }
 
-  /** Deletes finished copies. Returns the partitions whose copies wait, by their owners. */
+  /** Deletes finished copies. Returns the partitions whose copies are stalled, by their owners. */
   async #sweep(): Promise<ReadonlyMap<NodeId | undefined, PartitionId[]>> {
     const { plane, copyStore } = this.options;
-    const [waiting, seen] = [new Map<NodeId | undefined, PartitionId[]>(), this.#seenPosition];
-    const finished: StoredCopy[][] = [];
+    const stalled = new Map<NodeId | undefined, PartitionId[]>();
+    const seenPosition = this.#seenPosition;
+    const removed: StoredCopy[][] = [];
     await copyStore.sweep((copies) => {
-      const [[oldest], some] = [copies, copyStore.finishedOf(copies)];
+      const [oldest] = copies;
+      const finished = copyStore.finishedOf(copies);
       const { owner } = getOwnership(plane.localState, oldest);
       this.#seenPosition = Math.max(this.#seenPosition, oldest.position);
-      if (some.length > 0) finished.push(some);
-      const isWaiting = owner === undefined
-        ? some.length < copies.length
-        : some.length === 0 && oldest.position <= seen;
-      if (isWaiting && !waiting.get(owner)?.push(oldest)) waiting.set(owner, [oldest]);
+      if (finished.length > 0) removed.push(finished);
+      const held = {
+        hasOwner: owner !== undefined,
+        count: copies.length,
+        finishedCount: finished.length,
+        hasSurvivedRound: oldest.position <= seenPosition,
+      };
+      if (areStalled(held)) appendTo(stalled, owner, oldest);
     });
-    void copyStore.remove(finished.flat());
-    return waiting;
+    void copyStore.remove(removed.flat());
+    return stalled;
   }
 
   /**
-   * In parts, so that no node is busy for long, but without a pause: after an election, claims wait for the timeout again.
-   * It ends at one that the leader refuses.
+   * Claims in parts, so that no node is busy for long. It does not pause between them, since an election
+   * restarts the owner's timeout. It stops at the first part that the leader refuses.
    */
   async #claim(silent: NodeId | undefined, partitions: readonly PartitionId[] = []): Promise<void> {
     for (let at = 0; at < partitions.length; at += CLAIMED_PARTITIONS) {
@@ -127,15 +139,5 @@ export class Upkeep {
       const owners = await this.options.claims.claim(some, (owner) => owner === silent);
       if (owners.every(({ owner }) => owner === silent)) return;
     }
-  }
-
-  #dependsOnOthers(): boolean {
-    const { start, health, driver } = this.options;
-    return !start.isRunning || driver.core.hasGaps || health.hasDoubts || driver.hasRecords();
-  }
-
-  #hasLetters(): boolean {
-    const { placement, replayed } = this.options;
-    return placement.isOn && replayed.withOwn.deadLetterCounts().length > 0;
   }
 }

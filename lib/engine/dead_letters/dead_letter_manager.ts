@@ -1,7 +1,7 @@
 import { type Clock, ConveyorError, DELIVERY_LIMITS } from "../../base/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
 import { type Partition, RecordRun } from "../buffer/mod.ts";
-import { findPlacement, forcedPlace, type Place } from "../../model/pipeline/mod.ts";
+import { findPlacement, forcedPlace, type ReplayPlace } from "../../model/pipeline/mod.ts";
 import { localSteps } from "../catalog/mod.ts";
 import type {
   DeadLetterKey,
@@ -287,7 +287,7 @@ export class DeadLetterManager extends DeadLetterReader {
   #checkStage(
     { pipelineId, stageId, info }: StoredDeadLetter,
     { isForced }: DeadLetterFilter,
-  ): Place | undefined {
+  ): ReplayPlace | undefined {
     const { spec, identities = new Map() } = this.#options.pipelines.get(pipelineId) ?? {};
     const { place } = decodeDeadLetterInfo(info);
     const { kind } = findPlacement(identities, stageId, place);

@@ -40,6 +40,8 @@ export type CopyOrigin = Pick<HandedOver, "keptBy"> & { readonly needsAck: boole
 
 /** Copies stored records to another node. */
 export interface Copier {
+  /** Whether this node may accept records of the partition now. */
+  isOwner(partition: Partition): boolean;
   /** `needsAck`: the offset must not pass the run before it has a copy. */
   add(partition: Partition, run: RecordRun, origin: CopyOrigin): void;
   /**
@@ -114,11 +116,11 @@ export class Intake {
 
   constructor(options: IntakeOptions) {
     this.#options = options;
-    const { buffer, audiences, placement, pipelines } = options;
+    const { buffer, audiences, placement, copier, pipelines } = options;
     // With `dead_letter`, only a pipeline that is filled makes room.
     const takesWhole = (id: string, sourceId: string) =>
       this.#takesPosts(id, sourceId) && pipelines.get(id)?.spec.whenFull === "pause";
-    this.#admitter = new PushAdmitter(buffer, audiences, placement, takesWhole);
+    this.#admitter = new PushAdmitter(buffer, audiences, placement, copier, takesWhole);
   }
 
   /** Whether a post waits for more room than the pipeline has. */

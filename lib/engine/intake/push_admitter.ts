@@ -64,11 +64,10 @@ const DUPLICATE: RecordResult = { status: "duplicate" };
 const NO_PIPELINE = rejected("no enabled pipeline takes records of this source");
 const RESERVED = rejected(`starts with field ${ANNOTATION_FIELD}, which is reserved`);
 
-/** Where records go, and whether this node may accept them now. */
+/** Where records without a number go. */
 export interface Placement {
   /** The source under which records without a number are stored: their own, or its internal one. */
   sourceOfUnnumbered(sourceId: string): string;
-  isOwner(partition: Partition): boolean;
   /** Whether an internal source can give records their numbers now. */
   mayNumber(partition: Partition): boolean;
 }
@@ -82,6 +81,7 @@ export class PushAdmitter {
     private readonly buffer: RecordBuffer,
     private readonly audiences: Audiences,
     private readonly placement: Placement,
+    private readonly roles: { isOwner(partition: Partition): boolean },
     /** Whether the pipeline takes the batches of its source whole, or not at all. */
     private readonly takesWhole: (pipelineId: string, sourceId: string) => boolean,
   ) {}
@@ -117,7 +117,7 @@ export class PushAdmitter {
   }
 
   #isFenced(partition: Partition, write: PendingWrite): boolean {
-    write.isFenced = !this.placement.isOwner(partition);
+    write.isFenced = !this.roles.isOwner(partition);
     return write.isFenced;
   }
 

@@ -2,7 +2,7 @@ import { messageOf, TAP_LIMITS } from "../../base/mod.ts";
 import type { DeadLetter, Routed, StageResult } from "../dispatch/core/mod.ts";
 import {
   findPlacement,
-  type Place,
+  type ReplayPlace,
   type Placement,
   placeOf,
   type Stage,
@@ -21,7 +21,7 @@ export type Entry = {
   readonly mayHaveSourceErrors?: boolean;
   readonly error?: string;
   /** Of replayed records. */
-  readonly place?: Place | undefined;
+  readonly place?: ReplayPlace | undefined;
 };
 
 /** Records that were sent on, by stage and next stage. */
@@ -36,7 +36,7 @@ export type BatchRouterOptions = {
 type Letter = DeadLetter<StepRecord>;
 type Result = StageResult<StepRecord>;
 /** By the index of their source records. */
-type Replays = Map<number, Placement & { readonly place: Place }>;
+type Replays = Map<number, Placement & { readonly place: ReplayPlace }>;
 type Routing = {
   readonly next: Map<string, RecordList[]>;
   readonly dead: Letter[];
@@ -83,7 +83,7 @@ export class BatchRouter {
   }
 
   /** To be stored with a dead letter of the batch. */
-  placeOf(batch: object, { stageId, record }: Letter): Place | undefined {
+  placeOf(batch: object, { stageId, record }: Letter): ReplayPlace | undefined {
     const replay = this.#replays.get(batch)?.get(record.index);
     if (replay !== undefined && !("path" in replay)) return replay.place;
     const identity = this.routes.identities.get(stageId);

@@ -6,7 +6,7 @@ import { isExactlyOnce } from "./spec.ts";
 import type { StageIdentity } from "./stage_identity.ts";
 
 /** `key`, `before` and `after` of the stage in which a record failed, and a mark if it has `exactlyOnce`. */
-export type Place = string;
+export type ReplayPlace = string;
 
 export type Placement =
   /** It enters at the first stage of `path`, and follows only the path until its own stage, the last. */
@@ -16,7 +16,7 @@ export type Placement =
   | { readonly kind: "removed" | "mixed" };
 
 /** `isCurrent`: whether the record has passed the transforms that this version has before the stage. */
-export function placeOf({ key, before, after, stage }: StageIdentity, isCurrent = true): Place {
+export function placeOf({ key, before, after, stage }: StageIdentity, isCurrent = true): ReplayPlace {
   return `${key}.${isCurrent ? before : ""}.${after}${isExactlyOnce(stage) ? ".once" : ""}`;
 }
 
@@ -24,7 +24,7 @@ export function placeOf({ key, before, after, stage }: StageIdentity, isCurrent 
 export function findPlacement(
   identities: ReadonlyMap<string, StageIdentity>,
   stageId: string,
-  place: Place | undefined,
+  place: ReplayPlace | undefined,
 ): Placement {
   const [key, before, after, once] = place?.split(".") ?? [];
   const own = findStage(identities, stageId, place);
@@ -46,8 +46,8 @@ export function findPlacement(
 export function forcedPlace(
   identities: ReadonlyMap<string, StageIdentity>,
   stageId: string,
-  place: Place | undefined,
-): Place | undefined {
+  place: ReplayPlace | undefined,
+): ReplayPlace | undefined {
   const own = findStage(identities, stageId, place);
   return own && placeOf(own, false);
 }
@@ -56,7 +56,7 @@ export function forcedPlace(
 function findStage(
   identities: ReadonlyMap<string, StageIdentity>,
   stageId: string,
-  place: Place | undefined,
+  place: ReplayPlace | undefined,
 ): StageIdentity | undefined {
   const same = place && identities.values().find(({ key }) => place.startsWith(`${key}.`));
   return same || identities.get(stageId);

@@ -9,21 +9,21 @@ import {
 import { isCopied } from "./ranges.ts";
 import { Replication } from "./replication.ts";
 
-/** Names the circumstances of a `tidy`: the node needs another when they change. */
-type Tidiness = {
-  /** Of the last one that has notified the node whether it is the holder. */
+/** The `tidy` requests to one node. A generation names epoch, run and holders; a new one needs another request. */
+type CleanupState = {
+  /** The generation of the last request that has told the node whether it is the holder. */
   readonly notified?: string | undefined;
-  /** Whether that one has also deleted all that it had to, and no dead letter was removed since. */
+  /** Whether that request has also deleted all that it had to, and no dead letter was removed since. */
   readonly isClean: boolean;
-  /** Of the open one. `isLate`: a dead letter was removed since its start. */
-  readonly open?: { readonly circumstances: string; readonly isLate: boolean } | undefined;
+  /** The open request. `isLate`: a dead letter was removed since its start. */
+  readonly open?: { readonly generation: string; readonly isLate: boolean } | undefined;
   readonly retryAt: Millis;
 };
 
 /** Removals within this time share a request. */
 const REMOVAL_MS: Millis = 200;
 const RETRY_MS: Millis = 2_000;
-const UNTIDY: Tidiness = { isClean: false, retryAt: -Infinity };
+const NOT_CLEANED: CleanupState = { isClean: false, retryAt: -Infinity };
 
 /**
  * Copies dead letters like records, with two more rules. No offset deletes their copies, so each node is tidied
@@ -34,7 +34,7 @@ export class LetterLogs {
     // A `tidy` drops them.
     if (effect.type !== "drop") this.emit(effect);
   });
-  readonly #nodes = new Map<NodeId, Tidiness>();
+  readonly #nodes = new Map<NodeId, CleanupState>();
   #wantsCopies = false;
   #epoch = 0;
   /** The last one in which it was complete. */
@@ -79,7 +79,7 @@ export class LetterLogs {
         break;
       case "letters_removed":
         for (const id of this.holders ?? []) {
-          const { open, isClean, ...state } = this.#nodes.get(id) ?? UNTIDY;
+          const { open, isClean, ...state } = this.#nodes.get(id) ?? NOT_CLEANED;
           const retryAt = isClean ? now + REMOVAL_MS : Math.min(state.retryAt, now + REMOVAL_MS);
           this.#nodes.set(id, {
             ...state,
@@ -90,9 +90,9 @@ export class LetterLogs {
         }
         break;
       case "tidied": {
-        const { open } = this.#nodes.get(input.nodeId) ?? UNTIDY;
+        const { open } = this.#nodes.get(input.nodeId) ?? NOT_CLEANED;
         const isClean = input.result === "clean" && open?.isLate === false;
-        const notified = input.result === "failed" ? undefined : open?.circumstances;
+        const notified = input.result === "failed" ? undefined : open?.generation;
         const retryAt = input.result === "clean"
           ? now + (isClean ? 0 : REMOVAL_MS)
           : now + RETRY_MS;
@@ -122,9 +122,9 @@ export class LetterLogs {
   }
 
   #startTidying(now: Millis): void {
-    for (const { nodeId, isHolder, circumstances, state, dueAt } of this.#untidy()) {
+    for (const { nodeId, isHolder, generation, state, dueAt } of this.#untidy()) {
       if (dueAt > now) continue;
-      this.#nodes.set(nodeId, { ...state, open: { circumstances, isLate: false } });
+      this.#nodes.set(nodeId, { ...state, open: { generation, isLate: false } });
       this.emit({ type: "tidy", nodeId, isHolder });
     }
   }
@@ -144,12 +144,12 @@ export class LetterLogs {
     const { holders } = this;
     return holders === undefined ? [] : this.replication.reachable.map(({ nodeId, since }) => {
       const isHolder = this.#wantsCopies && holders.every((id) => id === nodeId);
-      const circumstances = `${this.#epoch} ${since} ${holders}`;
-      const state = this.#nodes.get(nodeId) ?? UNTIDY;
-      const isNotified = state.notified === circumstances;
-      // A pause follows a failure, but not a change of circumstances.
+      const generation = `${this.#epoch} ${since} ${holders}`;
+      const state = this.#nodes.get(nodeId) ?? NOT_CLEANED;
+      const isNotified = state.notified === generation;
+      // A pause follows a failure, but not a new generation.
       const dueAt = isNotified || state.notified === undefined ? state.retryAt : -Infinity;
-      return { nodeId, isHolder, circumstances, state, isNotified, dueAt };
+      return { nodeId, isHolder, generation, state, isNotified, dueAt };
     });
   }
 }

@@ -4,9 +4,9 @@ import type { NodeId } from "../../../base/mod.ts";
 export type Span = { readonly first: bigint; readonly last: bigint };
 
 /** The holder of a copy, or why there is none. */
-export type Place = NodeId | "missing" | "sending";
+export type CopyState = NodeId | "missing" | "sending";
 
-export type Range = Span & { readonly place: Place };
+export type Range = Span & { readonly place: CopyState };
 
 /** Ascending, without overlaps. Neighbours have different places. */
 export type Ranges = readonly Range[];
@@ -28,7 +28,7 @@ export function put(ranges: Ranges, range: Range): Ranges {
 export function move(
   ranges: Ranges,
   { first, last }: Span,
-  change: (place: Place) => Place | undefined,
+  change: (place: CopyState) => CopyState | undefined,
   joins = true,
 ): Ranges {
   const moved: Range[] = [];
@@ -47,7 +47,7 @@ export function move(
   return joins ? join(moved) : moved;
 }
 
-export function placesIn(ranges: Ranges, { first, last }: Span): Place[] {
+export function placesIn(ranges: Ranges, { first, last }: Span): CopyState[] {
   return ranges.filter((it) => it.last >= first && it.first <= last).map(({ place }) => place);
 }
 

@@ -11,9 +11,9 @@ import type {
 } from "./protocol.ts";
 import {
   ALL,
+  type CopyState,
   isCopied,
   move,
-  type Place,
   placesIn,
   put,
   type Range,
@@ -238,7 +238,7 @@ export class Replication {
     if (state?.request === undefined) return;
     const { logs, isVoid } = state.request;
     state.request = undefined;
-    const isElsewhere = (place: Place) =>
+    const isElsewhere = (place: CopyState) =>
       typeof place === "number" && place !== nodeId && this.isPresent(place);
     const surplus: Portion[] = [];
     for (const portion of isVoid || !this.isPresent(nodeId) ? [] : this.#current(found)) {
@@ -246,7 +246,7 @@ export class Replication {
       const spans = portion.spans.filter((span) => {
         const places = placesIn(this.#logs.get(log)?.ranges ?? [], span);
         if (places.length > 0 && places.every(isElsewhere)) return true;
-        const count = (place: Place) => isElsewhere(place) ? place : nodeId;
+        const count = (place: CopyState) => isElsewhere(place) ? place : nodeId;
         this.#change(log, (ranges) => move(ranges, span, count));
         return false;
       });
@@ -258,7 +258,7 @@ export class Replication {
     }
   }
 
-  #replace(log: LogId, span: Span, from: Place, to?: Place): void {
+  #replace(log: LogId, span: Span, from: CopyState, to?: CopyState): void {
     this.#change(log, (ranges) => move(ranges, span, (place) => place === from ? to : place));
   }
 

@@ -3,12 +3,10 @@ import type { Partition } from "../../buffer/mod.ts";
 import {
   COPIES_VERSION,
   getOwnership,
-  getPartitionLosses,
   inPartitionBatches,
   type Ownership,
   type PartitionEpoch,
   type PartitionId,
-  type PartitionLoss,
   publicSourceOf,
 } from "../../../cluster/state/mod.ts";
 import type { NodeParts } from "../../node_parts.ts";
@@ -31,9 +29,11 @@ export type ClaimsOptions = NodeParts & {
   readonly start: { readonly isRunning: boolean };
   /** Whether the records of a source are to be copied; undefined if not all nodes know copies. */
   readonly placement: { wantsCopies(sourceId: string): boolean | undefined };
-  readonly sync: Roles["sync"];
+  readonly roles: Pick<Roles, "sync">;
   /** The node that takes over from an owner, if this one has no room for what the others hand over. */
-  readonly findRoom: (partitions: readonly PartitionId[]) => Promise<NodeId | undefined>;
+  readonly comparisons: {
+    findRoom(partitions: readonly PartitionId[]): Promise<NodeId | undefined>;
+  };
 };
 
 /** A node that was not removed in this time is a normal one again. */
@@ -43,8 +43,6 @@ const RETIREMENT_MS: Millis = 30_000;
 export class Claims {
   readonly #options: ClaimsOptions;
   readonly #unclaimed = new PartitionQueue(() => this.#claim());
-  /** Partitions whose source has sent again what a removed node had. */
-  readonly #recovered = new PartitionQueue(() => this.#clearLosses());
   /** Nodes that own what this node would claim; empty unless it retires. */
   #successors: readonly NodeId[] = [];
   #cancelRetirement = () => {};
@@ -68,7 +66,7 @@ export class Claims {
       owners[i]?.owner === nodeId &&
       buffer.findPartition(sourceId, partition)?.epoch !== owners[i].epoch
     );
-    if (unknown.length > 0) await this.#options.sync(unknown);
+    if (unknown.length > 0) await this.#options.roles.sync(unknown);
     return owners;
   }
 
@@ -85,13 +83,6 @@ export class Claims {
     if (unowned.length === 0) return owners;
     await this.#unclaimed.add(unowned);
     return this.#read(partitions);
-  }
-
-  /** The source has sent all that it has behind `offset`, up to `sequence`. */
-  onSent(id: PartitionId, offset: bigint, sequence: bigint): void {
-    const partition = this.#options.buffer.findPartition(id.sourceId, id.partition);
-    partition?.addSent(offset, sequence);
-    this.checkLosses(id);
   }
 
   /** For a while, its successors get what this node would claim. */
@@ -122,7 +113,9 @@ export class Claims {
     const owners = this.#read(claims);
     const successors = this.#successors.filter((id) => !plane.localState.removedNodes.has(id));
     const copied = claims.filter((_, i) => owners[i]?.copies && owners[i].owner !== nodeId);
-    const roomy = copied.length === 0 ? undefined : await this.#options.findRoom(copied);
+    const roomy = copied.length === 0
+      ? undefined
+      : await this.#options.comparisons.findRoom(copied);
     const passedOn = new Set(roomy === undefined ? [] : copied.map(partitionKey));
     const sources = new Map([...new Set(claims.map(({ sourceId }) => sourceId))].map((id) => {
       const fixed = pipelines.nodeFor(plane.localState, publicSourceOf(id));
@@ -154,29 +147,5 @@ export class Claims {
     const { localState: state } = this.#options.plane;
     if (getOwnership(state, { sourceId, partition }).epoch > 0) return undefined;
     return getOwnership(state, { sourceId: publicSourceOf(sourceId), partition }).owner;
-  }
-
-  /** Ends the listing of lost records that the source has sent again. */
-  checkLosses(id: PartitionId): void {
-    if (this.#findRecovered(id).length === 0) return;
-    // If it fails, the next records of the source repeat it.
-    this.#recovered.add([id]).catch(() => {});
-  }
-
-  /** What removed nodes had of the partition, and the source has sent again. */
-  #findRecovered(id: PartitionId): readonly PartitionLoss[] {
-    const { plane, buffer } = this.#options;
-    const losses = getPartitionLosses(plane.localState, id);
-    if (losses.length === 0) return [];
-    const partition = buffer.findPartition(id.sourceId, id.partition);
-    return losses.filter(({ afterOffset }) => partition?.hasSentFrom(afterOffset))
-      .map(({ nodeId }) => ({ ...id, nodeId }));
-  }
-
-  async #clearLosses(): Promise<void> {
-    const recovered = this.#recovered.take().flatMap((id) => this.#findRecovered(id));
-    for (const losses of inPartitionBatches(recovered)) {
-      await this.#options.plane.propose({ type: "clear_lost", losses });
-    }
   }
 }

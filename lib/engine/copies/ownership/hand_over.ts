@@ -14,12 +14,10 @@ export type HandOverOptions = NodeParts & {
   readonly claims: Claims;
   readonly pushTo: (owner: NodeId, push: RemotePush) => Promise<RemotePushResult>;
   readonly placement: Pick<Placement, "sourceOfUnnumbered">;
-  /** Whether the owner has these records and a copy of them. False if it is not worth the question. */
-  readonly isCopiedBy: (
-    owner: NodeId,
-    partition: Partition,
-    parts: readonly RunPart[],
-  ) => Promise<boolean>;
+  readonly comparisons: {
+    /** Whether the owner has these records and a copy of them. False if they are too small to ask. */
+    isCopiedBy(owner: NodeId, partition: Partition, parts: readonly RunPart[]): Promise<boolean>;
+  };
   /** The records of the partition have left this node. */
   readonly onHandedOver: (partition: Partition) => void;
 };
@@ -100,7 +98,7 @@ export class HandOver {
         ? undefined
         : partition.watermarks.findReached(last.run.numberAt(last.to - 1));
       const isCopied = watermark === undefined && part.run.first > 0n &&
-        await this.#options.isCopiedBy(owner, partition, parts);
+        await this.#options.comparisons.isCopiedBy(owner, partition, parts);
       const count = parts.reduce((sum, { from, to }) => sum + to - from, 0);
       const results: readonly ResultRange[] = isCopied
         ? [{ result: { status: "duplicate" }, count }]

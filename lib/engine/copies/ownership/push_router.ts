@@ -23,6 +23,7 @@ import { distanceIn } from "../../wire/batch_records.ts";
 import { decodeBatch, type RecordBatch } from "../../wire/record_batch.ts";
 import { type BatchPart, BatchResults, encodePart } from "./batch_split.ts";
 import type { Claims } from "./claims.ts";
+import type { Losses } from "./losses.ts";
 import type { OwnerLease } from "./owner_lease.ts";
 import { partitionKey } from "./partition_queue.ts";
 import { RemoteGrants } from "./remote_grants.ts";
@@ -32,6 +33,7 @@ export type PushRouterOptions = {
   readonly nodeId: NodeId;
   readonly intake: Intake;
   readonly claims: Claims;
+  readonly losses: Losses;
   readonly placement: Pick<Placement, "sourceOfUnnumbered">;
   readonly lease: OwnerLease;
   readonly clock: Clock;
@@ -336,7 +338,7 @@ export class PushRouter {
     results: readonly ResultRange[],
     resumed: ResumedOffsets = new Map(),
   ): void {
-    const { intake, claims } = this.#options;
+    const { intake, losses } = this.#options;
     let rest = results.reduce((sum, { count }) => sum + count, 0);
     for (const range of records.ranges) {
       const { id, count, distances } = range;
@@ -346,7 +348,7 @@ export class PushRouter {
       const last = id.sequence + BigInt(distanceIn(range, taken - 1));
       const offset = resumed.get(id.partition);
       if (offset !== undefined && last <= offset) continue;
-      claims.onSent(id, offset ?? (distances ? last : id.sequence) - 1n, last);
+      losses.onSent(id, offset ?? (distances ? last : id.sequence) - 1n, last);
       if (offset === undefined) continue;
       intake.vouch(id.sourceId, id.partition, offset, last);
       resumed.set(id.partition, last);

@@ -1,0 +1,44 @@
+import type { Logger } from "../../base/telemetry/mod.ts";
+import type { CopyStore } from "./copy_store.ts";
+import { ignoreConveyorError } from "./holders.ts";
+import type { LetterRecovery } from "./letter_recovery.ts";
+import type { NodeStart } from "./node_start.ts";
+import type { RecordRepair } from "./record_repair.ts";
+
+export type VerificationOptions = {
+  readonly logger: Logger;
+  readonly start: NodeStart;
+  readonly letterRecovery: LetterRecovery;
+  readonly recordRepair: RecordRepair;
+  readonly copyStore: CopyStore;
+};
+
+/** Finds damage by reading all that was on disk at the start, and repairs it from other disks. */
+export class Verification {
+  #verified: "nothing" | "letters" | "all" = "nothing";
+
+  constructor(private readonly options: VerificationOptions) {}
+
+  get hasRepairedLetters(): boolean {
+    return this.#verified !== "nothing";
+  }
+
+  get isDone(): boolean {
+    return this.#verified === "all";
+  }
+
+  async run(): Promise<void> {
+    const { start, logger, letterRecovery, recordRepair, copyStore } = this.options;
+    if (start.revision > 0) {
+      await letterRecovery.repair().catch(ignoreConveyorError);
+      this.#verified = "letters";
+      await recordRepair.verify();
+      const records = await copyStore.verify(() => start.isStopped);
+      if (records > 0) {
+        logger.warn("copies are damaged on disk; their owners send them again", { records });
+        await start.retry(() => start.reportReturn());
+      }
+    }
+    this.#verified = "all";
+  }
+}
