@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
 import { ConveyorError, type NodeId } from "../../base/mod.ts";
+import { Semaphore } from "../../base/concurrency.ts";
 import { type FinishedReplays, STAMPS_VERSION } from "../../cluster/state/mod.ts";
 import {
   type DeadLetterKey,
@@ -28,11 +29,16 @@ export type LetterRecoveryOptions = NodeParts & {
   readonly driver: { onLettersChanged(): void };
 };
 
+/** Positions stay safe integers with any clock. */
+const MAX_SKIPPED_POSITION = 2 ** 52;
+
 /** Gets the dead letters that the disk of this node has lost back from their copies. */
 export class LetterRecovery {
   readonly #asked = new Set<NodeId>();
   /** Nodes that have been absent since a start, with the last position that the disk knew then. */
   readonly #absent: Map<NodeId, number>;
+  /** Concurrent runs would take a dead letter twice. */
+  readonly #late = new Semaphore(1);
   #hasNote: boolean;
   #highest = 0;
 
@@ -46,7 +52,7 @@ export class LetterRecovery {
    * before it was replayed or discarded. Fails until every node has answered or is absent.
    */
   async takeBack(): Promise<void> {
-    const { health, holders, writer, logger } = this.options;
+    const { health, holders, writer, clock, logger } = this.options;
     const errors: unknown[] = [];
     for (const id of holders.all) {
       if (this.#asked.has(id)) continue;
@@ -64,12 +70,22 @@ export class LetterRecovery {
     }
     if (errors.length > 0) throw errors[0];
     await this.#noteAbsent();
+    // An absent node can have copies at any of the next positions. A new dead letter there would replace the
+    // copy, and the tombstone of its replay would cover it. So positions continue at the time in microseconds.
+    if (this.#hasNote) {
+      const skippedTo = Math.min(Math.floor(clock.wall()) * 1_000, MAX_SKIPPED_POSITION);
+      this.#highest = Math.max(this.#highest, skippedTo);
+    }
     // Only now, so that a crash repeats it.
     await writer.raiseLastDeadLetter(this.#highest);
   }
 
   /** Must precede a comparison, which would delete the only copies. Returns whether the node had any. */
   async takeBackLate(id: NodeId): Promise<boolean> {
+    return this.#absent.has(id) && await this.#late.run(() => this.#takeLate(id));
+  }
+
+  async #takeLate(id: NodeId): Promise<boolean> {
     const { writer, logger } = this.options;
     const known = this.#absent.get(id);
     if (known === undefined) return false;

@@ -2,9 +2,9 @@ import { messageOf, TAP_LIMITS } from "../../base/mod.ts";
 import type { DeadLetter, Routed, StageResult } from "../dispatch/core/mod.ts";
 import {
   findPlacement,
-  type ReplayPlace,
   type Placement,
   placeOf,
+  type ReplayPlace,
   type Stage,
 } from "../../model/pipeline/mod.ts";
 import { countOutputs, outputsOf, RecordList, type StepRecord } from "../../model/record/mod.ts";
