@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { RECORD_LIMITS } from "../../base/mod.ts";
-import { backoffDelay } from "./backoff.ts";
+import { backoffDelay, RECORD_LIMITS } from "../../base/mod.ts";
 import { CapacityTracker } from "./capacity_tracker.ts";
 import { CREDIT_TTL_MS } from "./credit_manager.ts";
 import { deliver, fill, SETTINGS } from "./fixtures_test.ts";

@@ -10,7 +10,6 @@
  * A `Partition` keeps the records of a source partition in their order. Each pipeline reads them at its
  * own pace, and a record leaves when all are finished and the committed offset has passed it.
  */
-export * from "./backoff.ts";
 export type { Backpressure, BackpressureLevel } from "./backpressure.ts";
 export { CREDIT_TTL_MS, type CreditPriority } from "./credit_manager.ts";
 export type { LedgerChange, LedgerCounts, LedgerTotals } from "./ledger.ts";

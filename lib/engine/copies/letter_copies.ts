@@ -1,5 +1,6 @@
 import { crc32 } from "node:zlib";
 import { COPY_LIMITS, NO_BYTES, type NodeId } from "../../base/mod.ts";
+import { Semaphore } from "../../base/concurrency.ts";
 import {
   LETTERS,
   type LogEpoch,
@@ -45,7 +46,7 @@ export class LetterCopies {
   readonly #new = new Set<readonly NewDeadLetter[]>();
   /** Their copies can be deleted without a comparison. */
   #removed: DeadLetterKey[] = [];
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #lock = new Semaphore(1);
 
   constructor(private readonly options: LetterCopiesOptions) {}
 
@@ -93,7 +94,7 @@ export class LetterCopies {
   /** Sends a page of each log. */
   send(portions: readonly Portion[]): Promise<Sent> {
     const { nodeId: origin, holders, replayed } = this.options;
-    return this.#inTurn(async () => {
+    return this.#lock.run(async () => {
       const [letters, done]: [NewDeadLetter[], Portion[]] = [[], []];
       for (const { log, epoch, spans: [span] } of portions) {
         if (span === undefined) continue;
@@ -162,7 +163,7 @@ export class LetterCopies {
       this.areReplaysFinished && replayed.isEmpty && state.holders !== undefined;
     while (state.holders?.[0] === id && this.#removed.length > 0 && mayDelete()) {
       const [removed, keys] = [this.#removed, this.#removed.slice(0, PAGE_LETTERS)];
-      await this.#inTurn(() => holders.call(id, "letters/remove", { origin, keys }));
+      await this.#lock.run(() => holders.call(id, "letters/remove", { origin, keys }));
       removed.splice(0, keys.length);
     }
     let isClean = true;
@@ -190,7 +191,7 @@ export class LetterCopies {
     const missing: number[] = [];
     for (let after = 0; after < last;) {
       // No dead letter is copied between the reading of a page and its comparison.
-      after = await this.#inTurn(async () => {
+      after = await this.#lock.run(async () => {
         const keptBefore = keepsOthers();
         const { letters, upTo } = await this.#readPage(listsOwn ? [stage] : [], after, last);
         const checksums = letters.map(({ position, info }) => [position, crc32(info)] as const);
@@ -213,12 +214,6 @@ export class LetterCopies {
       }
     }
     return page;
-  }
-
-  #inTurn<T>(task: () => Promise<T>): Promise<T> {
-    const result = this.#last.then(task);
-    this.#last = result.catch(() => {});
-    return result;
   }
 }
 

@@ -7,6 +7,7 @@ import {
   type NodeId,
   nodeId,
 } from "../../base/mod.ts";
+import { Semaphore } from "../../base/concurrency.ts";
 import type { RecordBuffer } from "../buffer/mod.ts";
 import {
   copiedPipelineId,
@@ -47,7 +48,8 @@ export const PAGE_LETTERS = 200;
 export class LetterStore {
   /** By node whose dead letters were all copied to this one: the `removalCount` at that time. */
   readonly #complete: Map<number, number>;
-  #last: Promise<unknown> = Promise.resolve();
+  /** A dead letter that is stored twice would be counted twice. */
+  readonly #lock = new Semaphore(1);
 
   constructor(private readonly options: LetterStoreOptions) {
     this.#complete = new Map(options.completeLetters);
@@ -61,7 +63,7 @@ export class LetterStore {
   /** For a store that is an older copy: it may lack dead letters of any node. */
   async forgetCompleteness(): Promise<void> {
     for (const origin of [...this.#complete.keys()]) {
-      await this.#exclusively(() => this.#setComplete(nodeId(origin), undefined));
+      await this.#lock.run(() => this.#setComplete(nodeId(origin), undefined));
     }
   }
 
@@ -96,12 +98,12 @@ export class LetterStore {
       origin,
       letters: await this.list(origin, stage, after),
     }),
-    "letters/store": ({ origin, letters }) => this.#exclusively(() => this.#store(origin, letters)),
-    "letters/remove": ({ origin, keys }) => this.#exclusively(() => this.#remove(origin, keys)),
-    "letters/compare": ({ origin, page }) => this.#exclusively(() => this.#compare(origin, page)),
-    "letters/digests": ({ stage, after }) => this.#exclusively(() => this.#digests(stage, after)),
+    "letters/store": ({ origin, letters }) => this.#lock.run(() => this.#store(origin, letters)),
+    "letters/remove": ({ origin, keys }) => this.#lock.run(() => this.#remove(origin, keys)),
+    "letters/compare": ({ origin, page }) => this.#lock.run(() => this.#compare(origin, page)),
+    "letters/digests": ({ stage, after }) => this.#lock.run(() => this.#digests(stage, after)),
     "letters/complete": ({ origin, removalCount }) =>
-      this.#exclusively(() => this.#setComplete(origin, removalCount ?? undefined)),
+      this.#lock.run(() => this.#setComplete(origin, removalCount ?? undefined)),
   };
 
   /** The next copies of a stage. A damaged one has an empty payload. */
@@ -202,13 +204,6 @@ export class LetterStore {
   async #write(write: RecordWrite): Promise<void> {
     if (await this.options.writer.write(write)) return;
     throw new ConveyorError("unavailable", "the node is stopping");
-  }
-
-  /** A dead letter that is stored twice would be counted twice. */
-  #exclusively<T>(change: () => Promise<T>): Promise<T> {
-    const result = this.#last.then(change);
-    this.#last = result.catch(() => {});
-    return result;
   }
 }
 

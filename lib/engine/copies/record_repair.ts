@@ -1,4 +1,5 @@
 import type { Millis, NodeId } from "../../base/mod.ts";
+import { Semaphore } from "../../base/concurrency.ts";
 import { sleep } from "../../base/wait.ts";
 import type { Partition, RecordRun } from "../buffer/mod.ts";
 import { isInternalSource, PRESENCE_VERSION, publicSourceOf } from "../../cluster/state/mod.ts";
@@ -41,7 +42,7 @@ const REMEMBERED_POSITIONS = 10_000;
 /** Replaces records that are damaged on this node's disk by their copies. */
 export class RecordRepair {
   readonly #moved = new Map<ItemPosition, ItemPosition>();
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #lock = new Semaphore(1);
 
   constructor(private readonly options: RecordRepairOptions) {}
 
@@ -75,7 +76,7 @@ export class RecordRepair {
   repair(positions: readonly ItemPosition[]): Promise<ReadonlyMap<ItemPosition, ItemPosition>> {
     // Most often the offset has passed them during the read.
     if (this.#locate(positions).length === 0) return Promise.resolve(this.#moved);
-    const repaired = this.#last.then(async () => {
+    return this.#lock.run(async () => {
       if (this.#moved.size > REMEMBERED_POSITIONS) this.#moved.clear();
       const damaged = this.#locate(positions);
       for (const [partition, some] of Map.groupBy(damaged, (it) => it.partition)) {
@@ -83,8 +84,6 @@ export class RecordRepair {
       }
       return this.#moved;
     });
-    this.#last = repaired.catch(() => {});
-    return repaired;
   }
 
   #locate(positions: readonly ItemPosition[]): Damaged[] {

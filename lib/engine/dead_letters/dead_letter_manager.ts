@@ -1,4 +1,5 @@
 import { type Clock, ConveyorError, DELIVERY_LIMITS } from "../../base/mod.ts";
+import { Semaphore } from "../../base/concurrency.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
 import { type Partition, RecordRun } from "../buffer/mod.ts";
 import { findPlacement, forcedPlace, type ReplayPlace } from "../../model/pipeline/mod.ts";
@@ -84,7 +85,7 @@ export class DeadLetterManager extends DeadLetterReader {
   readonly #options: DeadLetterManagerOptions;
   readonly #reasons: ReasonCounter;
   readonly #uncommitted: UncommittedLetters;
-  #lastChange: Promise<unknown> = Promise.resolve();
+  readonly #lock = new Semaphore(1);
 
   constructor(options: DeadLetterManagerOptions) {
     super(options.store);
@@ -192,9 +193,7 @@ export class DeadLetterManager extends DeadLetterReader {
 
   /** Concurrent changes would take the same dead letters twice. */
   #exclusively<T>(change: () => Promise<T>): Promise<T> {
-    const result = this.#lastChange.then(change).finally(() => this.#reasons.clear());
-    this.#lastChange = result.catch(() => {});
-    return result;
+    return this.#lock.run(() => change().finally(() => this.#reasons.clear()));
   }
 
   /** Passes dead letters to `change` in groups. It stops when fewer are changed than passed. */

@@ -5,6 +5,7 @@ import {
   type Millis,
   type Timers,
 } from "../../base/mod.ts";
+import { Semaphore } from "../../base/concurrency.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import type { History, Reading } from "./history.ts";
 import type { HistoryFiles } from "./history_files.ts";
@@ -26,7 +27,7 @@ export class HistoryRecorder {
   readonly #unwatch: Cancel;
   #sampledAt: Millis;
   #savedAt = -Infinity;
-  #saving = Promise.resolve();
+  readonly #saving = new Semaphore(1);
   #cancelSample: Cancel | undefined;
   #cancelObserve: Cancel | undefined;
 
@@ -58,8 +59,7 @@ export class HistoryRecorder {
     this.#cancelSample?.();
     this.#sample();
     history.addNodeEvent("node_stopped", clock.wall());
-    await this.#saving;
-    await this.#save();
+    await this.#saving.run(() => this.#save());
   }
 
   #tick(): void {
@@ -68,7 +68,7 @@ export class HistoryRecorder {
     this.#sample();
     if (this.#sampledAt - this.#savedAt >= saveMs) {
       this.#savedAt = this.#sampledAt;
-      this.#saving = this.#saving.then(() => this.#save());
+      void this.#saving.run(() => this.#save());
     }
     const scaledMs = Math.min(plane.localState.pipelines.size * sampleMsPerPipeline, sampleMsMax);
     this.#cancelSample = timers.after(Math.max(sampleMs, scaledMs), () => this.#tick());

@@ -1,5 +1,4 @@
-import type { Clock, DeliveryLimits, Millis, Rng } from "../../base/mod.ts";
-import { backoffDelay } from "../buffer/mod.ts";
+import { backoffDelay, type Clock, type DeliveryLimits, type Millis, type Rng } from "../../base/mod.ts";
 
 export type CallBackoffOptions = {
   readonly clock: Clock;

@@ -1,4 +1,4 @@
-import { type Clock, ConveyorError, messageOf, type Timers } from "../../base/mod.ts";
+import { type Backoff, backoffPause, type Clock, ConveyorError, messageOf, type Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { Partition } from "../buffer/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
@@ -30,7 +30,7 @@ export type PartitionRunOptions = {
   readonly failsForGood: (error: unknown) => boolean;
 };
 
-const [MIN_RETRY_MS, MAX_RETRY_MS] = [200, 2_000];
+const RETRY: Backoff = { initial: 200, max: 2_000 };
 /** A source that has no new records, but has not failed for so long, has no problem any more. */
 const RECOVERY_MS = 5_000;
 
@@ -73,12 +73,12 @@ export class PartitionRun {
   async #run(): Promise<void> {
     const { sourceId, timers, logger } = this.options;
     const { signal } = this.#abort;
-    for (let pauseMs = MIN_RETRY_MS; !signal.aborted;) {
+    for (let failures = 0; !signal.aborted;) {
       const onWorking = () => this.#report(undefined);
       const cancelTimer = timers.after(RECOVERY_MS, onWorking);
       try {
         return await this.#read(() => {
-          pauseMs = MIN_RETRY_MS;
+          failures = 0;
           onWorking();
         });
       } catch (error) {
@@ -91,8 +91,7 @@ export class PartitionRun {
         }
         const fields = { source: sourceId, partition: this.number, error: message };
         logger.warn("cannot read from the source; retrying", fields);
-        await sleep(timers, pauseMs, signal).catch(() => {});
-        pauseMs = Math.min(2 * pauseMs, MAX_RETRY_MS);
+        await sleep(timers, backoffPause(RETRY, ++failures), signal).catch(() => {});
       }
     }
   }

@@ -1,5 +1,5 @@
 /** The objects that a sink has open at one time, from their first record until all are written. */
-import type { Cancel, Millis } from "../../base/mod.ts";
+import { backoffPause, type Cancel, type Millis } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { held, type Hold } from "../hold.ts";
 import { PermanentError, type StepContext, type StepResult } from "../step.ts";
@@ -96,7 +96,8 @@ export class Round implements Hold {
     const { context, onFailure } = this.options;
     const { status, timers, job, pipelineId, stageId, redact = String } = context;
     const { signal } = this.#abort;
-    for (let pauseMs = MIN_RETRY_MS;; pauseMs = Math.min(2 * pauseMs, maxPauseMs)) {
+    for (let attempts = 1;; attempts++) {
+      const pauseMs = backoffPause({ initial: MIN_RETRY_MS, max: maxPauseMs }, attempts);
       try {
         signal.throwIfAborted();
         await attempt();

@@ -1,4 +1,4 @@
-import { type Millis, type Revision, SIDECAR_LIMITS } from "../../../base/mod.ts";
+import { backoffPause, type Millis, type Revision, SIDECAR_LIMITS } from "../../../base/mod.ts";
 import { isSameAssignment, type PipelineAssignment, takeFitting } from "../../state/mod.ts";
 
 type Sent = {
@@ -66,6 +66,6 @@ export class RepeatSchedule {
 
 function pauseAfter(count: number, { promptRepeats, firstPauseMs }: RepeatPolicy): Millis {
   if (count <= promptRepeats) return 0;
-  const pause = firstPauseMs * 2 ** (count - promptRepeats - 1);
-  return Math.min(pause, SIDECAR_LIMITS.repeatPauseMaxMs);
+  const backoff = { initial: firstPauseMs, max: SIDECAR_LIMITS.repeatPauseMaxMs };
+  return backoffPause(backoff, count - promptRepeats);
 }

@@ -1,5 +1,6 @@
 import { crc32 } from "node:zlib";
 import { ConveyorError, FatalError, STORAGE_LIMITS } from "../../../base/mod.ts";
+import { Semaphore } from "../../../base/concurrency.ts";
 import type { SnapshotMeta } from "../../raft/mod.ts";
 import { FORMAT } from "../files/checksummed_json.ts";
 import { KvBatch } from "../files/kv_batch.ts";
@@ -30,7 +31,7 @@ export class KvSnapshotStore implements SnapshotStore {
   #orphansDeleted: Promise<void> | undefined;
   #lastId = 0;
   /** Serializes publications. */
-  #lastPublication: Promise<unknown> = Promise.resolve();
+  readonly #publishing = new Semaphore(1);
 
   readonly #hasDiskSpace: (bytes: number) => boolean;
   readonly #format: DirectoryFormat;
@@ -108,7 +109,7 @@ export class KvSnapshotStore implements SnapshotStore {
 
   /** Makes the snapshot the latest one, unless there is a newer one. Returns the latest. */
   #publish(pointer: Pointer): Promise<StoredSnapshot> {
-    const published = this.#lastPublication.then(async () => {
+    return this.#publishing.run(async () => {
       const before = this.#current;
       const index = pointer.snapshot.position.index;
       if (before !== undefined && before.snapshot.position.index > index) return before.snapshot;
@@ -119,8 +120,6 @@ export class KvSnapshotStore implements SnapshotStore {
       }
       return pointer.snapshot;
     });
-    this.#lastPublication = published.catch(() => {});
-    return published;
   }
 
   /** Deletes by known keys, because listing them would read all values. */

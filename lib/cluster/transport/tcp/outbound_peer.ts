@@ -1,4 +1,4 @@
-import { ConveyorError, messageOf, type Millis } from "../../../base/mod.ts";
+import { backoffDelay, ConveyorError, messageOf, type Millis } from "../../../base/mod.ts";
 import type { Member, Message } from "../../raft/mod.ts";
 import { checkCallee } from "../admission.ts";
 import type { Frame, MemberIdentity, Refusal } from "../frames/frame.ts";
@@ -214,8 +214,8 @@ export class OutboundPeer {
     const { rng, limits: { backoffMinMs, backoffMaxMs } } = this.#context;
     this.#state = { name: "waiting" };
     this.#failPending(this.#unreachableMessage());
-    const delayMs = Math.min(backoffMaxMs, backoffMinMs * 2 ** this.#failures++);
-    this.#retry.set(delayMs * (0.5 + rng.next() / 2), () => this.#connect());
+    const backoff = { initial: backoffMinMs, max: backoffMaxMs };
+    this.#retry.set(backoffDelay(backoff, ++this.#failures, rng.next()), () => this.#connect());
   }
 
   #failPending(reason: string): void {

@@ -1,5 +1,5 @@
 /** Reads pages at the rate that the API allows, and retries what can succeed later. */
-import type { Millis } from "../../../base/mod.ts";
+import { backoffPause, type Millis } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { AccessTokens } from "../access_tokens.ts";
@@ -55,7 +55,7 @@ export class PageReader {
     const { clock, status, endsWithInput } = this.context;
     let doubtfulCount = 0;
     this.tryCount = 0;
-    for (let retryMs = MIN_RETRY_MS;; retryMs = Math.min(2 * retryMs, MAX_RETRY_MS)) {
+    for (let attempts = 1;; attempts++) {
       try {
         this.tryCount++;
         return await attempt();
@@ -67,6 +67,7 @@ export class PageReader {
         if (endsWithInput && (prospect === "none" || doubtfulCount >= DOUBTFUL_TRIES)) {
           throw new PermanentError(message);
         }
+        const retryMs = backoffPause({ initial: MIN_RETRY_MS, max: MAX_RETRY_MS }, attempts);
         const ownMs = Math.min(retryMs, Math.max(this.options.intervalMs, 10 * MIN_RETRY_MS));
         this.#pausedUntil = Math.max(this.#pausedUntil, clock.monotonic() + ownMs);
         status.setWait("request", message);

@@ -1,4 +1,4 @@
-import { COPY_LIMITS, type Millis } from "../../../base/mod.ts";
+import { backoffPause, COPY_LIMITS, type Millis } from "../../../base/mod.ts";
 import { type LogId, type Task, TASKS } from "./protocol.ts";
 
 type TaskState = {
@@ -47,7 +47,7 @@ export class TaskQueue {
   end(now: Millis, task: Task): void {
     const state = this.#states[TASKS.indexOf(task)] as TaskState;
     const hasFailed = state.running?.some((log) => state.due.has(log)) === true;
-    const pause = Math.min(FIRST_RETRY_MS * 2 ** state.failures, LAST_RETRY_MS);
+    const pause = backoffPause({ initial: FIRST_RETRY_MS, max: LAST_RETRY_MS }, state.failures + 1);
     state.running = undefined;
     [state.failures, state.retryAt] = hasFailed ? [state.failures + 1, now + pause] : [0, now];
   }

@@ -1,3 +1,4 @@
+import { Semaphore } from "../../../base/concurrency.ts";
 import type { Partition, RecordBuffer } from "../../buffer/mod.ts";
 import type { PartitionId } from "../../../cluster/state/mod.ts";
 
@@ -6,7 +7,7 @@ export class PartitionQueue {
   readonly #waiting = new Set<string>();
   /** The run that begins next. */
   #next: Promise<void> | undefined;
-  #last: Promise<void> = Promise.resolve();
+  readonly #lock = new Semaphore(1);
 
   /** `handle` takes the partitions when it begins with them; there can be none. */
   constructor(private readonly handle: () => Promise<void>) {}
@@ -14,9 +15,11 @@ export class PartitionQueue {
   /** Resolves when the partitions have been handled. Fails as `handle` does. */
   add(partitions: Iterable<PartitionId>): Promise<void> {
     for (const partition of partitions) this.#waiting.add(partitionKey(partition));
-    return this.#next ??= this.#last = this.#last.catch(() => {}).then(() => {
+    return this.#next ??= this.#lock.run(async () => {
+      // Partitions that are added in this turn share the run.
+      await Promise.resolve();
       this.#next = undefined;
-      return this.handle();
+      await this.handle();
     });
   }
 

@@ -2,7 +2,7 @@
  * Transactions that can still add rows before those that are visible: a row with id 6 can be committed
  * before the one with id 5.
  */
-import { STEP_LIMITS } from "../../../base/mod.ts";
+import { backoffPause, STEP_LIMITS } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import type { StepContext } from "../../step.ts";
 
@@ -38,7 +38,8 @@ export async function waitUntilEnded(
   try {
     for (const list of lists) {
       let open = await list();
-      for (let ms = MIN_POLL_MS; open.length > 0; ms = Math.min(2 * ms, MAX_POLL_MS)) {
+      for (let attempts = 1; open.length > 0; attempts++) {
+ const ms = backoffPause({ initial: MIN_POLL_MS, max: MAX_POLL_MS }, attempts);
         report(open);
         await sleep(timers, ms, signal);
         const ids = new Set((await list()).map(({ id }) => id));

@@ -1,4 +1,5 @@
 /** The tables in the files of a source: finds their types in a first pass, and announces them. */
+import { Semaphore } from "../../../base/concurrency.ts";
 import { PermanentError, type StepContext } from "../../step.ts";
 import { FileError, quote } from "../file_text.ts";
 import type { ReadableFile } from "../input.ts";
@@ -37,7 +38,7 @@ export class InputTables {
   readonly #fresh = new Set<string>();
   #refusal: { readonly listing: string; readonly error: PermanentError } | undefined;
   #isDeclared = false;
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #lock = new Semaphore(1);
 
   constructor(
     private readonly options: Omit<ReadOptions, "name">,
@@ -49,9 +50,7 @@ export class InputTables {
    * Throws PermanentError.
    */
   survey(files: readonly InputFile[], signal?: AbortSignal): Promise<void> {
-    const done = this.#turn.then(() => this.#surveyAll(files, signal));
-    this.#turn = done.catch(() => {});
-    return done;
+    return this.#lock.run(() => this.#surveyAll(files, signal));
   }
 
   /** For the second pass over a file. */
