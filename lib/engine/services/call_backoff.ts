@@ -1,4 +1,10 @@
-import { backoffDelay, type Clock, type DeliveryLimits, type Millis, type Rng } from "../../base/mod.ts";
+import {
+  backoffDelay,
+  type Clock,
+  type DeliveryLimits,
+  type Millis,
+  type Rng,
+} from "../../base/mod.ts";
 
 export type CallBackoffOptions = {
   readonly clock: Clock;

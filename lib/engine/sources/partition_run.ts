@@ -1,4 +1,11 @@
-import { type Backoff, backoffPause, type Clock, ConveyorError, messageOf, type Timers } from "../../base/mod.ts";
+import {
+  type Backoff,
+  backoffPause,
+  type Clock,
+  ConveyorError,
+  messageOf,
+  type Timers,
+} from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { Partition } from "../buffer/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";

@@ -9,7 +9,13 @@ export { compileCondition } from "./conditions.ts";
 export { describeBatch } from "./describe_batch.ts";
 export { type Graph, reachableFrom, reversed, topologicalPositions } from "./graph.ts";
 export * from "./spec.ts";
-export { findPlacement, forcedPlace, type ReplayPlace, type Placement, placeOf } from "./replay_place.ts";
+export {
+  findPlacement,
+  forcedPlace,
+  type Placement,
+  placeOf,
+  type ReplayPlace,
+} from "./replay_place.ts";
 export { definitionOf, identifyStages, type StageIdentity } from "./stage_identity.ts";
 export { stageGraph } from "./stage_links.ts";
 export * from "./stage_options.ts";

@@ -16,7 +16,10 @@ export type Placement =
   | { readonly kind: "removed" | "mixed" };
 
 /** `isCurrent`: whether the record has passed the transforms that this version has before the stage. */
-export function placeOf({ key, before, after, stage }: StageIdentity, isCurrent = true): ReplayPlace {
+export function placeOf(
+  { key, before, after, stage }: StageIdentity,
+  isCurrent = true,
+): ReplayPlace {
   return `${key}.${isCurrent ? before : ""}.${after}${isExactlyOnce(stage) ? ".once" : ""}`;
 }
 

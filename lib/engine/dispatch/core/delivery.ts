@@ -1,4 +1,10 @@
-import { assertInvariant, backoffDelay, type DeliveryLimits, type Millis, type Rng } from "../../../base/mod.ts";
+import {
+  assertInvariant,
+  backoffDelay,
+  type DeliveryLimits,
+  type Millis,
+  type Rng,
+} from "../../../base/mod.ts";
 import { FaultSearch, type RecordList, type Result } from "../../../model/record/mod.ts";
 import type { CallFailure, Instant, Item, RetryPolicy, StageResult } from "./protocol.ts";
 import type { StageHealth } from "./stage_health.ts";

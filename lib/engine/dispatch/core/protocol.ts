@@ -1,6 +1,6 @@
 /** Inputs and effects of the core. `R` is the type of records. */
-import type { Millis } from "../../../base/mod.ts";
-import type { Backoff, Outcome, Status } from "../../buffer/mod.ts";
+import type { Backoff, Millis } from "../../../base/mod.ts";
+import type { Outcome, Status } from "../../buffer/mod.ts";
 import type { Listed, RecordList, Result } from "../../../model/record/mod.ts";
 
 /** What the core knows of a record. */

@@ -39,7 +39,7 @@ export async function waitUntilEnded(
     for (const list of lists) {
       let open = await list();
       for (let attempts = 1; open.length > 0; attempts++) {
- const ms = backoffPause({ initial: MIN_POLL_MS, max: MAX_POLL_MS }, attempts);
+        const ms = backoffPause({ initial: MIN_POLL_MS, max: MAX_POLL_MS }, attempts);
         report(open);
         await sleep(timers, ms, signal);
         const ids = new Set((await list()).map(({ id }) => id));
