@@ -30,7 +30,7 @@ export function findCopiedSources(
     const own = buffer.findPartition(id.sourceId, id.partition);
     const isPending = current === nodeId
       ? own?.epoch !== epoch || own.hasEarlierOwners
-      : earlier.includes(nodeId);
+      : current === undefined || earlier.includes(nodeId);
     const isOfOwner = current === owner || (earlier.includes(owner) && isPending);
     if (isOfOwner && copies.copyStore.has(id)) found.add(id.sourceId);
   }
