@@ -158,8 +158,12 @@ export class RecordRouter {
       owner === nodeId
         ? this.pushes.acceptForwarded(push)
         : prepareCall(plane, "push", push)(owner);
+    const ownerTimeoutMs = options.ownerTimeoutMs ?? COPY_LIMITS.absenceMs;
     const lease = this.#lease = new OwnerLease({
-      ...options,
+      plane,
+      timers,
+      clock,
+      ownerTimeoutMs,
       whenStarted: () => start.whenRunning(),
       isNeeded: () => buffer.flow.capacity.used > 0,
       onRenewed: () => this.#resume(),
@@ -175,7 +179,7 @@ export class RecordRouter {
       recovered,
       pushTo,
       makesCopies: options.makesCopies ?? true,
-      ownerTimeoutMs: options.ownerTimeoutMs ?? COPY_LIMITS.absenceMs,
+      ownerTimeoutMs,
       onOwned: (partition) => this.#resumePartition(partition),
       onDisowned: (partition) => onStored(partition, partition.pipelineIds()),
       onHandedOver: (partition) => this.onProgress(partition),
@@ -219,6 +223,9 @@ export class RecordRouter {
     this.deadLetters = new DeadLetterManager({
       ...{ ...common, onStored },
       keepReplayed: (letter) => copies.keepReplayed(letter),
+      onDiscarded: (letters) => {
+        if (copies.hasTombstones) this.#committer.addDiscarded(letters);
+      },
     });
     this.#unwatchState = watchChanges(plane, ({ hasNewPipelines, hasNewServices }) => {
       if (hasNewPipelines) this.refresh();
@@ -322,6 +329,11 @@ export class RecordRouter {
   /** Whether this node may call services with its records. */
   get mayCall(): boolean {
     return this.#lease.isValid;
+  }
+
+  /** See `OwnerLease`. */
+  get suspensionCount(): number {
+    return this.#lease.suspensionCount;
   }
 
   /** Whether this node owns the partition, and no other node can have taken it over. */

@@ -1,6 +1,8 @@
 // Shared by the tests of `bad_disks_*_test.ts`.
 
+import { join } from "@std/path";
 import { PRESENCE_VERSION } from "../../lib/cluster/state/mod.ts";
+import { isRecordFile } from "../../lib/cluster/storage/mod.ts";
 import {
   type ClusterNode,
   type ClusterOptions,
@@ -47,4 +49,20 @@ export function whenCopied(node: ClusterNode, backlog: number, deadLetters = 0):
       it.backlog === backlog && it.dead_letters === deadLetters && it.on_one_disk === 0 &&
       it.held_by.length === 0,
   );
+}
+
+/** Puts all copies on the holder. After one slow answer they would go to the other node. */
+export async function postToHolder([owner, , other]: Nodes, count: number): Promise<void> {
+  other.pause();
+  await postAll(owner, 1, count).finally(() => other.resume());
+}
+
+export async function copyRecordFiles(from: string, to: string): Promise<void> {
+  await Deno.mkdir(to, { recursive: true });
+  for await (const { name } of Deno.readDir(to)) {
+    if (isRecordFile(name)) await Deno.remove(join(to, name));
+  }
+  for await (const { name } of Deno.readDir(from)) {
+    if (isRecordFile(name)) await Deno.copyFile(join(from, name), join(to, name));
+  }
 }

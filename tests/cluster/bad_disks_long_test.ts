@@ -4,33 +4,16 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { statfs } from "node:fs/promises";
 import { join } from "@std/path";
-import { isRecordFile } from "../../lib/cluster/storage/mod.ts";
 import type { ClusterNode } from "../support/cluster.ts";
 import { runProgram } from "../support/nodes.ts";
 import { copyDir } from "../support/storage/data_dirs.ts";
 import { withSmallDisk } from "../support/storage/small_disk.ts";
 import { destroy, post, Receiver, whenFinished } from "./webhooks.ts";
-import { type Nodes, postAll, whenCopied, withHooks } from "./bad_disks.ts";
+import { copyRecordFiles, postAll, postToHolder, whenCopied, withHooks } from "./bad_disks.ts";
 
 const MIB = 1 << 20;
 /** Longer than a restart, which would otherwise move the records to other nodes. */
 const LONG_TIMEOUT = { env: { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "15" } };
-
-/** Puts all copies on the holder. After one slow answer they would go to the other node. */
-async function postToHolder([owner, , other]: Nodes, count: number): Promise<void> {
-  other.pause();
-  await postAll(owner, 1, count).finally(() => other.resume());
-}
-
-async function copyRecordFiles(from: string, to: string): Promise<void> {
-  await Deno.mkdir(to, { recursive: true });
-  for await (const { name } of Deno.readDir(to)) {
-    if (isRecordFile(name)) await Deno.remove(join(to, name));
-  }
-  for await (const { name } of Deno.readDir(from)) {
-    if (isRecordFile(name)) await Deno.copyFile(join(from, name), join(to, name));
-  }
-}
 
 async function expectOnce(
   node: ClusterNode,

@@ -32,6 +32,7 @@ export async function isDispensable(
     const hasCopies = (partition: PartitionId) => {
       if (
         !placement.needsCopies(partition.sourceId) &&
+        !placement.isBoundToOwner(partition.sourceId) &&
         pipelines.nodeFor(state, partition.sourceId) !== id
       ) return true;
       const ownership = getOwnership(state, partition);

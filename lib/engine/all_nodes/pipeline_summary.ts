@@ -76,7 +76,7 @@ function dependsOn(
   { pipelines, copies: { placement } }: RecordRouter,
   sourceId: string,
 ): (id: NodeId) => boolean {
-  if (placement.needsCopies(sourceId)) return () => true;
+  if (placement.needsCopies(sourceId) || placement.isBoundToOwner(sourceId)) return () => true;
   const fixed = pipelines.nodeFor(state, sourceId);
   const readsFiles = fixed !== undefined &&
     pipelines.pipelinesOf(state, sourceId).some((id) =>

@@ -303,10 +303,14 @@ export class Copies {
     };
   }
 
+  /** Whether the log records which dead letters are replayed or discarded. */
+  get hasTombstones(): boolean {
+    return this.node.plane.localState.featureVersion >= PRESENCE_VERSION && this.placement.isOn;
+  }
+
   /** What the store keeps of a dead letter during its replay. */
   keepReplayed(letter: NewDeadLetter): NewDeadLetter[] {
-    const isKnown = this.node.plane.localState.featureVersion >= PRESENCE_VERSION;
-    if (!isKnown || !this.placement.isOn) return [];
+    if (!this.hasTombstones) return [];
     this.#upkeep.schedule();
     return [this.replayed.keep(letter)];
   }

@@ -115,6 +115,10 @@ export class CopyStatus {
     const { plane: { localState }, driver: { core }, placement, verification } = this.options;
     // Other nodes go on without this one only when they know that all is copied.
     const isKnown = verification.isDone && (core.letters.wasComplete || !placement.isOn);
+    for (const source of this.options.buffer.sources()) {
+      if (!placement.isBoundToOwner(source.id)) continue;
+      for (const { numbered } of source.partitions()) yield* numbered.parts();
+    }
     for (const source of this.#copiedSources()) {
       const offsets = localState.offsets.get(source.id);
       for (const { key, number, numbered, unnumbered } of source.partitions()) {

@@ -17,6 +17,10 @@ export type LetterAdoptionOptions = NodeParts & {
   readonly driver: { onLettersChanged(): void };
 };
 
+const ADOPTED =
+  "took over the dead letters of a removed node; they include its unfinished replays, " +
+  "whose records a sink may already have";
+
 /** The copies with the same digest that are of the newest epoch. */
 type Candidates = { readonly positions: number[]; readonly epoch: number };
 
@@ -37,7 +41,7 @@ export class LetterAdoption {
 
   /** Adopts what it can now; the caller repeats it while `isPending`. */
   async run(): Promise<void> {
-    const { nodeId, plane, letterStore, driver } = this.options;
+    const { nodeId, plane, letterStore, driver, logger } = this.options;
     if (this.#isRunning || !this.isPending) return;
     this.#isRunning = true;
     try {
@@ -49,9 +53,13 @@ export class LetterAdoption {
       for (const origin of this.#goneOrigins()) {
         if (!await this.#isNext(origin)) continue;
         const replaced = await this.#findReplaced(origin);
+        let count = 0;
         for (const stage of letterStore.viewOf(origin).deadLetterCounts()) {
-          await letterStore.adopt(origin, stage, await this.#findObsolete(origin, stage, replaced));
+          const obsolete = await this.#findObsolete(origin, stage, replaced);
+          await letterStore.adopt(origin, stage, obsolete);
+          count += stage.count - obsolete.size;
         }
+        if (count > 0) logger.warn(ADOPTED, { removed_node: origin, count });
         await this.#ask(nodeId, "letters/complete", { origin, removalCount: null });
         driver.onLettersChanged();
       }

@@ -109,7 +109,7 @@ export class LetterRecovery {
     this.#hasNote = absent.length > 0;
   }
 
-  /** The dead letters on an older disk whose replay has finished since. */
+  /** The dead letters on an older disk that were replayed or discarded since. */
   async findReplayed(): Promise<DeadLetterKey[]> {
     const { nodeId, plane: { localState: { tombstones } }, store } = this.options;
     const [spans, found]: [readonly FinishedReplays[], DeadLetterKey[]] = [

@@ -7,6 +7,7 @@ import {
   isInternalSource,
   publicSourceOf,
 } from "../../cluster/state/mod.ts";
+import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { findStep, localSteps } from "../catalog/mod.ts";
 import type { Placement } from "../intake/push_admitter.ts";
 import type { NodeParts } from "../node_parts.ts";
@@ -46,12 +47,20 @@ export class CopyPlacement implements Placement {
   /** False for a built-in source that the next owner reads again from its committed position. */
   needsCopies(sourceId: string): boolean {
     if (this.isPushed(sourceId)) return true;
+    const { featureVersion } = this.options.plane.localState;
+    const specs = this.#specsOf(sourceId);
+    return featureVersion >= ANNOTATIONS_VERSION && specs.length > 0 && !specs.some(staysWithOwner);
+  }
+
+  /** Whether it is a built-in source whose accepted records can get no copy. */
+  isBoundToOwner(sourceId: string): boolean {
+    return this.#specsOf(sourceId).some(staysWithOwner) && !this.isPushed(sourceId);
+  }
+
+  #specsOf(sourceId: string): PipelineSpec[] {
     const { pipelines, plane: { localState } } = this.options;
-    const specs = pipelines.allPipelinesOf(localState, sourceId)
+    return pipelines.allPipelinesOf(localState, sourceId)
       .flatMap((id) => pipelines.get(id)?.spec ?? []);
-    // Such a pipeline stays with its first owner, which a holder would replace.
-    const staysHere = specs.some((spec) => spec.nodeId === 0 && localSteps(spec).length > 0);
-    return localState.featureVersion >= ANNOTATIONS_VERSION && specs.length > 0 && !staysHere;
   }
 
   /** Whether a built-in source can have read its records, also one that an edit has removed. */
@@ -104,4 +113,9 @@ export class CopyPlacement implements Placement {
     }
     return now - (this.#waits.get(partition)?.since ?? now) >= COPY_LIMITS.keyWaitMs;
   }
+}
+
+/** A pipeline with files and without `node` stays with its first owner, which a holder would replace. */
+function staysWithOwner(spec: PipelineSpec): boolean {
+  return spec.nodeId === 0 && localSteps(spec).length > 0;
 }

@@ -1,4 +1,4 @@
-// Rows of "Rare cases" in docs/records.md that need several nodes.
+// Rare failures that need several nodes.
 
 import assert from "node:assert/strict";
 import { STATUS } from "../buffer/mod.ts";
@@ -32,32 +32,37 @@ Deno.test("an owner that is suspended during a call repeats only that batch", as
   assert.deepEqual(test.delivered, PAYLOADS);
 });
 
-Deno.test("discarded dead letters come back with an older disk", async () => {
-  const test = await startWithRecords(3);
-  const owner = test.node(1);
-  const counts = () => owner.router.deadLetters.counts().map(({ count }) => count);
-  void owner.finish(owner.take()!, STATUS.dead);
-  await test.time.advance(1_000);
-  const older = {
-    items: new Map(owner.disk.items),
-    notes: new Map(owner.disk.notes),
-    deadLetters: new Map(owner.disk.deadLetters),
-  };
-  const discarded = owner.router.deadLetters.discard(
-    { pipelineId: "p", stageId: "" },
-    new RecordSelection(undefined),
-    { after: null, end: null, limit: 2 },
-  );
-  await test.time.advance(5_000);
-  assert.equal((await discarded).count, 2);
+for (const loss of ["an older disk", "the loss of their node"]) {
+  Deno.test(`discarded dead letters stay away after ${loss}`, async () => {
+    const test = await startWithRecords(3);
+    const owner = test.node(1);
+    void owner.finish(owner.take()!, STATUS.dead);
+    await test.time.advance(1_000);
+    const older = {
+      items: new Map(owner.disk.items),
+      notes: new Map(owner.disk.notes),
+      deadLetters: new Map(owner.disk.deadLetters),
+    };
+    const discarded = owner.router.deadLetters.discard(
+      { pipelineId: "p", stageId: "" },
+      new RecordSelection(undefined),
+      { after: null, end: null, limit: 1 },
+    );
+    // Its holder still has the copy.
+    await test.time.advance(100);
+    assert.equal((await discarded).count, 1);
 
-  test.kill(1);
-  owner.router.copies.stop();
-  Object.assign(owner.disk, older);
-  await test.return(1);
-  await test.time.advance(5_000);
-  assert.deepEqual(counts(), [2]);
-});
+    test.kill(1);
+    owner.router.copies.stop();
+    Object.assign(owner.disk, older);
+    if (loss === "an older disk") await test.return(1);
+    else await test.remove(1);
+    await test.time.advance(5_000);
+    const counts = test.nodes.filter(({ member }) => !member.isDown)
+      .flatMap(({ router }) => router.deadLetters.counts());
+    assert.deepEqual(counts.map(({ count }) => count), [1]);
+  });
+}
 
 Deno.test("with two of five nodes absent, delivery waits until one is back", async () => {
   const test = await startWithRecords(5);

@@ -4,6 +4,7 @@ import type { Logger } from "../../base/telemetry/mod.ts";
 import { type Partition, RecordRun } from "../buffer/mod.ts";
 import { findPlacement, forcedPlace, type ReplayPlace } from "../../model/pipeline/mod.ts";
 import { localSteps } from "../catalog/mod.ts";
+import type { FinishedReplays } from "../../cluster/state/mod.ts";
 import type {
   DeadLetterKey,
   ItemPosition,
@@ -71,6 +72,8 @@ export type DeadLetterManagerOptions = UncommittedLettersOptions & {
   readonly logger: Logger;
   /** What the store keeps of a dead letter during its replay, for other nodes to copy. */
   readonly keepReplayed: (letter: NewDeadLetter) => NewDeadLetter[];
+  /** These dead letters have left the disk for good. */
+  readonly onDiscarded: (letters: readonly FinishedReplays[]) => void;
   readonly onStored: (partition: Partition, pipelineIds: Iterable<string>) => void;
 };
 
@@ -174,11 +177,18 @@ export class DeadLetterManager extends DeadLetterReader {
   ): Promise<DeadLetterChange> {
     return this.#exclusively(async () => {
       const removedDeadLetters: DeadLetterKey[] = [];
+      const discarded: FinishedReplays[] = [];
       const change = await this.#change(filter, selection, range, (letters) => {
-        for (const { deadLetter } of letters) removedDeadLetters.push(keyOf(deadLetter));
+        for (const { deadLetter } of letters) {
+          const { position, info } = deadLetter;
+          const { failedAt } = decodeDeadLetterInfo(info);
+          removedDeadLetters.push(keyOf(deadLetter));
+          discarded.push({ first: position, last: position, failedAt });
+        }
         return Promise.resolve(letters.length);
       });
       await this.#write({ removedDeadLetters });
+      this.#options.onDiscarded(discarded);
       return change;
     });
   }

@@ -58,6 +58,10 @@ export interface RunnerEvents {
 /** In case no event ends the wait. */
 const LONGEST_WAIT_MS: Millis = 10_000;
 
+const SUSPENDED =
+  "this node was suspended during a call for longer than records.owner_timeout_secs; " +
+  "if another node has taken over, the batch can have arrived a second time, after newer records";
+
 /** Connects the driver of a pipeline to the records and services of a node. */
 export class PipelineRunner implements PipelinePorts {
   readonly driver: PipelineDriver;
@@ -216,7 +220,13 @@ export class PipelineRunner implements PipelinePorts {
       return { ...started, until: Math.min(started.until, now + LONGEST_WAIT_MS) };
     }
     const hadFailed = pool?.hasFailed === true;
+    const { suspensionCount } = records;
     const ended = started.then((outcome) => {
+      const isLate = records.suspensionCount > suspensionCount && batch.length > 0;
+      if (isLate && !this.#passes.has(stageId)) {
+        const fields = { pipeline: this.backlog.pipelineId, stage: stageId, records: batch.length };
+        this.options.logger.warn(SUSPENDED, fields);
+      }
       const { failure, verdicts } = outcome;
       // After the core has the outcome.
       queueMicrotask(() => events.onCallEnded(hadFailed && failure === undefined));

@@ -4,6 +4,7 @@ import type { Partition, RecordBuffer } from "../buffer/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import {
   committedOffsetsOf,
+  type FinishedReplays,
   inPartitionBatches,
   mergeReplays,
   type PartitionOffset,
@@ -53,6 +54,12 @@ export class OffsetCommitter {
   /** The partition may have finished records. */
   add(partition: Partition): void {
     this.#changed.add(partition);
+    this.#schedule();
+  }
+
+  /** Commits tombstones, so that neither a copy nor an older disk brings these dead letters back. */
+  addDiscarded(letters: readonly FinishedReplays[]): void {
+    this.#options.writer.finishedReplays.push(...mergeReplays(letters));
     this.#schedule();
   }
 

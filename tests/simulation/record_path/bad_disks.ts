@@ -1,5 +1,6 @@
 import type { Millis } from "../../../lib/base/mod.ts";
 import { sleep } from "../../../lib/base/wait.ts";
+import { STAMPS_VERSION } from "../../../lib/cluster/state/mod.ts";
 import { crashProcess, startProcess, stopProcess } from "../lifecycle.ts";
 import type { Machine } from "../machine.ts";
 import type { World } from "../world.ts";
@@ -48,7 +49,8 @@ export class BadDisks extends ClusterClient {
     const machine = random.pick(owners.length > 0 && random.chance(0.6) ? owners : all);
     const damage = random.pick(DAMAGES);
     const copy = this.#copies.get(machine)!;
-    const absent = damage !== "flipped" && random.chance(0.4)
+    const hasStamps = world.ledger.reference.featureVersion >= STAMPS_VERSION;
+    const absent = hasStamps && damage !== "flipped" && random.chance(0.4)
       ? random.pick(all.filter((it) => it !== machine))
       : undefined;
     if (absent !== undefined && damage === "older") await this.#waitUntilOutdated(machine, copy);

@@ -7,7 +7,7 @@ export type DeletedOffsets = {
   readonly revision: Revision;
 };
 
-/** Positions of dead letters whose replay is finished. */
+/** Positions of dead letters whose replay is finished, or that were discarded. */
 export type FinishedReplays = {
   readonly first: number;
   readonly last: number;

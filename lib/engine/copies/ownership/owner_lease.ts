@@ -1,10 +1,12 @@
-import type { Millis, Timers } from "../../../base/mod.ts";
+import type { Clock, Millis, Timers } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import type { ControlPlane, OwnerConfirmation } from "../../../cluster/node/api.ts";
 
 export type OwnerLeaseOptions = {
   readonly plane: Pick<ControlPlane, "confirmOwner">;
   readonly timers: Timers;
+  readonly clock: Clock;
+  readonly ownerTimeoutMs: Millis;
   /** Resolves when the node may work with records; with false if it stops before. */
   readonly whenStarted?: () => Promise<boolean> | true;
   /** Whether the node has records: a delivery can take longer than the lease. */
@@ -29,6 +31,9 @@ export class OwnerLease {
   #isWatched = false;
   #renewal: Promise<void> | undefined;
   #isStopped = false;
+  /** When the last confirmation was requested. */
+  #requestedAt = { wall: 0, monotonic: 0 };
+  #suspensionCount = 0;
   #cancelTimer = () => {};
 
   constructor(private readonly options: OwnerLeaseOptions) {}
@@ -39,6 +44,11 @@ export class OwnerLease {
     const { validMs } = this.#confirmation ?? { validMs: Infinity };
     if (remaining < RENEW_BELOW * validMs) void this.#renew();
     return remaining > 0;
+  }
+
+  /** How often the process has noticed the end of a lease only after another node could have taken over. */
+  get suspensionCount(): number {
+    return this.#suspensionCount;
   }
 
   get #remainingMs(): Millis {
@@ -86,11 +96,16 @@ export class OwnerLease {
   #reportEnd(): void {
     if (!this.#isWatched) return;
     this.#isWatched = false;
+    const { clock, ownerTimeoutMs } = this.options;
+    const { wall, monotonic } = this.#requestedAt;
+    // The monotonic clock can stand still while a machine is suspended.
+    const elapsedMs = Math.max(clock.wall() - wall, clock.monotonic() - monotonic);
+    if (elapsedMs > ownerTimeoutMs) this.#suspensionCount++;
     this.options.onExpired();
   }
 
   async #confirm(): Promise<void> {
-    const { plane, timers, onRenewed } = this.options;
+    const { plane, clock, timers, onRenewed } = this.options;
     if (this.#isStopped) return;
     const started = this.options.whenStarted?.() ?? true;
     if (started !== true) {
@@ -99,6 +114,7 @@ export class OwnerLease {
       if (!await Promise.race([started, pause])) return await pause.then(() => {});
     }
     try {
+      const requestedAt = { wall: clock.wall(), monotonic: clock.monotonic() };
       const confirmation = await plane.confirmOwner();
       // Its time runs from the request on.
       if (confirmation.remainingMs() > 0) {
@@ -107,6 +123,7 @@ export class OwnerLease {
         // After a pause of the process, its timer may not have run yet.
         if (!wasValid) this.#reportEnd();
         this.#confirmation = confirmation;
+        this.#requestedAt = requestedAt;
         this.#isWatched = true;
         this.#cancelTimer();
         this.#watch(confirmation);

@@ -23,6 +23,8 @@ class TestLease {
   readonly lease = new OwnerLease({
     plane: { confirmOwner: () => this.#confirm() },
     timers: this.time,
+    clock: this.time,
+    ownerTimeoutMs: OWNER_TIMEOUT_MS,
     isNeeded: () => this.isNeeded,
     onRenewed: () => void this.events.push("renewed"),
     onExpired: () => void this.events.push("expired"),
@@ -59,6 +61,7 @@ Deno.test("a lease that ended while the process was paused is reported, although
   test.time.stall(2 * OWNER_TIMEOUT_MS);
   assert.equal(await test.lease.renewIfExpired(), true);
   assert.deepEqual(test.events, ["expired", "renewed"]);
+  assert.equal(test.lease.suspensionCount, 1);
 });
 
 Deno.test("an expired lease is renewed for records that wait, without further calls", async () => {
@@ -69,6 +72,7 @@ Deno.test("an expired lease is renewed for records that wait, without further ca
   test.hasLeader = true;
   await test.time.advance(1_000);
   assert.deepEqual(test.events, ["renewed"]);
+  assert.equal(test.lease.suspensionCount, 0);
 });
 
 Deno.test("a confirmation that comes too late is asked for again", async () => {
