@@ -256,17 +256,18 @@ export class RecordRouter {
     // Waits for a leader, and while the disk is full; the node starts nevertheless.
     void router.nodeStart.run({
       onOlderCopy: () => router.copies.letterStore.forgetCompleteness(),
-      recover: () => router.#recover(),
+      recover: (isOlderCopy) => router.#recover(isOlderCopy),
       onRunning: () => router.copies.onStarted(),
     });
     return router;
   }
 
   /** Gets back what a disk with less than before lacks, other than records. */
-  async #recover(): Promise<void> {
+  async #recover(isOlderCopy: boolean): Promise<void> {
     await this.copies.epochs.removeOutdated();
     await this.copies.letterRecovery.takeBack();
-    await this.#committer.restoreCounts(await this.copies.letterRecovery.findReplayed());
+    const replayed = await this.copies.letterRecovery.findReplayed();
+    await this.#committer.restoreCounts(replayed, isOlderCopy);
   }
 
   get nodeId(): NodeId {

@@ -11,6 +11,7 @@ import {
   OWNED_COMMITS_VERSION,
   PRESENCE_VERSION,
   RESETS_VERSION,
+  STAMPS_VERSION,
 } from "./features/feature_version.ts";
 import * as groups from "./groups/rules.ts";
 import * as notices from "./notices/rules.ts";
@@ -104,6 +105,7 @@ function sourceTables(parts: StateParts): sources.SourceTables {
     presences: parts.presences,
     hasPipeline: (id) => parts.pipelines.get(id) !== undefined,
     keepsResets: parts.featureVersion >= RESETS_VERSION,
+    reopensReleased: parts.featureVersion >= STAMPS_VERSION,
     hasExactlyOnce: () => parts.pipelines.hasExactlyOnce,
   };
 }

@@ -8,6 +8,12 @@ export type LedgerCounts = {
   readonly waiting: number;
 };
 
+/**
+ * What a disk has lost, although the sum of its totals may not show it. `replays` move records between the
+ * totals. An `older copy` can count too many: records that it has since handed over.
+ */
+export type KnownLoss = "none" | "replays" | "older copy";
+
 /** Totals that are written to disk together with the records that they count. */
 export type LedgerTotals = {
   accepted: number;
@@ -60,12 +66,13 @@ export class Ledger {
     addTotals(this.#written, totals, 1);
   }
 
-  /** Takes the replicated totals if the disk has lost writes. `lacksReplays`: their sum does not show that. */
-  catchUp(finished: Omit<LedgerTotals, "accepted">, lacksReplays: boolean): boolean {
+  /** Takes the replicated totals if the disk has lost writes. */
+  catchUp(finished: Omit<LedgerTotals, "accepted">, loss: KnownLoss): boolean {
     const own = { ...this.#totals, dead: this.#totals.dead + this.storedReplays };
     const names = ["delivered", "filtered", "dead"] as const;
     const missing = names.reduce((sum, name) => sum + finished[name] - own[name], 0);
-    if (missing < 0 || (missing === 0 && !lacksReplays)) return false;
+    const isBehind = missing > 0 || (missing === 0 && loss === "replays");
+    if (!isBehind && loss !== "older copy") return false;
     for (const name of names) this.#add(name, finished[name] - own[name]);
     this.#add("accepted", missing);
     return true;

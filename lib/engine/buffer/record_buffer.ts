@@ -1,5 +1,5 @@
 import { FlowControl } from "./flow_control.ts";
-import { type Ledger, type LedgerChange, type LedgerTotals } from "./ledger.ts";
+import { type KnownLoss, type Ledger, type LedgerChange, type LedgerTotals } from "./ledger.ts";
 import { PipelineBacklog } from "./pipeline_backlog.ts";
 import type { Partition } from "./partition.ts";
 import type { RunPart, Slice } from "./record_log.ts";
@@ -252,10 +252,10 @@ export class RecordBuffer {
   catchUp(
     pipelineId: string,
     finished: Omit<LedgerTotals, "accepted">,
-    lacksReplays: boolean,
+    loss: KnownLoss,
   ): void {
     const { ledger } = this.backlog(pipelineId);
-    if (ledger.catchUp(finished, lacksReplays)) this.#changedLedgers.add(ledger);
+    if (ledger.catchUp(finished, loss)) this.#changedLedgers.add(ledger);
   }
 
   /** Changes of ledgers that must be written together with what they count. */

@@ -228,6 +228,22 @@ Deno.test("records that only an older disk and a removed node had are listed as 
   assert.deepEqual(findLostRecords(test.cluster.leader.state).map((it) => it.nodeId), [2]);
 });
 
+Deno.test("an owner that comes back older after a planned stop leaves the copies of an absent holder valid", async () => {
+  const test = await startCluster();
+  const putBack = copyDisk(test.node(1));
+  await test.push(1, keyed(1, 3));
+  await test.time.advance(1_000);
+  test.kill(2);
+  const stopped = test.node(1).router.stop();
+  await test.time.advance(1_000);
+  await stopped;
+  await restart(test, 1, putBack);
+  await test.deliver(TAKEOVER_MS);
+  await test.return(2);
+  await test.deliver(3_000);
+  assert.deepEqual(test.delivered, payloads(1, 3));
+});
+
 Deno.test("an intact disk does not wait for an absent node", async () => {
   const test = await startCluster();
   await test.push(1, keyed(1, 2));

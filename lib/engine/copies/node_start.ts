@@ -35,7 +35,7 @@ export type StartSteps = {
   /** The store is an older copy. Runs before the log entry, after which other nodes use this one again. */
   readonly onOlderCopy: () => Promise<void>;
   /** Runs after the log entry. */
-  readonly recover: () => Promise<void>;
+  readonly recover: (isOlderCopy: boolean) => Promise<void>;
   readonly onRunning: () => void;
 };
 
@@ -88,7 +88,7 @@ export class NodeStart {
     const revision = isAlone ? 0 : await this.retry(() => this.#reportStart(steps)) ?? 0;
     if (revision > 0 && !this.isStopped) {
       this.#phase = { name: "recovering", revision };
-      await this.retry(steps.recover);
+      await this.retry(() => steps.recover(this.options.stamps.isOlderCopy));
     }
     if (this.isStopped) return;
     this.#phase = { name: "running", revision };

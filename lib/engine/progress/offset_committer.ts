@@ -82,14 +82,15 @@ export class OffsetCommitter {
   }
 
   /** After a start, makes the ledgers count what a disk with less than before no longer has. */
-  async restoreCounts(replayed: readonly DeadLetterKey[]): Promise<void> {
+  async restoreCounts(replayed: readonly DeadLetterKey[], isOlderCopy: boolean): Promise<void> {
     const { nodeId, plane, buffer, writer } = this.#options;
     await this.#applyEarlierCommits();
     const { pipelines, finishedCounts } = plane.localState;
     const outdated = new Set(replayed.map(({ pipelineId }) => pipelineId));
     for (const { spec: { id } } of pipelines.values()) {
       const counts = finishedCounts.get(id)?.get(nodeId);
-      if (counts !== undefined) buffer.catchUp(id, counts, outdated.has(id));
+      const loss = isOlderCopy ? "older copy" : outdated.has(id) ? "replays" : "none";
+      if (counts !== undefined) buffer.catchUp(id, counts, loss);
     }
     await writer.write({ removedDeadLetters: replayed });
     // A replay can have ended after the last commit before the start.

@@ -96,6 +96,20 @@ export function releaseOwnership(current: Ownership, epoch: Revision): Ownership
   return { ...current, owner: undefined, epoch, earlier: earlierWithOwner(current, []) };
 }
 
+/**
+ * `nodeId` has started, and may have lost the records of a partition that it has released. Its settling would
+ * make the partition vacant and all copies void, so every member has to settle.
+ */
+export function reopenReleased(
+  current: Ownership,
+  nodeId: NodeId,
+  members: readonly NodeId[],
+): Ownership {
+  if (current.owner !== undefined || !current.earlier.includes(nodeId)) return current;
+  const earlier = earlierWithOwner(current, members);
+  return earlier.length === current.earlier.length ? current : { ...current, earlier };
+}
+
 /** Starts copies, marks them as complete, or ends them. Undefined if it cannot be done now. */
 export function changeCopies(
   current: Ownership,

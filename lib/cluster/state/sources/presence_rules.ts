@@ -1,7 +1,7 @@
 /** How the starts and stops of nodes change the owners of source partitions. */
 import type { ApplyContext } from "../command.ts";
 import type { ReportPresence } from "./commands.ts";
-import { changeCopies, endExcuse, type Ownership } from "./ownership.ts";
+import { changeCopies, endExcuse, type Ownership, reopenReleased } from "./ownership.ts";
 import { findPresence, lastStart, type Presences, withEvent } from "./presence.ts";
 import {
   claimPartitions,
@@ -39,11 +39,14 @@ export function reportPresence(
     removedNodes.addLoss(sourceId, partition, { nodeId, afterOffset: offset });
   }
   // The disk that is known to be empty may have been the second one of any partition.
-  const change = share((current: Ownership) =>
+  const changeMark = (current: Ownership) =>
     event === "empty_start"
       ? changeCopies(current, "unmark", 0) ?? current
-      : endExcuse(current, nodeId)
-  );
+      : endExcuse(current, nodeId);
+  const holders = event !== "return" && tables.reopensReleased
+    ? members.filter((id) => !removedNodes.has(id))
+    : [];
+  const change = share((current) => reopenReleased(changeMark(current), nodeId, holders));
   const isClaimed = ({ owner, copies }: Ownership) =>
     event !== "return" && owner === nodeId && copies !== undefined;
   const changed = findPartitions(offsets, (it) => isClaimed(it) || change(it) !== it);

@@ -62,6 +62,8 @@ export type SourceTables = {
   readonly hasPipeline: (pipelineId: string) => boolean;
   /** Whether `resetRevision` is kept: it says since when the numbers of a partition mean the same records. */
   readonly keepsResets: boolean;
+  /** Whether a start makes all members hand over their copies of what the node has released. */
+  readonly reopensReleased: boolean;
   /** A sink can then have records of a partition that has no offset yet. */
   readonly hasExactlyOnce: () => boolean;
 };
