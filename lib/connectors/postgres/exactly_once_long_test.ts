@@ -56,7 +56,9 @@ Deno.test("the limits of exactlyOnce in PostgreSQL", async (t) => {
   await t.step("a restored cluster writes a waiting post again", async () => {
     await sql`create table posts (n int)`;
     for (const [clusterId, count] of [["old", 1], ["old", 1], ["restored", 2]] as const) {
-      await write(url, { table: "posts", n: 1, sourceId: internalSourceOf("s"), clusterId });
+      const sourceId = internalSourceOf("s");
+      const { warnings } = await write(url, { table: "posts", n: 1, sourceId, clusterId });
+      assert.equal(/the cluster was restored/.test(warnings), clusterId === "restored");
       assert.equal((await sql`select n from posts`).length, count);
     }
   });

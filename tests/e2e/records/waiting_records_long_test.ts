@@ -24,6 +24,10 @@ Deno.test("a single node crashes while records wait", (t) =>
     await Deno.writeFile(pathOf("a.jsonl.gz"), gzipSync(rows(1, PACKED_COUNT)));
     await posting.apply({
       posts: { sink },
+      unique: {
+        steps: [{ id: "dedupe", dedupe: { key: "record.json.id", within: "1h" } }],
+        sink: { file: pathOf("unique.jsonl") },
+      },
       edited: { source: { file: pathOf("edited.jsonl") }, sink },
       disabled: { source: { file: pathOf("disabled.jsonl") }, sink },
       packed: {
@@ -31,6 +35,8 @@ Deno.test("a single node crashes while records wait", (t) =>
         sink: { http: { url: ofPacked.url, batch: "lines" } },
       },
     });
+    await posting.post("unique", { id: 1 });
+    await posting.when("unique", ({ ledger }) => ledger.delivered === 1);
     await posting.post("posts", { id: 1 });
     for (const name of ["edited", "disabled"]) {
       await posting.when(name, ({ ledger }) => ledger.waiting === 1);
@@ -79,6 +85,12 @@ Deno.test("a single node crashes while records wait", (t) =>
         assert.ok(service.received.includes('{"id":4}'));
       },
     );
+
+    await t.step("dedupe says that it has lost its keys", async () => {
+      await posting.post("unique", { id: 1 });
+      const status = await posting.when("unique", ({ ledger }) => ledger.delivered === 2);
+      assert.match(JSON.stringify(status), /the keys from before a restart/);
+    });
 
     await t.step("a disabled pipeline writes its open objects", async () => {
       const file = { path: pathOf("held/out.jsonl.gz"), every: "1h" };

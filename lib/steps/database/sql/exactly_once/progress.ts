@@ -33,6 +33,8 @@ export type Admitted = {
 };
 
 const HAS_GONE_BACK = "the database has lost writes; comparing all partitions";
+const CLUSTER_IS_RESTORED = "the cluster was restored, so posts that waited at the time of its " +
+  "backup can be written a second time; search the table for duplicates from that time";
 
 export class Progress<C extends Column> {
   readonly #memory: ClusterMemory;
@@ -155,6 +157,9 @@ export class Progress<C extends Column> {
     if (isSetBack) throw new StepUnavailableError(HAS_GONE_BACK);
     this.#checkWriter(before, group);
     const isSame = head.generation === before.generation;
+    if (!isSame && before.generation === generationOf({ numbering, cluster: before.cluster })) {
+      this.context.status.setWarning("restored cluster", CLUSTER_IS_RESTORED);
+    }
     const finished = owner !== undefined && isSame ? BigInt(before.offset) : -1n;
     const fresh = ids.filter((id, i) => {
       const isNew = id.number > finished && !written.has(id);
