@@ -2,6 +2,7 @@ import { NO_BYTES } from "../../base/mod.ts";
 import { PermanentError, type Push, type ResumePoint, type StepContext } from "../../steps/step.ts";
 import { FileError } from "../../steps/formats/file_text.ts";
 import type { RecordReader } from "../../steps/formats/input.ts";
+import { warnOfSkipped } from "../../steps/formats/read_options.ts";
 import { openReader, type ReadOptions } from "../../steps/formats/record_reader.ts";
 import type { StandardInput } from "../../steps/files/standard_input.ts";
 import { baseNumber } from "../../steps/numbering.ts";
@@ -28,7 +29,9 @@ export async function readStandardInput(
     for (let size = 0;; await input.waitForMore(size)) {
       const { state } = input;
       size = input.size;
-      if (reader?.detected === undefined) reader = await openReader(input, options);
+      if (reader?.detected === undefined) {
+        reader = await openReader(input, { ...options, warn: warnOfSkipped(context.status, NAME) });
+      }
       const ending = state === "ended" ? "final" : "growing";
       for (let records; (records = await reader.read(ending)).length > 0;) {
         input.isForwardOnly = true;

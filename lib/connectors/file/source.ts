@@ -19,6 +19,7 @@ import {
   PARTITIONS,
 } from "../../steps/options/format_options.ts";
 import { checkTyping, TYPING } from "../../steps/options/typing_options.ts";
+import { warnOfSkipped } from "../../steps/formats/read_options.ts";
 import { InputTables } from "../../steps/formats/typing/input_tables.ts";
 import { hasTyping } from "../../steps/formats/typing/typing.ts";
 import { findInputFiles } from "./input_files.ts";
@@ -238,7 +239,7 @@ class FileSource implements SourceStep {
         },
         ...format,
         pathColumns: this.#pathColumns,
-        warn: (text) => context.status.setWarning(`skipped ${text}`, `${name}: ${text}`),
+        warn: warnOfSkipped(context.status, name),
         findTyping: async () => {
           await this.#survey([name], signal);
           return this.#inputs?.typingOf(name);

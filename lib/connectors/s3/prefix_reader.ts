@@ -6,6 +6,7 @@ import type { SourceRecord, SourceRecords } from "../../model/record/mod.ts";
 import { FileError } from "../../steps/formats/file_text.ts";
 import type { FileOrigin } from "../../steps/formats/input.ts";
 import { openReader, type ReadOptions } from "../../steps/formats/record_reader.ts";
+import { warnOfSkipped } from "../../steps/formats/read_options.ts";
 import { PathColumns } from "../../steps/formats/path_columns.ts";
 import { type InputFile, InputTables } from "../../steps/formats/typing/input_tables.ts";
 import { hasTyping } from "../../steps/formats/typing/typing.ts";
@@ -231,7 +232,7 @@ export class PrefixReader {
     let failure: string | undefined;
     try {
       const typing = this.#inputs?.typingOf(name);
-      const warn = (text: string) => status.setWarning(`skipped ${text}`, `${name}: ${text}`);
+      const warn = warnOfSkipped(status, name);
       const options = { ...this.options, follow: false, name: object.key, typing, warn };
       const reader = await openReader(file, options, from?.detected || undefined);
       const extend = this.#pathColumns.open(object.key, reader.pathTypes);

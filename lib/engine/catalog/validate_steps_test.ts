@@ -117,3 +117,17 @@ Deno.test("a sink with a key that would keep the deleted rows of postgres_change
   assert.match(warnings(), /^deletes: is missing, so deleted rows stay/);
   assert.equal(warnings(["deletes", "false"]), "");
 });
+
+Deno.test("a filter that would leave rows in a mirror gets a warning", () => {
+  const spec = pipelineOf("orders", [["source", "paid"], ["paid", "sink"]]);
+  const [source, filter, sink] = ["source", "paid", "sink"]
+    .map((id) => spec.stages.find((it) => it.id === id)) as [Stage, Stage, Stage];
+  const config = new Map([["path", "a.db"], ["table", "t"], ["deletes", "true"]]);
+  const stage = { ...sink, builtin: "sqlite", config };
+  const stages = [
+    { ...source, builtin: "postgres_changes" },
+    { ...filter, builtin: "filter", config: new Map([["where", "record.json.paid"]]) },
+    stage,
+  ];
+  assert.match(stageWarnings({ ...spec, stages }, stage).join(), /stops passing stage paid stays/);
+});

@@ -14,6 +14,7 @@ import {
 import { systemClock } from "../../base/system.ts";
 import type { StepRecord } from "../../model/record/mod.ts";
 import { StageNotices } from "../stage_notices.ts";
+import { rowsOf, workbookOf } from "./xlsx/fixtures_test.ts";
 import { until } from "../../../tests/support/until.ts";
 import { openSource } from "../../engine/catalog/open_step.ts";
 import { FILE_SINK } from "../../connectors/file/sink.ts";
@@ -171,4 +172,24 @@ Deno.test("csv warns of a column with both null and an empty string", async () =
   for (const quoteEmpty of [true, false]) {
     assert.equal(await warningsOf({ format: "csv", quoteEmpty }, records), "");
   }
+});
+
+Deno.test("the hidden sheet of a body is named", async () => {
+  const sheets = { One: rowsOf(["a"], [1]), Old: rowsOf(["c"], [2]) };
+  const body = new Uint8Array(workbookOf(sheets, { hidden: ["Old"] }));
+  const status = new StageNotices(systemClock);
+  await using api = Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen() {} },
+    () => new Response(body),
+  );
+  await readAll(POLL, { url: `http://127.0.0.1:${api.addr.port}` }, testContext({ status }));
+  assert.match(status.warnings.join(), /the response of .*: skipped what is hidden: sheet "Old"/);
+  const http = new TestRoutes();
+  const run = new SourceRun(
+    openSource(HTTP_SOURCE, { format: "xlsx" }, testContext({ http, status })),
+  );
+  const handler = await until("the route", () => http.handlers.values().next().value);
+  await handler({ headers: {}, body: ReadableStream.from([body]) });
+  assert.match(status.warnings.join(), /a request: skipped what is hidden/);
+  await run.stop();
 });

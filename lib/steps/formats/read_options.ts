@@ -1,5 +1,11 @@
+import type { StepStatus } from "../step.ts";
 import type { CsvOptions } from "./csv_header.ts";
 import type { Typing, TypingOptions } from "./typing/typing.ts";
+
+/** For `FormatOptions.warn`. A warning names the last input of which the same was skipped. */
+export function warnOfSkipped(status: StepStatus, input: string): (text: string) => void {
+  return (text) => status.setWarning(`skipped ${text}`, `${input}: ${text}`);
+}
 
 /** What a format gets to read a file. */
 export type FormatOptions = CsvOptions & TypingOptions & {

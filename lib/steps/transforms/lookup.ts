@@ -5,6 +5,7 @@ import { sleep } from "../../base/wait.ts";
 import { formatValue } from "../../base/config/mod.ts";
 import { transform } from "../define_step.ts";
 import { extensionOf } from "../formats/formats.ts";
+import { warnOfSkipped } from "../formats/read_options.ts";
 import { FileError } from "../formats/file_text.ts";
 import { toKey } from "./lookup/lookup_key.ts";
 import { LookupTable } from "./lookup/lookup_table.ts";
@@ -210,8 +211,13 @@ class CurrentTable {
       }
       const isTsv = format === undefined && extensionOf(name) === "tsv";
       const table = await LookupTable.read(file, {
-        ...{ ...this.options, name, format: isTsv ? "tsv" : format },
-        ...{ keyColumns, freeMemoryBytes, grantedBytes: this.#grantedBytes },
+        ...this.options,
+        name,
+        format: isTsv ? "tsv" : format,
+        keyColumns,
+        freeMemoryBytes,
+        grantedBytes: this.#grantedBytes,
+        warn: warnOfSkipped(status, name),
       });
       this.#grantedBytes = Math.max(this.#grantedBytes, table.takenBytes);
       [this.current, this.#state] = [table, state];

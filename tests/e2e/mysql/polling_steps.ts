@@ -31,6 +31,19 @@ export async function testPolling(t: Deno.TestContext, server: TestMysql): Promi
     ]);
   });
 
+  await t.step("JSON null differs from no value", async () => {
+    await run(
+      `create table docs (id int primary key, j json); insert into docs values (1, 'null'), (2, null)`,
+    );
+    const source = open({ table: "docs" });
+    await source.waitFor(2);
+    await source.stop();
+    assert.deepEqual(source.records.map(({ shape }) => shape?.fields[1]?.literal), [
+      "null",
+      undefined,
+    ]);
+  });
+
   await t.step("every kind of key keeps its order over batches", async () => {
     await run(
       `create table mixed (e enum('z', 'a'), \`cursor\` varchar(9) character set latin1, b varbinary(2), f float,

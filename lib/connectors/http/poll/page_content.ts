@@ -7,6 +7,7 @@ import { blockFormatOf, formatOfContentType, FORMATS } from "../../../steps/form
 import { csvRows } from "../../../steps/formats/csv_format.ts";
 import type { CsvOptions } from "../../../steps/formats/csv_header.ts";
 import { FileError, FileText } from "../../../steps/formats/file_text.ts";
+import type { FormatOptions } from "../../../steps/formats/read_options.ts";
 import { describeJsonError, isJson, itemsOf, membersOf } from "../../../model/record/mod.ts";
 import { PAYLOAD } from "../../../steps/options/field_paths.ts";
 import { PageError, type PageResponse, RATE_LIMITED } from "./page_fetch.ts";
@@ -43,7 +44,10 @@ export type Content = {
   readonly warning?: string | undefined;
 };
 
-type Options = Pick<PollOptions, "items" | "format" | "encoding" | "skipRows"> & CsvOptions;
+type Options =
+  & Pick<PollOptions, "items" | "format" | "encoding" | "skipRows">
+  & CsvOptions
+  & Pick<FormatOptions, "warn">;
 
 const EMPTY: Content = { rows: [], items: [], leaves: [] };
 

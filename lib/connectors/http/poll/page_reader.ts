@@ -2,6 +2,7 @@
 import { backoffPause, type Millis } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
+import { warnOfSkipped } from "../../../steps/formats/read_options.ts";
 import { AccessTokens } from "../access_tokens.ts";
 import { GrantRefusedError } from "../oauth2.ts";
 import { unpackPage } from "./page_content.ts";
@@ -94,7 +95,8 @@ export class PageReader {
         throw error instanceof GrantRefusedError ? new PageError(error.message, "none") : error;
       });
     this.#pausedUntil = clock.monotonic() + response.pauseMs;
-    const page = parse(await unpackPage(response, this.options));
+    const warn = warnOfSkipped(status, `the response of ${response.url.host}`);
+    const page = parse(await unpackPage(response, { ...this.options, warn }));
     status.setWait("request", undefined);
     return page;
   }
