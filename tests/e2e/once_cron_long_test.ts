@@ -143,14 +143,14 @@ Deno.test("--from-start reads everything once, and leaves other pipelines alone"
     await once(folder, STATE, "other");
     const dedupe = "{ dedupe: { key: record.json.id, within: 1h } }";
     await pipeline(folder, `${dedupe}, { set: { id: "6 / (record.json.id - 2) < 9 ? 0 : 0" } }`);
-    const flag = advised((await once(folder, STATE)).err);
+    assert.equal((await once(folder, STATE)).code, 3);
     await write(folder, "in.jsonl", rows(1, 5));
     await pipeline(folder, `${dedupe}, ${BROKEN}`);
     const failed = await once(folder, STATE);
     assert.equal(failed.code, 1);
     assert.match(failed.err, /^job\/lookup: none.csv: does not exist\n.* 2 records waiting/);
     await pipeline(folder, dedupe, "sink: { file: new.jsonl }");
-    const { code, err } = await once(folder, [...STATE, flag]);
+    const { code, err } = await once(folder, [...STATE, "--from-start"]);
     assert.equal(code, 0, err);
     assert.match(err, /waiting records of an earlier run \(2\) are dropped/);
     assert.match((await once(folder, STATE)).out, /^job: 0 accepted/);
