@@ -1,4 +1,4 @@
-// Writes the table of permissions into docs/security.md. `deno task fix` runs it.
+// Writes the table of permissions into docs/permissions.md. `deno task fix` runs it.
 
 import { fromFileUrl } from "@std/path";
 import { type Permission, ROLES } from "../../lib/base/auth/mod.ts";
@@ -6,13 +6,13 @@ import { markdownTable, replaceSection } from "./markdown.ts";
 import { HTTP_PERMISSIONS, METHOD_PERMISSIONS } from "../../lib/api/table/mod.ts";
 import { ROUTES } from "../../lib/api/http/api/routes.ts";
 
-export const SECURITY_PAGE = "docs/security.md";
+export const PERMISSIONS_PAGE = "docs/permissions.md";
 
 /** The columns. `admin` may do everything. */
 const COLUMNS = ROLES.filter((role) => role !== "admin");
 
 /** Returns the page with the current table. */
-export function updateSecurityPage(page: string): string {
+export function updatePermissionsPage(page: string): string {
   const methods = Object.entries(METHOD_PERMISSIONS).flatMap(([service, permissions]) =>
     Object.entries(permissions).map(([name, permission]) =>
       rowOf(`${service.replace(/^.*\.(v\w+\.)?/, "")}.${name}`, permission)
@@ -41,7 +41,7 @@ function rowOf(name: string, { roles }: Pick<Permission, "roles">): string[] {
 if (import.meta.main) {
   Deno.chdir(fromFileUrl(new URL("../..", import.meta.url)));
   Deno.writeTextFileSync(
-    SECURITY_PAGE,
-    updateSecurityPage(Deno.readTextFileSync(SECURITY_PAGE)),
+    PERMISSIONS_PAGE,
+    updatePermissionsPage(Deno.readTextFileSync(PERMISSIONS_PAGE)),
   );
 }

@@ -1,4 +1,4 @@
-// The rows for bad and full disks of the table "What survives" in docs/records.md.
+// The rows for bad and full disks of the table "What survives" in docs/guarantees.md.
 
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";

@@ -1,4 +1,4 @@
-// The table "What survives" in docs/records.md.
+// The table "What survives" in docs/guarantees.md.
 
 import assert from "node:assert/strict";
 import { type ClusterNode, withCluster } from "../support/cluster.ts";

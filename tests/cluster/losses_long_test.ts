@@ -1,4 +1,4 @@
-// The rows of "What a failure costs" in docs/backup.md that need no backup; backup_long_test.ts has the others.
+// The rows of "The replicated state" in docs/guarantees.md that need no backup; backup_long_test.ts has the others.
 
 import assert from "node:assert/strict";
 import { freeAddress } from "../../scripts/ports.ts";

@@ -3,7 +3,24 @@
 # name: a test, step or case, exactly as it is written in the file.
 # runBy: the test file that runs it, if the file is a helper.
 
-docs/records.md:
+docs/guarantees.md:
+  Built-in sources:
+    finishes within a second:
+      - file: lib/engine/sources/late_writes_test.ts
+        name: "records that finish at once are never stored, and count from their commit on"
+    waits longer, has a dead letter, or meets a stop, `disable` or a move:
+      - file: lib/engine/sources/late_writes_test.ts
+        name: "records that wait outlive their node, with their types and their position"
+      - file: tests/contract/sources/same_output_long_test.ts
+        name: "on a node, also after kill -9 with the input gone"
+      - file: tests/e2e/records/waiting_records_long_test.ts
+        name: "records of a disabled pipeline are drained without their file"
+    meets a crash before either:
+      - file: lib/engine/sources/late_writes_test.ts
+        name: "records without a copy are not counted, and are dropped when their partition moves"
+      - file: tests/e2e/records/read_again_long_test.ts
+        name: "crashes in the middle of a file leave ids, ledger and dead letters exact"
+
   What survives:
     A node is stopped:
       - file: tests/cluster/copies_long_test.ts
@@ -68,57 +85,37 @@ docs/records.md:
       - file: lib/engine/dispatch/crash_test.ts
         name: a crash neither loses nor duplicates stored dead letters
 
-  Order and failures:
-    "1 or 2":
-      - file: lib/engine/dispatch/failing_batch_test.ts
-        name: "1 or 2 failing records become dead letters after their retries"
-    "3 to 9":
-      - file: lib/engine/dispatch/failing_batch_test.ts
-        name: "3 to 9 failing records become dead letters after 5 minutes"
-    "10 or more":
-      - file: lib/engine/dispatch/failing_batch_test.ts
-        name: "10 failing records block the stage and wait"
-
-  Built-in sources:
-    "finishes within a second":
-      - file: lib/engine/sources/late_writes_test.ts
-        name: "records that finish at once are never stored, and count from their commit on"
-    "waits longer, has a dead letter, or meets a stop, `disable` or a move":
-      - file: lib/engine/sources/late_writes_test.ts
-        name: "records that wait outlive their node, with their types and their position"
-      - file: tests/contract/sources/same_output_long_test.ts
-        name: "on a node, also after kill -9 with the input gone"
+  The replicated state:
+    One node stops or crashes:
+      - file: tests/cluster/leader_crash_test.ts
+        name: a new leader takes over after a crash, and no acknowledged write is lost
+    The disk of one node:
+      - file: tests/cluster/losses_long_test.ts
+        name: the failure of one node, of most nodes and of one disk cost what the page says
+    The record files of one node:
+      - file: tests/cluster/bad_disks_long_test.ts
+        name: a node with a cut database is refilled with records, dead letters, keys and counts
+    Most nodes stop or crash:
+      - file: tests/cluster/losses_long_test.ts
+        name: the failure of one node, of most nodes and of one disk cost what the page says
+    The disks of most nodes:
+      - file: lib/app/restore/restore_test.ts
+        name: a stopped node is restored with entries that only it may have
+      - file: tests/cluster/bad_disks_long_test.ts
+        name: a cluster that is restored from a holder delivers the copies
+    All disks, with a backup:
+      - file: tests/cluster/backup_long_test.ts
+        name: a backup under load has every write from before it, and clients go on
+    All disks, without a backup:
       - file: tests/e2e/records/waiting_records_long_test.ts
-        name: "records of a disabled pipeline are drained without their file"
-    "meets a crash before either":
-      - file: lib/engine/sources/late_writes_test.ts
-        name: "records without a copy are not counted, and are dropped when their partition moves"
-      - file: tests/e2e/records/read_again_long_test.ts
-        name: "crashes in the middle of a file leave ids, ledger and dead letters exact"
+        name: without its disk, the node starts empty and takes the manifest again
 
-  Rare cases:
-    "A node crashes within a second of reading from a SQL database, `s3` or `poll`":
-      # Not asserted: the repeats, which the row only allows.
-      - file: lib/engine/sources/late_writes_test.ts
-        name: "records without a copy are not counted, and are dropped when their partition moves"
-    A node is suspended during a call for longer than `records.owner_timeout_secs`:
-      - file: lib/engine/copies/rare_cases_test.ts
-        name: an owner that is suspended during a call repeats only that batch
-    A node comes back with an older disk:
-      - file: lib/engine/copies/rare_cases_test.ts
-        name: discarded dead letters come back with an older disk
-    A node is lost while replays wait on it:
-      # Not asserted: the return of the others, which the row only allows.
+  Losses:
+    A node has an older disk while another is absent:
       - file: lib/engine/copies/bad_disks_test.ts
-        name: "a finished replay does not come back as a dead letter: ${loss}"
-    A partition moves after a replay without `--committed`:
-      # Not asserted: the repeats, which the row only allows.
-      - file: lib/engine/copies/counts_test.ts
-        name: --committed replays no dead letter whose record the next owner would deliver again
-      - file: lib/engine/all_nodes/cluster_records_test.ts
-        name: replayed records survive a crash, and do not change the committed offset
-      - file: lib/engine/copies/lost_node_test.ts
-        name: the replicated ledger counts a replay as dead until it is finished
+        name: "an older disk of the ${role} waits for the absent node that has the rest"
+      - file: lib/engine/copies/bad_disks_test.ts
+        name: "records that only an older disk and a removed node had are listed as lost"
     Two of five nodes become absent at about the same time:
       # Not asserted: a removal.
       - file: lib/engine/copies/rare_cases_test.ts
@@ -131,13 +128,37 @@ docs/records.md:
       # Not asserted: a damaged header.
       - file: lib/engine/copies/copies_test.ts
         name: a damaged copy waits for its owner, whose removal loses only the damaged record
-    A record is damaged before its ack, when it has no copy yet:
+    A record is damaged before it has a copy:
       # Not asserted: a repeat before the ack.
       - file: lib/engine/dispatch/dispatcher_test.ts
         name: a record that is damaged on disk becomes a dead letter
 
-docs/exactly-once.md:
-  What is guaranteed:
+  Repeats:
+    A node crashes within a second of reading from a SQL database, `s3` or `poll`:
+      # Not asserted: the repeats, which the row only allows.
+      - file: lib/engine/sources/late_writes_test.ts
+        name: "records without a copy are not counted, and are dropped when their partition moves"
+    A node is suspended during a call for longer than `records.owner_timeout_secs`:
+      - file: lib/engine/copies/rare_cases_test.ts
+        name: an owner that is suspended during a call repeats only that batch
+    A node is lost while replays wait on it:
+      # Not asserted: the return of the others, which the row only allows.
+      - file: lib/engine/copies/bad_disks_test.ts
+        name: "a finished replay does not come back as a dead letter: ${loss}"
+    A partition moves after a replay without `--committed`:
+      # Not asserted: the repeats, which the row only allows.
+      - file: lib/engine/copies/counts_test.ts
+        name: --committed replays no dead letter whose record the next owner would deliver again
+      - file: lib/engine/all_nodes/cluster_records_test.ts
+        name: replayed records survive a crash, and do not change the committed offset
+      - file: lib/engine/copies/lost_node_test.ts
+        name: the replicated ledger counts a replay as dead until it is finished
+    A node is lost just after a discard:
+      # Not asserted: their return, which the row only allows.
+      - file: lib/engine/copies/rare_cases_test.ts
+        name: "discarded dead letters stay away after ${loss}"
+
+  Exactly once:
     a node crashes, or another one takes over:
       - file: tests/e2e/records/exactly_once_long_test.ts
         name: the parts of a file arrive once, although the node is killed
@@ -150,6 +171,9 @@ docs/exactly-once.md:
       - file: tests/e2e/mysql/exactly_once_steps.ts
         name: an earlier owner, and a table without transactions, are refused
         runBy: tests/e2e/mysql/servers_long_test.ts
+      # Not asserted: the wait itself, and MySQL.
+      - file: lib/connectors/postgres/exactly_once_long_test.ts
+        name: the transaction of a write may be idle for at most 30 seconds
     the answer to a commit is lost:
       - file: tests/e2e/mysql/exactly_once_steps.ts
         name: a repeated record adds no row, also from two nodes at once
@@ -189,7 +213,83 @@ docs/exactly-once.md:
         name: posts arrive once, and a database that goes back is reported
       - file: lib/connectors/postgres/exactly_once_long_test.ts
         name: lost commits take their partitions back, unless the checkpoint lags
+    an edit changes `table`, `path` or a `split`, or adds the option:
+      - file: tests/e2e/records/exactly_once_limits_long_test.ts
+        name: a waiting record is written again after an edit of table, split or the option
+    an edit replaces the `path` of a file by a pattern:
+      # Not asserted: the repeats; only the warning is.
+      - file: lib/engine/catalog/edit_effects_test.ts
+        name: "edits that repeat rows get a warning"
+    the sink has taken the id of another sink:
+      - file: tests/e2e/records/exactly_once_limits_long_test.ts
+        name: dead letters of another sink with the same id need --force
+    the cluster is restored:
+      - file: lib/connectors/postgres/exactly_once_long_test.ts
+        name: a restored cluster writes a waiting post again
+    "the table has no transactions: unlogged, foreign or MyISAM":
+      - file: lib/connectors/postgres/exactly_once_long_test.ts
+        name: unlogged and foreign tables are refused
+      - file: tests/e2e/mysql/exactly_once_steps.ts
+        name: an earlier owner, and a table without transactions, are refused
+        runBy: tests/e2e/mysql/servers_long_test.ts
 
+  Mirrors:
+    A table loses its key:
+      - file: tests/e2e/mirror/reading_cases.ts
+        name: a table that loses its key leaves the publication
+        runBy: tests/e2e/mirror/cases_long_test.ts
+    Two tables have the same target:
+      - file: tests/e2e/mirror/schema_cases.ts
+        name: two tables with one target are refused
+        runBy: tests/e2e/mirror/cases_long_test.ts
+      - file: tests/e2e/mirror/schema_cases.ts
+        name: tables that share a target through a transform keep each other's rows
+        runBy: tests/e2e/mirror/cases_long_test.ts
+    A new column has the name of a dropped one:
+      - file: tests/e2e/mirror/schema_cases.ts
+        name: a column takes the name of one that was dropped or renamed
+        runBy: tests/e2e/mirror/cases_long_test.ts
+    The same, if a transform changes the key or another pipeline has that target:
+      - file: tests/e2e/mirror/rare_cases_long_test.ts
+        name: rows that are gone stay if a transform changes the key
+      # Not asserted: a disabled pipeline, and one without `create`.
+      - file: tests/e2e/mirror/sink_cases.ts
+        name: a pipeline with a publication shares only the tables that it fills
+        runBy: tests/e2e/mirror/rare_cases_long_test.ts
+      - file: tests/e2e/mirror/schema_cases.ts
+        name: tables that share a target through a transform keep each other's rows
+        runBy: tests/e2e/mirror/cases_long_test.ts
+      - file: tests/e2e/mirror/schema_cases.ts
+        name: pipelines share a table if their targets are equal, however they are written
+        runBy: tests/e2e/mirror/cases_long_test.ts
+    A table is read again:
+      - file: tests/e2e/mirror/rare_cases_long_test.ts
+        name: a file gets a truncate before the rows that are read again
+      - file: tests/e2e/mirror/rare_cases_long_test.ts
+        name: "the rows of a detached partition are deleted"
+    A row stops passing a `filter` without `deletes`, or a step is edited:
+      - file: lib/engine/catalog/validate_steps_test.ts
+        name: "a filter that would leave rows in a mirror gets a warning"
+      - file: lib/engine/catalog/edit_effects_test.ts
+        name: "an edit that leaves old rows in a mirror names reread"
+    A table has no key:
+      # Not asserted: the repeats; only the warning is.
+      - file: lib/connectors/postgres/changes_source_long_test.ts
+        name: "partitions have the name of their table; a table without a key has whole rows"
+
+docs/records.md:
+  Order and failures:
+    "1 or 2":
+      - file: lib/engine/dispatch/failing_batch_test.ts
+        name: "1 or 2 failing records become dead letters after their retries"
+    "3 to 9":
+      - file: lib/engine/dispatch/failing_batch_test.ts
+        name: "3 to 9 failing records become dead letters after 5 minutes"
+    "10 or more":
+      - file: lib/engine/dispatch/failing_batch_test.ts
+        name: "10 failing records block the stage and wait"
+
+docs/exactly-once.md:
   Sources:
     "`kafka`, `generate`":
       # Not asserted: rows from kafka; only the manifest is validated.
@@ -215,44 +315,12 @@ docs/exactly-once.md:
         name: exactlyOnce takes the sources whose records keep their ids
       - file: tests/simulation/first_seeds_long_test.ts
         name: ten runs with exactlyOnce have each row once
-    "standard input, `poll`":
+    standard input, `poll`:
       - file: lib/steps/database/sql/exactly_once/check_test.ts
         name: "exactlyOnce is refused with the reason"
     "`postgres`, `postgres_changes`, `mysql`, `mysql_changes`":
       - file: lib/steps/database/sql/exactly_once/sources_test.ts
         name: exactlyOnce refuses every SQL source
-
-  Limits:
-    "The table has no transactions: unlogged, foreign or MyISAM":
-      - file: lib/connectors/postgres/exactly_once_long_test.ts
-        name: unlogged and foreign tables are refused
-      - file: tests/e2e/mysql/exactly_once_steps.ts
-        name: an earlier owner, and a table without transactions, are refused
-        runBy: tests/e2e/mysql/servers_long_test.ts
-    "An edit replaces the `path` of a file by a pattern":
-      # Not asserted: the repeats; only the warning is.
-      - file: lib/engine/catalog/edit_effects_test.ts
-        name: "edits that repeat rows get a warning"
-    An edit changes `table` or `path`, removes a `split` or changes its items:
-      - file: tests/e2e/records/exactly_once_limits_long_test.ts
-        name: a waiting record is written again after an edit of table, split or the option
-    The option is added while records wait:
-      - file: tests/e2e/records/exactly_once_limits_long_test.ts
-        name: a waiting record is written again after an edit of table, split or the option
-    The sink has taken the id of another sink:
-      - file: tests/e2e/records/exactly_once_limits_long_test.ts
-        name: dead letters of another sink with the same id need --force
-    The [cluster is restored](backup.md):
-      - file: lib/connectors/postgres/exactly_once_long_test.ts
-        name: a restored cluster writes a waiting post again
-    A node is suspended during a write:
-      # Not asserted: the wait itself, and MySQL.
-      - file: lib/connectors/postgres/exactly_once_long_test.ts
-        name: the transaction of a write may be idle for at most 30 seconds
-    A node crashes, and the database loses only the 2 seconds before that:
-      # Not asserted: the 2 seconds.
-      - file: lib/connectors/postgres/exactly_once_long_test.ts
-        name: lost commits take their partitions back, unless the checkpoint lags
 
 docs/mirror.md:
   Schema changes:
@@ -299,66 +367,6 @@ docs/mirror.md:
       - file: tests/e2e/mirror/rare_cases_long_test.ts
         name: the rows of a detached partition are deleted
 
-  Rare cases:
-    A table loses its key:
-      - file: tests/e2e/mirror/reading_cases.ts
-        name: a table that loses its key leaves the publication
-        runBy: tests/e2e/mirror/cases_long_test.ts
-    Two tables have the same target:
-      - file: tests/e2e/mirror/schema_cases.ts
-        name: two tables with one target are refused
-        runBy: tests/e2e/mirror/cases_long_test.ts
-      - file: tests/e2e/mirror/schema_cases.ts
-        name: tables that share a target through a transform keep each other's rows
-        runBy: tests/e2e/mirror/cases_long_test.ts
-    A new column has the name of a dropped one:
-      - file: tests/e2e/mirror/schema_cases.ts
-        name: a column takes the name of one that was dropped or renamed
-        runBy: tests/e2e/mirror/cases_long_test.ts
-    A table is read again, and a transform changes its key:
-      - file: tests/e2e/mirror/rare_cases_long_test.ts
-        name: rows that are gone stay if a transform changes the key
-    A table is read again, and another table or pipeline of the cluster has the same target:
-      # Not asserted: a disabled pipeline, and one without `create`.
-      - file: tests/e2e/mirror/sink_cases.ts
-        name: a pipeline with a publication shares only the tables that it fills
-        runBy: tests/e2e/mirror/rare_cases_long_test.ts
-      - file: tests/e2e/mirror/schema_cases.ts
-        name: tables that share a target through a transform keep each other's rows
-        runBy: tests/e2e/mirror/cases_long_test.ts
-      - file: tests/e2e/mirror/schema_cases.ts
-        name: pipelines share a table if their targets are equal, however they are written
-        runBy: tests/e2e/mirror/cases_long_test.ts
-    A table is read again, and the pipeline has no SQL sink with `deletes`:
-      - file: tests/e2e/mirror/rare_cases_long_test.ts
-        name: a file gets a truncate before the rows that are read again
-
-docs/backup.md:
-  What a failure costs:
-    One node stops or crashes:
-      - file: tests/cluster/leader_crash_test.ts
-        name: a new leader takes over after a crash, and no acknowledged write is lost
-    The disk of one node:
-      - file: tests/cluster/losses_long_test.ts
-        name: the failure of one node, of most nodes and of one disk cost what the page says
-    The record files of one node:
-      - file: tests/cluster/bad_disks_long_test.ts
-        name: a node with a cut database is refilled with records, dead letters, keys and counts
-    Most nodes stop or crash:
-      - file: tests/cluster/losses_long_test.ts
-        name: the failure of one node, of most nodes and of one disk cost what the page says
-    The disks of most nodes:
-      - file: lib/app/restore/restore_test.ts
-        name: a stopped node is restored with entries that only it may have
-      - file: tests/cluster/bad_disks_long_test.ts
-        name: a cluster that is restored from a holder delivers the copies
-    All disks, with a backup:
-      - file: tests/cluster/backup_long_test.ts
-        name: a backup under load has every write from before it, and clients go on
-    All disks, without a backup:
-      - file: tests/e2e/records/waiting_records_long_test.ts
-        name: without its disk, the node starts empty and takes the manifest again
-
 docs/pipelines.md:
   Editing a pipeline:
     its stage or later ones have changed:
@@ -402,9 +410,6 @@ docs/once.md:
         name: a job is refused while another one uses its data directory
       - file: tests/e2e/once_long_test.ts
         name: what needs a node is refused, and so is the data directory of one
-    A corrected row has the `dedupe` key of a dead letter:
-      - file: tests/e2e/once_cron_long_test.ts
-        name: dedupe remembers the rows of earlier runs, but not those that were dead letters
 
 docs/mysql.md:
   The binary log:
@@ -432,10 +437,6 @@ docs/mysql.md:
       - file: tests/e2e/mysql/mirror_steps.ts
         name: a log that is off or filtered
         runBy: tests/e2e/mysql/servers_long_test.ts
-    the log was off or excluded the database only while the pipeline did not run:
-      # Not asserted: an excluded database.
-      - file: tests/e2e/mysql/unlogged_long_test.ts
-        name: only verify finds writes with sql_log_bin = 0, or with the log off during a stop
     "`binlog_do_db` or `binlog_ignore_db` excludes other databases":
       # Not asserted: binlog_ignore_db.
       - file: tests/e2e/mysql/mirror_steps.ts
@@ -468,12 +469,8 @@ docs/mysql.md:
       - file: tests/e2e/mysql/mirror_steps.ts
         name: an XA transaction that was prepared before the start
         runBy: tests/e2e/mysql/servers_long_test.ts
-    a write with `sql_log_bin = 0`; a logged statement that writes by a trigger or view:
-      # Not asserted: a trigger or view.
-      - file: tests/e2e/mysql/unlogged_long_test.ts
-        name: only verify finds writes with sql_log_bin = 0, or with the log off during a stop
 
-docs/schema-registry.md:
+docs/kafka.md:
   Writing:
     lacks a field:
       - file: lib/steps/formats/schemas/schemas_test.ts

@@ -1,4 +1,4 @@
-// What the commands of docs/recipes.md do not show: the content of databases, and an API.
+// What the commands of docs/recipes.md and docs/apis.md do not show: the content of databases.
 
 import assert from "node:assert/strict";
 import { DatabaseSync } from "node:sqlite";
@@ -8,13 +8,14 @@ import { stepsOf } from "./page.ts";
 import { Session } from "./session.ts";
 
 const FILES = new Map(
-  stepsOf(await Deno.readTextFile(join(ROOT, "docs/recipes.md")))
+  ["docs/recipes.md", "docs/apis.md"]
+    .flatMap((page) => stepsOf(Deno.readTextFileSync(join(ROOT, page))))
     .flatMap((step) => step.kind === "file" ? [[step.name, step.text]] : []),
 );
 
 Deno.test("no recipe has more than 15 lines", () => {
   const manifests = [...FILES].filter(([name]) => name.endsWith(".yaml"));
-  assert.equal(manifests.length, 9);
+  assert.equal(manifests.length, 6);
   for (const [name, text] of manifests) assert.ok(text.trim().split("\n").length <= 15, name);
 });
 

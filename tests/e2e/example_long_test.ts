@@ -1,4 +1,4 @@
-// The worked example of the README, while a sidecar crashes.
+// The worked example of config/example, while a sidecar crashes.
 
 import assert from "node:assert/strict";
 import { join } from "@std/path";

@@ -1,6 +1,6 @@
 /**
  * The permission of every gRPC method and HTTP path. A method that a .proto file declares, but neither
- * this file nor a row of `OPERATIONS`, is a type error. `deno task fix` writes the table into docs/security.md.
+ * this file nor a row of `OPERATIONS`, is a type error. `deno task fix` writes the table into docs/permissions.md.
  */
 import {
   administer,

@@ -84,7 +84,7 @@ ambiguous, the stage shows as blocked with the reason, but other files are still
 | the path is a link that gets a new target | as a rotation                                                              |
 
 A rotated file is found in the same folder, whether it was renamed, copied or compressed. If it is gone,
-a [notice](../inspecting.md#input-that-has-vanished) says that its last lines may be missing. A file that is
+a [notice](../troubleshooting.md#input-that-has-vanished) says that its last lines may be missing. A file that is
 replaced, cut or removed before its end is read gets a notice too.
 
 Every file that matches a pattern is a partition of its own, so the order between files is not kept. A pattern

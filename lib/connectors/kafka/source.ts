@@ -35,7 +35,7 @@ const OPTIONS = z.strictObject({
   registry: READING.optional().meta(REGISTRY_META),
   unwrap: z.enum(["debezium"]).optional().meta({
     since: 4,
-    description: "Reads Debezium's events as [changes](../schema-registry.md#debezium)",
+    description: "Reads Debezium's events as [changes](../kafka.md#debezium)",
   }),
 }).refine(({ topic, topics }) => topic !== undefined || topics !== undefined, {
   path: ["topic"],
@@ -71,11 +71,11 @@ partition. With \`group\`, \`kafka-consumer-groups.sh\` shows it too. The source
 With \`topics\`, \`record.type\` is the name of the topic, and \`record.partition % ${KAFKA_LIMITS.partitions}u\` its partition. Topics keep
 their offsets when the list changes, or when \`topic\` becomes a list.
 
-| Situation                                       | Effect                                                                                                    |
-| ----------------------------------------------- | --------------------------------------------------------------------------------------------------------- |
-| A message is larger than a record may be        | It becomes a dead letter that names partition and offset                                                  |
-| Retention deletes messages before they are read | Reading resumes at the oldest one; a [notice](../inspecting.md#input-that-has-vanished) counts the others |
-| The topic is created again                      | The source waits until its offsets are deleted                                                            |
+| Situation                                       | Effect                                                                                                         |
+| ----------------------------------------------- | -------------------------------------------------------------------------------------------------------------- |
+| A message is larger than a record may be        | It becomes a dead letter that names partition and offset                                                       |
+| Retention deletes messages before they are read | Reading resumes at the oldest one; a [notice](../troubleshooting.md#input-that-has-vanished) counts the others |
+| The topic is created again                      | The source waits until its offsets are deleted                                                                 |
 
 A tombstone has an empty payload; \`filter: size(record.payload) > 0\` leaves it out. In JSON lines it becomes
 an empty line, with a warning; in CSV and Parquet it is a dead letter. To keep its key, use

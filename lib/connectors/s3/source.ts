@@ -52,8 +52,7 @@ Without \`follow\`, the source ends with the objects that are there, and its nex
 [\`once\`](../once.md) with \`--data-dir\`. In a cluster, one node reads at a time. After a crash, reading continues
 inside the object, and the last records can be delivered again.
 
-**Keep an object until it is read.** The listing is not stored, so an object that is removed while the source is
-stopped gets a notice only if it was partly read.
+**Keep an object until it is read.** A stopped source [cannot notice every removal](../guarantees.md#what-is-not-reported).
 
 ### Credentials
 
@@ -69,12 +68,12 @@ memory, and blocks if the prefix has more than ${groupDigits(S3_LIMITS.directory
 
 ### Errors
 
-| Situation                                               | Result                                                                                  |
-| ------------------------------------------------------- | --------------------------------------------------------------------------------------- |
-| wrong credentials, region or bucket; throttling         | the stage is blocked, and names the cause                                               |
-| a line, row or row group cannot be read                 | a dead letter; the rest of the object is read                                           |
-| an object is truncated, archived or in another format   | a dead letter with its key; store it again to have it read                              |
-| an object is removed or replaced before its end is read | a [notice](../inspecting.md#input-that-has-vanished); a new version is read from byte 0 |
+| Situation                                               | Result                                                                                       |
+| ------------------------------------------------------- | -------------------------------------------------------------------------------------------- |
+| wrong credentials, region or bucket; throttling         | the stage is blocked, and names the cause                                                    |
+| a line, row or row group cannot be read                 | a dead letter; the rest of the object is read                                                |
+| an object is truncated, archived or in another format   | a dead letter with its key; store it again to have it read                                   |
+| an object is removed or replaced before its end is read | a [notice](../troubleshooting.md#input-that-has-vanished); a new version is read from byte 0 |
 
 ### Many objects
 

@@ -104,7 +104,7 @@ export const FORMATS: Readonly<Record<FormatName, Format>> = {
   },
   avro: {
     ...{ kind: "blocks", extensions: ["avro"], contentType: /avro/i, since: 4 },
-    record: "each value of a container file, as [JSON](../schema-registry.md#reading)",
+    record: "each value of a container file, as [JSON](../kafka.md#reading)",
     magic: /^4f626a01/,
     async open(file, { typing }) {
       const blocks = await (await import("./avro_file.ts")).openAvro(file);

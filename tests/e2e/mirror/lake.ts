@@ -6,7 +6,7 @@ import type { TestMirror } from "../../support/postgres/mirror.ts";
 import { python } from "../../support/s3/tools.ts";
 import { until } from "../../support/until.ts";
 
-const RECIPES = new URL("../../../docs/recipes.md", import.meta.url);
+const PAGE = new URL("../../../docs/lake.md", import.meta.url);
 
 /** `expected.json` has the source's values as text, which DuckDB converts to the types of the lake. */
 const COMPARE = `
@@ -93,7 +93,7 @@ export class TestLake {
 
 /** Of the recipe; for a table without a key, with the last statement as the manual describes it. */
 export async function queryFor(folder: string, key: readonly string[]): Promise<string> {
-  const page = await Deno.readTextFile(RECIPES);
+  const page = await Deno.readTextFile(PAGE);
   const [, recipe = ""] = /```sql\n([^`]*_unchanged[^`]*)```/.exec(page) ?? [];
   const query = recipe.replace("s3://lake/public/orders", folder);
   if (key.length > 0) return query.replace("group by id", `group by ${key}`);

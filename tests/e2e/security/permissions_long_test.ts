@@ -1,4 +1,4 @@
-// Calls every method and HTTP path as every role, and compares the results with docs/security.md.
+// Calls every method and HTTP path as every role, and compares the results with docs/permissions.md.
 
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
@@ -8,7 +8,7 @@ import { ROLES } from "../../../lib/base/auth/mod.ts";
 import type { RouteName } from "../../../lib/api/http/api/contract.ts";
 import { toRequest } from "../../../lib/api/http/api/request.ts";
 import { ROUTES } from "../../../lib/api/http/api/routes.ts";
-import { SECURITY_PAGE } from "../../../scripts/docs/permissions.ts";
+import { PERMISSIONS_PAGE } from "../../../scripts/docs/permissions.ts";
 import { ROOT } from "../../../scripts/program.ts";
 import { TestAuthority } from "../../support/certificates.ts";
 import type { GrpcClient } from "../../support/grpc_client.ts";
@@ -34,7 +34,7 @@ type Caller = { readonly name: string; readonly metadata: Metadata | undefined }
 
 /** The table of the page: for each call, the columns with "yes". */
 function documented(): ReadonlyMap<string, ReadonlySet<string>> {
-  const page = Deno.readTextFileSync(join(ROOT, SECURITY_PAGE));
+  const page = Deno.readTextFileSync(join(ROOT, PERMISSIONS_PAGE));
   const rows = page.split("\n").filter((line) => /^\| (Call|`[\w/.{} -]+`) /.test(line))
     .map((line) => line.split("|").slice(1, -1).map((cell) => cell.trim().replaceAll("`", "")));
   const [head = [], ...calls] = rows;
@@ -84,7 +84,7 @@ async function callersOf(node: SecureNode): Promise<Caller[]> {
   ];
 }
 
-Deno.test("every call is allowed exactly to the roles in docs/security.md", () =>
+Deno.test("every call is allowed exactly to the roles in docs/permissions.md", () =>
   withSecureNode(async (node) => {
     const table = documented();
     const callers = await callersOf(node);
@@ -119,7 +119,7 @@ Deno.test("every call is allowed exactly to the roles in docs/security.md", () =
     assert.ok(count > 500, `only ${count} calls`);
   }));
 
-Deno.test("every HTTP path is allowed exactly to the roles in docs/security.md", () =>
+Deno.test("every HTTP path is allowed exactly to the roles in docs/permissions.md", () =>
   withSecureNode(async (node) => {
     const table = documented();
     const callers = await callersOf(node);
@@ -147,7 +147,7 @@ const API_PARAMETERS = {
   ...{ manifest: "", to: "0", table: "x", watch: ["/api/cluster"] },
 };
 
-Deno.test("every route of the HTTP API is allowed exactly to the roles in docs/security.md", () =>
+Deno.test("every route of the HTTP API is allowed exactly to the roles in docs/permissions.md", () =>
   withSecureNode(async (node) => {
     const table = documented();
     const callers = await callersOf(node);

@@ -47,6 +47,5 @@ export type WritingOptions = z.output<typeof WRITING>;
 
 export const REGISTRY_META = {
   since: 4,
-  description:
-    "[Schema registry](../schema-registry.md) for Avro, Protobuf and JSON Schema: `url` and more",
+  description: "[Schema registry](../kafka.md) for Avro, Protobuf and JSON Schema: `url` and more",
 } as const;
