@@ -249,7 +249,7 @@ docs/guarantees.md:
       - file: tests/e2e/mirror/schema_cases.ts
         name: a column takes the name of one that was dropped or renamed
         runBy: tests/e2e/mirror/cases_long_test.ts
-    The same, if a transform changes the key or another pipeline has that target:
+    A table is read again, and a transform changes its key or another pipeline has its target:
       - file: tests/e2e/mirror/rare_cases_long_test.ts
         name: rows that are gone stay if a transform changes the key
       # Not asserted: a disabled pipeline, and one without `create`.

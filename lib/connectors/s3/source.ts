@@ -81,10 +81,8 @@ The position is at most 40 KB, however many objects are finished. It knows the n
       S3_LIMITS.knownObjects / 2
     } to ${S3_LIMITS.knownObjects} objects one by
 one, and the others by their time. A slow upload can appear with an older time, and is still found. If many
-appear that late at once, a warning counts those that are missed. One can be **missed without a warning** only if old
-objects are removed too while the source is stopped, or among more than ${
-      S3_LIMITS.comparedObjects.toLocaleString("en")
-    } objects. If a burst has more objects than the position holds, the rest waits for ${
+appear that late at once, a warning counts those that are missed.
+If a burst has more objects than the position holds, the rest waits for ${
       S3_LIMITS.settleMs / 1_000
     } s.
 
