@@ -35,6 +35,11 @@ export class DiskStamps {
     return this.#stamp < this.#loggedStamp;
   }
 
+  /** The store has recovered, so the next start must not take it for an older copy again. */
+  async catchUp(): Promise<void> {
+    if (this.isOlderCopy) await this.#write(this.#loggedStamp);
+  }
+
   /** Call after the start is in the log: a new stamp would hide that the store is an older copy. */
   start(): void {
     this.#isRunning = true;
@@ -77,19 +82,23 @@ export class DiskStamps {
   }
 
   async #renew(options: CallOptions): Promise<void> {
-    const { nodeId, plane, writer } = this.options;
+    const { nodeId, plane } = this.options;
     this.#hasUnstampedWrites = false;
     // The revision exceeds the stamps of a store that an older copy has replaced.
     const stamp = Math.max(this.#stamp + 1, this.#loggedStamp + 1, plane.localState.revision);
-    this.#stamp = stamp;
-    if (!await writer.write({ notes: [{ key: NOTE_KEYS.stamp, value: encodeJson(stamp) }] })) {
-      return;
-    }
+    if (!await this.#write(stamp)) return;
     try {
       await plane.propose({ type: "stamp_disk", nodeId, stamp }, options);
     } catch (error) {
       ignoreConveyorError(error);
       this.#hasUnstampedWrites = true;
     }
+  }
+
+  /** Returns false if the node stops first. */
+  async #write(stamp: number): Promise<boolean> {
+    this.#stamp = stamp;
+    const notes = [{ key: NOTE_KEYS.stamp, value: encodeJson(stamp) }];
+    return await this.options.writer.write({ notes }) !== undefined;
   }
 }

@@ -88,7 +88,10 @@ export class NodeStart {
     const revision = isAlone ? 0 : await this.retry(() => this.#reportStart(steps)) ?? 0;
     if (revision > 0 && !this.isStopped) {
       this.#phase = { name: "recovering", revision };
-      await this.retry(() => steps.recover(this.options.stamps.isOlderCopy));
+      await this.retry(async () => {
+        await steps.recover(this.options.stamps.isOlderCopy);
+        await this.options.stamps.catchUp();
+      });
     }
     if (this.isStopped) return;
     this.#phase = { name: "running", revision };
