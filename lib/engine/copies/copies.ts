@@ -188,6 +188,7 @@ export class Copies {
       health,
       placement,
       driver,
+      replayed,
       unaskedHolders: recovered.unaskedHolders,
     });
     const verification = this.#verification = new Verification({

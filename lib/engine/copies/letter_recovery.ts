@@ -17,6 +17,7 @@ import { readStage } from "./letter_store.ts";
 import type { StageKey } from "./messages.ts";
 import type { NodeHealth } from "./node_health.ts";
 import type { CopyPlacement } from "./placement.ts";
+import type { ReplayedLetters } from "./replayed_letters.ts";
 import { isSuperseded } from "./superseded.ts";
 
 export type LetterRecoveryOptions = NodeParts & {
@@ -24,6 +25,7 @@ export type LetterRecoveryOptions = NodeParts & {
   readonly holders: Holders;
   readonly health: NodeHealth;
   readonly placement: CopyPlacement;
+  readonly replayed: ReplayedLetters;
   /** From the note of an earlier start. */
   readonly unaskedHolders: ReadonlyMap<NodeId, number>;
   readonly driver: { onLettersChanged(): void };
@@ -203,9 +205,10 @@ export class LetterRecovery {
     return (await holders.call(id, "letters/list", { origin, stage, after })).letters;
   }
 
+  /** Also finds a dead letter whose replay is not finished. */
   async #infoAt({ pipelineId, stageId, position }: DeadLetterKey): Promise<Uint8Array | undefined> {
     const after = { stageId, position: position - 1 };
-    const [found] = await this.options.store
+    const [found] = await this.options.replayed.withOwn
       .listDeadLetters({ pipelineId, stageId, after, limit: 1 });
     return found?.position === position ? found.info : undefined;
   }
