@@ -8,7 +8,12 @@ import {
 } from "../base/mod.ts";
 import { type BufferSettings, type Partition, RecordBuffer } from "./buffer/mod.ts";
 import type { ControlPlane } from "../cluster/node/api.ts";
-import { ANNOTATIONS_VERSION, publicSourceOf, type ReplicatedState } from "../cluster/state/mod.ts";
+import {
+  ANNOTATIONS_VERSION,
+  mergeReplays,
+  publicSourceOf,
+  type ReplicatedState,
+} from "../cluster/state/mod.ts";
 import type { RecordStore } from "../cluster/storage/mod.ts";
 import type { Logger } from "../base/telemetry/mod.ts";
 import { Copies } from "./copies/copies.ts";
@@ -224,7 +229,10 @@ export class RecordRouter {
       ...{ ...common, onStored },
       keepReplayed: (letter) => copies.keepReplayed(letter),
       onDiscarded: (letters) => {
-        if (copies.hasTombstones) this.#committer.addDiscarded(letters);
+        if (!copies.hasTombstones) return;
+        writer.finishedReplays.push(...mergeReplays(letters));
+        // During a start, the commit would replace the replicated counts by those of an older disk.
+        if (!start.isStarting) this.#committer.schedule();
       },
     });
     this.#unwatchState = watchChanges(plane, ({ hasNewPipelines, hasNewServices }) => {

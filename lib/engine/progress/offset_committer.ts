@@ -4,7 +4,6 @@ import type { Partition, RecordBuffer } from "../buffer/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import {
   committedOffsetsOf,
-  type FinishedReplays,
   inPartitionBatches,
   mergeReplays,
   type PartitionOffset,
@@ -54,22 +53,17 @@ export class OffsetCommitter {
   /** The partition may have finished records. */
   add(partition: Partition): void {
     this.#changed.add(partition);
-    this.#schedule();
+    this.schedule();
   }
 
-  /** Commits tombstones, so that neither a copy nor an older disk brings these dead letters back. */
-  addDiscarded(letters: readonly FinishedReplays[]): void {
-    this.#options.writer.finishedReplays.push(...mergeReplays(letters));
-    this.#schedule();
-  }
-
-  #schedule(): void {
+  /** Counts or tombstones may have changed. */
+  schedule(): void {
     this.#isDue = true;
     if (this.#running !== undefined || this.#isStopped) return;
     this.#running = this.#run().finally(() => {
       this.#running = undefined;
       // Added after the last look at the set.
-      if (this.#isDue) this.#schedule();
+      if (this.#isDue) this.schedule();
     });
   }
 
@@ -94,7 +88,7 @@ export class OffsetCommitter {
     }
     await writer.write({ removedDeadLetters: replayed });
     // A replay can have ended after the last commit before the start.
-    this.#schedule();
+    this.schedule();
   }
 
   async #run(): Promise<void> {
