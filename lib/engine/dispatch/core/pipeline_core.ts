@@ -427,10 +427,12 @@ export class PipelineCore<R extends Item> {
   }
 }
 
-/** Without records nothing is known of the services. */
-function blockageOf({ health: { state }, recordCount }: Stage<Item>): Blockage | undefined {
+/** Without records to send, nothing is known of the services. */
+function blockageOf(
+  { health: { state }, recordCount, hasJobs }: Stage<Item>,
+): Blockage | undefined {
   if (state.kind === "flowing") return undefined;
-  return state.kind === "paused" || recordCount > 0 ? state : undefined;
+  return state.kind === "paused" || (recordCount > 0 && hasJobs) ? state : undefined;
 }
 
 function lastErrorIn({ verdicts }: CallOutcome<Item>, tailId: string): string {

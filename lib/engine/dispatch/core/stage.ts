@@ -95,6 +95,11 @@ export class Stage<R extends Item> implements DeliveryStage {
     return Math.min(this.plan.batchRecords, Math.floor(this.#sizeLimit));
   }
 
+  /** False while its records only wait for another branch. */
+  get hasJobs(): boolean {
+    return this.#isStarting || this.#openCalls + this.#queue.size + this.#backingOff.length > 0;
+  }
+
   /** When `nextCall` can have a new result without another input. */
   get deadline(): Millis {
     const callAt = this.#mayCall() ? Math.max(this.#deferredUntil, this.#nextCallAt) : Infinity;
