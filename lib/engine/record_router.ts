@@ -172,7 +172,7 @@ export class RecordRouter {
       whenStarted: () => start.whenRunning(),
       isNeeded: () => buffer.flow.capacity.used > 0,
       onRenewed: () => this.#resume(),
-      onExpired: () => this.#calls.abort(),
+      onExpired: () => this.#cancelCalls("this node has no contact with a majority"),
     });
     const copies = this.copies = new Copies(node, {
       writer,
@@ -223,7 +223,7 @@ export class RecordRouter {
     this.partitions = new PartitionControl({
       ...{ ...common, claims, lease, roles: copies.driver },
       storeRead: () => lateWrites.flush(),
-      abortCalls: () => this.#calls.abort(),
+      abortCalls: () => this.#cancelCalls("a partition moves to another node"),
     });
     this.deadLetters = new DeadLetterManager({
       ...{ ...common, onStored },
@@ -368,6 +368,11 @@ export class RecordRouter {
     await this.#committer.stop();
     await this.nodeStart.reportStop();
     await leave({ ...this.#options, buffer: this.buffer, copies: this.copies });
+  }
+
+  #cancelCalls(cause: string): void {
+    const message = `the call was cancelled because ${cause}; its records can arrive twice`;
+    this.#calls.abort(new DOMException(message, "AbortError"));
   }
 
   #onPipelineChange(): void {

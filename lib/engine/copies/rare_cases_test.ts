@@ -32,6 +32,15 @@ Deno.test("an owner that is suspended during a call repeats only that batch", as
   assert.deepEqual(test.delivered, PAYLOADS);
 });
 
+Deno.test("a call that ends with the lease says why, and that it can repeat records", async () => {
+  const test = await startWithRecords(3);
+  const { router, member } = test.node(1);
+  const { callSignal } = router;
+  member.isDown = true;
+  await test.time.advance(TAKEOVER_MS);
+  assert.throws(() => callSignal.throwIfAborted(), /no contact with a majority; .* arrive twice/);
+});
+
 for (const loss of ["an older disk", "the loss of their node"]) {
   Deno.test(`discarded dead letters stay away after ${loss}`, async () => {
     const test = await startWithRecords(3);

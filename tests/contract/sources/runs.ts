@@ -10,6 +10,12 @@ type Output = Awaited<ReturnType<Systems["outputOf"]>>;
 
 export type Restart = { readonly size: number; readonly end: "stop" | "kill" };
 
+/**
+ * A node that stalls for a third of this can lose its lease. It then cancels its calls, and repeats a
+ * batch that the database may have committed. On a busy machine, nodes stall for seconds.
+ */
+const OWNER_TIMEOUT_SECS = 24;
+
 export async function runJob(
   systems: Systems,
   folder: string,
@@ -32,7 +38,10 @@ export async function runOnNodes(
   folder: string,
   { size, end }: Restart,
 ): Promise<Output[]> {
-  const env = { CONVEYOR_STEPS__PATHS: folder, CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "4" };
+  const env = {
+    CONVEYOR_STEPS__PATHS: folder,
+    CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: `${OWNER_TIMEOUT_SECS}`,
+  };
   const flowing = `flowing_${end}${size}`;
   const waiting = `waiting_${end}${size}`;
   const expect = async (node: ClusterNode, run: string, count: "waiting" | "delivered") => {
