@@ -12,6 +12,9 @@ import { permissionOf } from "../../table/mod.ts";
 
 const MAX_WARNINGS = 10;
 
+/** A _halt_ is a blocked or paused stage. Its records are safe. */
+export type Warning = { readonly text: string; readonly isHalt: boolean };
+
 /** What keeps the records of pipelines from flowing on these nodes, as far as the client may see it. */
 export async function findPipelineWarnings(
   { plane, progress }: HandlerContext,
@@ -27,20 +30,30 @@ export async function findPipelineWarnings(
     const { blocked, onOneDisk = 0 } = report?.summaries.get(id) ?? {};
     const { heldBy = [], lostPartitions = 0 } = report?.missing.get(id) ?? {};
     const hasNoNode = [...plane.localState.removedNodes.ids].some((it) => it === nodeId);
+    const halts = [
+      ...(blocked ? [`stage ${blocked.stageId} is blocked: ${blocked.message}`] : []),
+      ...(pauses.size > 0 ? [describePauses(pauses)] : []),
+    ];
     return [
       ...(hasNoNode
         ? [`belongs to node ${nodeId}, which was removed; set "node" to another one`]
         : []),
       ...describeNotices(getNotices(plane.localState, id)),
-      ...(blocked ? [`stage ${blocked.stageId} is blocked: ${blocked.message}`] : []),
-      ...(pauses.size > 0 ? [describePauses(pauses)] : []),
+      ...halts,
       ...[...heldBy].map((nodeId) => `records may wait on node ${nodeId}`),
       ...(lostPartitions > 0 ? ["records may have been lost with a removed node"] : []),
       ...(onOneDisk > 0 ? [`waiting records on one disk only: ${onOneDisk}`] : []),
-    ].map((problem) => `pipeline ${id}: ${problem}`);
+    ].map((problem) => ({ text: `pipeline ${id}: ${problem}`, isHalt: halts.includes(problem) }));
   });
-  const omitted = warnings.splice(MAX_WARNINGS).length;
-  return omitted === 0 ? warnings : [...warnings, `${omitted} more; see "get pipelines"`];
+  return limitWarnings(warnings);
+}
+
+/** Omits halts first: one outage blocks many pipelines, and must not hide that a restart is unsafe. */
+export function limitWarnings(warnings: readonly Warning[]): string[] {
+  const byUrgency = warnings.toSorted((a, b) => Number(a.isHalt) - Number(b.isHalt));
+  const omitted = new Set(byUrgency.slice(MAX_WARNINGS));
+  const texts = warnings.filter((it) => !omitted.has(it)).map(({ text }) => text);
+  return omitted.size === 0 ? texts : [...texts, `${omitted.size} more; see "get pipelines"`];
 }
 
 function describeNotices({ listed, count }: PipelineNotices): string[] {
