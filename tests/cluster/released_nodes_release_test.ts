@@ -3,12 +3,9 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import postgres from "postgres";
-import manifest from "../../deno.json" with { type: "json" };
 import { COPIES_VERSION, FEATURE_VERSION } from "../../lib/cluster/state/mod.ts";
-import { PROGRAM, type Program, ROOT, sourceProgram } from "../../scripts/program.ts";
+import { PROGRAM } from "../../scripts/program.ts";
 import { type ClusterNode, withNodes } from "../support/cluster.ts";
-import { run } from "../support/commands.ts";
-import { needs } from "../support/needs/mod.ts";
 import { runProgram } from "../support/nodes.ts";
 import { retry, until } from "../support/until.ts";
 import {
@@ -23,42 +20,17 @@ import {
 } from "./webhooks.ts";
 import { createDatabase } from "../support/shared_servers.ts";
 import { ownerOf } from "./copies.ts";
+import { checkOut, RELEASE_0_4_0 } from "./released_program.ts";
 
 const RELEASE = "75e3a02";
 const NAME = "records that released nodes have accepted get copies after the upgrade";
-
-/** With today's packages and one more: its own would include a browser. */
-async function checkOut(dir: string, release = RELEASE): Promise<Program> {
-  await needs("git-history");
-  await Deno.mkdir(dir);
-  const archive = join(dir, "source.tar");
-  await run(
-    "git",
-    "-C",
-    ROOT,
-    "archive",
-    "-o",
-    archive,
-    release,
-    "main.ts",
-    "lib",
-    "proto",
-    "config",
-  );
-  await run("tar", "-xf", archive, "-C", dir);
-  await run("cp", "-r", ...["deno.lock", "scripts"].map((it) => join(ROOT, it)), dir);
-  const imports = { ...manifest.imports, "d3-time-format": "npm:d3-time-format@4.1.0" };
-  const config = { ...manifest, imports, workspace: [], lock: { frozen: false } };
-  await Deno.writeTextFile(join(dir, "deno.json"), JSON.stringify(config));
-  return sourceProgram(dir);
-}
 
 Deno.test(
   NAME,
   () =>
     withNodes({ env: { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "6" } }, async (cluster) => {
       await using receiver = new Receiver();
-      const released = await checkOut(join(cluster.dir, "released"));
+      const released = await checkOut(join(cluster.dir, "released"), RELEASE);
       await Promise.all(cluster.nodes.map((node) => node.start({ program: released })));
       await applyPipelines(cluster, receiver, { hooks: "{ http: {} }" });
       const [one, two, three] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
@@ -148,8 +120,6 @@ Deno.test(
     }),
 );
 
-const WITHOUT_LATE_WRITES = "112db96";
-
 Deno.test("what waits in memory before the upgrade outlives its input and a node after it", () =>
   withNodes({ env: { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "6" } }, async (cluster) => {
     await using stack = new AsyncDisposableStack();
@@ -159,7 +129,7 @@ Deno.test("what waits in memory before the upgrade outlives its input and a node
     await sql.unsafe(
       "create table t (n int primary key); insert into t select generate_series(1, 50)",
     );
-    const released = await checkOut(join(cluster.dir, "released"), WITHOUT_LATE_WRITES);
+    const released = await checkOut(join(cluster.dir, "released"), RELEASE_0_4_0);
     await Promise.all(cluster.nodes.map((node) => node.start({ program: released })));
     const sources = {
       rows: `{ postgres: { url: "${url}", table: t, cursor: [n] } }`,

@@ -11,6 +11,8 @@ import { retry, until } from "../support/until.ts";
 export class Receiver implements AsyncDisposable {
   /** 503 is an outage; with 400, records that contain "bad" become dead letters. */
   status = 503;
+  /** A request with a higher number finds an outage. */
+  limit = Infinity;
   readonly #numbers = new Map<string, number[]>();
   readonly #server = Deno.serve(
     { hostname: "127.0.0.1", port: 0, onListen: () => {} },
@@ -18,6 +20,7 @@ export class Receiver implements AsyncDisposable {
       const text = await request.text();
       const status = this.status === 400 && !text.includes("bad") ? 200 : this.status;
       const records: { n: number }[] = status === 200 ? JSON.parse(text || "[]") : [];
+      if (records.some(({ n }) => n > this.limit)) return new Response(null, { status: 503 });
       this.numbers(new URL(request.url).pathname.slice(1)).push(...records.map(({ n }) => n));
       return new Response(null, { status });
     },

@@ -1,0 +1,44 @@
+// The program of an earlier commit, from its source.
+
+import { join } from "@std/path";
+import manifest from "../../deno.json" with { type: "json" };
+import { type Program, ROOT, sourceProgram } from "../../scripts/program.ts";
+import { run } from "../support/commands.ts";
+import { needs } from "../support/needs/mod.ts";
+
+export const RELEASE_0_4_0 = "112db96";
+
+/** With today's packages and one more: its own would include a browser. */
+export async function checkOut(dir: string, release: string): Promise<Program> {
+  await needs("git-history");
+  await Deno.mkdir(dir);
+  const archive = join(dir, "source.tar");
+  await run(
+    "git",
+    "-C",
+    ROOT,
+    "archive",
+    "-o",
+    archive,
+    release,
+    "main.ts",
+    "lib",
+    "proto",
+    "config",
+  );
+  await run("tar", "-xf", archive, "-C", dir);
+  await run("cp", "-r", ...["deno.lock", "scripts"].map((it) => join(ROOT, it)), dir);
+  const imports = { ...manifest.imports, "d3-time-format": "npm:d3-time-format@4.1.0" };
+  const config = { ...manifest, imports, workspace: [], lock: { frozen: false } };
+  await Deno.writeTextFile(join(dir, "deno.json"), JSON.stringify(config));
+  // Otherwise every node translates the same files.
+  await run(
+    Deno.execPath(),
+    "cache",
+    "--quiet",
+    "--config",
+    join(dir, "deno.json"),
+    join(dir, "main.ts"),
+  );
+  return sourceProgram(dir);
+}

@@ -1,0 +1,131 @@
+// Follows "From 0.4.0" in docs/upgrading.md.
+
+import assert from "node:assert/strict";
+import { tmpdir } from "node:os";
+import { join } from "@std/path";
+import type { DeadLetter, Pipeline } from "../../lib/api/http/api/contract.ts";
+import { FEATURE_VERSION } from "../../lib/cluster/state/mod.ts";
+import { type ClusterNode, withNodes } from "../support/cluster.ts";
+import { until } from "../support/until.ts";
+import { type Inputs, partitionOf, startInputs } from "./growing_inputs.ts";
+import { checkOut, RELEASE_0_4_0 } from "./released_program.ts";
+import { applyManifest, cli, pipelineWhen, range, Receiver, request } from "./webhooks.ts";
+
+/** Records by which the inputs grow: twice before the upgrade, twice per node, and once after it. */
+const STEP = 10;
+const COUNT = 9 * STEP;
+/** The second is in a batch whose rest waits, so 0.4.0 may not have stored its dead letter. */
+const BAD = [3, 13];
+const LAST_BEFORE_OUTAGE = 15;
+
+function manifestOf({ specs }: Inputs, receiver: Receiver): string {
+  const apiVersion = "conveyor.etl/v1";
+  const pipelines = Object.entries(specs).map(([name, spec]) => {
+    const sink = { http: { url: receiver.url(name), batch: "json" }, batch: { maxRecords: 1 } };
+    return { apiVersion, kind: "Pipeline", metadata: { name }, spec: { ...spec, sink } };
+  });
+  const grpc = { endpoint: new URL(receiver.url("")).host };
+  const shop = { apiVersion, kind: "Source", metadata: { name: "shop" }, spec: { grpc } };
+  return [shop, ...pipelines].map((it) => JSON.stringify(it)).join("\n---\n");
+}
+
+/** What an operator waits for between two restarts. */
+async function waitForCopies(via: ClusterNode): Promise<void> {
+  let last = "";
+  await until("the status allows the next restart", async () => {
+    const { code, stdout } = await cli(via, "status");
+    last = stdout;
+    const isHealthy = code === 0 && /^Health: +healthy$/m.test(stdout);
+    return (isHealthy && !/on one disk|may wait on/.test(stdout)) || undefined;
+  }, { everyMs: 500, state: () => last });
+}
+
+/** A record of a built-in source counts only once its offset is committed. */
+function whenFinished(node: ClusterNode, name: string): Promise<Pipeline> {
+  return pipelineWhen(
+    node,
+    name,
+    ({ ledger, unreachable_nodes }) =>
+      ledger.accepted >= COUNT && ledger.waiting === 0 && unreachable_nodes.length === 0,
+  );
+}
+
+async function listDeadLetters(node: ClusterNode, name: string): Promise<number[]> {
+  const { status, text } = await request(node, `/api/dead-letters?pipeline_id=${name}`);
+  assert.equal(status, 200, text);
+  const letters: DeadLetter[] = JSON.parse(text).dead_letters;
+  return letters.map(({ record }) => JSON.parse(record.payload.value).n).sort((a, b) => a - b);
+}
+
+Deno.test("the backlog and dead letters of every source survive a rolling upgrade from 0.4.0", (t) =>
+  withNodes({ env: { CONVEYOR_STEPS__PATHS: tmpdir() } }, async (cluster) => {
+    await using stack = new AsyncDisposableStack();
+    const receiver = stack.use(new Receiver());
+    receiver.status = 400;
+    receiver.limit = LAST_BEFORE_OUTAGE;
+    const inputs = await startInputs(stack, { folder: cluster.dir, count: COUNT, bad: BAD });
+    const names = Object.keys(inputs.specs);
+    const released = await checkOut(join(cluster.dir, "released"), RELEASE_0_4_0);
+    await Promise.all(cluster.nodes.map((node) => node.start({ program: released })));
+    await applyManifest(cluster, manifestOf(inputs, receiver));
+    const first = cluster.node(1);
+    let size = 0;
+    await inputs.growTo(size += STEP, first);
+    for (const name of names) await pipelineWhen(first, name, (it) => it.dead_letters > 0);
+    await inputs.growTo(size += STEP, first);
+    for (const name of names) {
+      const hasStopped = () => receiver.numbers(name).includes(LAST_BEFORE_OUTAGE) || undefined;
+      await until(`${name} meets the outage`, hasStopped);
+      await pipelineWhen(first, name, (it) => it.backlog > 0);
+    }
+
+    for (const node of cluster.nodes) {
+      assert.equal((await node.status())?.feature_version, 4);
+      await node.stop();
+      await inputs.growTo(size += STEP, cluster.others(node)[0]!);
+      await node.restart();
+      await inputs.growTo(size += STEP, node);
+      await waitForCopies(node);
+    }
+    await until("the feature version is raised", async () => {
+      const { stdout } = await cli(first, "get", "cluster", "-o", "yaml");
+      return stdout.includes(`feature_version: ${FEATURE_VERSION}`) || undefined;
+    });
+    await inputs.growTo(COUNT, first);
+    await waitForCopies(first);
+
+    receiver.limit = Infinity;
+    const good = range(1, COUNT).filter((n) => !BAD.includes(n));
+    const arrived = (name: string) => [...new Set(receiver.numbers(name))];
+    for (const name of names) {
+      await t.step(`${name} delivers its backlog`, async () => {
+        await until("all records", () => arrived(name).length >= good.length || undefined, {
+          state: () => `${arrived(name)}`,
+        });
+        const byPartition = (numbers: number[]) =>
+          Map.groupBy(numbers, (n) => partitionOf(name, n));
+        assert.deepEqual(byPartition(arrived(name)), byPartition(good));
+        await whenFinished(first, name);
+        assert.deepEqual(await listDeadLetters(first, name), BAD);
+      });
+    }
+    receiver.status = 200;
+    for (const name of names) {
+      await t.step(`${name} replays its dead letters`, async () => {
+        const { code, stdout, stderr } = await cli(first, "dead", "replay", name);
+        assert.equal(code, 0, stdout + stderr);
+        assert.deepEqual(arrived(name).slice(good.length).sort((a, b) => a - b), BAD);
+        const { ledger, dead_letters, held, lost, vanished_input } = await whenFinished(
+          first,
+          name,
+        );
+        assert.deepEqual({ ledger, dead_letters, held, lost, vanished_input }, {
+          ledger: { accepted: COUNT, delivered: COUNT, filtered: 0, dead: 0, waiting: 0 },
+          dead_letters: 0,
+          held: [],
+          lost: [],
+          vanished_input: null,
+        });
+      });
+    }
+  }));
