@@ -49,7 +49,8 @@ Deno.test("kill -9 leaves the keys of delivered rows, and of no others", () =>
     await until("two keys are stored", async () => {
       const keys = join(folder, "state/dedupe");
       const [name] = await Array.fromAsync(Deno.readDir(keys)).catch(() => []);
-      const [file] = name ? await Array.fromAsync(Deno.readDir(join(keys, name.name))) : [];
+      const files = name ? await Array.fromAsync(Deno.readDir(join(keys, name.name))) : [];
+      const file = files.find((it) => it.name.endsWith(".keys"));
       const text = await read(keys, `${name?.name}/${file?.name}`);
       return text.length > 2 * 48 || undefined;
     });
@@ -60,12 +61,13 @@ Deno.test("kill -9 leaves the keys of delivered rows, and of no others", () =>
       const job = start(folder, STATE);
       await job.write(text);
       await job.close();
-      return (await job.ended).code;
+      const { code, err } = await job.ended;
+      return { code, warns: /the last run was killed, so dedupe/.test(err) };
     };
     await writeManifest(folder, `${source}, ${BROKEN}], sink: { file: out.jsonl }`);
-    assert.equal(await feed(rows(1, 3)), 1);
+    assert.deepEqual(await feed(rows(1, 3)), { code: 1, warns: true });
     await writeManifest(folder, `${source}], sink: { file: out.jsonl }`);
-    assert.equal(await feed(rows(1, 4)), 0);
+    assert.deepEqual(await feed(rows(1, 4)), { code: 0, warns: false });
     assert.equal(await read(folder, "out.jsonl"), rows(1, 4));
   }));
 

@@ -21,12 +21,16 @@ type StageKeys = {
 };
 
 const SUFFIX = ".keys";
+/** Exists while offsets can be ahead of the keys. */
+const RUNNING = "running";
 
 export class JobKeys {
   /** By `PIPELINE/STAGE`. */
   readonly #stages = new Map<string, StageKeys>();
   /** Dead letters, and the records that they are parts of, by `idOf`. */
   readonly #dead = new Map<string, Origin>();
+
+  readonly #markers: string[] = [];
 
   private constructor(private readonly warn: (text: string) => void) {}
 
@@ -47,6 +51,7 @@ export class JobKeys {
     const folder = folderOf(dataDir, pipelineId);
     const names = await listKeyFiles(folder);
     for (const name of names) await Deno.remove(join(folder, name));
+    await Deno.remove(join(folder, RUNNING)).catch(() => {});
     if (names.length > 0) syncDirectory(folder);
   }
 
@@ -97,10 +102,28 @@ export class JobKeys {
     }
   }
 
+  /** After the last `save`. */
+  async close(): Promise<void> {
+    for (const path of this.#markers) await Deno.remove(path).catch(cannotWrite(path));
+  }
+
+  async #mark(folder: string, pipelineId: string): Promise<void> {
+    const path = join(folder, RUNNING);
+    this.#markers.push(path);
+    if (await Deno.stat(path).catch(() => undefined)) {
+      return this.warn(
+        `${pipelineId}: the last run was killed, so dedupe can lack its last keys, and their duplicates can pass`,
+      );
+    }
+    await Deno.mkdir(folder, { recursive: true });
+    await Deno.writeTextFile(path, "");
+    syncDirectory(folder);
+  }
+
   async #open(folder: string, { id: pipelineId, stages }: PipelineSpec): Promise<void> {
     const dedupes = stages.filter(({ builtin }) => findStep("transform", builtin)?.keepsKeys);
     const unused = new Set(await listKeyFiles(folder));
-    if (dedupes.length > 0) await Deno.mkdir(folder, { recursive: true });
+    if (dedupes.length > 0) await this.#mark(folder, pipelineId);
     for (const { id, config } of dedupes) {
       // An id can change with the position of the stage, so it counts only where it is needed.
       const isUnique = dedupes.filter((it) =>

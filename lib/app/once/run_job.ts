@@ -85,11 +85,11 @@ export async function runJob(options: JobOptions): Promise<JobResult> {
     await forgetEarlierRuns(node, options, notify);
     if (input.kind !== "from_start") findChangeWarnings(node).forEach(notify);
     if (input.kind !== "replay") findChainWarnings(node.specs).forEach(notify);
-    const keys = options.keepsPositions
-      ? await JobKeys.open(node.dataDir, node.specs, notify)
-      : undefined;
     const replay = input.kind === "replay"
       ? await Replay.open(node, input.read, notify)
+      : undefined;
+    const keys = options.keepsPositions
+      ? await JobKeys.open(node.dataDir, node.specs, notify)
       : undefined;
     const partials = new Map<string, PartialDeliveries>();
     // A replayed record has the id of an earlier one, but may have been corrected.
@@ -280,6 +280,7 @@ class Job {
     });
     if (!isFinished) return;
     await keys.save(isFinished);
+    if (isLast) await keys.close();
     for (const partial of partials.values()) {
       partial.forget(isFinished);
       if (isLast) await partial.save();
