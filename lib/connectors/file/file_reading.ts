@@ -26,6 +26,8 @@ export type ReadingOptions = ReadOptions & {
   readonly findTyping?: () => Promise<Typing | undefined>;
   /** For the positions before the end of the file. */
   readonly more: () => More;
+  /** A last line without a line break was delivered, and has grown since. */
+  readonly onContinuedLine: () => void;
 };
 
 /** A change within this time of the last one may leave the times of a file as they are. */
@@ -176,7 +178,7 @@ export class FileReading {
 }
 
 async function readerAtMark(
-  options: ReadOptions,
+  options: ReadingOptions,
   file: OpenFile,
   state: FileState,
   { mark, openBytes, detected, isSettled, file: before }: FilePosition,
@@ -187,6 +189,7 @@ async function readerAtMark(
   if (!await reader.skipTo(mark.offset) || reader.mark.checksum !== mark.checksum) return undefined;
   if (openBytes === 0 || !await reader.isMidLine()) return reader;
   // The last line was not complete after all, so it is delivered again in full.
+  options.onContinuedLine();
   const earlier = await open();
   return await earlier.skipTo(mark.offset - openBytes) ? earlier : undefined;
 }

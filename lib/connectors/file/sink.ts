@@ -13,6 +13,7 @@ import {
   joinWriters,
   openForAppending,
   repairEnd,
+  repairOpenQuote,
   rotate,
 } from "../../steps/files/line_file.ts";
 import { compressionOfName } from "../../steps/formats/compression.ts";
@@ -306,10 +307,11 @@ class FileSink implements Step {
       let stat = await file.stat();
       const lastWriteMs = stat.mtime?.getTime() ?? 0;
       if (!writers.isRepaired && stat.size > 0) {
+        const csv = this.#csv;
         const repair = await repairEnd(
           file,
-          (size) => this.#csv ? findLastRow(file, this.#csv) : findLastLine(file, size),
-        );
+          (size) => csv ? findLastRow(file, csv) : findLastLine(file, size),
+        ) ?? (csv && await repairOpenQuote(file, () => findLastRow(file, csv)));
         if (repair !== undefined) {
           this.context.status.setWarning(`end ${path}`, `${path} ${repair}`);
         }

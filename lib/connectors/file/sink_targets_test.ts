@@ -224,3 +224,18 @@ Deno.test("a line that a crash has cut within its last value is removed, with a 
       }
     }
   }));
+
+Deno.test("no row is appended to a quoted value that was cut at its line break", () =>
+  withFolder(async (folder) => {
+    const path = `${folder}/out.csv`;
+    const cut = '7,"one\n';
+    for (const size of [4_096, 4_000]) {
+      const status = new StageNotices(systemClock);
+      const whole = `${"a,b\n1,".padEnd(size - cut.length - 1, "x")}\n`;
+      await Deno.writeTextFile(path, whole + cut);
+      await write(testContext({ folder, status }), { path, format: "csv" }, { a: 2, b: 3 });
+      const isCut = size === 4_096;
+      assert.equal(await Deno.readTextFile(path), `${whole}${isCut ? "" : `${cut}"\n`}2,3\n`);
+      assert.match(status.warnings.join(), isCut ? /row was removed/ : /quote was closed/);
+    }
+  }));

@@ -76,7 +76,7 @@ ambiguous, the stage shows as blocked with the reason, but other files are still
 | ----------------------------------------- | -------------------------------------------------------------------------- |
 | lines are added                           | they are read, also without \`follow\`                                       |
 | the last line has no line break           | it counts after 5 s without a change; with \`follow\`, only after a rotation |
-| that line is continued later              | it is delivered again, in full                                             |
+| that line is continued later              | it is delivered again in full, with a warning                              |
 | the file is overwritten                   | it is read from the start, unless the part that was read is unchanged      |
 | another file is moved to its place        | it is read from the start, also if it begins with the same lines           |
 | it is replaced by a copy with its time    | reading continues, as after \`cp -p\` or a restore                           |
@@ -240,6 +240,12 @@ class FileSource implements SourceStep {
         ...format,
         pathColumns: this.#pathColumns,
         warn: warnOfSkipped(context.status, name),
+        onContinuedLine: () =>
+          context.status.setWarning(
+            "continued line",
+            `${shownName}: a last line was continued after it was read, so its first part can have ` +
+              "arrived as a record too; set follow: true to wait for line breaks",
+          ),
         findTyping: async () => {
           await this.#survey([name], signal);
           return this.#inputs?.typingOf(name);

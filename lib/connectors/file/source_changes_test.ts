@@ -90,6 +90,7 @@ test("a last line that is continued after all is delivered again in full", async
   await folder.write("a.csv", "\n3,4\n", true);
   await run.waitFor(4);
   assert.deepEqual(stock(run), ["2", "250", "3", "4"]);
+  assert.match(folder.status.warnings.join(), /a last line was continued after it was read/);
   assert(
     run.records.every(({ sequence }, i) => i === 0 || sequence > run.records[i - 1]!.sequence),
   );

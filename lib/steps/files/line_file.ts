@@ -1,7 +1,7 @@
 /** A file of lines that a sink appends to. */
 import { basename, dirname, extname, join } from "@std/path";
 import { Semaphore } from "../../base/concurrency.ts";
-import { type Millis, RECORD_LIMITS } from "../../base/mod.ts";
+import { MIB, type Millis, RECORD_LIMITS } from "../../base/mod.ts";
 import { withoutCompression } from "../formats/compression.ts";
 import type { FileAccess } from "../step.ts";
 
@@ -9,6 +9,7 @@ const NEWLINE = 0x0a;
 /** A kill or a power loss cuts a write between two pages of the file. */
 const PAGE_BYTES = 4_096;
 const SHOWN_BYTES = 200;
+const SCANNED_BYTES = 8 * MIB;
 
 /** The sinks of this process that write to a file. They take turns, and repair its end once. */
 export type FileWriters = {
@@ -75,6 +76,28 @@ export async function repairEnd(
   return state === "whole"
     ? undefined
     : `${ending}; that line stays, so remove it if it is incomplete`;
+}
+
+/**
+ * For CSV that ends with a newline, which can be within a quoted value. Removes or closes that row, and returns a
+ * warning. Finding it reads the whole file, so a large one is checked only if a crash can have cut it.
+ */
+export async function repairOpenQuote(
+  file: Deno.FsFile,
+  findLastRow: () => Promise<LastLine>,
+): Promise<string | undefined> {
+  const { size } = await file.stat();
+  const isAtPageEnd = size % PAGE_BYTES === 0;
+  if (!isAtPageEnd && size > SCANNED_BYTES) return undefined;
+  const { start } = await findLastRow();
+  if (start === size) return undefined;
+  const ending = `ended within a quoted value, in the row at byte ${start}`;
+  if (isAtPageEnd && size - start <= RECORD_LIMITS.payloadBytes) {
+    await file.truncate(start);
+    return `${ending}, as after a crash; that row was removed, and the sink writes it again if it was its own`;
+  }
+  await append(file, new TextEncoder().encode('"\n'));
+  return `${ending}; the quote was closed, so remove that row if it is incomplete`;
 }
 
 export async function findLastLine(file: Deno.FsFile, size: number): Promise<LastLine> {
