@@ -36,6 +36,10 @@ Deno.test("one mistake is printed ten times and counted, unless the output is th
   assert.match(replay.err, /^1 dead letter left in state\/rejects.jsonl$/m);
   assert.equal(await Deno.readTextFile(join(folder.path, "out.jsonl")), rows(2, 50));
 
+  const dates = "steps: [parse: { id: date }], sink: { file: out.jsonl }";
+  await writeManifest(folder.path, `source: { file: in.jsonl }, ${dates}`);
+  assert.match((await once(folder.path)).err, /^40 more dead letters: job\/parse: id: …/m);
+
   await writeManifest(folder.path, `source: { file: "-" }, ${rest}`);
   const job = start(folder.path, []);
   await job.write(rows(1, 50));

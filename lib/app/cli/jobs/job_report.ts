@@ -82,10 +82,12 @@ export class JobReport implements JobListener {
   #printLetters(letters: readonly DeadRecord__Output[]): void {
     const { repeats } = this;
     if (repeats === undefined) return;
-    const printed = letters.map(describeLetter).filter(({ reason }) => repeats.add(reason));
+    const printed = letters.map(describeLetter).filter(({ stage, reason }) =>
+      repeats.add(stage, reason)
+    );
     this.#print(
-      printed.map(({ place, reason, payload }) =>
-        `${place}: ${reason}\n  ${formatBytes(payload)}\n`
+      printed.map(({ place, stage, reason, payload }) =>
+        `${place}: ${stage}: ${reason}\n  ${formatBytes(payload)}\n`
       ).join(""),
     );
   }
@@ -108,7 +110,7 @@ async function decodeLetters(
 
 function describeLetter(
   { record, pipeline_id, stage_id, error }: DeadRecord__Output,
-): { readonly place: string; readonly reason: string; readonly payload: Uint8Array } {
+): Readonly<Record<"place" | "stage" | "reason", string>> & { readonly payload: Uint8Array } {
   const { file, line } = record?.metadata ?? {};
   const place = file !== undefined && line !== undefined
     ? `${file}:${line}`
@@ -117,7 +119,8 @@ function describeLetter(
   const reason = error.startsWith(`${place}: `) ? error.slice(place.length + 2) : error;
   return {
     place: escapeControlCharacters(place),
-    reason: escapeControlCharacters(`${pipeline_id}/${stage_id}: ${reason}`),
+    stage: escapeControlCharacters(`${pipeline_id}/${stage_id}`),
+    reason: escapeControlCharacters(reason),
     payload: record?.payload ?? new Uint8Array(),
   };
 }
