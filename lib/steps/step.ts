@@ -471,11 +471,11 @@ export type SourceKind<Options = unknown> = Kind<"source", SourceStep, Options> 
   readonly needsJsonCorrection?: boolean;
   /** Set for the one source that reads the samples of `test`. Returns the options for a sample file. */
   readonly sampleOptions?: (path: string) => Readonly<Record<string, unknown>>;
-  /** The records in a sample that is a whole response; undefined if it is none. It gets the options as `check` does. */
+  /** The records in a sample that can be a whole response. It gets the options as `check` does. */
   readonly itemsOfSample?: (
     json: string,
     written: Readonly<Record<string, unknown>>,
-  ) => readonly string[] | undefined;
+  ) => { readonly items: readonly string[]; readonly warning?: string };
   /**
    * Set if the source keeps something in the other system, and so has `measure` and `cleanUp`. Returns
    * how to remove that by hand. It gets the options as `check` does.

@@ -44,7 +44,7 @@ export async function readSample(
   let failure: unknown;
   const push = (records: SourceRecords) => {
     const samples = Array.from(records, (it) => fixed ? fix(it, fixed) : it)
-      .flatMap((it) => path.endsWith(".json") ? itemsOfResponse(source, it) : [it]);
+      .flatMap((it) => path.endsWith(".json") ? itemsOfResponse(source, it, status) : [it]);
     return onRecords(encode(samples)).catch((error) => {
       failure = error;
       throw error;
@@ -85,10 +85,16 @@ export function sampleEncoder(
 }
 
 /** The record itself unless it is a whole response to its source. */
-function itemsOfResponse({ builtin, config }: Stage, record: SourceRecord): SourceRecord[] {
+function itemsOfResponse(
+  { builtin, config }: Stage,
+  record: SourceRecord,
+  status: StageNotices,
+): SourceRecord[] {
   if (record.error !== undefined || record.metadata?.has("array_item")) return [record];
   const json = new TextDecoder().decode(record.payload);
-  const items = findStep("source", builtin)?.itemsOfSample?.(json, fromStageConfig(config));
+  const { items, warning } =
+    findStep("source", builtin)?.itemsOfSample?.(json, fromStageConfig(config)) ?? {};
+  if (warning !== undefined) status.setWarning("items", warning);
   return items?.map((item) => ({ ...record, payload: new TextEncoder().encode(item) })) ?? [record];
 }
 

@@ -1,7 +1,7 @@
 import { source } from "../../../steps/define_step.ts";
 import { checkHeaders, HEADER_NAME, REQUEST_SECRETS } from "../headers.ts";
 import { checkOAuth2 } from "../oauth2.ts";
-import { findItems } from "./page_content.ts";
+import { describeFields, findItems } from "./page_content.ts";
 import { templatesIn } from "./page_request.ts";
 import { POLL_OPTIONS, type PollOptions } from "./poll_options.ts";
 import { PollRun } from "./poll_run.ts";
@@ -49,8 +49,14 @@ export const POLL = source({
     ),
   input: () => "rereadable",
   ignoresOtherPositions: true,
-  itemsOfSample: (json, { items }) =>
-    typeof items === "string" ? findItems(json, items) : undefined,
+  itemsOfSample(json, { items: path = PAYLOAD }) {
+    const items = typeof path === "string" && path !== PAYLOAD ? findItems(json, path) : [json];
+    if (items !== undefined) return { items };
+    const warning = `the sample has no list at ${path}, so it is one record; ${
+      describeFields(json)
+    }`;
+    return { items: [json], warning };
+  },
   create: (options, context, previous) => new PollSource(options, context, previous),
 });
 

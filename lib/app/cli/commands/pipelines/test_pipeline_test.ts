@@ -131,11 +131,13 @@ Deno.test("test warns of a column of a sink that no record has", async () => {
   const spec = `  source: { generate: {} }
   sinks:
     - file: { path: out.csv, format: csv, columns: [id, emial, address.zip] }
-    - file: { path: out.parquet, schema: { ID: int64 } }`;
+    - file: { path: out.parquet, schema: { ID: int64 } }
+    - sqlite: { path: out.db, table: t, key: [idd] }`;
   const { err } = await runOn(spec, "a.jsonl", '{"id":1,"email":"a","address":{"zip":"1"}}\n');
   assert.deepEqual(err.match(/^warning: .*/gm), [
     "warning: sink: the field emial was in no record so far; did you mean email?",
     "warning: sink-2: the field ID was in no record so far; did you mean id?",
+    "warning: sink-3: the field idd was in no record so far; did you mean id?",
   ]);
 });
 
@@ -148,6 +150,8 @@ Deno.test("test takes the items of a saved response, and lines as they are", asy
   assert.deepEqual(await records("a.json", response), ['{"id":1}', '{"id":9007199254740993}']);
   assert.deepEqual(await records("a.jsonl", response), [response.trim()]);
   assert.deepEqual(await records("a.json", '{"data":{"id":1}}'), ['{"data":{"id":1}}']);
+  const { err } = await runOn(spec, "a.json", '{"dta":[]}');
+  assert.match(err, /^warning: source: the sample has no list at data, so it is one record/m);
 });
 
 Deno.test("test gives the samples of a source of changes an operation and a table", async () => {
