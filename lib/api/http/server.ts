@@ -215,7 +215,7 @@ async function route(
 
 function notFound(path: string): string {
   return path.startsWith("/push/")
-    ? `no enabled pipeline on this node takes records at ${path}\n`
+    ? `no enabled pipeline on this node takes records at ${path}\nif there is one, its source has not started; describe pipeline says why\n`
     : "not found: use /livez, /readyz, /metrics or /api/openapi.json\n";
 }
 

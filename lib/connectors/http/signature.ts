@@ -85,7 +85,12 @@ export function verifyClaim(
     const expected = createHmac("sha256", key).update(prefix, "latin1").update(body).digest();
     return digests.some((digest) => timingSafeEqual(digest, expected));
   });
-  if (!isSigned) throw new RequestError(401, `the signature in ${header} does not match the body`);
+  if (!isSigned) {
+    throw new RequestError(
+      401,
+      `the signature in ${header} does not match the body; check that both sides have the same secret`,
+    );
+  }
   const { maxAge = HTTP_STEP_LIMITS.signatureAgeMs } = options;
   const ageMs = now - (signedAt ?? now);
   if (Math.abs(ageMs) <= maxAge) return;

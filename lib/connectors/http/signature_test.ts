@@ -159,7 +159,7 @@ Deno.test("refused requests are a warning with their count and the last reason, 
   await source.timers.advance(3_000_000);
   assert.deepEqual(source.status.warnings, [
     "2 requests were refused, the last at 2027-01-15T08:00:00Z with status 401: the signature in " +
-    "Stripe-Signature does not match the body",
+    "Stripe-Signature does not match the body; check that both sides have the same secret",
   ]);
   await source.timers.advance(600_000);
   assert.deepEqual(source.status.warnings, []);

@@ -60,8 +60,7 @@ export class Search {
 
   /** The expression is then most likely wrong. */
   get hasFailedForAll(): boolean {
-    const { searched, failed } = this.#report;
-    return failed > 0 && failed === searched;
+    return this.#report.hasFailedForAll;
   }
 
   printWarnings(): void {

@@ -29,6 +29,10 @@ export class SearchReport {
     this.firstError ||= counts.first_error;
   }
 
+  get hasFailedForAll(): boolean {
+    return this.failed > 0 && this.failed === this.searched;
+  }
+
   /** Lines about records that may match but are left out; "" if there are none. */
   get warnings(): string {
     const { searched, failed, unsearched, firstError } = this;

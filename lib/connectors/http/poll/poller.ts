@@ -211,7 +211,7 @@ export class Poller {
       if (isDoubtful || this.signal.aborted || !(error instanceof StepUnavailableError)) {
         throw error;
       }
-      this.#warn("order", `cannot check the first page for new items: ${error.message}; ${remedy}`);
+      this.#warn("order", `cannot check the first page for new items: ${error.message}`);
     }
   }
 

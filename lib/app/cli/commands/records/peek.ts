@@ -47,7 +47,7 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   const report = new SearchReport("could not be searched in time");
   report.add(counts);
   if (report.warnings !== "") io.err(report.warnings);
-  if (unreachable.length === 0) return EXIT.ok;
+  if (unreachable.length === 0) return report.hasFailedForAll ? EXIT.failure : EXIT.ok;
   throw new CommandError(
     `the list may be incomplete: node ${unreachable.join(", ")} does not respond, or is too old`,
   );
