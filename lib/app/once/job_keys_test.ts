@@ -12,6 +12,8 @@ async function open(folder: string, { sinceMs = 0, key = "record.json.id", id = 
   const [warnings, loaded]: [string[], number[]] = [[], []];
   const spec = { id: "p", stages } as unknown as PipelineSpec;
   const keys = await JobKeys.open(folder, [spec], (text) => warnings.push(text));
+  // No run of these tests is killed.
+  await keys.close();
   const stage = keys.of("p", id)!;
   await stage.load(sinceMs, (key) => loaded.push(key[0]!));
   const add = (number: number, sequence = number, idempotencyKey = "") =>
