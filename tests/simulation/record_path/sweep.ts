@@ -44,13 +44,18 @@ const RUNS_FOR_FULL_COVERAGE = 50;
 
 /** Runs the seeds `from` to `to`; stops after three failures. */
 export async function sweepRecords(
-  seeds: { readonly from: number; readonly to: number },
+  seeds: {
+    readonly from: number;
+    readonly to: number;
+    readonly includes?: (seed: number) => boolean;
+  },
   onRun: (result: RunResult) => void = () => {},
 ): Promise<SweepResult> {
   const coverage = new Coverage();
   const failures: RunResult[] = [];
   let [runs, events] = [0, 0];
   for (let seed = seeds.from; seed <= seeds.to && failures.length < 3; seed++) {
+    if (seeds.includes?.(seed) === false) continue;
     const result = await simulateRecords(drawScenario(seed));
     runs++;
     events += result.events;
