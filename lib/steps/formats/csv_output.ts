@@ -42,7 +42,7 @@ const NEEDS_QUOTES = /["\r\n,;\t]|^ | $/;
 export class CsvOutput {
   readonly delimiter: string;
   readonly #matcher = new LayoutMatcher();
-  /** By column: what its first empty cell stands for, as JSON. */
+  /** By column: the JSON value of its first empty cell. */
   readonly #firstEmpty = new Map<string, string>();
 
   /** `missing`: those of `columns` that no record has had. */
@@ -141,7 +141,7 @@ export class CsvOutput {
         `written as an empty cell for ${json} in column ${
           JSON.stringify(column)
         }, where that also ` +
-        `stands for ${first}; set quoteEmpty to true to keep them apart, or to false`,
+        `means ${first}; set quoteEmpty to true to keep them apart, or to false`,
     );
   }
 

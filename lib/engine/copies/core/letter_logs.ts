@@ -11,7 +11,7 @@ import { Replication } from "./replication.ts";
 
 /** The `tidy` requests to one node. A generation names epoch, run and holders; a new one needs another request. */
 type CleanupState = {
-  /** The generation of the last request that has told the node whether it is the holder. */
+  /** The generation of the last request that set whether the node is the holder. */
   readonly notified?: string | undefined;
   /** Whether that request has also deleted all that it had to, and no dead letter was removed since. */
   readonly isClean: boolean;
