@@ -137,6 +137,11 @@ Deno.test("an operator does everything with the HTTP API, as its document descri
         0,
       );
 
+      // The tap would also show the records that have waited.
+      await until("no record waits", async () => {
+        const { ledger } = await api.call("GET /api/pipelines/{id}", { id: "orders" });
+        return ledger.waiting === 0 || undefined;
+      });
       const tapped = api.events("GET /api/pipelines/{id}/tap", { id: "orders" }, (event) => {
         return "result" in event && event.result === "written";
       });
