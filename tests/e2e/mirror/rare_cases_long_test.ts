@@ -79,6 +79,7 @@ const CASES: Cases = {
       insert into t values (1), (2)`);
     await m.apply();
     await m.equal();
+    await waitForEndOfRead(m);
     await m.to("insert into t values (9)");
     await m.from("alter table t detach partition t1");
     await m.equal();
