@@ -84,7 +84,7 @@ spec:
             matchLabels: { app.kubernetes.io/name: conveyor-etl-router }
       containers:
         - name: node
-          image: conveyor-etl-router:0.4.0
+          image: conveyor-etl-router:0.5.0
           args:
             - --raft-advertise-addr=$(POD_NAME).conveyor-raft:50052
             - --peers=conveyor-1.conveyor-raft:50052,conveyor-2.conveyor-raft:50052,conveyor-3.conveyor-raft:50052
