@@ -13,6 +13,7 @@ import { SAMPLES_FILE } from "./formats.ts";
 import { DIR, programIn, runIn, unpack } from "./release.ts";
 import { fillNode, readNode } from "./released_node.ts";
 import { fillRecords, startBuiltInSource } from "./released_records.ts";
+import { fillTypedRecords, TYPED_ARCHIVE } from "./released_types.ts";
 import { readSurface } from "./surface.ts";
 
 const [name = manifest.version, source] = Deno.args;
@@ -44,6 +45,17 @@ await withTempDir(async (dir) => {
     await node.crash();
   }
   await run("tar", "-czf", join(target, "data.tar.gz"), "--exclude=audit", "-C", dir, ".");
+});
+
+await withTempDir(async (dir) => {
+  const program = programIn(dir, checkout);
+  const node = await TestNode.start({ dataDir: "data", program });
+  try {
+    await fillTypedRecords(node, program);
+  } finally {
+    await node.crash();
+  }
+  await run("tar", "-czf", join(target, TYPED_ARCHIVE), "--exclude=audit", "-C", dir, ".");
 });
 
 await withTempDir(async (dir) => {

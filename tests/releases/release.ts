@@ -13,8 +13,8 @@ export const RELEASES: readonly string[] = [...Deno.readDirSync(DIR)]
   .sort(new Intl.Collator("en", { numeric: true }).compare);
 
 /** Unpacks the working directory of the release's node: `data/`, and the files of its pipelines. */
-export async function unpack(release: string, dir: string): Promise<void> {
-  await run("tar", "-xzf", join(DIR, release, "data.tar.gz"), "--no-same-owner", "-C", dir);
+export async function unpack(release: string, dir: string, archive = "data.tar.gz"): Promise<void> {
+  await run("tar", "-xzf", join(DIR, release, archive), "--no-same-owner", "-C", dir);
 }
 
 /** The program under test, or that of another checkout, with `cwd` as its working directory. */

@@ -10,6 +10,7 @@ import { TestNode, withTempDir } from "../support/nodes.ts";
 import { DIR, programIn, RELEASES, unpack } from "./release.ts";
 import { readNode } from "./released_node.ts";
 import { checkBuiltInSourceContinues, checkRecordsAreDelivered } from "./released_records.ts";
+import { checkTypedRecords, TYPED_ARCHIVE } from "./released_types.ts";
 
 /** Whether `actual` has everything that `expected` has: later versions may add fields. */
 function includes(actual: unknown, expected: unknown): boolean {
@@ -45,6 +46,19 @@ for (const release of RELEASES) {
         await node.crash();
       }
     }));
+
+  if (existsSync(join(DIR, release, TYPED_ARCHIVE))) {
+    Deno.test(`records that ${release} has stored keep their types, without their input`, () =>
+      withTempDir(async (dir) => {
+        await unpack(release, dir, TYPED_ARCHIVE);
+        const node = await TestNode.start({ dataDir: "data", program: programIn(dir) });
+        try {
+          await checkTypedRecords(node, programIn(dir));
+        } finally {
+          await node.crash();
+        }
+      }));
+  }
 
   const backup = join(DIR, release, "cluster.backup");
   if (!existsSync(backup)) continue;
