@@ -24,5 +24,5 @@ export {
 } from "./regex.ts";
 export type { TimeParts } from "./time/directives.ts";
 export { readIso } from "./time/iso.ts";
-export { isTimeZone, toEpochMs, toPlainDate } from "./time/parts.ts";
+export { isTimeZone, toEpochMs, toPlainDate, type WarningHolder } from "./time/parts.ts";
 export { compilePattern, patternError } from "./time/pattern.ts";

@@ -1,6 +1,11 @@
 import * as z from "zod";
 import { formatName } from "../../base/config/mod.ts";
-import { EvaluationError, isTimeZone, patternError } from "../../model/expressions/mod.ts";
+import {
+  EvaluationError,
+  isTimeZone,
+  patternError,
+  type WarningHolder,
+} from "../../model/expressions/mod.ts";
 import { csvObject, parseCsvRow } from "../csv.ts";
 import { transform } from "../define_step.ts";
 import {
@@ -21,7 +26,7 @@ import { PARSED_TYPES, ParsedShapes } from "./parsed_shapes.ts";
 import { transformEach } from "./transform_each.ts";
 
 /** Returns JSON text. Throws RecordError for text that is not in the format. */
-type Parser = ((text: string, nowMs: number) => string) & {
+type Parser = ((text: string, nowMs: number, holder?: WarningHolder) => string) & {
   /** Of its results, if they have one. */
   readonly type?: FieldType;
   /** Its cost per character can be high. */
@@ -30,9 +35,14 @@ type Parser = ((text: string, nowMs: number) => string) & {
   readonly nulls?: ReadonlySet<string>;
 };
 
+/** A new function, which can take other properties. */
+function copyOf(parse: Parser): Parser {
+  return (text, nowMs, holder) => parse(text, nowMs, holder);
+}
+
 function typed(name: keyof typeof PARSED_TYPES, parse: Parser): Parser {
   const type = PARSED_TYPES[name];
-  return Object.assign((text: string, nowMs: number) => parse(text, nowMs), { type });
+  return Object.assign(copyOf(parse), { type });
 }
 
 /** It also reads values that are not text. */
@@ -75,7 +85,7 @@ function mapOf<Shape extends z.ZodRawShape>(
     const words = (options as { nulls?: readonly unknown[] }).nulls;
     if (words === undefined) return parse;
     const nulls = new Set(words.map((word) => String(word).trim().toLowerCase()));
-    return Object.assign((text: string, nowMs: number) => parse(text, nowMs), parse, { nulls });
+    return Object.assign(copyOf(parse), parse, { nulls });
   });
 }
 
@@ -152,7 +162,7 @@ export const PARSE = transform({
 A date is the day as it is written. With \`zone\` beside its pattern, a time with an offset gives the day in that zone.
 
 Times without an offset are UTC, unless \`zone\` is set; \`zone\` can be combined with \`timestamp\`. If a local time occurs
-twice, the first is used. A time that the clocks skip is a dead letter. Digits that could be a date or a time since 1970,
+twice, the first is used, with a warning. A time that the clocks skip is a dead letter. Digits that could be a date or a time since 1970,
 such as \`202603011000\`, are a dead letter too: name their format. CST, IST and AST are ambiguous, and need \`zone\`.
 
 The directives of a timestamp are those of \`strftime\`, with English names:
@@ -212,7 +222,7 @@ and in a registered schema. A field within an object has none.`,
         if (hasRegex) values.consumeSteps(record.size / 2);
         const nowMs = hasTimes ? context.clock.wall() : 0;
         const parsed = parsePayload === undefined ? record : record.withPayload(
-          isNull(record.text, parsePayload) ? "null" : parsePayload(record.text, nowMs),
+          isNull(record.text, parsePayload) ? "null" : parsePayload(record.text, nowMs, values),
         );
         if (parsers.length === 0) return [parsed];
         const { object } = parsed;
@@ -220,7 +230,7 @@ and in a registered schema. A field within an object has none.`,
           const isFound = object.edit(path, (value) => {
             // Before the value can fail.
             missing.note(path, true, parsed);
-            return parseMember(path, value, parse, nowMs);
+            return parseMember(path, value, parse, nowMs, values);
           });
           if (!isFound) missing.note(path, false, parsed);
         }
@@ -252,14 +262,20 @@ function isNull(text: string, { nulls }: Parser): boolean {
   return nulls?.has(text.trim().toLowerCase()) ?? false;
 }
 
-function parseMember(path: string, value: string, parse: Parser, nowMs: number): string {
+function parseMember(
+  path: string,
+  value: string,
+  parse: Parser,
+  nowMs: number,
+  holder: WarningHolder,
+): string {
   const isText = value.startsWith('"');
   const text = isText ? stringOf(value) : value;
   if (isNull(text, parse)) return "null";
   if (!isText && !isTime(parse)) return value;
   if (text.trim() === "" || text === "null") return "null";
   try {
-    return parse(text, nowMs);
+    return parse(text, nowMs, holder);
   } catch (error) {
     if (!(error instanceof RecordError || error instanceof EvaluationError)) throw error;
     throw new RecordError(`${path}: ${error.message}`);

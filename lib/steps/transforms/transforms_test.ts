@@ -235,4 +235,26 @@ Deno.test("set warns of a time that it cuts to milliseconds", async () => {
   assert.deepEqual(await set("[timestamp(record.json.at)]", "123456"), ["123", true]);
   assert.deepEqual(await set("timestamp(record.json.at)", "123000"), ["123", false]);
   assert.deepEqual(await set("string(timestamp(record.json.at))", "123456"), ["123456", false]);
+  assert.deepEqual(await set("toJson([timestamp(record.json.at)])", "123456"), ["123", true]);
+  assert.deepEqual(await set("toJson([timestamp(record.json.at)])", "123000"), ["123", false]);
+});
+
+Deno.test("a local time that occurs twice is read as the first, with a warning", async () => {
+  const zone = "Europe/Berlin";
+  const steps = [
+    [PARSE, { at: { zone } }],
+    [PARSE, { at: { timestamp: "%F %R", zone, nulls: ["-"] } }],
+    [SET, { at: `parseTime(record.json.at, "%F %R", "${zone}")` }],
+  ] as const;
+  for (const [definition, options] of steps) {
+    const read = async (time: string) => {
+      const status = new StageNotices(systemClock);
+      const step = openStep(definition, options, testContext({ status }));
+      const [payload = ""] = await call(step, [record({ at: `2026-10-25 ${time}` })]);
+      return [JSON.parse(payload).at, /occur twice/.test(status.warnings.join())];
+    };
+    assert.deepEqual(await read("01:59"), ["2026-10-24T23:59:00.000Z", false]);
+    assert.deepEqual(await read("02:30"), ["2026-10-25T00:30:00.000Z", true]);
+    assert.deepEqual(await read("03:00"), ["2026-10-25T02:00:00.000Z", false]);
+  }
 });

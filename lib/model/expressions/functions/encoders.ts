@@ -7,6 +7,11 @@ import { fromUtf8 } from "./conversions.ts";
 
 const HASH_STEPS = 10;
 
+function warnOfCutTime(): void {
+  METER.context.warning =
+    "times in toJson are cut to milliseconds; write string() around a time to keep its digits";
+}
+
 export const ENCODERS: FunctionGroup = {
   toJson: {
     since: 4,
@@ -14,7 +19,7 @@ export const ENCODERS: FunctionGroup = {
     description: "a value as JSON text; the value of JSON text",
     example: ["toJson([record.json.id, record.json.note])", '"[7,null]"'],
     overloads: {
-      "toJson(dyn): string": (value: unknown) => jsonText(value),
+      "toJson(dyn): string": (value: unknown) => jsonText(value, false, warnOfCutTime),
       "fromJson(string): dyn": fromJson,
     },
   },

@@ -220,7 +220,7 @@ function nowFor({ year, epochMs }: TimeParts): number {
 function fromParts(parts: TimeParts | undefined, zone?: string): Time | undefined {
   if (parts === undefined) return undefined;
   const digits = (parts.fraction ?? "").padEnd(9, "0");
-  const ms = toEpochMs(parts, zone, nowFor(parts)) + Number(digits.slice(0, 3));
+  const ms = toEpochMs(parts, zone, nowFor(parts), METER.context) + Number(digits.slice(0, 3));
   return isInTimeRange(ms) ? new Time(ms, Number(digits.slice(3, 9))) : undefined;
 }
 

@@ -8,8 +8,19 @@ const DAY_MS = 86_400_000;
 /** Allows for zones and wrong clocks. */
 const MAX_AHEAD_MS = 3 * DAY_MS;
 
+const REPEATED_TIME = "some local times occur twice, as the clocks go back, and are read as the " +
+  "first; only an offset in the input tells them apart";
+
+/** Says why a result may not be what is meant. */
+export type WarningHolder = { warning: string | undefined };
+
 /** Milliseconds since 1970, without the fraction; NaN if there is no such day or time. */
-export function toEpochMs(parts: TimeParts, zone: string | undefined, nowMs: number): number {
+export function toEpochMs(
+  parts: TimeParts,
+  zone: string | undefined,
+  nowMs: number,
+  holder?: WarningHolder,
+): number {
   if (parts.epochMs !== undefined) return parts.epochMs;
   const { hour = 0, minute = 0, second = 0, halfDay, offset } = parts;
   if (halfDay === 0 && hour > 12) return NaN;
@@ -17,7 +28,7 @@ export function toEpochMs(parts: TimeParts, zone: string | undefined, nowMs: num
   const localMs = dayOf(parts, nowMs) + ((hours * 60 + minute) * 60 + second) * 1_000;
   if (Number.isNaN(localMs)) return NaN;
   if (offset !== undefined) return localMs - offsetMs(offset.toUpperCase(), zone, localMs);
-  return zone === undefined ? localMs : inZone(localMs, zone);
+  return zone === undefined ? localMs : inZone(localMs, zone, holder);
 }
 
 /**
@@ -95,11 +106,15 @@ function offsetMs(offset: string, zone: string | undefined, localMs: number): nu
 }
 
 /** Of a time that the clocks show twice, the first. */
-function inZone(localMs: number, zone: string): number {
+function inZone(localMs: number, zone: string, holder: WarningHolder | undefined): number {
   const local = Temporal.PlainDateTime.from(new Date(localMs).toISOString().slice(0, -1));
   const zoned = local.toZonedDateTime(zone);
-  if (zoned.epochMilliseconds + zoned.offsetNanoseconds / 1e6 === localMs) {
-    return zoned.epochMilliseconds;
+  if (zoned.epochMilliseconds + zoned.offsetNanoseconds / 1e6 !== localMs) {
+    throw new EvaluationError(`${local} does not exist in ${zone}: the clocks skip it; check zone`);
   }
-  throw new EvaluationError(`${local} does not exist in ${zone}: the clocks skip it; check zone`);
+  const later = local.toZonedDateTime(zone, { disambiguation: "later" });
+  if (holder !== undefined && later.epochMilliseconds !== zoned.epochMilliseconds) {
+    holder.warning = REPEATED_TIME;
+  }
+  return zoned.epochMilliseconds;
 }
