@@ -18,8 +18,9 @@ import type { Command, CommandType } from "../command.ts";
  * 5: records of built-in sources are stored with their types and positions, and are copied; notices;
  *    members of a group commit only their own partitions;
  *    removals of nodes that never started; stamps of disks.
+ * 6: steps, options and functions with `since: 6`.
  */
-export const FEATURE_VERSION = 5;
+export const FEATURE_VERSION = 6;
 
 export const COPIES_VERSION = 3;
 
