@@ -45,6 +45,8 @@ export class FileReading {
   /** More text would continue a line that was returned, so only a new reading may read it. */
   #isAtOpenEnd = false;
   #failedOptions = 0;
+  /** What the format had detected at the position of a resumed reading. */
+  #detectedBefore: string | undefined;
   readonly #extend: Extend;
 
   private constructor(
@@ -78,6 +80,7 @@ export class FileReading {
       : await readerAtOffset(options, file, position);
     if (reader === undefined) return undefined;
     const reading = new FileReading(options, file, reader, position.base, state);
+    reading.#detectedBefore = "mark" in position ? position.detected : "";
     if ("mark" in position) {
       reading.#failedOptions = position.failedOptions;
       if (reader.mark.offset === position.mark.offset) reading.#openBytes = position.openBytes;
@@ -92,15 +95,23 @@ export class FileReading {
     return {
       ...{ base: this.base, mark: this.reader.mark, file: this.state, isSettled: this.#isSettled },
       ...{ openBytes: this.#openBytes, failedOptions: this.#failedOptions },
-      detected: this.reader.detected ?? "",
+      detected: this.reader.detected ?? this.#detectedBefore ?? "",
     };
+  }
+
+  /** False while a new reading has too little text to detect its format. */
+  get hasPosition(): boolean {
+    return (this.reader.detected ?? this.#detectedBefore) !== undefined;
   }
 
   /** Time until the file counts as complete, if nothing more is written. */
   get untilRestMs(): Millis {
-    const { clock } = this.options;
-    const age = Math.max(clock.wall() - this.state.modifiedMs, clock.monotonic() - this.#seenAt);
-    return Math.max(0, FILE_LIMITS.restMs - age);
+    return this.#untilRestFrom(this.state.modifiedMs);
+  }
+
+  /** As `untilRestMs`, but a new name also counts as a change. */
+  get untilUnchangedMs(): Millis {
+    return this.#untilRestFrom(this.state.changedMs);
   }
 
   /** Time until `update` has work to do even if the file does not change. */
@@ -117,8 +128,7 @@ export class FileReading {
     const isRewritten = this.untilRestMs === 0 && state.size <= before.size &&
       state.modifiedMs !== before.modifiedMs;
     // These readers cannot go on, but a new one can resume.
-    const isStuck = this.reader.isPacked || this.reader.detected === undefined ||
-      this.#openBytes > 0;
+    const isStuck = this.reader.isPacked || !this.hasPosition || this.#openBytes > 0;
     if (isChanged && isStuck) throw new FileChangedError();
     const needsCheck = this.#needsCheck ||= isChanged || !this.#isSettled;
     if (needsCheck && (isRewritten || clock.monotonic() >= this.#nextCheckAt)) await this.#check();
@@ -144,6 +154,12 @@ export class FileReading {
     this.reader.seek(mark);
     const error = "the file was replaced before the end of this line was read";
     return this.#toRecords(FileRecords.ofFailure(payload, error, start.lineBreaks + 1, mark));
+  }
+
+  #untilRestFrom(wallMs: Millis): Millis {
+    const { clock } = this.options;
+    const age = Math.max(clock.wall() - wallMs, clock.monotonic() - this.#seenAt);
+    return Math.max(0, FILE_LIMITS.restMs - age);
   }
 
   /** Compares all that was read. For a large file that keeps growing, this happens rarely. */

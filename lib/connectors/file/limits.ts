@@ -6,7 +6,7 @@ export const FILE_LIMITS = {
   files: 10_000,
   /** Files of a source up to which followed ones stay open while they do not grow. */
   openFiles: 500,
-  /** Time without a change after which a file counts as complete. */
+  /** Time without a change after which a file counts as complete, and a rotated one is left. */
   restMs: 5_000,
   /** Files of a source that are checked for changes in a second. */
   pollsPerSecond: 50,

@@ -1,6 +1,7 @@
 import type { Millis } from "../../base/mod.ts";
 import type { SourceRecords } from "../../model/record/mod.ts";
 import type { Semaphore } from "../../base/concurrency.ts";
+import { sleep } from "../../base/wait.ts";
 import {
   type Progress,
   type Push,
@@ -24,10 +25,19 @@ import { findCandidates, findNext, findSiblings, type Sibling } from "./rotation
 import { BrokenCompressionError } from "../../steps/formats/compression.ts";
 import { FileChangedError } from "../../steps/formats/text_stream.ts";
 import { baseNumber } from "../../steps/numbering.ts";
+import { reportReadAgain } from "../../steps/read_again.ts";
+import { LateLines } from "./late_lines.ts";
+import { FILE_LIMITS } from "./limits.ts";
 import type { UnreadInput } from "./unread_input.ts";
 
 /** How often a file is looked at that is no longer at the path, but may still be written. */
 const MOVED_POLL_MS: Millis = 250;
+
+/** The reasons for which a position is given up. A rotation is none: its next file is new input. */
+const REASONS = {
+  changed: "it differs from the file that was read before",
+  repair: "the options of the source have changed after it had unreadable lines",
+} as const;
 
 export type PathOptions = ReadingOptions & {
   readonly partition: number;
@@ -55,7 +65,12 @@ export class PathReader {
   /** A reading whose file has changed. Its unread text is lost unless it can be resumed. */
   #interrupted: FileReading | undefined;
   /** The file that was read before, after which rotated ones may follow. */
-  #previous: Pick<FileState, "inode" | "modifiedMs"> | undefined;
+  #previous: Pick<FileState, "inode" | "size" | "modifiedMs"> | undefined;
+  /** Why the next file is read from its start. */
+  #reason: keyof typeof REASONS | undefined;
+  readonly #lateLines: LateLines;
+  /** Whether the file has a successor, but may still get lines. */
+  #isLeaving = false;
   /** Of the last record. */
   #sequence = 0n;
   /** Whether no record with the base of the reading has been pushed. */
@@ -71,7 +86,9 @@ export class PathReader {
     private readonly context: StepContext,
     private readonly push: Push,
     private readonly signal: AbortSignal,
-  ) {}
+  ) {
+    this.#lateLines = new LateLines(options.name, context);
+  }
 
   /** Throws when the signal is aborted. */
   async run(from: ResumePoint | undefined): Promise<void> {
@@ -81,10 +98,9 @@ export class PathReader {
     this.#pending = from && decodePending(from);
     if (from === undefined) await this.#noteListed();
     const position = from && decodeFilePosition(from);
-    this.#position = position && "mark" in position && this.#isRepair(position)
-      ? undefined
-      : position;
-    const { endsWithInput, status } = this.context;
+    if (position && "mark" in position && this.#isRepair(position)) this.#reason = "repair";
+    else this.#position = position;
+    const { endsWithInput, status, timers } = this.context;
     if (endsWithInput) {
       // A file that waits for its turn counts too.
       const { size = 0 } = await readState(name) ?? {};
@@ -93,9 +109,13 @@ export class PathReader {
       status.setProgress(partition, 0, size - this.#readBefore);
     }
     try {
-      for (;;) {
+      for (let hasWaited = false;; hasWaited = true) {
         const { seen, waitMs } = await slots.run(() => this.#visit());
-        if (endsWithInput) return;
+        if (endsWithInput) {
+          if (!this.#isLeaving || hasWaited) return this.#lateLines.warnIf(this.#isLeaving);
+          await sleep(timers, FILE_LIMITS.restMs + MOVED_POLL_MS, this.signal);
+          continue;
+        }
         onPresence(seen !== undefined || this.#reading !== undefined);
         await watcher.waitForChange(name, seen, waitMs, this.signal);
       }
@@ -103,7 +123,11 @@ export class PathReader {
       this.#reading?.file.release();
       this.#report(undefined);
       this.#setFinished(false);
-      if (!endsWithInput) status.setWarning(partition, undefined);
+      if (!endsWithInput) {
+        status.setWarning(partition, undefined);
+        this.#lateLines.warnIf(false);
+        if (this.signal.aborted) reportReadAgain(status, partition, undefined);
+      }
     }
   }
 
@@ -119,6 +143,8 @@ export class PathReader {
     this.signal.throwIfAborted();
     const { name, isMatch } = this.options;
     const seen = await readState(name);
+    await this.#lateLines.check();
+    this.#isLeaving = false;
     try {
       for (;;) {
         const waitMs = await this.#readOn(seen).catch((error: unknown) => {
@@ -157,7 +183,9 @@ export class PathReader {
     const isMoved = next?.inode !== reading.file.inode;
     const isAtRest = reading.untilRestMs === 0 || (!follow && this.context.endsWithInput === true);
     // Until the new file has content, the writer may still use the old one.
-    const isReplaced = isMoved && (Boolean(next?.size) || (isAtRest && (isMatch || !follow)));
+    const hasSuccessor = isMoved && (Boolean(next?.size) || (isAtRest && (isMatch || !follow)));
+    this.#isLeaving = follow && this.#lateLines.mustWait(reading, hasSuccessor);
+    const isReplaced = hasSuccessor && !this.#isLeaving;
     const isFinal = reading.reader.isPacked || (follow ? isReplaced : isAtRest);
     const ending = isFinal ? "final" : isAtRest ? "resting" : "growing";
     // A log would need a commit for each line, and the loss of its file is reported anyway.
@@ -183,9 +211,15 @@ export class PathReader {
     if (isReplaced) {
       await this.#pushRest(reading, ending);
       unread.clear();
+      const isRotated = follow && await this.#isRotated(reading);
       reading.file.release();
-      [this.#reading, this.#previous] = [undefined, reading.state];
+      this.#reading = undefined;
+      this.#previous = {
+        ...reading.state,
+        size: Math.max(reading.state.size, reading.file.readUpTo),
+      };
       if (!follow && isCopyOf(next, reading.state)) this.#position = reading.position;
+      else if (!isRotated) this.#reason = "changed";
       return undefined;
     }
     this.#reportRest(reading, isAtRest || this.context.endsWithInput === true);
@@ -199,7 +233,15 @@ export class PathReader {
       ? Infinity
       : reading.untilRestMs;
     this.#setFinished(!follow && !isWaiting && untilRestMs === Infinity);
-    return Math.min(isMoved ? MOVED_POLL_MS : Infinity, untilRestMs, reading.untilCheckMs);
+    const idleMs = this.#lateLines.isWatching && mayStayOpen() ? FILE_LIMITS.restMs : Infinity;
+    return Math.min(isMoved ? MOVED_POLL_MS : idleMs, untilRestMs, reading.untilCheckMs);
+  }
+
+  /** Whether a file that has left the path still exists, or a copy of it does. */
+  async #isRotated({ file, state }: FileReading): Promise<boolean> {
+    if (!await file.isDeleted()) return true;
+    const path = await this.context.files.resolve(this.options.name);
+    return findCandidates(path, await findSiblings(path, this.options.isOther), state).length > 0;
   }
 
   #reportProgress({ file: { readUpTo }, state: { size } }: FileReading): void {
@@ -218,13 +260,14 @@ export class PathReader {
     if (reading === undefined) return;
     reading.file.release();
     this.#reading = undefined;
-    if (reading.reader.detected === undefined) return;
+    if (!reading.hasPosition) return;
     [this.#position, this.#interrupted] = [reading.position, reading];
   }
 
   /** The file that was being read, else the next one. Undefined if there is none. */
   async #open(): Promise<FileReading | undefined> {
-    const { name, follow, isOther, clock, progress } = this.options;
+    const { name, partition, follow, clock, progress } = this.options;
+    this.#lateLines.onOpened({ isCopy: false });
     const path = await this.context.files.resolve(name);
     if (isWrittenBy(path, this.context.pipelineId)) {
       throw new FileError("is written by a sink of the same pipeline; move one of them");
@@ -236,16 +279,13 @@ export class PathReader {
       resumed?.file.release();
       throw error;
     });
+    if (resumed === undefined && this.#position !== undefined) this.#reason = "changed";
     [this.#position, this.#interrupted] = [undefined, undefined];
     if (resumed !== undefined) return resumed;
-    let next: Sibling | undefined;
-    if (follow && this.#previous !== undefined) {
-      const siblings = await findSiblings(path, isOther);
-      const { inode, modifiedMs } = this.#previous;
-      const moved = siblings.find((it) => it.inode === inode && it.modifiedMs >= modifiedMs);
-      next = findNext(path, siblings, moved ?? { modifiedMs });
-    }
+    const next = await this.#findNext(path);
     const started = await this.#tryFile(next?.path ?? path, async (file) => {
+      // A rotation since the search would hide a file.
+      if (follow && file.inode !== next?.inode) throw new FileChangedError();
       // A file at rest gets the same numbers when it is read again.
       const timeMs = follow ? clock.wall() : (await file.readState()).changedMs;
       const base = pendingBase ??
@@ -253,12 +293,29 @@ export class PathReader {
       this.#hasNewBase = true;
       return await FileReading.start(this.options, file, base);
     });
+    if (started !== undefined && this.#reason !== undefined) {
+      const decision = { input: name, reason: REASONS[this.#reason] };
+      if (this.#sequence > 0n) reportReadAgain(this.context.status, partition, decision);
+      this.#reason = undefined;
+    }
     const { isMatch, unread } = this.options;
     if (started === undefined && isMatch && unread.exists) {
       this.#pending = undefined;
       await unread.reportVanished(`${name} was removed before it was read`);
     }
     return started;
+  }
+
+  /** Returns the file that was rotated after the previous one, else the one at the path. */
+  async #findNext(path: string): Promise<Sibling | undefined> {
+    const state = await readState(path);
+    const atPath = state && { ...state, path };
+    if (!this.options.follow || this.#previous === undefined) return atPath;
+    const siblings = await findSiblings(path, this.options.isOther);
+    const { inode, size, modifiedMs } = this.#previous;
+    const moved = siblings.find((it) => it.inode === inode && it.modifiedMs >= modifiedMs);
+    this.#lateLines.watch(moved && { ...moved, size });
+    return findNext(path, siblings, moved ?? { modifiedMs }) ?? atPath;
   }
 
   /**
@@ -319,7 +376,9 @@ export class PathReader {
         if (error instanceof FileError || error instanceof StepUnavailableError) return undefined;
         throw error;
       });
-      if (reading !== undefined) return reading;
+      if (reading === undefined) continue;
+      this.#lateLines.onOpened({ isCopy: sibling.inode !== before.inode });
+      return reading;
     }
     const other = await OpenFile.open(path);
     other?.release();
@@ -339,7 +398,7 @@ export class PathReader {
     }
     if (old) await this.#pushRest(old, old.untilRestMs === 0 && !hasUnread ? "final" : "growing");
     if (this.#pending === undefined) unread.clear();
-    if ("mark" in position) this.#previous = { inode: -1, modifiedMs: position.file.modifiedMs };
+    if ("mark" in position) this.#previous = { ...position.file, inode: -1 };
     return undefined;
   }
 

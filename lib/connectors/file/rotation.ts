@@ -2,6 +2,7 @@
 import { basename, dirname, extname, join } from "@std/path";
 import type { Millis } from "../../base/mod.ts";
 import { type FileState, isMissing, readState } from "../../steps/files/open_file.ts";
+import { compressionOfName, withoutCompression } from "../../steps/formats/compression.ts";
 
 /** A file in the same folder. */
 export type Sibling = FileState & { readonly path: string };
@@ -45,7 +46,7 @@ export function findCandidates(
   const copies = siblings.filter(isCopy);
   // Compressing a file frees its inode, which any new file can get.
   const isDoubtful = same.some((it) => shapeOf(path, it.path) === undefined);
-  const packed = isDoubtful ? copies.filter((it) => it.path.endsWith(".gz")) : [];
+  const packed = isDoubtful ? copies.filter((it) => compressionOfName(it.path)) : [];
   return [...new Set([...packed, ...same, ...copies])];
 }
 
@@ -74,7 +75,7 @@ export function findNext(
 function shapeOf(path: string, candidate: string): string | undefined {
   const extension = extname(path);
   const stem = basename(path, extension);
-  const name = basename(candidate).replace(/\.gz$/, "");
+  const name = withoutCompression(basename(candidate));
   if (!name.startsWith(stem)) return undefined;
   const rest = name.slice(stem.length);
   const [before, after] = rest.startsWith(extension) ? [extension, ""] : ["", extension];
@@ -91,7 +92,7 @@ function compareAge(a: Sibling, b: Sibling): number {
 
 /** `a.log.2` is older than `a.log.1`. */
 function indexOf({ path }: Sibling): number {
-  return Number(/\.(\d{1,3})(\.gz)?$/.exec(path)?.[1] ?? 0);
+  return Number(/\.(\d{1,3})$/.exec(withoutCompression(path))?.[1] ?? 0);
 }
 
 /** Some programs keep only the seconds of a time. */

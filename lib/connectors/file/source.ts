@@ -77,15 +77,19 @@ ambiguous, the stage shows as blocked with the reason, but other files are still
 | lines are added                           | they are read, also without \`follow\`                                       |
 | the last line has no line break           | it counts after 5 s without a change; with \`follow\`, only after a rotation |
 | that line is continued later              | it is delivered again in full, with a warning                              |
-| the file is overwritten                   | it is read from the start, unless the part that was read is unchanged      |
-| another file is moved to its place        | it is read from the start, also if it begins with the same lines           |
+| the file is overwritten                   | it is read from the start with a warning, unless the part that was read is unchanged |
+| another file is moved to its place        | it is read from the start with a warning, also if it begins with the same lines |
 | it is replaced by a copy with its time    | reading continues, as after \`cp -p\` or a restore                           |
 | a followed file is rotated                | the rest of the old file is read, then any rotated since, then the new one |
 | the path is a link that gets a new target | as a rotation                                                              |
 
-A rotated file is found in the same folder, whether it was renamed, copied or compressed. If it is gone,
+A rotated file is found in the same folder, whether it was renamed, copied, or compressed with gzip or zstd. If it is gone,
 a [notice](../troubleshooting.md#input-that-has-vanished) says that its last lines may be missing. A file that is
 replaced, cut or removed before its end is read gets a notice too.
+
+Programs can still write to a renamed file, so the source reads it until it has not changed for 5 s. The new file waits
+meanwhile; after 10 s, with a warning. A job waits once, and leaves the rest to its next run. Lines that the old file gets even
+later are not read, and a running source reports them with a notice.
 
 Every file that matches a pattern is a partition of its own, so the order between files is not kept. A pattern
 must not match the names that rotated files get. A wildcard skips [folders of unfinished work](../lake.md#what-is-not-read).`,

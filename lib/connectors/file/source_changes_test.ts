@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { hash } from "node:crypto";
-import { gzipSync } from "node:zlib";
+import { gzipSync, zstdCompressSync } from "node:zlib";
 import { until } from "../../../tests/support/until.ts";
+import type { Clock } from "../../base/mod.ts";
 import { systemClock } from "../../base/system.ts";
 import {
   call,
@@ -22,11 +23,27 @@ import { FILE_SOURCE } from "./source.ts";
 class Folder {
   readonly status = new StageNotices(systemClock);
   readonly runs: SourceRun[] = [];
+  /** Runs between the steps of the source. */
+  onClock = (): void => {};
+  /** By which the monotonic clock of the source is ahead. */
+  #skippedMs = 0;
+  readonly #clock: Clock = {
+    wall: () => {
+      this.onClock();
+      return systemClock.wall();
+    },
+    monotonic: () => systemClock.monotonic() + this.#skippedMs,
+  };
 
   constructor(readonly path: string) {}
 
   async start(name: string, options?: object, from?: ResumePoint, onPush = async () => {}) {
-    const context = testContext({ folder: this.path, status: this.status, endsWithInput: false });
+    const context = testContext({
+      folder: this.path,
+      status: this.status,
+      clock: this.#clock,
+      endsWithInput: false,
+    });
     const source = openSource(FILE_SOURCE, { path: this.at(name), ...options }, context);
     const [partition = 0] = await source.partitions(new AbortController().signal);
     this.runs.push(new SourceRun(source, { partition, from, onPush }));
@@ -47,6 +64,23 @@ class Folder {
     return Deno.utime(this.at(name), past, past);
   }
 
+  skip(ms: number): void {
+    this.#skippedMs += ms;
+  }
+
+  /** Lets time pass quickly until `poll` returns a value. */
+  hurry<T>(what: string, poll: () => T | undefined): Promise<T> {
+    return until(what, () => {
+      this.skip(1_000);
+      return poll();
+    });
+  }
+
+  async hurryTo(run: SourceRun, count: number): Promise<readonly string[]> {
+    await this.hurry(`${count} records`, () => run.records.length >= count || run.error);
+    return await run.waitFor(count);
+  }
+
   warning(): Promise<string> {
     return until("a warning", () => this.status.warnings[0]);
   }
@@ -65,6 +99,7 @@ function test(name: string, body: (folder: Folder) => Promise<void>): void {
 }
 
 const FOLLOW = { follow: true, format: "raw" };
+const READ_AGAIN = /^\S+ is read from its start, since it differs from the file that was read/;
 const stock = (run: SourceRun) => run.payloads.map((it) => JSON.parse(it).stock);
 
 test("a file that is still being copied is read whole", async (folder) => {
@@ -127,7 +162,8 @@ test("a file that is removed and delivered again is read again", async (folder) 
   await folder.write("new", "stock\n2\n");
   await Deno.rename(folder.at("new"), folder.at("a.csv"));
   await run.waitFor(2);
-  assert.deepEqual([stock(run), folder.status.warnings], [["1", "2"], []]);
+  assert.deepEqual(stock(run), ["1", "2"]);
+  assert.match(folder.status.warnings.join(), READ_AGAIN);
 });
 
 test("a file that is gone leaves the partitions, and is read when it is back", async (folder) => {
@@ -144,6 +180,12 @@ test("a file that is gone leaves the partitions, and is read when it is back", a
   await run.waitFor(2);
   assert.deepEqual(stock(run), ["1", "2"]);
 });
+
+const COPIES: Readonly<Record<string, (text: string) => string | Uint8Array>> = {
+  "a.log.1": (text) => text,
+  "a.log.1.gz": (text) => gzipSync(text),
+  "a.log.1.zst": (text) => zstdCompressSync(text),
+};
 
 for (const isStopped of [false, true]) {
   const when = isStopped ? "during a stop" : "while it is followed";
@@ -162,14 +204,15 @@ for (const isStopped of [false, true]) {
       if (isStopped) run = await folder.start("a", FOLLOW, run.resumeAfter(-1));
       const last = () => run.payloads.slice(-next.length).join();
       await until("the new rows", () => last() === next.join() || undefined);
+      assert.match(folder.status.warnings.at(-1) ?? "", READ_AGAIN);
     }
   });
 
-  for (const copy of ["a.log.1", "a.log.1.gz"]) {
+  for (const [copy, pack] of Object.entries(COPIES)) {
     test(`a line in the copy ${copy} of a file that is truncated ${when} is read`, async (folder) => {
       await folder.write("a.log", "1\n");
       const rotate = async () => {
-        await folder.write(copy, copy.endsWith(".gz") ? gzipSync("1\n2\n") : "1\n2\n");
+        await folder.write(copy, pack("1\n2\n"));
         await folder.write("a.log", "3\n");
       };
       const first = await folder.start("a.log", FOLLOW);
@@ -182,6 +225,21 @@ for (const isStopped of [false, true]) {
     });
   }
 }
+
+test("a log that grows while it is resumed is not read again", async (folder) => {
+  await folder.write("a.log", "0\n");
+  const first = await folder.start("a.log", FOLLOW);
+  await first.waitFor(1);
+  await first.stop();
+  const added: string[] = [];
+  folder.onClock = () => {
+    if (added.length === 5) return;
+    added.push(String(added.length + 1));
+    Deno.writeTextFileSync(folder.at("a.log"), `${added.length}\n`, { append: true });
+  };
+  const second = await folder.start("a.log", FOLLOW, first.resumeAfter(-1));
+  assert.deepEqual([await second.waitFor(5), folder.status.warnings], [added, []]);
+});
 
 test("a log that starts again with the same first line loses nothing", async (folder) => {
   await folder.write("a.log", "# v1\n");
@@ -205,9 +263,9 @@ test("a link is followed to its new target, within the allowed folders", async (
   const run = await folder.start("current", FOLLOW);
   await run.waitFor(1);
   await pointAt("day2");
-  assert.deepEqual(await run.waitFor(2), ["1", "2"]);
+  assert.deepEqual(await folder.hurryTo(run, 2), ["1", "2"]);
   await pointAt("data/secret");
-  await assert.rejects(run.waitFor(3), /is in the data directory/);
+  await assert.rejects(folder.hurryTo(run, 3), /is in the data directory/);
   run.error = undefined;
 });
 
@@ -219,7 +277,39 @@ test("the log of another program is not taken for a rotated file", async (folder
   await Deno.rename(folder.at("worker.jsonl"), folder.at("worker.jsonl.1"));
   await folder.write("worker-2.jsonl", "other\n");
   await folder.write("worker.jsonl", "2\n");
-  assert.deepEqual(await run.waitFor(2), ["1", "2"]);
+  assert.deepEqual(await folder.hurryTo(run, 2), ["1", "2"]);
+});
+
+test("a rotated file is read until it is quiet, and later lines are reported", async (folder) => {
+  await folder.write("a.log", "1\n");
+  await folder.rest("a.log");
+  const run = await folder.start("a.log", FOLLOW);
+  await run.waitFor(1);
+  await Deno.rename(folder.at("a.log"), folder.at("a.log.1"));
+  await folder.write("a.log", "new\n");
+  const expected = ["1"];
+  while (folder.status.warnings.length === 0) {
+    expected.push(`late ${expected.length}`);
+    await folder.write("a.log.1", `${expected.at(-1)}\n`, true);
+    assert.deepEqual(await run.waitFor(expected.length), expected);
+    folder.skip(1_500);
+  }
+  assert.match(await folder.warning(), /a.log is not read yet, since its rotated file is still/);
+  assert.deepEqual(await folder.hurryTo(run, expected.length + 1), [...expected, "new"]);
+  assert.deepEqual(folder.status.warnings, []);
+  await folder.write("a.log.1", "too late\n", true);
+  await folder.write("a.log", "next\n", true);
+  assert.match(await folder.warning(), /a.log.1 has grown after its rotation/);
+});
+
+test("a followed file that an editor saves is read again, with a warning", async (folder) => {
+  await folder.write("a.log", "1\n");
+  const run = await folder.start("a.log", FOLLOW);
+  await run.waitFor(1);
+  await folder.write("saved", "1\n2\n");
+  await Deno.rename(folder.at("saved"), folder.at("a.log"));
+  assert.deepEqual(await folder.hurryTo(run, 3), ["1", "1", "2"]);
+  assert.match(folder.status.warnings.join(), READ_AGAIN);
 });
 
 test("a rotated file that is gone, and a line without an end, are warnings", async (folder) => {
@@ -233,7 +323,7 @@ test("a rotated file that is gone, and a line without an end, are warnings", asy
   await folder.write("b.csv", 'id,note\n1,a\n2,"two\nlines\n');
   await folder.rest("b.csv");
   await (await folder.start("b.csv", { follow: true })).waitFor(1);
-  const waiting = await until("a second warning", () => folder.status.warnings[1]);
+  const waiting = await until("a second warning", () => folder.status.warnings[2]);
   assert.match(waiting, /b.csv:3: waiting for the closing quote of a value$/);
 });
 
@@ -261,6 +351,10 @@ test("new options read a file with dead letters again, and no other", async (fol
   const third = await folder.start("a.csv", { encoding: "latin2" }, second.resumeAfter(0));
   await third.waitFor(1);
   assert.deepEqual([stock(second)[0], stock(third)], ["Zoë", ["Bo"]]);
+  assert.match(
+    folder.status.warnings.join(),
+    /read from its start, since the options of the source/,
+  );
 });
 
 test("a position of 0.2.0 is resumed, with the same numbers", async (folder) => {

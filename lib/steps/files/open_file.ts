@@ -82,6 +82,11 @@ export class OpenFile implements ReadableFile {
     return toState(await this.#handle!.stat());
   }
 
+  /** Whether the file has no name any more. */
+  async isDeleted(): Promise<boolean> {
+    return (await this.#handle!.stat()).nlink === 0;
+  }
+
   async readSize(): Promise<number> {
     return (await this.readState()).size;
   }

@@ -28,6 +28,7 @@ export const STEP_HELPERS: readonly string[] = [
   "lines.ts",
   "missing_fields.ts",
   "numbering.ts",
+  "read_again.ts",
   "stage_notices.ts",
   "step.ts",
   "time_limit.ts",

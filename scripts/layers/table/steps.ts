@@ -96,6 +96,7 @@ export const STEPS: Layers = {
       "job.ts",
       "missing_fields.ts",
       "numbering.ts",
+      "read_again.ts",
       "step.ts",
       "time_limit.ts",
       "tls_flow.ts",

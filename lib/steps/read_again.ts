@@ -1,0 +1,27 @@
+import type { NoticeKey, StepStatus } from "./step.ts";
+
+/** The decision of a source to give up its position in an input. */
+export type ReadAgain = {
+  /** Such as the name of a file. */
+  readonly input: string;
+  /** Follows "since". */
+  readonly reason: string;
+};
+
+/**
+ * Every source calls it before it reads an input from its start although it has a position in it.
+ * `undefined` withdraws the warning.
+ */
+export function reportReadAgain(
+  status: StepStatus,
+  key: Exclude<NoticeKey, symbol>,
+  decision: ReadAgain | undefined,
+): void {
+  // Only a new warning is logged.
+  status.setWarning(`again ${key}`, undefined);
+  if (decision === undefined) return;
+  status.setWarning(
+    `again ${key}`,
+    `${decision.input} is read from its start, since ${decision.reason}; records can arrive again`,
+  );
+}
