@@ -32,14 +32,15 @@ returns new items.
 | one page, or the oldest items first | \`order: oldest_first\` | reads the last page again, and continues from there |
 | the newest items first              | \`order: newest_first\` | starts at the first page, and ends at known items   |
 | a filter by time or id              | \`since\`               | reads all pages for the new \`\${since}\`              |
+| \`@odata.deltaLink\` on its last page | none | follows that link, which has the changes |
 | none of these                       | \`resume: false\`       | delivers all items again; see [dedupe](dedupe.md)   |
 
-Except with \`resume: false\`, only new and changed items are delivered. Only \`since\` finds a changed item on any page.
+Except with \`resume: false\`, only new and changed items are delivered. Only \`since\` and a delta link find a changed item on any page.
 Without \`order\`, a poll works as with \`oldest_first\`, and warns if the first page starts with a new item.
 
 With \`newest_first\` or \`since.field\`, equal items on two pages count as one item that has moved. The source remembers
-${KNOWN_ITEMS} items, and warns if others can be delivered again. If you change \`url\` or \`body\`, it starts from the beginning,
-unless only a secret in them has changed.
+${KNOWN_ITEMS} items, and warns if others can be delivered again. If you change \`url\` or \`body\`, it starts from the beginning
+with a warning, unless only a secret in them has changed.
 
 \`url\` and the strings of \`body\` can have \`\${…}\`: an [expression](../expressions.md) with \`since\` and \`now()\`, evaluated
 once per poll. Each poll then starts at the first page. \`\${"$"}{\` is a literal \`\${\`.
@@ -51,7 +52,7 @@ once per poll. Each poll then starts at the first page. \`\${"$"}{\` is a litera
 | \`overlap\` | Subtracted to catch late items; \`1m\` by default for a time. If set, a number counts as Unix time   |
 
 With \`page\` or \`offset\`, sort by a field that does not change: an item that moves during a poll shifts another one to a
-different page.
+different page. With \`page\` alone, a page that may not have been full is requested again once the next one has items.
 
 ## Errors and rate limits
 
@@ -59,6 +60,7 @@ different page.
 | -------------------------------------------------------- | ----------------------------------------------------------- |
 | cannot be reached, or responds with 5xx or 429           | the stage is blocked, and the request is repeated           |
 | sends \`Retry-After\`, or \`X-RateLimit-Reset\` at its limit | no request before that time; \`once\` waits up to \`--timeout\` |
+| refuses a cursor that has expired | with \`since\`, \`newest_first\` or a delta link, the poll starts again, with a warning; else blocked |
 | responds with another 4xx                                | blocked; \`once\` fails at once                               |
 | responds with 200 and an error, or without a page        | blocked; \`once\` fails after three tries                     |
 | responds with items and an error                         | the items, and a warning                                    |

@@ -13,12 +13,16 @@ import type { PollOptions } from "./poll_options.ts";
 const [MIN_RETRY_MS, MAX_RETRY_MS] = [500, 60_000];
 /** Requests after which a job gives up on a response that is no page. */
 const DOUBTFUL_TRIES = 3;
+/** An API that refuses a younger cursor at once has not let it expire: the request is wrong. */
+const FRESH_MS: Millis = 10_000;
 /** Statuses with which APIs refuse a cursor that has expired, or a page past the last. */
 const NO_SUCH_PAGE: readonly number[] = [400, 404, 410, 416, 422];
 
 export class PageReader {
   /** On the monotonic clock. */
   #pausedUntil: Millis = 0;
+  /** When the latest page has arrived. */
+  #readAt: Millis = -Infinity;
   /** Requests for the latest page. */
   tryCount = 0;
   readonly #tokens: AccessTokens | undefined;
@@ -39,15 +43,21 @@ export class PageReader {
     return this.#retry(place, () => this.readOnce(request, parse));
   }
 
-  /** The same, but undefined if the API has no such page. */
-  readUnlessGone<T>(
+  /** The same, but undefined if the cursor has expired. `isStored`: it comes from an earlier poll. */
+  readUnlessExpired<T>(
     place: PageCursor,
     request: PageRequest,
     parse: (it: PageResponse) => T,
+    isStored: boolean,
   ): Promise<T | undefined> {
+    const sentAt = Math.max(this.context.clock.monotonic(), this.#pausedUntil);
+    const isOld = isStored || sentAt - this.#readAt >= FRESH_MS;
+    let isWrong = false;
     return this.#retry(place, () =>
       this.readOnce(request, parse).catch((error: unknown) => {
         if (!(error instanceof PageError && NO_SUCH_PAGE.includes(error.status))) throw error;
+        isWrong ||= !isOld && this.tryCount === 1;
+        if (isWrong) throw error;
         return undefined;
       }));
   }
@@ -98,6 +108,7 @@ export class PageReader {
     const warn = warnOfSkipped(status, `the response of ${response.url.host}`);
     const page = parse(await unpackPage(response, { ...this.options, warn }));
     status.setWait("request", undefined);
+    this.#readAt = clock.monotonic();
     return page;
   }
 

@@ -12,6 +12,8 @@ import { URL_SEGMENT } from "../url_template.ts";
 export type PageCursor =
   | { readonly kind: "first" }
   | { readonly kind: "link"; readonly text: string }
+  /** The delta link of OData, or a page after it. It has only what has changed since an earlier poll. */
+  | { readonly kind: "delta"; readonly text: string }
   /** A cursor, page number or offset as JSON. */
   | { readonly kind: "value"; readonly text: string };
 
@@ -51,8 +53,9 @@ export function requestFor(
   const [target, counted] = [cursor ?? page ?? offset, page ?? offset];
   const value = place.kind === "value" ? place.text : counted && String(counted.start);
   let request = first;
-  if (place.kind === "link") request = { ...first, url: new URL(place.text) };
-  else if (target && value !== undefined) request = withValue(first, target, value);
+  if (place.kind === "link" || place.kind === "delta") {
+    request = { ...first, url: new URL(place.text) };
+  } else if (target && value !== undefined) request = withValue(first, target, value);
   if (request.body === undefined || !FORM.test(request.headers.get("content-type") ?? "")) {
     return request;
   }

@@ -16,6 +16,8 @@ export type Sequel =
   | { readonly kind: "lost"; readonly problem: string };
 
 const LINK = /<([^<>]*)>((?:\s*;\s*[\w*-]+\s*(?:=\s*(?:"[^"]*"|[^\s;,"]*))?)*)/g;
+/** In OData 4.0 and 4.01. */
+const DELTA_LINKS = ["@odata.deltaLink", "@deltaLink"];
 const PARAMETER = /;\s*([\w*-]+)\s*=\s*(?:"([^"]*)"|([^\s;,]*))/g;
 
 /** `read` includes the page at `place`. Throws PageError. */
@@ -44,7 +46,9 @@ export function findSequel(
     ? countOn(place, content, isPromised, options)
     : options.cursor
     ? findCursor(response, content, body, isPromised, options.cursor)
-    : findLink(response, body, options.next);
+    : findLink(place, response, body, options.next);
+  const delta = isCounted || options.cursor ? undefined : findDeltaLink(response, body);
+  if (next === undefined && delta !== undefined) return { kind: "end", later: delta };
   const leaves = [
     ...aboutPages(content.leaves, options.items),
     ...leavesOfHeaders(response.headers),
@@ -129,14 +133,26 @@ function findCursor(
   return json === undefined || isZero ? undefined : { kind: "value", text: json };
 }
 
+function findDeltaLink(
+  { url }: PageResponse,
+  body: JsonObject | undefined,
+): PageCursor | undefined {
+  const field = body?.fields.find(({ key }) => DELTA_LINKS.includes(key));
+  const json = field?.text.slice(field.valueAt);
+  if (!json?.startsWith('"') || json === '""') return undefined;
+  return { kind: "delta", text: resolveLink(textOf(json), url).href };
+}
+
 function findLink(
+  place: PageCursor,
   { headers, url }: PageResponse,
   body: JsonObject | undefined,
   next: string | undefined,
 ): PageCursor | undefined {
   const json = next && cursorAt(body, next, false);
   const target = next === undefined ? linkOf(headers) : json && textOf(json);
-  return target === undefined ? undefined : { kind: "link", text: resolveLink(target, url).href };
+  if (target === undefined) return undefined;
+  return { kind: place.kind === "delta" ? "delta" : "link", text: resolveLink(target, url).href };
 }
 
 /** RFC 8288. */

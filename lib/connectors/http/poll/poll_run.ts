@@ -9,10 +9,14 @@ import type {
   StepContext,
 } from "../../../steps/step.ts";
 import type { Item } from "./page_content.ts";
+import type { PageCursor } from "./page_request.ts";
 import type { PollOptions } from "./poll_options.ts";
 import { NO_SCAN, NOTHING_KNOWN } from "./poll_scan.ts";
 import { type PollState, PollStates, resumesAtPage, START } from "./poll_state.ts";
 import { baseNumber } from "../../../steps/numbering.ts";
+import { reportReadAgain } from "../../../steps/read_again.ts";
+
+const EDITED = "the options that select its items have changed";
 
 export type Output = { readonly push: Push; readonly progress: Progress | undefined };
 
@@ -40,27 +44,43 @@ export class PollRun {
       ? this.#states.decode(from.position)
       : undefined;
     if (continues && stored !== undefined) this.dueAt = previous?.dueAt ?? 0;
-    this.state = this.#adopt(stored);
+    const adopted = stored && this.#adopt(stored);
+    this.state = adopted ?? this.#start;
+    if (options.resume && from?.position.length && adopted === undefined) this.report(EDITED);
     this.#point = from;
     this.#sequence = baseNumber("records", context.clock.wall(), from, output.progress);
   }
 
-  /** Forgets what was read. */
-  reset(): void {
-    this.state = this.#adopt(undefined);
+  /** Forgets what was read. Only `resume: false`, which asks for that, needs no reason. */
+  reset(reason: string | undefined): void {
+    this.state = this.#start;
+    if (reason !== undefined) this.report(reason);
   }
 
-  /** The option `order` can have changed since the state was stored. */
-  #adopt(stored: PollState | undefined): PollState {
+  /** Says why the first page is read again. */
+  report(reason: string): void {
+    const input = `the API of ${new URL(this.options.url).host}`;
+    reportReadAgain(this.context.status, "pages", { input, reason });
+  }
+
+  get #start(): PollState {
+    return { ...START, scan: resumesAtPage(this.options) ? undefined : NO_SCAN };
+  }
+
+  /** Undefined if the state does not fit the options, which can have changed since it was stored. */
+  #adopt(stored: PollState): PollState | undefined {
     const { since, order } = this.options;
-    if (resumesAtPage(this.options)) return { ...stored ?? START, scan: undefined };
+    if (resumesAtPage(this.options)) {
+      const isBetweenScans = stored.scan !== undefined && stored.place.kind === "first";
+      return isBetweenScans ? undefined : { ...stored, scan: undefined };
+    }
     // The time of another account would skip items.
-    if (stored === undefined || (stored.isDoubtful && since)) return { ...START, scan: NO_SCAN };
+    if (stored.isDoubtful && since) return undefined;
     if (stored.scan !== undefined) {
       if (!stored.isDoubtful) return stored;
       return { ...START, scan: { ...NO_SCAN, known: stored.scan.known } };
     }
-    if (order !== "newest_first") return { ...START, scan: NO_SCAN };
+    if (order !== "newest_first") return undefined;
     // The older pages are read to their end first. Then the former first page is what is known.
     const items = stored.head?.map((digest) => ({ digest })) ?? [];
     const scan = stored.place.kind === "first"
@@ -76,13 +96,7 @@ export class PollRun {
     wasSeen: readonly boolean[],
   ): Promise<void> {
     const { state } = this;
-    const obstacle = this.#states.findObstacle(state.place);
-    if (obstacle !== undefined && this.options.resume) {
-      this.context.status.setWarning(
-        "position",
-        `the URL or cursor of a page ${obstacle} and is not stored, so a restart reads earlier pages again`,
-      );
-    }
+    const obstacle = this.#checkStorable(state.place);
     const earlier = this.#point?.position ?? NO_BYTES;
     let [records, bytes]: [SourceRecord[], number] = [[], 0];
     const flush = async () => {
@@ -106,15 +120,27 @@ export class PollRun {
     await flush();
   }
 
+  /** Returns why no position can name the page, and warns of that. */
+  #checkStorable(place: PageCursor): string | undefined {
+    const obstacle = this.#states.findObstacle(place);
+    if (obstacle !== undefined && this.options.resume) {
+      this.context.status.setWarning(
+        "position",
+        `the URL or cursor of a page ${obstacle} and is not stored, so a restart reads earlier pages again`,
+      );
+    }
+    return obstacle;
+  }
+
   /** Stores what has changed since the last record. */
   mark(): void {
     const point = this.#point;
     if (point === undefined) return;
-    const { scan, head } = this.state;
-    // Resuming at the page of the last record is safer than at a cursor past the end.
-    const state = scan ? this.state : this.#states.decode(point.position);
+    const { scan, head, place } = this.state;
+    // Resuming at the page of the last record is safer than at a cursor past the end. A delta link is made for that.
+    const state = scan || place.kind === "delta" ? this.state : this.#states.decode(point.position);
     if (state === undefined || (!scan && state.isDoubtful)) return;
-    if (this.#states.findObstacle(state.place)) return;
+    if (this.#checkStorable(state.place)) return;
     const position = this.#states.encode({ ...state, head, scan });
     if (position === undefined || Buffer.compare(position, point.position) === 0) return;
     this.output.progress?.mark(position);

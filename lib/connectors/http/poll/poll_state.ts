@@ -44,6 +44,8 @@ export type PageProgress = {
 const VERSION = 2;
 /** The feature version from which it is written. */
 const FEATURE_VERSION = 4;
+/** Older nodes take a delta link for the link of a page. */
+const DELTA_SINCE = 6;
 
 /** Followed by a newline and the digests of its lists, which have the lengths in `lengths`. */
 type Stored = {
@@ -124,10 +126,12 @@ export class PollStates {
       ...(scan ? [scan.known, scan.found] : [])
         .flatMap(({ items, pages }) => [items.map(({ digest }) => digest), pages]),
     ];
+    const knowsDelta = (this.context.featureVersion?.() ?? Infinity) >= DELTA_SINCE;
+    const kind = place.kind === "delta" && !knowsDelta ? "link" : place.kind;
     const stored: Stored = {
       v: VERSION,
       ...this.#identity,
-      place: [place.kind, ...place.kind === "first" ? [] : this.#words.hide(place.text) ?? []],
+      place: [kind, ...place.kind === "first" ? [] : this.#words.hide(place.text) ?? []],
       seen: [seen.count, seen.prefix],
       read,
       hasHead: head !== undefined,

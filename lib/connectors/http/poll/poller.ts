@@ -12,7 +12,7 @@ import type { PollOptions } from "./poll_options.ts";
 import { digestOf, findSeen, NOTHING_SEEN, shortDigestOf, without } from "./poll_position.ts";
 import type { PollRun } from "./poll_run.ts";
 import { endScan, scanPage, type ScanRule, type Trace } from "./poll_scan.ts";
-import { seenOf, START } from "./poll_state.ts";
+import { type PollState, seenOf, START } from "./poll_state.ts";
 import { formatLevel, levelOf } from "./since.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
 
@@ -34,6 +34,8 @@ export class Poller {
   readonly #rule: ScanRule;
   /** Whether any page had the path in `items`. */
   #hasPath = false;
+  /** The rows of a numbered page that is known to be full. */
+  #fullRowCount: number | undefined;
 
   constructor(
     private readonly options: PollOptions,
@@ -55,7 +57,7 @@ export class Poller {
       for (;;) {
         if (run.dueAt > 0) {
           await sleep(timers, Math.max(0, run.dueAt - clock.monotonic()), signal);
-          if (!resume) run.reset();
+          if (!resume) run.reset(undefined);
           run.dueAt = 0;
         }
         // The rest of an interrupted poll does not have what is new since its start.
@@ -91,12 +93,12 @@ export class Poller {
     let { place, read, seen } = run.state;
     let [emptyCount, previous, isRepeat] = [0, "", false];
     let atPrevious = run.state;
+    /** The page before, if it can have got more items since it was read. */
+    let open: { readonly page: Page; readonly state: PollState } | undefined;
     for (let count = 1;; count++) {
       const request = this.#requestFor(place);
       visited.add(keyOf(request));
-      const page = count === 1
-        ? await this.#readResumed(request)
-        : await this.#reader.read(place, request, (it) => this.#parse(it, place, read));
+      const page = await this.#readUnlessExpired({ place, read }, request, count === 1);
       if (page === undefined) return await this.#readPages();
       const { rows, digests, sequel } = page;
       if (rows.length > 0 && page.digest === previous && !isRepeat) {
@@ -104,6 +106,7 @@ export class Poller {
         const remedy = isCounted ? "check parameter, or set total or more" : "check next or cursor";
         return `${pagesOf} do not end: two in a row have the same items; ${remedy}`;
       }
+      if (open !== undefined && rows.length > 0) await this.#complete(open.page, open.state);
       const wasSeen = findSeen(seen, digests);
       if (count === 1) this.#checkResumedPage(page, wasSeen);
       if (isRepeat && this.#reader.tryCount > 1) {
@@ -117,6 +120,7 @@ export class Poller {
       const { isEnd, hasNew } = await this.#deliver(page, place, wasSeen);
       if (isEnd) return undefined;
       atPrevious = run.state;
+      open = this.#canGrow(page) ? { page, state: run.state } : undefined;
       if (sequel.kind === "end" && this.#rule.stopsEarly && run.state.scan?.known.forgotten) {
         this.#warn(
           "repeats",
@@ -127,6 +131,9 @@ export class Poller {
       if (sequel.kind === "lost") return sequel.problem;
       const next = sequel.kind === "next" ? sequel.place : sequel.later;
       if (next === undefined) return undefined;
+      if (next.kind === "delta" && sequel.kind === "end") {
+        return void this.#keepDelta(next, request);
+      }
       const key = keyOf(this.#requestFor(next));
       // A scroll has one cursor for all pages.
       isRepeat = key === keyOf(request);
@@ -156,6 +163,38 @@ export class Poller {
         return `${pagesOf} have not ended after ${maxPages}; if there are more, raise maxPages`;
       }
     }
+  }
+
+  /** The next poll asks for what has changed. An item that returns to an earlier value is a change too. */
+  #keepDelta(place: PageCursor, request: PageRequest): void {
+    const { run } = this;
+    if (run.state.scan !== undefined) return;
+    const isSame = keyOf(this.#requestFor(place)) === keyOf(request);
+    run.state = {
+      ...run.state,
+      place,
+      read: undefined,
+      seen: isSame ? run.state.seen : NOTHING_SEEN,
+    };
+  }
+
+  /** Whether a numbered page may have been the last one, and not full. */
+  #canGrow({ rows, sequel }: Page): boolean {
+    const { page, total, order } = this.options;
+    if (page === undefined || total !== undefined || order === "newest_first") return false;
+    return sequel.kind === "next" && !sequel.isPromised &&
+      rows.length < (this.#fullRowCount ?? Infinity);
+  }
+
+  /** Delivers the items that a page has got before the next one was started. `state` is behind the page. */
+  async #complete(before: Page, { place, read, seen }: PollState): Promise<void> {
+    const { run } = this;
+    const parse = (it: PageResponse): Page => this.#parse(it, place, read);
+    const page = await this.#reader.read(place, this.#requestFor(place), parse);
+    this.#fullRowCount = Math.max(this.#fullRowCount ?? 0, page.rows.length);
+    if (page.rows.length <= before.rows.length) return;
+    run.state = { ...run.state, place, read, seen };
+    await this.#deliver(page, place, findSeen(seen, page.digests));
   }
 
   /** Pushes the new items, and moves the state behind the page. */
@@ -191,7 +230,8 @@ export class Poller {
   async #checkFirstPage(): Promise<void> {
     const { run, options: { order } } = this;
     const { place, head, isDoubtful } = run.state;
-    if (place.kind === "first" || (order !== undefined && !isDoubtful)) return;
+    const hasOrder = order !== undefined || place.kind === "delta";
+    if (place.kind === "first" || (hasOrder && !isDoubtful)) return;
     const request = this.#requestFor(FIRST);
     const parse = (it: PageResponse) => this.#parse(it, FIRST, START.read);
     const remedy = "set order to newest_first if new items appear there, else to oldest_first";
@@ -201,11 +241,13 @@ export class Poller {
           ? this.#reader.read(FIRST, request, parse)
           : this.#reader.readOnce(request, parse)),
       );
-      if (isDoubtful && !now.some((it) => head?.includes(it))) return run.reset();
+      if (isDoubtful && !now.some((it) => head?.includes(it))) {
+        return run.reset("a secret in its request has changed, and its first page has other items");
+      }
       const isChanged = now[0] !== undefined && head?.includes(now[0]) === false;
       const warning =
         `the first page of ${this.#host} starts with an item that was not delivered; ${remedy}`;
-      this.#warn("order", isChanged && order === undefined ? warning : undefined, true);
+      this.#warn("order", isChanged && !hasOrder ? warning : undefined, true);
       run.state = { ...run.state, head: isChanged ? head : now, isDoubtful: false };
     } catch (error) {
       if (isDoubtful || this.signal.aborted || !(error instanceof StepUnavailableError)) {
@@ -215,21 +257,29 @@ export class Poller {
     }
   }
 
-  /** The cursor of an interrupted poll can have expired. Then it starts again, with what it has found. */
-  async #readResumed(request: PageRequest): Promise<Page | undefined> {
-    const { run } = this;
-    const { place, read, scan, seen } = run.state;
+  /** A cursor can expire during a stop or an outage. The poll then starts again, with what it has found. */
+  async #readUnlessExpired(
+    { place, read }: Pick<PollState, "place" | "read">,
+    request: PageRequest,
+    isStored: boolean,
+  ): Promise<Page | undefined> {
+    const { run, options } = this;
+    const { scan, seen } = run.state;
     const parse = (it: PageResponse) => this.#parse(it, place, read);
-    if (place.kind === "first" || scan === undefined) {
-      return await this.#reader.read(place, request, parse);
-    }
-    const page = await this.#reader.readUnlessGone(place, request, parse);
+    // The same statuses answer a number past the last page.
+    const isNumber = (options.page ?? options.offset) !== undefined && !isStored;
+    const canRestart = place.kind === "delta" || (scan !== undefined && place.kind !== "first");
+    if (!canRestart || isNumber) return await this.#reader.read(place, request, parse);
+    const page = await this.#reader.readUnlessExpired(place, request, parse, isStored);
     if (page !== undefined) return page;
-    run.state = { ...START, seen: { ...NOTHING_SEEN, digests: seen.digests }, scan };
-    this.#warn(
-      "repeats",
-      `a page of ${this.#host} has expired; the poll starts again, and can repeat items`,
-    );
+    if (scan === undefined) {
+      run.reset(
+        "its delta link has expired, which also hides the items that were deleted meanwhile",
+      );
+    } else {
+      run.state = { ...START, seen: { ...NOTHING_SEEN, digests: seen.digests }, scan };
+      run.report("the cursor of a page has expired");
+    }
     return undefined;
   }
 

@@ -198,7 +198,12 @@ Deno.test("a position has no secret, and follows one that is replaced", async ()
   count = 7;
   assert.deepEqual(await run("zyx987wvu654tsr3210"), [[6, 7], ""]);
   account = 100;
-  assert.deepEqual(await run("another0account0000"), [ids(101, 107), ""]);
+  const [others, warnings] = await run("another0account0000");
+  assert.deepEqual(others, ids(101, 107));
+  assert.match(
+    String(warnings),
+    /is read from its start, since a secret in its request has changed/,
+  );
   assert.match(
     (await run("abc123def456ghi789", "?signed"))[1],
     /a part of a secret and is not stored/,
@@ -233,3 +238,62 @@ Deno.test("a running poll takes a new token, and neither repeats items nor polls
     await run.waitFor(2);
     assert.deepEqual([await run.stop(), tokens], [['{"id":1}', '{"id":2}'], ["old", "new"]]);
   }));
+
+Deno.test("a cursor that expires during an outage starts the poll again", async () => {
+  const answers = [503, 400];
+  await using api = serve((query) => {
+    if (!query.has("c")) return { data: rows(1, 2), next: "a" };
+    const status = answers.shift();
+    return status === undefined ? { data: rows(3, 4) } : new Response("", { status });
+  });
+  const job = new Job({
+    url: `${api.url}?from=\${since}`,
+    items: "data",
+    cursor: { field: "next", parameter: "c" },
+    since: { field: "id", start: 0 },
+  });
+  const { ids, warnings, failure } = await job.run();
+  assert.deepEqual([ids, failure], [[1, 2, 3, 4], ""]);
+  assert.match(warnings, /is read from its start, since the cursor of a page has expired/);
+  // A cursor that is refused at once has not expired.
+  answers.push(400);
+  assert.match((await job.run()).failure, /400/);
+});
+
+for (const options of [{ order: "oldest_first" }, { since: { field: "id", start: 0 } }]) {
+  const name = Object.keys(options)[0];
+  Deno.test(`items that fill a page before the next one is read arrive, with ${name}`, async () => {
+    const sizes = [2, 5];
+    await using api = serve((query) => pageOf(rows(1, sizes.shift() ?? 8), query));
+    const url = name === "since" ? `${api.url}?from=\${since}` : api.url;
+    const job = new Job({ url, ...PAGE, ...options });
+    assert.deepEqual([await job.ids(), await job.ids()], [ids(1, 8), []]);
+  });
+}
+
+Deno.test("the next poll follows a delta link, and starts again when that has expired", async () => {
+  const changes = [{ id: 1, v: "a" }, { id: 2, v: "a" }, { id: 3, v: "a" }];
+  let oldestToken = 0;
+  await using api = serve((query) => {
+    const from = Number(query.get("token") ?? query.get("skip"));
+    if (query.has("token") && from < oldestToken) return new Response("", { status: 410 });
+    const value = changes.slice(from, from + 2);
+    const end = from + value.length;
+    return end < changes.length
+      ? { value, "@odata.nextLink": `?skip=${end}` }
+      : { value, "@odata.deltaLink": `?token=${end}` };
+  });
+  const job = new Job({ url: api.url, items: "value", next: "@odata.nextLink" });
+  assert.deepEqual([await job.ids(), await job.ids()], [[1, 2, 3], []]);
+  // Only a delta link has these.
+  changes.fill({ id: 0, v: "gone" });
+  for (const v of ["b", "a", "b"]) {
+    changes.push({ id: 1, v });
+    assert.deepEqual((await job.run()).payloads, [JSON.stringify({ id: 1, v })]);
+  }
+  assert.deepEqual(await job.ids(), []);
+  oldestToken = Infinity;
+  const { ids, warnings } = await job.run();
+  assert.equal(ids.length, changes.length);
+  assert.match(warnings, /is read from its start, since its delta link has expired/);
+});
