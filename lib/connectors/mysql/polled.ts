@@ -41,7 +41,6 @@ const MANY_ROWS = 10_000;
 const REPEATED_NAME = 1060;
 
 export class MysqlPolled implements Polled {
-  readonly dialect = "mysql";
   relation!: Relation;
   #from = "";
   #table: MysqlTable | undefined;

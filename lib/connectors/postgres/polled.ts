@@ -22,7 +22,6 @@ const LARGEST_OFFSET = "interval '14 hours'";
 const CLOCK_SKEW = "interval '1 minute'";
 
 export class PostgresPolled implements Polled {
-  readonly dialect = "postgres";
   #known: { readonly columns: string; readonly shape: Shape } | undefined;
 
   /** Each statement of `query` is a transaction. */

@@ -251,7 +251,9 @@ async function runSteps(test: Deno.TestContext): Promise<void> {
       "truncate a restart identity; insert into a select from generate_series(1, 2)",
     );
     assert.deepEqual(ids(await source.run.waitFor(6)), [1, 2, 3, 4, 1, 2]);
-    assert.deepEqual(source.status.warnings, []);
+    assert.deepEqual(source.status.warnings, [
+      "table a is read from its start, since it was truncated; records can arrive again",
+    ]);
     await source.run.stop();
     await sql.unsafe("drop table a; alter table b rename to a");
     await using replaced = watch({ table: "a" }, third);

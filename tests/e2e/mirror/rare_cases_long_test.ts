@@ -5,6 +5,7 @@ import { testMirrors } from "../../support/postgres/mirror.ts";
 import { until } from "../../support/until.ts";
 import { SHORT_CASES } from "../cutover/cases.ts";
 import { type Cases, runCases, T, waitForEndOfRead } from "./cases.ts";
+import { JOB_CASES } from "./job_cases.ts";
 import { SINK_CASES } from "./sink_cases.ts";
 import { TRANSACTION_CASES } from "./transaction_cases.ts";
 
@@ -121,5 +122,11 @@ testMirrors(
   "rows that the source has lost, whole transactions and shared tables",
   "installed",
   (t, mirrors) =>
-    runCases(t, mirrors, { ...CASES, ...SHORT_CASES, ...TRANSACTION_CASES, ...SINK_CASES }),
+    runCases(t, mirrors, {
+      ...CASES,
+      ...SHORT_CASES,
+      ...TRANSACTION_CASES,
+      ...JOB_CASES,
+      ...SINK_CASES,
+    }),
 );

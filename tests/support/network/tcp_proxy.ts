@@ -13,8 +13,8 @@ export type LinkFault = {
 
 export const NO_FAULT: LinkFault = { delayMs: 0, jitterMs: 0, stalled: false };
 
-/** Returns the fault between two IP addresses. */
-export type FaultOf = (from: string, to: string) => LinkFault;
+/** Returns the fault between two IP addresses, for a connection that has carried `bytes` that way. */
+export type FaultOf = (from: string, to: string, bytes: number) => LinkFault;
 
 export type HostPort = { readonly host: string; readonly port: number };
 
@@ -28,7 +28,7 @@ export class TcpProxy {
 
   private constructor(chooseTarget: () => HostPort) {
     this.#server = net.createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
-      const pair = new Pair(client, chooseTarget(), (from, to) => this.#faultOf(from, to));
+      const pair = new Pair(client, chooseTarget(), (...link) => this.#faultOf(...link));
       this.#pairs.add(pair);
       pair.ended.then(() => this.#pairs.delete(pair));
     });
@@ -79,8 +79,8 @@ class Pair {
     const from = client.remoteAddress ?? "";
     this.#sockets = [client, target];
     this.#directions = [
-      new Direction(client, target, () => faultOf(from, host)),
-      new Direction(target, client, () => faultOf(host, from)),
+      new Direction(client, target, (bytes) => faultOf(from, host, bytes)),
+      new Direction(target, client, (bytes) => faultOf(host, from, bytes)),
     ];
     const closed = this.#sockets.map((socket) => {
       socket.on("error", () => this.close());
@@ -108,13 +108,14 @@ class Direction {
   readonly #fault: () => LinkFault;
   readonly #delayed: DelayedChunk[] = [];
   #delayedBytes = 0;
+  #takenBytes = 0;
   #ended = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(source: net.Socket, sink: net.Socket, fault: () => LinkFault) {
+  constructor(source: net.Socket, sink: net.Socket, fault: (bytes: number) => LinkFault) {
     this.#source = source;
     this.#sink = sink;
-    this.#fault = fault;
+    this.#fault = () => fault(this.#takenBytes);
     source.on("data", (bytes: Uint8Array) => this.#take(bytes));
     source.on("end", () => {
       this.#ended = true;
@@ -156,6 +157,7 @@ class Direction {
     // Jitter must not reorder bytes.
     this.#delayed.push({ bytes, at: Math.max(at, this.#delayed.at(-1)?.at ?? 0) });
     this.#delayedBytes += bytes.length;
+    this.#takenBytes += bytes.length;
     this.forward();
   }
 }

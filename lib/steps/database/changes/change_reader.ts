@@ -67,7 +67,10 @@ export async function readChanges<T extends LoggedTable, P extends LogPosition>(
   const run = { ...given, signal: AbortSignal.any([given.signal, ended.signal]) };
   const log: ChangeLog<T, P> = openLog(run, () => batcher);
   const needsLog = run.context.job?.keepsPositions !== false;
-  const { position, micros } = await (needsLog ? log.open(from?.position) : log.openWithoutLog());
+  const opened = await (needsLog ? log.open(from?.position) : log.openWithoutLog());
+  const { micros } = opened;
+  // A job without a log has a position after it has lost its connection.
+  const position = (!needsLog && from && log.format.decode(from.position)) || opened.position;
   const copy = from === undefined && options.snapshot ? NOT_STARTED : position.copy;
   const sequence = baseNumber("records", Number(micros / 1_000n), from, run.progress);
   const batcher = new ChangeBatcher(
@@ -77,7 +80,8 @@ export async function readChanges<T extends LoggedTable, P extends LogPosition>(
     sequence,
   );
   const reader = new ChangeReader(log, batcher, options, run, micros);
-  await runTasks(ended, needsLog ? reader.tasks(from === undefined) : [reader.readRows()]);
+  const isNew = from === undefined;
+  await runTasks(ended, needsLog ? reader.tasks(isNew) : [reader.readRows(isNew)]);
   log.tables.throwIfSkipped();
 }
 
@@ -122,7 +126,11 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
   }
 
   /** Reads the existing rows alone, and creates nothing: no later run would continue. */
-  async readRows(): Promise<void> {
+  async readRows(isNew: boolean): Promise<void> {
+    const warning = "the read was interrupted, and continues in a newer snapshot; " +
+      "if the tables were written meanwhile, run the job again";
+    if (!isNew) this.run.context.status.setWarning("snapshot", warning);
+    this.#isNew = isNew;
     await this.log.tables.refresh();
     using scanner = await this.log.openSnapshot();
     await this.#readTables(scanner, "alone");

@@ -38,6 +38,9 @@ export function copyIdOf<T extends LoggedTable>(table: T, database: LoggedDataba
   return `${table.oid} ${database.markOf(table)}`;
 }
 
+/** Only a key tells the rows that were read from the others. */
+export const INTERRUPTED = "its read was interrupted, and it has no key";
+
 /** Continues after the key in the position. `closed`: the scanner is. */
 export async function copyTable<T extends LoggedTable>(
   copy: Copy<T>,

@@ -12,6 +12,7 @@ import type {
 import type { LogLag } from "./log_lag.ts";
 import { ChangeMetadata, type Details, type Op } from "./metadata.ts";
 import type { LoggedTable, LogPosition, Tuple } from "./ports.ts";
+import { ALTERED } from "./rereads.ts";
 import type { Review, ReviewPorts } from "./review.ts";
 
 export type EmitterPorts<T extends LoggedTable, P extends LogPosition> = ReviewPorts<T, P> & {
@@ -146,7 +147,7 @@ export class ChangeEmitter<T extends LoggedTable, P extends LogPosition> {
   #change(relation: Relation<T>, rows: readonly RowChange[], index: number): Promise<void> | void {
     const { rereads } = this.ports;
     if (rereads.covers(relation.table, this.#transaction.id)) return;
-    if (relation.format.shape.table?.isOutdated) rereads.schedule(relation.table);
+    if (relation.format.shape.table?.isOutdated) rereads.schedule(relation.table, ALTERED);
     for (let i = 0; i < rows.length; i++) {
       const ends = i === rows.length - 1 ? index : undefined;
       const lookup = this.#changeRow(relation, rows[i] as RowChange, ends);
@@ -193,7 +194,9 @@ export class ChangeEmitter<T extends LoggedTable, P extends LogPosition> {
     const mayCollide = type === "update" && deferredKey?.some((i) => after?.[i] !== before?.[i]);
     // A key that was added since can be null in an old row.
     const lacksKey = format.key.some((i) => (after ?? before)?.[i] === null);
-    if (mayCollide || lacksKey) this.ports.rereads.schedule(table);
+    if (mayCollide || lacksKey) {
+      this.ports.rereads.schedule(table, "its key does not tell all its rows apart");
+    }
     return !lacksKey;
   }
 

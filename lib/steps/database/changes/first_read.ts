@@ -1,7 +1,8 @@
 /** Reads the rows of all tables, before any change. */
 import { STEP_LIMITS } from "../../../base/mod.ts";
+import { PermanentError } from "../../step.ts";
 import { keyViewOf } from "../mirror/keys.ts";
-import { copyIdOf, copyTable } from "./copy_table.ts";
+import { copyIdOf, copyTable, INTERRUPTED } from "./copy_table.ts";
 import { type MirroredTables, toMirrored } from "./mirrored_tables.ts";
 import type { ChangeBatcher } from "./change_batcher.ts";
 import { hasKey, type LoggedDatabase, type LoggedTable, type Run, type Scanner } from "./ports.ts";
@@ -27,10 +28,16 @@ export type FirstRead<T extends LoggedTable> = {
 export async function readFirst<T extends LoggedTable>(read: FirstRead<T>): Promise<void> {
   const { database, scanner, run, batcher, tables, snapshot, missing } = read;
   const startMs = run.context.clock.monotonic();
-  for (const table of tables.catalog.tables) {
-    const { tables: done, copy } = batcher.position;
-    const isChanged = copy?.table.startsWith(`${table.oid} `) &&
-      copy.table !== copyIdOf(table, database);
+  const { copy } = batcher.position;
+  const isBegun = ({ oid }: T): boolean => copy?.table.startsWith(`${oid} `) === true;
+  // Reading another table first would overwrite the place in the one that was begun.
+  const sorted = tables.catalog.tables.toSorted((a, b) => Number(isBegun(b)) - Number(isBegun(a)));
+  for (const table of sorted) {
+    const { tables: done } = batcher.position;
+    const isChanged = isBegun(table) && copy?.table !== copyIdOf(table, database);
+    const startsAgain = isBegun(table) && (isChanged || !hasKey(table));
+    if (startsAgain && snapshot === "alone") checkRestart(tables, table, isChanged);
+    if (startsAgain) tables.reportReadAgain(table, isChanged ? "it was altered" : INTERRUPTED);
     const isRepeated = snapshot === "newer" || (snapshot === "exact" && table.lacksSnapshots);
     // These are read later, between the changes. A table without a key cannot bear repeated ones.
     if (done.includes(table.oid) || isChanged || (isRepeated && !hasKey(table))) continue;
@@ -48,7 +55,7 @@ export async function readFirst<T extends LoggedTable>(read: FirstRead<T>): Prom
       batcher,
       table,
       format,
-      replaces: tables.truncatesFirst,
+      replaces: tables.truncatesFirst || startsAgain,
       patienceMs: snapshot === "alone" ? Infinity : STEP_LIMITS.snapshotStallMs,
       onRows: (count) => progress.add(count),
     });
@@ -60,6 +67,21 @@ export async function readFirst<T extends LoggedTable>(read: FirstRead<T>): Prom
   }
   batcher.position = { ...batcher.position, copy: undefined };
   await batcher.mark();
+}
+
+/** Without changes that follow, only a `truncate` can remove the rows of an interrupted read. */
+function checkRestart<T extends LoggedTable>(
+  tables: MirroredTables<T>,
+  table: T,
+  isChanged: boolean,
+): void {
+  if (!isChanged && tables.hasCopies && !tables.isMerged(table)) return;
+  throw new PermanentError(
+    `the read of table ${table.sqlName} was interrupted, and cannot continue, since it ` +
+      `${
+        isChanged ? "was altered" : "has no key"
+      }; remove its rows from the sink, and run the job again`,
+  );
 }
 
 /** Returns the tables that `create` has yet to make. `isNew`: warns of those that have rows already. */

@@ -2,6 +2,7 @@
 import type { SourceTable } from "../../../model/record/mod.ts";
 import { rereadCommand } from "../mirror/keys.ts";
 import type { ChangeSinks, MirroredTable, TargetTable, TargetTables } from "../mirror/ports.ts";
+import { reportReadAgain } from "../../read_again.ts";
 import { PermanentError } from "../../step.ts";
 import { CatalogChanged, hasKey, type LoggedTable, type Run } from "./ports.ts";
 import type { RowFormat } from "./row_format.ts";
@@ -180,9 +181,17 @@ export abstract class MirroredTables<
 
   /** Says that the copies of a table can differ, until it has been read again. */
   warn({ oid, sqlName }: T, problem: string | undefined): void {
-    const { status, pipelineId } = this.run.context;
-    const remedy = `run ${rereadCommand(pipelineId, sqlName)}`;
+    const { status, pipelineId, job } = this.run.context;
+    const remedy = job?.keepsPositions === false
+      ? "empty it before each run, or use --data-dir, with which later runs apply deletes"
+      : `run ${rereadCommand(pipelineId, sqlName)}`;
     status.setWarning(`differs ${oid}`, problem && `table ${sqlName} ${problem}; ${remedy}`);
+  }
+
+  /** Says why a table is read from its start. `undefined` withdraws that. */
+  reportReadAgain({ oid, sqlName }: T, reason: string | undefined): void {
+    const decision = reason === undefined ? undefined : { input: `table ${sqlName}`, reason };
+    reportReadAgain(this.run.context.status, oid, decision);
   }
 
   /** For a table that is not read again, although its rows may have changed. */

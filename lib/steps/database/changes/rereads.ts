@@ -11,7 +11,7 @@ import { fromRecordKey, toRecordKey } from "../mirror/keys.ts";
 import type { Key, ReadRequest } from "../mirror/ports.ts";
 import { canSweep, hasRows, sweep } from "../mirror/sweep.ts";
 import { PermanentError } from "../../step.ts";
-import { copyIdOf, copyTable } from "./copy_table.ts";
+import { copyIdOf, copyTable, INTERRUPTED } from "./copy_table.ts";
 import { ReadProgress } from "./first_read.ts";
 import { ChangeMetadata } from "./metadata.ts";
 import { type MirroredTables, toMirrored } from "./mirrored_tables.ts";
@@ -36,14 +36,16 @@ type Job<T> = {
   isVisible?: IsVisible | undefined;
 };
 
+export const ALTERED = "it was altered";
+
 const [POLL_MS, RETRY_MS] = [50, 1_000];
 const [TURN_ROWS, LOOKUP_KEYS] = [5_000, 200];
 
 export class Rereads<T extends LoggedTable> {
   /** The stream lock: it is held while records are added to the batcher. */
   readonly turn: Semaphore = new Semaphore(1);
-  /** Tables that were scheduled in this run. The others that the position lacks may be new. */
-  readonly scheduled: Set<number> = new Set();
+  /** Tables that were scheduled in this run, and why. The others that the position lacks may be new. */
+  readonly scheduled: Map<number, string> = new Map();
   /** Tables whose next read an operator or a sink has asked for. */
   readonly #requested = new Set<number>();
   #job: Job<T> | undefined;
@@ -68,8 +70,8 @@ export class Rereads<T extends LoggedTable> {
     return this.#pending.unread;
   }
 
-  /** Has the table read from its beginning. */
-  schedule(table: T): void {
+  /** Has the table read from its beginning. `reason` follows "since". */
+  schedule(table: T, reason: string): void {
     const [{ batcher, run }, { oid, sqlName }] = [this.ports, table];
     if (!hasKey(table) && this.ports.tables.isMerged(table)) {
       const warning =
@@ -79,7 +81,7 @@ export class Rereads<T extends LoggedTable> {
     }
     const { tables, copy } = batcher.position;
     if (this.#job?.table.oid === oid) this.#job.isCancelled = true;
-    this.scheduled.add(oid);
+    this.scheduled.set(oid, reason);
     batcher.position = {
       ...batcher.position,
       tables: tables.filter((it) => it !== oid),
@@ -115,7 +117,7 @@ export class Rereads<T extends LoggedTable> {
     const found = keys?.flatMap((key) => fromRecordKey(table.key, key) ?? []);
     if (!hasKey(table) || found === undefined || found.length !== keys?.length) {
       this.#requested.add(table.oid);
-      this.schedule(table);
+      this.schedule(table, "that was requested");
     } else await this.#readKeys(table, found);
   }
 
@@ -132,10 +134,10 @@ export class Rereads<T extends LoggedTable> {
       }
       return false;
     });
-    if (hasOne) return this.schedule(table);
+    if (hasOne) return this.schedule(table, ALTERED);
     const view = { table: table.sqlName, key: table.key, columns: [] };
     const [first] = hasKey(table) ? await this.ports.database.rows().list(view, {}, 1) : [];
-    if (first === undefined) return this.schedule(table);
+    if (first === undefined) return this.schedule(table, ALTERED);
     await this.#readKeys(table, [first.key]);
   }
 
@@ -185,6 +187,9 @@ export class Rereads<T extends LoggedTable> {
     const { table } = job;
     using progress = new ReadProgress(run, table, await database.estimateRows(table));
     progress.add(0);
+    const isBegun = batcher.position.copy?.table === this.#idOf(table);
+    const reason = isBegun && !hasKey(table) ? INTERRUPTED : this.scheduled.get(table.oid);
+    if (reason !== undefined) tables.reportReadAgain(table, reason);
     await database.waitForWriters(table, (names) => progress.show(`it waits for ${names}`));
     // Changes from before a gap must not be repeated on the rows.
     await this.#waitForStream(job);
@@ -231,8 +236,11 @@ export class Rereads<T extends LoggedTable> {
         `rows that table ${table.sqlName} has lost can remain in the sink, since ${cause}; ` +
         "delete them there";
       run.context.status.setWarning(`stays ${table.oid}`, stays > 0 ? warning : undefined);
-      if (this.#requested.delete(table.oid)) {
-        run.context.status.setWarning(`deleted ${table.oid}`, undefined);
+      const wasRequested = this.#requested.delete(table.oid);
+      if (wasRequested) run.context.status.setWarning(`deleted ${table.oid}`, undefined);
+      // The warning stays for a job to print, and where a sink keeps repeats that were not asked for.
+      if (run.context.job === undefined && (wasRequested || tables.hasCopies)) {
+        tables.reportReadAgain(table, undefined);
       }
       batcher.markRead(table.oid, database.markOf(table), undefined);
     });

@@ -3,7 +3,7 @@ import { PermanentError } from "../../step.ts";
 import type { ChangeLog, Difference, Gap } from "./change_log.ts";
 import type { ChangeBatcher } from "./change_batcher.ts";
 import { isFirstRead, type LoggedTable, type LogPosition, type Run } from "./ports.ts";
-import type { Rereads } from "./rereads.ts";
+import { ALTERED, type Rereads } from "./rereads.ts";
 import { listNames } from "./selection.ts";
 
 export type ReviewPorts<T extends LoggedTable, P extends LogPosition> = {
@@ -39,7 +39,7 @@ export class Review<T extends LoggedTable, P extends LogPosition> {
     for (const [oid, added] of this.#added) {
       const table = log.tables.find(oid);
       if (table === undefined) continue;
-      await rereads.announce(table, added).catch(() => rereads.schedule(table));
+      await rereads.announce(table, added).catch(() => rereads.schedule(table, ALTERED));
     }
     this.#added.clear();
   }
@@ -54,7 +54,7 @@ export class Review<T extends LoggedTable, P extends LogPosition> {
           `${remedy}${remedy && ", then "}${log.startAgain}`,
       );
     }
-    for (const table of tables) rereads.schedule(table);
+    for (const table of tables) rereads.schedule(table, "the log lacks some of its changes");
     run.context.status.setWarning(
       `gap ${cause}`,
       `${cause}, so ${names} had to be read again${remedy && "; "}${remedy}`,
@@ -93,7 +93,7 @@ export class Review<T extends LoggedTable, P extends LogPosition> {
     if (difference.kind === "none" || difference.kind === "extended") return;
     if (difference.kind === "altered" && !tables.hasCopies) return tables.warnOfPlainFiles(table);
     this.#added.delete(table.oid);
-    if (snapshot) rereads.schedule(table);
+    if (snapshot) rereads.schedule(table, "it has changed without rows in the log");
     else tables.warn(table, "has changed without rows in the log, so its copies can differ");
   }
 }

@@ -1,4 +1,5 @@
 import { PermanentError, type StepContext } from "../../step.ts";
+import { reportReadAgain } from "../../read_again.ts";
 import {
   compareOrigins,
   type Cursor,
@@ -37,7 +38,7 @@ export class CursorWatch {
    * is. Throws PermanentError for a position in another table.
    */
   checkPosition(facts: Facts, newest: "none" | "before" | "reached"): boolean {
-    const { options, polled: { relation, dialect } } = this;
+    const { options, polled: { relation } } = this;
     const change = compareOrigins(this.#origin, facts);
     const before = this.#origin?.name;
     if (change === "other") {
@@ -49,7 +50,7 @@ export class CursorWatch {
     this.#warn(warnByCatalog(options, relation, facts, options.follow || this.#isResumed));
     const name = nameOf(options);
     if (change === "restarted" && newest !== "reached") {
-      this.context.logger.info(`${dialect}: ${name} was truncated; reading it from its beginning`);
+      reportReadAgain(this.context.status, "table", { input: name, reason: "it was truncated" });
       return false;
     }
     const remedy = `rows before the position are not read; if they are new, ${this.#readAgain}`;

@@ -61,8 +61,6 @@ export type Inspection = {
 
 /** A table or query. `last`: the cursor of the last row that was read. */
 export interface Polled {
-  /** For the log. */
-  readonly dialect: string;
   readonly relation: Relation;
   readFacts(): Promise<Facts>;
   findNewest(last: Cursor | undefined): Promise<Newest | undefined>;
