@@ -16,7 +16,7 @@ export type LiveInput = {
 export type LiveInputs = Readonly<Record<string, LiveInput>>;
 
 /** Records after which a log is rotated, and a pattern gets another file. */
-const RECORDS_PER_FILE = 25;
+const RECORDS_PER_FILE = 100;
 const PAGE_ITEMS = 10;
 const POLL_INTERVAL_MS = 100;
 

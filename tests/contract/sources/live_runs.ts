@@ -84,9 +84,9 @@ class LiveRun implements AsyncDisposable {
     for (const [name, id] of [...this.#writers].map(([name, it]) => [name, it.lastId] as const)) {
       let ids: number[] = [];
       await until(`${name} delivers ${id}`, async () => {
-        ids = await this.readIds(name);
+        ids = (await this.readIds(name)).filter((it) => it <= id);
         return ids.includes(id) || undefined;
-      }, { everyMs: 100, state: () => compare(ids, id) });
+      }, { everyMs: 100, progress: () => ids.length, state: () => compare(ids, id) });
     }
   }
 
