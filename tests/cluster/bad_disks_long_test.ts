@@ -5,10 +5,18 @@ import { Buffer } from "node:buffer";
 import { statfs } from "node:fs/promises";
 import { join } from "@std/path";
 import type { ClusterNode } from "../support/cluster.ts";
-import { runProgram } from "../support/nodes.ts";
+import { runProgram, withTempDir } from "../support/nodes.ts";
 import { copyDir } from "../support/storage/data_dirs.ts";
 import { withSmallDisk } from "../support/storage/small_disk.ts";
-import { destroy, post, Receiver, whenFinished } from "./webhooks.ts";
+import {
+  applyManifest,
+  destroy,
+  pipelineWhen,
+  post,
+  range,
+  Receiver,
+  whenFinished,
+} from "./webhooks.ts";
 import { copyRecordFiles, postAll, postToHolder, whenCopied, withHooks } from "./bad_disks.ts";
 
 const MIB = 1 << 20;
@@ -48,34 +56,60 @@ Deno.test("owner and holder come back with an older disk, and then the owner is 
   }));
 
 Deno.test("a node with a cut database is refilled with records, dead letters, keys and counts", () =>
-  withHooks(async ([owner, holder, other], receiver, cluster) => {
-    receiver.status = 400;
-    await postAll(owner, 1, 10);
-    await postAll(owner, 1_001, 1_005, "bad");
-    await whenCopied(other, 0, 5);
-    receiver.status = 503;
-    await postAll(owner, 11, 200);
-    await Promise.all(cluster.nodes.map((node) => node.kill()));
-    await Deno.truncate(join(owner.dataDir, "records.kv-wal"), 4_096);
-    owner.spawn({ peers: null });
-    const { code, log: lines } = await owner.waitForExit();
-    assert.equal(code, 1);
-    assert.match(lines.at(-1)?.message ?? "", /has lost the last .* "refill --data-dir DIR"/);
+  withTempDir((folder) =>
+    withHooks(async ([owner, holder, other], receiver, cluster) => {
+      receiver.status = 400;
+      await postAll(owner, 1, 10);
+      await postAll(owner, 1_001, 1_005, "bad");
+      await whenCopied(other, 0, 5);
+      receiver.status = 503;
+      await postAll(owner, 11, 200);
+      const log = join(folder, "log.jsonl");
+      const addLines = (from: number, to: number): Promise<void> =>
+        Deno.writeTextFile(log, range(from, to).map((n) => `{"n":${n}}\n`).join(""), {
+          append: true,
+        });
+      await addLines(1, 20);
+      await applyManifest(
+        cluster,
+        JSON.stringify({
+          apiVersion: "conveyor.etl/v1",
+          kind: "Pipeline",
+          metadata: { name: "log" },
+          spec: {
+            node: owner.id,
+            source: { file: { path: log, follow: true } },
+            sink: { http: { url: receiver.url("log"), batch: "json" } },
+          },
+        }),
+      );
+      await pipelineWhen(other, "log", (it) => it.ledger.accepted === 20 && it.on_one_disk === 0);
+      await Promise.all(cluster.nodes.map((node) => node.kill()));
+      await Deno.truncate(join(owner.dataDir, "records.kv-wal"), 4_096);
+      await addLines(21, 30);
+      owner.spawn({ peers: null });
+      const { code, log: lines } = await owner.waitForExit();
+      assert.equal(code, 1);
+      assert.match(lines.at(-1)?.message ?? "", /has lost the last .* "refill --data-dir DIR"/);
 
-    const refill = await runProgram(["refill", "--data-dir", owner.dataDir]);
-    assert.match(refill.stdout, /moved the record files of node 1 to /, refill.stderr);
-    // The node with the copies is the last to start.
-    await Promise.all([owner.restart(), other.restart()]);
-    await cluster.leader([owner, other]);
-    await holder.restart();
-    await whenCopied(other, 190, 5);
-    assert.match((await runProgram(["refill", "--data-dir", owner.dataDir])).stderr, /is in use/);
-    assert.deepEqual(await post(owner, 3), { accepted: 1, duplicates: 1 });
-    receiver.status = 200;
-    await receiver.expect("hooks", 200);
-    const { ledger } = await whenFinished(other, "hooks");
-    assert.deepEqual([ledger.accepted, ledger.delivered, ledger.dead], [205, 200, 5]);
-  }));
+      const refill = await runProgram(["refill", "--data-dir", owner.dataDir]);
+      assert.match(refill.stdout, /moved the record files of node 1 to /, refill.stderr);
+      // The node with the copies is the last to start.
+      await Promise.all([owner.restart(), other.restart()]);
+      await cluster.leader([owner, other]);
+      await holder.restart();
+      await whenCopied(other, 190, 5);
+      assert.match((await runProgram(["refill", "--data-dir", owner.dataDir])).stderr, /is in use/);
+      assert.deepEqual(await post(owner, 3), { accepted: 1, duplicates: 1 });
+      receiver.status = 200;
+      await receiver.expect("hooks", 200);
+      const { ledger } = await whenFinished(other, "hooks");
+      assert.deepEqual([ledger.accepted, ledger.delivered, ledger.dead], [205, 200, 5]);
+      await receiver.expect("log", 30);
+      const ofLog = await whenFinished(other, "log");
+      assert.deepEqual([receiver.numbers("log"), ofLog.ledger.accepted], [range(1, 30), 30]);
+    }, { env: { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "4", CONVEYOR_STEPS__PATHS: folder } })
+  ));
 
 /** Flips a bit wherever the files have the payload of record `n`. */
 async function damageRecord({ dataDir }: ClusterNode, n: number): Promise<void> {

@@ -39,7 +39,8 @@ docs/guarantees.md:
       - file: lib/engine/copies/letters_test.ts
         name: the dead letters of an absent node can be listed, and replayed once it is removed
     The record files come back older:
-      # Not asserted: a built-in source.
+      - file: lib/engine/sources/bad_disks_test.ts
+        name: "the records and the position of a built-in source outlive an older disk of the ${role}"
       - file: tests/cluster/bad_disks_long_test.ts
         name: owner and holder come back with an older disk, and then the owner is lost
       - file: lib/engine/copies/bad_disks_test.ts
@@ -47,11 +48,13 @@ docs/guarantees.md:
       - file: lib/engine/copies/bad_disks_test.ts
         name: lost dead letters come back from a holder that was absent at the start
     The record files are cut, or do not open:
-      # Not asserted: numbered records, a built-in source, and files that do not open.
+      # Not asserted: pushed records with numbers, and files that do not open.
       - file: tests/cluster/bad_disks_long_test.ts
         name: a node with a cut database is refilled with records, dead letters, keys and counts
     A record or its copy is damaged:
-      # Not asserted: numbered records, and a damaged dead letter.
+      # Not asserted: numbered records.
+      - file: lib/engine/sources/bad_disks_test.ts
+        name: "a dead letter that is damaged on its ${role} is replaced from the other disk"
       - file: tests/cluster/bad_disks_long_test.ts
         name: a damaged record is read from its copy, and a damaged copy is made again
       - file: lib/engine/dispatch/dispatcher_test.ts
@@ -63,7 +66,8 @@ docs/guarantees.md:
       - file: lib/engine/copies/bad_disks_test.ts
         name: copies that are spread over two full disks are delivered piece by piece
     Most nodes are down:
-      # Not asserted: a built-in source, and dead letters.
+      - file: lib/engine/sources/bad_disks_test.ts
+        name: while most nodes are down, a built-in source keeps its records and dead letters, and accepts none
       - file: tests/cluster/copies_long_test.ts
         name: a cluster that grows makes copies, goes on after a planned stop, and needs two disks
       - file: tests/cluster/losses_long_test.ts
@@ -181,7 +185,8 @@ docs/guarantees.md:
       - file: tests/simulation/first_seeds_long_test.ts
         name: ten runs with exactlyOnce have each row once
     "`split`, a service with several outputs, `${…}`":
-      # Not asserted: a service with several outputs.
+      - file: tests/e2e/records/exactly_once_long_test.ts
+        name: the outputs of a service arrive once after a kill
       - file: tests/e2e/records/exactly_once_long_test.ts
         name: the parts of a file arrive once, although the node is killed
       - file: tests/simulation/first_seeds_long_test.ts
@@ -292,7 +297,8 @@ docs/records.md:
 docs/exactly-once.md:
   Sources:
     "`kafka`, `generate`":
-      # Not asserted: rows from kafka; only the manifest is validated.
+      - file: tests/e2e/records/exactly_once_kafka_long_test.ts
+        name: messages of Kafka arrive once, although the node is killed during its commits
       - file: lib/steps/database/sql/exactly_once/check_test.ts
         name: exactlyOnce takes the sources whose records keep their ids
       - file: tests/e2e/records/exactly_once_limits_long_test.ts
@@ -421,24 +427,20 @@ docs/mysql.md:
         name: a log that is off or filtered
         runBy: tests/e2e/mysql/servers_long_test.ts
     the log was purged before it was read:
-      # Not asserted: the remedy.
       - file: tests/e2e/mysql/changes_steps.ts
         name: the position moves on while the tables are quiet; a purged change blocks
         runBy: tests/e2e/mysql/servers_long_test.ts
     a restored server, a replica that is behind, another server without GTIDs:
-      # Not asserted: another server without GTIDs.
       - file: tests/e2e/mysql/changes_steps.ts
         name: a log that was replaced blocks, also before the first change
         runBy: tests/e2e/mysql/servers_long_test.ts
       - file: tests/e2e/mysql/servers_long_test.ts
         name: changes continue on a replica that takes over
     the log was off or excluded the database, and the source noticed:
-      # Not asserted: an excluded database.
       - file: tests/e2e/mysql/mirror_steps.ts
         name: a log that is off or filtered
         runBy: tests/e2e/mysql/servers_long_test.ts
     "`binlog_do_db` or `binlog_ignore_db` excludes other databases":
-      # Not asserted: binlog_ignore_db.
       - file: tests/e2e/mysql/mirror_steps.ts
         name: a log that is off or filtered
         runBy: tests/e2e/mysql/servers_long_test.ts
@@ -453,7 +455,9 @@ docs/mysql.md:
         name: a mirror reads a table again in place of an event that it cannot decode
         runBy: tests/e2e/mysql/servers_long_test.ts
     a foreign key with `cascade` or `set null`, before MySQL 9.6 and on MariaDB:
-      # Not asserted: set null.
+      - file: tests/e2e/mysql/mirror_steps.ts
+        name: a foreign key with set null arrives, or a warning says that it does not
+        runBy: tests/e2e/mysql/servers_long_test.ts
       - file: tests/e2e/mysql/mirror_steps.ts
         name: cascades arrive, or a warning says that they do not
         runBy: tests/e2e/mysql/servers_long_test.ts
@@ -462,7 +466,8 @@ docs/mysql.md:
         name: an XA transaction arrives with its commit, also after a restart
         runBy: tests/e2e/mysql/servers_long_test.ts
     one that was prepared before the first start or a failover, in any database:
-      # Not asserted: a failover.
+      - file: tests/e2e/mysql/servers_long_test.ts
+        name: changes continue on a replica that takes over
       - file: tests/e2e/mysql/changes_steps.ts
         name: an XA transaction arrives with its commit, also after a restart
         runBy: tests/e2e/mysql/servers_long_test.ts

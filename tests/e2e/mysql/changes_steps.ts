@@ -253,6 +253,10 @@ export async function testChangesSource(t: Deno.TestContext, server: TestMysql):
         behind.read(),
         /no longer has the changes.*binlog_expire_logs_seconds.*offsets delete/,
       );
+      behind.committed = undefined;
+      assert.deepEqual(await behind.read(), ['read behind {"id":1,"v":"a"}']);
+      await run("insert into behind values (2, 'b')");
+      assert.deepEqual(await behind.read(), ['insert behind {"id":2,"v":"b"}']);
     },
   );
 
@@ -306,7 +310,18 @@ export async function testChangesSource(t: Deno.TestContext, server: TestMysql):
 export async function testFailover(server: TestMysql): Promise<void> {
   const isMysql = server.flavor === "MySQL";
   await server.run("create table f (id int primary key)");
+  const anonymous = openChanges(server.url, ["f"]);
+  if (isMysql) {
+    // The restart for the copy turns them on again.
+    const modes = ["on_permissive", "off_permissive", "off"];
+    await server.run(modes.map((it) => `set global gtid_mode = ${it}`).join(";"));
+    await anonymous.read();
+  }
   await using replica = await server.copy();
+  if (isMysql) {
+    anonymous.options = { ...anonymous.options, url: replica.url };
+    await assert.rejects(anonymous.read(), /another server.*offsets delete/);
+  }
   const hosts = `mysql://root@127.0.0.1:${server.port},127.0.0.1:${replica.port}/test`;
   const [source, ahead] = [openChanges(hosts, ["f"]), openChanges(hosts, ["f"])];
   await replica.run(
@@ -320,6 +335,10 @@ export async function testFailover(server: TestMysql): Promise<void> {
   assert.deepEqual(await source.read(), ['read f {"id":1}']);
   await server.run("insert into f values (2)");
   assert.deepEqual(await source.read(), ['insert f {"id":2}']);
+  const prepared = openChanges(hosts, ["f"]);
+  await prepared.read();
+  await server.run("xa start 'f'; insert into f values (6); xa end 'f'; xa prepare 'f'");
+  assert.deepEqual(await prepared.read(), []);
   await server.run("insert into f values (3)");
   await until(
     "the replica",
@@ -334,4 +353,9 @@ export async function testFailover(server: TestMysql): Promise<void> {
   await replica.run("insert into f values (5)");
   assert.deepEqual(await source.read(), ['insert f {"id":3}', 'insert f {"id":5}']);
   await assert.rejects(ahead.read(), /server lacks transactions that were read/);
+  await replica.run("xa commit 'f'");
+  assert.deepEqual(await source.read(), ['insert f {"id":6}']);
+  // Only the log of the old server had the rows before the position of this one.
+  await assert.rejects(prepared.read(), /commits an XA transaction .*offsets delete/);
+  assert.deepEqual(prepared.lines, ['insert f {"id":3}', 'insert f {"id":5}']);
 }

@@ -57,12 +57,29 @@ async function checkVerify(m: MysqlMirror): Promise<void> {
 }
 
 /** It restarts the server. */
+async function checkExcluded(m: MysqlMirror): Promise<void> {
+  const { server } = m;
+  const database = `${m.name}_from`;
+  const plain = openChanges(server.urlOf(database), ["t"]);
+  await plain.read();
+  await m.whileStopped(() => server.restart([`--binlog-ignore-db=${database}`]));
+  await m.from("update t set v = 'excluded'");
+  await m.says(/binlog_ignore_db/);
+  await assert.rejects(plain.read(), /binlog_ignore_db/);
+  await m.whileStopped(() => server.restart(["--binlog-ignore-db=other"]));
+  await m.equal(ALL);
+  await m.says(/has run without logging .* had to be read again/);
+  await m.says(/the binary log lacks `truncate`/);
+  await assert.rejects(plain.read(), /has run without logging .*offsets delete/);
+}
+
 async function checkUnlogged(m: MysqlMirror): Promise<void> {
   const { server } = m;
   const database = `${m.name}_from`;
   await m.from(T);
   await m.apply();
   await m.equal(ALL);
+  await checkExcluded(m);
   const plain = openChanges(server.urlOf(database), ["t"]);
   await plain.read();
   await m.whileStopped(() => server.restart(["--skip-log-bin"]));
@@ -278,6 +295,24 @@ const CASES: Record<string, Case> = {
     }
     await m.equal("select * from child order by 1");
   }],
+  "a foreign key with set null arrives, or a warning says that it does not": [
+    "mysql",
+    "postgres",
+    async (m) => {
+      const children = "select id, coalesce(parent, 0) from child order by 1";
+      await m.from(`${T}; create table child (id int primary key, parent int,
+      foreign key (parent) references t (id) on delete set null); insert into child values (1, 1), (2, 2)`);
+      await m.apply({ tables: undefined });
+      await m.equal(children);
+      await waitForEndOfRead(m);
+      await m.from("delete from t where id = 1");
+      await m.equal(ALL);
+      if (/foreign keys of .*child .*verify \w+ --repair/.test(await m.status())) {
+        await m.post("verify", { repair: true });
+      }
+      await m.equal(children);
+    },
+  ],
   "SQLite gets the values": ["mysql", "mysql", async (m) => {
     const path = join(m.mirrors.folder, `${m.name}.db`);
     await createHardRow(m.from, "t", hardValues(m.server.flavor));

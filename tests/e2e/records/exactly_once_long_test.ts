@@ -9,6 +9,7 @@ import { until } from "../../support/until.ts";
 import { rows } from "../../support/jobs.ts";
 import { run } from "../../support/commands.ts";
 import { MockS3 } from "../../support/s3/mock.ts";
+import { mapPayloads, UserService } from "../../support/user_services.ts";
 
 const ROWS = 30_000;
 
@@ -139,6 +140,35 @@ Deno.test("exactlyOnce over crashes, resets, a new pipeline and a restored datab
         await posting.when(name, ({ ledger }) => ledger.delivered >= 20);
         assert.equal(countOf(name), 20);
       }
+    });
+
+    await t.step("the outputs of a service arrive once after a kill", async () => {
+      let callCount = 0;
+      const service = await UserService.transform(mapPayloads((payload) => {
+        callCount++;
+        return [payload, payload, '{"id":0}'];
+      }));
+      using cleanUp = new DisposableStack();
+      cleanUp.defer(() => service.crash());
+      let status = 503;
+      await using other = webService(() => status);
+      database.exec("create table outputs (id)");
+      const { host, port } = service.endpoint;
+      await posting.apply({
+        outputs: {
+          steps: [{ grpc: { endpoint: `${host}:${port}` } }],
+          sinks: [sinkOf("outputs"), { http: { url: other.url } }],
+        },
+      });
+      await posting.post("outputs", [{ id: 1 }, { id: 2 }]);
+      await until("the rows", () => countOf("outputs") >= 6 || undefined);
+      await posting.node.crash();
+      status = 200;
+      await posting.start();
+      await finish("outputs", 6);
+      assert.ok(callCount > 2, "the kill has repeated no record");
+      const ids = database.prepare("select id from outputs order by id").all().map(({ id }) => id);
+      assert.deepEqual(ids, [0, 0, 1, 1, 2, 2]);
     });
 
     await t.step("a file keeps its ids with new options, and as a copy of itself", async () => {
