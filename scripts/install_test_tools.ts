@@ -10,10 +10,11 @@ type NamedNeed = Need & { readonly name: string };
 
 const ALL: readonly NamedNeed[] = Object.entries(NEEDS).map(([name, need]) => ({ name, ...need }));
 
-const HELP = `Usage: deno task test:install [NAME ...]
+const HELP = `Usage: deno task test:install [--release] [NAME ...]
 
 Installs what the tests need: packages of Debian, and downloads into ${toolPath()}
 (or TEST_TOOLS). Programs from conda-forge need micromamba in PATH.
+--release adds the servers that only test:release uses.
 
 ${ALL.map(({ name, description }) => `  ${name.padEnd(15)} ${description}`).join("\n")}`;
 
@@ -51,14 +52,17 @@ async function installDownload({ description, download }: Need): Promise<void> {
   await Deno.writeTextFile(join(folder, INSTALLED_FILE), script);
 }
 
-async function main(names: readonly string[]): Promise<number> {
-  if (names.includes("--help")) {
+async function main(args: readonly string[]): Promise<number> {
+  if (args.includes("--help")) {
     console.log(HELP);
     return 0;
   }
+  const names = args.filter((it) => it !== "--release");
   const unknown = names.find((name) => !Object.hasOwn(NEEDS, name));
   if (unknown !== undefined) throw new UsageError(`${unknown}: no such need; use --help`);
-  const wanted = ALL.filter(({ name }) => names.length === 0 || names.includes(name));
+  const wanted = ALL.filter(({ name, isForRelease }) =>
+    names.includes(name) || (isForRelease ? args.includes("--release") : names.length === 0)
+  );
   const missing = await findMissing(wanted);
   const printError = (error: Error): void => console.error(error.message);
   await installPackages(missing).catch(printError);

@@ -12,7 +12,7 @@ jobs:
   release-tests:
     uses: ./.github/workflows/tests.yml
     with:
-      command: npx -y deno@2.8.3 task test:install && npx -y deno@2.8.3 task test:release
+      command: npx -y deno@2.8.3 task test:install --release && npx -y deno@2.8.3 task test:release
       timeout-minutes: 90
 
   simulate:

@@ -11,6 +11,8 @@ import { toolPath } from "./tool_path.ts";
 export type Need = {
   readonly description: string;
   readonly isMet: () => Promise<boolean>;
+  /** Only `test:release` uses it, so it is installed by its name or with `--release`. */
+  readonly isForRelease?: boolean;
   /** Packages of Debian, which are installed first. */
   readonly debian?: readonly string[];
   /** A shell script that fills a new folder, in which it runs. */
@@ -112,6 +114,22 @@ mv ./*-runner.jar runner.jar`,
   lake: {
     description: "MinIO, and Python with pyarrow, DuckDB and fastavro",
     ...downloaded("lake", fromCondaForge("minio-server pyarrow python-duckdb fastavro")),
+  },
+  opensearch: {
+    description: "OpenSearch",
+    isForRelease: true,
+    ...downloaded("opensearch", fromCondaForge("opensearch=2.19 openjdk=21")),
+  },
+  clickhouse: {
+    description: "ClickHouse",
+    isForRelease: true,
+    // The package of the server is only unpacked, which starts no service.
+    debian: ["clickhouse-common"],
+    ...downloaded(
+      "clickhouse",
+      `apt-get download clickhouse-server
+dpkg -x clickhouse-server_*.deb .`,
+    ),
   },
   "python-grpc": {
     description: "Python with gRPC",
