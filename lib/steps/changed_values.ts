@@ -4,7 +4,7 @@ import { MissingFields } from "./missing_fields.ts";
 import type { StepStatus } from "./step.ts";
 
 const SHOWN_CHARS = 60;
-const COUNT = /^\d+ (?:value|delete)s? (?:was|were) /;
+const COUNT = /^\d+ (?:value|delete|record)s? (?:was|were) /;
 
 export class ChangedValues {
   readonly #counts = new Map<string, { count: number; readonly change: string }>();

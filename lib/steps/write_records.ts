@@ -46,6 +46,13 @@ export class TargetError extends PermanentError {
   }
 }
 
+const UNSENT: StepResult = {
+  kind: "failed",
+  error: "not sent, since an earlier record has failed",
+  isRetryable: true,
+  isUnsent: true,
+};
+
 /** A record, by its position in the call. */
 type Item = number;
 
@@ -71,6 +78,8 @@ export interface Writer {
   readonly targets?: Targets | undefined;
   /** Writes at the same time, in any order; 1 by default. */
   readonly concurrency?: number;
+  /** Whether the call ends at a `transient` error, so that no later record passes the one that is retried. */
+  readonly isOrdered?: boolean;
   /** That of the step's context. */
   readonly isStopping?: (() => boolean) | undefined;
 }
@@ -123,6 +132,8 @@ class SinkCall {
   readonly #failing = new Set<string>();
   #hasStarted = false;
   #hasWritten = false;
+  /** A record is to be retried, and those behind it wait. */
+  #isHalted = false;
 
   constructor(
     private readonly results: (StepResult | undefined)[],
@@ -131,7 +142,7 @@ class SinkCall {
 
   async write(all: readonly Item[]): Promise<void> {
     const search = new FaultSearch(all);
-    for (let items; (items = search.next()).length > 0;) {
+    for (let items; !this.#isHalted && (items = search.next()).length > 0;) {
       const refused = await this.#attempt(items, false);
       search.onAnswered(items.length, refused);
       if (refused.length > 0) search.onFailed(refused.length);
@@ -166,6 +177,7 @@ class SinkCall {
       this.#waiting.delete(target);
     }
     this.#throwIfWaiting(1);
+    if (this.#isHalted) return Array.from(this.results, (result) => result ?? UNSENT);
     return this.results as readonly StepResult[];
   }
 
@@ -249,6 +261,7 @@ class SinkCall {
         return;
       case "transient":
         this.results[item] = inconclusive(message);
+        this.#isHalted = this.writer.isOrdered === true;
         return;
       case "load":
         throw error;

@@ -75,6 +75,10 @@ export const DELIVERY_LIMITS = {
   batchesBehindBlocked: 64,
   /** Records per call while a target of a sink fails, so that the sink gets to those of other targets. */
   lookAheadRecords: 10_000,
+  /** Calls with later records after each failed retry, while a built-in sink fails on every record. */
+  lookAheadCalls: 20,
+  /** Time after which those records are tried again, once all have failed. */
+  lookAheadAgainMs: 30_000,
   /** Batches of one pipeline in delivery. */
   batchesInProgress: 1_000,
   /**

@@ -201,6 +201,7 @@ class HttpSink implements Step {
           maxFailing: HTTP_STEP_LIMITS.failingUrls,
         }
         : undefined,
+      isOrdered: context.stage?.ordering !== "none",
       isStopping: context.isStopping,
     });
   }

@@ -115,6 +115,8 @@ export type TestDriverOptions = {
   readonly edges?: Edge[];
   readonly limits?: Partial<DeliveryLimits>;
   readonly stage?: Partial<Stage>;
+  /** Whether the services of sinks count as built-in steps. */
+  readonly hasBuiltInSinks?: boolean;
 };
 
 type Lane = { readonly waiting: TakenBatch[] };
@@ -211,8 +213,11 @@ export class TestDriver {
     const routes = new PipelineRoutes({ ...spec, stages });
     const taps = { isOpen: false, add: () => {} };
     const budget = new EvaluationBudget(this.time, this.time);
+    const plan = planOf(routes, this.#limits, () => pausedBecause);
+    const { hasBuiltInSinks = false } = this.options;
+    const plans = plan.stages.map((it) => ({ ...it, isBuiltInSink: it.isSink && hasBuiltInSinks }));
     return {
-      plan: planOf(routes, this.#limits, () => pausedBecause),
+      plan: { ...plan, stages: plans },
       router: new BatchRouter(routes, this.sentCounts, { budget, taps }),
     };
   }

@@ -223,7 +223,7 @@ function statsOf(stageId: string, runner: PipelineRunner | undefined): StageStat
     lastErrorAt: health?.lastError?.at,
     blockedBy: blockage?.reason,
     blockedSince: blockage?.since,
-    warnings: notices?.warnings ?? [],
+    warnings: (notices?.warnings ?? []).concat(health?.warning ?? []),
     skipped: 0,
     recordsSent: Object.fromEntries(runner?.sentCounts.get(stageId) ?? []),
   };

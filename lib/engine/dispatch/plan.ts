@@ -82,6 +82,7 @@ function stagePlanOf(
     serviceName: selector.serviceName || id,
     isSink: stageType === "sink",
     isOrdered: isOrdered(stage),
+    isBuiltInSink: stageType === "sink" && stage.builtin !== "",
     keepsTransactions: isReplica(stage),
     maxCalls: Math.min(parallelism || limits.concurrentCalls, limits.concurrentCallsMax),
     batchRecords: Math.min(

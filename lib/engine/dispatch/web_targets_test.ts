@@ -50,7 +50,7 @@ Deno.test("later batches tell a failing target from an outage", () =>
     assert.deepEqual(pipeline.deadLetters().map(({ sequence }) => sequence), ["1", "2"]);
   }));
 
-Deno.test("a batch that was sent early comes again behind a record that is retried", async () => {
+Deno.test("batches that are sent early wait behind a record that is retried", async () => {
   const statuses: number[] = [];
   let [isDown, hasLookedAhead] = [true, false];
   const respond = (it: string) => {
@@ -64,7 +64,7 @@ Deno.test("a batch that was sent early comes again behind a record that is retri
     await eventually("it is blocked", () => node.stage("sink").blockedBy !== undefined);
     for (const name of ["a2", "b3"]) await push(name);
     await eventually("all are committed", () => node.committedOffset() === 3n);
-    assert.deepEqual(received.map((it) => it.slice(-2)), ["a2", "b3", "a1", "a2", "b3"]);
+    assert.deepEqual(received.map((it) => it.slice(-2)), ["a1", "a2", "b3"]);
   });
 });
 

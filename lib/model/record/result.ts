@@ -21,6 +21,8 @@ export type Result<R> =
     readonly isInconclusive?: true;
     /** Its table, topic, URL or file refuses records. It waits, and no attempt is counted. */
     readonly isOfTarget?: true;
+    /** The sink has not sent it, since an earlier record has to be retried first. No attempt is counted. */
+    readonly isUnsent?: true;
   };
 
 export type InnerStep<R> = {

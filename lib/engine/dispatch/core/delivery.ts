@@ -14,6 +14,7 @@ export type DeliveryStage = {
   readonly health: StageHealth;
   readonly retry: RetryPolicy;
   readonly isOrdered: boolean;
+  readonly isBuiltInSink?: boolean;
   readonly keepsTransactions?: boolean;
   /** Records that a call may have now. */
   readonly callRecords: number;
@@ -26,6 +27,8 @@ export type DeliveryState =
   | { readonly kind: "sending"; readonly indexes: readonly number[] }
   /** A record has broken the service alone. `probing` waits for a response, `testing` sends no records. */
   | { readonly kind: "probing" | "testing"; readonly suspect: number; readonly error: string }
+  /** Its first records fail, and the stage tries later ones. See look_ahead.ts. */
+  | { readonly kind: "looking_ahead"; readonly callsLeft: number }
   | { readonly kind: "backing_off"; readonly until: Millis }
   | { readonly kind: "done" };
 
@@ -33,6 +36,9 @@ export type DeliveryState =
  * Sends the records of one batch to one stage until each has a result. Only a service's answer about a
  * record can make it a dead letter: after a call without answers the records are sent again in halves,
  * until the record that breaks the service is alone.
+ *
+ * A retry keeps the order in one of two ways. A service gets the records behind it again. A built-in sink gets
+ * them only after the retry, apart from those that test for an outage.
  */
 export class Delivery<R extends Item> {
   readonly results: StageResult<R>[];
@@ -53,6 +59,17 @@ export class Delivery<R extends Item> {
   /** Records that have broken the service for the first time since its last verdict. */
   #streak: { verdictCount: number; since: Millis; indexes: Set<number> } | undefined;
   #verdictsAtFirstBreak: number | undefined;
+  /** Whether a failure of this pass has counted as an outage. */
+  #isOutage = false;
+  /** Errors of the records that have used up their retries. They are dead unless later records show an outage. */
+  readonly #exhausted = new Map<number, string>();
+  /** The records before it have been sent, or tried while looking ahead. */
+  #triedEnd = 0;
+  #triedAt: Millis = -Infinity;
+  /** The sink has answered about a record behind those before it. */
+  #overtakenEnd = 0;
+  /** Records per call while looking ahead: as many as the sink has failed in one call. */
+  trialRecords = 1;
 
   constructor(
     private readonly stage: DeliveryStage,
@@ -112,15 +129,83 @@ export class Delivery<R extends Item> {
     const state = this.#state;
     if (state.kind !== "sending") return false;
     const open: number[] = [];
+    const failedBefore = this.#failed.length;
     for (let i = 0; i < state.indexes.length; i++) {
       const [index, verdict] = [state.indexes[i] as number, verdicts[from + i]];
-      if (verdict === undefined) open.push(index);
-      else this.#judge(index, verdict, now);
+      if (isVerdict(verdict)) this.#judge(index, verdict, now);
+      else open.push(index);
     }
     this.#search.onAnswered(state.indexes.length, open);
-    if (open.length === 0) this.#goOn(now);
-    else this.#state = { kind: "sending", indexes: open };
-    return open.length === 0;
+    const failedCount = this.#failed.length - failedBefore;
+    if (this.#waitsForRetries && failedCount > 0) {
+      this.trialRecords = failedCount;
+      this.#search.onFailed(failedCount);
+    } else if (open.length > 0) {
+      this.#state = { kind: "sending", indexes: open };
+      return false;
+    }
+    this.#goOn(now);
+    return true;
+  }
+
+  /** The next records for a call that looks ahead; none if all have been tried. */
+  findUntried(count: number): number[] {
+    const untried = this.#search.open.filter((i) => i >= this.#triedEnd);
+    const indexes = this.#limitBytes(untried.slice(0, Math.min(count, this.stage.callRecords)));
+    if (indexes.length > 0) this.#addRestOfTransaction(indexes, untried);
+    return indexes;
+  }
+
+  /** Whether the records that have failed while looking ahead are due for another try. */
+  mayTryAgain(now: Instant): boolean {
+    return now.monotonic - this.#triedAt >= this.stage.limits.lookAheadAgainMs;
+  }
+
+  forgetTrials(): void {
+    this.#triedEnd = 0;
+  }
+
+  /** After a call with the records of `findUntried`. Returns whether the sink has taken or refused one. */
+  onTried(
+    indexes: readonly number[],
+    verdicts: readonly (Result<R> | undefined)[],
+    now: Instant,
+  ): boolean {
+    const { health } = this.stage;
+    const { verdictCount } = health;
+    for (const [i, index] of indexes.entries()) {
+      const verdict = verdicts[i];
+      if (verdict?.kind === "failed" && verdict.isUnsent) break;
+      this.#triedEnd = index + 1;
+      if (verdict === undefined) continue;
+      if (verdict.kind !== "failed" || !verdict.isRetryable) {
+        this.#judge(index, verdict, now);
+        continue;
+      }
+      // It is not its turn, so no attempt is counted.
+      health.onError(verdict.error, now.wall);
+      if (this.#addToStreak(index, now.monotonic)) this.#onOutage(verdict.error, now);
+      this.#attempts.set(index, this.#attempts.get(index) ?? 0);
+    }
+    if (health.verdictCount === verdictCount) return false;
+    this.#search = new FaultSearch(this.#search.open.filter((i) => this.results[i] === undefined));
+    if (this.#state.kind === "sending") this.#goOn(now);
+    return true;
+  }
+
+  /** The sink has answered about a record of a later batch. */
+  onOvertaken(): void {
+    this.#overtakenEnd = this.records.length;
+  }
+
+  /** `unknown`: the call has said nothing about its records. `exhausted`: no record is left to try. */
+  onTrialEnded(outcome: "answered" | "failed" | "unknown" | "exhausted", now: Instant): void {
+    const state = this.#state;
+    if (state.kind !== "looking_ahead") return;
+    if (outcome !== "exhausted") this.#triedAt = now.monotonic;
+    if (outcome === "unknown") this.#exhausted.clear();
+    if (outcome === "failed") this.#lookAhead(state.callsLeft - 1, now);
+    else this.#endLookAhead(now);
   }
 
   /** The outcome of a call is unknown, so its retried records can have arrived after those behind them. */
@@ -161,7 +246,7 @@ export class Delivery<R extends Item> {
 
   /** The backoff has ended. */
   retry(): void {
-    this.#startPass(this.#failed.sort((a, b) => a - b));
+    this.#startPass([...this.#failed, ...this.#search.open].sort((a, b) => a - b));
   }
 
   /**
@@ -173,6 +258,11 @@ export class Delivery<R extends Item> {
       this.results[i] = { kind: "dead", error, attempts: this.#attempts.get(i) ?? 0 };
     }
     this.#state = { kind: "done" };
+  }
+
+  /** Whether the records behind a failed one wait until it has a result. */
+  get #waitsForRetries(): boolean {
+    return this.stage.isOrdered && this.stage.isBuiltInSink === true;
   }
 
   #test(suspect: number, error: string, now: Instant): void {
@@ -201,36 +291,51 @@ export class Delivery<R extends Item> {
   }
 
   #startPass(indexes: readonly number[]): void {
-    [this.#search, this.#failed] = [new FaultSearch(indexes), []];
+    this.#search = new FaultSearch(indexes);
+    this.#failed = [];
+    this.#isOutage = false;
     this.#send();
   }
 
   #send(): void {
-    const { callRecords, limits: { batchBytes } } = this.stage;
-    const indexes = this.#search.next(callRecords);
+    const next = this.#search.next(this.stage.callRecords);
+    const isBehindFailure = this.#waitsForRetries && this.#failed.length > 0;
+    const indexes = this.#limitBytes(
+      isBehindFailure ? next.filter((i) => i < this.#overtakenEnd) : next,
+    );
+    assertInvariant(indexes.length > 0, "a call has records");
+    const mayEndEarly = this.#search.isNarrow || indexes.length === this.#search.openCount;
+    if (this.stage.keepsTransactions && !mayEndEarly) {
+      this.#addRestOfTransaction(indexes, this.#search.open);
+    }
+    this.#state = { kind: "sending", indexes };
+  }
+
+  #limitBytes(indexes: number[]): number[] {
+    const { batchBytes } = this.stage.limits;
     let bytes = 0;
     for (let i = 0; i < indexes.length; i++) {
       bytes += this.records.sizes[indexes[i] as number] as number;
       if (i > 0 && bytes > batchBytes) indexes.length = i;
     }
-    assertInvariant(indexes.length > 0, "a call has records");
-    if (this.stage.keepsTransactions && !this.#search.isNarrow) this.#addRestOfTransaction(indexes);
-    this.#state = { kind: "sending", indexes };
+    return indexes;
   }
 
-  #addRestOfTransaction(indexes: number[]): void {
-    if (indexes.length === this.#search.openCount) return;
+  /** `indexes` are the first of `all`. */
+  #addRestOfTransaction(indexes: number[], all: readonly number[]): void {
+    if (!this.stage.keepsTransactions) return;
     const { transaction } = this.records.at(indexes.at(-1) as number);
     if (transaction === undefined) return;
-    for (const index of this.#search.open.slice(indexes.length)) {
+    for (const index of all.slice(indexes.length)) {
       if (this.records.at(index).transaction !== transaction) return;
       indexes.push(index);
     }
   }
 
-  /** After a call whose records all have a verdict. */
+  /** After a call whose records all have a verdict, or wait for a retry. */
   #goOn(now: Instant): void {
     this.isAlone = this.#search.isNarrow;
+    if (this.#waitsForRetries && this.#failed.length > 0) return this.#goOnBehindFailure(now);
     if (this.#search.openCount > 0) return this.#send();
     if (this.#failed.length > 0) return this.#backOff(now);
     this.#round = this.#overtakers();
@@ -239,9 +344,33 @@ export class Delivery<R extends Item> {
     else this.#state = { kind: "done" };
   }
 
+  #goOnBehindFailure(now: Instant): void {
+    const [next = Infinity] = this.#search.next(1);
+    // Records that have lost their place already are retried together.
+    if (next < this.#overtakenEnd && !this.#isOutage) return this.#send();
+    if (!this.#isOutage && this.#exhausted.size === 0) return this.#backOff(now);
+    this.#lookAhead(this.stage.limits.lookAheadCalls, now);
+  }
+
+  #lookAhead(callsLeft: number, now: Instant): void {
+    // Later batches are tried only in an outage.
+    const hasRecords = this.#isOutage || this.findUntried(1).length > 0;
+    if (callsLeft > 0 && hasRecords) this.#state = { kind: "looking_ahead", callsLeft };
+    else this.#endLookAhead(now);
+  }
+
+  #endLookAhead(now: Instant): void {
+    for (const [index, error] of this.#exhausted) this.#giveUpRecord(index, error);
+    this.#failed = this.#failed.filter((i) => !this.#exhausted.has(i));
+    this.#exhausted.clear();
+    if (this.#failed.length > 0) this.#backOff(now);
+    else if (this.#search.openCount > 0) this.retry();
+    else this.#state = { kind: "done" };
+  }
+
   /** What came behind a late success was delivered before it, so it has to come again. */
   #overtakers(): number[] {
-    if (!this.stage.isOrdered || this.#lateSuccess === Infinity) return [];
+    if (!this.stage.isOrdered || this.#waitsForRetries || this.#lateSuccess === Infinity) return [];
     return this.#round.filter((i) => i > this.#lateSuccess && this.results[i]?.kind !== "dead");
   }
 
@@ -261,7 +390,9 @@ export class Delivery<R extends Item> {
       // If it has to come again behind a retried record, it has all its retries again.
       if (this.#attempts.size > 0 && this.#attempts.delete(index)) {
         this.#lateSuccess = Math.min(this.#lateSuccess, index);
+        if (this.#waitsForRetries && index < this.#overtakenEnd) health.onLateSuccess(now.wall);
       }
+      if (index > this.#overtakenEnd) this.#overtakenEnd = index;
       return health.onSuccess();
     }
     const { error, isRetryable, isInconclusive } = verdict;
@@ -270,12 +401,25 @@ export class Delivery<R extends Item> {
     const isOutage = isInconclusive && this.#addToStreak(index, now.monotonic);
     const attempts = (this.#attempts.get(index) ?? 0) + (isOutage ? 0 : 1);
     this.#attempts.set(index, attempts);
-    if (isOutage) health.onOutage(error, now.wall);
-    if (isOutage || (isRetryable && attempts <= retry.maxRetries)) {
-      this.#failed.push(index);
-      return;
-    }
-    this.results[index] = { kind: "dead", error, attempts };
+    if (isOutage) this.#onOutage(error, now);
+    const hasRetries = isOutage || (isRetryable && attempts <= retry.maxRetries);
+    const mayBeOutage = isInconclusive && this.#waitsForRetries && !this.isReplay &&
+      index >= this.#overtakenEnd;
+    if (index >= this.#triedEnd) this.#triedEnd = index + 1;
+    if (!hasRetries && !mayBeOutage) return this.#giveUpRecord(index, error);
+    this.#failed.push(index);
+    if (!hasRetries && !this.#isOutage) this.#exhausted.set(index, error);
+  }
+
+  #onOutage(error: string, now: Instant): void {
+    this.stage.health.onOutage(error, now.wall);
+    this.#isOutage = true;
+    this.#exhausted.clear();
+  }
+
+  #giveUpRecord(index: number, error: string): void {
+    const { health } = this.stage;
+    this.results[index] = { kind: "dead", error, attempts: this.#attempts.get(index) ?? 0 };
     health.deadLetterCount++;
     if (!this.isReplay) health.deadLettersInARow++;
   }
@@ -295,4 +439,8 @@ export class Delivery<R extends Item> {
     const limit = isOverdue ? limits.brokenRecordsOfLongOutage : limits.brokenRecordsInARow;
     return indexes.has(index) && indexes.size >= limit;
   }
+}
+
+function isVerdict<R>(verdict: Result<R> | undefined): verdict is Result<R> {
+  return verdict !== undefined && (verdict.kind !== "failed" || verdict.isUnsent !== true);
 }

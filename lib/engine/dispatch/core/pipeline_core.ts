@@ -35,7 +35,7 @@ export type PipelineCoreOptions<R> = {
 /** A source stage has only errors. */
 export type StageStatus = {
   readonly health: Readonly<
-    Pick<StageHealth, "processedCount" | "errorCount" | "deadLetterCount" | "lastError">
+    Pick<StageHealth, "processedCount" | "errorCount" | "deadLetterCount" | "lastError" | "warning">
   >;
   readonly blockage: Blockage | undefined;
   readonly recordCount: number;
@@ -139,7 +139,7 @@ export class PipelineCore<R extends Item> {
     const effects: Effect<R>[] = this.#effects = [];
     this.#handle(now, input);
     if (this.#overflow.takeCheck(now.monotonic)) effects.push({ type: "check_full" });
-    for (const stage of this.#stages.values()) this.#startCall(stage, now.monotonic);
+    for (const stage of this.#stages.values()) this.#startCall(stage, now);
     this.#take(now.monotonic);
     return effects;
   }
@@ -293,7 +293,7 @@ export class PipelineCore<R extends Item> {
     if (next) this.#effects.push({ type: "take", lane: next.lane.key, request: next.request });
   }
 
-  #startCall(stage: Stage<R>, now: Millis): void {
+  #startCall(stage: Stage<R>, now: Instant): void {
     const call = stage.nextCall(now);
     if (call === undefined) return;
     const { kind, records, jobs } = call;

@@ -27,6 +27,8 @@ export type StagePlan = {
   readonly isSink: boolean;
   /** Whether the records of a partition must reach it in order. */
   readonly isOrdered: boolean;
+  /** It never gets a record again that it has confirmed. It keeps the order by stopping at a failure. */
+  readonly isBuiltInSink?: boolean;
   /** Whether a call exceeds its limits in order to end with a transaction. */
   readonly keepsTransactions?: boolean;
   readonly upstreamIds: readonly string[];

@@ -1,6 +1,7 @@
 import { type DeliveryLimits, type Millis, Queue, type Rng } from "../../../base/mod.ts";
 import { RecordList } from "../../../model/record/mod.ts";
 import type { Delivery, DeliveryStage } from "./delivery.ts";
+import { findTrial, onTrialEnded, type Trial } from "./look_ahead.ts";
 import type {
   CallKind,
   CallOutcome,
@@ -29,6 +30,8 @@ export type Call<R extends Item> = {
   readonly jobs: readonly Job<R>[];
   readonly records: RecordList<R>;
   readonly startedAt: Millis;
+  /** Set if it looks ahead. */
+  readonly trial?: Trial<R>;
 };
 
 /** Weight of the newest call in the average latency. */
@@ -52,7 +55,9 @@ export class Stage<R extends Item> implements DeliveryStage {
    * Calls in a row that have failed for the targets of their records. Meanwhile calls include later records:
    * only their success tells one failing target from an outage.
    */
-  lookAheadCount = 0;
+  #targetFailures = 0;
+  /** How often the stage has looked ahead since it began to fail on every record. */
+  #outageRounds = 0;
   readonly #queue = new Queue<Job<R>>();
   #backingOff: Job<R>[] = [];
   #firstRetryAt = Infinity;
@@ -77,6 +82,15 @@ export class Stage<R extends Item> implements DeliveryStage {
     return this.plan.isOrdered;
   }
 
+  get isBuiltInSink(): boolean {
+    return this.plan.isBuiltInSink === true;
+  }
+
+  /** Above 0 while later batches enter the stage early. It rises for as long as they do not help. */
+  get lookAheadCount(): number {
+    return this.#targetFailures + this.#outageRounds;
+  }
+
   get keepsTransactions(): boolean {
     return this.plan.keepsTransactions === true;
   }
@@ -89,7 +103,7 @@ export class Stage<R extends Item> implements DeliveryStage {
   }
 
   get callRecords(): number {
-    if (this.lookAheadCount > 0 && this.plan.maxRecordsPerSecond === 0) {
+    if (this.#targetFailures > 0 && this.plan.maxRecordsPerSecond === 0) {
       return this.limits.lookAheadRecords;
     }
     return Math.min(this.plan.batchRecords, Math.floor(this.#sizeLimit));
@@ -125,12 +139,14 @@ export class Stage<R extends Item> implements DeliveryStage {
   }
 
   /** Must be followed by `onDeferred` or `onStarted`. */
-  nextCall(now: Millis): Call<R> | undefined {
+  nextCall(instant: Instant): Call<R> | undefined {
+    const now = instant.monotonic;
     if (this.#firstRetryAt <= now) this.#retry(now);
     if (!this.#mayCall() || Math.max(this.#deferredUntil, this.#nextCallAt) > now) return undefined;
     const jobs = this.#takeJobs();
     const [first] = jobs;
     if (first === undefined) return undefined;
+    if (first.delivery.state.kind === "looking_ahead") return this.#nextTrial(first, instant);
     this.#isStarting = true;
     const kind = first.delivery.state.kind === "probing" ? "probe" : "records";
     const records = RecordList.concat(jobs.map(({ delivery }) => delivery.nextRecords));
@@ -169,7 +185,8 @@ export class Stage<R extends Item> implements DeliveryStage {
     if (maxRecordsPerSecond > 0) this.#nextCallAt = startedAt + length / maxRecordsPerSecond * 1e3;
   }
 
-  onEnded(call: Call<R>, { verdicts, failure, warning }: CallOutcome<R>, now: Instant): void {
+  onEnded(call: Call<R>, outcome: CallOutcome<R>, now: Instant): void {
+    const { failure, warning } = outcome;
     const { health } = this;
     const { jobs, records: { length } } = call;
     this.#openCalls--;
@@ -185,23 +202,10 @@ export class Stage<R extends Item> implements DeliveryStage {
     if (failure !== undefined && (isUnreachable || failure.isTimeout)) {
       health.block("unreachable", failure.reason, now.wall);
     }
-    this.lookAheadCount = failure?.isOfTargets ? this.lookAheadCount + 1 : 0;
-    let [at, isBehindRetry] = [0, false];
-    for (const [i, { delivery, isEarly }] of jobs.entries()) {
-      const { state } = delivery;
-      // What follows a record that is retried has to come again.
-      isBehindRetry = isEarly &&
-        (isBehindRetry || jobs[i - 1]?.delivery.retriedIndexes.length !== 0);
-      const isAnswered = isBehindRetry || delivery.onVerdicts(verdicts, at, now);
-      at += state.kind === "sending" ? state.indexes.length : 0;
-      if (isAnswered) continue;
-      if (failure?.kind === "unreachable" || failure?.isTimeout) delivery.onUnanswered();
-      if (failure === undefined) delivery.onResponse(now);
-      else if (isUnreachable) continue;
-      // The records of one batch must not be blamed for those of another.
-      else if (jobs.length > 1) delivery.isAlone = true;
-      else delivery.onBroken(failure, now);
-    }
+    if (call.trial !== undefined) onTrialEnded(call.trial, outcome, now);
+    else this.#onVerdicts(jobs, outcome, isUnreachable, now);
+    if (health.state.kind === "flowing") this.#outageRounds = 0;
+    else if (!call.trial && jobs.some(isLookingAhead)) this.#outageRounds++;
     if (failure !== undefined && isUnreachable) this.#requeue(jobs);
     else for (const job of jobs) this.#schedule(job);
   }
@@ -212,6 +216,42 @@ export class Stage<R extends Item> implements DeliveryStage {
     const job = this.#queue.shift();
     job?.delivery.giveUp(error);
     return job;
+  }
+
+  #onVerdicts(
+    jobs: readonly Job<R>[],
+    { verdicts, failure }: CallOutcome<R>,
+    isUnreachable: boolean,
+    now: Instant,
+  ): void {
+    this.#targetFailures = failure?.isOfTargets ? this.#targetFailures + 1 : 0;
+    let at = 0;
+    for (const { delivery } of jobs) {
+      const { state } = delivery;
+      const isAnswered = delivery.onVerdicts(verdicts, at, now);
+      at += state.kind === "sending" ? state.indexes.length : 0;
+      if (isAnswered) continue;
+      if (failure?.kind === "unreachable" || failure?.isTimeout) delivery.onUnanswered();
+      if (failure === undefined) delivery.onResponse(now);
+      else if (isUnreachable) continue;
+      // The records of one batch must not be blamed for those of another.
+      else if (jobs.length > 1) delivery.isAlone = true;
+      else delivery.onBroken(failure, now);
+    }
+  }
+
+  #nextTrial(job: Job<R>, now: Instant): Call<R> | undefined {
+    const followers = [...job.followers()];
+    const trial = findTrial(job.delivery, followers.map(({ delivery }) => delivery), now);
+    if (trial === undefined) {
+      job.delivery.onTrialEnded("exhausted", now);
+      this.#schedule(job);
+      return this.nextCall(now);
+    }
+    this.#isStarting = true;
+    const jobs = [job, ...followers.filter(({ delivery }) => delivery === trial.owner)];
+    const records = trial.owner.records.pick(trial.indexes);
+    return { kind: "records", jobs, records, startedAt: now.monotonic, trial };
   }
 
   #onAnswered({ records: { length }, startedAt }: Call<R>, now: Millis): void {
@@ -268,7 +308,7 @@ export class Stage<R extends Item> implements DeliveryStage {
       const { delivery } = job;
       const isAlone = delivery.isAlone || delivery.state.kind !== "sending";
       if (isAlone && jobs.length > 0) break;
-      let isWhole = this.lookAheadCount > 0 && delivery.widen();
+      let isWhole = this.#targetFailures > 0 && delivery.widen();
       // The size of a single job does not matter.
       const needsSize = jobs.length > 0 || this.#queue.size > 1 || isWhole;
       if (needsSize && !fits(job) && jobs.length > 0) break;
@@ -294,4 +334,8 @@ export class Stage<R extends Item> implements DeliveryStage {
 
 function isWaiting({ delivery: { state } }: Job<Item>): boolean {
   return state.kind !== "done" && state.kind !== "backing_off";
+}
+
+function isLookingAhead({ delivery }: Job<Item>): boolean {
+  return delivery.state.kind === "looking_ahead";
 }

@@ -24,6 +24,7 @@ const FLOWING: StageState = { kind: "flowing" };
 /** The state of a stage, and what it has done since the start of the node. */
 export class StageHealth {
   #state = FLOWING;
+  #lateCount = 0;
   /** Records that the services have accepted or refused. */
   verdictCount = 0;
   processedCount = 0;
@@ -33,6 +34,7 @@ export class StageHealth {
   /** Without a success in between, and without replayed ones. */
   deadLettersInARow = 0;
   lastError: StageError | undefined;
+  warning: string | undefined;
 
   get state(): StageState {
     return this.#state;
@@ -71,6 +73,14 @@ export class StageHealth {
   onError(message: string, wallMs: Millis): void {
     this.errorCount++;
     this.lastError = { message, at: wallMs };
+  }
+
+  /** A record of an ordered stage has succeeded after a later one. */
+  onLateSuccess(wallMs: Millis): void {
+    const count = ++this.#lateCount;
+    this.warning = `${count} ${count === 1 ? "record was" : "records were"} delivered out of ` +
+      "order: the sink failed on them, and took a later record that was sent to test for an outage";
+    this.lastError = { message: this.warning, at: wallMs };
   }
 
   onOutage(error: string, wallMs: Millis): void {
