@@ -7,7 +7,7 @@ import { until } from "../../tests/support/until.ts";
 import { AllowedFiles } from "./files/allowed_files.ts";
 import { holdOf } from "./hold.ts";
 import { openSource, openStep } from "../engine/catalog/open_step.ts";
-import { type FieldType, RecordList, StepRecord } from "../model/record/mod.ts";
+import { type FieldType, RecordList, StepRecord, writeTimestamp } from "../model/record/mod.ts";
 import { parseType } from "../model/values/mod.ts";
 import { StageNotices } from "./stage_notices.ts";
 import type {
@@ -71,13 +71,15 @@ type Fields = {
   readonly recordType?: string;
   readonly key?: string;
   readonly idempotencyKey?: string;
+  readonly eventTimeMs?: number;
   readonly metadata?: Readonly<Record<string, string>>;
 };
 
 /** A record with `payload` as JSON; a string is used as it is. */
 export function record(
   payload: unknown,
-  { sequence = 1, recordType = "", key = "", idempotencyKey = "", metadata = {} }: Fields = {},
+  { sequence = 1, recordType = "", key = "", idempotencyKey = "", metadata = {}, eventTimeMs }:
+    Fields = {},
 ): StepRecord {
   const text = typeof payload === "string" ? payload : JSON.stringify(payload);
   const writer = new ProtobufWriter();
@@ -90,6 +92,7 @@ export function record(
   writer.bytes(3, Buffer.from(key));
   writer.bytes(4, Buffer.from(text));
   for (const [name, value] of Object.entries(metadata)) writer.entry(5, name, value);
+  if (eventTimeMs !== undefined) writeTimestamp(writer, 6, eventTimeMs);
   return new StepRecord(writer.finish());
 }
 

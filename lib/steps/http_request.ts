@@ -17,22 +17,13 @@ export type Answer = {
   readonly status: number;
   /** For the case that it is an error. */
   readonly message: string;
+  /** The start of an error's body. */
+  readonly text: string;
   /** What `Retry-After` asks for, up to the limit; 0 without it. */
   readonly retryAfterMs: Millis;
 };
 
 export type Limit = { readonly signal: AbortSignal; readonly limitMs: Millis };
-
-/** Fails with StepUnavailableError. */
-export async function request(
-  url: string,
-  init: RequestInit,
-  context: StepContext,
-  limit: Limit,
-): Promise<Answer> {
-  const response = await exchange(url, init, context, limit, (it) => Promise.resolve(it));
-  return await answerOf(response, url, context);
-}
 
 /** Sends a request and reads the response within the time limit. Fails with StepUnavailableError. */
 export async function exchange<T>(
@@ -71,11 +62,14 @@ export async function answerOf(
   const { host } = new URL(url);
   const { status, headers, ok } = response;
   const reading = readStart(response, context, ok ? SUCCESS_BODY_MS : ERROR_BODY_MS);
-  if (ok) return { status, message: "", retryAfterMs: 0 };
-  const text = redirection(response, url, option) ?? (await reading).trim().replaceAll(/\s+/g, " ");
+  if (ok) return { status, message: "", text: "", retryAfterMs: 0 };
+  const redirect = redirection(response, url, option);
+  const text = redirect === undefined ? await reading : "";
+  const shown = redirect ?? text.trim().replaceAll(/\s+/g, " ");
   return {
     status,
-    message: `${host} responded with ${status}${text && `: ${text}`}`,
+    message: `${host} responded with ${status}${shown && `: ${shown}`}`,
+    text,
     retryAfterMs: retryAfterMs(headers, context.clock.wall()),
   };
 }

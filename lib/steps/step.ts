@@ -177,10 +177,20 @@ export type StepContext = {
   readonly mirrors?: MirrorAccess;
   /** For a sink with `exactlyOnce`. */
   readonly memory?: ClusterMemory | undefined;
+  /** For a sink that `identifiesRequests`. */
+  readonly requestScope?: () => RequestScope | undefined;
   /** For a transform that remembers records. */
   readonly backlog?: Backlog | undefined;
   /** For `once`. */
   readonly standardInput?: StandardInput;
+};
+
+/** What tells the requests of a sink from others with the same record ids. An edit of other stages does not change it. */
+export type RequestScope = {
+  /** Differs between sinks, and after the pipeline is deleted and applied again. */
+  readonly name: string;
+  /** Whether a node before feature version 6 may have sent the record, or may send it again. */
+  readonly mayPredateContentKeys: (record: StepRecord) => boolean;
 };
 
 /** The unfinished records of a pipeline on this node. One that has passed a step may never be delivered. */
@@ -499,6 +509,8 @@ export type SinkKind<Options = unknown> = Kind<"sink", Step, Options> & {
   readonly isBulk?: boolean;
   /** For the `${…}` in its options; any value by default. */
   readonly targetRules?: TargetRules;
+  /** Gives each request a key, so it needs `requestScope` and the `branch` of its records. */
+  readonly identifiesRequests?: boolean;
   /** Has the options `key` and `deletes`, and so `withReplica`. */
   readonly appliesDeletes?: boolean;
   /** An application can move to its database, so it has `withDestination`. */

@@ -32,6 +32,9 @@ export class WriteError extends Error {
   }
 }
 
+/** The system may have stored a part of the write, so it is not halved: the error counts for all its records. */
+export class WholeWriteError extends WriteError {}
+
 /**
  * A table, topic, URL or file refuses records, and others may not. Its records wait. They become dead letters
  * if it refuses them again after another target has taken a record. A sink with one target blocks, and ends a job.
@@ -232,7 +235,7 @@ class SinkCall {
     if (!(error instanceof WriteError)) throw error;
     this.#onWritten(items.filter((item) => error.written.has(item)));
     const rest = items.filter((item) => !error.written.has(item));
-    if (items.length > 1) return rest;
+    if (items.length > 1 && !(error instanceof WholeWriteError)) return rest;
     await this.#onFailedAlone(rest, error, isRepeat);
     return [];
   }
@@ -252,22 +255,21 @@ class SinkCall {
     error: WriteError,
     isRepeat: boolean,
   ): Promise<void> {
-    const [item] = items;
-    if (item === undefined) return;
+    if (items.length === 0) return;
     const { cause, message } = error;
     switch (cause) {
       case "record":
-        this.results[item] = rejected(message);
+        for (const item of items) this.results[item] = rejected(message);
         return;
       case "transient":
-        this.results[item] = inconclusive(message);
+        for (const item of items) this.results[item] = inconclusive(message);
         this.#isHalted = this.writer.isOrdered === true;
         return;
       case "load":
         throw error;
       case "unknown":
         if (isRepeat || this.#suspects.size > 0) {
-          this.#suspects.set(item, message);
+          for (const item of items) this.#suspects.set(item, message);
           return;
         }
         try {

@@ -8,6 +8,7 @@ import * as checkpoints from "./checkpoints/rules.ts";
 import type { ApplyContext, Command, CommandRefusal, Outcome } from "./command.ts";
 import type { ServiceEvent } from "./event.ts";
 import {
+  CONTENT_KEYS_VERSION,
   OWNED_COMMITS_VERSION,
   PRESENCE_VERSION,
   RESETS_VERSION,
@@ -235,6 +236,7 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
     case "raise_feature_version": {
       const changed = command.version > parts.featureVersion;
       if (changed) parts.featureVersion = command.version;
+      if (parts.featureVersion >= CONTENT_KEYS_VERSION) parts.contentKeysAt ??= context.time;
       return { outcome: { ok: true, result: { changed } } };
     }
     default: {

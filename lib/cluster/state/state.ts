@@ -43,6 +43,7 @@ export type FrozenState = {
   readonly diskStamps: readonly (readonly [NodeId, number])[];
   readonly tokens: readonly Token[];
   readonly featureVersion: number;
+  readonly contentKeysAt: Millis | undefined;
 };
 
 /**
@@ -134,6 +135,11 @@ export class ReplicatedState {
     return this.#parts.featureVersion;
   }
 
+  /** When the cluster reached `CONTENT_KEYS_VERSION`. */
+  get contentKeysAt(): Millis | undefined {
+    return this.#parts.contentKeysAt;
+  }
+
   /**
    * Applies the command at the log index `revision`. A refusal is an outcome; no command throws.
    * Takes O(1) in the size of the state, except for the groups, sidecars and partitions that are
@@ -172,6 +178,7 @@ export class ReplicatedState {
       diskStamps: [...parts.diskStamps].sort(([a], [b]) => a - b),
       tokens: parts.tokens.toArray(),
       featureVersion: parts.featureVersion,
+      contentKeysAt: parts.contentKeysAt,
     };
   }
 }

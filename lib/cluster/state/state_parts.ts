@@ -35,6 +35,7 @@ export type StateParts = {
   readonly diskStamps: Map<NodeId, number>;
   readonly tokens: TokenTable;
   featureVersion: number;
+  contentKeysAt: Millis | undefined;
 };
 
 export function emptyParts(): StateParts {
@@ -57,5 +58,6 @@ export function emptyParts(): StateParts {
     diskStamps: new Map(),
     tokens: new TokenTable(),
     featureVersion: FIRST_FEATURE_VERSION,
+    contentKeysAt: undefined,
   };
 }

@@ -38,6 +38,8 @@ export function headerName(): z.ZodString {
 const VALUE = /^[\t -~\x80-\xff]*$/;
 /** `fetch` drops or replaces these. */
 const AUTOMATIC = /^(host|content-length|transfer-encoding)$/i;
+const NO_EXPRESSIONS = "has ${…}, which is not evaluated in a header; write a fixed value, " +
+  "or a reference such as { env: NAME }";
 
 export function checkHeaders({ headers = {} }: Readonly<Record<string, unknown>>): Finding[] {
   const names = new Map<string, string>();
@@ -48,6 +50,7 @@ export function checkHeaders({ headers = {} }: Readonly<Record<string, unknown>>
     const text = typeof value === "string" ? value : "";
     const error = syntaxError(name, text) ??
       (AUTOMATIC.test(name) ? "follows from url and the body; remove it" : undefined) ??
+      (text.includes("${") ? NO_EXPRESSIONS : undefined) ??
       (earlier && `is the same header as ${earlier}; remove one`);
     if (error !== undefined) return [{ severity: "error", path, message: error }];
     if (name.toLowerCase() !== "idempotency-key") return [];

@@ -46,4 +46,11 @@ export const HTTP_STEP_LIMITS = {
   pollRedirects: 5,
   /** HTTP requests with a record that get no response, after which the record may be the cause. */
   unansweredRequests: 2,
+  /** Time after such a request in which status 409 means that it is still in progress. */
+  inProgressMs: 120_000,
+  /** Bytes of a response that the sink reads for its option `response`. */
+  responseBytes: 32 * MIB,
+  /** Bytes and time in which it otherwise looks for signs of a refusal in a 2xx. */
+  successBodyBytes: 1 * MIB,
+  successBodyMs: 500,
 } as const;

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { hash } from "node:crypto";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { systemClock } from "../../base/system.ts";
 import { checkOptions, validateOptions } from "../../steps/options/parse_options.ts";
@@ -8,6 +9,7 @@ import { fromStageConfig, toStageConfig } from "../../steps/options/stage_config
 import { RecordList, StepRecord } from "../../model/record/mod.ts";
 import type { Step } from "../../steps/step.ts";
 import { SPLIT } from "../../steps/transforms/split.ts";
+import { idempotencyKey } from "./send/idempotency_key.ts";
 import { HTTP_SINK } from "./sink.ts";
 
 type Received = { readonly body: string; readonly headers: Headers };
@@ -39,14 +41,18 @@ async function withService(
   }
 }
 
-Deno.test("every record is a request with a key that stays the same", () =>
+Deno.test("every record is a request with a key that stays the same for the same content", () =>
   withService({ headers: { Authorization: { env: "AUTHORIZATION" } } }, async (sink, received) => {
     const records = [record({ id: 1 }, { sequence: 7 }), record("text", { sequence: 8 })];
     for (let i = 0; i < 2; i++) assert.deepEqual(await call(sink, records), ["done", "done"]);
     assert.deepEqual(received.map(({ body }) => body), ['{"id":1}', "text", '{"id":1}', "text"]);
     const headersOf = (name: string) => received.map(({ headers }) => headers.get(name));
-    const keys = ["orders/source/0/7", "orders/source/0/8"];
-    assert.deepEqual(headersOf("idempotency-key"), [...keys, ...keys]);
+    await call(sink, [
+      record({ id: "corrected" }, { sequence: 7 }),
+      record("text", { sequence: 9 }),
+    ]);
+    const keys = headersOf("idempotency-key");
+    assert.deepEqual(keys.map((key) => keys.indexOf(key)), [0, 1, 0, 1, 4, 5]);
     assert.equal(headersOf("authorization")[0], "Bearer s3cret");
   }));
 
@@ -60,13 +66,19 @@ Deno.test("records that cannot be distinguished have no key, the items of a list
     );
     assert.ok(result?.kind === "outputs");
     await call(sink, result.records.map(({ bytes }) => new StepRecord(bytes)));
-    assert.deepEqual(received.map(({ headers }) => headers.get("idempotency-key")), [
-      null,
-      "orders/source/0/0/6b",
-      "orders/source/0/1/31",
-      "orders/source/0/1/32",
-    ]);
+    const keys = received.map(({ headers }) => headers.get("idempotency-key"));
+    assert.deepEqual([keys[0], new Set(keys).size], [null, 4]);
   }));
+
+Deno.test("a record that 0.5.0 may have sent keeps the key of that version", () => {
+  const scope = { name: "", mayPredateContentKeys: () => true };
+  const keyOf = (...records: StepRecord[]) =>
+    idempotencyKey({ records, target: "", body: Uint8Array.of() }, scope);
+  assert.equal(keyOf(record(1, { sequence: 7 })), "orders/source/0/7");
+  assert.equal(keyOf(record(1, { sequence: 0, idempotencyKey: "k" })), "orders/source/0/0/6b");
+  const batchKey = hash("sha256", "orders/source/0/1\norders/source/0/2");
+  assert.equal(keyOf(record(1), record(2, { sequence: 2 })), batchKey);
+});
 
 Deno.test("a service that cannot serve is not the fault of a record", () =>
   withService({}, async (sink) => {

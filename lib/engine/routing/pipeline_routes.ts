@@ -25,7 +25,7 @@ export class PipelineRoutes {
   /** Transforms and sinks in topological order. */
   readonly stages: readonly Stage[];
   readonly hasExactlyOnce: boolean;
-  /** By stage: the sinks with `exactlyOnce` that its records can reach. */
+  /** By stage: the sinks that its records can reach, and that tell branches apart. */
   readonly #exactSinks = new Map<string, ReadonlySet<string>>();
   /** By stage: the built-in transforms that run in one call with it, itself included. */
   readonly #passes = new Map<string, Stage[]>();
@@ -58,9 +58,11 @@ export class PipelineRoutes {
       .filter(({ stageType }) => stageType !== "source");
     this.#findPasses();
     this.hasExactlyOnce = spec.stages.some(isExactlyOnce);
-    for (const id of this.hasExactlyOnce ? this.#topologicalOrder().reverse() : []) {
+    // The parts of delivery ids are stored, so other sinks must not change them.
+    const tellsBranches = this.hasExactlyOnce ? isExactlyOnce : identifiesRequests;
+    for (const id of spec.stages.some(tellsBranches) ? this.#topologicalOrder().reverse() : []) {
       const sinks = this.targets(id).flatMap((to) => [...this.#exactSinks.get(to) ?? []]);
-      this.#exactSinks.set(id, new Set(isExactlyOnce(specs.get(id) as Stage) ? [id] : sinks));
+      this.#exactSinks.set(id, new Set(tellsBranches(specs.get(id) as Stage) ? [id] : sinks));
     }
   }
 
@@ -179,4 +181,8 @@ function groupByPriority(rules: readonly RoutingRule[]): Route[][] {
     for (const target of targetStages) group.push({ matches, target });
   }
   return [...groups].sort(([a], [b]) => b - a).map(([, group]) => group);
+}
+
+function identifiesRequests({ stageType, builtin }: Stage): boolean {
+  return stageType === "sink" && findStep("sink", builtin)?.identifiesRequests === true;
 }

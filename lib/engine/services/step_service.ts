@@ -14,6 +14,7 @@ import {
   StepUnavailableError,
 } from "../../steps/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
+import { findRequestScope } from "./request_scope.ts";
 import { SharedBackoff, type SharedBackoffOptions } from "./shared_backoff.ts";
 import { SinkWitness } from "./sink_witness.ts";
 import type { StageResults, StageService } from "./stage_service.ts";
@@ -35,7 +36,7 @@ export type StepAccess = Pick<
 export type StepServiceOptions = SharedBackoffOptions & {
   readonly pipelineId: string;
   readonly access: StepAccess;
-  /** For a sink with `exactlyOnce`. */
+  /** For a sink with `exactlyOnce`, or one that `identifiesRequests`. */
   readonly plane?: ControlPlane;
   readonly backlog?: StepContext["backlog"];
   readonly findPartition?: ClusterMemory["findPartition"];
@@ -78,6 +79,8 @@ export class StepService implements StageService {
       status,
       backlog: options.backlog,
       memory: this.#witness,
+      requestScope: () =>
+        plane && findRequestScope(plane.localState, pipelineId, stage.id, access.job),
     };
     const step = kind && openStep(kind, fromStageConfig(stage.config), context);
     const wrap = stage.stageType === "sink" ? access.job?.wrapSink : undefined;

@@ -16,7 +16,7 @@ import type { Layout, LayoutMatcher } from "./json/layout.ts";
 import { findPlain } from "./json/scan.ts";
 import type { Shape } from "./shape.ts";
 import { ERROR } from "./source_error.ts";
-import { writeTimestamp } from "./timestamp.ts";
+import { findTimeMs, writeTimestamp } from "./timestamp.ts";
 
 const SLASH = 0x2f;
 const ERROR_METADATA = Buffer.from(ERROR);
@@ -178,6 +178,12 @@ export class StepRecord implements ConditionRecord {
     return this.#envelope.eventTimeMs;
   }
 
+  /** When a node accepted it. Undefined if a service has removed that field. */
+  get ingestionTimeMs(): number | undefined {
+    const origin = this.#origin;
+    return origin instanceof ReadBatch ? origin.origin.wallMs : findTimeMs(origin, 7);
+  }
+
   get #envelope(): Envelope {
     const origin = this.#origin;
     return (this.#rare ??= {}).envelope ??= origin instanceof ReadBatch
@@ -297,6 +303,11 @@ export class StepRecord implements ConditionRecord {
     return id && part ? { ...id, part: id.part + part } : id;
   }
 
+  /** Tells apart its copies that reach a sink on several branches; empty on the first. */
+  get branch(): string {
+    return this.#rare?.part?.match(/>\d+/g)?.join("") ?? "";
+  }
+
   /** An output of this record. `part` is added to its `deliveryId`. */
   withBytes(bytes: Uint8Array, part = ""): StepRecord {
     return this.#passOn(new StepRecord(bytes, this.index), part);
@@ -310,7 +321,8 @@ export class StepRecord implements ConditionRecord {
   }
 
   #passOn(output: StepRecord, part: string): StepRecord {
-    if ((output.delivery = this.delivery) === undefined) return output;
+    const hasId = (output.delivery = this.delivery) !== undefined;
+    if (!hasId && this.#rare?.part === undefined && part[0] !== ">") return output;
     const whole = (this.#rare?.part ?? "") + part;
     if (whole !== "") (output.#rare ??= {}).part = whole;
     return output;

@@ -16,6 +16,14 @@ export function readTimestamp(reader: ProtobufReader): Timestamp {
   return { seconds, nanos };
 }
 
+/** The last `google.protobuf.Timestamp` in this field of a message. */
+export function findTimeMs(message: Uint8Array, field: number): Millis | undefined {
+  const reader = new ProtobufReader(message);
+  let time: Timestamp | undefined;
+  while (reader.find(tagOf(field, WIRE_TYPE.bytes))) time = readTimestamp(reader);
+  return time && Number(time.seconds) * 1_000 + time.nanos / 1e6;
+}
+
 /**
  * Writes a `google.protobuf.Timestamp` with both fields, even if they are 0: it replaces an earlier
  * occurrence in the same message.

@@ -2,7 +2,7 @@ import { transform } from "../define_step.ts";
 import { jsonExpression, nonEmptyMap } from "../options/schema.ts";
 import { RecordError, type Shape, withoutFields } from "../../model/record/mod.ts";
 import { fieldPath, PAYLOAD } from "../options/field_paths.ts";
-import { readText } from "./copies.ts";
+import { readText } from "../options/read_text.ts";
 import { assignedShape, checkAssignments, setFields, toAssignments } from "./set_fields.ts";
 import { reshaping, transformEach } from "./transform_each.ts";
 

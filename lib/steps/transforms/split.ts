@@ -6,7 +6,8 @@ import { cachedByShape, itemsOf, RecordError, type StepRecord } from "../../mode
 import { field, jsonExpression } from "../options/schema.ts";
 import { checkPath, fieldPath, PAYLOAD } from "../options/field_paths.ts";
 import type { MissingFields } from "../missing_fields.ts";
-import { itemFields, readText } from "./copies.ts";
+import { readText } from "../options/read_text.ts";
+import { itemFields } from "./copies.ts";
 import { assignedShape, checkAssignments, setFields, toAssignments } from "./set_fields.ts";
 import { transformEach } from "./transform_each.ts";
 

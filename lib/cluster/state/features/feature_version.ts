@@ -51,6 +51,9 @@ export const UNSTARTED_VERSION = 5;
 /** The state has the last stamp of each record store. */
 export const STAMPS_VERSION = 5;
 
+/** The `Idempotency-Key` of a request depends on its content. The state has the time of that change. */
+export const CONTENT_KEYS_VERSION = 6;
+
 /** The feature version of a new cluster until its leader raises it. */
 export const FIRST_FEATURE_VERSION = 1;
 

@@ -4,7 +4,7 @@ import { decodeCommand, encodeCommand } from "../command_codec.ts";
 import { Replica, restore } from "../fixtures_test.ts";
 import { SnapshotDecoder } from "../snapshot/decoder.ts";
 import { encodeSnapshot } from "../snapshot/encoder.ts";
-import { FEATURE_VERSION } from "./feature_version.ts";
+import { CONTENT_KEYS_VERSION, FEATURE_VERSION } from "./feature_version.ts";
 
 Deno.test("the feature version never goes back, and is part of snapshots", () => {
   const replica = new Replica();
@@ -27,4 +27,14 @@ Deno.test("a log and a snapshot with newer features are refused with the version
   const [snapshot = new Uint8Array()] = encodeSnapshot(replica.state.freeze(), 1_000);
   const decode = () => new SnapshotDecoder().push(snapshot);
   assert.throws(decode, { name: FatalError.name, message });
+});
+
+Deno.test("the time of the change to keys by content is set once, and is part of snapshots", () => {
+  const replica = new Replica();
+  replica.apply({ type: "raise_feature_version", version: CONTENT_KEYS_VERSION - 1 });
+  assert.equal(restore(replica.state).contentKeysAt, undefined);
+  replica.apply({ type: "raise_feature_version", version: CONTENT_KEYS_VERSION });
+  const { time } = replica.state.freeze();
+  replica.apply({ type: "raise_feature_version", version: FEATURE_VERSION });
+  assert.equal(restore(replica.state).contentKeysAt, time);
 });

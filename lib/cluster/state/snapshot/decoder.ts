@@ -231,6 +231,7 @@ export class SnapshotDecoder {
     const version = fields.integer();
     if (version > FEATURE_VERSION) throw new FatalError(describeNewerFeatures(version));
     this.#parts.featureVersion = version;
+    if (fields.hasMore) this.#parts.contentKeysAt = fields.number();
   }
 
   #readSourceOffset(fields: FieldReader): SourceOffset {

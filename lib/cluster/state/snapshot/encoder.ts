@@ -78,7 +78,8 @@ function* encodeRecords(frozen: FrozenState, history?: EventHistory): Generator<
 
 function* packState(frozen: FrozenState, history?: EventHistory): Generator<Packed> {
   if (frozen.featureVersion > FIRST_FEATURE_VERSION) {
-    yield [KIND.FEATURES, packInteger(frozen.featureVersion)];
+    const times = frozen.contentKeysAt === undefined ? [] : [packNumber(frozen.contentKeysAt)];
+    yield [KIND.FEATURES, packInteger(frozen.featureVersion), ...times];
   }
   for (const service of frozen.services) yield packed(STORED_SERVICE, service, KIND.SERVICE);
   for (const pipeline of frozen.pipelines) yield packed(STORED_PIPELINE, pipeline, KIND.PIPELINE);

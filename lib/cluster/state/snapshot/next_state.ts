@@ -17,6 +17,7 @@ export function nextState(state: ReplicatedState, { backup }: ApplyResult): Repl
     ...restoredState(saved.freeze(), frozen.revision),
     time: frozen.time,
     featureVersion: frozen.featureVersion,
+    contentKeysAt: frozen.contentKeysAt && (saved.contentKeysAt ?? frozen.contentKeysAt),
     removedNodes: frozen.removedNodes,
     presences: frozen.presences,
     diskStamps: frozen.diskStamps,

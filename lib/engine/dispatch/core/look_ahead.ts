@@ -27,7 +27,7 @@ export function findTrial<R extends Item>(
     if (indexes.length > 0) return { head, passed: all.slice(0, i), owner, indexes };
   }
   // A good record can have failed in an outage that has ended since.
-  if (head.mayTryAgain(now)) { for (const delivery of all) delivery.forgetTrials(); }
+  for (const delivery of head.mayTryAgain(now) ? all : []) delivery.forgetTrials();
   return undefined;
 }
 
@@ -37,7 +37,7 @@ export function onTrialEnded<R extends Item>(
   now: Instant,
 ): void {
   const isAnswered = owner.onTried(indexes, verdicts, now);
-  if (isAnswered) { for (const delivery of passed) delivery.onOvertaken(); }
+  for (const delivery of isAnswered ? passed : []) delivery.onOvertaken();
   const hasFailed = failure === undefined && verdicts[0] !== undefined;
   head.onTrialEnded(isAnswered ? "answered" : hasFailed ? "failed" : "unknown", now);
 }

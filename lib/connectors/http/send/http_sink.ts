@@ -1,0 +1,228 @@
+import { Semaphore } from "../../../base/concurrency.ts";
+import { DELIVERY_LIMITS } from "../../../base/mod.ts";
+import type { RecordList, StepRecord } from "../../../model/record/mod.ts";
+import { NoResponseError } from "../../../steps/http_request.ts";
+import { inSlices } from "../../../steps/in_slices.ts";
+import { findTargets } from "../../../steps/options/template.ts";
+import {
+  DONE,
+  rejected,
+  type Step,
+  type StepContext,
+  type StepResult,
+  StepUnavailableError,
+} from "../../../steps/step.ts";
+import { WholeWriteError, WriteError, writeRecords } from "../../../steps/write_records.ts";
+import { mergeHeaders } from "../headers.ts";
+import { HTTP_STEP_LIMITS } from "../limits.ts";
+import { URL_SEGMENT } from "../url_template.ts";
+import { idempotencyKey } from "./idempotency_key.ts";
+import type { Options } from "./options.ts";
+import { findRefusal } from "./refusal_signs.ts";
+import { type Part, RequestBodies } from "./request_bodies.ts";
+import { judgeError, judgeSuccess, type Verdict } from "./response_rules.ts";
+import { SinkWarnings } from "./sink_warnings.ts";
+import { isSuccess, StatusErrors } from "./statuses.ts";
+import { Unanswered } from "./unanswered.ts";
+import { type Reply, WebService } from "./web_service.ts";
+
+const CONFLICT = 409;
+const TOO_LARGE = 413;
+/** A gateway has got no response. */
+const GATEWAY_ERRORS: readonly number[] = [502, 504];
+
+/** What outlives an instance of the sink, which is replaced after every failure. */
+type History = {
+  readonly unanswered: Unanswered;
+  readonly errors: StatusErrors;
+  readonly warnings: SinkWarnings;
+  /** Bounds the requests of overlapping calls together. */
+  readonly turns: Semaphore;
+};
+
+type Call = {
+  readonly parts: readonly (Part | undefined)[];
+  readonly results: (StepResult | undefined)[];
+  /** Positions of the records that were counted as halved. */
+  readonly halved: Set<number>;
+  /** Bodies that are still being read. The next request does not wait for them. */
+  readonly readings: Promise<void>[];
+  readonly signal: AbortSignal;
+};
+
+/** Turns the records of a call into requests, and their responses into results. */
+export class HttpSink implements Step {
+  readonly #history: History;
+  readonly #service: WebService;
+  readonly #bodies: RequestBodies;
+  readonly #isOrdered: boolean;
+  /** Requests of one call at the same time. */
+  readonly #concurrency: number;
+
+  constructor(
+    private readonly options: Options,
+    private readonly context: StepContext,
+    previous: Step | undefined,
+  ) {
+    const before = previous instanceof HttpSink ? previous : undefined;
+    const { ordering, parallelism } = context.stage ?? {};
+    this.#isOrdered = ordering !== "none";
+    this.#concurrency = this.#isOrdered ? 1 : parallelism || HTTP_STEP_LIMITS.requestsAtOnce;
+    this.#service = new WebService(options, context, before && before.#service);
+    this.#bodies = new RequestBodies(options, context, before && before.#bodies);
+    this.#history = before ? before.#history : {
+      unanswered: new Unanswered(context.clock),
+      errors: new StatusErrors(context.clock, options.url.fixed === undefined),
+      warnings: new SinkWarnings(context.status),
+      turns: new Semaphore(this.#isOrdered ? Infinity : this.#concurrency),
+    };
+  }
+
+  async call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
+    const { options: { batch, url }, context } = this;
+    const found = await inSlices(context, findTargets(records, url, URL_SEGMENT, context.clock));
+    await this.#bodies.load();
+    const parts = await inSlices(context, this.#bodies.toParts(records, found));
+    const call: Call = { parts, results: found.results, halved: new Set(), readings: [], signal };
+    const isRouted = url.fixed === undefined;
+    // While a URL fails, a call can have more records than a batch.
+    const batchRecords = isRouted
+      ? context.stage?.batch?.maxRecords || DELIVERY_LIMITS.batchRecords
+      : parts.length;
+    try {
+      return await writeRecords(call.results, {
+        write: (positions) => this.#history.turns.run(() => this.#write(call, positions)),
+        concurrency: this.#concurrency,
+        maxItems: batch === "none" ? 1 : batchRecords,
+        targets: isRouted
+          ? {
+            of: found.targetAt,
+            areSeparate: batch !== "none",
+            maxFailing: HTTP_STEP_LIMITS.failingUrls,
+          }
+          : undefined,
+        isOrdered: this.#isOrdered,
+        isStopping: context.isStopping,
+      });
+    } finally {
+      await Promise.all(call.readings);
+    }
+  }
+
+  close(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  async #write(call: Call, positions: readonly number[]): Promise<void> {
+    const { unanswered, errors, warnings } = this.#history;
+    const parts = positions.map((i) => call.parts[i] as Part);
+    const records = parts.map(({ record }) => record);
+    const { url } = parts[0] as Part;
+    const reply = await this.#send(url, parts, records, call.signal);
+    const { status, message } = reply;
+    if (!isSuccess(status)) {
+      throw this.#limitHalving(await this.#toError(url, records, reply), status, call, positions);
+    }
+    unanswered.delete(records);
+    errors.onSuccess(url);
+    const rules = this.options.response;
+    if (rules === undefined) {
+      return void call.readings.push(reply.text.then((text = "") => {
+        const sign = findRefusal(status, text);
+        if (sign !== undefined) {
+          warnings.addRefused(parts.length, `${message}${sign && ": "}${sign}`);
+        }
+      }));
+    }
+    const verdict = judgeSuccess(rules, status, await reply.text, parts.length);
+    if (!("kind" in verdict)) return this.#setResults(call, positions, verdict, message);
+    if (verdict.kind === "dead") {
+      const error = new WriteError(`${message}: ${verdict.reason}`, "record");
+      throw this.#limitHalving(error, status, call, positions);
+    }
+    this.#setResults(call, positions, positions.map(() => verdict), message);
+  }
+
+  /** Records are blamed for a request without a response only if the service has just answered a probe. */
+  async #send(
+    url: string,
+    parts: readonly Part[],
+    records: readonly StepRecord[],
+    signal: AbortSignal,
+  ): Promise<Reply> {
+    const { options, context } = this;
+    const { unanswered } = this.#history;
+    const isSuspect = unanswered.hasSuspect(records);
+    if (isSuspect) await this.#service.probe(url, signal);
+    const joined = this.#bodies.join(parts);
+    const target = options.url.fixed === undefined ? url : "";
+    const key = idempotencyKey({ records, target, body: joined }, context.requestScope?.());
+    const defaults = { ...this.#bodies.headers, ...key && { "idempotency-key": key } };
+    const headers = mergeHeaders(defaults, options.headers);
+    const body = await this.#bodies.encode(parts, joined);
+    try {
+      return await this.#service.request(url, { method: options.method, headers, body }, signal);
+    } catch (error) {
+      if (!(error instanceof NoResponseError)) throw error;
+      unanswered.add(records, !signal.aborted);
+      throw isSuspect && !signal.aborted ? new WriteError(error.message, "transient") : error;
+    }
+  }
+
+  async #toError(url: string, records: readonly StepRecord[], reply: Reply): Promise<Error> {
+    const { unanswered, errors } = this.#history;
+    const { status, message } = reply;
+    if (GATEWAY_ERRORS.includes(status)) unanswered.add(records, false);
+    if (status === CONFLICT && unanswered.mayBeInProgress(records)) {
+      return new StepUnavailableError(`${message}; an earlier request may still be in progress`);
+    }
+    const rules = this.options.response;
+    const verdict = rules && judgeError(rules, status, await reply.text ?? "");
+    if (verdict === undefined) return errors.toError(url, status, message);
+    return verdict === "dead"
+      ? new WriteError(message, "record")
+      : new StepUnavailableError(message);
+  }
+
+  /** A service can store a part of a batch that it refuses, unless that is too large. */
+  #limitHalving(error: Error, status: number, call: Call, positions: readonly number[]): Error {
+    const { halve } = this.options;
+    if (!(error instanceof WriteError) || positions.length === 1 || status === TOO_LARGE) {
+      return error;
+    }
+    if (halve === false) {
+      const note = `the service may have stored others of these ${positions.length} records`;
+      return new WholeWriteError(`${error.message}; ${note}`, error.cause);
+    }
+    if (halve === undefined && error.cause === "record") {
+      const added = positions.filter((i) => !call.halved.has(i));
+      for (const position of added) call.halved.add(position);
+      this.#history.warnings.addHalved(added.length, error.message);
+    }
+    return error;
+  }
+
+  /** Throws StepUnavailableError if records have to be sent again. */
+  #setResults(
+    { results }: Call,
+    positions: readonly number[],
+    verdicts: readonly Verdict[],
+    message: string,
+  ): void {
+    let firstRetry: string | undefined;
+    let retryCount = 0;
+    let overtakenCount = 0;
+    for (const [i, verdict] of verdicts.entries()) {
+      const position = positions[i] as number;
+      if (verdict.kind === "success") {
+        results[position] = DONE;
+        overtakenCount = retryCount;
+      } else if (verdict.kind === "retry") {
+        firstRetry ??= verdict.reason;
+        retryCount++;
+      } else results[position] = rejected(`${message}: ${verdict.reason}`);
+    }
+    if (this.#isOrdered) this.#history.warnings.addOvertaken(overtakenCount);
+    if (firstRetry !== undefined) throw new StepUnavailableError(`${message}: ${firstRetry}`);
+  }
+}

@@ -1,0 +1,198 @@
+import assert from "node:assert/strict";
+import { recipe } from "../../../../tests/support/log_stores.ts";
+import { systemTimers } from "../../../base/system.ts";
+import { record } from "../../../steps/fixtures_test.ts";
+import { checkOptions, validateOptions } from "../../../steps/options/parse_options.ts";
+import { HTTP_STEP_LIMITS } from "../limits.ts";
+import { HTTP_SINK } from "../sink.ts";
+import { openSink, type TestSink } from "./fixtures_test.ts";
+
+const recordsOf = (...payloads: unknown[]) =>
+  payloads.map((payload, i) => record(payload, { sequence: i + 1 }));
+
+Deno.test("a 2xx that looks like a refusal is counted in a warning", async () => {
+  const long = `{"took":1,"errors":true,"items":[${"1,".repeat(HTTP_STEP_LIMITS.successBodyBytes)}`;
+  const cases: [status: number, body: string, isRefusal: boolean][] = [
+    [200, '{"errors":true,"items":[]}', true],
+    [200, '{"ok":false}', true],
+    [201, '[{"success":true},{"success":false}]', true],
+    [200, '{"status":"failed"}', true],
+    [200, long, true],
+    [207, "", true],
+    [200, '{"errors":false,"items":[{"status":201}]}', false],
+    [200, '{"ok":true,"errors":[]}', false],
+    [200, "no error", false],
+    [200, '{"error', false],
+  ];
+  for (const [status, body, isRefusal] of cases) {
+    await using sink = openSink(() => ({ batch: "json" }), () => new Response(body, { status }));
+    for (const ids of [[1, 2], [3]]) {
+      assert.ok((await sink.send(recordsOf(...ids))).includes("done"));
+    }
+    const counts = sink.notices.warnings.map((it) => it.split(",")[0]);
+    const expected = isRefusal ? ["3 records were counted as delivered"] : [];
+    assert.deepEqual(counts, expected, body.slice(0, 50));
+  }
+});
+
+Deno.test("the recipe for OpenSearch gives each record its result", async () => {
+  const respond = (body: string): Response => {
+    const documents = body.trimEnd().split("\n").filter((_, i) => i % 2 === 1);
+    const items = documents.map((line) => {
+      const { status } = JSON.parse(line);
+      return { create: { status, ...status > 201 && { error: { type: "t", reason: "why" } } } };
+    });
+    return Response.json({ errors: true, items });
+  };
+  await using sink = openSink((origin) => recipe("Elasticsearch", origin), respond);
+  const records = recordsOf(...[201, 400, 429, 409, 403].map((status) => ({ status })));
+  assert.deepEqual(await sink.send(records), ["done", "200: t: why", "waits", "done", "waits"]);
+  assert.equal(sink.bodies.length, 1);
+  assert.match(sink.notices.warnings.join(), /^1 record was retried after the service had stored/);
+});
+
+Deno.test("a response that does not fit the records never counts as delivered", async () => {
+  const cases: [body: string, error: RegExp][] = [
+    ['{"items":[{"create":{"status":201}}]}', /has 1 results for 2 records/],
+    ['{"items":{}}', /is not a list/],
+    ["<html>maintenance</html>", /cannot evaluate body.items: .*; it is <html>/],
+    ["", /it is empty/],
+    ['{"items":[{"index":{}},{"index":{}}]}', /cannot evaluate item.create.status in/],
+    [" ".repeat(HTTP_STEP_LIMITS.responseBytes + 1), /larger than/],
+  ];
+  for (const [body, error] of cases) {
+    await using sink = openSink((it) => recipe("Elasticsearch", it), () => new Response(body));
+    for (const result of await sink.send(recordsOf({}, {}))) {
+      assert.match(result, /^200: outcome unknown, cannot read the response/);
+      assert.match(result, error);
+    }
+    assert.equal(sink.bodies.length, 1);
+  }
+  const endless = () =>
+    new Response(new ReadableStream({ start: (it) => it.enqueue(Uint8Array.of(32)) }));
+  await using sink = openSink(() => ({ response: { success: true }, timeoutMs: 100 }), endless);
+  assert.deepEqual(await sink.send(recordsOf(1)), ["waits"]);
+});
+
+Deno.test("rules without items judge the request", async () => {
+  const response = { success: "body.ok", retry: 'body.error == "busy"', reason: "body.error" };
+  const respond = (body: string) => {
+    const error = /bad|busy/.exec(body)?.[0];
+    return Response.json({ ok: error === undefined, error });
+  };
+  await using single = openSink(() => ({ response }), respond);
+  const results = await single.send(recordsOf(1, '"bad"', '"busy"', 2));
+  assert.deepEqual(results, ["done", "200: bad", "waits", "waits"]);
+  await using batch = openSink(() => ({ response, batch: "json" }), respond);
+  assert.deepEqual(await batch.send(recordsOf(1, '"bad"', 2)), ["done", "200: bad", "done"]);
+});
+
+Deno.test("the recipe for ClickHouse tells bad rows from an overload", async () => {
+  const respond = (body: string) => {
+    const [, code, status] = /(\d+) (\d+)/.exec(body) ?? [];
+    return new Response(code && `Code: ${code}. DB::Exception`, { status: Number(status ?? 200) });
+  };
+  await using sink = openSink((origin) => recipe("ClickHouse", origin), respond);
+  const results = await sink.send(recordsOf(1, '"27 500"', 2));
+  assert.deepEqual(results, ["done", "500: Code: 27. DB::Exception", "done"]);
+  assert.deepEqual(await sink.send(recordsOf('"252 500"')), ["waits"]);
+  assert.deepEqual(await sink.send(recordsOf('"1 200"')), ["200: Code: 1. DB::Exception"]);
+  assert.match((await sink.send(recordsOf('"270 500"'))).join(), /^retry: 500/);
+  assert.deepEqual(sink.notices.warnings, []);
+});
+
+Deno.test("the recipe for Loki keeps equal lines apart, and their text a value", async () => {
+  const line = '"]]}, {"stream": {}}\n${items}';
+  await using sink = openSink(
+    (it) => recipe("Loki", it),
+    () => new Response(null, { status: 204 }),
+  );
+  const records = [1, 2].map((sequence) => record(line, { sequence, eventTimeMs: 1798000000123 }));
+  assert.deepEqual(await sink.send(records), ["done", "done"]);
+  const streams = ["1798000000123000001", "1798000000123000002"]
+    .map((time) => ({ stream: { job: "conveyor" }, values: [[time, line]] }));
+  assert.deepEqual(JSON.parse(sink.bodies.join()), { streams });
+});
+
+Deno.test("a record is one line after its action, with all its digits", async () => {
+  const body = { action: '{"index": {"_id": record.json.?id}}' };
+  await using sink = openSink(() => ({ batch: "lines", body }), () => new Response());
+  const results = await sink.send(
+    recordsOf('{"id":"\\n{}",\r\n"n":1.10}', '{}\n{"delete":{}}', ""),
+  );
+  assert.deepEqual(results.map((it) => it === "done"), [true, false, false]);
+  assert.deepEqual(sink.bodies, ['{"index":{"_id":"\\n{}"}}\n{"id":"\\n{}","n":1.10}\n']);
+  await using item = openSink(() => ({ body: { item: "record.json" } }), () => new Response());
+  const [exact, text] = await item.send(recordsOf("[0.12345678901234567890]", "text"));
+  assert.deepEqual([exact, item.bodies], ["done", ["[0.12345678901234567890]"]]);
+  assert.match(text ?? "", /^the item of the body is null: the payload is not JSON/);
+});
+
+Deno.test("halving gets a warning, and can be turned off", async () => {
+  const respond = (body: string) =>
+    new Response(null, { status: Number(/\d{3}/.exec(body) ?? 200) });
+  await using halving = openSink(() => ({ batch: "lines" }), respond);
+  await halving.send(recordsOf(1, 2, 3, 400));
+  assert.match(halving.notices.warnings.join(), /^4 records were sent again in halves/);
+  await using whole = openSink(() => ({ batch: "lines", halve: false }), respond);
+  const note = "the service may have stored others of these 2 records";
+  assert.deepEqual(await whole.send(recordsOf(1, 400)), Array(2).fill(`400; ${note}`));
+  assert.deepEqual(await whole.send(recordsOf(1, 500)), Array(2).fill(`retry: 500; ${note}`));
+  assert.deepEqual([whole.bodies.length, whole.notices.warnings], [2, []]);
+  assert.deepEqual(await whole.send(recordsOf(1, 413)), ["done", "413"]);
+});
+
+Deno.test("only a sink without ordering sends past a 500", async () => {
+  const respond = (body: string) => new Response(null, { status: Number(body) });
+  for (const [ordering, last] of [["partition", "waits"], ["none", "done"]] as const) {
+    await using sink = openSink(() => ({}), respond, { stage: { ordering, parallelism: 1 } });
+    assert.deepEqual(await sink.send(recordsOf(200, 500, 201)), ["done", "retry: 500", last]);
+  }
+});
+
+Deno.test("a 409 after a request without a response waits, for a limited time", async () => {
+  for (const first of ["timeout", 504] as const) {
+    let now = 0;
+    const hanging = Promise.withResolvers<Response>();
+    const respond = () =>
+      sink.bodies.length > 1
+        ? new Response(null, { status: 409 })
+        : first === "timeout"
+        ? hanging.promise
+        : new Response(null, { status: first });
+    let expire = (): void => {};
+    const timers = { after: (_: number, run: () => void) => (expire = run, () => {}) };
+    const clock = { wall: () => now, monotonic: () => now };
+    await using sink: TestSink = openSink(() => ({}), async () => {
+      if (first === "timeout" && sink.bodies.length === 1) expire();
+      return await respond();
+    }, { clock, timers: { ...systemTimers, ...timers } });
+    assert.deepEqual(await sink.send(recordsOf(1)), ["waits"]);
+    hanging.resolve(new Response());
+    now += HTTP_STEP_LIMITS.inProgressMs - 1;
+    assert.deepEqual(await sink.send(recordsOf(1)), ["waits"]);
+    assert.deepEqual(await sink.send(recordsOf(2)), ["409"]);
+    now++;
+    assert.deepEqual(await sink.send(recordsOf(1)), ["409"]);
+  }
+});
+
+Deno.test("mistakes in body, response and headers are named", () => {
+  const errorOf = (given: object): string => {
+    const options = { url: "https://example.com", ...given };
+    const [invalid] = validateOptions(HTTP_SINK, options);
+    const { path, message } = invalid ?? checkOptions(HTTP_SINK, options)[0] ?? {};
+    return `${path}: ${message}`;
+  };
+  const envelope = (text: string) => errorOf({ batch: "json", body: { envelope: text } });
+  for (const text of ["{}", '{"a": "${items}"}', "[${items}, ${items}]"]) {
+    assert.match(envelope(text), /^body.envelope: must be JSON with/);
+  }
+  assert.equal(errorOf({ body: { action: "{}" } }), "body.action: needs batch: lines");
+  assert.match(
+    errorOf({ response: { success: "ok" } }),
+    /ok \(at character 1\); it can use the var/,
+  );
+  assert.match(errorOf({ response: { success: "record.json.ok" } }), /on the variables status/);
+  assert.match(errorOf({ headers: { A: "${record.json.id}" } }), /^headers.A: has \$\{…\}/);
+});

@@ -1,0 +1,97 @@
+import { Buffer } from "node:buffer";
+import { isDeepStrictEqual } from "node:util";
+import type { Millis } from "../../../base/mod.ts";
+import { answerOf, exchange, readStart } from "../../../steps/http_request.ts";
+import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
+import { AccessTokens } from "../access_tokens.ts";
+import { mergeHeaders } from "../headers.ts";
+import { HTTP_STEP_LIMITS } from "../limits.ts";
+import type { Options } from "./options.ts";
+import { isOutage, isSuccess } from "./statuses.ts";
+
+export type Reply = {
+  readonly status: number;
+  /** Names the host and the status, and has the start of an error's body. */
+  readonly message: string;
+  /** The body of a 2xx for the option `response`, unless it is too large. Otherwise its start, which can come later. */
+  readonly text: Promise<string | undefined>;
+};
+
+type Request = RequestInit & { readonly headers: Headers };
+type PausingReply = Reply & { readonly retryAfterMs: Millis };
+
+/** Sends the requests of a sink with its token, and none while the service has asked for a pause. */
+export class WebService {
+  readonly #tokens: AccessTokens | undefined;
+  /** From `Retry-After`, on the monotonic clock. All instances of a sink share it. */
+  readonly #pause: { until: Millis; reason: string };
+
+  constructor(
+    private readonly options: Options,
+    private readonly context: StepContext,
+    previous: WebService | undefined,
+  ) {
+    const tokens = previous && previous.#tokens;
+    this.#tokens = isDeepStrictEqual(tokens?.options, options.oauth2)
+      ? tokens
+      : options.oauth2 && new AccessTokens(options.oauth2, context);
+    this.#pause = previous ? previous.#pause : { until: -Infinity, reason: "" };
+  }
+
+  /** Throws StepUnavailableError, or NoResponseError if the outcome is unknown. */
+  async request(url: string, init: Request, signal: AbortSignal): Promise<Reply> {
+    const { clock } = this.context;
+    const pause = this.#pause;
+    if (clock.monotonic() < pause.until) throw new StepUnavailableError(pause.reason);
+    const limit = { signal, limitMs: this.options.timeoutMs };
+    const send = async (authorization?: string): Promise<PausingReply> => {
+      if (authorization !== undefined) init.headers.set("authorization", authorization);
+      const read = (it: Response) => this.#readSuccess(it, url);
+      const answer = await exchange(url, init, this.context, limit, read);
+      return answer instanceof Response ? await this.#readError(answer, url) : answer;
+    };
+    const reply = await (this.#tokens?.authorize(limit, send) ?? send());
+    const { status, message, retryAfterMs } = reply;
+    if (retryAfterMs === 0) return reply;
+    const until = clock.monotonic() + retryAfterMs;
+    const reason = `${message}; waiting ${Math.ceil(retryAfterMs / 1_000)} s for its Retry-After`;
+    if (until > pause.until) Object.assign(pause, { until, reason });
+    if (isOutage(status)) throw new StepUnavailableError(reason);
+    return reply;
+  }
+
+  /** The service need not support the method: any response of its own will do. */
+  async probe(url: string, signal: AbortSignal): Promise<void> {
+    const headers = mergeHeaders({}, this.options.headers);
+    const { status, message } = await this.request(url, { method: "OPTIONS", headers }, signal);
+    if (status > 501) throw new StepUnavailableError(message);
+  }
+
+  /** Returns an error as it is, since its body need not come within the time limit. */
+  async #readSuccess(response: Response, url: string): Promise<PausingReply | Response> {
+    const { status } = response;
+    if (!isSuccess(status)) return response;
+    const { successBodyMs, successBodyBytes } = HTTP_STEP_LIMITS;
+    const text = this.options.response === undefined
+      ? readStart(response, this.context, successBodyMs, successBodyBytes)
+      : Promise.resolve(await readWhole(response));
+    const message = `${new URL(url).host} responded with ${status}`;
+    return { status, message, text, retryAfterMs: 0 };
+  }
+
+  async #readError(response: Response, url: string): Promise<PausingReply> {
+    const answer = await answerOf(response, url, this.context);
+    return { ...answer, text: Promise.resolve(answer.text) };
+  }
+}
+
+/** Undefined if the body exceeds the limit. */
+async function readWhole({ body }: Response): Promise<string | undefined> {
+  const chunks: Uint8Array[] = [];
+  let length = 0;
+  for await (const chunk of body ?? []) {
+    if ((length += chunk.length) > HTTP_STEP_LIMITS.responseBytes) return undefined;
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks).toString();
+}

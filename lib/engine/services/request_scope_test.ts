@@ -1,0 +1,36 @@
+import assert from "node:assert/strict";
+import { FEATURE_VERSION, ReplicatedState } from "../../cluster/state/mod.ts";
+import { record } from "../../steps/fixtures_test.ts";
+import { pipelineOf } from "../../../tests/support/pipelines.ts";
+import { findRequestScope } from "./request_scope.ts";
+
+function stateWith(topic: string, createdAt: number): ReplicatedState {
+  const state = new ReplicatedState();
+  const spec = pipelineOf("p", [["src", "sink"]]);
+  const config = new Map([["brokers", "localhost:9092"], ["topic", topic]]);
+  const stages = spec.stages.map((it) =>
+    it.id === "src" ? { ...it, builtin: "kafka", config } : it
+  );
+  state.apply({ at: 1, command: { type: "raise_feature_version", version: FEATURE_VERSION } }, 1);
+  state.apply(
+    { at: createdAt, command: { type: "create_pipeline", spec: { ...spec, stages } } },
+    2,
+  );
+  return state;
+}
+
+Deno.test("a pipeline that is applied anew has another scope, and a job only with another input", () => {
+  const states = [stateWith("a", 10), stateWith("a", 20), stateWith("b", 30)];
+  for (
+    const [job, expected] of [[undefined, [0, 1, 2]], [{ keepsPositions: false }, [
+      0,
+      0,
+      2,
+    ]]] as const
+  ) {
+    const scopes = states.map((state) => findRequestScope(state, "p", "sink", job));
+    const names = scopes.map((scope) => scope?.name);
+    assert.deepEqual(names.map((name) => names.indexOf(name)), expected);
+    assert.equal(scopes[0]?.mayPredateContentKeys(record(1)), false);
+  }
+});
