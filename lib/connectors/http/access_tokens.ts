@@ -22,12 +22,14 @@ export class AccessTokens {
   #failure: { readonly error: unknown; readonly until: Millis } | undefined;
   /** Until then a 401 renews no token, since the last renewal has not helped. */
   #keepUntil: Millis = -Infinity;
+  /** The same for 403. Successes do not end it, since one URL can be forbidden for good. */
+  #keepForbiddenUntil: Millis = -Infinity;
   #authentication: ClientAuthentication = "header";
 
   constructor(readonly options: OAuth2Options, private readonly context: StepContext) {}
 
   /**
-   * Calls `send` with the value for the header Authorization, and after status 401 once more with a new
+   * Calls `send` with the value for the header Authorization, and after status 401 or 403 once more with a new
    * token. Throws StepUnavailableError if there is no token.
    */
   async authorize<T extends { readonly status: number }>(
@@ -36,7 +38,7 @@ export class AccessTokens {
   ): Promise<T> {
     const token = await this.#get(limit);
     let answer = await send(`Bearer ${token.value}`);
-    if (answer.status === 401 && this.#discard(token)) {
+    if ((answer.status === 401 || answer.status === 403) && this.#discard(token, answer.status)) {
       answer = await send(`Bearer ${(await this.#get(limit)).value}`);
     }
     if (answer.status !== 401) this.#keepUntil = -Infinity;
@@ -44,11 +46,12 @@ export class AccessTokens {
   }
 
   /** Returns whether the next token is another one. */
-  #discard(refused: Token): boolean {
+  #discard(refused: Token, status: 401 | 403): boolean {
     if (this.#token !== refused) return true;
     const now = this.context.clock.monotonic();
-    if (now < this.#keepUntil) return false;
-    this.#keepUntil = now + HTTP_STEP_LIMITS.refusedTokenMs;
+    if (now < (status === 401 ? this.#keepUntil : this.#keepForbiddenUntil)) return false;
+    if (status === 401) this.#keepUntil = now + HTTP_STEP_LIMITS.refusedTokenMs;
+    else this.#keepForbiddenUntil = now + HTTP_STEP_LIMITS.refusedTokenMs;
     this.#token = undefined;
     return true;
   }

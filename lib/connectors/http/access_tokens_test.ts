@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { hash } from "node:crypto";
 import { systemClock } from "../../base/system.ts";
 import { openStep } from "../../engine/catalog/open_step.ts";
-import { call, record, testContext } from "../../steps/fixtures_test.ts";
+import { call, readAll, record, testContext } from "../../steps/fixtures_test.ts";
 import { checkOptions, validateOptions } from "../../steps/options/parse_options.ts";
 import { PermanentError } from "../../steps/step.ts";
 import { Job, serve } from "./poll/fixtures_test.ts";
@@ -19,6 +19,7 @@ function provider(credentialsIn: "header" | "body" = "header") {
     issued: 0,
     /** Tokens up to this number are refused. */
     revoked: 0,
+    refusal: 401,
     /** The number of the token in each request to the API. */
     used: new Array<number>(),
     override: undefined as (() => Response) | undefined,
@@ -41,7 +42,7 @@ function provider(credentialsIn: "header" | "body" = "header") {
     const given = request.headers.get("authorization");
     const number = [1, 2, 3, 4].find((it) => given === `Bearer ${tokenOf(it)}`) ?? 0;
     state.used.push(number);
-    if (number <= state.revoked) return new Response(`bad ${given}`, { status: 401 });
+    if (number <= state.revoked) return new Response(`bad ${given}`, { status: state.refusal });
     const to = query.get("to");
     return to === null ? [{ id: 1 }] : Response.redirect(to, 307);
   });
@@ -104,6 +105,19 @@ Deno.test("an API that refuses every token blocks the sink, which shows none and
   assert.deepEqual(server.used, [1, 2, 2, 2]);
   time.ms = 60_000;
   assert.deepEqual(await send(), ["done"]);
+});
+
+Deno.test("a token that ends with 403 is renewed once a minute, also for poll", async () => {
+  await using server = provider();
+  const { time, send } = sinkOf(server);
+  Object.assign(server, { revoked: 2, refusal: 403 });
+  for (let i = 0; i < 3; i++) await assert.rejects(send(), /with 403/);
+  time.ms = 60_000;
+  assert.deepEqual(await send(), ["done"]);
+  assert.deepEqual(server.used, [1, 2, 2, 2, 2, 3]);
+  Object.assign(server, { issued: 0, revoked: 1 });
+  const options = { url: server.url, oauth2: server.oauth2 };
+  assert.deepEqual(await readAll(POLL, options, testContext({ env })), ['{"id":1}']);
 });
 
 Deno.test("a token is used until it expires while its server is down, and Retry-After counts", async () => {
