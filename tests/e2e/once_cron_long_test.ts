@@ -34,7 +34,11 @@ Deno.test("dedupe remembers the rows of earlier runs, but not those that were de
       assert.equal(first.code, 3, first.err);
       await write(folder, "in.jsonl", '{"id":2,"n":2}\n{"id":1,"n":1}\n');
       const { code, err } = await once(folder, STATE);
-      assert.deepEqual([code, err], [0, ""]);
+      assert.equal(code, 0);
+      assert.match(
+        err,
+        /^warning: job.source: in.jsonl is read from its start, since it differs .*\n$/,
+      );
       assert.equal(await read(folder, "out.jsonl"), '{"id":1,"n":1}\n{"id":2,"n":2}\n');
     });
   }

@@ -72,16 +72,16 @@ ambiguous, the stage shows as blocked with the reason, but other files are still
 
 ### Files that change
 
-| Change                                    | Result                                                                     |
-| ----------------------------------------- | -------------------------------------------------------------------------- |
-| lines are added                           | they are read, also without \`follow\`                                       |
-| the last line has no line break           | it counts after 5 s without a change; with \`follow\`, only after a rotation |
-| that line is continued later              | it is delivered again in full, with a warning                              |
+| Change                                    | Result                                                                               |
+| ----------------------------------------- | ------------------------------------------------------------------------------------ |
+| lines are added                           | they are read, also without \`follow\`                                                 |
+| the last line has no line break           | it counts after 5 s without a change; with \`follow\`, only after a rotation           |
+| that line is continued later              | it is delivered again in full, with a warning                                        |
 | the file is overwritten                   | it is read from the start with a warning, unless the part that was read is unchanged |
-| another file is moved to its place        | it is read from the start with a warning, also if it begins with the same lines |
-| it is replaced by a copy with its time    | reading continues, as after \`cp -p\` or a restore                           |
-| a followed file is rotated                | the rest of the old file is read, then any rotated since, then the new one |
-| the path is a link that gets a new target | as a rotation                                                              |
+| another file is moved to its place        | it is read from the start with a warning, also if it begins with the same lines      |
+| it is replaced by a copy with its time    | reading continues, as after \`cp -p\` or a restore                                     |
+| a followed file is rotated                | the rest of the old file is read, then any rotated since, then the new one           |
+| the path is a link that gets a new target | as a rotation                                                                        |
 
 A rotated file is found in the same folder, whether it was renamed, copied, or compressed with gzip or zstd. If it is gone,
 a [notice](../troubleshooting.md#input-that-has-vanished) says that its last lines may be missing. A file that is

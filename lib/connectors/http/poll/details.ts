@@ -32,7 +32,7 @@ returns new items.
 | one page, or the oldest items first | \`order: oldest_first\` | reads the last page again, and continues from there |
 | the newest items first              | \`order: newest_first\` | starts at the first page, and ends at known items   |
 | a filter by time or id              | \`since\`               | reads all pages for the new \`\${since}\`              |
-| \`@odata.deltaLink\` on its last page | none | follows that link, which has the changes |
+| \`@odata.deltaLink\` on its last page | none                  | follows that link, which has the changes            |
 | none of these                       | \`resume: false\`       | delivers all items again; see [dedupe](dedupe.md)   |
 
 Except with \`resume: false\`, only new and changed items are delivered. Only \`since\` and a delta link find a changed item on any page.
@@ -56,17 +56,17 @@ different page. With \`page\` alone, a page that may not have been full is reque
 
 ## Errors and rate limits
 
-| The API                                                  | Result                                                      |
-| -------------------------------------------------------- | ----------------------------------------------------------- |
-| cannot be reached, or responds with 5xx or 429           | the stage is blocked, and the request is repeated           |
-| sends \`Retry-After\`, or \`X-RateLimit-Reset\` at its limit | no request before that time; \`once\` waits up to \`--timeout\` |
-| refuses a cursor that has expired | with \`since\`, \`newest_first\` or a delta link, the poll starts again, with a warning; else blocked |
-| responds with another 4xx                                | blocked; \`once\` fails at once                               |
-| responds with 200 and an error, or without a page        | blocked; \`once\` fails after three tries                     |
-| responds with items and an error                         | the items, and a warning                                    |
-| has \`more\` true, but no next page                        | blocked; \`once\` fails at once                               |
-| has pages that circle, stay empty or exceed \`maxPages\`   | the same                                                    |
-| seems to have more, as by \`has_more\` or \`total\`          | a warning                                                   |
+| The API                                                  | Result                                                                                            |
+| -------------------------------------------------------- | ------------------------------------------------------------------------------------------------- |
+| cannot be reached, or responds with 5xx or 429           | the stage is blocked, and the request is repeated                                                 |
+| sends \`Retry-After\`, or \`X-RateLimit-Reset\` at its limit | no request before that time; \`once\` waits up to \`--timeout\`                                       |
+| refuses a cursor that has expired                        | with \`since\`, \`newest_first\` or a delta link, the poll starts again, with a warning; else blocked |
+| responds with another 4xx                                | blocked; \`once\` fails at once                                                                     |
+| responds with 200 and an error, or without a page        | blocked; \`once\` fails after three tries                                                           |
+| responds with items and an error                         | the items, and a warning                                                                          |
+| has \`more\` true, but no next page                        | blocked; \`once\` fails at once                                                                     |
+| has pages that circle, stay empty or exceed \`maxPages\`   | the same                                                                                          |
+| seems to have more, as by \`has_more\` or \`total\`          | a warning                                                                                         |
 
 \`headers\`, \`body\`, the token of \`oauth2\` and the user of \`url\` go only to its own scheme, host and port, not to others that a next page or a
 redirect names. A response has a [size limit](../limits.md#http-sources). It is requested without compression, unless \`headers\` has
