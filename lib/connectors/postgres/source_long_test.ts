@@ -261,6 +261,14 @@ async function runSteps(test: Deno.TestContext): Promise<void> {
     await replaced.shows(/table a ends before the position/);
   });
 
+  await test.step("a row whose cursor fits no position gets a warning", async () => {
+    await sql.unsafe(`create table wide (id text primary key);
+      insert into wide values ('a'), (repeat('b', 2000))`);
+    await using source = watch({ table: "wide" });
+    await source.run.waitFor(2);
+    await source.shows(/cursor columns of a row exceed the limit .* a restart can read it again/);
+  });
+
   await test.step("settings of the database change no value", async () => {
     await sql.unsafe(`
       create role odd login;

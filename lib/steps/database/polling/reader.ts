@@ -103,8 +103,15 @@ export class Reader {
 
   /** A row whose cursor is too long keeps the position before it, so a restart reads it again. */
   #advance(position: Uint8Array | undefined): Uint8Array {
-    this.#position = position ?? this.#position;
-    if (this.#position !== undefined) return this.#position;
+    if (position !== undefined) return this.#position = position;
+    if (this.#position !== undefined) {
+      this.context.status.setWarning(
+        "long cursor",
+        `the cursor columns of a row exceed the limit of ${STEP_LIMITS.positionBytes} bytes, so a ` +
+          "restart can read it again; use a query with shorter cursor columns",
+      );
+      return this.#position;
+    }
     throw new PermanentError(
       `the cursor columns of the first row exceed the limit of ${STEP_LIMITS.positionBytes} bytes; ` +
         "use a query with shorter cursor columns",
