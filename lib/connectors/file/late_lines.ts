@@ -31,7 +31,7 @@ export class LateLines {
     const isQuiet = now >= (this.#earliestAt ?? 0) && reading.untilUnchangedMs === 0;
     const mustWait = hasSuccessor && !isQuiet && !this.#isCopy && !reading.reader.isPacked;
     this.#waitingSince = mustWait ? this.#waitingSince ?? now : undefined;
-    this.warnIf(now - (this.#waitingSince ?? now) >= 2 * FILE_LIMITS.restMs);
+    this.warnIf(now - (this.#waitingSince ?? now) >= FILE_LIMITS.rotationMs);
     return mustWait;
   }
 

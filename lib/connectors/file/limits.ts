@@ -8,6 +8,8 @@ export const FILE_LIMITS = {
   openFiles: 500,
   /** Time without a change after which a file counts as complete, and a rotated one is left. */
   restMs: 5_000,
+  /** Time for which a rotated file can hold up the new one before a warning. A job then ends. */
+  rotationMs: 10_000,
   /** Files of a source that are checked for changes in a second. */
   pollsPerSecond: 50,
   /** Rate at which a growing file is read again, to notice that it was overwritten. */

@@ -66,6 +66,8 @@ export class PathReader {
   #interrupted: FileReading | undefined;
   /** The file that was read before, after which rotated ones may follow. */
   #previous: Pick<FileState, "inode" | "size" | "modifiedMs"> | undefined;
+  /** The end of that file if it was followed, since it can be moved back. */
+  #previousEnd: FilePosition | undefined;
   /** Why the next file is read from its start. */
   #reason: keyof typeof REASONS | undefined;
   readonly #lateLines: LateLines;
@@ -100,7 +102,7 @@ export class PathReader {
     const position = from && decodeFilePosition(from);
     if (position && "mark" in position && this.#isRepair(position)) this.#reason = "repair";
     else this.#position = position;
-    const { endsWithInput, status, timers } = this.context;
+    const { endsWithInput, status, clock, timers } = this.context;
     if (endsWithInput) {
       // A file that waits for its turn counts too.
       const { size = 0 } = await readState(name) ?? {};
@@ -109,11 +111,13 @@ export class PathReader {
       status.setProgress(partition, 0, size - this.#readBefore);
     }
     try {
-      for (let hasWaited = false;; hasWaited = true) {
+      for (let deadline: Millis | undefined;;) {
         const { seen, waitMs } = await slots.run(() => this.#visit());
         if (endsWithInput) {
-          if (!this.#isLeaving || hasWaited) return this.#lateLines.warnIf(this.#isLeaving);
-          await sleep(timers, FILE_LIMITS.restMs + MOVED_POLL_MS, this.signal);
+          deadline ??= clock.monotonic() + FILE_LIMITS.rotationMs;
+          const isOverdue = clock.monotonic() >= deadline;
+          if (!this.#isLeaving || isOverdue) return this.#lateLines.warnIf(this.#isLeaving);
+          await sleep(timers, MOVED_POLL_MS, this.signal);
           continue;
         }
         onPresence(seen !== undefined || this.#reading !== undefined);
@@ -211,15 +215,20 @@ export class PathReader {
     if (isReplaced) {
       await this.#pushRest(reading, ending);
       unread.clear();
-      const isRotated = follow && await this.#isRotated(reading);
+      // Only its content tells a compressed copy of the file from the next one.
+      if (follow && reading.hasPosition && await reading.file.isDeleted()) {
+        this.#interrupt();
+        return undefined;
+      }
       reading.file.release();
       this.#reading = undefined;
       this.#previous = {
         ...reading.state,
         size: Math.max(reading.state.size, reading.file.readUpTo),
       };
+      this.#previousEnd = follow && reading.hasPosition ? reading.position : undefined;
       if (!follow && isCopyOf(next, reading.state)) this.#position = reading.position;
-      else if (!isRotated) this.#reason = "changed";
+      else if (!follow) this.#reason = "changed";
       return undefined;
     }
     this.#reportRest(reading, isAtRest || this.context.endsWithInput === true);
@@ -235,13 +244,6 @@ export class PathReader {
     this.#setFinished(!follow && !isWaiting && untilRestMs === Infinity);
     const idleMs = this.#lateLines.isWatching && mayStayOpen() ? FILE_LIMITS.restMs : Infinity;
     return Math.min(isMoved ? MOVED_POLL_MS : idleMs, untilRestMs, reading.untilCheckMs);
-  }
-
-  /** Whether a file that has left the path still exists, or a copy of it does. */
-  async #isRotated({ file, state }: FileReading): Promise<boolean> {
-    if (!await file.isDeleted()) return true;
-    const path = await this.context.files.resolve(this.options.name);
-    return findCandidates(path, await findSiblings(path, this.options.isOther), state).length > 0;
   }
 
   #reportProgress({ file: { readUpTo }, state: { size } }: FileReading): void {
@@ -286,6 +288,10 @@ export class PathReader {
     const started = await this.#tryFile(next?.path ?? path, async (file) => {
       // A rotation since the search would hide a file.
       if (follow && file.inode !== next?.inode) throw new FileChangedError();
+      const end = this.#previousEnd;
+      const same = end?.file.inode === file.inode &&
+        await FileReading.resume(this.options, file, end);
+      if (same) return same;
       // A file at rest gets the same numbers when it is read again.
       const timeMs = follow ? clock.wall() : (await file.readState()).changedMs;
       const base = pendingBase ??
@@ -293,6 +299,7 @@ export class PathReader {
       this.#hasNewBase = true;
       return await FileReading.start(this.options, file, base);
     });
+    if (started !== undefined) this.#previousEnd = undefined;
     if (started !== undefined && this.#reason !== undefined) {
       const decision = { input: name, reason: REASONS[this.#reason] };
       if (this.#sequence > 0n) reportReadAgain(this.context.status, partition, decision);

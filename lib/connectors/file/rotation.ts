@@ -57,9 +57,14 @@ export function findCandidates(
  */
 export function findNext(
   path: string,
-  siblings: readonly Sibling[],
+  all: readonly Sibling[],
   previous: Sibling | Pick<FileState, "modifiedMs">,
 ): Sibling | undefined {
+  // While a file is being compressed, both forms exist.
+  const paths = new Set(all.map((it) => it.path));
+  const siblings = all.filter((it) =>
+    !compressionOfName(it.path) || !paths.has(withoutCompression(it.path))
+  );
   if (!("path" in previous)) {
     return siblings.find((it) =>
       shapeOf(path, it.path)?.startsWith(basename(path)) && it.modifiedMs > previous.modifiedMs

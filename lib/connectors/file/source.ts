@@ -88,7 +88,7 @@ a [notice](../troubleshooting.md#input-that-has-vanished) says that its last lin
 replaced, cut or removed before its end is read gets a notice too.
 
 Programs can still write to a renamed file, so the source reads it until it has not changed for 5 s. The new file waits
-meanwhile; after 10 s, with a warning. A job waits once, and leaves the rest to its next run. Lines that the old file gets even
+meanwhile; after 10 s, with a warning. A job then ends, and leaves the rest to its next run. Lines that the old file gets even
 later are not read, and a running source reports them with a notice.
 
 Every file that matches a pattern is a partition of its own, so the order between files is not kept. A pattern

@@ -16,7 +16,7 @@ import {
 import { openSource } from "../../engine/catalog/open_step.ts";
 import { FILE_SINK } from "./sink.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
-import type { ResumePoint } from "../../steps/step.ts";
+import type { ResumePoint, SourceStep } from "../../steps/step.ts";
 import { FILE_SOURCE } from "./source.ts";
 
 /** A folder with a source as a node runs it. */
@@ -37,14 +37,18 @@ class Folder {
 
   constructor(readonly path: string) {}
 
-  async start(name: string, options?: object, from?: ResumePoint, onPush = async () => {}) {
+  open(name: string, options?: object, endsWithInput = false): SourceStep {
     const context = testContext({
       folder: this.path,
       status: this.status,
       clock: this.#clock,
-      endsWithInput: false,
+      endsWithInput,
     });
-    const source = openSource(FILE_SOURCE, { path: this.at(name), ...options }, context);
+    return openSource(FILE_SOURCE, { path: this.at(name), ...options }, context);
+  }
+
+  async start(name: string, options?: object, from?: ResumePoint, onPush = async () => {}) {
+    const source = this.open(name, options);
     const [partition = 0] = await source.partitions(new AbortController().signal);
     this.runs.push(new SourceRun(source, { partition, from, onPush }));
     return this.runs.at(-1)!;
@@ -69,7 +73,7 @@ class Folder {
   }
 
   /** Lets time pass quickly until `poll` returns a value. */
-  hurry<T>(what: string, poll: () => T | undefined): Promise<T> {
+  hurry<T>(what: string, poll: () => Promise<T | undefined> | T | undefined): Promise<T> {
     return until(what, () => {
       this.skip(1_000);
       return poll();
@@ -300,6 +304,56 @@ test("a rotated file is read until it is quiet, and later lines are reported", a
   await folder.write("a.log.1", "too late\n", true);
   await folder.write("a.log", "next\n", true);
   assert.match(await folder.warning(), /a.log.1 has grown after its rotation/);
+});
+
+for (const isFinished of [true, false]) {
+  const state = isFinished ? "was compressed" : "is being compressed";
+  test(`a rotated file that ${state} while it was waited for is not read twice`, async (folder) => {
+    await folder.write("a.log", "1\n");
+    const run = await folder.start("a.log", FOLLOW);
+    await run.waitFor(1);
+    await Deno.rename(folder.at("a.log"), folder.at("a.log.1"));
+    await folder.write("a.log.1", "2\n", true);
+    await folder.rest("a.log.1");
+    await run.waitFor(2);
+    // Not every program gives it the time of the original.
+    await folder.write("a.log.1.gz", gzipSync("1\n2\n"));
+    if (isFinished) await Deno.remove(folder.at("a.log.1"));
+    await folder.write("a.log", "3\n");
+    assert.deepEqual([await folder.hurryTo(run, 3), folder.status.warnings], [["1", "2", "3"], []]);
+  });
+}
+
+test("a job waits for the late lines of a rotated file, and then reads the new one", async (folder) => {
+  await folder.write("a.log", "1\n");
+  const first = await folder.start("a.log", FOLLOW);
+  await first.waitFor(1);
+  await first.stop();
+  await folder.write("a.log", "2\n", true);
+  await Deno.rename(folder.at("a.log"), folder.at("a.log.1"));
+  await folder.write("a.log", "4\n");
+  const job = new SourceRun(folder.open("a.log", FOLLOW, true), { from: first.resumeAfter(-1) });
+  folder.runs.push(job);
+  await job.waitFor(1);
+  await folder.write("a.log.1", "3\n", true);
+  await job.waitFor(2);
+  folder.skip(5_000);
+  await job.finished;
+  assert.deepEqual([job.payloads, folder.status.warnings], [["2", "3", "4"], []]);
+});
+
+test("a followed file that is moved away and back is resumed", async (folder) => {
+  await folder.write("a.log", "1\n");
+  const source = folder.open("*.log", FOLLOW);
+  const list = () => source.partitions(new AbortController().signal);
+  const run = new SourceRun(source, { partition: (await list())[0]! });
+  folder.runs.push(run);
+  await run.waitFor(1);
+  await Deno.rename(folder.at("a.log"), folder.at("away"));
+  await folder.hurry("no partition", async () => (await list()).length === 0 || undefined);
+  await folder.write("away", "2\n", true);
+  await Deno.rename(folder.at("away"), folder.at("a.log"));
+  assert.deepEqual([await run.waitFor(2), folder.status.warnings], [["1", "2"], []]);
 });
 
 test("a followed file that an editor saves is read again, with a warning", async (folder) => {
