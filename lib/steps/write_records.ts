@@ -13,6 +13,8 @@ export type ErrorCause =
   | "record"
   /** Nothing certain. The results of other records decide. */
   | "unknown"
+  /** The target may need a change, such as a partition. The record waits until a later one succeeds. */
+  | "target"
   /** The same records can succeed later, so the retry policy of the stage applies. */
   | "transient"
   /** The write was too large or too slow. Smaller ones are tried, and no record is at fault. */
@@ -128,7 +130,7 @@ function splitIntoWrites(
 
 class SinkCall {
   /** Errors of the records that have failed alone since the last success, by index. */
-  readonly #suspects = new Map<number, string>();
+  readonly #suspects = new Map<number, WriteError>();
   /** By target: the record that it has refused, and those behind it. */
   readonly #waiting = new Map<string, { readonly error: TargetError; readonly items: Item[] }>();
   /** Targets that have refused a record before another one took one. */
@@ -173,7 +175,9 @@ class SinkCall {
 
   /** No success has followed the remaining suspects: delivery retries them, or finds an outage. */
   finish(): readonly StepResult[] {
-    for (const [index, error] of this.#suspects) this.results[index] = inconclusive(error);
+    const ofTarget = this.#suspects.values().find(({ cause }) => cause === "target");
+    if (ofTarget !== undefined) throw new StepUnavailableError(ofTarget.message);
+    for (const [index, { message }] of this.#suspects) this.results[index] = inconclusive(message);
     for (const [target, { error, items }] of this.#waiting) {
       if (error.refuses !== "missing" || !this.#hasWritten) continue;
       for (const index of items) this.results[index] = rejected(error.message);
@@ -185,9 +189,11 @@ class SinkCall {
   }
 
   markWaiting(): void {
-    for (const { error: { message: error }, items } of this.#waiting.values()) {
-      const result: StepResult = { kind: "failed", error, isRetryable: true, isOfTarget: true };
-      for (const index of items) this.results[index] = result;
+    for (const { error, items } of this.#waiting.values()) {
+      for (const index of items) this.results[index] = waiting(error.message);
+    }
+    for (const [index, { cause, message }] of this.#suspects) {
+      if (cause === "target") this.results[index] = waiting(message);
     }
   }
 
@@ -213,7 +219,7 @@ class SinkCall {
     if (items.length === 0) return;
     this.#hasWritten = true;
     for (const index of items) this.results[index] ??= DONE;
-    for (const [index, error] of this.#suspects) this.results[index] = rejected(error);
+    for (const [index, { message }] of this.#suspects) this.results[index] = rejected(message);
     this.#suspects.clear();
     const isBack = (item: Item) => this.#failing.has(this.writer.targets?.of(item) ?? "");
     // An outage has ended, and may begin again: a rate limit looks like this.
@@ -265,11 +271,14 @@ class SinkCall {
         for (const item of items) this.results[item] = inconclusive(message);
         this.#isHalted = this.writer.isOrdered === true;
         return;
+      case "target":
+        for (const item of items) this.#suspects.set(item, error);
+        return;
       case "load":
         throw error;
       case "unknown":
         if (isRepeat || this.#suspects.size > 0) {
-          for (const item of items) this.#suspects.set(item, message);
+          for (const item of items) this.#suspects.set(item, error);
           return;
         }
         try {
@@ -290,4 +299,8 @@ class SinkCall {
 
 function inconclusive(error: string): StepResult {
   return { kind: "failed", error, isRetryable: true, isInconclusive: true };
+}
+
+function waiting(error: string): StepResult {
+  return { kind: "failed", error, isRetryable: true, isOfTarget: true };
 }

@@ -20,7 +20,16 @@ import type { Table, TableShape } from "../../steps/database/sql/table_shape.ts"
 import { type StepContext, StepUnavailableError } from "../../steps/step.ts";
 import { alter, collationOf, statementOf } from "./alterations.ts";
 import { Client, Database } from "./database.ts";
-import { CONFLICTS, DENIED, errorNumber, MISFITS, NO_TABLE, READ_ONLY } from "./errors.ts";
+import {
+  CONFLICTS,
+  DENIED,
+  errorNumber,
+  MISFITS,
+  NO_PARTITION,
+  NO_TABLE,
+  NO_VALUE,
+  READ_ONLY,
+} from "./errors.ts";
 import { tableError, toWriteError, unavailable } from "./errors.ts";
 import { quoteName, quoteTable, quoteText } from "./quote.ts";
 import { hasRows, MysqlReplacement, type Staging } from "./replacement.ts";
@@ -52,6 +61,8 @@ export const MYSQL: Dialect<MysqlColumn> = {
   toWriteError,
   toTableError: tableError,
   isConflict: (error) => CONFLICTS.includes(errorNumber(error)),
+  lacksValue: (error) => NO_VALUE.includes(errorNumber(error)),
+  lacksPartition: (error) => errorNumber(error) === NO_PARTITION,
   isMisfit: (error) => error instanceof Misfit || MISFITS.includes(errorNumber(error)),
   remedyFor: ({ table, column, run }) =>
     /^(decimal|float|double|date|time|datetime|timestamp)$/.test(column.family)

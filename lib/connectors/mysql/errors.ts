@@ -11,6 +11,9 @@ export const MISFITS: readonly number[] = [
   ...[3140, 3854, 3988],
 ];
 export const CONFLICTS: readonly number[] = [1062, SEVERAL_ROWS, 1451, 1452, 1586];
+/** A column cannot be null, or has no default. */
+export const NO_VALUE: readonly number[] = [1048, 1364];
+export const NO_PARTITION = 1526;
 const LOGIN = [1044, 1045, 1049, 1130, 1251, 1698, 1862, 3118, 3159];
 
 /** The number of an error that the server has reported. */

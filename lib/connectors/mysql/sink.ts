@@ -46,7 +46,8 @@ unless that column is \`not null\` or a database has given JSON null.
 \`longtext\`, \`tinyint(1)\`, \`datetime(6)\` and \`json\`, by the first value that is not null; in the key, \`decimal(65,0)\` and
 \`varchar(255)\`. A new column stays even if its record is refused.
 
-A missing table or column blocks the stage, as do [other errors](README.md#errors-and-warnings) that every record gets.
+A missing table or column blocks the stage, as do [other errors](README.md#errors-and-warnings) that every record gets. A row
+without a partition, or without a \`not null\` column that is new to the sink, waits until a later row succeeds.
 
 ${CHANGE_DETAILS}
 

@@ -15,7 +15,14 @@ import type { TableShape } from "../../steps/database/sql/table_shape.ts";
 import type { StepContext } from "../../steps/step.ts";
 import { statementOf } from "./alterations.ts";
 import { rounds, valuesOf } from "./column_types.ts";
-import { isMisfit, sqlState, tableError, toWriteError, unavailable } from "./errors.ts";
+import {
+  isMisfit,
+  lacksPartition,
+  sqlState,
+  tableError,
+  toWriteError,
+  unavailable,
+} from "./errors.ts";
 import { type Loads, MIN_COPIED_ROWS } from "./loads.ts";
 import { remedyFor } from "./remedies.ts";
 import { ReplacedTables } from "./replaced_tables.ts";
@@ -45,6 +52,8 @@ export const POSTGRES: Dialect<PostgresColumn> = {
   toWriteError,
   toTableError: tableError,
   isConflict: (error) => ["23503", "23505", "23P01"].includes(sqlState(error) ?? ""),
+  lacksValue: (error) => sqlState(error) === "23502",
+  lacksPartition,
   isMisfit,
   remedyFor,
   costOfTable: "costs statements of its own per batch",

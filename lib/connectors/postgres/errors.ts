@@ -33,6 +33,12 @@ export function isMisfit(error: unknown): boolean {
     !/^(PL\/|SQL )/m.test(String((error as { where?: string }).where));
 }
 
+/** Its state is that of any violated check. */
+export function lacksPartition(error: unknown): boolean {
+  return sqlState(error) === "23514" &&
+    (error as { routine?: string }).routine === "ExecFindPartition";
+}
+
 export function unavailable(error: unknown): StepUnavailableError {
   if (error instanceof StepUnavailableError) return error;
   const state = sqlState(error);

@@ -56,7 +56,8 @@ That needs a plain table without triggers, rules or row level security. Arrays a
 they come unchanged from PostgreSQL. If \`COPY\` fails, as for a repeated key, the server logs the error, and the batch is written
 with \`insert\`. The result is the same.
 
-A missing table or column blocks the stage, as do [other errors](README.md#errors-and-warnings) that every record gets.
+A missing table or column blocks the stage, as do [other errors](README.md#errors-and-warnings) that every record gets. A row
+without a partition, or without a \`not null\` column that is new to the sink, waits until a later row succeeds.
 After a statement has timed out, the sink writes smaller batches.
 
 ${CHANGE_DETAILS}

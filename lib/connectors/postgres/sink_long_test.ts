@@ -7,6 +7,7 @@ import { call, readAll, record, testContext, withSink } from "../../steps/fixtur
 import { openStep } from "../../engine/catalog/open_step.ts";
 import { POSTGRES_SOURCE } from "./source.ts";
 import { testChanges } from "../../steps/database/sql/changes_steps_test.ts";
+import { testRefusals } from "../../steps/database/sql/refusals_steps_test.ts";
 import { testValues } from "../../steps/database/sql/values_steps_test.ts";
 import { POSTGRES_SINK } from "./sink.ts";
 
@@ -177,7 +178,7 @@ Deno.test("the postgres sink on a server", async (test) => {
       { id: 7 },
     ]);
     assert.deepEqual(await rows(), ["(7,a,2,4,none,)", "(8,b,3,6,none,{10})"]);
-    const results = await write([{ id: 9, n: 1 }, { id: 7, n: 3.5 }]);
+    const results = await write([{ id: 9, n: 1 }, { id: 7, n: 3.5 }, { id: 8 }]);
     assert.match(results.join("\n"), /^null value in column "name".*\ninvalid input syntax/);
   });
 
@@ -234,6 +235,30 @@ Deno.test("the postgres sink applies changes", async (t) => {
     withSink: (options, body) =>
       withSink(POSTGRES_SINK, { url: server.url, ...options }, testContext(), body),
   }).finally(() => sql.end());
+});
+
+Deno.test("the postgres sink finds refused rows", async (t) => {
+  await using server = await createDatabase();
+  const sql = postgres(server.url, { onnotice() {}, prepare: false });
+  await using _end = { [Symbol.asyncDispose]: () => sql.end() };
+  const run = async (statement: string) => (await sql.unsafe(statement).values()).map(String);
+  await testRefusals(t, { kind: POSTGRES_SINK, options: { url: server.url }, run });
+
+  await t.step("rows for which a trigger raises share one transaction", async () => {
+    await run(`create table t (id int);
+      create function f() returns trigger language plpgsql as $$ begin
+        if new.id < 200 then raise 'no % at %', new.id, now(); end if;
+        return new;
+      end $$;
+      create trigger f before insert on t for each row execute function f()`);
+    await withSink(POSTGRES_SINK, { url: server.url, table: "t" }, testContext(), async (sink) => {
+      const results = await call(sink, Array.from({ length: 202 }, (_, id) => record({ id })));
+      const errors = results.slice(0, 200).map((it) => /^PostgreSQL: no (\d+) at (.*)/.exec(it));
+      assert.deepEqual(errors.map((it) => Number(it?.[1])), [...Array(200).keys()]);
+      assert.equal(new Set(errors.map((it) => it?.[2])).size, 1);
+    });
+    assert.deepEqual(await run("select id from t order by id"), ["200", "201"]);
+  });
 });
 
 Deno.test("the postgres sink changes no value in silence", async (t) => {

@@ -7,7 +7,7 @@ import type { SqlOptions } from "../../steps/database/sql/options.ts";
 import { type StepContext, StepUnavailableError } from "../../steps/step.ts";
 import { statementOf } from "./alterations.ts";
 import { DatabaseFile } from "./database_file.ts";
-import { isBusy, isConflict, toWriteError, unavailable } from "./errors.ts";
+import { isBusy, isConflict, lacksValue, toWriteError, unavailable } from "./errors.ts";
 import { SqliteRows } from "./row_reader.ts";
 import { sessionOf, type SqliteSession } from "./session.ts";
 import { foldCase, NAME_RULES, type SqliteColumn } from "./table.ts";
@@ -32,6 +32,7 @@ export const SQLITE: Dialect<SqliteColumn> = {
   toWriteError,
   toTableError: (error) => isBusy(error) ? error : toWriteError(error),
   isConflict,
+  lacksValue,
   isMisfit: () => false,
   costOfTable: "slows down every write to the database",
   progress: { textType: "text", tableOptions: "", forUpdate: "" },

@@ -31,6 +31,10 @@ export function isConflict(error: unknown): boolean {
   return codeOf(error) === CONSTRAINT && /^(UNIQUE|FOREIGN KEY) /.test((error as Error).message);
 }
 
+export function lacksValue(error: unknown): boolean {
+  return codeOf(error) === CONSTRAINT && (error as Error).message.startsWith("NOT NULL ");
+}
+
 export function isOfStatement(error: unknown): boolean {
   return (codeOf(error) ?? ERROR) === ERROR;
 }

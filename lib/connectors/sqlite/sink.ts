@@ -34,7 +34,8 @@ Numbers keep their digits. A number that fits neither a 64-bit integer nor a dou
 the column. In an \`integer\` or \`numeric\` column of yours, it is a dead letter. A \`real\` column rounds, with a
 [warning](../types.md#what-a-sink-does-with-a-value), unless it is in the key. In a key, \`1\` and \`"1"\` are the same.
 
-A missing table or column blocks the stage, as do [other errors](README.md#errors-and-warnings) that every record gets.
+A missing table or column blocks the stage, as do [other errors](README.md#errors-and-warnings) that every record gets. A row
+without a \`not null\` column that is new to the sink waits until a later row succeeds.
 If you rename a column that \`create\` has made, it is not created again. If the file is deleted or replaced, the sink
 opens the path again.
 

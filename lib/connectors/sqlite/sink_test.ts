@@ -4,6 +4,7 @@ import { DatabaseSync } from "node:sqlite";
 import { call, record, testContext, withFolder, withSink } from "../../steps/fixtures_test.ts";
 import type { Step } from "../../steps/step.ts";
 import { testChanges } from "../../steps/database/sql/changes_steps_test.ts";
+import { testRefusals } from "../../steps/database/sql/refusals_steps_test.ts";
 import { testValues } from "../../steps/database/sql/values_steps_test.ts";
 import { SQLITE_SINK } from "./sink.ts";
 
@@ -270,4 +271,13 @@ Deno.test("the sqlite sink changes no value in silence", (t) =>
       run: (statement) =>
         Promise.resolve(database.prepare(statement).all().map((row) => Object.values(row).join())),
     });
+  }));
+
+Deno.test("the sqlite sink finds refused rows", (t) =>
+  withFolder(async (folder) => {
+    const path = `${folder}/refusals.db`;
+    using database = new DatabaseSync(path);
+    const run = (statement: string) =>
+      Promise.resolve(database.prepare(statement).all().map((row) => Object.values(row).join()));
+    await testRefusals(t, { kind: SQLITE_SINK, options: { path }, folder, run });
   }));

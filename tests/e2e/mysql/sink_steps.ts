@@ -4,6 +4,7 @@ import { call, record, testContext, withSink } from "../../../lib/steps/fixtures
 import { openStep } from "../../../lib/engine/catalog/open_step.ts";
 import { MYSQL_SINK } from "../../../lib/connectors/mysql/sink.ts";
 import { testChanges } from "../../../lib/steps/database/sql/changes_steps_test.ts";
+import { testRefusals } from "../../../lib/steps/database/sql/refusals_steps_test.ts";
 import { testValues } from "../../../lib/steps/database/sql/values_steps_test.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
 
@@ -172,6 +173,7 @@ export async function testSink(t: Deno.TestContext, server: TestMysql): Promise<
   });
 
   await testValues(t, { kind: MYSQL_SINK, options: { url }, run });
+  await testRefusals(t, { kind: MYSQL_SINK, options: { url }, run });
   await testChanges(t, {
     run: async (statement) => (await run(statement)).map((row) => row.replaceAll(/\.0{30}/g, "")),
     testsNames: false,

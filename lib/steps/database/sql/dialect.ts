@@ -96,6 +96,10 @@ export type Dialect<C extends Column> = ColumnRules & {
   readonly toTableError: (error: unknown) => unknown;
   /** Whether the error depends on other rows, as that of a unique index does. */
   readonly isConflict: (error: unknown) => boolean;
+  /** Whether the error says that a `not null` column has no value. */
+  readonly lacksValue: (error: unknown) => boolean;
+  /** Whether the error says that no partition takes a row. */
+  readonly lacksPartition?: (error: unknown) => boolean;
   /** Whether the error says that a value is none of its column's type. */
   readonly isMisfit: (error: unknown) => boolean;
   /** What to do about a value of another database that no such column holds. */

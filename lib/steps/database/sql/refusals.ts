@@ -11,11 +11,11 @@ import type { Row } from "./rows.ts";
 import type { Refusal } from "./source_access.ts";
 import type { Column, TableShape } from "./table_shape.ts";
 
-/** `error`: the answer of the database to this row alone. `isStored`: the table is known to be committed. */
+/** `error`: the answer of the database to this row alone. `stored`: the table at the last commit of the sink. */
 export type Refused<C extends Column> = {
   readonly row: Row;
   readonly table: TableShape<C> | undefined;
-  readonly isStored: boolean;
+  readonly stored: TableShape<C> | undefined;
   readonly thrown: unknown;
   readonly error: WriteError;
 };
@@ -44,7 +44,7 @@ export function findRefusal(error: unknown): Refusal | undefined {
 export function explainRefusal<C extends Column>(
   refused: Refused<C>,
   dialect: Dialect<C>,
-  { status, pipelineId }: StepContext,
+  { status, pipelineId, job }: StepContext,
 ): Error {
   const { row, table, thrown, error } = refused;
   if (error.cause === "load" || error.cause === "transient") return error;
@@ -74,13 +74,33 @@ export function explainRefusal<C extends Column>(
         `that \`dead list ${pipelineId}\` shows, then run \`verify ${pipelineId} --repair\``,
     );
   }
+  if (!row.isChange && isOfTable(refused, dialect)) {
+    // The input of a job ends, so its last rows cannot wait for a later one.
+    return new WriteError(error.message, job === undefined ? "target" : "unknown");
+  }
   if (hasField) return error;
   const remedy = cell.values.dateOrder === undefined ? "" : "; a `parse` step reads other formats";
   return new WriteError(`${problem}${remedy}`, "record");
 }
 
+/** Whether the table lacks a partition for the row, or demands a column with which the sink has written no row. */
+function isOfTable<C extends Column>(
+  { row, table, stored, thrown, error: { message } }: Refused<C>,
+  dialect: Dialect<C>,
+): boolean {
+  if (dialect.lacksPartition?.(thrown)) return true;
+  if (table === undefined || !dialect.lacksValue(thrown)) return false;
+  const given = table.fieldsOf(row);
+  const isNamed = (name: string): boolean =>
+    message.includes(`"${name}"`) || message.includes(`'${name}'`) || message.endsWith(`.${name}`);
+  return table.columns.some((column) =>
+    column.isNotNull && !given.has(column) && isNamed(column.name) &&
+    !stored?.find(column.name)?.isNotNull
+  );
+}
+
 function remedyOf<C extends Column>(
-  { row, table, isStored }: Refused<C>,
+  { row, table, stored }: Refused<C>,
   cell: Cell<C> | undefined,
   dialect: Dialect<C>,
 ): string {
@@ -96,7 +116,7 @@ function remedyOf<C extends Column>(
   const creation = { kind: "create", columns: table.columns, key: table.key } as const;
   const create = dialect.statementOf(row.table, table.table, creation)
     .replace(/^create table/, "$& if not exists");
-  const run = (statement: string) => `run \`${isStored ? "" : `${create}; `}${statement}\``;
+  const run = (statement: string) => `run \`${stored ? "" : `${create}; `}${statement}\``;
   const { column, json = "" } = cell ?? {};
   const hasKey = row.record.key.length > 0;
   return (column && dialect.remedyFor?.({ table: row.table, column, json, hasKey, run })) ??

@@ -23,6 +23,7 @@ import { warnOfTimes } from "./guessed_times.ts";
 import { IgnoredDeletes } from "./ignored_deletes.ts";
 import { type JobTables, openJob } from "./job_tables.ts";
 import type { SqlOptions } from "./options.ts";
+import { RefusalSearch, type TryRows } from "./refusal_search.ts";
 import { explainRefusal, findCell, findRefusal } from "./refusals.ts";
 import {
   maxRowsOf,
@@ -34,7 +35,7 @@ import {
   valueRuleOf,
 } from "./rows.ts";
 import { type Refusal, SourceAccess } from "./source_access.ts";
-import type { Column } from "./table_shape.ts";
+import type { Column, TableShape } from "./table_shape.ts";
 import { type IsInSource, type Known, ownerOf, Tables } from "./tables.ts";
 import { splitByDefinition, withResults, writeTransactions } from "./transactions.ts";
 import { NarrowColumn, Widening } from "./widening.ts";
@@ -44,6 +45,9 @@ const GROWTH = 1.05;
 
 /** Ends a transaction that is not to be committed. */
 class RollBack extends Error {}
+
+/** A trial of these rows could differ from their write. */
+class NoTrial extends Error {}
 
 /** Runs `body` in a transaction, or behind a savepoint. */
 type Transact<C extends Column> = <T>(body: (session: Session<C>) => Promise<T>) => Promise<T>;
@@ -163,13 +167,17 @@ export class SqlSink<C extends Column> implements Step {
     // Its progress counts as committed after each write.
     const transactions = options.exactlyOnce ? [] : found.transactions;
     let last: readonly Row[] = [];
+    using search = new RefusalSearch({
+      write: (rows) => this.#write(rows, signal),
+      runTrial: (rows, body) => this.#runTrial(rows, body, signal),
+    }, context);
     for (;;) {
       try {
         return await writeTransactions(found.results, transactions, {
           maxItems: Math.max(1, Math.min(maxRowsOf(found), Math.floor(this.#maxRows))),
           targets: targetsOf(options, found),
           isStopping: context.isStopping,
-          write: (part) => this.#write(last = part.map((i) => found.rows[i] as Row), signal),
+          write: (part) => search.write(last = part.map((i) => found.rows[i] as Row)),
           writeNothing: () => this.#rehearse(last, signal),
           writeAround: (items) => this.#writeAround(items, found, signal),
         });
@@ -202,6 +210,57 @@ export class SqlSink<C extends Column> implements Step {
       const cell = findCell(error, row, table, dialect);
       return cell !== undefined && !names.includes(cell.name);
     });
+  }
+
+  /** See `SearchPorts.runTrial`. */
+  async #runTrial(
+    rows: readonly Row[],
+    search: (tryRows: TryRows) => Promise<void>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { dialect } = this;
+    if (splitByDefinition(rows).length > 1) throw new NoTrial();
+    const lastWrite = this.#progress?.lastWrite;
+    const newCells = (): CheckedCells<C> => this.#newCells(this.#newWidening());
+    await this.#writer.transaction(signal, async (session) => {
+      const columnCounts = new Map<string, number>();
+      for (const name of new Set(rows.map(({ table }) => table))) {
+        const { columns, lacksTransactions } = await session.readTable(name, undefined, false);
+        if (lacksTransactions) throw new NoTrial();
+        columnCounts.set(name, columns.length);
+      }
+      const tables = await this.#prepare(session, rows, new Map(), signal);
+      // A refused row must not decide the type of a new column.
+      for (const [name, { columns }] of tables) {
+        if (columns.length !== columnCounts.get(name)) throw new NoTrial();
+      }
+      await session.rehearse?.(tables, rows.slice(0, 1), newCells());
+      const fresh = new Set((await this.#progress?.admit(session, rows, lastWrite))?.rows ?? rows);
+      const tryRows: TryRows = async (some) => {
+        const unwritten = some.filter((row) => fresh.has(row));
+        const [row] = unwritten;
+        if (row === undefined) return undefined;
+        try {
+          await session.attempt((inner) => inner.write(tables, unwritten, newCells()));
+          return undefined;
+        } catch (thrown) {
+          if (thrown instanceof NarrowColumn) throw thrown;
+          if (thrown instanceof RepeatWrite) return await tryRows(some);
+          const error = dialect.toWriteError(thrown);
+          if (!(error instanceof WriteError) || error.cause === "load") throw error;
+          return () => this.#explain(row, tables.get(row.table), thrown, error);
+        }
+      };
+      await search(tryRows);
+      throw new RollBack();
+    }).catch((error: unknown) => {
+      if (!(error instanceof RollBack)) throw error;
+    });
+  }
+
+  #explain(row: Row, table: TableShape<C> | undefined, thrown: unknown, error: WriteError): Error {
+    const stored = this.#tables.known.get(row.table).value?.shape;
+    return explainRefusal({ row, table, stored, thrown, error }, this.dialect, this.context);
   }
 
   /** Searches for the refused changes of a transaction behind savepoints, and commits the others together. */
@@ -306,9 +365,7 @@ export class SqlSink<C extends Column> implements Step {
       // No row has a key that its column cannot hold. Another sink of the pipeline may have one.
       const isDelete = row.isChange && row.op === "delete" && row.record.key.length > 0;
       if (isDelete && this.dialect.isMisfit(thrown)) return;
-      const isStored = known.get(row.table).value !== undefined;
-      const refused = { row, table: table?.shape, isStored, thrown, error };
-      throw explainRefusal(refused, this.dialect, this.context);
+      throw this.#explain(row, table?.shape, thrown, error);
     }
     for (const [name, value] of prepared) {
       const entry = known.get(name);
