@@ -79,6 +79,10 @@ const OPTIONS = z.strictObject({
   keep: integer(0, 100_000).optional().meta({
     description: "Number of earlier files to keep; all by default",
   }),
+  reasons: z.boolean().optional().meta({
+    since: 6,
+    description: "For a `dlq`: whether each payload is written with its [reason](#dead-letters)",
+  }),
 });
 
 type Options = z.output<typeof OPTIONS>;
@@ -117,6 +121,11 @@ Each file starts with one header. Null and missing fields are empty, as is \`""\
   earlier rows. A file of more than 64 MiB is rotated instead, with a warning.
 
 A string that starts with \`=\`, \`+\`, \`-\`, \`@\`, a tab or a carriage return counts as a formula, unless it is a number.
+
+### Dead letters
+
+As the \`dlq\` of a pipeline, the sink writes only the payloads, and warns of that unless \`reasons\` is set. With \`reasons: true\`, each line has \`id\`, \`pipeline_id\`,
+\`stage_id\`, \`error\`, \`attempts\` and \`payload\`. A payload that is not JSON is in \`payload_text\` or \`payload_base64\`.
 
 ### A file per value
 
@@ -172,7 +181,13 @@ function createSink(given: Options, context: StepContext, previous: Step | undef
   const compression = given.compression ?? compressionOfName(path.source);
   const options = optionsOfFiles({ ...given, compression });
   const hasColumns = format !== "jsonl";
-  const layout = new FileLayout({ ...given, target: path, kind: "path", hasColumns });
+  const layout = new FileLayout({
+    ...given,
+    target: path,
+    kind: "path",
+    hasColumns,
+    offersReasons: true,
+  });
   const isOfJob = isWhole(given, context);
   if (!isOfJob && !output.isBinary && !outerCompression(options)) {
     return new FileSink(options, layout, context, previous);

@@ -6,6 +6,7 @@ import type { Step } from "../../steps/step.ts";
 import { testChanges } from "../../steps/database/sql/changes_steps_test.ts";
 import { testRefusals } from "../../steps/database/sql/refusals_steps_test.ts";
 import { testValues } from "../../steps/database/sql/values_steps_test.ts";
+import type { StageNotices } from "../../steps/stage_notices.ts";
 import { SQLITE_SINK } from "./sink.ts";
 
 /** A sink for the table `orders`, and a second connection to its database. */
@@ -280,4 +281,23 @@ Deno.test("the sqlite sink finds refused rows", (t) =>
     const run = (statement: string) =>
       Promise.resolve(database.prepare(statement).all().map((row) => Object.values(row).join()));
     await testRefusals(t, { kind: SQLITE_SINK, options: { path }, folder, run });
+  }));
+
+Deno.test("deletes that are not applied are counted, also with deletes: false", () =>
+  withFolder(async (folder) => {
+    for (const key of [["id"], undefined]) {
+      const stage = {
+        ordering: "partition",
+        parallelism: 0,
+        config: new Map([["deletes", "false"]]),
+      } as const;
+      const context = testContext({ folder, stage });
+      const table = key ? "keyed" : "plain";
+      const options = { path: `${folder}/a.db`, table, key, create: true, deletes: false };
+      const records = ["insert", "delete", "delete"].map((op) =>
+        record({ id: 1 }, { metadata: { op } })
+      );
+      await withSink(SQLITE_SINK, options, context, async (sink) => void await call(sink, records));
+      assert.match((context.status as StageNotices).warnings.join(), /^2 deletes were not applied/);
+    }
   }));

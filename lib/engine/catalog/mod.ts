@@ -15,6 +15,7 @@ export { identitiesOf } from "./identify_stages.ts";
 export { openSource, openStep } from "./open_step.ts";
 export { hasPushPath, validatePushPaths } from "./push_paths.ts";
 export { traceTables } from "./trace_tables.ts";
+export { findReplayWarning } from "./replay_warning.ts";
 export { sinksOf } from "./sinks.ts";
 export { findStep, STEPS } from "./steps.ts";
 export { MANIFEST_STEPS } from "./manifest_steps.ts";

@@ -3,7 +3,7 @@ import { Semaphore } from "../../base/concurrency.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
 import { type Partition, RecordRun } from "../buffer/mod.ts";
 import { findPlacement, forcedPlace, type ReplayPlace } from "../../model/pipeline/mod.ts";
-import { localSteps } from "../catalog/mod.ts";
+import { findReplayWarning, localSteps } from "../catalog/mod.ts";
 import type { FinishedReplays } from "../../cluster/state/mod.ts";
 import type {
   DeadLetterKey,
@@ -156,6 +156,7 @@ export class DeadLetterManager extends DeadLetterReader {
       };
       const requeue = (letters: readonly SelectedLetter[]) => this.#requeue(letters, filter);
       const change = await this.#change(filter, selection, range, requeue, mayReplay);
+      if (change.count > 0 && range.after === null) this.#warnOfOverwrites(filter.pipelineId);
       if (hasUncommitted && !filter.needsCommit) {
         const warning = `${UNCOMMITTED}; dead replay --committed leaves them out`;
         this.#options.logger.warn(warning, { pipeline: filter.pipelineId });
@@ -191,6 +192,12 @@ export class DeadLetterManager extends DeadLetterReader {
       this.#options.onDiscarded(discarded);
       return change;
     });
+  }
+
+  #warnOfOverwrites(pipelineId: string): void {
+    const { spec } = this.#options.pipelines.get(pipelineId) ?? {};
+    const warning = spec && findReplayWarning(spec);
+    if (warning !== undefined) this.#options.logger.warn(warning, { pipeline: pipelineId });
   }
 
   /** A correction must not overwrite other outputs of the same record. */

@@ -3,6 +3,7 @@ import type { LedgerCounts, PipelineBacklog, ReplayCounts } from "../buffer/mod.
 import type { Stage } from "../../model/pipeline/mod.ts";
 import type { DeadLetterCount } from "../../cluster/storage/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
+import { DEAD_LETTER_STAGE } from "./core/mod.ts";
 import type { Dispatcher } from "./dispatcher.ts";
 import type { PipelineRunner } from "./pipeline_runner.ts";
 import type { StageProgress } from "./stage_progress.ts";
@@ -208,6 +209,7 @@ function statsOf(stageId: string, runner: PipelineRunner | undefined): StageStat
   const status = runner?.driver.core.statusOf(stageId);
   const notices = runner?.noticesOf(stageId);
   const { health, blockage = notices?.wait } = status ?? {};
+  const ofDeadLetters = health?.deadLetterCount ? runner?.noticesOf(DEAD_LETTER_STAGE) : undefined;
   return {
     stageId,
     processed: health?.processedCount ?? 0,
@@ -223,7 +225,10 @@ function statsOf(stageId: string, runner: PipelineRunner | undefined): StageStat
     lastErrorAt: health?.lastError?.at,
     blockedBy: blockage?.reason,
     blockedSince: blockage?.since,
-    warnings: (notices?.warnings ?? []).concat(health?.warning ?? []),
+    warnings: (notices?.warnings ?? []).concat(
+      health?.warning ?? [],
+      ofDeadLetters?.warnings.map((it) => `${it} (dlq)`) ?? [],
+    ),
     skipped: 0,
     recordsSent: Object.fromEntries(runner?.sentCounts.get(stageId) ?? []),
   };

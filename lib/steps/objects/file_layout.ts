@@ -13,6 +13,7 @@ import { FILE_NAME, findTargets, type Targeted, type Template } from "../options
 import { type InputTable, rejected, type StepContext } from "../step.ts";
 import { isTombstone, NO_ROW } from "../tombstone.ts";
 import { CHANGE_TYPES, ChangeLog, warnOfUnchanged } from "./change_log.ts";
+import { warnOfMissingReasons, withFailure } from "./failure_line.ts";
 import { PartitionFolders } from "./partition_folders.ts";
 
 export type FileLayoutOptions = LayoutOptions & Pick<OutputOptions, "schema"> & {
@@ -21,6 +22,10 @@ export type FileLayoutOptions = LayoutOptions & Pick<OutputOptions, "schema"> & 
   readonly kind: "path" | "prefix";
   /** In its format, an absent field looks like null. */
   readonly hasColumns: boolean;
+  /** The records are dead letters, and are written with the reason. */
+  readonly reasons?: boolean | undefined;
+  /** Whether the sink has that option. */
+  readonly offersReasons?: boolean;
 };
 
 export type Placed = Targeted & {
@@ -57,19 +62,21 @@ export class FileLayout {
   }
 
   *place(given: RecordList, { clock, status }: StepContext): Work<Placed> {
-    const { target, kind, changes, hasColumns } = this.options;
+    const { target, kind, changes, hasColumns, reasons } = this.options;
     const { targetAt, results } = yield* findTargets(given, target, FILE_NAME, clock);
     if (changes === undefined && hasColumns) warnOfUnchanged(given, status);
-    if (this.#folders === undefined && this.#log === undefined) {
+    if (reasons === undefined && this.options.offersReasons) warnOfMissingReasons(given, status);
+    if (this.#folders === undefined && this.#log === undefined && !reasons) {
       return { records: given, targetAt, results, pathTypesAt: () => "" };
     }
     const records = Array.from(given);
     const targets = new Array<string>(records.length).fill("");
     const pathTypes = new Array<string>(records.length).fill("");
-    for (const [i, record] of records.entries()) {
+    for (const [i, original] of records.entries()) {
       yield;
       if (results[i] !== undefined) continue;
       try {
+        const record = reasons ? withFailure(original) : original;
         const { object } = record;
         const partition = this.#folders?.takeFrom(object, record);
         this.#log?.addTo(object, record, this.options.partitionBy);
@@ -79,7 +86,7 @@ export class FileLayout {
         pathTypes[i] = partition?.types ?? "";
       } catch (error) {
         if (!(error instanceof RecordError)) throw error;
-        results[i] = rejected(isTombstone(record) ? NO_ROW : error.message);
+        results[i] = rejected(isTombstone(original) ? NO_ROW : error.message);
       }
     }
     this.#folders?.missing.report(status);

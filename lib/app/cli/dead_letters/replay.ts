@@ -135,6 +135,17 @@ export class Replay {
   }
 }
 
+export async function findOverwriteWarning(
+  client: ClusterClient,
+  pipelineId: string,
+): Promise<string | undefined> {
+  const { config } = await findPipeline(client, pipelineId) ?? {};
+  const { parsePipelineConfig } = await import("../../../api/grpc/pipelines/requests.ts");
+  const { findReplayWarning } = await import("../../../engine/catalog/mod.ts");
+  const spec = config && parsePipelineConfig(config);
+  return spec ? findReplayWarning(spec) : undefined;
+}
+
 function findBlockage({ stage_statuses }: PipelineStatus__Output): string {
   const [blocked] = Object.entries(stage_statuses).filter(([, { blocked_by }]) =>
     blocked_by !== ""

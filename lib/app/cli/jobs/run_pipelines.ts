@@ -25,7 +25,7 @@ import { RejectsFile } from "./rejects_file.ts";
 import { RepeatedReasons } from "./repeated_reasons.ts";
 import { printResult } from "../output.ts";
 import { parseSeconds } from "../parse_seconds.ts";
-import { findStep, sinksOf } from "../../../engine/catalog/mod.ts";
+import { findReplayWarning, findStep, sinksOf } from "../../../engine/catalog/mod.ts";
 
 const DEFAULT_TIMEOUT = "1m";
 const DEFAULT_REJECTS = "rejects.jsonl";
@@ -142,6 +142,7 @@ function inputOf(
       report.remainingCount = await rejects.remove(ids, count);
     };
     const warn = (text: string) => report.onNotice(text);
+    for (const warning of specs.flatMap((spec) => findReplayWarning(spec) ?? [])) warn(warning);
     return { kind: "replay", read: () => rejects.read(ids, warn), remove };
   }
   if (!flagValues.has("from-start")) return { kind: "continue" };

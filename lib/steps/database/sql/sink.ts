@@ -79,7 +79,9 @@ export class SqlSink<C extends Column> implements Step {
     this.#writer = this.#job?.replacement ?? this.#connection;
     this.#tables = before ? before.#tables : new Tables(dialect, options, context);
     this.#source = new SourceAccess(context, before && before.#source);
-    this.#ignoredDeletes = before ? before.#ignoredDeletes : IgnoredDeletes.of(options, context);
+    this.#ignoredDeletes = options.deletes
+      ? undefined
+      : (before && before.#ignoredDeletes) ?? new IgnoredDeletes();
     // A replica only reads.
     if (!options.exactlyOnce || context.memory === undefined) return;
     this.#progress = previous instanceof SqlSink

@@ -12,7 +12,7 @@ import {
   checkFound,
   readDeadLetters,
 } from "../../dead_letters/read_dead_letters.ts";
-import { Replay } from "../../dead_letters/replay.ts";
+import { findOverwriteWarning, Replay } from "../../dead_letters/replay.ts";
 import { Search } from "../../dead_letters/search.ts";
 import { type Selection, selectionOf } from "../../dead_letters/selection.ts";
 import { showDeadLetter } from "../../dead_letters/show_dead_letter.ts";
@@ -214,6 +214,8 @@ async function replay(
     const failure = failed > 0 ? `, ${failed} failed again` : "";
     return `${formatCount(replayed, "record")} replayed${failure}`;
   });
+  const warning = replayed > failed ? await findOverwriteWarning(client, pipeline_id) : undefined;
+  if (warning !== undefined) io.err(`warning: ${warning}\n`);
   if (waiting > 0) io.err(`${formatCount(waiting, "record")} waiting for ${blockedBy}\n`);
   checkComplete(selection, replayed, unreachable, "change");
   if (isMissing) {

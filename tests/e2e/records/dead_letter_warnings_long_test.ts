@@ -1,0 +1,45 @@
+import assert from "node:assert/strict";
+import { DatabaseSync } from "node:sqlite";
+import { jobFolder, once, read, writeManifest } from "../../support/jobs.ts";
+import { runProgram } from "../../support/nodes.ts";
+import { PostingNode } from "../../support/posting_node.ts";
+
+Deno.test("a file as dlq has the reasons on request, and otherwise warns", async () => {
+  await using folder = await jobFolder({ "in.jsonl": '{"n":"x","d":1.10}\n{"n":1}\nbroken\n' });
+  const run = async (options: string): Promise<string> => {
+    const flow =
+      "source: { file: in.jsonl }, steps: [{ parse: { n: number } }], sink: { file: out }";
+    await writeManifest(folder.path, `${flow}, dlq: { sink: { file: { ${options} } } }`);
+    return (await once(folder.path)).err;
+  };
+  assert.match(await run("path: plain"), /warning: .* without their reason, stage and id/);
+  assert.equal(await read(folder.path, "plain"), '{"n":"x","d":1.10}\nbroken\n');
+  assert.doesNotMatch(await run("path: full, reasons: true"), /without their reason/);
+  const [first = "", second = ""] = (await read(folder.path, "full")).split("\n");
+  assert.match(first, /^\{"id":"job\/source\/0\/\d+","pipeline_id":"job","stage_id":"parse",/);
+  assert.match(JSON.parse(first).error, /is not a number/);
+  assert.ok(first.endsWith('","attempts":1,"payload":{"n":"x","d":1.10}}'), first);
+  assert.equal(JSON.parse(second).payload_text, "broken");
+});
+
+Deno.test("dead replay warns that an upsert can overwrite a newer row", () =>
+  PostingNode.run({}, async (posting) => {
+    const path = `${posting.folder}/shop.db`;
+    using database = new DatabaseSync(path, { timeout: 10_000 });
+    database.exec(`create table orders (id int primary key, status text);
+      create trigger refuse before insert on orders when new.status = 'pending'
+        begin select raise(abort, 'not now'); end`);
+    await posting.apply({ p: { sink: { sqlite: { path, table: "orders", key: ["id"] } } } });
+    await posting.post("p", [{ id: 1, status: "pending" }, { id: 1, status: "paid" }]);
+    await posting.when("p", (it) => it.dead_letters === 1);
+    database.exec("drop trigger refuse");
+    const { code, stderr } = await runProgram([
+      "dead",
+      "replay",
+      "p",
+      "--server",
+      posting.node.address,
+    ]);
+    assert.equal(code, 0, stderr);
+    assert.match(stderr, /^warning: stage sink .* can overwrite a newer row/m);
+  }));
