@@ -64,6 +64,27 @@ testChanges("postgres_changes reads rows and changes", async (t, { server, run, 
     assert.deepEqual(await source.read(), []);
   });
 
+  await t.step("a first read that continues in a newer snapshot warns of its overlap", async () => {
+    await run("create table stopped (id int primary key); insert into stopped values (1), (2)");
+    await using source = changesOf("stopped");
+    source.onRecords = () => source.isHeld = true;
+    source.start();
+    await source.waitFor(2);
+    await source.stop();
+    assert.deepEqual(source.status.warnings, []);
+    const { sequence, position } = source.records[0]!;
+    source.committed = { sequence, position };
+    source.onRecords = () => {};
+    source.isHeld = false;
+    await run("insert into stopped values (3)");
+    assert.deepEqual(await source.read(), [
+      'read stopped {"id":2}',
+      'read stopped {"id":3}',
+      'insert stopped {"id":3}',
+    ]);
+    assert.match(source.status.warnings.join(), /can arrive both as read and as a change/);
+  });
+
   await t.step("with the values of row_to_json", async () => {
     await run(`create extension hstore; create type mood as enum ('a b', 'NULL');
       create domain price as numeric; create type pair as (n price, "t x" text, l int[], at timestamptz);

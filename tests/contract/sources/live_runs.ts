@@ -131,7 +131,11 @@ function compare(ids: readonly number[], count: number): string {
   const distinct = new Set(ids);
   const missing = range(1, count).filter((id) => !distinct.has(id));
   if (missing.length === 0 && ids.length === count) return "";
-  return `${ids.length} records for ${count}; ${ids.length - distinct.size} repeats; ` +
+  const seen = new Set<number>();
+  const repeated = ids.filter((id) => seen.has(id) || !seen.add(id));
+  return `${ids.length} records for ${count}; ${repeated.length} repeats: [${
+    repeated.slice(0, 10)
+  }]; ` +
     `missing: [${missing.slice(0, 10)}]`;
 }
 
@@ -152,6 +156,9 @@ export async function checkOnNode(
       { begin: () => node.stop(), end: () => node.restart() },
       { begin: () => setEnabled(node, names, false), end: () => setEnabled(node, names, true) },
     ];
+    // A stop during the first read of a source of changes is a listed exception.
+    await run.waitForWrites();
+    await run.waitForDelivery();
     for (let round = 0; round < roundCount; round++) {
       for (const { begin, end } of pauses) {
         await run.waitForWrites();

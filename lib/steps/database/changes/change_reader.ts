@@ -235,6 +235,13 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
 
   async #readFirst(exact: Scanner<T> | undefined): Promise<Phase<T>> {
     using scanner = exact ?? await this.#openNewerSnapshot();
+    if (exact === undefined && !this.log.tables.hasCopies) {
+      this.run.context.status.setWarning(
+        "snapshot",
+        "the first read uses a snapshot that is newer than the start of the changes, so a row can " +
+          "arrive both as read and as a change; a sink with a key absorbs that",
+      );
+    }
     await this.#readTables(scanner, exact === undefined ? "newer" : "exact");
     return { name: "aligning" };
   }
