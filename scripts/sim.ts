@@ -7,12 +7,14 @@
 //   --edits                                  edits of a manifest while records wait
 //   --exactly-once                           the same, with a SQL sink that may repeat no row
 //   --sources                                built-in sources whose input changes while records wait
+//   --orderly                                with one of these four: stops only, and no repeat
 
 import { parseArgs } from "@std/cli";
 import {
   drawScenario,
   drawSettings,
   explain,
+  ORDERLY_RUNS,
   type RunResult,
   simulate,
   simulateEdits,
@@ -22,6 +24,7 @@ import {
   sweep,
   sweepEdits,
   sweepExactlyOnce,
+  sweepOrderly,
   sweepRecords,
   type SweepResult,
   sweepSources,
@@ -31,7 +34,7 @@ import { runProgram, UsageError } from "./usage_error.ts";
 const DEFAULT_STEPS = 15_000;
 const DEFAULT_TRACE_LINES = 60;
 const USAGE =
-  "usage: deno task sim (--seed=N | --seeds=FROM..TO) [--steps=N | --records | --edits | --exactly-once | --sources] [--trace=N]";
+  "usage: deno task sim (--seed=N | --seeds=FROM..TO) [--steps=N | --records | --edits | --exactly-once | --sources] [--orderly] [--trace=N]";
 
 type Simulator = {
   readonly run: (seed: number, traceLines: number) => Promise<RunResult>;
@@ -91,15 +94,23 @@ async function runMany(simulator: Simulator, range: string): Promise<boolean> {
   return failures.length === 0 && missing.length === 0;
 }
 
+function findOrderly(flags: Readonly<Record<string, unknown>>): Simulator {
+  const name = (Object.keys(ORDERLY_RUNS) as (keyof typeof ORDERLY_RUNS)[]).find((it) => flags[it]);
+  if (name === undefined) throw new UsageError(`--orderly: needs a record simulator\n${USAGE}`);
+  return { run: ORDERLY_RUNS[name], sweep: (seeds, onRun) => sweepOrderly(name, seeds, onRun) };
+}
+
 await runProgram(async (args) => {
   const flags = parseArgs([...args], {
     string: ["seed", "seeds", "steps", "trace"],
-    boolean: ["records", "edits", "exactly-once", "sources"],
+    boolean: ["records", "edits", "exactly-once", "sources", "orderly"],
   });
   const { seed, seeds, steps, trace, records, edits, sources, "exactly-once": once } = flags;
   if ((seed === undefined) === (seeds === undefined)) throw new UsageError(USAGE);
   const stepCount = parseNumber("steps", steps, DEFAULT_STEPS);
-  const simulator: Simulator = once
+  const simulator: Simulator = flags.orderly
+    ? findOrderly(flags)
+    : once
     ? { run: simulateExactlyOnce, sweep: sweepExactlyOnce }
     : sources
     ? { run: simulateSources, sweep: sweepSources }

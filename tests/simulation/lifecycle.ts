@@ -18,9 +18,11 @@ export function startProcess(world: World, machine: Machine): NodeProcess {
   const run = (work: () => void) => process.run(work);
   const { diskConditions: conditions } = machine;
   process.disk = new DiskSession({ timers: time, random: world.diskRandom, conditions, run });
-  const clock = new SkewedClock(time, machine.skew, random.between(0, 1e6), run);
-  const log = (level: string) => (message: string, fields = {}) =>
+  const clock = process.clock = new SkewedClock(time, machine.skew, random.between(0, 1e6), run);
+  const log = (level: string) => (message: string, fields = {}) => {
     trace.note(`${process.name} ${level}: ${message} ${JSON.stringify(fields)}`);
+    world.onLog(fields);
+  };
   const logger = createLogger(log);
   const { address, nodeId, incarnation } = machine;
   const port = world.network.transport.open({

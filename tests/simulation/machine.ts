@@ -124,6 +124,8 @@ const FOLLOWER: RaftStatus = { role: "follower", term: 0, leader: undefined, rea
 export class NodeProcess {
   readonly name: string;
   node: Node | undefined;
+  /** What its components get as their timers. */
+  clock: Timers | undefined;
   /** Its writes to the Raft log and the snapshots. */
   disk: DiskSession | undefined;
   recordSession: DiskSession | undefined;

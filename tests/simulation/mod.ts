@@ -10,6 +10,7 @@ export { simulateEdits } from "./edits/run.ts";
 export { sweepEdits } from "./edits/sweep.ts";
 export { simulateExactlyOnce, sweepExactlyOnce } from "./exactly_once/run.ts";
 export { simulateFormation } from "./formation.ts";
+export { ORDERLY_RUNS, sweepOrderly } from "./orderly/sweep.ts";
 export { simulateRecords } from "./record_path/run.ts";
 export { drawScenario, type ScenarioOverrides } from "./record_path/scenario.ts";
 export { sweepRecords } from "./record_path/sweep.ts";

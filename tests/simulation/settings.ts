@@ -18,6 +18,8 @@ export type RunSettings = {
   readonly isRestored: boolean;
   /** Whether a node returns with an older copy of its disk after the faults. */
   readonly hasOlderDisk: boolean;
+  /** Whether nodes only stop in order, so that no sink may get a record twice. */
+  readonly isOrderly: boolean;
   readonly cluster: ClusterSettings;
   readonly limits: NodeLimits;
   readonly network: NetworkConditions;
@@ -77,6 +79,7 @@ export function drawSettings(seed: number, steps: number, overrides: Overrides =
     identityWriteMs: random.pick([1, 100, 2_000]),
     isRestored: random.chance(0.15),
     hasOlderDisk: random.chance(0.3),
+    isOrderly: false,
     disabledInvariants: new Set(),
     ...overrides,
   };

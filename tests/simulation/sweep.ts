@@ -78,6 +78,6 @@ export function explain({ settings, violation, tail, duration, flag }: RunResult
     "",
     `seed ${seed}, ${nodes} nodes, after ${seconds} s: violation of "${violation.invariant}"`,
     `  ${violation.problem}`,
-    `repeat with: deno task sim --seed=${seed} ${flags}`,
+    `repeat with: deno task sim --seed=${seed} ${flags}${settings.isOrderly ? " --orderly" : ""}`,
   ].join("\n");
 }

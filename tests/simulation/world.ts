@@ -35,6 +35,7 @@ import { Watches } from "./invariants/watches.ts";
 import { Ledger } from "./ledger.ts";
 import { Machine, type NodeProcess } from "./machine.ts";
 import { SimulatedNetwork } from "./network.ts";
+import { Repeats } from "./orderly/repeats.ts";
 import { Random } from "./random.ts";
 import { SimulatedSink } from "./records/sink.ts";
 import type { RecordEnvironment } from "./records/record_environment.ts";
@@ -95,6 +96,7 @@ export class World implements SimulationView {
     this.membershipChanges,
     new FencedOwners(this),
   ];
+  readonly repeats: Repeats;
   /** Whether all faults are over. */
   isHealed = false;
   /** Whether the operator has requested a change of members. */
@@ -110,6 +112,7 @@ export class World implements SimulationView {
   constructor(readonly settings: RunSettings, readonly oldCluster?: OldCluster) {
     const { seed, nodes, network } = settings;
     this.#diskRandom = this.random("disk");
+    this.repeats = new Repeats(this);
     this.sink = new SimulatedSink(this);
     const founders = Array.from({ length: oldCluster ? 1 : nodes }, () => this.addMachine());
     for (const machine of founders) machine.peers = founders.filter((other) => other !== machine);
@@ -264,6 +267,10 @@ export class World implements SimulationView {
   onRead(revision: number, floor: number): void {
     this.coverage.count("linearizable reads");
     this.#notify((invariant) => invariant.onRead?.(revision, floor));
+  }
+
+  onLog(fields: Readonly<Record<string, unknown>>): void {
+    this.#notify((invariant) => invariant.onLog?.(fields));
   }
 
   onEventDone(): void {

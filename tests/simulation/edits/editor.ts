@@ -51,6 +51,7 @@ export class Editor extends ClusterClient {
   /** Returns whether the pipeline was full. */
   async replay({ id, stageId, item, payload }: DeadLetter): Promise<boolean> {
     const filter = { pipelineId: PIPELINE_ID, stageId };
+    this.oracle.replayed.add(recordKey(item));
     const result = await this.call(({ cluster }, signal) =>
       cluster.deadLetters.replayDeadLetters(filter, [{ id, checksum: crc32(payload) }], { signal })
     );

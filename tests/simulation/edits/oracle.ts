@@ -24,6 +24,8 @@ export class EditOracle implements Invariant {
   readonly versions: Version[] = [];
   /** By record key: the steps and sinks that have refused it. */
   readonly #refusals = new Map<string, Set<string>>();
+  /** Keys of the records that an operator has tried to replay. */
+  readonly replayed = new Set<string>();
   /** Sink and record key. */
   readonly #written = new Set<string>();
   /** How long a node can act on an outdated pipeline. */

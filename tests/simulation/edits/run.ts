@@ -5,7 +5,7 @@ import { Random } from "../random.ts";
 import { recordKey } from "../record_path/item.ts";
 import { RecordDisks } from "../record_path/record_disks.ts";
 import { History, type SentRecord } from "../record_path/oracle/history.ts";
-import { drawScenario } from "../record_path/scenario.ts";
+import { drawScenario, type Scenario } from "../record_path/scenario.ts";
 import { Source } from "../record_path/source.ts";
 import { healAll } from "../recovery/recovery_check.ts";
 import { resultOf, type RunResult } from "../simulation.ts";
@@ -35,21 +35,23 @@ export async function simulateEdits(
   seed: number,
   tailLines = 60,
   createExtension: ((world: World) => Extension) | undefined = undefined,
+  adapt = (scenario: Scenario) => scenario,
 ): Promise<RunResult> {
   const random = new Random(seed, "edits");
   const isCalm = random.chance(createExtension ? 0.1 : 0.6);
-  const scenario = drawScenario(seed, {
+  const scenario = adapt(drawScenario(seed, {
     ...(isCalm ? { nodes: 1, faults: [] } : { faults: ["crash", "restart", "partition"] }),
     ...(createExtension && !isCalm && { faults: ["crash", "restart", "partition", "pause"] }),
     features: createExtension ? ["unnumbered records"] : [],
     limits: { deadLettersInARow: 1e6, storedDeadLetterBytes: 1e9 },
     kvScale: 1,
-  });
+  }));
+  const { isOrderly } = scenario.settings;
   const world = new World(scenario.settings);
   using extension = createExtension?.(world);
   const loop = new EventLoop(world);
   const history = new History(world, []);
-  const oracle = new EditOracle(world, history.streams, isCalm);
+  const oracle = new EditOracle(world, history.streams, isCalm && !isOrderly);
   const services = new TrailServices(world, oracle, random.pick([0, 0.05, 0.2]), !extension);
   const disks = new RecordDisks(world, scenario);
   const [supervisor, faults] = [new Supervisor(world), new FaultInjector(world)];
@@ -94,7 +96,7 @@ export async function simulateEdits(
     // Until the cluster has its feature version.
     await wait(3_000);
     supervisor.delayRestarts();
-    if (!isCalm) faults.start();
+    if (!isCalm || isOrderly) faults.start();
     source.start();
     editor.isEditing = true;
     extension?.setFlaky(true);
@@ -114,6 +116,7 @@ export async function simulateEdits(
     const dead = new Set((await drain()).map(({ item }) => recordKey(item)));
     if (extension === undefined) oracle.checkSinks(dead);
     else extension.check([...history.streams.values()].flat(), dead);
+    world.repeats.finish();
     world.onEnd();
   });
   return { ...resultOf(world, loop, tailLines), flag: extension?.flag ?? "--edits" };

@@ -40,7 +40,7 @@ export class TrailServices {
             if (signal.aborted) return process.run(() => fail(Code.CANCELLED));
             if (this.down.has(host)) return process.run(() => fail(Code.UNAVAILABLE));
             const response = path.endsWith("Batch")
-              ? this.#respond(host, request)
+              ? this.#respond(process, host, request)
               : Buffer.alloc(0);
             later(() => process.run(() => resolve(response)));
           });
@@ -48,7 +48,7 @@ export class TrailServices {
     });
   }
 
-  #respond(host: string, request: Uint8Array): Buffer {
+  #respond(process: NodeProcess, host: string, request: Uint8Array): Buffer {
     const records = decodeRequest(request);
     const isStep = host.length === 1;
     const verdicts = records.map(({ item, payload }): Verdict => {
@@ -59,6 +59,11 @@ export class TrailServices {
       );
       if (isRefused) this.oracle.onRecordRefused(host, recordKey(item));
       else if (!isStep && this.checksSinks) this.oracle.onWritten(host, item, trail);
+      if (!isRefused && !isStep) {
+        const record = recordKey(item);
+        const copies = this.oracle.replayed.has(record) ? Infinity : 1;
+        this.world.repeats.onWritten(process, { sink: host, record, part: item.part, copies });
+      }
       const output = { ...item, trail: trail + host.toUpperCase() };
       return isRefused
         ? { type: "refused", isRetryable: false }

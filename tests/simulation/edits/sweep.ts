@@ -11,11 +11,16 @@ const REQUIRED = [
   "replays refused",
 ];
 
+type Simulator = {
+  readonly simulate: (seed: number) => Promise<RunResult>;
+  readonly required: readonly string[];
+};
+
 /** Runs the seeds `from` to `to`; stops after three failures. */
 export async function sweepEdits(
   seeds: { readonly from: number; readonly to: number },
   onRun: (result: RunResult) => void = () => {},
-  { simulate, required } = { simulate: simulateEdits, required: REQUIRED },
+  { simulate, required }: Simulator = { simulate: simulateEdits, required: REQUIRED },
 ): Promise<SweepResult> {
   const results: RunResult[] = [];
   const failures = () => results.filter(({ violation }) => violation !== undefined);

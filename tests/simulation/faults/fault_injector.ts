@@ -1,4 +1,5 @@
 import { Operator } from "../operator.ts";
+import { Stops } from "../orderly/stops.ts";
 import type { Random } from "../random.ts";
 import type { World } from "../world.ts";
 import type { Fault } from "./fault.ts";
@@ -41,26 +42,34 @@ export class FaultInjector {
   readonly #world: World;
   readonly #random: Random;
   readonly #kinds: readonly FaultKind[];
+  readonly #stops: Stops;
   #isStopped = false;
 
   constructor(world: World) {
     this.#world = world;
     this.operator = new Operator(world);
+    this.#stops = new Stops(world);
     this.#random = world.random("faults");
     this.#kinds = [...world.settings.faults];
   }
 
   start(): void {
+    if (this.#world.settings.isOrderly) this.#stops.start();
+    this.#schedule();
+  }
+
+  #schedule(): void {
     const { time, settings } = this.#world;
     time.after(this.#random.exponential(settings.faultInterval), () => {
       if (this.#isStopped) return;
       this.#injectFault();
-      this.start();
+      this.#schedule();
     });
   }
 
   stop(): void {
     this.#isStopped = true;
+    this.#stops.stop();
   }
 
   #injectFault(): void {

@@ -228,6 +228,7 @@ class Run {
 
   /** What the nodes have reported is on their disks. */
   async #restartAll(): Promise<void> {
+    this.world.repeats.finish();
     for (const process of this.world.processes) crashProcess(this.world, process, "last crash");
     await this.#audit();
   }

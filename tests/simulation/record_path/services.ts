@@ -3,11 +3,13 @@ import { status as Code } from "@grpc/grpc-js";
 import type { Millis } from "../../../lib/base/mod.ts";
 import { type Connect, ServiceCallError } from "../../../lib/engine/mod.ts";
 import type { NodeProcess } from "../machine.ts";
+import type { Write } from "../orderly/repeats.ts";
 import type { Random } from "../random.ts";
 import type { World } from "../world.ts";
 import { DEAD_LETTER_SINK, kindOf, outputsOf } from "./graph.ts";
-import { type Item, itemKey, lotOf } from "./item.ts";
+import { type Item, itemKey, lotOf, recordKey } from "./item.ts";
 import type { History } from "./oracle/history.ts";
+import { Promises } from "./oracle/promises.ts";
 import type { Scenario } from "./scenario.ts";
 import { decodeRequest, encodeProcessed, encodeWritten, type Verdict } from "./wire.ts";
 
@@ -53,13 +55,20 @@ export class Services {
   }
 
   connect(process: NodeProcess): Connect {
-    const { time } = this.world;
+    const { time, repeats } = this.world;
     return ({ host }) => ({
       close: () => {},
       call: (path, request, signal) =>
         new Promise((resolve, reject) => {
+          const startedAt = this.world.now;
+          const writes: Write[] = [];
           const end = (response: Buffer | Code) => {
             signal.removeEventListener("abort", cancel);
+            const isConfirmed = typeof response !== "number" ||
+              (signal.aborted && repeats.isCutShort(process, startedAt));
+            for (const write of writes.splice(0)) {
+              if (isConfirmed) repeats.onWritten(process, write);
+            }
             if (typeof response !== "number") process.run(() => resolve(response));
             else process.run(() => reject(new ServiceCallError(response, "simulated")));
           };
@@ -69,7 +78,7 @@ export class Services {
           time.after(this.#latency(), () => {
             // A call that arrives after its node has given up is the documented exception from order.
             if (signal.aborted || !process.isAlive) return;
-            const response = this.#respond(process, host, path, request);
+            const response = this.#respond(process, host, path, request, writes);
             if (response !== "timeout") time.after(this.#latency(), () => end(response));
             else time.after(CALL_TIMEOUT_MS, () => end(Code.DEADLINE_EXCEEDED));
           });
@@ -81,7 +90,14 @@ export class Services {
     return this.#random.exponential(this.#random.chance(0.1) ? 40 : 3);
   }
 
-  #respond(process: NodeProcess, host: string, path: string, request: Uint8Array): Response {
+  /** Adds what a sink writes to `writes`. */
+  #respond(
+    process: NodeProcess,
+    host: string,
+    path: string,
+    request: Uint8Array,
+    writes: Write[],
+  ): Response {
     const { world, scenario: { features } } = this;
     const [pipelineId = "", stageId = ""] = host.split(".");
     const outage = this.wasOut(pipelineId, stageId, 0) ? this.#outages.get(host)?.kind : undefined;
@@ -108,6 +124,15 @@ export class Services {
     note(verdicts.map(({ type }) => type).join());
     records.forEach(({ item, metadata }, i) => {
       if (verdicts[i]!.type === "refused") return pipeline.onFailed(stageId, item);
+      if (world.repeats.isActive && kindOf(stageId) === "sink") {
+        const origin = metadata.get("conveyor.stage") ?? stageId;
+        writes.push({
+          sink: origin === stageId ? stageId : `${stageId} for ${origin}`,
+          record: `${pipelineId} ${recordKey(item)}`,
+          part: item.part,
+          copies: new Promises(this.history, pipeline).maxArrivals(item, origin),
+        });
+      }
       if (stageId !== DEAD_LETTER_SINK) return pipeline.onProcessed(stageId, item);
       const [failedIn = "", error = ""] = ["stage", "error"]
         .map((name) => metadata.get(`conveyor.${name}`));

@@ -25,11 +25,21 @@ export function specOf(plan: Plan, options: Options): PipelineSpec {
     steps.push({ id: "dedupe", dedupe: { key: "record.json.key", within: `${withinHours}h` } });
   }
   const from = plan.hasDedupe ? "dedupe" : "filter";
-  const sinks = [{ id: "whole", from, ordering, simulated: { version, holds: plan.hasHolds } }];
+  const sinks = [{
+    id: "whole",
+    from,
+    ordering,
+    simulated: { name: "whole", version, holds: plan.hasHolds },
+  }];
   if (plan.hasSplit) {
     const set = { stream: "record.json.stream", n: "record.json.n" };
     steps.push({ id: "split", split: { field: "items", set } });
-    sinks.push({ id: "parts", from: "split", ordering, simulated: { version: 0, holds: false } });
+    sinks.push({
+      id: "parts",
+      from: "split",
+      ordering,
+      simulated: { name: "parts", version: 0, holds: false },
+    });
   }
   const source = { id: SOURCE_STAGE, simulated: { batch } };
   const content = JSON.stringify({

@@ -34,8 +34,12 @@ const PATIENCE_MS: Millis = 60_000;
 const POLL_MS: Millis = 200;
 
 /** Simulates a built-in source whose input changes while its records wait. */
-export async function simulateSources(seed: number, tailLines = 60): Promise<RunResult> {
-  const run = new Run(drawPlan(seed));
+export async function simulateSources(
+  seed: number,
+  tailLines = 60,
+  adapt = (plan: Plan) => plan,
+): Promise<RunResult> {
+  const run = new Run(adapt(drawPlan(seed)));
   const loop = new EventLoop(run.world);
   const steps = STEPS as StepKind[];
   const stepCount = steps.length;
@@ -99,6 +103,7 @@ class Run {
     await this.#start();
     await this.#storm();
     const letters = await this.#audit();
+    world.repeats.finish();
     this.target.isMended = true;
     if (letters.length > 0) await this.#operator.replay(letters);
     await sleep(world.time, this.target.random.exponential(100));
@@ -132,7 +137,7 @@ class Run {
     for (const end = world.now + plan.stormMs; world.now < end;) {
       await sleep(world.time, target.random.between(500, 2_000));
       if (plan.features.has("disk faults")) this.#disks.injectFault();
-      if (plan.hasOwnerFaults) ownerFaults.arm();
+      if (plan.hasOwnerFaults && !plan.settings.isOrderly) ownerFaults.arm();
     }
     for (const client of [...clients, faults, target]) client.stop();
     this.#editor.isEditing = false;

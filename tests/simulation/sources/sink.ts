@@ -24,7 +24,12 @@ export function defineSink(target: Target): SinkKind {
     summary: "",
     details: "",
     example: "",
-    options: z.strictObject({ version: z.number(), holds: z.boolean() }),
+    // Only a required option names the target.
+    options: z.strictObject({
+      name: z.string(),
+      version: z.number().default(0),
+      holds: z.boolean(),
+    }),
     create: ({ holds }, context) => new Sink(target, holds, context),
   });
 }
@@ -46,7 +51,7 @@ class Sink implements Step {
       if (item.part === 0) target.checkShape(item.n, record.shape);
       if (!target.accepts(item)) return rejected("refused");
       if (!this.holdsRecords) {
-        target.add([item]);
+        target.add([item], context);
         return DONE;
       }
       if (!this.#upload?.isOpen) this.#upload = new Upload(target, context);

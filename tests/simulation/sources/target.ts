@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Millis } from "../../../lib/base/mod.ts";
 import type { Shape } from "../../../lib/model/record/mod.ts";
+import type { StepContext } from "../../../lib/steps/step.ts";
 import { Client } from "../clients/client.ts";
 import type { Item } from "../record_path/item.ts";
 import type { World } from "../world.ts";
@@ -49,7 +50,14 @@ export class Target extends Client {
     return false;
   }
 
-  add(items: readonly Item[]): void {
+  add(items: readonly Item[], { stageId: sink, timers }: StepContext): void {
+    const { processes, repeats } = this.world;
+    for (const process of processes.filter(({ clock }) => clock === timers)) {
+      for (const { n, part } of items) {
+        const copies = this.replayed.has(n) ? Infinity : 1;
+        repeats.onWritten(process, { sink, record: `${n}`, part, copies });
+      }
+    }
     const names = items.map(({ n, part }) => `${n}.${part}`);
     this.world.trace.note(`sink writes ${names}`);
     for (const name of names) this.#written.add(name);

@@ -30,7 +30,8 @@ export class Upload implements Hold {
     this.flush();
   }
 
-  async #run(target: Target, { timers }: StepContext): Promise<void> {
+  async #run(target: Target, context: StepContext): Promise<void> {
+    const { timers } = context;
     const { random, world } = target;
     await this.#flushed.promise;
     await sleep(timers, random.exponential(20));
@@ -39,7 +40,7 @@ export class Upload implements Hold {
       await sleep(timers, 200);
     }
     const isLost = this.#isAbandoned || (!world.isHealed && random.chance(0.15));
-    if (!isLost) target.add(this.items);
+    if (!isLost) target.add(this.items, context);
     this.state = isLost ? "lost" : "written";
     world.coverage.count(`holds ${this.state}`);
   }

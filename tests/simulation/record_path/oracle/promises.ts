@@ -1,6 +1,6 @@
 import type { Millis } from "../../../../lib/base/mod.ts";
 import { GENERATE, GENERATED_COUNT, type Graph, sourceOf, walk } from "../graph.ts";
-import { recordKey } from "../item.ts";
+import { type Item, recordKey } from "../item.ts";
 import type { History, PipelineHistory, SentRecord, Version } from "./history.ts";
 
 /**
@@ -87,6 +87,17 @@ export class Promises {
   comesAgain(record: SentRecord, stageId: string): boolean {
     return this.keepsItsPlace(record, stageId) && !this.pipeline.hasFailed(record) &&
       this.graphsOf(record).every((graph) => walk(graph, record).reached.has(stageId));
+  }
+
+  /** How often an item may reach a stage without a crash: joins and repeated splits bring equal ones. */
+  maxArrivals(item: Item, stageId: string): number {
+    const record = this.streams().flat().find((it) => recordKey(it) === recordKey(item));
+    if (record === undefined || this.mayBeReplayed(record)) return Infinity;
+    const counts = this.graphsOf(record).map((graph) =>
+      walk(graph, record).arrivals.filter((it) => it.stageId === stageId && it.part === item.part)
+        .length
+    );
+    return Math.max(1, ...counts);
   }
 
   mayBeReplayed(record: SentRecord): boolean {

@@ -1,0 +1,93 @@
+import type { Millis, NodeId } from "../../../lib/base/mod.ts";
+import type { Invariant } from "../invariant.ts";
+import type { CommittedEntry } from "../ledger.ts";
+import type { NodeProcess } from "../machine.ts";
+import type { World } from "../world.ts";
+
+export const REPEAT_CHECKS = {
+  once: "without a crash, no sink gets a confirmed record again",
+  counted: "the repeats of a move are counted",
+} as const;
+
+/** A stop must wait at least so long for the answer to a call. */
+const PATIENCE_MS: Millis = 250;
+
+/** A record, or a part of it, that a sink has written. */
+export type Write = {
+  readonly sink: string;
+  /** Names the pipeline and the source record. */
+  readonly record: string;
+  readonly part: number;
+  /** How often the pipeline leads it to the sink; Infinity if the user has asked for repeats. */
+  readonly copies: number;
+};
+
+type Written = { count: number; nodeId: NodeId; at: Millis };
+
+/** Judges by what the sinks have written. Only a partition that has moved may be repeated. */
+export class Repeats implements Invariant {
+  readonly name = "repeats";
+  /** False from the first crash or reset on. */
+  isActive: boolean;
+  readonly #written = new Map<string, Written>();
+  readonly #owners = new Map<string, NodeId>();
+  /** When each node has last lost a partition. */
+  readonly #lostAt = new Map<NodeId, Millis>();
+  readonly #repeatedRecords = new Set<string>();
+  #countedRecords = 0;
+
+  constructor(private readonly world: World) {
+    this.isActive = world.settings.isOrderly;
+    if (this.isActive) world.invariants.push(this);
+  }
+
+  /** Whether a write counts although its call is cancelled now. */
+  isCutShort(process: NodeProcess, startedAt: Millis): boolean {
+    const hasMajority = process.records?.router.mayCall === true;
+    return process.isStopping && hasMajority && this.world.now - startedAt < PATIENCE_MS;
+  }
+
+  onWritten({ nodeId }: NodeProcess, { sink, record, part, copies }: Write): void {
+    if (!this.isActive) return;
+    const { world } = this;
+    const name = `${record}.${part} at ${sink}`;
+    const before = this.#written.get(name);
+    const count = (before?.count ?? 0) + 1;
+    this.#written.set(name, { count, nodeId, at: world.now });
+    world.coverage.count("writes checked for repeats");
+    if (before === undefined || count <= copies) return;
+    const hasMoved = before.nodeId !== nodeId || before.at <= (this.#lostAt.get(nodeId) ?? -1);
+    if (!hasMoved) return world.fail(REPEAT_CHECKS.once, `${name} is written ${count} times`);
+    this.#repeatedRecords.add(record);
+  }
+
+  onCommit({ command }: CommittedEntry): void {
+    if (command?.type !== "claim_partitions" && command?.type !== "release_partitions") return;
+    const { world } = this;
+    for (const { sourceId, partition } of command.partitions) {
+      const key = `${sourceId}/${partition}`;
+      const before = this.#owners.get(key);
+      const { owner } = world.ledger.reference.offsets.ownership(sourceId, partition);
+      if (owner !== undefined) this.#owners.set(key, owner);
+      if (before === undefined || before === owner) continue;
+      // A stop is no reason to give up a partition whose records would be repeated.
+      if (owner === undefined && world.processOf(before)?.isStopping) continue;
+      this.#lostAt.set(before, world.now);
+    }
+  }
+
+  onLog(fields: Readonly<Record<string, unknown>>): void {
+    this.#countedRecords += Number(fields["repeated"] ?? 0);
+  }
+
+  /** Call when nothing waits. */
+  finish(): void {
+    if (!this.isActive) return;
+    this.isActive = false;
+    const { size } = this.#repeatedRecords;
+    if (size > 0) this.world.coverage.count("records repeated by a move", size);
+    if (size <= this.#countedRecords) return;
+    const problem = `${this.#countedRecords} are counted of ${[...this.#repeatedRecords]}`;
+    this.world.fail(REPEAT_CHECKS.counted, problem);
+  }
+}
