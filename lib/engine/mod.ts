@@ -37,6 +37,7 @@ export { findMissingRecords, type MissingRecords } from "./all_nodes/pipeline_su
 export { encodeDeadRecord } from "./dead_letters/dead_letter_reader.ts";
 export { reasonOf } from "./dead_letters/reason.ts";
 export { RecordSelection, type SelectedRecord } from "./dead_letters/record_selection.ts";
+export { toPart } from "./dispatch/describe_part.ts";
 export { Dispatcher } from "./dispatch/dispatcher.ts";
 export type {
   PushClient,

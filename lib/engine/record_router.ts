@@ -1,9 +1,11 @@
 import {
   type Clock,
+  ConveyorError,
   COPY_LIMITS,
   type FatalError,
   type Millis,
   type NodeId,
+  RECORD_LIMITS,
   type Timers,
 } from "../base/mod.ts";
 import { type BufferSettings, type Partition, RecordBuffer } from "./buffer/mod.ts";
@@ -12,6 +14,7 @@ import {
   ANNOTATIONS_VERSION,
   mergeReplays,
   publicSourceOf,
+  RECEIPTS_VERSION,
   type ReplicatedState,
 } from "../cluster/state/mod.ts";
 import type { RecordStore } from "../cluster/storage/mod.ts";
@@ -19,6 +22,7 @@ import type { Logger } from "../base/telemetry/mod.ts";
 import { Copies } from "./copies/copies.ts";
 import { DiskStamps } from "./copies/disk_stamps.ts";
 import { leave } from "./copies/leave.ts";
+import { logRepeats } from "./store/move_repeats.ts";
 import { NodeStart } from "./copies/node_start.ts";
 import { DeadLetterManager } from "./dead_letters/dead_letter_manager.ts";
 import { DeadLetterReader } from "./dead_letters/dead_letter_reader.ts";
@@ -37,6 +41,7 @@ import { Audiences } from "./store/audiences.ts";
 import { DeadLetterIndex } from "./store/dead_letter_index.ts";
 import { IdempotencyKeyLog } from "./store/idempotency_key_log.ts";
 import type { StageNotices } from "../steps/mod.ts";
+import { encodeReceipts } from "./store/receipt_notes.ts";
 import { RecordWriter } from "./store/record_writer.ts";
 import { type RecoveredRecords, recoverRecords } from "./store/recovery.ts";
 import { StoreRepair } from "./store/store_repair.ts";
@@ -99,6 +104,8 @@ export class RecordRouter {
   readonly positions: SourcePositions;
   /** What the built-in sources that run on this node report, by source id. */
   readonly sourceNotices = new Map<string, StageNotices>();
+  /** Set if the stop could not store the progress. */
+  progressError: string | undefined;
   readonly #options: RecordRouterOptions;
   readonly #repair: StoreRepair;
   readonly #committer: OffsetCommitter;
@@ -116,6 +123,7 @@ export class RecordRouter {
     const unconfirmed = new Unconfirmed(buffer, recovered.unconfirmedNotes);
     const { plane, nodeId, store, clock, timers, logger } = options;
     const node: NodeParts = { nodeId, plane, buffer, store, clock, timers, logger };
+    buffer.onRepeated = logRepeats(logger);
     const mayAnnotate = (): boolean => plane.localState.featureVersion >= ANNOTATIONS_VERSION;
     const writer = this.writer = new RecordWriter({
       ...{ ...options, ...recovered, repair, unconfirmed },
@@ -202,6 +210,7 @@ export class RecordRouter {
     const lateWrites = this.lateWrites = new LateWrites({
       ...common,
       positions,
+      unconfirmed,
       mayAnnotate,
       copier: copies.driver,
       onAccepted: (count) => intake.addCount("accepted", count),
@@ -258,6 +267,9 @@ export class RecordRouter {
     );
     if (count > 0) logger.info("restored unfinished records", { records: count });
     const router = new RecordRouter(options, { ...parts, ...recovered });
+    // Until it succeeds, this write precedes all others.
+    const notes = recovered.receiptKeys.map((key) => ({ key, value: undefined }));
+    if (notes.length > 0) void router.writer.write({ notes });
     await router.copies.replayed.link();
     router.refresh();
     router.copies.start();
@@ -366,8 +378,30 @@ export class RecordRouter {
     this.#lease.stop();
     this.#repair.stop();
     await this.#committer.stop();
+    await this.#storeProgress();
     await this.nodeStart.reportStop();
     await leave({ ...this.#options, buffer: this.buffer, copies: this.copies });
+  }
+
+  /** Stores what no commit has covered, so that the next start sends no sink a record again. */
+  async #storeProgress(): Promise<void> {
+    const store = async (): Promise<void> => {
+      await this.lateWrites.storeRest();
+      if (this.state.featureVersion < RECEIPTS_VERSION) return;
+      const notes = encodeReceipts(this.buffer);
+      if (notes.length > 0) await this.writer.writeOnce({ notes });
+    };
+    const { timers, logger } = this.#options;
+    const late = Promise.withResolvers<void>();
+    const cancel = timers.after(RECORD_LIMITS.lateWriteMs, () => {
+      late.reject(new ConveyorError("deadline_exceeded", "the disk does not respond"));
+    });
+    await Promise.race([store(), late.promise]).catch((error: unknown) => {
+      if (!(error instanceof ConveyorError)) throw error;
+      this.progressError =
+        `cannot store what the sinks have written, so the next start can send it again: ${error.message}`;
+      logger.warn(this.progressError);
+    }).finally(cancel);
   }
 
   #cancelCalls(cause: string): void {

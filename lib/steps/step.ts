@@ -244,8 +244,8 @@ export type JobContext = {
   readonly keptKeys?: (pipelineId: string, stageId: string) => KeptKeys | undefined;
   /** Records are sent to a stage or to a dead-letter sink. */
   readonly onCall?: (serviceName: string, records: RecordList) => void;
-  /** Returns the step that a stage with this built-in sink calls. */
-  readonly wrapSink?: (pipelineId: string, stageId: string, sink: Step) => Step;
+  /** Called for each built-in sink that a stage opens. */
+  readonly addSink?: (pipelineId: string, stageId: string, sink: Step) => void;
   readonly addOutput?: (pipelineId: string, stageId: string, output: JobOutput) => void;
   /**
    * A source calls it before the first record of these tables, with all that it knows of. So the sinks can refuse

@@ -112,7 +112,7 @@ export class World implements SimulationView {
   constructor(readonly settings: RunSettings, readonly oldCluster?: OldCluster) {
     const { seed, nodes, network } = settings;
     this.#diskRandom = this.random("disk");
-    this.repeats = new Repeats(this);
+    this.invariants.push(this.repeats = new Repeats(this));
     this.sink = new SimulatedSink(this);
     const founders = Array.from({ length: oldCluster ? 1 : nodes }, () => this.addMachine());
     for (const machine of founders) machine.peers = founders.filter((other) => other !== machine);

@@ -23,6 +23,7 @@ export function stage(id: string, changes: Partial<StagePlan> = {}): StagePlan {
     ...{ id, key: id, input: "", serviceName: id, isSink: true, isOrdered: true, upstreamIds: [] },
     ...{ maxCalls: 4, batchRecords: 100, maxRecordsPerSecond: 0, pausedBecause: undefined },
     tail: [],
+    partsVersion: "",
     ...changes,
   };
 }
@@ -54,6 +55,7 @@ export class Scenario {
   constructor(private plan: Plan, limits: Partial<DeliveryLimits> = {}) {
     this.core = new PipelineCore({ monotonic: 0, wall: 0 }, plan, {
       limits: { ...DELIVERY_LIMITS, ...limits },
+      describePart: ({ name }) => ({ id: "", digest: name }),
       rng: { next: () => 0.5 },
       describeFailure: ({ record }) => ({ ...record, name: record.name.toUpperCase() }),
     });

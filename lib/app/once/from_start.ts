@@ -9,7 +9,6 @@ import { saveFile, syncDirectory } from "../../cluster/storage/mod.ts";
 import { standardInputOf } from "./check_pipelines.ts";
 import { JobKeys } from "./job_keys.ts";
 import type { JobNode } from "./job_node.ts";
-import { PartialDeliveries } from "./partial_deliveries.ts";
 
 /**
  * Has the ids of the pipelines until they are reset. Dropping a record moves the offset past it, so the
@@ -37,7 +36,6 @@ export async function resetPipelines(
     const { ledger } = node.records.buffer.backlog(id);
     const before = ledger.waiting;
     await JobKeys.remove(node.dataDir, id);
-    await PartialDeliveries.remove(node.dataDir, id);
     for (const sourceId of sourcesOf(node, id)) await resetSource(node, id, sourceId, timers);
     dropped.set(id, before - ledger.waiting);
   }

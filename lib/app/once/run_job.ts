@@ -3,6 +3,7 @@ import { sleep } from "../../base/wait.ts";
 import type { PipelineNotices } from "../../cluster/state/mod.ts";
 import { changeIn, type JobContext } from "../../steps/mod.ts";
 import { StepRecord } from "../../model/record/mod.ts";
+import { migrateJobReceipts } from "../migration/mod.ts";
 import { findChangeWarnings } from "./change_warnings.ts";
 import { standardInputOf } from "./check_pipelines.ts";
 import { drainDeadLetters, type JobDeadLetter } from "./dead_letters.ts";
@@ -19,7 +20,6 @@ import {
 } from "./job_state.ts";
 import { JobOutputs } from "./job_outputs.ts";
 import type { Origin } from "./origin.ts";
-import { PartialDeliveries } from "./partial_deliveries.ts";
 import { countReplayed, dropReplayed, giveUpReplayed, type ReadRejects, Replay } from "./replay.ts";
 import { findChainWarnings } from "./shared_files.ts";
 import { describeVanished, findVanished } from "./vanished_input.ts";
@@ -82,6 +82,9 @@ export async function runJob(options: JobOptions): Promise<JobResult> {
     if (notices.size < notices.add(text).size) listener.onNotice(text);
   };
   const { result, replay, waitingReplays } = await withNode(options, async (node) => {
+    for (const spec of node.earlierSpecs.values()) {
+      await migrateJobReceipts(node.dataDir, spec, node.records.buffer, notify);
+    }
     await forgetEarlierRuns(node, options, notify);
     if (input.kind !== "from_start") findChangeWarnings(node).forEach(notify);
     if (input.kind !== "replay") findChainWarnings(node.specs).forEach(notify);
@@ -91,12 +94,7 @@ export async function runJob(options: JobOptions): Promise<JobResult> {
     const keys = options.keepsPositions
       ? await JobKeys.open(node.dataDir, node.specs, notify)
       : undefined;
-    const partials = new Map<string, PartialDeliveries>();
-    // A replayed record has the id of an earlier one, but may have been corrected.
-    for (const spec of options.keepsPositions && !replay ? node.specs : []) {
-      partials.set(spec.id, await PartialDeliveries.open(node.dataDir, spec, notify));
-    }
-    const result = await new Job(node, { ...options, notify, keys, partials, replay }).run()
+    const result = await new Job(node, { ...options, notify, keys, replay }).run()
       .finally(() => replay?.close());
     const waitingReplays = countReplayed(node);
     if (input.kind === "replay" && waitingReplays === 0) await input.remove(replay?.count ?? 0);
@@ -139,8 +137,6 @@ async function forgetEarlierRuns(
 type JobParts = JobOptions & {
   readonly notify: (text: string) => void;
   readonly keys: JobKeys | undefined;
-  /** By pipeline. */
-  readonly partials: ReadonlyMap<string, PartialDeliveries>;
   readonly replay: Replay | undefined;
 };
 
@@ -169,6 +165,8 @@ class Job {
       return node.finish();
     });
     this.#changes.forEach((warning) => notify(warning));
+    const { progressError } = node.records;
+    if (progressError !== undefined && this.parts.keepsPositions) notify(progressError);
     await this.#storeResults(true);
     const ledgers = this.#readLedgers();
     const hasDead = ledgers.values().some(({ dead }) => dead > 0);
@@ -249,15 +247,12 @@ class Job {
   }
 
   #context(outputs: JobOutputs): JobContext {
-    const { keys, partials, keepsPositions, listener } = this.parts;
+    const { keys, keepsPositions, listener } = this.parts;
     const sinkNames = new Set(this.node.specs.map(({ deadLetter }) => deadLetter?.serviceName));
     return {
       keepsPositions,
       keptKeys: (pipelineId, stageId) => keys?.of(pipelineId, stageId),
-      wrapSink(pipelineId, stageId, sink) {
-        outputs.addSink(pipelineId, stageId, sink);
-        return partials.get(pipelineId)?.wrap(stageId, sink) ?? sink;
-      },
+      addSink: (...it) => outputs.addSink(...it),
       addOutput: (...it) => outputs.add(...it),
       declareTables: (...it) => outputs.declare(...it),
       note: (text) => listener.onNote(text),
@@ -272,7 +267,7 @@ class Job {
 
   /** Passes dead letters on, then keeps the keys of the other records that had finished before. */
   async #storeResults(isLast: boolean): Promise<void> {
-    const { keys, partials, listener } = this.parts;
+    const { keys, listener } = this.parts;
     const isFinished = keys && this.#findFinished(isLast);
     await drainDeadLetters(this.node, (letters) => {
       for (const { record } of letters) if (record) keys?.onDeadLetter(new StepRecord(record));
@@ -281,10 +276,6 @@ class Job {
     if (!isFinished) return;
     await keys.save(isFinished);
     if (isLast) await keys.close();
-    for (const partial of partials.values()) {
-      partial.forget(isFinished);
-      if (isLast) await partial.save();
-    }
   }
 
   /** As of now. An offset is committed only after the dead letters below it are stored. */

@@ -22,6 +22,8 @@ export class PipelineBacklog {
   bottleneck = "";
   /** How often this node has lost a partition with uncommitted records of the pipeline. */
   rewindCount = 0;
+  /** Records that a sink may have written before their partition moved, since the start of the node. */
+  repeatedCount = 0;
   #capacity: CapacityTracker;
 
   constructor(

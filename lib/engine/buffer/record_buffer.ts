@@ -15,6 +15,7 @@ import {
 } from "./record_run.ts";
 import { SourceState } from "./source.ts";
 import { ProvisionalRuns } from "./provisional_runs.ts";
+import { Receipts } from "./receipts.ts";
 
 export type BufferSettings = {
   /** Stored records of all pipelines. */
@@ -29,10 +30,14 @@ export type BufferSettings = {
 export class RecordBuffer {
   readonly flow: FlowControl;
   readonly provisional = new ProvisionalRuns();
+  readonly receipts = new Receipts();
+  /** Called when written records are to be delivered again, since their partition has moved. */
+  onRepeated: (pipelineId: string, count: number) => void = () => {};
   readonly #sources = new Map<string, SourceState>();
   readonly #backlogs = new Map<string, PipelineBacklog>();
   /** Ledgers that the next write has to store. */
   readonly #changedLedgers = new Set<Ledger>();
+  readonly #settled = new WeakSet<Slice>();
   /** By slot: the records of a run that sinks hold. */
   readonly #held = new WeakMap<RecordRun, number[]>();
 
@@ -158,6 +163,7 @@ export class RecordBuffer {
    */
   settle(slice: Slice, outcomes: Outcome | readonly Status[]): StateChange[] {
     const backlog = this.backlog(slice.pipelineId);
+    this.#settled.add(slice);
     const count = slice.count - countOf(STATUS.waiting, outcomes, slice.count);
     this.flow.add(backlog, -count);
     let at = 0;
@@ -173,6 +179,10 @@ export class RecordBuffer {
       backlog.addReplays(-count, countOf(STATUS.dead, outcomes, slice.count));
     }
     return slice.log.settle(slice, outcomes);
+  }
+
+  isSettled(slice: Slice): boolean {
+    return this.#settled.has(slice);
   }
 
   /** Takes records that a sink holds out of the limits. With -1 they count again. */
@@ -204,6 +214,7 @@ export class RecordBuffer {
       const ledger = this.#changedLedger(id, run.audience);
       const isHandedOver = handedOverTo.includes(id);
       if (isReplay(run)) ledger.storedReplays -= to - from;
+      if (isHandedOver) this.#forgetWritten(id, { run, from, to }, true);
       const counts = run.countStatuses(slot, from, to);
       const waiting = counts[STATUS.waiting];
       if (waiting > 0) {
@@ -220,6 +231,9 @@ export class RecordBuffer {
 
   /** Delivers the records of a partition again. Returns what has to change in the store. */
   restart(partition: Partition): StateChange[] {
+    for (const part of [...partition.numbered.parts(), ...partition.unnumbered.parts()]) {
+      for (const id of part.run.audience.pipelineIds) this.#forgetWritten(id, part, false);
+    }
     const onRestarted = (pipelineId: string, { status, from, to }: StatusRange) => {
       const backlog = this.backlog(pipelineId);
       if (status !== STATUS.waiting) backlog.ledger.restart(status, to - from);
@@ -229,6 +243,24 @@ export class RecordBuffer {
       ...partition.numbered.restart(onRestarted),
       ...partition.unnumbered.restart(onRestarted),
     ];
+  }
+
+  /** Whether another owner would send a sink records that it has from this node. */
+  hasWritten(partition: Partition): boolean {
+    return [...partition.numbered.parts(), ...partition.unnumbered.parts()].some((part) =>
+      part.run.audience.pipelineIds.some((id) => this.receipts.countWritten(id, part, true) > 0)
+    );
+  }
+
+  addRepeats(pipelineId: string, count: number): void {
+    if (count === 0) return;
+    this.backlog(pipelineId).repeatedCount += count;
+    this.onRepeated(pipelineId, count);
+  }
+
+  #forgetWritten(pipelineId: string, part: RunPart, repeatsDead: boolean): void {
+    this.addRepeats(pipelineId, this.receipts.countWritten(pipelineId, part, repeatsDead));
+    this.receipts.take({ pipelineId, parts: [part] });
   }
 
   /** The totals of all ledgers once these offsets are committed, by pipeline. */

@@ -1,6 +1,6 @@
 /** The parts of delivery ids that follow from a pipeline. */
 import { hash } from "node:crypto";
-import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
+import type { PipelineSpec, Stage, StageIdentity } from "../../model/pipeline/mod.ts";
 import { identitiesOf } from "./identify_stages.ts";
 import { findStep } from "./steps.ts";
 
@@ -16,6 +16,20 @@ export function findBuiltInSource({ stages }: PipelineSpec, sourceId: string): S
 export function inputOf(source: Stage | undefined, partition: number): string {
   if (source === undefined || partition !== 0) return "";
   return findStep("source", source.builtin)?.inputPath?.(source.config) ?? "";
+}
+
+/**
+ * See `StagePlan.partsVersion`. Behind a service or a join, several parts can have one id, so it stands for
+ * them only while the same parts arrive.
+ */
+export function partsVersionOf(spec: PipelineSpec, identity: StageIdentity | undefined): string {
+  const path = new Set(identity && [identity]);
+  for (const { previous } of path) for (const it of previous) path.add(it);
+  const sharesIds = path.values().some(({ stage: { stageType, builtin }, previous }) =>
+    (stageType === "transform" && builtin === "") ||
+    (previous.length > 1 && previous.some(({ stage }) => stage.stageType !== "source"))
+  );
+  return sharesIds ? identity?.input ?? "" : splitVersionOf(spec);
 }
 
 /** See `Delivery.splitVersion`. */

@@ -35,6 +35,6 @@ export {
   runCutover,
 } from "./cutover.ts";
 export { Mirrors, type TableVerdict } from "./mirrors.ts";
-export { findBuiltInSource, inputOf, splitVersionOf } from "./delivery_ids.ts";
+export { findBuiltInSource, inputOf, partsVersionOf, splitVersionOf } from "./delivery_ids.ts";
 export { openPosition, sealPosition, stateFor } from "./position_envelope.ts";
 export { isReplica } from "./mirror_copies.ts";

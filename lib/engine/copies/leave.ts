@@ -14,7 +14,8 @@ export type LeaveOptions = NodeParts & {
 
 /**
  * For a node that has stopped delivering: gives up the pushed partitions that another node can go on with,
- * so that their sources need not wait for its timeout. If that fails, they do.
+ * so that their sources need not wait for its timeout. If that fails, they do. A partition stays if the next
+ * owner would repeat records: a restart within the timeout then repeats none.
  */
 export async function leave(
   { nodeId, plane, buffer, copies, timers }: LeaveOptions,
@@ -27,9 +28,11 @@ export async function leave(
   const empty = new Set(
     owned.filter((id) => buffer.findPartition(id.sourceId, id.partition)?.isHandedOver ?? true),
   );
-  const leaving = owned.filter((id) =>
-    empty.has(id) || isOnTwoDisks(plane.localState, getOwnership(plane.localState, id))
-  );
+  const leaving = owned.filter((id) => {
+    if (empty.has(id)) return true;
+    return isOnTwoDisks(plane.localState, getOwnership(plane.localState, id)) &&
+      !buffer.hasWritten(buffer.source(id.sourceId).partition(id.partition));
+  });
   const timeout = new AbortController();
   const cancel = timers.after(COPY_LIMITS.leaveMs, () => timeout.abort());
   try {

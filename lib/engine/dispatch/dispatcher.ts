@@ -174,7 +174,7 @@ export class Dispatcher implements RunnerEvents {
   /**
    * Starts no more batches, and waits for those in progress; built-in sinks end after their open write. After
    * `graceMs` it cancels the calls, and much sooner if batches wait for a blocked stage. It stores the records
-   * that are finished by then, unless `graceMs` is 0. The next start repeats the others.
+   * that are finished by then, and keeps the receipts of the others, unless `graceMs` is 0.
    */
   async stop(graceMs: Millis): Promise<void> {
     const { timers, limits, channels } = this.#options;
@@ -234,10 +234,10 @@ export class Dispatcher implements RunnerEvents {
 
   onIdle(): void {
     if (!this.isStopping) return;
-    // A job remembers what each sink has taken, also of records that another sink lacks.
+    // A call that is cancelled can have been written, and would be repeated.
     const isAwaited = ({ driver: { isBusy, core }, hasHalted }: PipelineRunner) =>
       isBusy && !hasHalted &&
-      (this.#waitsForBlocked || !core.isBlocked || (this.isJob && core.expectsAnswer));
+      (this.#waitsForBlocked || !core.isBlocked || core.expectsAnswer);
     if (this.#runners.values().some(isAwaited)) return;
     this.held.flushAll();
     if (!this.held.isBusy) this.#onStopped();

@@ -23,14 +23,18 @@ import {
 } from "./core/mod.ts";
 import { type RecordList, StepRecord } from "../../model/record/mod.ts";
 import { type Hold, holdOf } from "../../steps/mod.ts";
+import type { Receipt } from "../buffer/mod.ts";
 import type { BatchRouter, Entry } from "../routing/batch_router.ts";
 import { addFailureMetadata } from "../store/dead_letter_info.ts";
+import { describePart } from "./describe_part.ts";
 
 /** Records that a pipeline has taken from a partition. */
 export interface TakenBatch {
   readonly lane: LaneKey;
   readonly size: BatchSize;
   readonly isReplay: boolean;
+  /** Of earlier attempts at its records. */
+  readonly receipts?: readonly Receipt[];
   /** `later` while its partition may have got another owner; `never` once it has one. */
   permission(): "now" | "later" | "never";
   /** Undefined if the pipeline is not to deliver it any more. */
@@ -39,6 +43,10 @@ export interface TakenBatch {
   settle(result: BatchResult<StepRecord>, router: BatchRouter): Promise<void> | string;
   /** A sink holds some of its records. `settle` then takes effect when they are written. */
   addHold?(hold: Hold): void;
+  /** Whether its records can come again although it is settled or ended now. */
+  mayComeAgain?(): boolean;
+  /** Keeps the receipts for that case. Only the first call counts. */
+  keep?(receipts: readonly Receipt[]): void;
   /** The last call. */
   end(): void;
 }
@@ -73,7 +81,7 @@ export type PipelineDriverOptions = {
 };
 
 /** `router` is that of the version with which the batch was loaded. */
-type OpenBatch = { readonly taken: TakenBatch; router: BatchRouter };
+type OpenBatch = { readonly id: number; readonly taken: TakenBatch; router: BatchRouter };
 
 /** The only caller of the core of a pipeline. It carries out the effects, and reports their results. */
 export class PipelineDriver {
@@ -95,6 +103,7 @@ export class PipelineDriver {
     this.#router = router;
     this.core = new PipelineCore<StepRecord>(this.#now(), plan, {
       ...options,
+      describePart,
       describeFailure: ({ record: { bytes, index }, stageId, error, attempts }) =>
         new StepRecord(
           addFailureMetadata(bytes, options.pipelineId, stageId, error, attempts),
@@ -132,15 +141,18 @@ export class PipelineDriver {
     this.ports.onIdle();
   }
 
-  /** Ignores all further inputs. The next start of the node repeats the batches in progress. */
+  /** Ignores all further inputs. */
   close(): void {
     this.#isClosed = true;
     this.#timer.cancel();
   }
 
-  /** Closes the driver, and stores the records that need no further call. See `PipelineCore.finished`. */
+  /** Closes the driver, and stores the records that need no further call. The others get receipts. */
   async closeAndKeep(byTarget: boolean): Promise<void> {
     this.close();
+    for (const { id, taken } of this.#batches.values()) {
+      taken.keep?.(this.core.receiptsOf(id, true));
+    }
     for (const [batch, result] of this.core.finished(byTarget)) {
       // Without space for its dead letters, later batches would be finished before it.
       if (this.#settle(batch, result) !== undefined) break;
@@ -153,6 +165,8 @@ export class PipelineDriver {
     const { taken, router } = this.#open(batch);
     const settled = taken.settle(result, router);
     if (typeof settled === "string") return settled;
+    // Hashing every part would slow down the sinks that hold records.
+    if (taken.mayComeAgain?.()) taken.keep?.(this.core.receiptsOf(batch, false));
     const ended: Promise<void> = settled.then(() => {
       this.#settling.delete(ended);
       this.#end(batch);
@@ -167,8 +181,17 @@ export class PipelineDriver {
       case "take": {
         const taken = ports.take(effect.lane, effect.request, this.core.recordCount);
         if (typeof taken === "string") return this.send({ type: "not_taken", refusal: taken });
-        this.#batches.set(++this.#batchCount, { taken, router: this.#router });
-        return this.send({ type: "taken", batch: this.#batchCount, size: taken.size });
+        this.#batches.set(++this.#batchCount, {
+          id: this.#batchCount,
+          taken,
+          router: this.#router,
+        });
+        return this.send({
+          type: "taken",
+          batch: this.#batchCount,
+          size: taken.size,
+          receipts: taken.receipts,
+        });
       }
       case "load":
         return void this.#load(effect.batch);
@@ -241,6 +264,7 @@ export class PipelineDriver {
 
   #end(batch: number): void {
     const { taken } = this.#open(batch);
+    if (taken.mayComeAgain?.()) taken.keep?.(this.core.receiptsOf(batch, true));
     this.#batches.delete(batch);
     taken.end();
     this.send({ type: "ended", batch });

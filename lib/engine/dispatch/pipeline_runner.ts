@@ -20,6 +20,7 @@ import { ServicePool, type ServicePoolOptions } from "../services/service_pool.t
 import { callStage, type StageCallOptions } from "../services/stage_call.ts";
 import type { StageTaps } from "../taps/stage_taps.ts";
 import { Deliveries } from "./deliveries.ts";
+import { findRepeatWarnings, type RepeatWarning } from "./repeat_warnings.ts";
 import {
   PipelineDriver,
   type PipelinePorts,
@@ -78,6 +79,7 @@ export class PipelineRunner implements PipelinePorts {
   readonly #calls = new Set<Promise<unknown>>();
   /** Partitions whose records were left for the node of the pipeline. */
   readonly #skipped = new Set<Partition>();
+  readonly #loggedWarnings = new Set<string>();
   readonly #deliveries: Deliveries;
   readonly #slices: Slices;
 
@@ -184,6 +186,11 @@ export class PipelineRunner implements PipelinePorts {
     const isNodeFull = !request.isFirst && inProgress.bytes >= limits.bytesInFlight;
     if (events.isStopping || this.#isDeleted || isNodeFull) return "later";
     options.held.check(partition);
+    // Its records come again, and need its receipts.
+    if (this.driver.hasStaleBatch(lane)) {
+      this.driver.send({ type: "go_back", lane });
+      return "empty";
+    }
     const available = backlog.waiting - recordsInProgress -
       options.held.countOf(backlog.pipelineId);
     if (available > 0 && available < request.minRecords) return "too_few";
@@ -219,6 +226,7 @@ export class PipelineRunner implements PipelinePorts {
       events.onDeferred(this, started);
       return { ...started, until: Math.min(started.until, now + LONGEST_WAIT_MS) };
     }
+    this.#logRepeatWarnings(stageId);
     const hadFailed = pool?.hasFailed === true;
     const { suspensionCount } = records;
     const ended = started.then((outcome) => {
@@ -302,6 +310,22 @@ export class PipelineRunner implements PipelinePorts {
   onIdle(): void {
     this.backlog.bottleneck = this.driver.core.bottleneck;
     this.options.events.onIdle();
+  }
+
+  /** Empty unless the stage is a sink. */
+  repeatWarningsOf(stageId: string): readonly RepeatWarning[] {
+    const isSink = this.#pools.get(stageId)?.stage.stageType === "sink";
+    return isSink ? findRepeatWarnings(this.driver.core.healthOf(stageId)) : [];
+  }
+
+  /** Logs the first warning of each kind. The status has the current count. */
+  #logRepeatWarnings(stageId: string): void {
+    for (const { kind, text } of this.repeatWarningsOf(stageId)) {
+      const key = `${kind} ${stageId}`;
+      if (this.#loggedWarnings.has(key)) continue;
+      this.#loggedWarnings.add(key);
+      this.options.logger.warn(text, { pipeline: this.backlog.pipelineId, stage: stageId });
+    }
   }
 
   /** Then its records wait for their hand-over. Replayed ones have none. */

@@ -2,6 +2,7 @@ import type { Millis } from "../../base/mod.ts";
 import type { LedgerCounts, PipelineBacklog, ReplayCounts } from "../buffer/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
 import type { DeadLetterCount } from "../../cluster/storage/mod.ts";
+import { describeRepeats } from "../store/move_repeats.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { DEAD_LETTER_STAGE } from "./core/mod.ts";
 import type { Dispatcher } from "./dispatcher.ts";
@@ -26,6 +27,8 @@ export type PipelineStats = {
   /** Records that a built-in source has read, and that the ledger does not count yet. */
   readonly unacceptedCount: number;
   readonly replays: ReplayCounts;
+  /** See `PipelineBacklog.repeatedCount`. */
+  readonly repeatedCount: number;
   /** Waiting records and dead letters that have no copy. Always 0 on a single node. */
   readonly onOneDisk: number;
   readonly stages: readonly StageStats[];
@@ -93,14 +96,14 @@ export class PipelineStatsReader {
       const buffered = stats.buffered + (isEntry ? unread : 0) +
         this.dispatcher.held.countOf(pipelineId, stageId);
       const notices = this.#sourceNotices(stage);
-      const room = stage?.stageType === "source" ? this.#lackOfRoom(backlog) : undefined;
+      const own = stage?.stageType === "source" ? this.#sourceWarnings(backlog) : [];
       return {
         ...stats,
         ...(unread > 0 && runner && heldBackWarning(stats, runner)),
         ...holderProblem(pipelineId, stage, heldSources),
         ...notices,
         ...(notices.isFinished && { isFinished: unacceptedCount === 0 }),
-        ...(room !== undefined && { warnings: [room, ...notices.warnings ?? []] }),
+        ...(own.length > 0 && { warnings: [...own, ...notices.warnings ?? []] }),
         ...(stage?.stageType === "source" && this.#diskProblem(uncopied.has(pipelineId))),
         buffered,
         dead: dead.get(stageId) ?? 0,
@@ -114,6 +117,7 @@ export class PipelineStatsReader {
       ledger: counts,
       unacceptedCount,
       replays,
+      repeatedCount: backlog.repeatedCount,
       onOneDisk,
       stages,
     };
@@ -135,6 +139,15 @@ export class PipelineStatsReader {
       }
     }
     return holders;
+  }
+
+  #sourceWarnings(backlog: PipelineBacklog): string[] {
+    const { repeatedCount } = backlog;
+    return [
+      this.#lackOfRoom(backlog),
+      repeatedCount > 0 ? describeRepeats(repeatedCount) : undefined,
+    ]
+      .filter((warning) => warning !== undefined);
   }
 
   /** A job reads faster than it delivers, so that is no news there. */
@@ -208,6 +221,7 @@ function heldBackWarning(stats: StageStats, runner: PipelineRunner): Partial<Sta
 function statsOf(stageId: string, runner: PipelineRunner | undefined): StageStats {
   const status = runner?.driver.core.statusOf(stageId);
   const notices = runner?.noticesOf(stageId);
+  const repeatWarnings = runner?.repeatWarningsOf(stageId) ?? [];
   const { health, blockage = notices?.wait } = status ?? {};
   const ofDeadLetters = health?.deadLetterCount ? runner?.noticesOf(DEAD_LETTER_STAGE) : undefined;
   return {
@@ -228,6 +242,7 @@ function statsOf(stageId: string, runner: PipelineRunner | undefined): StageStat
     warnings: (notices?.warnings ?? []).concat(
       health?.warning ?? [],
       ofDeadLetters?.warnings.map((it) => `${it} (dlq)`) ?? [],
+      repeatWarnings.map(({ text }) => text),
     ),
     skipped: 0,
     recordsSent: Object.fromEntries(runner?.sentCounts.get(stageId) ?? []),

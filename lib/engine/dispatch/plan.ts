@@ -7,7 +7,7 @@ import {
   type Stage,
   STAGE_DEFAULTS,
 } from "../../model/pipeline/mod.ts";
-import { findStep, isReplica } from "../catalog/mod.ts";
+import { findStep, isReplica, partsVersionOf } from "../catalog/mod.ts";
 import type { PipelineRoutes } from "../routing/pipeline_routes.ts";
 
 /** The stages that get calls, by their ids in the plan. */
@@ -41,6 +41,7 @@ export function planOf(
     id,
     key: identities.get(id)?.key ?? id,
     input: identities.get(id)?.input ?? "",
+    partsVersion: id === DEAD_LETTER_STAGE ? "" : partsVersionOf(routes.spec, identities.get(id)),
     upstreamIds: id === DEAD_LETTER_STAGE ? ids : upstream.get(id)?.map(({ from }) => from) ?? [],
     pausedBecause: id === DEAD_LETTER_STAGE ? undefined : pauseOf(id),
     // It must not make a pipeline ordered.
@@ -76,7 +77,10 @@ function stagePlanOf(
   stage: Stage,
   limits: DeliveryLimits,
   isBulk: boolean,
-): Omit<StagePlan, "id" | "key" | "input" | "upstreamIds" | "pausedBecause" | "tail"> {
+): Omit<
+  StagePlan,
+  "id" | "key" | "input" | "partsVersion" | "upstreamIds" | "pausedBecause" | "tail"
+> {
   const { id, selector, stageType, batch, parallelism, maxRecordsPerSecond } = stage;
   return {
     serviceName: selector.serviceName || id,

@@ -1,5 +1,5 @@
-import { type Clock, type DeliveryLimits } from "../../base/mod.ts";
-import type { Partition, Slice } from "../buffer/mod.ts";
+import { type Clock, type DeliveryLimits, type Revision } from "../../base/mod.ts";
+import { findWritten, type Partition, type Receipt, type Slice } from "../buffer/mod.ts";
 import type { BatchResult, DeadLetter } from "./core/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { RecordList, StepRecord, withDeliveryId } from "../../model/record/mod.ts";
@@ -29,7 +29,11 @@ const DAMAGED = "DATA_LOSS: the record is damaged on this node's disk";
 export class StoredBatch implements TakenBatch {
   readonly isReplay: boolean;
   readonly #holds: Hold[] = [];
+  readonly receipts: readonly Receipt[];
+  readonly #epoch: Revision;
   #wasLoaded = false;
+  #isHeld = false;
+  #isKept = false;
 
   constructor(
     readonly lane: Partition,
@@ -40,6 +44,11 @@ export class StoredBatch implements TakenBatch {
   ) {
     this.isReplay = size.log === lane.replayed;
     options.inProgress.bytes += size.bytes;
+    this.#epoch = lane.epoch;
+    this.receipts = options.records.buffer.receipts.take(size);
+    for (const { hold } of this.receipts) {
+      if (hold !== undefined && hold.state !== "lost") this.addHold(hold as Hold);
+    }
   }
 
   permission(): "now" | "later" | "never" {
@@ -84,6 +93,19 @@ export class StoredBatch implements TakenBatch {
     if (!this.#holds.includes(hold)) this.#holds.push(hold);
   }
 
+  mayComeAgain(): boolean {
+    return !this.#isKept && (this.#isHeld || !this.size.log.isCurrent(this.size));
+  }
+
+  keep(receipts: readonly Receipt[]): void {
+    const { lane, size: slice, options: { records: { buffer } } } = this;
+    if (this.#isKept) return;
+    this.#isKept = true;
+    if (this.isReplay || lane.epoch === this.#epoch) return buffer.receipts.put(slice, receipts);
+    // The buffer counts the records of a batch that was settled before the move.
+    if (!buffer.isSettled(slice)) buffer.addRepeats(slice.pipelineId, findWritten(receipts).size);
+  }
+
   settle(given: BatchResult<StepRecord>, router: BatchRouter): Promise<void> | string {
     const { lane, size: slice, options: { held } } = this;
     const result = { ...given, deadLetters: given.deadLetters.map(keepDeliveryId) };
@@ -96,6 +118,7 @@ export class StoredBatch implements TakenBatch {
       return { ...letter, record };
     });
     const { outcomes } = result;
+    this.#isHeld = true;
     held.add({
       ...{ lane, slice, holds: this.#holds },
       letterBytes: deadLetters.reduce((sum, { record }) => sum + record.size, 0),

@@ -82,9 +82,8 @@ export class StepService implements StageService {
       requestScope: () =>
         plane && findRequestScope(plane.localState, pipelineId, stage.id, access.job),
     };
-    const step = kind && openStep(kind, fromStageConfig(stage.config), context);
-    const wrap = stage.stageType === "sink" ? access.job?.wrapSink : undefined;
-    this.#step = step && wrap ? wrap(pipelineId, stage.id, step) : step;
+    const step = this.#step = kind && openStep(kind, fromStageConfig(stage.config), context);
+    if (step && stage.stageType === "sink") access.job?.addSink?.(pipelineId, stage.id, step);
   }
 
   get openCalls(): number {

@@ -1,13 +1,14 @@
 import { type Cancel, type Millis, RECORD_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { NoteChange, PackedItems } from "../../cluster/storage/mod.ts";
-import type { Partition, Provisional, RecordRun } from "../buffer/mod.ts";
+import type { Partition, Provisional, RecordRun, StateChange } from "../buffer/mod.ts";
 import type { Copier } from "../intake/intake.ts";
 import type { NodeParts } from "../node_parts.ts";
 import type { SourcePositions } from "../progress/source_positions.ts";
 import type { Audiences } from "../store/audiences.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
 import type { StoreRepair } from "../store/store_repair.ts";
+import type { Unconfirmed } from "../store/unconfirmed.ts";
 import { toItems } from "./encode_read.ts";
 import { WAITING } from "../intake/pushed_items.ts";
 
@@ -15,6 +16,7 @@ export type LateWritesOptions = NodeParts & {
   readonly writer: RecordWriter;
   readonly repair: StoreRepair;
   readonly audiences: Audiences;
+  readonly unconfirmed: Unconfirmed;
   readonly positions: SourcePositions;
   readonly copier: Copier;
   /** Whether all nodes know annotations. */
@@ -35,7 +37,7 @@ export class LateWrites {
   /** Runs that cannot wait for their time. */
   readonly #awaited = new Map<RecordRun, PromiseWithResolvers<boolean>>();
   #cancelTimer: Cancel | undefined;
-  #isWriting = false;
+  #writing: Promise<void> | undefined;
   #isStopped = false;
 
   constructor(private readonly options: LateWritesOptions) {
@@ -85,15 +87,40 @@ export class LateWrites {
 
   /** Call when a commit has ended. */
   check(): void {
-    if (this.#isWriting || this.options.buffer.provisional.bytes === 0) return;
-    this.#isWriting = true;
-    queueMicrotask(() => void this.#writeDue());
+    if (this.#writing !== undefined || this.options.buffer.provisional.bytes === 0) return;
+    this.#writing = Promise.resolve().then(() => this.#writeDue());
   }
 
   stop(): void {
     this.#isStopped = true;
     this.#cancelTimer?.();
     for (const { resolve } of this.#awaited.values()) resolve(false);
+  }
+
+  /**
+   * Stores the runs that are still in memory with their outcomes, after the last commit of a stop. Without a
+   * majority, finished runs are among them. Throws ConveyorError if the disk cannot be written.
+   */
+  async storeRest(): Promise<void> {
+    const { buffer, writer, audiences, unconfirmed, mayAnnotate } = this.options;
+    await this.#writing;
+    const rest = buffer.provisional.entries().filter(({ partition, run }) =>
+      !run.isStored && run.provisional?.epoch === partition.epoch
+    ).toArray();
+    if (rest.length === 0 || !mayAnnotate()) return;
+    const packed = rest.map(({ run }) => {
+      buffer.keep(run, run.count);
+      return toItems(run, freezePosition(run));
+    });
+    // A stored record counts when the offset passes it, also by a commit whose outcome is unknown.
+    const uncounted = [...new Set(rest.map(({ partition }) => partition))]
+      .flatMap((partition) => unconfirmed.onRemoved(partition));
+    const notes = [...audiences.unstoredDefinitions().notes, ...uncounted];
+    const positions = await writer.writeOnce({ packed, notes });
+    let at = 0;
+    for (const { run } of rest) run.markStored(positions.slice(at, at += run.count), run.storedAt);
+    const stateChanges = rest.flatMap(({ run }) => outcomesOf(run));
+    if (stateChanges.length > 0) await writer.writeOnce({ stateChanges });
   }
 
   async #writeDue(): Promise<void> {
@@ -103,7 +130,7 @@ export class LateWrites {
       if (store.hasDiskSpace("outputs", 0)) await this.#write(due);
       else if (!await repair.waitForDiskSpace("outputs")) break;
     }
-    this.#isWriting = false;
+    this.#writing = undefined;
   }
 
   /** Those of the next write. */
@@ -178,7 +205,7 @@ export class LateWrites {
     setPhase(run, "copying");
     copier.add(partition, run, { needsAck: false });
     onChange(partition, []);
-    const stateChanges = run.stateChanges(0, run.count).filter(({ state }) => state !== WAITING);
+    const stateChanges = outcomesOf(run);
     if (stateChanges.length > 0) await writer.write({ stateChanges });
     while (run.provisional !== undefined && !this.#isStopped) {
       if (await copier.whenCopied([partition], () => {})) this.#acceptUpTo(partition, run);
@@ -208,6 +235,10 @@ function canStore(partition: Partition, due: readonly Entry[]): boolean {
   if (first?.provisional?.epoch !== partition.epoch) return false;
   return first.first > partition.proposedOffset &&
     (due.at(-1) as Entry).run.last > partition.finishedOffset();
+}
+
+function outcomesOf(run: RecordRun): StateChange[] {
+  return run.stateChanges(0, run.count).filter(({ state }) => state !== WAITING);
 }
 
 function setPhase({ provisional }: RecordRun, phase: Provisional["phase"]): void {

@@ -25,6 +25,8 @@ export const NOTE_KEYS = {
   unconfirmed: (sourceId: string, partition: number) => {
     return ["unconfirmed", sourceId, partition].join(SEPARATOR);
   },
+  /** See `encodeReceipts`. From feature version 6 on. */
+  receipts: (number: number) => ["receipts", number].join(SEPARATOR),
   ledger: (pipelineId: string) => ["ledger", pipelineId].join(SEPARATOR),
   idempotencyKeys: (sourceId: string, number: number) => {
     return ["keys", sourceId, number].join(SEPARATOR);
@@ -43,7 +45,7 @@ export const NOTE_KEYS = {
 export type NoteKey =
   | { readonly kind: "audience"; readonly id: number }
   | { readonly kind: "synced_revision" | "joined" | "last_dead_letter" | "last_reset" }
-  | { readonly kind: "stamp" | "unasked_holders" }
+  | { readonly kind: "stamp" | "unasked_holders" | "receipts" }
   | { readonly kind: "letters"; readonly nodeId: number }
   | { readonly kind: "ledger"; readonly pipelineId: string }
   | { readonly kind: "keys"; readonly sourceId: string; readonly number: number }
@@ -65,6 +67,7 @@ export function parseNoteKey(key: string): NoteKey | undefined {
     case "unasked_holders":
     case "last_dead_letter":
     case "last_reset":
+    case "receipts":
       return { kind };
     case "letters":
       return { kind, nodeId: Number(first) };

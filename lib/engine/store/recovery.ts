@@ -36,6 +36,7 @@ import {
   NOTE_KEYS,
   parseNoteKey,
 } from "./notes.ts";
+import { restoreReceipts } from "./receipt_notes.ts";
 import type { RecoveredUnconfirmed, UnconfirmedNote } from "./unconfirmed.ts";
 
 /** Records of one partition in the order of their positions, before they become runs. */
@@ -71,6 +72,8 @@ export type RecoveredRecords = {
   readonly unaskedHolders: ReadonlyMap<NodeId, number>;
   readonly lastDeadLetter: number;
   readonly lastReset: Revision;
+  /** The notes with the receipts of the last stop. */
+  readonly receiptKeys: readonly string[];
   readonly storedCopies: readonly StoredCopy[];
   /** See `LetterStore`. */
   readonly completeLetters: ReadonlyMap<number, number>;
@@ -91,6 +94,7 @@ export async function recoverRecords(
   const { buffer, store, audiences, keys, deadLetterIndex } = options;
   const records = new Map<Partition, StoredRecords[]>();
   const keyNotes: KeyNote[] = [];
+  const receiptNotes = new Map<string, Uint8Array>();
   const obsolete: NoteChange[] = [];
   const deadLetters: { readonly key: DeadLetterKey; readonly info: DeadLetterInfo }[] = [];
   const copies: StoredCopy[] = [];
@@ -129,6 +133,9 @@ export async function recoverRecords(
           break;
         case "last_reset":
           lastReset = decodeJson<Revision>(value);
+          break;
+        case "receipts":
+          receiptNotes.set(key, value);
           break;
         case "letters":
           completeLetters.set(note.nodeId, decodeJson<number>(value));
@@ -200,6 +207,7 @@ export async function recoverRecords(
       buffer.restore(partition, runOf(list, audienceOf(audiences, list.audienceId), now));
     }
   }
+  restoreReceipts(buffer, [...receiptNotes.values()]);
   for (const { key, info: { sourceId, partition: number, sequence } } of deadLetters) {
     const partition = buffer.source(sourceId).partition(number);
     const isStored = sequence !== "0" && partition.numbered.look(BigInt(sequence), 1).isKnown;
@@ -232,6 +240,7 @@ export async function recoverRecords(
     stamp,
     unaskedHolders,
     storedCopies: copies,
+    receiptKeys: [...receiptNotes.keys()],
   };
 }
 

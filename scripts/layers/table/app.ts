@@ -8,8 +8,16 @@ export const APP: Layers = {
   }),
   "app/migration": impure({
     purpose: "Opens the data directories of all releases",
-    folders: ["base", "cluster/node", "cluster/storage", "engine"],
-    packages: ["@std/path", "node:buffer", "node:fs"],
+    folders: [
+      "base",
+      "model/pipeline",
+      "cluster/node",
+      "cluster/storage",
+      "engine",
+      "engine/buffer",
+      "engine/catalog",
+    ],
+    packages: ["@std/path", "node:buffer", "node:crypto", "node:fs"],
   }),
   "app/doctor": impure({
     purpose: "Checks a data directory on a copy",

@@ -1,8 +1,7 @@
 import type { Millis, NodeId } from "../../../lib/base/mod.ts";
-import type { Invariant } from "../invariant.ts";
+import type { Invariant, SimulationView } from "../invariant.ts";
 import type { CommittedEntry } from "../ledger.ts";
 import type { NodeProcess } from "../machine.ts";
-import type { World } from "../world.ts";
 
 export const REPEAT_CHECKS = {
   once: "without a crash, no sink gets a confirmed record again",
@@ -20,6 +19,8 @@ export type Write = {
   readonly part: number;
   /** How often the pipeline leads it to the sink; Infinity if the user has asked for repeats. */
   readonly copies: number;
+  /** When an ordered service has last got an earlier record for a retry. Older writes follow that again. */
+  readonly retriedAt?: Millis | undefined;
 };
 
 type Written = { count: number; nodeId: NodeId; at: Millis };
@@ -36,9 +37,8 @@ export class Repeats implements Invariant {
   readonly #repeatedRecords = new Set<string>();
   #countedRecords = 0;
 
-  constructor(private readonly world: World) {
+  constructor(private readonly world: SimulationView) {
     this.isActive = world.settings.isOrderly;
-    if (this.isActive) world.invariants.push(this);
   }
 
   /** Whether a write counts although its call is cancelled now. */
@@ -47,12 +47,13 @@ export class Repeats implements Invariant {
     return process.isStopping && hasMajority && this.world.now - startedAt < PATIENCE_MS;
   }
 
-  onWritten({ nodeId }: NodeProcess, { sink, record, part, copies }: Write): void {
+  onWritten({ nodeId }: NodeProcess, { sink, record, part, copies, retriedAt = -1 }: Write): void {
     if (!this.isActive) return;
     const { world } = this;
     const name = `${record}.${part} at ${sink}`;
     const before = this.#written.get(name);
-    const count = (before?.count ?? 0) + 1;
+    const hasOvertaken = before !== undefined && before.at <= retriedAt;
+    const count = hasOvertaken ? 1 : (before?.count ?? 0) + 1;
     this.#written.set(name, { count, nodeId, at: world.now });
     world.coverage.count("writes checked for repeats");
     if (before === undefined || count <= copies) return;
@@ -62,6 +63,7 @@ export class Repeats implements Invariant {
   }
 
   onCommit({ command }: CommittedEntry): void {
+    if (!this.isActive) return;
     if (command?.type !== "claim_partitions" && command?.type !== "release_partitions") return;
     const { world } = this;
     for (const { sourceId, partition } of command.partitions) {
@@ -71,7 +73,7 @@ export class Repeats implements Invariant {
       if (owner !== undefined) this.#owners.set(key, owner);
       if (before === undefined || before === owner) continue;
       // A stop is no reason to give up a partition whose records would be repeated.
-      if (owner === undefined && world.processOf(before)?.isStopping) continue;
+      if (owner === undefined && world.machines[before - 1]?.process?.isStopping) continue;
       this.#lostAt.set(before, world.now);
     }
   }

@@ -10,6 +10,7 @@ import { DEAD_LETTER_SINK, kindOf, outputsOf } from "./graph.ts";
 import { type Item, itemKey, lotOf, recordKey } from "./item.ts";
 import type { History } from "./oracle/history.ts";
 import { Promises } from "./oracle/promises.ts";
+import { Retries } from "./oracle/retries.ts";
 import type { Scenario } from "./scenario.ts";
 import { decodeRequest, encodeProcessed, encodeWritten, type Verdict } from "./wire.ts";
 
@@ -27,10 +28,12 @@ export class Services {
   /** By host. */
   readonly #outages = new Map<string, { readonly kind: OutageKind; until: Millis }>();
   readonly #random: Random;
+  readonly #retries: Retries;
   /** Share of the records that a stage refuses. */
   readonly #badShare: number;
 
   constructor(readonly world: World, readonly scenario: Scenario, readonly history: History) {
+    this.#retries = new Retries(() => world.now);
     this.#random = world.random("services");
     this.#badShare = this.#random.pick([0.02, 0.05, 0.2]);
   }
@@ -109,7 +112,9 @@ export class Services {
     const pipeline = this.history.pipeline(pipelineId);
     const note = (what: string) =>
       world.trace.note(`${process.name} calls ${host} with ${items.map(itemKey)}: ${what}`);
+    this.#retries.onCall(host, items);
     const withoutAnswer = (response: Code | "timeout") => {
+      if (items.length === 1) this.#retries.onFailed(host, items[0]!);
       note(response === "timeout" ? response : Code[response]);
       if (items.length === 1) pipeline.onFailed(stageId, items[0]!);
       return response;
@@ -123,14 +128,22 @@ export class Services {
     const verdicts = items.map((item) => this.#verdictOf(stageId, item));
     note(verdicts.map(({ type }) => type).join());
     records.forEach(({ item, metadata }, i) => {
-      if (verdicts[i]!.type === "refused") return pipeline.onFailed(stageId, item);
+      const verdict = verdicts[i]!;
+      if (verdict.type === "refused") {
+        if (verdict.isRetryable) this.#retries.onFailed(host, item);
+        return pipeline.onFailed(stageId, item);
+      }
       if (world.repeats.isActive && kindOf(stageId) === "sink") {
         const origin = metadata.get("conveyor.stage") ?? stageId;
+        const promises = new Promises(this.history, pipeline);
         writes.push({
           sink: origin === stageId ? stageId : `${stageId} for ${origin}`,
           record: `${pipelineId} ${recordKey(item)}`,
           part: item.part,
-          copies: new Promises(this.history, pipeline).maxArrivals(item, origin),
+          copies: promises.maxArrivals(item, origin),
+          retriedAt: promises.mayBeOrdered(stageId)
+            ? this.#retries.lastBefore(host, item)
+            : undefined,
         });
       }
       if (stageId !== DEAD_LETTER_SINK) return pipeline.onProcessed(stageId, item);

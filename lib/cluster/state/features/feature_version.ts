@@ -18,7 +18,7 @@ import type { Command, CommandType } from "../command.ts";
  * 5: records of built-in sources are stored with their types and positions, and are copied; notices;
  *    members of a group commit only their own partitions;
  *    removals of nodes that never started; stamps of disks.
- * 6: steps, options and functions with `since: 6`.
+ * 6: steps, options and functions with `since: 6`; receipts in the record store.
  */
 export const FEATURE_VERSION = 6;
 
@@ -53,6 +53,9 @@ export const STAMPS_VERSION = 5;
 
 /** The `Idempotency-Key` of a request depends on its content. The state has the time of that change. */
 export const CONTENT_KEYS_VERSION = 6;
+
+/** A stop stores what the stages have answered for waiting records. */
+export const RECEIPTS_VERSION = 6;
 
 /** The feature version of a new cluster until its leader raises it. */
 export const FIRST_FEATURE_VERSION = 1;

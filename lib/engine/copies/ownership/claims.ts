@@ -128,7 +128,8 @@ export class Claims {
       const { owner, epoch = 0 } = owners[i] ?? {};
       // The only node that may own it is away.
       const isAwaited = owner !== undefined && owner !== nodeId && owner === ownerOf(id);
-      return isAwaited ? [] : [{ ...id, epoch }];
+      // The state was behind at the request. A new epoch would deliver the records again.
+      return isAwaited || owner === nodeId ? [] : [{ ...id, epoch }];
     });
     for (const [nodeId, claims] of Map.groupBy(entries, ownerOf)) {
       for (

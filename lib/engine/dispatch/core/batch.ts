@@ -14,7 +14,7 @@ import {
 } from "./protocol.ts";
 import type { Stage } from "./stage.ts";
 import type { Blockage } from "./stage_health.ts";
-import { Written } from "./written.ts";
+import type { Sorted, Written } from "./written.ts";
 
 /** The passage of a batch through one stage. */
 export type Visit<R extends Item> = {
@@ -24,6 +24,8 @@ export type Visit<R extends Item> = {
   readonly upstream: readonly Visit<R>[];
   /** What has arrived so far. */
   records: RecordList<R>;
+  /** Source records with a dead letter in the stage or at its edges. */
+  readonly failed: Set<number>;
   state:
     | { readonly kind: "waiting" | "routing" | "passed" }
     | { readonly kind: "delivering"; readonly delivery: Delivery<R> };
@@ -41,26 +43,32 @@ export class Batch<R extends Item> {
   isReplay = false;
   /** Dead letters that the dead-letter sink has not taken. */
   deadLetters: DeadLetter<R>[] = [];
-  #unreadable: readonly DeadLetter<R>[] = [];
+  /** Dead letters that do not go to the dead-letter sink: unreadable records, and those that it has already. */
+  #stored: readonly DeadLetter<R>[] = [];
   #outcomes: Outcome[];
-  /** What sinks have answered. It is read only if the batch starts again. */
-  readonly #answered: { readonly plan: StagePlan; readonly delivery: Delivery<R> }[] = [];
-  /** Source records with a dead letter before a sink, which may have got only a part of them. */
-  readonly #incomplete: number[] = [];
+  /** Dead letters of a source, which no stage has. */
+  readonly #failedAtSource = new Set<number>();
 
-  /** `written`: by earlier attempts. */
   constructor(
     readonly id: number,
     readonly size: BatchSize,
     stages: Iterable<Stage<R>>,
-    readonly written: Written = new Written(),
+    readonly written: Written<R>,
   ) {
     this.#outcomes = new Array(size.count).fill(STATUS.filtered);
+    for (const index of written.delivered) this.#outcomes[index] = STATUS.delivered;
     for (const stage of stages) {
       const { plan } = stage;
       const upstream = plan.upstreamIds.flatMap((id) => this.visits.get(id) ?? []);
       const records = RecordList.of<R>([]);
-      this.visits.set(plan.id, { stage, plan, upstream, records, state: { kind: "waiting" } });
+      this.visits.set(plan.id, {
+        stage,
+        plan,
+        upstream,
+        records,
+        failed: new Set(),
+        state: { kind: "waiting" },
+      });
     }
   }
 
@@ -73,56 +81,71 @@ export class Batch<R extends Item> {
     const isUniform = this.#outcomes.every((outcome) => outcome === first);
     return {
       outcomes: isUniform ? first : this.#outcomes,
-      deadLetters: [...this.#unreadable, ...this.deadLetters],
+      deadLetters: [...this.#stored, ...this.deadLetters],
     };
   }
 
   onLoaded(entered: Routed<R>, unreadable: readonly DeadLetter<R>[], isReplay: boolean): void {
     assertInvariant(this.state.kind === "loading", "a batch is loaded once");
-    [this.state, this.isReplay, this.#unreadable] = [{ kind: "running" }, isReplay, unreadable];
+    [this.state, this.isReplay, this.#stored] = [{ kind: "running" }, isReplay, unreadable];
     for (const { record } of unreadable) this.#outcomes[record.index] = STATUS.dead;
-    this.#distribute(entered);
+    this.#distribute(entered, this.#failedAtSource);
   }
 
-  /** Leaves out what the stage has written in an earlier attempt. */
-  skipWritten(visit: Visit<R>): void {
-    const missing = this.written.missing(visit.plan, visit.records);
-    if (missing === visit.records) return;
-    visit.stage.count(visit.records, -1);
-    visit.stage.count(visit.records = missing, 1);
+  /**
+   * Leaves out the records that the stage has answered in an earlier attempt. `keepsDeadLetters`: see `Plan`.
+   */
+  skipAnswered(visit: Visit<R>, keepsDeadLetters: boolean): Sorted<R> {
+    const { plan, records, stage } = visit;
+    const sorted = this.written.sort(plan, records, this.#findIncomplete(visit));
+    const { receipts, missing } = sorted;
+    if (receipts === undefined || missing === undefined) return sorted;
+    stage.count(records, -1);
+    stage.count(visit.records = records.pick(missing), 1);
+    if (plan.id === DEAD_LETTER_STAGE) {
+      const sent = this.deadLetters.filter((_, i) => keepsDeadLetters && receipts[i]);
+      this.#stored = [...this.#stored, ...sent];
+      this.deadLetters = this.deadLetters.filter((_, i) => !receipts[i]);
+      return sorted;
+    }
+    const refused = receipts.flatMap((it, i) =>
+      it?.refusal ? [toLetter(plan, records.at(i), it.refusal)] : []
+    );
+    this.#addDeadLetters(refused, visit.failed);
+    return sorted;
   }
 
-  startDelivery(visit: Visit<R>, delivery: Delivery<R>): void {
-    const { plan } = visit;
+  startDelivery(visit: Visit<R>, sorted: Sorted<R>, delivery: Delivery<R>): void {
     visit.state = { kind: "delivering", delivery };
-    if (plan.isSink && plan.id !== DEAD_LETTER_STAGE) this.#answered.push({ plan, delivery });
+    this.written.add(sorted, delivery);
   }
 
   /** Every record of the visit has a result. */
   onDelivered(visit: Visit<R>, results: readonly StageResult<R>[]): void {
-    const { records, plan: { tail, isSink } } = visit;
+    const { records, plan: { isSink } } = visit;
     const dead: DeadLetter<R>[] = [];
     records.indexes.forEach((index, i) => {
       const result = results[i];
       assertInvariant(result !== undefined, "a delivery has a result for each record");
-      if (result.kind === "dead") {
-        const record = records.at(i);
-        const { id } = tail.find(({ id }) => id === record.entry) ?? visit.plan;
-        dead.push({ record, stageId: id, error: result.error, attempts: result.attempts });
-      } else if (result.kind === "outputs" && (result.isSplit || countOutputs(result) > 1)) {
+      if (result.kind === "dead") dead.push(toLetter(visit.plan, records.at(i), result));
+      else if (result.kind === "outputs" && (result.isSplit || countOutputs(result) > 1)) {
         this.written.split.add(index);
       } // Dead in any branch counts more than delivered, and delivered more than filtered.
       else if (isSink && this.#outcomes[index] !== STATUS.dead) {
         this.#outcomes[index] = STATUS.delivered;
       }
     });
-    this.#addDeadLetters(dead);
+    this.#addDeadLetters(dead, visit.failed);
+    const { state } = visit;
+    if (!isSink && dead.length === 0 && state.kind === "delivering") {
+      this.written.forget(state.delivery);
+    }
     visit.state = { kind: "routing" };
   }
 
   onRouted(visit: Visit<R>, routed: Routed<R>): void {
     assertInvariant(visit.state.kind === "routing", "a visit is routed once");
-    this.#distribute(routed);
+    this.#distribute(routed, visit.failed);
     this.pass(visit);
   }
 
@@ -133,17 +156,8 @@ export class Batch<R extends Item> {
 
   /** Takes the records out of all stages, and returns the next attempt. */
   restart(stages: Iterable<Stage<R>>): Batch<R> {
-    const { written } = this;
     for (const visit of this.visits.values()) this.pass(visit);
-    this.#outcomes = this.#outcomes.map((it) => it === STATUS.dead ? STATUS.filtered : it);
-    for (const { plan, delivery: { records, doneCount } } of this.#answered) {
-      written.add(plan, records.indexes, doneCount);
-    }
-    for (const index of written.indexes()) this.#outcomes[index] = STATUS.delivered;
-    for (const index of this.#incomplete) written.delete(index);
-    const next = new Batch(this.id, this.size, stages, written);
-    next.#outcomes = this.#outcomes;
-    return next;
+    return new Batch(this.id, this.size, stages, this.written.next());
   }
 
   addTo(visit: Visit<R>, records: RecordList<R>): void {
@@ -153,22 +167,39 @@ export class Batch<R extends Item> {
     visit.records = RecordList.interleave([visit.records, records]);
   }
 
-  #distribute({ next, dead }: Routed<R>): void {
+  /** The source records of which a stage may lack a part, since that has failed on the way. */
+  #findIncomplete(visit: Visit<R>): ReadonlySet<number> {
+    const before = new Set(visit.upstream);
+    for (const { upstream } of before) for (const it of upstream) before.add(it);
+    const sets = [this.#failedAtSource, ...before.values().map(({ failed }) => failed)];
+    return sets.reduce((all, some) => some.size === 0 ? all : all.union(some));
+  }
+
+  #distribute({ next, dead }: Routed<R>, failed: Set<number>): void {
     for (const [stageId, records] of next) {
       const visit = this.visits.get(stageId);
       assertInvariant(visit !== undefined && stageId !== DEAD_LETTER_STAGE, "routes fit the plan");
       this.addTo(visit, records);
     }
-    this.#addDeadLetters(dead);
+    this.#addDeadLetters(dead, failed);
   }
 
-  #addDeadLetters(dead: readonly DeadLetter<R>[]): void {
+  #addDeadLetters(dead: readonly DeadLetter<R>[], failed: Set<number>): void {
     if (dead.length === 0) return;
-    for (const { record: { index }, stageId } of dead) {
+    for (const { record: { index } } of dead) {
       this.#outcomes[index] = STATUS.dead;
-      if (!this.visits.get(stageId)?.plan.isSink) this.#incomplete.push(index);
+      failed.add(index);
     }
     this.deadLetters = this.deadLetters.concat(dead)
       .sort((a, b) => a.record.index - b.record.index);
   }
+}
+
+function toLetter<R extends Item>(
+  plan: StagePlan,
+  record: R,
+  { error, attempts }: { readonly error: string; readonly attempts: number },
+): DeadLetter<R> {
+  const { id: stageId } = plan.tail.find(({ id }) => id === record.entry) ?? plan;
+  return { record, stageId, error, attempts };
 }

@@ -87,13 +87,10 @@ export class Delivery<R extends Item> {
     return this.#state;
   }
 
-  /** How many of the first records have succeeded, and do not have to come again. */
-  get doneCount(): number {
-    const open = [...this.#search.open, ...this.#failed, ...this.#overtakers()];
-    const end = open.reduce((least, i) => Math.min(least, i), this.records.length);
-    let count = 0;
-    while (count < end && this.results[count]?.kind === "done") count++;
-    return count;
+  /** The results from this index on have overtaken a retried record, and have to follow it again. */
+  get firstEarly(): number {
+    if (!this.stage.isOrdered || this.#state.kind === "done") return Infinity;
+    return this.retriedIndexes.reduce((least, i) => Math.min(least, i), Infinity);
   }
 
   /** Records that have not been sent, or have got no answer. */
@@ -340,6 +337,7 @@ export class Delivery<R extends Item> {
     if (this.#failed.length > 0) return this.#backOff(now);
     this.#round = this.#overtakers();
     this.#lateSuccess = Infinity;
+    this.stage.health.repeatedCount += this.#round.length;
     if (this.#round.length > 0) this.#startPass(this.#round);
     else this.#state = { kind: "done" };
   }

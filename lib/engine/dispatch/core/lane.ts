@@ -30,7 +30,7 @@ export type LaneContext<R extends Item> = {
  * - **Forward:** a batch enters an ordered stage, and is settled, only after all earlier ones. While a
  *   stage looks ahead, the batch enters early, and is sent only in the same call as the earlier ones.
  * - **Back:** the lane starts no more calls and waits for its open work. Then it loads its first batch
- *   without a result again, and all behind it. A sink gets them from the first record that it lacks.
+ *   without a result again, and all behind it. A sink gets only the records that it lacks.
  */
 export class Lane<R extends Item> {
   readonly batches: Batch<R>[] = [];
@@ -123,27 +123,36 @@ export class Lane<R extends Item> {
     batch: Batch<R>,
     visit: Visit<R>,
     isEarly: boolean,
-    { describeFailure }: LaneContext<R>,
+    { describeFailure, keepsDeadLetters }: LaneContext<R>,
   ): void {
     const { stage } = visit;
     if (stage.plan.id === DEAD_LETTER_STAGE) {
       batch.addTo(visit, RecordList.of(batch.deadLetters.map(describeFailure)));
     }
-    batch.skipWritten(visit);
+    const sorted = batch.skipAnswered(visit, keepsDeadLetters);
     if (visit.records.length === 0) return batch.pass(visit);
     // A batch that is going back makes no call.
-    if (stage.isOrdered && !this.#isGoingBack) {
-      const later = this.batches.slice(this.batches.indexOf(batch) + 1);
-      for (const { written } of later) written.forget(visit.plan);
+    if (stage.plan.isSink && !this.#isGoingBack) {
+      stage.health.reshapedCount += batch.written.countUnmatched(sorted);
+      if (stage.isOrdered) this.#countDisorder(batch, visit);
     }
     const delivery = new Delivery(stage, visit.records, batch.isReplay);
-    batch.startDelivery(visit, delivery);
+    batch.startDelivery(visit, sorted, delivery);
     const isCancelled = () => this.#isGoingBack || hasPassed(visit);
     const followers = () =>
       this.#early.entries().flatMap(([it, job]) => it.stage === stage ? [job] : []);
     const job = { batch: batch.id, delivery, isCancelled, isEarly, followers };
     if (isEarly) this.#early.set(visit, job);
     else stage.add(job);
+  }
+
+  /** An edit can lead a record to a sink that has written later ones. */
+  #countDisorder(batch: Batch<R>, { plan, records, stage: { health } }: Visit<R>): void {
+    const later = this.batches.slice(this.batches.indexOf(batch) + 1);
+    const isOvertaken = later.some(({ written }) => written.lastBeforeEdit(plan) >= 0);
+    const last = isOvertaken ? Infinity : batch.written.lastBeforeEdit(plan);
+    if (last > 0) health.reroutedCount += records.indexes.filter((index) => index < last).length;
+    health.repeatedCount += batch.written.countEarly(plan, records);
   }
 
   #onDelivered(

@@ -5,6 +5,7 @@ import {
   type Rng,
   TransientMap,
 } from "../../../base/mod.ts";
+import type { Part, Receipt } from "../../buffer/mod.ts";
 import { Admission } from "./admission.ts";
 import { Batch } from "./batch.ts";
 import { finishedRecords } from "./finished_records.ts";
@@ -24,18 +25,30 @@ import {
 } from "./protocol.ts";
 import { type Call, Stage } from "./stage.ts";
 import { type Blockage, StageHealth } from "./stage_health.ts";
+import { Written } from "./written.ts";
 
 export type PipelineCoreOptions<R> = {
   readonly limits: DeliveryLimits;
   readonly rng: Rng;
   /** Returns the record that the dead-letter sink gets. */
   readonly describeFailure: (letter: DeadLetter<R>) => R;
+  readonly describePart: (record: R) => Part;
 };
 
 /** A source stage has only errors. */
 export type StageStatus = {
   readonly health: Readonly<
-    Pick<StageHealth, "processedCount" | "errorCount" | "deadLetterCount" | "lastError" | "warning">
+    Pick<
+      StageHealth,
+      | "processedCount"
+      | "errorCount"
+      | "deadLetterCount"
+      | "lastError"
+      | "warning"
+      | "repeatedCount"
+      | "reroutedCount"
+      | "reshapedCount"
+    >
   >;
   readonly blockage: Blockage | undefined;
   readonly recordCount: number;
@@ -92,9 +105,9 @@ export class PipelineCore<R extends Item> {
     return this.#lackingSpace.size > 0 || this.#stages.values().some((it) => blockageOf(it));
   }
 
-  /** Whether a stage that is not blocked waits for an answer. */
+  /** Whether a call with records is open. */
   get expectsAnswer(): boolean {
-    return this.#stages.values().some((it) => it.recordsInFlight > 0 && !blockageOf(it));
+    return this.#stages.values().some((it) => it.recordsInFlight > 0);
   }
 
   /** A blocked stage, or the one with the most records; "" if there is none. */
@@ -112,10 +125,19 @@ export class PipelineCore<R extends Item> {
     return this.#lanes.get(lane)?.batches.map(({ id }) => id) ?? [];
   }
 
+  /** What the stages have answered for a batch. For `hashesParts`, see `ReceiptOptions`. */
+  receiptsOf(batch: number, hashesParts: boolean): readonly Receipt[] {
+    return this.#batches.get(batch)?.batch.written.receipts(hashesParts) ?? [];
+  }
+
   /** For a stop. `byTarget`: only the order within each target of the one sink matters. */
   finished(byTarget: boolean): (readonly [batch: number, result: BatchResult<R>])[] {
     const order = !this.#context.isOrdered ? "any" : byTarget ? "by_target" : "none";
     return [...this.#lanes.values()].flatMap((lane) => [...finishedRecords(lane, order)]);
+  }
+
+  healthOf(stageId: string): StageStatus["health"] {
+    return this.#healths.get(stageId) ?? new StageHealth();
   }
 
   statusOf(stageId: string): StageStatus {
@@ -158,7 +180,8 @@ export class PipelineCore<R extends Item> {
       }
       case "taken": {
         const lane = this.#admission.onTaken(input.size);
-        const batch = new Batch(input.batch, input.size, this.#stages.values());
+        const written = new Written(input.receipts ?? [], this.options.describePart);
+        const batch = new Batch(input.batch, input.size, this.#stages.values(), written);
         this.#batches.set(batch.id, { lane, batch });
         lane.batches.push(batch);
         return lane.load(batch, this.#context);

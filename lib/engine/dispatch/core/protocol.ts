@@ -1,6 +1,6 @@
 /** Inputs and effects of the core. `R` is the type of records. */
 import type { Backoff, Millis } from "../../../base/mod.ts";
-import type { Outcome, Status } from "../../buffer/mod.ts";
+import type { Outcome, Receipt, Status } from "../../buffer/mod.ts";
 import type { Listed, RecordList, Result } from "../../../model/record/mod.ts";
 
 /** What the core knows of a record. */
@@ -22,6 +22,8 @@ export type StagePlan = {
   readonly key: string;
   /** Changes if other records can arrive, or in another form. */
   readonly input: string;
+  /** Stays while records with the same id are the same part of their source record. */
+  readonly partsVersion: string;
   /** For messages. */
   readonly serviceName: string;
   readonly isSink: boolean;
@@ -176,7 +178,13 @@ export type Input<R extends Item> =
   | { readonly type: "plan"; readonly plan: Plan }
   /** The lane may have new records. */
   | { readonly type: "records"; readonly lane: LaneKey }
-  | { readonly type: "taken"; readonly batch: number; readonly size: BatchSize }
+  /** `receipts`: of earlier attempts at its records. */
+  | {
+    readonly type: "taken";
+    readonly batch: number;
+    readonly size: BatchSize;
+    readonly receipts?: readonly Receipt[] | undefined;
+  }
   | { readonly type: "not_taken"; readonly refusal: Refusal }
   /** `unreadable` are not sent to the dead-letter sink. Replayed records never pause a stage. */
   | {

@@ -33,6 +33,12 @@ export class StageHealth {
   deadLetterCount = 0;
   /** Without a success in between, and without replayed ones. */
   deadLettersInARow = 0;
+  /** Records that were sent again because they had overtaken a retried one. */
+  repeatedCount = 0;
+  /** Records that an edit has led to the stage after later ones. */
+  reroutedCount = 0;
+  /** Records that were sent again because their parts have changed between two attempts. */
+  reshapedCount = 0;
   lastError: StageError | undefined;
   warning: string | undefined;
 

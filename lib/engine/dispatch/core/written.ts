@@ -1,67 +1,105 @@
 import type { RecordList } from "../../../model/record/mod.ts";
-import type { Item, StagePlan } from "./protocol.ts";
+import { findWritten, type Part, type Receipt } from "../../buffer/mod.ts";
+import type { Delivery } from "./delivery.ts";
+import { DEAD_LETTER_STAGE, type Item, type StagePlan } from "./protocol.ts";
+import { type Arrivals, findReceipts, makeReceipts, readAnswers } from "./receipt_rules.ts";
 
-type Entry = {
-  /** Of the sink's plan at that time. */
-  readonly input: string;
-  /** By index: how many records the source record had become at the sink. */
-  readonly counts: Map<number, number>;
+type Attempt<R extends Item> = {
+  readonly arrivals: Arrivals<R>;
+  /** Where the records of the delivery are in the arrivals; undefined if it has all. */
+  readonly positions: readonly number[] | undefined;
+  readonly delivery: Delivery<R>;
+};
+
+/** The arrivals at a stage, sorted by what earlier attempts have achieved. */
+export type Sorted<R extends Item> = {
+  readonly arrivals: Arrivals<R>;
+  /** By position; undefined if the stage has no receipts. */
+  readonly receipts: readonly (Receipt | undefined)[] | undefined;
+  /** The positions of the records to send; undefined for all. */
+  readonly missing: readonly number[] | undefined;
 };
 
 /**
- * The source records of a batch that each sink has written, by the key of the sink. A batch that starts
- * again after an edit leaves them out.
+ * What the stages have answered for one batch: the writes of sinks, and all refusals. When the batch starts
+ * again after an edit, a lost object or a stop, these records are left out.
  */
-export class Written {
-  readonly #bySink = new Map<string, Entry>();
-  /** Source records with several outputs. Which of them reach a sink can change with an edit. */
+export class Written<R extends Item> {
+  /** Source records with several outputs. */
   readonly split = new Set<number>();
+  readonly #attempts = new Map<Delivery<R>, Attempt<R>>();
 
-  /** The sink has written the first `count` of the records with `indexes`, which are all that it gets. */
-  add({ key, input }: StagePlan, indexes: readonly number[], count: number): void {
-    const entry = this.#entryOf(key, input);
-    const unfinished = indexes[count];
-    for (const [index, parts] of countParts(indexes.slice(0, count))) {
-      if (index !== unfinished) entry.counts.set(index, parts);
-    }
+  constructor(
+    private readonly earlier: readonly Receipt[],
+    private readonly describePart: (record: R) => Part,
+  ) {}
+
+  /** The source records that a sink has from an earlier attempt. */
+  get delivered(): Iterable<number> {
+    return findWritten(this.earlier.filter(({ stage }) => stage !== DEAD_LETTER_STAGE));
   }
 
-  *indexes(): Generator<number> {
-    for (const { counts } of this.#bySink.values()) yield* counts.keys();
+  sort(plan: StagePlan, records: RecordList<R>, incomplete: ReadonlySet<number>): Sorted<R> {
+    const arrivals = { plan, records, incomplete, describePart: this.describePart };
+    const own = this.earlier.filter(({ stage, isEarly }) => stage === plan.key && !isEarly);
+    if (own.length === 0) return { arrivals, receipts: undefined, missing: undefined };
+    const receipts = findReceipts(arrivals, own);
+    const missing = [...receipts.keys()].filter((i) => receipts[i] === undefined);
+    return { arrivals, receipts, missing };
   }
 
-  delete(index: number): void {
-    for (const { counts } of this.#bySink.values()) counts.delete(index);
+  add({ arrivals, missing }: Sorted<R>, delivery: Delivery<R>): void {
+    this.#attempts.set(delivery, { arrivals, positions: missing, delivery });
   }
 
-  forget({ key }: StagePlan): void {
-    this.#bySink.delete(key);
+  /** Frees the outputs of a transform that has refused no record. */
+  forget(delivery: Delivery<R>): void {
+    this.#attempts.delete(delivery);
   }
 
-  /** The records that the sink has to get. With an order, those behind a missing one come again. */
-  missing<R extends Item>(plan: StagePlan, records: RecordList<R>): RecordList<R> {
-    if (!this.#bySink.has(plan.key)) return records;
-    const { counts } = this.#entryOf(plan.key, plan.input);
-    const parts = countParts(records.indexes);
-    const isMissing = (index: number) => counts.get(index) !== parts.get(index);
-    const from = records.indexes.find(isMissing);
-    if (from === undefined || !plan.isOrdered) return records.filter(isMissing);
-    for (const index of counts.keys()) if (index >= from) counts.delete(index);
-    return records.filter((index) => index >= from);
+  /** How many of these records the sink gets again because they had overtaken a retried one. */
+  countEarly({ key }: StagePlan, { indexes }: RecordList<R>): number {
+    const early = findWritten(this.earlier.filter((it) => it.stage === key && it.isEarly));
+    return early.size === 0 ? 0 : indexes.filter((index) => early.has(index)).length;
   }
 
-  #entryOf(key: string, input: string): Entry {
-    const known = this.#bySink.get(key);
-    if (known?.input === input) return known;
-    const counts = known?.counts ?? new Map<number, number>();
-    for (const index of this.split) counts.delete(index);
-    this.#bySink.set(key, { input, counts });
-    return { input, counts };
+  /** The source records of which the sink has a part that none of the arrivals is known to be. */
+  countUnmatched({ arrivals: { plan, records }, receipts = [], missing = [] }: Sorted<R>): number {
+    const matched = Map.groupBy(receipts.keys(), (i) => records.indexes[i] as number);
+    const sent = new Set(missing.map((i) => records.indexes[i] as number));
+    const unmatched = this.earlier
+      .filter(({ stage, isEarly }) => stage === plan.key && !isEarly)
+      .map((receipt) => ({
+        ...receipt,
+        indexes: receipt.indexes.filter((index) =>
+          sent.has(index) && !matched.get(index)?.some((i) => receipts[i] === receipt)
+        ),
+      }));
+    return findWritten(unmatched).size;
   }
-}
 
-function countParts(indexes: readonly number[]): Map<number, number> {
-  const counts = new Map<number, number>();
-  for (const index of indexes) counts.set(index, (counts.get(index) ?? 0) + 1);
-  return counts;
+  /** The last record that the sink has written before an edit of its input; -1 if there is none. */
+  lastBeforeEdit({ key, input }: StagePlan): number {
+    return this.earlier
+      .filter((it) => it.stage === key && it.input !== input && !it.refusal && !it.isEarly)
+      .reduce((last, { indexes }) => Math.max(last, indexes.at(-1) ?? -1), -1);
+  }
+
+  /** For the next attempt. */
+  next(): Written<R> {
+    return new Written(this.receipts(true), this.describePart);
+  }
+
+  /** Of all attempts. For `hashesParts`, see `ReceiptOptions`. */
+  receipts(hashesParts: boolean): Receipt[] {
+    const options = { split: this.split, hashesParts };
+    const added = this.#attempts.values().flatMap(({ arrivals, positions, delivery }) => {
+      const own = readAnswers(arrivals.plan, delivery);
+      if (positions === undefined) return makeReceipts(arrivals, own, options);
+      const answers: typeof own = [];
+      positions.forEach((position, i) => answers[position] = own[i]);
+      return makeReceipts(arrivals, answers, options);
+    });
+    return [...this.earlier.filter(({ hold }) => hold?.state !== "lost"), ...added];
+  }
 }

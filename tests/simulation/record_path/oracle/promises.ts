@@ -1,5 +1,12 @@
 import type { Millis } from "../../../../lib/base/mod.ts";
-import { GENERATE, GENERATED_COUNT, type Graph, sourceOf, walk } from "../graph.ts";
+import {
+  DEAD_LETTER_SINK,
+  GENERATE,
+  GENERATED_COUNT,
+  type Graph,
+  sourceOf,
+  walk,
+} from "../graph.ts";
 import { type Item, recordKey } from "../item.ts";
 import type { History, PipelineHistory, SentRecord, Version } from "./history.ts";
 
@@ -98,6 +105,12 @@ export class Promises {
         .length
     );
     return Math.max(1, ...counts);
+  }
+
+  /** The dead-letter sink has an order if another stage has one. */
+  mayBeOrdered(stageId: string): boolean {
+    return this.pipeline.versions.flatMap(({ graph }) => graph?.stages ?? [])
+      .some(({ id, isOrdered }) => isOrdered && (id === stageId || stageId === DEAD_LETTER_SINK));
   }
 
   mayBeReplayed(record: SentRecord): boolean {
