@@ -46,6 +46,8 @@ const MAX_WEIGHT = 1.5;
 export class HeldBatches {
   readonly #pipelines = new Map<string, Pipeline>();
   readonly #settling = new Set<Promise<void>>();
+  /** The sink of each hold that has not ended. */
+  readonly #open = new Map<Hold, string>();
   #isStopping = false;
   #isClosed = false;
   #cancelRetry: (() => void) | undefined;
@@ -54,11 +56,24 @@ export class HeldBatches {
 
   /** Whether a stop has something to wait for. */
   get isBusy(): boolean {
+    const bySink = Map.groupBy(this.#open, ([, sink]) => sink);
+    // The holds of a sink are written one after the other.
     return this.#settling.size > 0 ||
-      this.#pipelines.values().some(({ holds }) =>
-        holds.keys().some(({ state }) => state === "pending") &&
-        !holds.keys().some(({ state }) => state === "failing")
+      bySink.values().some((holds) =>
+        holds.some(([{ state }]) => state === "pending") &&
+        !holds.some(([{ state }]) => state === "failing")
       );
+  }
+
+  /** Call for each hold. A stop waits for it, also while its batch waits for another sink. */
+  track(pipelineId: string, hold: Hold): void {
+    if (this.#isClosed) return hold.abandon();
+    if (this.#open.has(hold)) return;
+    this.#open.set(hold, `${pipelineId} ${hold.stageId}`);
+    void hold.ended.then(() => {
+      this.#open.delete(hold);
+      this.options.onChange();
+    });
   }
 
   /** With `stageId`, 0 unless that sink has the oldest hold. */
@@ -76,7 +91,6 @@ export class HeldBatches {
   add(batch: HeldBatch): void {
     const { lane, slice, holds, letterBytes } = batch;
     const { records: { buffer }, limits } = this.options;
-    if (this.#isClosed) holds.forEach((hold) => hold.abandon());
     const pipeline: Pipeline = this.#pipelines.get(slice.pipelineId) ??
       { recordCount: 0, weight: 0, holds: new Map(), lanes: new Map() };
     this.#pipelines.set(slice.pipelineId, pipeline);
@@ -135,16 +149,14 @@ export class HeldBatches {
   /** For a stop, once no more records reach the sinks. */
   flushAll(): void {
     this.#isStopping = true;
-    for (const id of this.#pipelines.keys()) this.flush(id);
+    for (const hold of this.#open.keys()) hold.flush();
   }
 
-  /** The next start delivers the records again. */
+  /** The next start delivers the records of unwritten holds again. */
   close(): void {
     this.#isClosed = true;
     this.#cancelRetry?.();
-    for (const { holds } of this.#pipelines.values()) {
-      for (const hold of holds.keys()) hold.abandon();
-    }
+    for (const hold of this.#open.keys()) hold.abandon();
   }
 
   #advance(pipelineId: string): void {

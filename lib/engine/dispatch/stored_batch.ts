@@ -90,7 +90,9 @@ export class StoredBatch implements TakenBatch {
   }
 
   addHold(hold: Hold): void {
-    if (!this.#holds.includes(hold)) this.#holds.push(hold);
+    if (this.#holds.includes(hold)) return;
+    this.#holds.push(hold);
+    this.options.held.track(this.size.pipelineId, hold);
   }
 
   mayComeAgain(): boolean {

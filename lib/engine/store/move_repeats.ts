@@ -3,7 +3,7 @@ import type { Logger } from "../../base/telemetry/mod.ts";
 
 export function describeRepeats(count: number): string {
   return `up to ${count} records are delivered a second time: ` +
-    "a sink had written them when their partition moved to another node";
+    "a sink had written them when their partition moved";
 }
 
 /** A move reports each run of records, and the log gets their sum. */

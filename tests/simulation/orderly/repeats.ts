@@ -1,4 +1,5 @@
 import type { Millis, NodeId } from "../../../lib/base/mod.ts";
+import { isInternalSource } from "../../../lib/cluster/state/mod.ts";
 import type { Invariant, SimulationView } from "../invariant.ts";
 import type { CommittedEntry } from "../ledger.ts";
 import type { NodeProcess } from "../machine.ts";
@@ -71,10 +72,14 @@ export class Repeats implements Invariant {
       const before = this.#owners.get(key);
       const { owner } = world.ledger.reference.offsets.ownership(sourceId, partition);
       if (owner !== undefined) this.#owners.set(key, owner);
+      // The records without numbers of a node that was alone move to an internal source.
+      if (before === undefined && isInternalSource(sourceId) && world.settings.nodes === 1) {
+        this.#lostAt.set(world.machines[0]!.nodeId, Infinity);
+      }
       if (before === undefined || before === owner) continue;
       // A stop is no reason to give up a partition whose records would be repeated.
       if (owner === undefined && world.machines[before - 1]?.process?.isStopping) continue;
-      this.#lostAt.set(before, world.now);
+      this.#lostAt.set(before, Math.max(world.now, this.#lostAt.get(before) ?? 0));
     }
   }
 

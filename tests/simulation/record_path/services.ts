@@ -140,7 +140,7 @@ export class Services {
           sink: origin === stageId ? stageId : `${stageId} for ${origin}`,
           record: `${pipelineId} ${recordKey(item)}`,
           part: item.part,
-          copies: promises.maxArrivals(item, origin),
+          copies: promises.maxArrivals(item, origin, origin !== stageId),
           retriedAt: promises.mayBeOrdered(stageId)
             ? this.#retries.lastBefore(host, item)
             : undefined,

@@ -3,6 +3,7 @@ import { ClusterClient } from "../record_path/cluster_client.ts";
 import type { World } from "../world.ts";
 import { type Options, PIPELINE_ID, specOf } from "./pipeline.ts";
 import type { Plan } from "./plan.ts";
+import type { Target } from "./target.ts";
 
 /** Creates, edits, moves and disables the pipeline. */
 export class Editor extends ClusterClient {
@@ -10,7 +11,7 @@ export class Editor extends ClusterClient {
   isEditing = false;
   #options: Options;
 
-  constructor(world: World, readonly plan: Plan) {
+  constructor(world: World, readonly plan: Plan, readonly target: Target) {
     super(world, 0, "editor");
     this.#options = this.#drawOptions();
   }
@@ -51,6 +52,9 @@ export class Editor extends ClusterClient {
 
   #edit(name: keyof Options, version: number): Command {
     this.#options = { ...this.#options, [name]: this.#drawOptions()[name] };
+    if (name === "withinHours") {
+      this.target.mayRepeatParts = this.plan.hasHolds && this.plan.hasDedupe;
+    }
     this.world.trace.note(`editor sets ${name} to ${this.#options[name]}`);
     const spec = specOf(this.plan, this.#options);
     return { type: "update_pipeline", spec, expectedVersion: BigInt(version) };

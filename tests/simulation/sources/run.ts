@@ -84,7 +84,7 @@ class Run {
     this.target = new Target(world, plan);
     world.invariants.push(this.#supervisor = new Supervisor(world));
     this.#disks = new RecordDisks(world, plan);
-    this.#editor = new Editor(world, plan);
+    this.#editor = new Editor(world, plan, this.target);
     this.#operator = new LetterOperator(world, this.target);
     this.#status = new StatusReader(world, this.readings);
     if (plan.features.has("lost nodes")) this.#destroyer = new Destroyer(world, { scenario: plan });

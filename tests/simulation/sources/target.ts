@@ -17,6 +17,8 @@ export class Target extends Client {
   readonly refused = new Set<number>();
   /** The records that an operator has tried to replay. */
   readonly replayed = new Set<number>();
+  /** The parts of a held record are not known after an edit of the steps before their split. */
+  mayRepeatParts = false;
   readonly #written = new Set<string>();
   readonly #downUntil = new Map<string, Millis>();
 
@@ -54,7 +56,7 @@ export class Target extends Client {
     const { processes, repeats } = this.world;
     for (const process of processes.filter(({ clock }) => clock === timers)) {
       for (const { n, part } of items) {
-        const copies = this.replayed.has(n) ? Infinity : 1;
+        const copies = this.replayed.has(n) || (part > 0 && this.mayRepeatParts) ? Infinity : 1;
         repeats.onWritten(process, { sink, record: `${n}`, part, copies });
       }
     }

@@ -26,6 +26,8 @@ export type Visit<R extends Item> = {
   records: RecordList<R>;
   /** Source records with a dead letter in the stage or at its edges. */
   readonly failed: Set<number>;
+  /** Source records for which the stage has returned several outputs. */
+  readonly split: Set<number>;
   state:
     | { readonly kind: "waiting" | "routing" | "passed" }
     | { readonly kind: "delivering"; readonly delivery: Delivery<R> };
@@ -67,6 +69,7 @@ export class Batch<R extends Item> {
         upstream,
         records,
         failed: new Set(),
+        split: new Set(),
         state: { kind: "waiting" },
       });
     }
@@ -97,7 +100,10 @@ export class Batch<R extends Item> {
    */
   skipAnswered(visit: Visit<R>, keepsDeadLetters: boolean): Sorted<R> {
     const { plan, records, stage } = visit;
-    const sorted = this.written.sort(plan, records, this.#findIncomplete(visit));
+    const before = findUpstream(visit);
+    const incomplete = unite([this.#failedAtSource, ...before.map(({ failed }) => failed)]);
+    const split = unite(before.map(({ split }) => split));
+    const sorted = this.written.sort({ plan, records, incomplete, split });
     const { receipts, missing } = sorted;
     if (receipts === undefined || missing === undefined) return sorted;
     stage.count(records, -1);
@@ -129,7 +135,7 @@ export class Batch<R extends Item> {
       assertInvariant(result !== undefined, "a delivery has a result for each record");
       if (result.kind === "dead") dead.push(toLetter(visit.plan, records.at(i), result));
       else if (result.kind === "outputs" && (result.isSplit || countOutputs(result) > 1)) {
-        this.written.split.add(index);
+        visit.split.add(index);
       } // Dead in any branch counts more than delivered, and delivered more than filtered.
       else if (isSink && this.#outcomes[index] !== STATUS.dead) {
         this.#outcomes[index] = STATUS.delivered;
@@ -167,14 +173,6 @@ export class Batch<R extends Item> {
     visit.records = RecordList.interleave([visit.records, records]);
   }
 
-  /** The source records of which a stage may lack a part, since that has failed on the way. */
-  #findIncomplete(visit: Visit<R>): ReadonlySet<number> {
-    const before = new Set(visit.upstream);
-    for (const { upstream } of before) for (const it of upstream) before.add(it);
-    const sets = [this.#failedAtSource, ...before.values().map(({ failed }) => failed)];
-    return sets.reduce((all, some) => some.size === 0 ? all : all.union(some));
-  }
-
   #distribute({ next, dead }: Routed<R>, failed: Set<number>): void {
     for (const [stageId, records] of next) {
       const visit = this.visits.get(stageId);
@@ -202,4 +200,16 @@ function toLetter<R extends Item>(
 ): DeadLetter<R> {
   const { id: stageId } = plan.tail.find(({ id }) => id === record.entry) ?? plan;
   return { record, stageId, error, attempts };
+}
+
+/** Also the indirect ones. */
+function findUpstream<R extends Item>({ upstream }: Visit<R>): Visit<R>[] {
+  const found = new Set(upstream);
+  for (const visit of found) for (const it of visit.upstream) found.add(it);
+  return [...found];
+}
+
+function unite(sets: readonly ReadonlySet<number>[]): ReadonlySet<number> {
+  const [first = new Set<number>(), ...others] = sets.filter(({ size }) => size > 0);
+  return others.reduce((all, some) => all.union(some), first);
 }

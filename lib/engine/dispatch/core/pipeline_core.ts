@@ -125,7 +125,7 @@ export class PipelineCore<R extends Item> {
     return this.#lanes.get(lane)?.batches.map(({ id }) => id) ?? [];
   }
 
-  /** What the stages have answered for a batch. For `hashesParts`, see `ReceiptOptions`. */
+  /** What the stages have answered for a batch. For `hashesParts`, see `makeReceipts`. */
   receiptsOf(batch: number, hashesParts: boolean): readonly Receipt[] {
     return this.#batches.get(batch)?.batch.written.receipts(hashesParts) ?? [];
   }

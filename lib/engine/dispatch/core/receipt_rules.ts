@@ -10,18 +10,13 @@ export type Arrivals<R extends Item> = {
   readonly records: RecordList<R>;
   /** Source records of which a part has failed before the stage. */
   readonly incomplete: ReadonlySet<number>;
+  /** Source records with several outputs on the way. Which of them arrive can change with an edit. */
+  readonly split: ReadonlySet<number>;
   readonly describePart: (record: R) => Part;
 };
 
 /** What a receipt says about one record. */
 export type Answer = Pick<Receipt, "refusal" | "hold" | "isEarly">;
-
-export type ReceiptOptions = {
-  /** Source records with several outputs. Which of them reach a stage can change with an edit. */
-  readonly split: ReadonlySet<number>;
-  /** Whether parts are hashed even if all have the same answer. Only then are they known after an edit. */
-  readonly hashesParts: boolean;
-};
 
 type Whole = Extract<Receipt["covers"], { readonly count: number }>;
 
@@ -48,11 +43,14 @@ export function readAnswers<R extends Item>(
   });
 }
 
-/** `answers`: by position in the records. */
+/**
+ * `answers`: by position in the records. With `hashesParts`, each part of a split record gets a receipt, even if
+ * all have the same answer. Only then are they known after an edit of the input.
+ */
 export function makeReceipts<R extends Item>(
-  { plan, records, incomplete, describePart }: Arrivals<R>,
+  { plan, records, incomplete, split, describePart }: Arrivals<R>,
   answers: readonly (Answer | undefined)[],
-  { split, hashesParts }: ReceiptOptions,
+  hashesParts: boolean,
 ): Receipt[] {
   const { key: stage, input } = plan;
   const receipts: Receipt[] = [];

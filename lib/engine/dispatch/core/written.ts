@@ -25,8 +25,6 @@ export type Sorted<R extends Item> = {
  * again after an edit, a lost object or a stop, these records are left out.
  */
 export class Written<R extends Item> {
-  /** Source records with several outputs. */
-  readonly split = new Set<number>();
   readonly #attempts = new Map<Delivery<R>, Attempt<R>>();
 
   constructor(
@@ -39,8 +37,9 @@ export class Written<R extends Item> {
     return findWritten(this.earlier.filter(({ stage }) => stage !== DEAD_LETTER_STAGE));
   }
 
-  sort(plan: StagePlan, records: RecordList<R>, incomplete: ReadonlySet<number>): Sorted<R> {
-    const arrivals = { plan, records, incomplete, describePart: this.describePart };
+  sort(given: Omit<Arrivals<R>, "describePart">): Sorted<R> {
+    const { plan } = given;
+    const arrivals = { ...given, describePart: this.describePart };
     const own = this.earlier.filter(({ stage, isEarly }) => stage === plan.key && !isEarly);
     if (own.length === 0) return { arrivals, receipts: undefined, missing: undefined };
     const receipts = findReceipts(arrivals, own);
@@ -90,15 +89,14 @@ export class Written<R extends Item> {
     return new Written(this.receipts(true), this.describePart);
   }
 
-  /** Of all attempts. For `hashesParts`, see `ReceiptOptions`. */
+  /** Of all attempts. For `hashesParts`, see `makeReceipts`. */
   receipts(hashesParts: boolean): Receipt[] {
-    const options = { split: this.split, hashesParts };
     const added = this.#attempts.values().flatMap(({ arrivals, positions, delivery }) => {
       const own = readAnswers(arrivals.plan, delivery);
-      if (positions === undefined) return makeReceipts(arrivals, own, options);
+      if (positions === undefined) return makeReceipts(arrivals, own, hashesParts);
       const answers: typeof own = [];
       positions.forEach((position, i) => answers[position] = own[i]);
-      return makeReceipts(arrivals, answers, options);
+      return makeReceipts(arrivals, answers, hashesParts);
     });
     return [...this.earlier.filter(({ hold }) => hold?.state !== "lost"), ...added];
   }

@@ -4,6 +4,7 @@ import {
   GENERATE,
   GENERATED_COUNT,
   type Graph,
+  kindOf,
   sourceOf,
   walk,
 } from "../graph.ts";
@@ -83,6 +84,7 @@ export class Promises {
   /** Whether the record must not reach the stage behind a later one for the last time. */
   keepsItsPlace(record: SentRecord, stageId: string): boolean {
     if (!this.isOwed(record) || this.mayBeReplayed(record)) return false;
+    if (kindOf(stageId) === "sink" && this.#mayBeRerouted(record, stageId)) return false;
     // Records without a number do not wait for those of an earlier owner.
     if (!record.isNumbered && this.#hasMoved(record)) return false;
     return this.graphsOf(record).every(({ stages }) =>
@@ -96,10 +98,13 @@ export class Promises {
       this.graphsOf(record).every((graph) => walk(graph, record).reached.has(stageId));
   }
 
-  /** How often an item may reach a stage without a crash: joins and repeated splits bring equal ones. */
-  maxArrivals(item: Item, stageId: string): number {
+  /** How often an item may reach a stage, or fail there, without a crash: joins and repeated splits bring equal ones. */
+  maxArrivals(item: Item, stageId: string, isFailure: boolean): number {
     const record = this.streams().flat().find((it) => recordKey(it) === recordKey(item));
     if (record === undefined || this.mayBeReplayed(record)) return Infinity;
+    if (this.#mayBeReshaped(record, stageId)) return Infinity;
+    // After an edit of its input, a stage gets a record that it has refused again.
+    if (isFailure && this.#isEditedBefore(record, stageId)) return Infinity;
     const counts = this.graphsOf(record).map((graph) =>
       walk(graph, record).arrivals.filter((it) => it.stageId === stageId && it.part === item.part)
         .length
@@ -124,6 +129,33 @@ export class Promises {
   wasDeleted({ sentAt }: SentRecord): boolean {
     return this.#versions(sentAt, Infinity)
       .some(({ graph, from }) => graph === undefined && from > -Infinity);
+  }
+
+  /** An edit can lead a waiting record to a sink that has written later ones, which it does not get again. */
+  #mayBeRerouted(record: SentRecord, sinkId: string): boolean {
+    if (!this.#isEditedBefore(record, sinkId)) return false;
+    return this.pipeline.hasFailed(record) || this.#mayBeReshaped(record, sinkId) ||
+      this.graphsOf(record).some((graph) => !walk(graph, record).reached.has(sinkId));
+  }
+
+  /** An edit can change the parts in which a waiting record reaches a sink. */
+  #mayBeReshaped(record: SentRecord, sinkId: string): boolean {
+    return this.#isEditedBefore(record, sinkId) && this.graphsOf(record).some((graph) => {
+      const arrivals = walk(graph, record).arrivals.filter(({ stageId }) => stageId === sinkId);
+      return arrivals.length > 1 || arrivals.some(({ part }) => part > 0);
+    });
+  }
+
+  /** Whether the ways to a stage differ between the versions that can have handled the record. */
+  #isEditedBefore(record: SentRecord, stageId: string): boolean {
+    const ways = this.graphsOf(record).map(({ edges }) => {
+      const ids = new Set([stageId]);
+      for (const id of ids) for (const { from, to } of edges) if (to === id) ids.add(from);
+      const leaving = edges.filter(({ from }) => ids.has(from));
+      const own = leaving.filter(({ to, when }) => ids.has(to) || when === "fragile");
+      return own.map((edge) => JSON.stringify(edge)).sort().join();
+    });
+    return new Set(ways).size > 1;
   }
 
   #hasMoved({ stream, sentAt }: SentRecord): boolean {
