@@ -275,6 +275,7 @@ export class RecordRouter {
     router.copies.start();
     // Waits for a leader, and while the disk is full; the node starts nevertheless.
     void router.nodeStart.run({
+      onReporting: () => router.copies.epochs.noteOwned(),
       onOlderCopy: () => router.copies.letterStore.forgetCompleteness(),
       recover: (isOlderCopy) => router.#recover(isOlderCopy),
       onRunning: () => router.copies.onStarted(),
@@ -387,8 +388,8 @@ export class RecordRouter {
   async #storeProgress(): Promise<void> {
     const store = async (): Promise<void> => {
       await this.lateWrites.storeRest();
-      if (this.state.featureVersion < RECEIPTS_VERSION) return;
-      const notes = encodeReceipts(this.buffer);
+      const mayStore = this.state.featureVersion >= RECEIPTS_VERSION;
+      const notes = mayStore ? encodeReceipts(this.buffer) : [];
       if (notes.length > 0) await this.writer.writeOnce({ notes });
     };
     const { timers, logger } = this.#options;

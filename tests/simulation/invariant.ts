@@ -56,7 +56,7 @@ export interface Invariant {
   /** A linearizable read returned the state at `revision`; it started after `floor` was visible. */
   onRead?(revision: Revision, floor: LogIndex): void;
   /** A process has logged a line with these fields. */
-  onLog?(fields: Readonly<Record<string, unknown>>): void;
+  onLog?(message: string, fields: Readonly<Record<string, unknown>>): void;
   /** An event and everything it triggered are finished. */
   onEventDone?(): void;
   /** The run is over, and the cluster has recovered. */

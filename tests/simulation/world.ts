@@ -269,8 +269,8 @@ export class World implements SimulationView {
     this.#notify((invariant) => invariant.onRead?.(revision, floor));
   }
 
-  onLog(fields: Readonly<Record<string, unknown>>): void {
-    this.#notify((invariant) => invariant.onLog?.(fields));
+  onLog(message: string, fields: Readonly<Record<string, unknown>>): void {
+    this.#notify((invariant) => invariant.onLog?.(message, fields));
   }
 
   onEventDone(): void {

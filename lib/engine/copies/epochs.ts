@@ -44,6 +44,8 @@ export class Epochs {
   #lastReset: Revision;
   /** Whether a role has changed since `#syncedRevision`. */
   #hasChanges = false;
+  /** The committed offsets of the partitions that still had the epoch of their records at the start. */
+  readonly #ownedAtStart = new WeakMap<Partition, bigint>();
   /** See `Partition.holdsOffset`. */
   #held: readonly Partition[] = [];
 
@@ -62,6 +64,17 @@ export class Epochs {
     await Promise.all(
       outdated.map((it) => writer.applyCommittedOffset(it, it.numbered.lastNumber)),
     );
+  }
+
+  /** Call with a current state, before the start begins new epochs. */
+  noteOwned(): void {
+    const { plane: { localState }, nodeId, buffer } = this.options;
+    for (const partition of [...buffer.sources()].flatMap((source) => [...source.partitions()])) {
+      const { offset = 0n, ownership } =
+        localState.offsets.get(partition.sourceId)?.get(partition.number) ?? {};
+      const isSynced = ownership?.owner === nodeId && ownership.epoch <= this.#syncedRevision;
+      if (isSynced) this.#ownedAtStart.set(partition, offset);
+    }
   }
 
   viewsOf(ids: readonly PartitionId[]): View[] {
@@ -98,10 +111,11 @@ export class Epochs {
       void writer.write({ notes: [{ key: NOTE_KEYS.lastReset, value }] });
     }
     // After a restart within the epoch the status of the records is that on disk.
-    // So it is in the epoch of a start, unless another node has been the owner since the last commit.
-    const continues = epoch === start.revision && !hasEndedEpoch(localState, id, nodeId);
-    const restarts = epoch > this.#syncedRevision && !continues;
+    // So it is in the epoch of a start, unless another node has been the owner since the last stop.
     const { offset, countedUpTo } = committedOffsetsOf(localState, id, nodeId);
+    const continues = epoch === start.revision &&
+      (!hasEndedEpoch(localState, id, nodeId) || this.#ownedAtStart.get(partition) === offset);
+    const restarts = epoch > this.#syncedRevision && !continues;
     const options = { isNew: restarts, countedUpTo: restarts ? countedUpTo : offset };
     void writer.beginEpoch(partition, epoch, offset, options).then(() => onOwned(partition));
     this.#renewKeys(partition);

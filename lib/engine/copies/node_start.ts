@@ -32,6 +32,8 @@ export type NodeStartOptions = NodeParts & {
 
 /** What the rest of the node does during a start. */
 export type StartSteps = {
+  /** Runs with a current state, before each attempt at the log entry. */
+  readonly onReporting: () => void;
   /** The store is an older copy. Runs before the log entry, after which other nodes use this one again. */
   readonly onOlderCopy: () => Promise<void>;
   /** Runs after the log entry. */
@@ -137,6 +139,7 @@ export class NodeStart {
     const condition = conditionOf(this.#facts());
     if (condition === "first") await this.#writeJoined();
     if (condition === "older") await steps.onOlderCopy();
+    steps.onReporting();
     const revision = await this.#report(nodeId, startEventOf(condition));
     await plane.read(() => {}, { consistency: "linearizable" });
     if (condition === "emptied") {

@@ -72,7 +72,7 @@ export class HeldBatches {
     this.#open.set(hold, `${pipelineId} ${hold.stageId}`);
     void hold.ended.then(() => {
       this.#open.delete(hold);
-      this.options.onChange();
+      this.#advance(pipelineId);
     });
   }
 
@@ -109,10 +109,7 @@ export class HeldBatches {
     }
     if (!pipeline.lanes.has(lane)) pipeline.lanes.set(lane, []);
     pipeline.lanes.get(lane)?.push({ ...batch, isRoom, weight });
-    for (const hold of holds) {
-      if (!pipeline.holds.has(hold)) void hold.ended.then(() => this.#advance(slice.pipelineId));
-      pipeline.holds.set(hold, (pipeline.holds.get(hold) ?? 0) + 1);
-    }
+    for (const hold of holds) pipeline.holds.set(hold, (pipeline.holds.get(hold) ?? 0) + 1);
     // Only the oldest: the next objects would be tiny.
     if (pipeline.weight >= 1) { for (const hold of oldestHolds(pipeline)) hold.flush(); }
     this.flushIfDrained(slice.pipelineId);

@@ -103,7 +103,9 @@ export class StoredBatch implements TakenBatch {
     const { lane, size: slice, options: { records: { buffer } } } = this;
     if (this.#isKept) return;
     this.#isKept = true;
-    if (this.isReplay || lane.epoch === this.#epoch) return buffer.receipts.put(slice, receipts);
+    const isRenumbered = slice.log === lane.unnumbered && lane.isRenumbering;
+    const hasMoved = !this.isReplay && (lane.epoch !== this.#epoch || isRenumbered);
+    if (!hasMoved) return buffer.receipts.put(slice, receipts);
     // The buffer counts the records of a batch that was settled before the move.
     if (!buffer.isSettled(slice)) buffer.addRepeats(slice.pipelineId, findWritten(receipts).size);
   }

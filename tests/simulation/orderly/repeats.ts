@@ -24,7 +24,7 @@ export type Write = {
   readonly retriedAt?: Millis | undefined;
 };
 
-type Written = { count: number; nodeId: NodeId; at: Millis };
+type Written = { total: number; sinceMove: number; nodeId: NodeId; at: Millis };
 
 /** Judges by what the sinks have written. Only a partition that has moved may be repeated. */
 export class Repeats implements Invariant {
@@ -53,14 +53,14 @@ export class Repeats implements Invariant {
     const { world } = this;
     const name = `${record}.${part} at ${sink}`;
     const before = this.#written.get(name);
-    const hasOvertaken = before !== undefined && before.at <= retriedAt;
-    const count = hasOvertaken ? 1 : (before?.count ?? 0) + 1;
-    this.#written.set(name, { count, nodeId, at: world.now });
+    const last = before !== undefined && before.at > retriedAt ? before : undefined;
+    const hasMoved = last?.nodeId !== nodeId || last.at <= (this.#lostAt.get(nodeId) ?? -1);
+    const total = (last?.total ?? 0) + 1;
+    const sinceMove = hasMoved ? 1 : last.sinceMove + 1;
+    this.#written.set(name, { total, sinceMove, nodeId, at: world.now });
     world.coverage.count("writes checked for repeats");
-    if (before === undefined || count <= copies) return;
-    const hasMoved = before.nodeId !== nodeId || before.at <= (this.#lostAt.get(nodeId) ?? -1);
-    if (!hasMoved) return world.fail(REPEAT_CHECKS.once, `${name} is written ${count} times`);
-    this.#repeatedRecords.add(record);
+    if (sinceMove > copies) world.fail(REPEAT_CHECKS.once, `${name} is written ${total} times`);
+    else if (total > copies) this.#repeatedRecords.add(record);
   }
 
   onCommit({ command }: CommittedEntry): void {
@@ -83,7 +83,7 @@ export class Repeats implements Invariant {
     }
   }
 
-  onLog(fields: Readonly<Record<string, unknown>>): void {
+  onLog(_message: string, fields: Readonly<Record<string, unknown>>): void {
     this.#countedRecords += Number(fields["repeated"] ?? 0);
   }
 

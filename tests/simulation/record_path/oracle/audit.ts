@@ -155,13 +155,15 @@ export class Audit {
       outcomes: this.#outcomesOf(record, stored.has(recordKey(record))),
       least: this.promises.minCount(record),
       most: this.promises.maxCount(record),
+      extra: Number(this.promises.mayBeReplayedTwice(record)),
     }));
     for (const name of ["accepted", "delivered", "filtered", "dead"] as const) {
       let [least, most] = [0, 0];
       for (const record of records) {
+        if (name === "dead") least -= record.extra;
         if (name !== "accepted" && !record.outcomes.includes(name)) continue;
         if (name === "accepted" || record.outcomes.length === 1) least += record.least;
-        most += record.most;
+        most += record.most + (name === "delivered" || name === "filtered" ? record.extra : 0);
       }
       if (least === most) this.promises.history.world.coverage.count("ledger counts known exactly");
       if (ledger[name] < least || ledger[name] > most) {

@@ -79,7 +79,7 @@ export class PipelineHistory {
   }
 }
 
-/** An invariant only to be notified of commits. */
+/** An invariant only to be notified. */
 export class History implements Invariant {
   readonly name = "history";
   /** Of pushing sources, by stream and in order. */
@@ -91,6 +91,8 @@ export class History implements Invariant {
   readonly movedAt = new Map<string, Millis>();
   /** Whether a node has lost its record store, or the latest writes to it. */
   hasLostWrites = false;
+  /** Whether a node has warned of a replay before the commit of its record. */
+  hasUncommittedReplays = false;
   /** Called when a source has got acks. */
   onAcked = (): void => {};
   readonly #owners = new Map<string, number | undefined>();
@@ -102,6 +104,10 @@ export class History implements Invariant {
 
   pipeline(id: string): PipelineHistory {
     return this.pipelines.find((pipeline) => pipeline.id === id)!;
+  }
+
+  onLog(message: string): void {
+    this.hasUncommittedReplays ||= message.includes("their replay counts twice");
   }
 
   onCommit(): void {

@@ -69,6 +69,12 @@ export class Promises {
     return !record.isNumbered && this.#hasMoved(record) ? record.pushCount + 1 : 1;
   }
 
+  /** Whether its replay can count as delivered on two nodes, which lowers the count of dead letters. */
+  mayBeReplayedTwice(record: SentRecord): boolean {
+    return this.history.hasUncommittedReplays && this.mayBeReplayed(record) &&
+      this.#hasMoved(record);
+  }
+
   /** The list has the last dead letters of an absent node, although the next owner has their records. */
   isDeadIfListed(record: SentRecord): boolean {
     const { machines, ledger: { members } } = this.history.world;
