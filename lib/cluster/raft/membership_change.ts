@@ -15,7 +15,8 @@ export type MembershipChange =
   }
   /** A learner has caught up. */
   | { readonly type: "promote"; readonly id: NodeId }
-  | { readonly type: "remove"; readonly id: NodeId };
+  /** With `keepsRecords`, the removal waits while the node may have the only copy of a record. */
+  | { readonly type: "remove"; readonly id: NodeId; readonly keepsRecords?: boolean };
 
 /**
  * Returns the members after the change; undefined if they are so already. Throws ConveyorError for a

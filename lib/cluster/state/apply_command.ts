@@ -206,6 +206,9 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
     case "reset_partition_offset":
       return sources.resetPartitionOffset(sourceTables(parts), command, context);
     case "forget_node":
+      if (command.keepsRecords && sources.wouldLoseRecords(parts, command.nodeId)) {
+        return { outcome: { ok: true, result: { changed: false } } };
+      }
       parts.presences = parts.presences.filter(({ nodeId }) => nodeId !== command.nodeId);
       parts.diskStamps.delete(command.nodeId);
       return sources.forgetNode(sourceTables(parts), command, context);

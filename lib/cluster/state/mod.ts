@@ -27,6 +27,7 @@ export { decodeOutcome, encodeOutcome } from "./outcome_codec.ts";
 export * from "./event.ts";
 export type * from "./features/commands.ts";
 export {
+  ADOPTIONS_VERSION,
   ANNOTATIONS_VERSION,
   checkFeature,
   COPIES_VERSION,
@@ -37,6 +38,7 @@ export {
   RECEIPTS_VERSION,
   requireFeatureVersion,
   REWINDS_VERSION,
+  SAFE_REMOVALS_VERSION,
   STAMPS_VERSION,
   UNSTARTED_VERSION,
 } from "./features/feature_version.ts";
@@ -90,7 +92,7 @@ export { fingerprint } from "./snapshot/fingerprint.ts";
 export { inPartitionBatches } from "./sources/batches.ts";
 export type * from "./sources/commands.ts";
 export type { FinishedCounts } from "./sources/finished_counts.ts";
-export { type FinishedReplays, mergeReplays } from "./sources/tombstones.ts";
+export { type FinishedReplays, isInSpans, mergeReplays } from "./sources/tombstones.ts";
 export type { Ownership } from "./sources/ownership.ts";
 export { findPresence, isAbsent, type PresenceEvent } from "./sources/presence.ts";
 export * from "./sources/queries.ts";

@@ -1,7 +1,11 @@
 import { ConveyorError, type Millis, type NodeId, type Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { CallOptions, ControlPlane } from "../../cluster/node/api.ts";
-import { getOwnedPartitions, getUnsettledPartitions } from "../../cluster/state/mod.ts";
+import {
+  getOwnedPartitions,
+  getUnsettledPartitions,
+  SAFE_REMOVALS_VERSION,
+} from "../../cluster/state/mod.ts";
 
 /** A node's answer to the request to hand over its partitions. */
 export type RetireResponse = {
@@ -56,7 +60,7 @@ export class NodeRemoval {
       const pending = await this.#handOver(id, successors.map(({ nodeId }) => nodeId), options);
       if (pending > 0) return pending;
     }
-    return await this.#remove(id, options);
+    return await this.#remove(id, force, options);
   }
 
   async #handOver(
@@ -117,9 +121,15 @@ export class NodeRemoval {
     );
   }
 
-  async #remove(id: NodeId, options: CallOptions): Promise<number> {
+  async #remove(id: NodeId, force: boolean, options: CallOptions): Promise<number> {
+    const { plane } = this.options;
+    // A claim or a start can come between the hand-over and the removal.
+    const keepsRecords = !force && plane.localState.featureVersion >= SAFE_REMOVALS_VERSION;
     try {
-      await this.options.plane.changeMembers({ type: "remove", id }, options);
+      await plane.changeMembers(
+        { type: "remove", id, ...keepsRecords && { keepsRecords } },
+        options,
+      );
       return 0;
     } catch (error) {
       if (!(error instanceof ConveyorError) || error.code !== "unavailable") throw error;

@@ -99,6 +99,7 @@ export class Copies {
       buffer,
       deadLetterIndex,
       completeLetters: recovered.completeLetters,
+      adoptedLetters: recovered.adoptedLetters,
     });
     const replayed = this.replayed = new ReplayedLetters({
       nodeId,

@@ -1,4 +1,5 @@
 import { ConveyorError, COPY_LIMITS, type Millis, type NodeId } from "../../base/mod.ts";
+import { ADOPTIONS_VERSION, isInSpans } from "../../cluster/state/mod.ts";
 import type { NewDeadLetter } from "../../cluster/storage/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
 import type { RequestOf, ResponseOf } from "../peer_requests.ts";
@@ -26,7 +27,7 @@ type Candidates = { readonly positions: number[]; readonly epoch: number };
 
 /**
  * Makes the copies of a removed node's dead letters this node's own. Several nodes can have the same copy,
- * so they adopt in the order of their ids, and each leaves out what another node already has.
+ * so they adopt in the order of their ids, and each leaves out what another node has or had.
  */
 export class LetterAdoption {
   /** Since when each node has not responded. */
@@ -56,7 +57,8 @@ export class LetterAdoption {
         let count = 0;
         for (const stage of letterStore.viewOf(origin).deadLetterCounts()) {
           const obsolete = await this.#findObsolete(origin, stage, replaced);
-          await letterStore.adopt(origin, stage, obsolete);
+          const remembers = plane.localState.featureVersion >= ADOPTIONS_VERSION;
+          await letterStore.adopt(origin, stage, obsolete, remembers);
           count += stage.count - obsolete.size;
         }
         if (count > 0) logger.warn(ADOPTED, { removed_node: origin, count });
@@ -133,11 +135,13 @@ export class LetterAdoption {
     const obsolete = new Set<number>();
     const missing = new Map<string, Candidates>();
     const positions = new Map<string | undefined, number>();
+    const failedAt = new Map<number, Millis>();
     for await (const letters of readStage(letterStore.viewOf(origin), stage, 0)) {
       for (const letter of letters) {
         const info = decodeDeadLetterInfo(letter.info);
         const letterId = letterIdOf(origin, letter.position, info.failedAt);
         positions.set(letterId, letter.position);
+        failedAt.set(letter.position, info.failedAt);
         if (
           replaced.has(letterId) || isSuperseded(plane.localState, placement, origin, letter, info)
         ) {
@@ -158,6 +162,9 @@ export class LetterAdoption {
       for (let after: number | null = 0; after !== null && missing.size > 0;) {
         const request: RequestOf<"letters/digests"> = { origin, stage, after };
         const page = await this.#ask(id, "letters/digests", request);
+        for (const [position, at] of page?.adopted ? failedAt : []) {
+          if (isInSpans(page?.adopted ?? [], position, at)) obsolete.add(position);
+        }
         for (const { digest, epoch, isFinal, replaces } of page?.letters ?? []) {
           const older = positions.get(replaces);
           if (older !== undefined) obsolete.add(older);

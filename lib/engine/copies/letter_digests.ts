@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { NO_BYTES } from "../../base/mod.ts";
 import { StepRecord } from "../../model/record/mod.ts";
+import type { FinishedReplays } from "../../cluster/state/mod.ts";
 import type { StoredDeadLetter } from "../../cluster/storage/mod.ts";
 import { type DeadLetterInfo, decodeDeadLetterInfo } from "../store/dead_letter_info.ts";
 
@@ -17,6 +18,11 @@ export type LetterDigest = {
 export type LetterDigests = {
   readonly letters: readonly LetterDigest[];
   readonly next: number | null;
+  /**
+   * The letters of the origin that the node has adopted, by their positions there. It may have replayed or
+   * discarded them since. From feature version 6 on.
+   */
+  readonly adopted?: readonly FinishedReplays[] | undefined;
 };
 
 /** Equal for a dead letter, its copies, and the one that a later owner makes of the same record. */

@@ -8,6 +8,7 @@ import {
   nodeId,
 } from "../../base/mod.ts";
 import { Semaphore } from "../../base/concurrency.ts";
+import { type FinishedReplays, mergeReplays } from "../../cluster/state/mod.ts";
 import type { RecordBuffer } from "../buffer/mod.ts";
 import {
   copiedPipelineId,
@@ -24,7 +25,7 @@ import {
 import type { PeerHandlers, RequestType } from "../peer_requests.ts";
 import type { DeadLetterIndex } from "../store/dead_letter_index.ts";
 import { decodeDeadLetterInfo } from "../store/dead_letter_info.ts";
-import { encodeJson, NOTE_KEYS } from "../store/notes.ts";
+import { encodeJson, encodeSpans, NOTE_KEYS } from "../store/notes.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
 import { digestOf, type LetterDigest, type LetterDigests } from "./letter_digests.ts";
 import type { LetterPage, StageKey } from "./messages.ts";
@@ -35,6 +36,7 @@ export type LetterStoreOptions = {
   readonly buffer: RecordBuffer;
   readonly deadLetterIndex: DeadLetterIndex;
   readonly completeLetters: ReadonlyMap<number, number>;
+  readonly adoptedLetters: ReadonlyMap<number, readonly FinishedReplays[]>;
 };
 
 export type LetterRequestType = Extract<RequestType, `letters/${string}`>;
@@ -48,11 +50,14 @@ export const PAGE_LETTERS = 200;
 export class LetterStore {
   /** By node whose dead letters were all copied to this one: the `removalCount` at that time. */
   readonly #complete: Map<number, number>;
+  /** By removed node: the positions that its dead letters had there. */
+  readonly #adopted: Map<number, readonly FinishedReplays[]>;
   /** A dead letter that is stored twice would be counted twice. */
   readonly #lock = new Semaphore(1);
 
   constructor(private readonly options: LetterStoreOptions) {
     this.#complete = new Map(options.completeLetters);
+    this.#adopted = new Map(options.adoptedLetters);
   }
 
   /** Whether every dead letter of the node has a copy, here or on a node that came after this one. */
@@ -101,7 +106,11 @@ export class LetterStore {
     "letters/store": ({ origin, letters }) => this.#lock.run(() => this.#store(origin, letters)),
     "letters/remove": ({ origin, keys }) => this.#lock.run(() => this.#remove(origin, keys)),
     "letters/compare": ({ origin, page }) => this.#lock.run(() => this.#compare(origin, page)),
-    "letters/digests": ({ stage, after }) => this.#lock.run(() => this.#digests(stage, after)),
+    "letters/digests": async ({ origin, stage, after }) => {
+      const digests = await this.#lock.run(() => this.#digests(stage, after));
+      const adopted = after === 0 ? this.#adopted.get(origin) : undefined;
+      return { ...digests, ...adopted && { adopted } };
+    },
     "letters/complete": ({ origin, removalCount }) =>
       this.#lock.run(() => this.#setComplete(origin, removalCount ?? undefined)),
   };
@@ -120,19 +129,39 @@ export class LetterStore {
     return letters;
   }
 
-  /** Makes copies dead letters of this node, except for those at the positions `obsolete`. */
-  async adopt(origin: NodeId, stage: StageKey, obsolete: ReadonlySet<number>): Promise<void> {
+  /**
+   * Makes copies dead letters of this node, except for those at the positions `obsolete`. `remembers`: whether all
+   * nodes know the note of an adoption.
+   */
+  async adopt(
+    origin: NodeId,
+    stage: StageKey,
+    obsolete: ReadonlySet<number>,
+    remembers: boolean,
+  ): Promise<void> {
     const { store } = this.options;
     // Not exclusively: requests of other nodes would time out, and none changes the copies of that node.
     for await (const letters of readStage(this.viewOf(origin), stage, 0)) {
+      const taken = letters.filter(({ position }) => !obsolete.has(position));
+      const adopted = mergeReplays([
+        ...this.#adopted.get(origin) ?? [],
+        ...taken.map(({ position, info }) => ({
+          first: position,
+          last: position,
+          failedAt: decodeDeadLetterInfo(info).failedAt,
+        })),
+      ]);
+      const note = { key: NOTE_KEYS.adoptedLetters(origin), value: encodeSpans(adopted) };
       await this.#write({
-        deadLetters: letters.filter(({ position }) => !obsolete.has(position)).map((letter) => ({
+        notes: remembers ? [note] : [],
+        deadLetters: taken.map((letter) => ({
           ...letter,
           payload: letter.payload ?? new Uint8Array(),
           position: store.nextDeadLetterPosition(),
         })),
         removedDeadLetters: letters.map((letter) => asCopy(origin, letter)),
       });
+      if (remembers) this.#adopted.set(origin, adopted);
     }
   }
 

@@ -60,6 +60,29 @@ Deno.test("the dead letters of an absent node can be listed, and replayed once i
   assert.deepEqual(counts(test, 2), [0, 3], "the copies stay until the replay is delivered");
 });
 
+for (const change of ["replay", "discard"] as const) {
+  Deno.test(`a holder that returns adopts no dead letter that another has adopted: ${change}`, async () => {
+    const test = await startWithDeadLetters(4);
+    const origin = nodeId(1);
+    test.kill(1);
+    const stage = test.node(2).router.deadLettersOf(origin).counts()[0]!;
+    const letters = await test.node(2).router.copies.letterStore.list(origin, stage, 0);
+    await test.node(3).router.copies.letterStore.handlers["letters/store"]({ origin, letters });
+    test.kill(3);
+    await lose(test, 1);
+    await test.time.advance(TAKEOVER_MS);
+    assert.deepEqual(counts(test), [3, 0]);
+    const range = { after: null, end: null, limit: 10 };
+    const changed = test.node(2).router.deadLetters[change](FILTER, ALL, range);
+    await test.time.advance(1_000);
+    assert.equal((await changed).count, 3);
+
+    await Promise.all([test.revive(2), test.revive(3)]);
+    await test.time.advance(TAKEOVER_MS);
+    assert.deepEqual([counts(test), counts(test, 1)], [[0, 0, 0], [0, 0, 0]]);
+  });
+}
+
 Deno.test("dead letters survive the loss of one node after another", async () => {
   const test = await startWithDeadLetters(5);
   for (const id of [1, 2]) await lose(test, id);

@@ -1,8 +1,8 @@
 /** Notes are small named values that the record store keeps besides the items. */
 import { Buffer } from "node:buffer";
-import type { Revision } from "../../base/mod.ts";
+import type { Millis, Revision } from "../../base/mod.ts";
 import type { LedgerTotals, PendingWatermark } from "../buffer/mod.ts";
-import type { SourcePosition } from "../../cluster/state/mod.ts";
+import type { FinishedReplays, SourcePosition } from "../../cluster/state/mod.ts";
 
 /** Ids have no control characters. */
 const SEPARATOR = "\0";
@@ -33,6 +33,8 @@ export const NOTE_KEYS = {
   },
   /** This node has copies of all dead letters of another. */
   completeLetters: (nodeId: number) => ["letters", nodeId].join(SEPARATOR),
+  /** The dead letters of a removed node that this one has adopted. From feature version 6 on. */
+  adoptedLetters: (nodeId: number) => ["adopted", nodeId].join(SEPARATOR),
   watermarks: (sourceId: string, partition: number) => {
     return ["watermarks", sourceId, partition].join(SEPARATOR);
   },
@@ -46,7 +48,7 @@ export type NoteKey =
   | { readonly kind: "audience"; readonly id: number }
   | { readonly kind: "synced_revision" | "joined" | "last_dead_letter" | "last_reset" }
   | { readonly kind: "stamp" | "unasked_holders" | "receipts" }
-  | { readonly kind: "letters"; readonly nodeId: number }
+  | { readonly kind: "letters" | "adopted"; readonly nodeId: number }
   | { readonly kind: "ledger"; readonly pipelineId: string }
   | { readonly kind: "keys"; readonly sourceId: string; readonly number: number }
   | {
@@ -70,6 +72,7 @@ export function parseNoteKey(key: string): NoteKey | undefined {
     case "receipts":
       return { kind };
     case "letters":
+    case "adopted":
       return { kind, nodeId: Number(first) };
     case "ledger":
       return { kind, pipelineId: first };
@@ -134,6 +137,20 @@ export function encodePosition({ epoch, sequence, bytes }: AcceptedPosition): Ui
 export function decodePosition(value: Uint8Array): AcceptedPosition {
   const [epoch, sequence, bytes] = decodeJson<[Revision, string, string]>(value);
   return { epoch, sequence: BigInt(sequence), bytes: Buffer.from(bytes, "base64") };
+}
+
+type StoredSpan = [first: number, last: number, failedAt: Millis];
+
+export function encodeSpans(spans: readonly FinishedReplays[]): Uint8Array {
+  return encodeJson(spans.map(({ first, last, failedAt }): StoredSpan => [first, last, failedAt]));
+}
+
+export function decodeSpans(value: Uint8Array): FinishedReplays[] {
+  return decodeJson<StoredSpan[]>(value).map(([first, last, failedAt]) => ({
+    first,
+    last,
+    failedAt,
+  }));
 }
 
 export function encodeJson(value: unknown): Uint8Array {

@@ -14,7 +14,7 @@ import {
   type RecordBuffer,
   RecordRun,
 } from "../buffer/mod.ts";
-import { isInternalSource, publicSourceOf } from "../../cluster/state/mod.ts";
+import { type FinishedReplays, isInternalSource, publicSourceOf } from "../../cluster/state/mod.ts";
 import {
   type DeadLetterKey,
   type NoteChange,
@@ -32,6 +32,7 @@ import {
   decodeJson,
   decodeLedger,
   decodePosition,
+  decodeSpans,
   decodeWatermarks,
   NOTE_KEYS,
   parseNoteKey,
@@ -77,6 +78,7 @@ export type RecoveredRecords = {
   readonly storedCopies: readonly StoredCopy[];
   /** See `LetterStore`. */
   readonly completeLetters: ReadonlyMap<number, number>;
+  readonly adoptedLetters: ReadonlyMap<number, readonly FinishedReplays[]>;
   readonly acceptedPositions: ReadonlyMap<Partition, AcceptedPosition>;
   readonly unconfirmedNotes: ReadonlyMap<Partition, RecoveredUnconfirmed>;
 };
@@ -99,6 +101,7 @@ export async function recoverRecords(
   const deadLetters: { readonly key: DeadLetterKey; readonly info: DeadLetterInfo }[] = [];
   const copies: StoredCopy[] = [];
   const completeLetters = new Map<number, number>();
+  const adoptedLetters = new Map<number, readonly FinishedReplays[]>();
   const acceptedPositions = new Map<Partition, AcceptedPosition>();
   const unconfirmedNotes = new Map<Partition, RecoveredUnconfirmed>();
   let count = 0;
@@ -139,6 +142,9 @@ export async function recoverRecords(
           break;
         case "letters":
           completeLetters.set(note.nodeId, decodeJson<number>(value));
+          break;
+        case "adopted":
+          adoptedLetters.set(note.nodeId, decodeSpans(value));
           break;
         case "ledger":
           buffer.backlog(note.pipelineId).ledger.restoreTotals(decodeLedger(value));
@@ -236,6 +242,7 @@ export async function recoverRecords(
     ...{ count, syncedRevision, hasJoined, completeLetters, acceptedPositions, unconfirmedNotes },
     // Version 0.3.0 does not write the note.
     lastDeadLetter: lastDeadLetter ?? highestLetter,
+    adoptedLetters,
     lastReset,
     stamp,
     unaskedHolders,

@@ -120,7 +120,11 @@ export const LAST_HEARTBEATS: Message<readonly (Millis | undefined)[]> = message
   "message about last heartbeats",
 );
 
-type FlatChange = Pick<MembershipChange, "type" | "id"> & { address: string; incarnation: string };
+type FlatChange = Pick<MembershipChange, "type" | "id"> & {
+  address: string;
+  incarnation: string;
+  keepsRecords?: boolean | undefined;
+};
 
 export const MEMBERSHIP_CHANGE: Message<MembershipChange> = message(
   c.converted(
@@ -129,10 +133,12 @@ export const MEMBERSHIP_CHANGE: Message<MembershipChange> = message(
       id: NODE,
       address: string,
       incarnation: string,
+      keepsRecords: c.tail(c.boolean),
     }),
     (change: MembershipChange) => ({ address: "", incarnation: "", ...change }),
-    ({ type, id, address, incarnation }): MembershipChange => {
+    ({ type, id, address, incarnation, keepsRecords }): MembershipChange => {
       if (type === "start") return { type, id, address, incarnation: incarnation as Incarnation };
+      if (type === "remove" && keepsRecords) return { type, id, keepsRecords };
       return type === "add" ? { type, id, address } : { type, id };
     },
   ),

@@ -113,11 +113,14 @@ export class MemberManager {
       throw new ConveyorError("unavailable", message);
     }
     // If this node fails in between, the next leader finds a removed node among the members.
-    if (!removedNodes.has(change.id)) await this.#forget(change.id, membership);
+    if (!removedNodes.has(change.id)) await this.#forget(change, membership);
     return await this.#propose(change);
   }
 
-  async #forget(nodeId: NodeId, membership: Membership): Promise<void> {
+  async #forget(
+    { id: nodeId, keepsRecords }: MembershipChange & { type: "remove" },
+    membership: Membership,
+  ): Promise<void> {
     const { featureVersion } = this.#options.applier.state;
     const members = startedMembers(membership);
     const isUnstarted = featureVersion >= UNSTARTED_VERSION && !members.includes(nodeId);
@@ -125,7 +128,8 @@ export class MemberManager {
       type: "forget_node",
       nodeId,
       ...(featureVersion >= COPIES_VERSION && { members }),
-      ...(isUnstarted && { isUnstarted }),
+      ...((isUnstarted || keepsRecords) && { isUnstarted }),
+      ...(keepsRecords && { keepsRecords }),
     };
     this.#removals.add(command);
     try {
@@ -133,6 +137,10 @@ export class MemberManager {
     } finally {
       this.#removals.delete(command);
     }
+    if (this.#options.applier.state.removedNodes.has(nodeId)) return;
+    const message =
+      `node ${nodeId} may have the only copy of some records; try again in some seconds`;
+    throw new ConveyorError("unavailable", message);
   }
 
   #isBeingRemoved(id: NodeId): boolean {

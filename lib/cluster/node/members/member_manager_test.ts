@@ -198,6 +198,35 @@ Deno.test("records stay on two disks when a node is removed that never started",
   assert.ok(!isMarked(plane.localState), "a node that has started can be a holder");
 });
 
+Deno.test("a removal that keeps records waits for a node that a claim has listed meanwhile", async () => {
+  const cluster = await threeNodes();
+  const plane = cluster.node(cluster.leader).controlPlane;
+  await cluster.time.until(() => plane.localState.featureVersion === FEATURE_VERSION);
+  const [owner, id] = [nodeId(cluster.leader), nodeId(cluster.leader % 3 + 1)];
+  const partition = { sourceId: "s", partition: 0 };
+  const current = () => [{ ...partition, epoch: getOwnership(plane.localState, partition).epoch }];
+  const claim = (isWanted: boolean) =>
+    plane.propose({
+      type: "claim_partitions",
+      nodeId: owner,
+      partitions: current(),
+      copies: { isWanted, members: [1, 2, 3].map(nodeId) },
+    });
+  // Copies that begin with a later claim are not marked as complete.
+  for (const isWanted of [false, true]) await cluster.result(claim(isWanted));
+  const follower = cluster.node(id % 3 + 1).controlPlane;
+  const remove = () => follower.changeMembers({ type: "remove", id, keepsRecords: true });
+  await cluster.result(claim(true));
+  await assert.rejects(cluster.result(remove()), { code: "unavailable" });
+  assert.ok(!plane.localState.removedNodes.has(id));
+
+  const settle = { type: "settle_partitions", nodeId: id, partitions: current() } as const;
+  await cluster.result(plane.propose(settle));
+  await cluster.result(remove());
+  assert.ok(plane.localState.removedNodes.has(id));
+  assert.equal(plane.localState.removedNodes.lost.size, 0);
+});
+
 Deno.test("a node cannot start once its removal has begun", async () => {
   const cluster = await threeNodes();
   const plane = cluster.node(cluster.leader).controlPlane;

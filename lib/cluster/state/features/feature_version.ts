@@ -18,7 +18,8 @@ import type { Command, CommandType } from "../command.ts";
  * 5: records of built-in sources are stored with their types and positions, and are copied; notices;
  *    members of a group commit only their own partitions;
  *    removals of nodes that never started; stamps of disks.
- * 6: steps, options and functions with `since: 6`; receipts in the record store.
+ * 6: steps, options and functions with `since: 6`; receipts and adoptions in the record store;
+ *    removals that keep all records.
  */
 export const FEATURE_VERSION = 6;
 
@@ -56,6 +57,12 @@ export const CONTENT_KEYS_VERSION = 6;
 
 /** A stop stores what the stages have answered for waiting records. */
 export const RECEIPTS_VERSION = 6;
+
+/** A node remembers which dead letters of a removed one it has adopted. */
+export const ADOPTIONS_VERSION = 6;
+
+/** A removal without `--force` is checked again when it is applied. */
+export const SAFE_REMOVALS_VERSION = 6;
 
 /** The feature version of a new cluster until its leader raises it. */
 export const FIRST_FEATURE_VERSION = 1;

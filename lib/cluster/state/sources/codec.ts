@@ -113,7 +113,12 @@ export const SOURCE_COMMANDS: c.CommandCodecs<SourceCommand> = c.byType<SourceCo
     offset: c.uint64,
     position: c.tail(POSITION),
   },
-  forget_node: { nodeId: NODE, members: c.tail(members), isUnstarted: c.tail(c.boolean) },
+  forget_node: {
+    nodeId: NODE,
+    members: c.tail(members),
+    isUnstarted: c.tail(c.boolean),
+    keepsRecords: c.tail(c.boolean),
+  },
   clear_lost: { losses: entries({ nodeId: NODE }) },
   delete_offsets: { sourceId: c.string, partition: c.nullable(c.integer) },
 });

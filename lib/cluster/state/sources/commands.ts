@@ -123,6 +123,11 @@ export type ForgetNode = {
   readonly members?: readonly NodeId[];
   /** The node never started, so it holds no copies. From `UNSTARTED_VERSION` on, and only with `members`. */
   readonly isUnstarted?: boolean;
+  /**
+   * Changes nothing if a partition with copies would be listed as lost. From `SAFE_REMOVALS_VERSION` on, and only
+   * with `isUnstarted`.
+   */
+  readonly keepsRecords?: boolean;
 };
 
 /** The sources have sent these lost records again: they are not listed any more. */

@@ -213,6 +213,18 @@ export function commitSourceOffset(
   return checkUnowned(offsets, command) ?? checkpoints.commitOffset(offsets, command, context);
 }
 
+/** Whether the node may have the only copy of a record. Each claim and each start can make it so. */
+export function wouldLoseRecords(
+  { offsets, removedNodes: { removalCount } }: Pick<SourceTables, "offsets" | "removedNodes">,
+  nodeId: NodeId,
+): boolean {
+  return findPartitions(offsets, (ownership) => {
+    const { owner, earlier, copies } = ownership;
+    return copies !== undefined && (owner === nodeId || earlier.includes(nodeId)) &&
+      !isDispensable(ownership, nodeId, removalCount);
+  }).length > 0;
+}
+
 /** O(partitions). */
 export function forgetNode(
   tables: SourceTables,

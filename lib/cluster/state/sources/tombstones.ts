@@ -55,8 +55,7 @@ export class Tombstones implements ReadonlyTombstones {
   }
 
   isReplayed(nodeId: NodeId, position: number, failedAt: Millis): boolean {
-    const span = this.replaysOf(nodeId).find(({ last }) => last >= position);
-    return span !== undefined && span.first <= position && failedAt <= span.failedAt;
+    return isInSpans(this.replaysOf(nodeId), position, failedAt);
   }
 
   addReplays(nodeId: NodeId, replays: readonly FinishedReplays[]): void {
@@ -67,6 +66,16 @@ export class Tombstones implements ReadonlyTombstones {
   freeze(): FrozenTombstones {
     return { offsets: [...this.#offsets.values()], replays: [...this.#replays] };
   }
+}
+
+/** Whether ascending spans name the dead letter. */
+export function isInSpans(
+  spans: readonly FinishedReplays[],
+  position: number,
+  failedAt: Millis,
+): boolean {
+  const span = spans.find(({ last }) => last >= position);
+  return span !== undefined && span.first <= position && failedAt <= span.failedAt;
 }
 
 export function mergeReplays(replays: readonly FinishedReplays[]): FinishedReplays[] {
