@@ -7,6 +7,7 @@ import {
   sweep,
   sweepEdits,
   sweepExactlyOnce,
+  sweepOrderly,
   sweepRecords,
   sweepSources,
 } from "./mod.ts";
@@ -45,6 +46,13 @@ Deno.test("ten runs with a changing input lose no accepted record", async () => 
   const { failures } = await sweepSources(SEEDS);
   assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
 });
+
+for (const simulator of ["records", "edits", "sources"] as const) {
+  Deno.test(`orderly runs repeat no confirmed record: ${simulator}`, async () => {
+    const { failures } = await sweepOrderly(simulator, { from: 1, to: 8 });
+    assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
+  });
+}
 
 for (
   const [seed, rule] of [

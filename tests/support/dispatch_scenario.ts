@@ -11,7 +11,7 @@ import {
   type Plan,
   type StagePlan,
 } from "../../lib/engine/dispatch/core/mod.ts";
-import { STATUS } from "../../lib/engine/buffer/mod.ts";
+import { type Receipt, STATUS } from "../../lib/engine/buffer/mod.ts";
 import { RecordList, type Result } from "../../lib/model/record/mod.ts";
 
 /** Records are letters. */
@@ -48,6 +48,7 @@ export class Scenario {
   readonly pauses: string[] = [];
   readonly #lane = {};
   readonly #batches: Letter[][] = [];
+  readonly #receipts: (readonly Receipt[])[] = [];
   #takenCount = 0;
   readonly #calls: Call[] = [];
   #now: Millis = 0;
@@ -66,6 +67,17 @@ export class Scenario {
     return this.#calls.map(({ stageId, records }) =>
       `${stageId} ${Array.from(records, ({ name }) => name).join("")}`
     );
+  }
+
+  /** A node that starts with the unfinished batches of this one, and their receipts. */
+  restart(plan = this.plan): Scenario {
+    const next = new Scenario(plan);
+    for (const id of this.core.batchesOf(this.#lane)) {
+      next.#receipts[next.#batches.length] = this.core.receiptsOf(id, true);
+      next.#batches.push(this.#batches[id]!);
+    }
+    next.push();
+    return next;
   }
 
   /** Each argument is a batch. */
@@ -123,7 +135,9 @@ export class Scenario {
       case "take": {
         const count = this.#batches[this.#takenCount]?.length;
         if (count === undefined) return [{ type: "not_taken", refusal: "empty" }];
-        return [{ type: "taken", batch: this.#takenCount++, size: { count, bytes: count } }];
+        const batch = this.#takenCount++;
+        const size = { count, bytes: count };
+        return [{ type: "taken", batch, size, receipts: this.#receipts[batch] }];
       }
       case "load": {
         const { batch } = effect;

@@ -55,6 +55,7 @@ function records(): RecordSource {
     ledger,
     replays,
     unacceptedCount: 0,
+    repeatedCount: 0,
     onOneDisk: 4,
     stages: [stage],
   };

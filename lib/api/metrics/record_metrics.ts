@@ -71,6 +71,15 @@ function addLedger(families: MetricFamilies, getPipelines: () => readonly Pipeli
         })
       ),
   });
+  families.counter({
+    name: "conveyor_moved_repeats_total",
+    help: "Records that a sink may have written when their partition moved, and gets again.",
+    labels: ["pipeline"],
+    read: () =>
+      getPipelines().map((
+        { pipelineId, repeatedCount },
+      ) => [{ pipeline: pipelineId }, repeatedCount]),
+  });
   families.gauge({
     name: "conveyor_records_on_one_disk",
     help: "Pushed records and dead letters on this node of a cluster that no second node has.",

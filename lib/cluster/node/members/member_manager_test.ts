@@ -202,7 +202,8 @@ Deno.test("a removal that keeps records waits for a node that a claim has listed
   const cluster = await threeNodes();
   const plane = cluster.node(cluster.leader).controlPlane;
   await cluster.time.until(() => plane.localState.featureVersion === FEATURE_VERSION);
-  const [owner, id] = [nodeId(cluster.leader), nodeId(cluster.leader % 3 + 1)];
+  const owner = nodeId(cluster.leader);
+  const id = nodeId(cluster.leader % 3 + 1);
   const partition = { sourceId: "s", partition: 0 };
   const current = () => [{ ...partition, epoch: getOwnership(plane.localState, partition).epoch }];
   const claim = (isWanted: boolean) =>

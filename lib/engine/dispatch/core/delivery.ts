@@ -89,7 +89,8 @@ export class Delivery<R extends Item> {
 
   /** The results from this index on have overtaken a retried record, and have to follow it again. */
   get firstEarly(): number {
-    if (!this.stage.isOrdered || this.#state.kind === "done") return Infinity;
+    const mayRepeat = this.stage.isOrdered && !this.#waitsForRetries;
+    if (!mayRepeat || this.#state.kind === "done") return Infinity;
     return this.retriedIndexes.reduce((least, i) => Math.min(least, i), Infinity);
   }
 
