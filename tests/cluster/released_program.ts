@@ -7,6 +7,7 @@ import { run } from "../support/commands.ts";
 import { needs } from "../support/needs/mod.ts";
 
 export const RELEASE_0_4_0 = "112db96";
+export const RELEASE_0_5_0 = "74a8556";
 
 /** With today's packages and one more: its own would include a browser. */
 export async function checkOut(dir: string, release: string): Promise<Program> {

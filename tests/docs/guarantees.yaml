@@ -25,6 +25,8 @@ docs/guarantees.md:
     A node is stopped:
       - file: tests/cluster/copies_long_test.ts
         name: a cluster that grows makes copies, goes on after a planned stop, and needs two disks
+      - file: tests/cluster/stops_long_test.ts
+        name: a restart keeps a partition that one sink has written, and a move counts its repeats
       - file: lib/engine/copies/copies_test.ts
         name: after a planned stop, ${kind} records go on at once
       - file: tests/cluster/moved_sources_long_test.ts
@@ -396,7 +398,6 @@ docs/pipelines.md:
 docs/once.md:
   Continuing:
     One of several sinks has failed:
-      # Not asserted: the two exceptions.
       - file: tests/e2e/once_cron_long_test.ts
         name: a sink does not get its records again because another one has failed
       - file: tests/e2e/once_cron_long_test.ts

@@ -63,7 +63,7 @@ for (const [change, [before, after]] of Object.entries(CHANGES)) {
   });
 }
 
-Deno.test("a sink that gets an earlier record after a change gets the later ones again", async () => {
+Deno.test("a sink that gets an earlier record after a change gets no later one again, and warns", async () => {
   const received: string[] = [];
   const services = {
     sink: await UserService.sink(collectPayloads((payloads) => void received.push(...payloads))),
@@ -79,7 +79,8 @@ Deno.test("a sink that gets an earlier record after a change gets the later ones
     );
     await update(pipeline, pipeline.spec([["src", "sink"]]));
     await eventually("both records are committed", () => pipeline.node.committedOffset() === 2n);
-    assert.deepEqual(received, ["payload 2", "payload 1", "payload 2"]);
+    assert.deepEqual(received, ["payload 2", "payload 1"]);
+    assert.match(pipeline.node.stage("sink").warnings.join(), /^1 record arrives after later ones/);
   });
 });
 

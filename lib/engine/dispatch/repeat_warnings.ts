@@ -11,20 +11,24 @@ export function findRepeatWarnings(
 ): RepeatWarning[] {
   const warnings: RepeatWarning[] = [];
   if (repeatedCount > 0) {
-    const text = `${repeatedCount} records were sent a second time to keep their order: ` +
-      "the service had written them before a record that was retried; " +
-      "with `ordering: none`, each is sent once";
+    const text = `${countOf(repeatedCount, "was", "were")} sent a second time to keep the order: ` +
+      "the service had accepted records behind one that was retried; " +
+      "with ordering: none, each is sent once";
     warnings.push({ kind: "repeated", text });
   }
   if (reroutedCount > 0) {
-    const text = `${reroutedCount} records arrive after later ones: ` +
-      "they waited for another stage when an edit led them to this sink";
+    const text = `${countOf(reroutedCount, "arrives", "arrive")} after later ones: ` +
+      "an edit has changed the way of waiting records to this sink";
     warnings.push({ kind: "rerouted", text });
   }
   if (reshapedCount > 0) {
-    const text = `${reshapedCount} records can arrive a second time: ` +
-      "the sink had written them, and an edit or a service has changed their parts since";
+    const text = `${countOf(reshapedCount, "can", "can")} arrive a second time: ` +
+      "an edit or a service has changed parts that the sink had written";
     warnings.push({ kind: "reshaped", text });
   }
   return warnings;
+}
+
+function countOf(count: number, singular: string, plural: string): string {
+  return count === 1 ? `1 record ${singular}` : `${count} records ${plural}`;
 }

@@ -2,8 +2,8 @@
 import type { Logger } from "../../base/telemetry/mod.ts";
 
 export function describeRepeats(count: number): string {
-  return `up to ${count} records are delivered a second time: ` +
-    "a sink had written them when their partition moved";
+  const records = count === 1 ? "1 record is" : `up to ${count} records are`;
+  return `${records} delivered a second time: a partition has moved before all its records were finished`;
 }
 
 /** A move reports each run of records, and the log gets their sum. */
