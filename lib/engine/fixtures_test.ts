@@ -54,7 +54,7 @@ export class TestNode {
   }
 
   /** Restarts as after a crash: the old router is not stopped. */
-  async restart(): Promise<void> {
+  async restart({ waits = true } = {}): Promise<void> {
     this.store = new MemoryRecordStore(this.disk);
     this.router = await RecordRouter.start({
       settings: this.bufferSettings,
@@ -67,7 +67,7 @@ export class TestNode {
       logger: silentLogger(),
       onFatal: (error) => assert.fail(error),
     });
-    const isReady = () => this.disk.isFull || this.#canDeliver();
+    const isReady = () => !waits || this.disk.isFull || this.#canDeliver();
     // The first call asks for a confirmation.
     if (isReady()) return;
     if (this.timers instanceof VirtualTime) await this.timers.until(isReady);

@@ -44,8 +44,8 @@ export class CopyStatus {
         add(id, () => run.awaitsCopy || run.provisional ? 0 : run.countWaiting(slot, from, to));
       });
     }
-    const letters = placement.isOn ? replayed.withOwn.deadLetterCounts() : [];
-    if (letters.length > 0 && !this.#areLettersCopied()) {
+    const letters = placement.isWanted ? replayed.withOwn.deadLetterCounts() : [];
+    if (letters.length > 0 && !(placement.isOn && this.#areLettersCopied())) {
       for (const it of letters) add(it.pipelineId, () => it.count);
     }
     return counts;

@@ -8,7 +8,12 @@ import {
 import { sleep } from "../../base/wait.ts";
 import type { CallOptions } from "../../cluster/node/api.ts";
 import { isAwaited } from "../../cluster/node/mod.ts";
-import { findPresence, PRESENCE_VERSION, type PresenceEvent } from "../../cluster/state/mod.ts";
+import {
+  findPresence,
+  FIRST_FEATURE_VERSION,
+  PRESENCE_VERSION,
+  type PresenceEvent,
+} from "../../cluster/state/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
 import { encodeJson, NOTE_KEYS } from "../store/notes.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
@@ -42,6 +47,8 @@ export type StartSteps = {
 };
 
 const RETRY_MS: Millis = 100;
+/** After this time, a new cluster accepts records without copies, and its status says so. */
+const NEW_CLUSTER_MS: Millis = 10_000;
 const LOGGED_ATTEMPT = 30;
 
 /**
@@ -51,6 +58,7 @@ const LOGGED_ATTEMPT = 30;
 export class NodeStart {
   #phase: StartPhase = { name: "reporting" };
   #hasJoined: boolean;
+  #awaitsCopiesSince: Millis | undefined;
   readonly #ended = Promise.withResolvers<void>();
 
   constructor(private readonly options: NodeStartOptions) {
@@ -135,6 +143,9 @@ export class NodeStart {
   async #reportStart(steps: StartSteps): Promise<Revision> {
     const { nodeId, plane, logger } = this.options;
     await plane.read(() => {}, { consistency: "linearizable" });
+    if (this.#awaitsCopies) {
+      throw new ConveyorError("unavailable", "the cluster is new, and makes no copies yet");
+    }
     if (plane.localState.featureVersion < PRESENCE_VERSION) return 0;
     const condition = conditionOf(this.#facts());
     if (condition === "first") await this.#writeJoined();
@@ -152,6 +163,14 @@ export class NodeStart {
     }
     await this.#writeJoined();
     return revision;
+  }
+
+  /** The leader of a new cluster turns copies on once all members have answered, unless one is too old. */
+  get #awaitsCopies(): boolean {
+    const { clock, plane: { localState: { featureVersion, offsets } } } = this.options;
+    if (featureVersion > FIRST_FEATURE_VERSION || offsets.size > 0) return false;
+    this.#awaitsCopiesSince ??= clock.monotonic();
+    return clock.monotonic() - this.#awaitsCopiesSince < NEW_CLUSTER_MS;
   }
 
   #facts(): NodeFacts {

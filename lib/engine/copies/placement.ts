@@ -33,8 +33,13 @@ export class CopyPlacement implements Placement {
     return plane.localState.featureVersion >= COPIES_VERSION && holders.all.length > 0;
   }
 
+  /** False for `records.copies: 1`. */
+  get isWanted(): boolean {
+    return this.options.makesCopies;
+  }
+
   get isOn(): boolean {
-    return this.options.makesCopies && this.isPossible;
+    return this.isWanted && this.isPossible;
   }
 
   /** Undefined if not all nodes know copies. */
