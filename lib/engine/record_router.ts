@@ -350,7 +350,7 @@ export class RecordRouter {
 
   /** Whether this node may call services with its records. */
   get mayCall(): boolean {
-    return this.#lease.isValid;
+    return this.#lease.allowsCall;
   }
 
   /** See `OwnerLease`. */

@@ -11,7 +11,7 @@ export type OwnerLeaseOptions = {
   readonly whenStarted?: () => Promise<boolean> | true;
   /** Whether the node has records: a delivery can take longer than the lease. */
   readonly isNeeded: () => boolean;
-  /** The lease is valid again after it had expired. */
+  /** The lease is valid again after it had expired, or had refused a call. */
   readonly onRenewed: () => void;
   /** Another node can take over soon: deliveries in progress must end. */
   readonly onExpired: () => void;
@@ -19,6 +19,8 @@ export type OwnerLeaseOptions = {
 
 /** Remaining share of its duration at which a lease is renewed: a busy node never stops. */
 const RENEW_BELOW = 0.6;
+/** Remaining share below which no call starts: the end of the lease would cancel it, and repeat its records. */
+const CALLS_ABOVE = 0.25;
 const RETRY_INTERVAL_MS: Millis = 200;
 
 /**
@@ -30,6 +32,7 @@ export class OwnerLease {
   /** Whether the end of the confirmation has not been reported yet. */
   #isWatched = false;
   #renewal: Promise<void> | undefined;
+  #hasRefusedCall = false;
   #isStopped = false;
   /** When the last confirmation was requested. */
   #requestedAt = { wall: 0, monotonic: 0 };
@@ -44,6 +47,14 @@ export class OwnerLease {
     const { validMs } = this.#confirmation ?? { validMs: Infinity };
     if (remaining < RENEW_BELOW * validMs) void this.#renew();
     return remaining > 0;
+  }
+
+  /** As `isValid`, but false shortly before its end. An idle node then gets `onRenewed` a moment later. */
+  get allowsCall(): boolean {
+    if (!this.isValid) return false;
+    const allows = this.#remainingMs >= CALLS_ABOVE * (this.#confirmation?.validMs ?? 0);
+    this.#hasRefusedCall ||= !allows;
+    return allows;
   }
 
   /** How often the process has noticed the end of a lease only after another node could have taken over. */
@@ -127,7 +138,9 @@ export class OwnerLease {
         this.#isWatched = true;
         this.#cancelTimer();
         this.#watch(confirmation);
-        if (!wasValid) onRenewed();
+        const isAwaited = !wasValid || this.#hasRefusedCall;
+        this.#hasRefusedCall = false;
+        if (isAwaited) onRenewed();
         return;
       }
     } catch {

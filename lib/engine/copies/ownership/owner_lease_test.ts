@@ -56,6 +56,16 @@ Deno.test("a lease that ends during its renewal is reported as renewed", async (
   assert.deepEqual(test.events.slice(0, 2), ["expired", "renewed"]);
 });
 
+Deno.test("an idle node starts no call that the end of its lease would cancel", async () => {
+  const test = await TestLease.start();
+  test.isNeeded = false;
+  await test.time.advance(1_900);
+  test.delayMs = 50;
+  assert.deepEqual([test.lease.allowsCall, test.lease.isValid], [false, true]);
+  await test.time.advance(60);
+  assert.deepEqual([test.lease.allowsCall, test.events], [true, ["renewed"]]);
+});
+
 Deno.test("a lease that ended while the process was paused is reported, although a new one comes first", async () => {
   const test = await TestLease.start();
   test.time.stall(2 * OWNER_TIMEOUT_MS);
@@ -106,7 +116,7 @@ Deno.test("an idle node doesn't renew its lease", async () => {
 
 /** The lease ends when `remainingMs` is 0; a renewal takes until `respond`. */
 class SlowLeader extends MemoryPlane {
-  remainingMs = 1_000;
+  remainingMs = 2_000;
   #response = Promise.withResolvers<void>();
   #isFirst = true;
 

@@ -28,6 +28,21 @@ Deno.test("records of one source that reach different nodes have one owner, orde
   assert.deepEqual(cluster.ledger, { ...cluster.ledger, accepted: 21, delivered: 21, waiting: 0 });
 });
 
+Deno.test("a node that asks twice for a partition claims it once, since a new epoch repeats records", async () => {
+  const cluster = await TestCluster.start(2);
+  const { claims } = cluster.node(1).router.copies;
+  const id = { sourceId: "src", partition: 0 };
+  const asked = claims.claim([id], () => false);
+  const partitions = [{ ...id, epoch: 0 }];
+  const { revision } = await cluster.cluster.commit({
+    type: "claim_partitions",
+    nodeId: nodeId(1),
+    partitions,
+  });
+  await cluster.time.advance(100);
+  assert.deepEqual((await asked).map(({ epoch }) => epoch), [revision]);
+});
+
 Deno.test("two nodes that get the same numbers at once accept each record once", async () => {
   const cluster = await TestCluster.start(2);
   const results = await Promise.all([
