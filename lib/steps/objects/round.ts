@@ -75,21 +75,34 @@ export class Round implements Hold {
     const { objects, options: { putterOf, context } } = this;
     const { signal } = this.#abort;
     await Promise.all([this.#flushed.promise, after]);
+    let writtenCount = 0;
     try {
       for (const object of objects.byKey.values()) {
         if (object.bytes === 0) continue;
         const put = putterOf(object.target);
         const upload = (content: Content) => this.#retry(() => put(content, signal), MAX_RETRY_MS);
         await this.#retry(() => objects.encode(object, signal, upload), DISK_RETRY_MS);
+        writtenCount++;
       }
       this.state = "written";
     } catch {
       this.state = "lost";
+      if (writtenCount > 0) this.#warnOfRepeats(writtenCount);
     }
     context.status.setWait(this.#notice, undefined);
     this.error = undefined;
     await objects.close().catch(() => {});
     objects.byKey.clear();
+  }
+
+  #warnOfRepeats(count: number): void {
+    const { status, job, pipelineId, stageId } = this.options.context;
+    const warning =
+      `the records of ${count} ${count === 1 ? "object" : "objects"} are written a second ` +
+      "time: a stop or an edit came while the sink could not write the others of the same interval";
+    // A job that stops no longer reads the status.
+    if (job === undefined) status.setWarning(Symbol(), warning);
+    else job.note?.(`${pipelineId}/${stageId}: ${warning}`);
   }
 
   async #retry(attempt: () => Promise<void>, maxPauseMs: Millis): Promise<void> {
