@@ -1,11 +1,9 @@
 import {
   type Clock,
-  ConveyorError,
   COPY_LIMITS,
   type FatalError,
   type Millis,
   type NodeId,
-  RECORD_LIMITS,
   type Timers,
 } from "../base/mod.ts";
 import { type BufferSettings, type Partition, RecordBuffer } from "./buffer/mod.ts";
@@ -14,7 +12,6 @@ import {
   ANNOTATIONS_VERSION,
   mergeReplays,
   publicSourceOf,
-  RECEIPTS_VERSION,
   type ReplicatedState,
 } from "../cluster/state/mod.ts";
 import type { RecordStore } from "../cluster/storage/mod.ts";
@@ -41,11 +38,11 @@ import { Audiences } from "./store/audiences.ts";
 import { DeadLetterIndex } from "./store/dead_letter_index.ts";
 import { IdempotencyKeyLog } from "./store/idempotency_key_log.ts";
 import type { StageNotices } from "../steps/mod.ts";
-import { encodeReceipts } from "./store/receipt_notes.ts";
 import { RecordWriter } from "./store/record_writer.ts";
 import { type RecoveredRecords, recoverRecords } from "./store/recovery.ts";
 import { StoreRepair } from "./store/store_repair.ts";
 import { Unconfirmed } from "./store/unconfirmed.ts";
+import { storeProgress } from "./store_progress.ts";
 import { LateWrites } from "./sources/late_writes.ts";
 import { ReadIntake } from "./sources/read_intake.ts";
 
@@ -379,30 +376,10 @@ export class RecordRouter {
     this.#lease.stop();
     this.#repair.stop();
     await this.#committer.stop();
-    await this.#storeProgress();
+    const { buffer, lateWrites, writer } = this;
+    this.progressError = await storeProgress({ ...this.#options, buffer, lateWrites, writer });
     await this.nodeStart.reportStop();
     await leave({ ...this.#options, buffer: this.buffer, copies: this.copies });
-  }
-
-  /** Stores what no commit has covered, so that the next start sends no sink a record again. */
-  async #storeProgress(): Promise<void> {
-    const store = async (): Promise<void> => {
-      await this.lateWrites.storeRest();
-      const mayStore = this.state.featureVersion >= RECEIPTS_VERSION;
-      const notes = mayStore ? encodeReceipts(this.buffer) : [];
-      if (notes.length > 0) await this.writer.writeOnce({ notes });
-    };
-    const { timers, logger } = this.#options;
-    const late = Promise.withResolvers<void>();
-    const cancel = timers.after(RECORD_LIMITS.lateWriteMs, () => {
-      late.reject(new ConveyorError("deadline_exceeded", "the disk does not respond"));
-    });
-    await Promise.race([store(), late.promise]).catch((error: unknown) => {
-      if (!(error instanceof ConveyorError)) throw error;
-      this.progressError =
-        `cannot store what the sinks have written, so the next start can send it again: ${error.message}`;
-      logger.warn(this.progressError);
-    }).finally(cancel);
   }
 
   #cancelCalls(cause: string): void {

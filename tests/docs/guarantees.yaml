@@ -25,7 +25,7 @@ docs/guarantees.md:
     A node is stopped:
       - file: tests/cluster/copies_long_test.ts
         name: a cluster that grows makes copies, goes on after a planned stop, and needs two disks
-      - file: tests/cluster/stops_long_test.ts
+      - file: tests/e2e/records/stops_long_test.ts
         name: a restart keeps a partition that one sink has written, and a move counts its repeats
       - file: lib/engine/copies/copies_test.ts
         name: after a planned stop, ${kind} records go on at once

@@ -6,6 +6,7 @@ import { Buffer } from "node:buffer";
 import { existsSync } from "node:fs";
 import { join } from "@std/path";
 import fc from "fast-check";
+import { nodeId } from "../../lib/base/mod.ts";
 import { encodeBackup } from "../../lib/cluster/backup/mod.ts";
 import { encodeDeadLetterInfo } from "../../lib/engine/store/dead_letter_info.ts";
 import { Audiences } from "../../lib/engine/store/audiences.ts";
@@ -14,11 +15,14 @@ import { encodeCopyHead, encodeItemHead } from "../../lib/engine/store/item_head
 import {
   encodeLedger,
   encodePosition,
+  encodeSpans,
   encodeWatermarks,
   NOTE_KEYS,
 } from "../../lib/engine/store/notes.ts";
 import { encodeContent } from "../../lib/engine/copies/messages.ts";
-import { encodeRecordId } from "../../lib/engine/mod.ts";
+import { RecordBuffer, RecordRun } from "../../lib/engine/buffer/mod.ts";
+import { encodeRecordId, toPart } from "../../lib/engine/mod.ts";
+import { encodeReceipts } from "../../lib/engine/store/receipt_notes.ts";
 import {
   command,
   commandHistory,
@@ -33,7 +37,7 @@ import {
   FEATURE_VERSION,
   ReplicatedState,
 } from "../../lib/cluster/state/mod.ts";
-import type { DataDir } from "../../lib/cluster/storage/mod.ts";
+import type { DataDir, NoteChange } from "../../lib/cluster/storage/mod.ts";
 import { withTempDir } from "../support/nodes.ts";
 import {
   commandEntry,
@@ -145,6 +149,11 @@ async function writeRecords({ records }: DataDir): Promise<void> {
         key: NOTE_KEYS.ledger("orders"),
         value: encodeLedger({ accepted: 1, delivered: 2, filtered: 3, dead: 4 }),
       },
+      ...receiptNotes(),
+      {
+        key: NOTE_KEYS.adoptedLetters(2),
+        value: encodeSpans([{ first: 3, last: 4, failedAt: 5 }]),
+      },
       { key: NOTE_KEYS.watermarks("shop", 1), value: encodeWatermarks([watermark]) },
       {
         key: NOTE_KEYS.position("orders/source", 0),
@@ -153,6 +162,27 @@ async function writeRecords({ records }: DataDir): Promise<void> {
     ],
   });
   await records.write({ stateChanges: [{ position, state: 3 }] });
+}
+
+function receiptNotes(): NoteChange[] {
+  const buffer = new RecordBuffer({ maxTotalRecords: 9, maxPerStage: 9, backpressureThreshold: 1 });
+  const audience = new Audiences().get(["orders"]);
+  const run = new RecordRun(audience, { first: 1n }, Uint32Array.of(1, 1, 1));
+  run.markStored([4, 5, 7], 0);
+  buffer.restore(buffer.source("shop").partition(1), run);
+  const whole = { indexes: [0, 1, 2], covers: { count: 2, isSplit: true }, isEarly: true } as const;
+  const part = {
+    indexes: [1],
+    covers: { ...toPart(Uint8Array.of(1), "c2hhMjU2IG9mIGl0"), version: "v" },
+    refusal: { error: "no", attempts: 2 },
+  };
+  for (const receipt of [whole, part]) {
+    buffer.receipts.add(run, {
+      pipelineId: "orders",
+      receipt: { stage: "s", input: "i", ...receipt },
+    });
+  }
+  return encodeReceipts(buffer);
 }
 
 function backupSample(): string {
@@ -184,6 +214,11 @@ const OTHER_COMMANDS: readonly Command[] = [
   { type: "raise_feature_version", version: 2 },
 ];
 
+/** Fields that the generators leave out. */
+const NEWER_FIELDS: readonly Command[] = [
+  { type: "forget_node", nodeId: nodeId(4), members: [], isUnstarted: false, keepsRecords: true },
+];
+
 /** Up to three small commands of each type. */
 function sampleCommands(): Samples["commands"] {
   const commands: Record<string, string[]> = {};
@@ -191,6 +226,9 @@ function sampleCommands(): Samples["commands"] {
     const encoded = base64(encodeCommand({ at: 1_000, command: sample }));
     const known = commands[sample.type] ??= [];
     if (known.length < 3 && encoded.length < 1_500) known.push(encoded);
+  }
+  for (const sample of NEWER_FIELDS) {
+    commands[sample.type]?.push(base64(encodeCommand({ at: 1_000, command: sample })));
   }
   return commands;
 }
@@ -200,6 +238,7 @@ function sampleSnapshots(): string[] {
   const kinds = new Set<string>();
   const histories = [commandHistory, sidecarHistory, sourceHistory, noticeHistory]
     .flatMap((history) => fc.sample(history, { numRuns: 300, seed: 1 }));
+  histories.push([{ type: "raise_feature_version", version: FEATURE_VERSION }]);
   return histories.flatMap((history) => {
     const state = new ReplicatedState();
     history.forEach((command, i) => state.apply({ at: 1_000 + i, command }, i + 1));

@@ -2,10 +2,17 @@
 
 import assert from "node:assert/strict";
 import { join } from "@std/path";
-import { type ClusterNode, type TestCluster, withCluster } from "../support/cluster.ts";
-import { withTempDir } from "../support/nodes.ts";
-import { until } from "../support/until.ts";
-import { applyManifest, pipelineWhen, post, range, Receiver, request } from "./webhooks.ts";
+import { type ClusterNode, type TestCluster, withCluster } from "../../support/cluster.ts";
+import { withTempDir } from "../../support/nodes.ts";
+import { until } from "../../support/until.ts";
+import {
+  applyManifest,
+  pipelineWhen,
+  post,
+  range,
+  Receiver,
+  request,
+} from "../../cluster/webhooks.ts";
 
 /** No stall of a busy machine moves a partition. */
 const LONG_TIMEOUT = { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "120" };
