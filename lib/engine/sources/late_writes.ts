@@ -186,27 +186,33 @@ export class LateWrites {
     }
     definitions.markStored();
     let at = 0;
-    due.forEach((entry, i) => {
-      const { run } = entry;
+    due.forEach(({ run }, i) => {
       run.markStored(stored.slice(at, at += run.count), run.storedAt);
       adoptSizes(run, packed[i] as PackedItems);
       if (isAnnotated || !hasTypes(run)) run.memory = undefined;
-      void this.#onStored(entry);
     });
+    const stateChanges = due.flatMap((entry) => this.#onStored(entry));
+    // No commit passes a run before its outcomes are on disk: after a crash, no ledger would count them.
+    if (stateChanges.length > 0) await writer.write({ stateChanges });
+    for (const entry of due) void this.#acceptWhenCopied(entry);
   }
 
-  async #onStored({ partition, run }: Entry): Promise<void> {
-    const { buffer, writer, copier, timers, onChange } = this.options;
+  /** Returns what has to change in the store. */
+  #onStored({ partition, run }: Entry): StateChange[] {
+    const { buffer, copier } = this.options;
     if (run.provisional === undefined) {
       // It was dropped during its write.
       buffer.keep(run, -run.count);
-      return void await writer.write({ stateChanges: run.stateChanges(0, run.count, 0) });
+      return run.stateChanges(0, run.count, 0);
     }
-    setPhase(run, "copying");
     copier.add(partition, run, { needsAck: false });
+    return outcomesOf(run);
+  }
+
+  async #acceptWhenCopied({ partition, run }: Entry): Promise<void> {
+    const { copier, timers, onChange } = this.options;
+    setPhase(run, "copying");
     onChange(partition, []);
-    const stateChanges = outcomesOf(run);
-    if (stateChanges.length > 0) await writer.write({ stateChanges });
     while (run.provisional !== undefined && !this.#isStopped) {
       if (await copier.whenCopied([partition], () => {})) this.#acceptUpTo(partition, run);
       else await sleep(timers, CHECK_INTERVAL_MS);

@@ -66,6 +66,27 @@ Deno.test("records that finish at once are never stored, and count from their co
   ]);
 });
 
+Deno.test("no commit passes records that were stored before their outcomes", async () => {
+  const { test, node } = await start(1);
+  const { writer, reads } = node.router;
+  const partition = node.partition();
+  await writer.settle(partition, node.take(3)!, { outcomes: 1, deadLetters: [] });
+  const waiting = { sequence: 40n, payload: Buffer.from("40"), position: Buffer.from("after 40") };
+  await reads.add(partition, [waiting], { signal, storesFirst: false, seal: (it) => it });
+  const disk = Promise.withResolvers<void>();
+  const write = writer.write.bind(writer);
+  writer.write = (change) => disk.promise.then(() => write(change));
+
+  await test.time.advance(2 * RECORD_LIMITS.unstoredMs);
+  assert.deepEqual([partition.numbered.first!.run.isStored, partition.finishedOffset()], [
+    true,
+    0n,
+  ]);
+  disk.resolve();
+  await test.time.advance(200);
+  assert.deepEqual([partition.finishedOffset(), acceptedOn(node)], [30n, 4]);
+});
+
 Deno.test("held records pause their source at a limit, or are stored at once if their object stays open", async () => {
   const limit = RECORD_LIMITS.unstoredHeldBytes / 2 ** 20;
   for (const isLasting of [false, true]) {
