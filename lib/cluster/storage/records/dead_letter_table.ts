@@ -9,6 +9,7 @@ import type {
   DeadLetterKey,
   DeadLetterQuery,
   NewDeadLetter,
+  RecordWrite,
   StoredDeadLetter,
 } from "./record_store.ts";
 
@@ -115,6 +116,16 @@ export function putDeadLetter(item: NewDeadLetter): KvMutation[] {
     ...parts.map((value, i) => ({ key: KEYS.deadPayload(item, i), value })),
     { key: KEYS.dead(item), value: addChecksum(checksumName(item), concatBytes([header, info])) },
   ];
+}
+
+/** The dead letters that these writes add, without those that a later one of them removes. */
+export function findAdditions(writes: readonly RecordWrite[]): NewDeadLetter[] {
+  const added = new Map<string, NewDeadLetter>();
+  for (const { deadLetters = [], removedDeadLetters = [] } of writes) {
+    for (const key of removedDeadLetters) added.delete(checksumName(key));
+    for (const letter of deadLetters) added.set(checksumName(letter), letter);
+  }
+  return [...added.values()];
 }
 
 /** A stored dead letter, and how to delete it. */

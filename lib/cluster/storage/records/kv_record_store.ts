@@ -20,6 +20,7 @@ import {
   type DeadLetterRemoval,
   type DeadLetterSize,
   DeadLetterTable,
+  findAdditions,
   findRemovals,
   putDeadLetter,
 } from "./dead_letter_table.ts";
@@ -229,14 +230,17 @@ export class KvRecordStore implements RecordStore {
       writes.flatMap((it) => it.removedDeadLetters ?? []),
       this.#uncertainRemovals,
     );
+    const added = findAdditions(writes);
     await this.#commit(blocks.flatMap(putPayload), [
       ...putHeads(blocks),
-      ...writes.flatMap(({ deadLetters = [] }) => deadLetters.flatMap(putDeadLetter)),
+      ...removed.flatMap(({ mutations }) => mutations),
+      ...added.flatMap(putDeadLetter),
       ...writes.flatMap(({ notes = [] }) => notes).map(putNote),
       ...[...states].flatMap(([block, after]) => putStates(block, after)),
-      ...removed.flatMap(({ mutations }) => mutations),
     ]);
-    this.#apply(writes, blocks, states, removed);
+    this.#apply(writes, blocks, states);
+    for (const letter of added) this.#deadLetters.add(sizeOf(letter), 1);
+    for (const size of removed) this.#deadLetters.add(size, -1);
     return positions;
   }
 
@@ -258,7 +262,6 @@ export class KvRecordStore implements RecordStore {
     writes: readonly RecordWrite[],
     blocks: readonly BuiltBlock[],
     states: ReadonlyMap<Block, Uint32Array>,
-    removedDeadLetters: readonly DeadLetterSize[],
   ): void {
     for (const { block, payload } of blocks) {
       this.#blocks.set(block.id, block);
@@ -269,10 +272,6 @@ export class KvRecordStore implements RecordStore {
       if (value === undefined) this.#notes.delete(key);
       else this.#notes.set(key, value.slice());
     }
-    for (const { deadLetters } of writes) {
-      for (const item of deadLetters ?? []) this.#deadLetters.add(sizeOf(item), 1);
-    }
-    for (const size of removedDeadLetters) this.#deadLetters.add(size, -1);
     for (const [block, after] of states) {
       block.states = after;
       if (!isFinished(after)) continue;

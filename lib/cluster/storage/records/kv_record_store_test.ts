@@ -84,6 +84,23 @@ Deno.test("finished items and removed dead letters leave nothing on disk", () =>
     assert.deepEqual(await stored(disk, ...kinds), []);
   }));
 
+Deno.test("writes that share a commit add and remove a dead letter in their order", () =>
+  withDisk(async (disk) => {
+    const { store } = await reopened(disk);
+    const letter = (position: number) => {
+      return { pipelineId: "p", stageId: "s", position, info: bytes("why"), payload: bytes("x") };
+    };
+    await store.write({ deadLetters: [letter(1)] });
+    await Promise.all([
+      store.write({ items: [item("keeps the store busy", 10)] }),
+      store.write({ deadLetters: [letter(2)], removedDeadLetters: [letter(1)] }),
+      store.write({ deadLetters: [letter(1)], removedDeadLetters: [letter(2)] }),
+    ]);
+    const listed = await store.listDeadLetters({ pipelineId: "p", limit: 10 });
+    assert.deepEqual(listed.map(({ position }) => position), [1]);
+    assert.deepEqual(store.deadLetterCounts(), [{ pipelineId: "p", stageId: "s", count: 1 }]);
+  }));
+
 Deno.test("payloads without heads, left by a crash, are deleted", () =>
   withDisk(async (disk) => {
     const { store } = await reopened(disk);
