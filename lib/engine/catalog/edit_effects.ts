@@ -24,7 +24,7 @@ export type Backlog = {
   readonly deadCounts: ReadonlyMap<string, number>;
 };
 
-/** Without `backlog`, only the effects on offsets and mirrors. */
+/** Without `backlog`, only the effects of new targets, and those on offsets and mirrors. */
 export function findEditEffects(
   before: PipelineSpec,
   after: PipelineSpec,
@@ -35,10 +35,11 @@ export function findEditEffects(
       .flatMap((source) => effectOnOffsets(source, before, after, backlog) ?? []),
     ...effectsOnMirror(before, after),
   ];
-  if (backlog === undefined) return ofSources;
   const [old, current] = [identitiesOf(before), identitiesOf(after)];
+  if (backlog === undefined) return [...effectsOfNewTargets(old, current), ...ofSources];
   return [
     ...effectsOnWaiting(backlog.waitingCount, old, current),
+    ...backlog.waitingCount > 0 ? effectsOfNewTargets(old, current) : [],
     ...backlog.waitingCount > 0 ? effectsOnIds(before, after) : [],
     ...[...backlog.deadCounts].flatMap(([id, count]) => {
       const failedIn = count > 0 ? old.get(id) : undefined;
@@ -95,6 +96,25 @@ function effectOnOffsets(
 
 function effectsOnMirror(before: PipelineSpec, after: PipelineSpec): EditEffect[] {
   return [...findLeftBehind(before, after), ...findOutdatedCopies(before, after)].map(warning);
+}
+
+/** Two addresses can name one target, and nothing tells that from here. */
+function effectsOfNewTargets(old: Identities, current: Identities): EditEffect[] {
+  const known = new Set(old.values().map(({ key }) => key));
+  const kept = new Set(current.values().map(({ key }) => key));
+  const left = old.values().filter(({ key, stage }) =>
+    stage.stageType === "sink" && !kept.has(key)
+  );
+  const kinds = new Set(left.map(({ stage }) => stage.builtin));
+  return current.values()
+    .filter(({ key, stage }) => stage.stageType === "sink" && !known.has(key))
+    .filter(({ stage }) => kinds.has(stage.builtin) && !isExactlyOnce(stage))
+    .map(({ stage }) =>
+      warning(
+        `sink ${stage.id} counts as a new target, which gets all waiting records; ` +
+          "if it is the old one under another address, it can get some a second time",
+      )
+    ).toArray();
 }
 
 /** A waiting record can be written already, while another sink lacks it. */

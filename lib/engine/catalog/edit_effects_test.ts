@@ -41,6 +41,18 @@ Deno.test("edits that repeat rows get a warning", () => {
   assert.match(warningsOf({}, { source }, dead), /does not read files/);
 });
 
+Deno.test("another address of a sink gets a warning, other options and added sinks get none", () => {
+  const file = (...paths: string[]) => ({
+    sink: undefined,
+    sinks: paths.map((file) => ({ file })),
+  });
+  const repeats = /^sink \S+ counts as a new target.*a second time$/;
+  assert.match(warningsOf(file("a.jsonl", "b.jsonl"), file("./a.jsonl", "b.jsonl")), repeats);
+  assert.match(warningsOf(sinkOf({}), sinkOf({ table: "main.t" })), repeats);
+  assert.equal(warningsOf(sinkOf({}), sinkOf({ create: true })), "");
+  assert.equal(warningsOf(file("a.jsonl"), file("a.jsonl", "b.jsonl")), "");
+});
+
 const changesOf = (options: object = {}) => ({
   source: { postgres_changes: { url: "postgres://one/shop", ...options } },
   steps: [{ filter: { where: "record.json.n > 1", deletes: true } }],
