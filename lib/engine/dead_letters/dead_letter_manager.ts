@@ -17,6 +17,7 @@ import type { PipelineView } from "../routing/pipeline_view.ts";
 import { encodeItemHead } from "../store/item_head.ts";
 import type { Audiences } from "../store/audiences.ts";
 import { decodeDeadLetterInfo } from "../store/dead_letter_info.ts";
+import { entryStagesFor } from "../routing/source_route.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
 import { encodeRecordId } from "../../model/record/mod.ts";
 import {
@@ -251,13 +252,17 @@ export class DeadLetterManager extends DeadLetterReader {
   /** One write adds the records and deletes the dead letters. Returns how many there was room for. */
   async #requeue(letters: readonly SelectedLetter[], filter: DeadLetterFilter): Promise<number> {
     const { buffer, audiences, clock, onStored, keepReplayed } = this.#options;
-    const places = letters.map(({ deadLetter }) => this.#checkStage(deadLetter, filter));
+    const starts = letters.map(({ deadLetter }) => {
+      const stageId = deadLetter.stageId || this.#findSourceStage(deadLetter);
+      return { stageId, place: this.#checkStage({ ...deadLetter, stageId }, filter) };
+    });
     const fitting = letters.slice(0, this.#freeCapacity(letters));
     const requeued = fitting.map(({ deadLetter, record }, i) => {
-      const { pipelineId, stageId, info } = deadLetter;
+      const { pipelineId, info } = deadLetter;
+      const { stageId, place } = starts[i]!;
       const { sourceId, partition: number, isUncounted, failedAt } = decodeDeadLetterInfo(info);
       const partition = buffer.source(sourceId).partition(number);
-      const audience = audiences.get([pipelineId], stageId, isUncounted, places[i]);
+      const audience = audiences.get([pipelineId], stageId, isUncounted, place);
       // Without a number: the committed offset has passed the record already.
       const run = new RecordRun(audience, { first: 0n }, Uint32Array.of(record.length));
       const kept = keepReplayed({ ...deadLetter, payload: record });
@@ -297,6 +302,20 @@ export class DeadLetterManager extends DeadLetterReader {
     const { buffer } = this.#options;
     // Such a pipeline stays full until dead letters are removed.
     return this.isFull ? letters.length : buffer.freeCapacity(pipelineIds);
+  }
+
+  /** A dead letter of a deleted pipeline has no stage, so it starts at its source. */
+  #findSourceStage({ pipelineId, info }: StoredDeadLetter): string {
+    const { pipelines, plane } = this.#options;
+    const routes = pipelines.get(pipelineId);
+    const { sourceId } = decodeDeadLetterInfo(info);
+    const [first, ...others] = routes ? entryStagesFor(routes, sourceId, plane.localState) : [];
+    if (first !== undefined && others.length === 0) return first;
+    const remedy = `create it with one stage for the source ${JSON.stringify(sourceId)}`;
+    throw new ConveyorError(
+      "failed_precondition",
+      `pipeline ${JSON.stringify(pipelineId)} was deleted; to replay its dead letters, ${remedy}`,
+    );
   }
 
   /** Returns the place for the replay. */
