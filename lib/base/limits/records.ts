@@ -90,6 +90,8 @@ export const DELIVERY_LIMITS = {
   heldBatches: 50_000,
   heldDeadLetterBytes: 16 * MIB,
   callTimeoutMs: 30_000,
+  /** For an open call, once an edit has removed its sink or has given it another target. */
+  formerTargetMs: 5_000,
   /** Bytes per response of a service. */
   responseBytes: 64 * MIB,
   /** Bytes that a service can send without waiting; the default of HTTP/2 is 64 KiB per round trip. */

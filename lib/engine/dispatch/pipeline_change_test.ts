@@ -9,6 +9,7 @@ import {
 } from "../../../tests/support/user_services.ts";
 import { ConveyorError } from "../../base/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
+import { RecordSelection } from "../dead_letters/record_selection.ts";
 import { sequences } from "../fixtures_test.ts";
 import { TestPipeline } from "./fixtures_test.ts";
 
@@ -131,6 +132,42 @@ Deno.test("a batch starts again only when its open calls have ended", async () =
     gate.resolve();
     await eventually("all have arrived", () => received.length >= 5 && node.ledger.waiting === 0);
     assert.deepEqual(received.slice(3), ["payload 1", "payload 2"]);
+  });
+});
+
+Deno.test("a call that hangs at a replaced sink does not hold up the new one", async () => {
+  const received: string[] = [];
+  const services = {
+    old: await UserService.sink(() => new Promise(() => {})),
+    sink: await UserService.sink(collectPayloads((payloads) => void received.push(...payloads))),
+  };
+  const limits = { callTimeoutMs: 600_000, formerTargetMs: 10 };
+  await TestPipeline.run([["src", "old"]], { services, limits }, async (pipeline) => {
+    const { node } = pipeline;
+    await node.push(sequences(1, 2));
+    await eventually("the call is open", () => node.stage("old").inFlight === 2);
+    await update(pipeline, pipeline.spec([["src", "sink"]]));
+    await eventually("both records are committed", () => node.committedOffset() === 2n);
+    assert.deepEqual(received, ["payload 1", "payload 2"]);
+  });
+});
+
+Deno.test("the dead letters of a deleted pipeline can be replayed once it exists again", async () => {
+  const received: string[] = [];
+  const sink = await UserService.sink(
+    collectPayloads((payloads) => void received.push(...payloads)),
+  );
+  await TestPipeline.run([["src", "absent"]], { services: { sink } }, async (pipeline) => {
+    const { node } = pipeline;
+    await node.push(sequences(1, 2));
+    await deletePipeline(pipeline);
+    await eventually("both are dead letters", () => node.committedOffset() === 2n);
+    await node.plane.propose({ type: "create_pipeline", spec: pipeline.spec([["src", "sink"]]) });
+    node.router.refresh();
+    const all = [{ pipelineId: "p", stageId: "" }, new RecordSelection(undefined)] as const;
+    await node.router.deadLetters.replay(...all, { after: null, end: null, limit: 10 });
+    await eventually("both have arrived", () => received.length === 2);
+    assert.deepEqual(received, ["payload 1", "payload 2"]);
   });
 });
 

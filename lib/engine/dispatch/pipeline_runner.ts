@@ -31,6 +31,7 @@ import { calledStages, planOf } from "./plan.ts";
 import { passesOf, type TransformPass } from "./transform_pass.ts";
 import { StoredBatch, type StoredBatchOptions } from "./stored_batch.ts";
 import { findSourcePartition } from "./rewinds.ts";
+import { SinkCalls } from "./sink_calls.ts";
 
 export type PipelineRunnerOptions =
   & StoredBatchOptions
@@ -77,6 +78,7 @@ export class PipelineRunner implements PipelinePorts {
   /** `asked`: built-in sinks end their calls early. `done`: one has, or time is short; no more calls start. */
   #halt: "no" | "asked" | "done" = "no";
   readonly #calls = new Set<Promise<unknown>>();
+  readonly #sinkCalls: SinkCalls;
   /** Partitions whose records were left for the node of the pipeline. */
   readonly #skipped = new Set<Partition>();
   readonly #loggedWarnings = new Set<string>();
@@ -90,6 +92,7 @@ export class PipelineRunner implements PipelinePorts {
   ) {
     const { pipelineId } = backlog;
     this.#slices = new Slices(options);
+    this.#sinkCalls = new SinkCalls(options.timers, options.limits.formerTargetMs);
     this.#deliveries = new Deliveries(options.plane, options.clock.wall());
     this.driver = new PipelineDriver(this.#makeVersion(), this, { ...options, pipelineId });
   }
@@ -126,6 +129,7 @@ export class PipelineRunner implements PipelinePorts {
   /** The batches in progress become dead letters, and no others start. */
   onDeleted(): void {
     this.#isDeleted = true;
+    this.#sinkCalls.keepOnly(new Set());
     this.driver.send({ type: "go_back" });
     this.#closePools();
   }
@@ -258,6 +262,15 @@ export class PipelineRunner implements PipelinePorts {
     batch: RecordList,
     signal: AbortSignal,
   ): Promise<CallOutcome<StepRecord>> | Deferral {
+    const identity = this.routes.identities.get(stageId);
+    if (identity?.stage.stageType === "sink") {
+      const call = this.#sinkCalls.start(identity.key);
+      const either = AbortSignal.any([signal, call.signal]);
+      const started = callStage(pool, kind, batch, { ...this.options, signal: either });
+      if ("until" in started) call.end();
+      else void started.then(call.end);
+      return started;
+    }
     const pass = kind === "records" ? this.#passes.get(stageId) : undefined;
     if (pass === undefined) return callStage(pool, kind, batch, { ...this.options, signal });
     const { clock, taps } = this.options;
@@ -336,6 +349,7 @@ export class PipelineRunner implements PipelinePorts {
   #makeVersion(): PipelineVersion {
     const { routes, options, backlog: { pipelineId } } = this;
     const stored = this.#planned = options.plane.localState.pipelines.get(pipelineId);
+    this.#sinkCalls.keepOnly(new Set(routes.identities.values().map(({ key }) => key)));
     const previous = this.#pools;
     const isStopping = () => this.#halt !== "no";
     this.#pools = new Map(Array.from(calledStages(routes), ([id, stage]) => {
