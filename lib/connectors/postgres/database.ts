@@ -52,6 +52,14 @@ type ResultField = {
 /** Of results without rows. */
 const FIELDS = new WeakMap<readonly unknown[], readonly ResultField[]>();
 
+/** Of results without rows, from the command tag. */
+const ROW_COUNTS = new WeakMap<readonly unknown[], number | null>();
+
+/** The number of rows that a statement without a result has written. */
+export function rowCountOf(result: readonly unknown[]): number | undefined {
+  return ROW_COUNTS.get(result) ?? undefined;
+}
+
 /** The columns of a `select`, with the ids and modifiers of their types. */
 export async function describe(
   query: Query,
@@ -137,8 +145,11 @@ export class Database {
       const wait = async () => {
         try {
           const limit = { waitsFor: name, signal, limitMs };
-          const { rows, fields } = await withTimeLimit(this.context, limit, () => sent);
-          if (rows?.length === 0) FIELDS.set(rows, fields);
+          const { rows, fields, rowCount } = await withTimeLimit(this.context, limit, () => sent);
+          if (rows?.length === 0) {
+            FIELDS.set(rows, fields);
+            ROW_COUNTS.set(rows, rowCount);
+          }
           return rows as Row[];
         } catch (error) {
           if (sqlState(error) === undefined) destroy(client);

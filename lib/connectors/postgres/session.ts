@@ -22,7 +22,14 @@ import type { Query } from "./database.ts";
 import { tableError, toWriteError, unavailable } from "./errors.ts";
 import type { Loads } from "./loads.ts";
 import { AS_REPLICA, hasRows } from "./replaced_tables.ts";
-import { type Copy, planLines, planStatements, type Statement } from "./statements.ts";
+import { countSkipped, type Summary } from "./skipped_rows.ts";
+import {
+  type Copy,
+  type Ordinary,
+  planLines,
+  planStatements,
+  type Statement,
+} from "./statements.ts";
 import {
   checkTypes,
   isUnchanged,
@@ -146,6 +153,7 @@ export class PostgresSession implements Session<PostgresColumn> {
     await this.#run(
       tables,
       planStatements(rows, { deletes, tables, cells, loads, isEmpty: false }),
+      cells,
     );
   }
 
@@ -180,7 +188,7 @@ export class PostgresSession implements Session<PostgresColumn> {
   ): Promise<void> {
     const { deletes } = this.parts.options;
     const plan = { deletes, tables, cells, loads: undefined, isEmpty: true };
-    await this.#run(tables, planStatements(rows, plan));
+    await this.#run(tables, planStatements(rows, plan), cells);
   }
 
   /** `COPY` has locked the table before the check, so no second one is needed. */
@@ -197,28 +205,44 @@ export class PostgresSession implements Session<PostgresColumn> {
   }
 
   /** Each statement is sent when it is encoded, so the server runs it while the next one is. */
-  async #run(tables: Shapes, statements: readonly Statement[]): Promise<void> {
-    const answers = statements.map((it) =>
-      "input" in it ? this.#copy(it) : this.query(it.text, it.parameters())
-    );
+  async #run(
+    tables: Shapes,
+    statements: readonly Statement[],
+    cells: Cells<PostgresColumn>,
+  ): Promise<void> {
+    const answers = statements.map((it) => "input" in it ? this.#copy(it) : this.#send(it, cells));
     const checked = checkTypes(this.query, tables);
     checked.catch(() => {});
     // In order, since the later statements fail with the same error, but only the first knows what it means.
     let hasRepeats = false;
-    for (const answer of answers) hasRepeats = (await answer).length > 0 || hasRepeats;
+    for (const answer of answers) hasRepeats = (await answer)[0]?.hasRepeats || hasRepeats;
     await checked;
     if (hasRepeats) throw new WriteError("records have the same key", "unknown");
   }
 
+  #send(statement: Ordinary, cells: Cells<PostgresColumn>): Promise<readonly Summary[]> {
+    const { text, check } = statement;
+    const parameters = statement.parameters();
+    const answer = this.query<Summary>(text, parameters);
+    if (check === undefined) return answer;
+    const checked = countSkipped(this.query, check, parameters, answer).then((count) => {
+      cells.noteSkipped(check.table, count);
+      return answer;
+    });
+    // It is not awaited after an error before it.
+    checked.catch(() => {});
+    return checked;
+  }
+
   /** After an error the rows take the ordinary statement, which updates them or finds the one at fault. */
-  #copy({ text, table, count, input }: Copy): Promise<readonly unknown[]> {
+  #copy({ text, table, count, input }: Copy): Promise<readonly Summary[]> {
     const { loads } = this.parts;
     const lines = input();
     if (lines === undefined) {
       loads.onFailed(table);
       throw new RepeatWrite();
     }
-    const answer = this.query(text, [], lines).then((rows) => {
+    const answer = this.query<Summary>(text, [], lines).then((rows) => {
       loads.onCopied(table, count);
       return rows;
     }, (error: unknown) => {

@@ -44,6 +44,7 @@ records one by one.
   for values that do not fit, and for empty cells.
 - A field for a generated column is ignored. An identity column takes the value of the record when its row
   is inserted, which advances its sequence only with \`sequences\`.
+- A record whose row a trigger or rule skips counts as delivered, since that may have stored it elsewhere. A warning counts these.
 - \`null\` is SQL null, also in a JSON column, unless that column is \`not null\` or a database has given JSON null.
 
 \`create\` uses the [types of the fields](../types.md), and widens its columns when needed. For a field without a type, the first value that is not null decides: \`numeric\`, \`text\`,

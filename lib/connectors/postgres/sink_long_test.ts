@@ -9,6 +9,7 @@ import { POSTGRES_SOURCE } from "./source.ts";
 import { testChanges } from "../../steps/database/sql/changes_steps_test.ts";
 import { testRefusals } from "../../steps/database/sql/refusals_steps_test.ts";
 import { testValues } from "../../steps/database/sql/values_steps_test.ts";
+import type { StageNotices } from "../../steps/stage_notices.ts";
 import { POSTGRES_SINK } from "./sink.ts";
 
 Deno.test("the postgres sink on a server", async (test) => {
@@ -51,6 +52,44 @@ Deno.test("the postgres sink on a server", async (test) => {
     const id = "c0000000-0000-0000-0000-00000000000a";
     await writeAll([{ id, name: "a" }, { id, n: 1 }, { id: id.toUpperCase(), n: 2 }]);
     assert.deepEqual(await rows(), [`(${id},2,a)`]);
+  });
+
+  await test.step("a warning counts skipped rows, but not those that need no change", async () => {
+    const skipTwo = trigger("if new.id = 2 then return null; end if");
+    const skipUpdates = trigger("return null").replace("before insert", "before update");
+    const skipUnchanged =
+      "create trigger s before update on t for each row execute function suppress_redundant_updates_trigger()";
+    const rule = "create rule r as on insert to t where new.id = 2 do instead nothing";
+    const partition =
+      `drop table t; create table t (id int primary key, n int) partition by hash (id);
+      create table t0 partition of t for values with (modulus 1, remainder 0);
+      ${skipTwo.replace(" on t ", " on t0 ")}`;
+    const cases: [columns: string, more: string, key: string[], skipped: number][] = [
+      ["id int, n int", skipTwo, [], 1],
+      ["id int, n int", rule, [], 1],
+      ["id int", partition, ["id"], 1],
+      // A column that the records lack leads to another statement.
+      ...["id int primary key, n int", "id int primary key, n int, other int"].flatMap(
+        (columns): typeof cases => [
+          [columns, skipTwo, ["id"], 1],
+          [columns, skipUpdates, ["id"], 1],
+          [columns, skipUnchanged, ["id"], 0],
+          [columns, trigger("new.n = 7"), ["id"], 0],
+        ],
+      ),
+    ];
+    for (const [columns, more, key, skipped] of cases) {
+      await reset(columns, more);
+      const own = testContext();
+      const options = { url: server.url, table: "t", ...key.length > 0 && { key } };
+      await withSink(POSTGRES_SINK, options, own, async (sink) => {
+        for (const [id, n] of [[1, 1], [1, 1], [1, 2], [2, 1]]) {
+          assert.deepEqual(await call(sink, [record({ id, n })]), ["done"]);
+        }
+      });
+      const counts = (own.status as StageNotices).warnings.map((it) => parseInt(it));
+      assert.deepEqual(counts, skipped === 0 ? [] : [skipped], `${columns} ${more}`);
+    }
   });
 
   await test.step("a write that waits for a migration does not round to the old type", async () => {

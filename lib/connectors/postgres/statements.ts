@@ -10,13 +10,19 @@ import { canEncode, copyStatement, encodeLines, readsAsWritten } from "./copy_fo
 import type { CopyInput } from "./database.ts";
 import { type Loads, MIN_COPIED_ROWS } from "./loads.ts";
 import { canReorder, mergeRuns } from "./merge_runs.ts";
+import type { RowCheck } from "./skipped_rows.ts";
 import type { PostgresColumn, PostgresTable } from "./table.ts";
-import { deleteStatement, upsertStatement } from "./upsert.ts";
+import { deleteStatement, unappliedStatement, upsertStatement } from "./upsert.ts";
 import { encodeRows, withLiterals } from "./values.ts";
 
-export type Statement =
-  | { readonly text: string; readonly parameters: () => readonly string[] }
-  | Copy;
+export type Statement = Ordinary | Copy;
+
+export type Ordinary = {
+  readonly text: string;
+  readonly parameters: () => readonly string[];
+  /** Set if the number of written rows can show that some were skipped. */
+  readonly check?: RowCheck | undefined;
+};
 
 export type Copy = {
   readonly text: string;
@@ -92,11 +98,23 @@ function planPart(
   const [{ op, table }, { key }] = [rows[0], shape];
   const { canTruncate, isOnly, hasSpecialKey } = shape.table as PostgresTable;
   const target = { table, key, isOnly, hasSpecialKey };
+  const checkOf = ({ columns, rows }: Run<PostgresColumn>, count: number): RowCheck | undefined => {
+    if (key.length === 0) {
+      return op === "upsert" ? { table, count, unapplied: undefined } : undefined;
+    }
+    if (!shape.columns[0]?.maySkipRows) return undefined;
+    const write = op === "delete" ? op : isPartial(rows[0]) ? "update" : "upsert";
+    return { table, count, unapplied: unappliedStatement(target, columns, write) };
+  };
   const withRows = (text: string, { columns, rows }: Run<PostgresColumn>): Statement[] =>
     Array.from({ length: isEmpty ? 1 : Math.ceil(rows.length / STATEMENT_ROWS) }, (_, i) => {
       const part = isEmpty ? [] : rows.slice(i * STATEMENT_ROWS, (i + 1) * STATEMENT_ROWS);
       const parameters = () => [encodeRows({ columns, rows: part }, (row) => cells.of(row, shape))];
-      return { text, parameters };
+      return {
+        text,
+        parameters,
+        check: isEmpty ? undefined : checkOf({ columns, rows }, part.length),
+      };
     });
   const columnsOf = (row: Row) => withLiterals(shape.columnsOf(row), row);
   if (op === "truncate") {

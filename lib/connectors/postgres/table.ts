@@ -8,6 +8,10 @@ import { isTooLong } from "./checks.ts";
 import type { Query } from "./database.ts";
 import { POSTGRES_LIMITS } from "./limits.ts";
 
+/** Bits of `pg_trigger.tgtype`. */
+const FOR_EACH_ROW = 1;
+const BEFORE_OR_INSTEAD = 2 | 64;
+
 export type PostgresColumn = Column & {
   /** As in a column definition, with its collation. */
   readonly definition: string;
@@ -32,6 +36,8 @@ export type PostgresColumn = Column & {
   readonly isNeededToInsert: boolean;
   /** Its table has triggers or foreign keys, or is not a plain one. */
   readonly hasTriggers: boolean;
+  /** A trigger or rule of its table can skip a row, and the role may read the table to find out. */
+  readonly maySkipRows: boolean;
   /** `COPY` adds rows to its table as `insert` does. */
   readonly takesCopy: boolean;
   /** Its default may show the order of the inserts. */
@@ -108,6 +114,12 @@ const COLUMNS = `
     relkind = 'r' and not relhasrules and not relrowsecurity and version() !~* 'emscripten' and not exists (
       select from pg_trigger where tgrelid = attrelid and (not tgisinternal or tgconstrrelid = tgrelid)
         and (not $2::boolean or tgenabled in ('A', 'R'))) as "takesCopy",
+    has_table_privilege(attrelid, 'select') and ((relhasrules and exists (
+      select from pg_rewrite where ev_class = attrelid and ev_type <> '1' and is_instead)) or exists (
+      select from pg_trigger where tgrelid = any(case relkind
+          when 'p' then array(select relid::oid from pg_partition_tree(attrelid)) else array[attrelid] end)
+        and tgtype & ${FOR_EACH_ROW} > 0 and tgtype & ${BEFORE_OR_INSTEAD} > 0
+        and (not $2::boolean or tgenabled in ('A', 'R')))) as "maySkipRows",
     attidentity <> '' or base.is_domain or exists (
       select from pg_attrdef where adrelid = attrelid and adnum = attnum and attgenerated = ''
         and pg_get_expr(adbin, adrelid) ~ '(?<!now)[(]') as "hasRisingDefault",

@@ -9,7 +9,7 @@ const INDEXED = /^(int[248]|numeric|text|varchar|bpchar|uuid|date|timestamp(tz)?
 
 /**
  * A statement that writes the JSON list `$1`, whose objects have the fields `columns`. If two of them have
- * the same key, as 1 and "1" do, it fails or returns a row, and must be rolled back. With
+ * the same key, as 1 and "1" do, it fails or returns a `Summary` with `hasRepeats`, and must be rolled back. With
  * `onlyUpdates`, it inserts no row.
  */
 export function upsertStatement(
@@ -41,12 +41,49 @@ export function upsertStatement(
   const hasKey = keyColumns.map(equate("t.")).join(" and ");
   // Names with a dot cannot hide the table.
   const list = `"record.list" r`;
+  const isCounted = allColumns[0]?.maySkipRows === true;
+  const returning = isCounted ? " returning 1" : "";
   const update = updated.length === 0 ? "" : `"record.updated" as (
-    update ${own} t set ${updated.map(equate("")).join(", ")} from ${list} where ${hasKey}),`;
+    update ${own} t set ${
+    updated.map(equate("")).join(", ")
+  } from ${list} where ${hasKey}${returning}),`;
   const isNew = onlyUpdates ? "false" : `not exists (select from ${own} t where ${hasKey})`;
+  const repeats = `from ${list} group by ${keyColumns.map(valueOf).join(", ")} having count(*) > 1`;
+  const counts = (update === "" ? ["inserted"] : ["inserted", "updated"])
+    .map((name) => `(select count(*) from "record.${name}")`);
+  const summary = isCounted
+    ? `select (${counts.join(" + ")})::int as written, exists (select ${repeats}) as "hasRepeats"`
+    : `select true as "hasRepeats" ${repeats}`;
   return `with "record.list" as (select * from ${records}), ${update}
-    "record.inserted" as (${insert(`${list} where ${isNew} order by r.position`)})
-    select 1 from ${list} group by ${keyColumns.map(valueOf).join(", ")} having count(*) > 1`;
+    "record.inserted" as (${insert(`${list} where ${isNew} order by r.position`)}${returning})
+    ${summary}`;
+}
+
+/** A statement that counts the items of `$1` that a table with a key does not reflect after their write. */
+export function unappliedStatement(
+  { table, key, isOnly }: Target,
+  columns: readonly PostgresColumn[],
+  write: "upsert" | "update" | "delete",
+): string {
+  const pairs = columns.map((column, i) => ({
+    column,
+    stored: `t.${quoteName(column.name)}`,
+    value: readAs(column).value(`r.c${i}`),
+  }));
+  const hasKey = pairs.filter(({ column }) => key.includes(column.name))
+    .map(({ stored, value }) => `${stored} = ${value}`).join(" and ");
+  // Not every type has an equality.
+  const isSame = pairs
+    .filter(({ column: it }) => !key.includes(it.name) && !it.isGenerated && !it.isAlwaysIdentity)
+    .map(({ stored, value }) => `${stored}::text is not distinct from (${value})::text`)
+    .join(" and ") || "true";
+  const found = `select from ${isOnly ? "only " : ""}${quoteTable(table)} t where ${hasKey}`;
+  const isUnapplied = {
+    upsert: `not exists (${found} and ${isSame})`,
+    update: `exists (${found} and not (${isSame}))`,
+    delete: `exists (${found})`,
+  }[write];
+  return `select count(*)::int as count from ${recordsOf(columns)} where ${isUnapplied}`;
 }
 
 /** A statement that deletes the rows with the keys in `$1`; without a key, one row that equals its item. */

@@ -301,3 +301,37 @@ Deno.test("deletes that are not applied are counted, also with deletes: false", 
       assert.match((context.status as StageNotices).warnings.join(), /^2 deletes were not applied/);
     }
   }));
+
+Deno.test("a warning counts the rows that SQLite skips, but not those that need no change", async () => {
+  const ignore = (event: string, when: string) =>
+    `create trigger "${event}" before ${event} on t when ${when} begin select raise(ignore); end;`;
+  const table = "create table t (id int primary key, n int);";
+  const cases: [schema: string, options: object, skipped: number][] = [
+    ["create table t (id int unique on conflict ignore, n int)", {}, 2],
+    [table + ignore("insert", "new.id = 2"), { key: ["id"] }, 1],
+    [table + ignore("update", "true"), { key: ["id"] }, 1],
+    [table + ignore("update", "new.n = old.n"), { key: ["id"] }, 0],
+    [
+      `create table u (id, n); create view t as select * from u;
+       create trigger i instead of insert on t begin insert into u values (new.id, new.n); end`,
+      {},
+      0,
+    ],
+  ];
+  for (const [schema, options, skipped] of cases) {
+    await withFolder(async (folder) => {
+      const path = `${folder}/t.db`;
+      const database = new DatabaseSync(path);
+      database.exec(schema);
+      database.close();
+      const context = testContext({ folder });
+      const payloads = [{ id: 1, n: 1 }, { id: 1, n: 1 }, { id: 1, n: 2 }, { id: 2, n: 1 }];
+      await withSink(SQLITE_SINK, { path, table: "t", ...options }, context, async (sink) => {
+        const results = await call(sink, payloads.map((it) => record(it)));
+        assert.deepEqual(results, payloads.map(() => "done"));
+      });
+      const counts = (context.status as StageNotices).warnings.map((it) => parseInt(it));
+      assert.deepEqual(counts, skipped === 0 ? [] : [skipped], schema);
+    });
+  }
+});

@@ -10,7 +10,8 @@ import { isOfStatement, unavailable } from "./errors.ts";
 import type { SqliteColumn, SqliteShape } from "./table.ts";
 import { fromField, toValue, twinOf, type Value } from "./values.ts";
 
-type WriteRow = (valueOf: (column: SqliteColumn) => Value) => void;
+/** Returns false if the row needed a change, and SQLite has counted none. */
+type WriteRow = (valueOf: (column: SqliteColumn) => Value) => boolean;
 
 /** Writes the rows one by one. `shapes`: by table. */
 export function* writeRows(
@@ -45,17 +46,26 @@ export function* writeRows(
       const write = writers.get(id) ??
         create(database, quoteName(table), columns, shape.key, onlyUpdates);
       writers.set(id, write);
+      let skippedCount = 0;
       for (const row of rows) {
         yield;
         const own = cells.of(row, shape);
         const { object } = row;
-        write((column) => {
+        const isApplied = write((column) => {
           const cell = own.get(column);
           return fromField(toValue(valueIn(object, cell), column), cell?.field, column, blobs);
         });
+        if (!isApplied) skippedCount++;
       }
+      if (skippedCount > 0 && !isView(database, table)) cells.noteSkipped(table, skippedCount);
     }
   }
+}
+
+/** SQLite does not count what the triggers of a view write. */
+function isView(database: DatabaseSync, name: string): boolean {
+  const statement = "select 1 from sqlite_master where type = 'view' and name = ? collate nocase";
+  return prepare(database, statement).get(name) !== undefined;
 }
 
 function createDeleter(
@@ -66,14 +76,22 @@ function createDeleter(
 ): WriteRow {
   if (keyNames.length > 0) {
     const remove = prepare(database, `delete from ${table} where ${keyCondition(columns)}`);
-    return (valueOf) => void remove.run(...keyValuesOf(columns, valueOf));
+    const find = prepare(database, `select 1 from ${table} where ${keyCondition(columns)}`);
+    return (valueOf) => {
+      const keyValues = keyValuesOf(columns, valueOf);
+      return remove.run(...keyValues).changes > 0 || find.get(...keyValues) === undefined;
+    };
   }
   const isEqual = columns.map(({ name }) => `${quoteName(name)} is ?`).join(" and ");
   const remove = prepare(
     database,
     `delete from ${table} where _rowid_ = (select _rowid_ from ${table} where ${isEqual} limit 1)`,
   );
-  return (valueOf) => void remove.run(...columns.map(valueOf));
+  const find = prepare(database, `select 1 from ${table} where ${isEqual}`);
+  return (valueOf) => {
+    const values = columns.map(valueOf);
+    return remove.run(...values).changes > 0 || find.get(...values) === undefined;
+  };
 }
 
 export function keyCondition(key: readonly SqliteColumn[]): string {
@@ -108,7 +126,7 @@ function createWriter(
      values (${inserted.map(() => "?").join(", ")})
      ${onConflict(keyNames, updated.map(({ name }) => name))}`,
   );
-  if (key.length === 0) return (valueOf) => void insert.run(...inserted.map(valueOf));
+  if (key.length === 0) return (valueOf) => insert.run(...inserted.map(valueOf)).changes > 0;
 
   // An insert checks its row before it looks for the key, so existing rows need an update.
   const hasKey = keyCondition(key);
@@ -117,13 +135,20 @@ function createWriter(
   const update = changes === ""
     ? undefined
     : prepare(database, `update ${table} set ${changes} where ${hasKey}`);
+  const differs = updated.map(({ name }) => `${quoteName(name)} is not ?`).join(" or ");
+  let findStale: StatementSync | undefined;
   return (valueOf) => {
     // Each value is read once, since that counts its changes.
     const known = key.map(valueOf);
     const onceOf = (column: SqliteColumn) => known[key.indexOf(column)] ?? valueOf(column);
     const keyValues = keyValuesOf(key, onceOf);
-    if (!onlyUpdates && find.get(...keyValues) === undefined) insert.run(...inserted.map(onceOf));
-    else update?.run(...updated.map(valueOf), ...keyValues);
+    if (!onlyUpdates && find.get(...keyValues) === undefined) {
+      return insert.run(...inserted.map(onceOf)).changes > 0;
+    }
+    const values = [...updated.map(valueOf), ...keyValues];
+    if (update === undefined || update.run(...values).changes > 0) return true;
+    findStale ??= prepare(database, `select 1 from ${table} where (${differs}) and ${hasKey}`);
+    return findStale.get(...values) === undefined;
   };
 }
 

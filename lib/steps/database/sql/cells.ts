@@ -24,6 +24,8 @@ const YEAR_LAST = /^"\s*(\d\d?)([./-])\s?(\d\d?)\2\s?\d{2,4}\b/;
 export class CheckedCells<C extends Column> implements Cells<C> {
   /** They count if the attempt is committed. */
   readonly changed: ChangedValues = new ChangedValues();
+  /** By table. */
+  readonly skipped: Map<string, number> = new Map();
   readonly #last = new Map<TableShape<C>, { readonly row: Row; readonly cells: RowCells<C> }>();
 
   constructor(
@@ -45,6 +47,10 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     }
     this.#last.set(table, { row, cells });
     return cells;
+  }
+
+  noteSkipped(table: string, count: number): void {
+    if (count > 0) this.skipped.set(table, (this.skipped.get(table) ?? 0) + count);
   }
 
   #checkOf(place: Place<C>): Pick<Cell, "check" | "isForOddStrings"> {

@@ -65,6 +65,8 @@ export type RowCells<C> = ReadonlyMap<C, Cell>;
 export interface Cells<C extends Column> {
   /** Consecutive rows of one kind get the same map. */
   of(row: Row, table: TableShape<C>): RowCells<C>;
+  /** The database has skipped rows that it should have written or deleted, without an error. */
+  noteSkipped(table: string, count: number): void;
 }
 
 export type RefusedValue<C> = {

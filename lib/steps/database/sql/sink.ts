@@ -34,6 +34,7 @@ import {
   toRows,
   valueRuleOf,
 } from "./rows.ts";
+import { SkippedRows } from "./skipped_rows.ts";
 import { type Refusal, SourceAccess } from "./source_access.ts";
 import type { Column, TableShape } from "./table_shape.ts";
 import { type IsInSource, type Known, ownerOf, Tables } from "./tables.ts";
@@ -57,6 +58,7 @@ export class SqlSink<C extends Column> implements Step {
   readonly #progress: Progress<C> | undefined;
   readonly #source: SourceAccess;
   readonly #ignoredDeletes: IgnoredDeletes | undefined;
+  readonly #skippedRows: SkippedRows;
   readonly #job: JobTables<C> | undefined;
   readonly #connection: Connection<C>;
   /** All writes go through it. */
@@ -82,6 +84,7 @@ export class SqlSink<C extends Column> implements Step {
     this.#ignoredDeletes = options.deletes
       ? undefined
       : (before && before.#ignoredDeletes) ?? new IgnoredDeletes();
+    this.#skippedRows = before ? before.#skippedRows : new SkippedRows();
     // A replica only reads.
     if (!options.exactlyOnce || context.memory === undefined) return;
     this.#progress = previous instanceof SqlSink
@@ -321,6 +324,12 @@ export class SqlSink<C extends Column> implements Step {
     return new CheckedCells(this.dialect, this.options.create, widening);
   }
 
+  /** Call once the write is committed. */
+  #report({ changed, skipped }: CheckedCells<C>): void {
+    changed.report(this.context.status);
+    this.#skippedRows.add(skipped, this.context.status);
+  }
+
   /** One transaction, so that a record that fails leaves no column behind either. */
   async #attempt(
     rows: readonly Row[],
@@ -356,7 +365,7 @@ export class SqlSink<C extends Column> implements Step {
         return { admitted, cells };
       });
       for (const { onCommitted } of admitted) onCommitted();
-      cells.changed.report(this.context.status);
+      this.#report(cells);
     } catch (thrown) {
       if (thrown instanceof RepeatWrite) throw thrown;
       const [row] = rows;
@@ -393,13 +402,13 @@ export class SqlSink<C extends Column> implements Step {
     const tables = isPlain ? this.#tables.expect(rows) : undefined;
     if (tables === undefined) return false;
     try {
-      const { changed } = await transact(async (session) => {
+      const cells = await transact(async (session) => {
         const cells = this.#newCells(widening);
         const isWritten = await session.writeIfUnchanged?.(tables, rows, cells, areChanges, bulk);
         if (!isWritten) throw new RollBack();
         return cells;
       });
-      changed.report(this.context.status);
+      this.#report(cells);
       return true;
     } catch (error) {
       if (!(error instanceof RollBack)) throw error;
