@@ -19,9 +19,12 @@ export const HTTP_SINK = sink({
 | 2xx                                           | the record is delivered; a warning counts signs of a refusal    |
 | 400, 409, 413, 422                            | the record becomes a dead letter; a batch is halved first       |
 | 410, 415 and other 4xx                        | the same if other records succeed; else the stage waits         |
-| 500                                           | the record is retried; if all get 500, the stage waits          |
+| 500                                           | the record is retried; if [many in a row](../records.md#order-and-failures) get 500, the stage waits |
 | 401 to 405, 407, 408, 421, 425, 426, 429, 451 | the stage waits until the service accepts requests              |
 | 3xx, 501 to 599, or none                      | the same                                                        |
+
+With fewer than three waiting records, status 500 makes dead letters of them after their retries. To wait instead, set
+\`response: { success: true, retry: status == 500 }\`; a record that always gets 500 then blocks its partition.
 
 After an error with \`Retry-After\`, the node sends no request before that time, up to a
 [limit](../limits.md#requests-and-nodes). Redirects are not followed. With \`batch: json\`, a payload that is not JSON becomes a

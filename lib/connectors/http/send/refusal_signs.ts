@@ -1,9 +1,12 @@
 import { InvalidJsonError, itemsOf } from "../../../model/record/mod.ts";
-import { excerptOf, findError } from "../poll/page_signs.ts";
+import { excerptOf, findError, leavesOf } from "../poll/page_signs.ts";
 
 const MULTI_STATUS = 207;
-/** Part of every name that `findError` knows. */
-const MAY_BE_ERROR = /err|fault|exception|ok"|success|status|code/i;
+/** Part of every name that `findError` and `findBulkRefusal` know. */
+const MAY_BE_ERROR = /err|fault|exception|ok"|success|status|code|fail|reject/i;
+/** Counts of refused records, as in `FailedPutCount` of Firehose and `rejectedSpans` of OTLP. */
+const REFUSED_COUNT = /^(num)?(failed|rejected)/;
+const POSITIVE = /^"?[1-9]\d*"?$/;
 
 /** The part of a 2xx that looks like a refusal; undefined if it has none. `text` can be cut off. */
 export function findRefusal(status: number, text: string): string | undefined {
@@ -14,10 +17,24 @@ export function findRefusal(status: number, text: string): string | undefined {
   for (const json of [text, start]) {
     try {
       const objects = itemsOf(json)?.map((item) => item.text) ?? [json];
-      return objects.values().map((it) => findError(it, "")).find((it) => it !== undefined);
+      return objects.values().map((it) => findError(it, "") ?? findBulkRefusal(it)).find((it) =>
+        it !== undefined
+      );
     } catch (error) {
       if (!(error instanceof InvalidJsonError)) throw error;
     }
   }
   return undefined;
+}
+
+function findBulkRefusal(json: string): string | undefined {
+  const leaves = leavesOf(json);
+  const isRefusal = leaves.some(({ path, name, json }) => {
+    if (!POSITIVE.test(json)) return false;
+    // Splunk has code 0 for a success. Other services repeat the status there.
+    if (path === "code") return !/^"?2\d\d\b/.test(json) && leaves.some((it) => it.path === "text");
+    const isAboutRequest = !path.includes(".") || /^partial_?success\./i.test(path);
+    return isAboutRequest && REFUSED_COUNT.test(name);
+  });
+  return isRefusal ? excerptOf(json) : undefined;
 }

@@ -19,6 +19,13 @@ Deno.test("a 2xx that looks like a refusal is counted in a warning", async () =>
     [200, '{"status":"failed"}', true],
     [200, long, true],
     [207, "", true],
+    [200, '{"FailedRecordCount":3,"Records":[]}', true],
+    [200, '{"FailedPutCount":1}', true],
+    [200, '{"partialSuccess":{"rejectedLogRecords":"3"}}', true],
+    [200, '{"text":"Invalid data format","code":6}', true],
+    [200, '{"FailedPutCount":0,"partialSuccess":{},"user":{"failedLogins":2}}', false],
+    [200, '{"text":"Success","code":0}', false],
+    [200, '{"text":"OK","code":200}', false],
     [200, '{"errors":false,"items":[{"status":201}]}', false],
     [200, '{"ok":true,"errors":[]}', false],
     [200, "no error", false],
@@ -39,8 +46,8 @@ Deno.test("the recipe for OpenSearch gives each record its result", async () => 
   const respond = (body: string): Response => {
     const documents = body.trimEnd().split("\n").filter((_, i) => i % 2 === 1);
     const items = documents.map((line) => {
-      const { status } = JSON.parse(line);
-      return { create: { status, ...status > 201 && { error: { type: "t", reason: "why" } } } };
+      const { status, type = "t" } = JSON.parse(line);
+      return { create: { status, ...status > 201 && { error: { type, reason: "why" } } } };
     });
     return Response.json({ errors: true, items });
   };
@@ -49,6 +56,8 @@ Deno.test("the recipe for OpenSearch gives each record its result", async () => 
   assert.deepEqual(await sink.send(records), ["done", "200: t: why", "waits", "done", "waits"]);
   assert.equal(sink.bodies.length, 1);
   assert.match(sink.notices.warnings.join(), /^1 record was retried after the service had stored/);
+  const closed = recordsOf({ status: 400, type: "index_closed_exception" });
+  assert.deepEqual(await sink.send(closed), ["waits"]);
 });
 
 Deno.test("a response that does not fit the records never counts as delivered", async () => {
