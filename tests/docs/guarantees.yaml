@@ -377,6 +377,9 @@ docs/mirror.md:
 
 docs/pipelines.md:
   Editing a pipeline:
+    "`delete --force` made it, and the pipeline was created again":
+      - file: lib/engine/dispatch/pipeline_change_test.ts
+        name: the dead letters of a deleted pipeline can be replayed once it exists again
     its stage or later ones have changed:
       - file: tests/e2e/once_cron_long_test.ts
         name: "--replay delivers each dead letter once from its stage, also after a failed replay"

@@ -50,8 +50,8 @@ const FUTURE_COMMAND: readonly Change[] = [
 const FUTURE_SNAPSHOT: readonly Change[] = [
   [
     "lib/cluster/state/snapshot/encoder.ts",
-    "    yield [KIND.FEATURES, packInteger(frozen.featureVersion)];\n",
-    `    yield [KIND.FEATURES, packInteger(frozen.featureVersion)];
+    "    yield [KIND.FEATURES, packInteger(frozen.featureVersion), ...times];\n",
+    `    yield [KIND.FEATURES, packInteger(frozen.featureVersion), ...times];
     if (frozen.featureVersion > ${FEATURE_VERSION}) yield [200, "future"];\n`,
   ],
   [
