@@ -81,7 +81,12 @@ export type PipelineDriverOptions = {
 };
 
 /** `router` is that of the version with which the batch was loaded. */
-type OpenBatch = { readonly id: number; readonly taken: TakenBatch; router: BatchRouter };
+type OpenBatch = {
+  readonly id: number;
+  readonly taken: TakenBatch;
+  router: BatchRouter;
+  isSentBack?: true;
+};
 
 /** The only caller of the core of a pipeline. It carries out the effects, and reports their results. */
 export class PipelineDriver {
@@ -116,10 +121,17 @@ export class PipelineDriver {
     return this.#batches.size > 0;
   }
 
-  /** Whether the lane has a batch that belongs to an earlier epoch of its partition. */
-  hasStaleBatch(lane: LaneKey): boolean {
-    const isStale = (id: number) => this.#batches.get(id)?.taken.permission() === "never";
-    return this.core.batchesOf(lane).some(isStale);
+  /**
+   * Sends the lane back if it has batches of an earlier epoch of its partition, and returns whether it has.
+   * Once for each batch: going back leads to the next take, also while the batch waits behind another.
+   */
+  endStaleBatches(lane: LaneKey): boolean {
+    const stale = this.core.batchesOf(lane).flatMap((id) => this.#batches.get(id) ?? [])
+      .filter(({ taken }) => taken.permission() === "never");
+    const isNew = stale.some(({ isSentBack }) => !isSentBack);
+    for (const batch of stale) batch.isSentBack = true;
+    if (isNew) this.send({ type: "go_back", lane });
+    return stale.length > 0;
   }
 
   send(input: Input<StepRecord>): void {

@@ -104,7 +104,7 @@ export class PipelineRunner implements PipelinePorts {
 
   /** The partition may have records for the pipeline, or another owner. */
   add(lane: Partition): void {
-    if (this.driver.hasStaleBatch(lane)) this.driver.send({ type: "go_back", lane });
+    this.driver.endStaleBatches(lane);
     this.driver.send({ type: "records", lane });
   }
 
@@ -191,10 +191,7 @@ export class PipelineRunner implements PipelinePorts {
     if (events.isStopping || this.#isDeleted || isNodeFull) return "later";
     options.held.check(partition);
     // Its records come again, and need its receipts.
-    if (this.driver.hasStaleBatch(lane)) {
-      this.driver.send({ type: "go_back", lane });
-      return "empty";
-    }
+    if (this.driver.endStaleBatches(lane)) return "empty";
     const available = backlog.waiting - recordsInProgress -
       options.held.countOf(backlog.pipelineId);
     if (available > 0 && available < request.minRecords) return "too_few";
