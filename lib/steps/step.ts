@@ -14,6 +14,7 @@ import type {
   SourceRecords,
   StepRecord,
   StepResult,
+  UnansweredRequest,
 } from "../model/record/mod.ts";
 import type { TargetRules } from "./options/value_rule.ts";
 
@@ -25,6 +26,8 @@ export { DONE, rejected, type SourceRecord, type StepResult } from "../model/rec
  */
 export class StepUnavailableError extends Error {
   override readonly name = "StepUnavailableError";
+  /** The requests of the call that the system may have applied. */
+  unanswered: readonly UnansweredRequest[] = [];
 
   /**
    * `results`: by the index in the call. Records that have one are not sent again. `address`: set if no

@@ -176,7 +176,12 @@ function receiptNotes(): NoteChange[] {
     covers: { ...toPart(Uint8Array.of(1), "c2hhMjU2IG9mIGl0"), version: "v" },
     refusal: { error: "no", attempts: 2 },
   };
-  for (const receipt of [whole, part]) {
+  const open = {
+    indexes: [2],
+    covers: { count: 1, isSplit: false },
+    request: { key: "k", size: 1 },
+  };
+  for (const receipt of [whole, part, open]) {
     buffer.receipts.add(run, {
       pipelineId: "orders",
       receipt: { stage: "s", input: "i", ...receipt },

@@ -50,7 +50,20 @@ The header \`Idempotency-Key\` names one request, and stays the same for its rep
 branch, the URL and the body, as after a correction or with a new value of \`now()\`. It also changes if the pipeline is deleted and
 applied again; for \`once\` without \`--data-dir\`, if the source has other options. Records without a number or key get none.
 
-After a request without a response, or with 502 or 504, status 409 means that the service is still working on it. The stage then
+The outcome of a request without a response, or with 502 or 504, is unknown. A batch is then repeated with the same records, also
+after a stop and in the next job. After status 500 it is repeated once, and then [halved](../log-stores.md#a-refused-batch).
+
+| A batch with an unknown outcome gets other keys                                | Warning |
+| ------------------------------------------------------------------------------ | ------- |
+| if it is halved, or gets later records because its URL keeps failing           | yes     |
+| after a stop or an edit, if it spans partitions or is cut differently          | yes     |
+| after an edit of the steps before the sink                                     | yes     |
+| after a stop or an edit, if its body differs, as with \`now()\` or a new \`body\` | no      |
+| after a crash, on another node, or after status 500 and a stop                                              | no      |
+
+With \`batch: none\`, a key depends on no other record.
+
+After an unknown outcome, status 409 means that the service is still working on the request. The stage then
 waits for up to ${HTTP_STEP_LIMITS.inProgressMs / 1_000} s.`,
   example: `http:
   url: https://example.com/orders

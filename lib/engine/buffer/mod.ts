@@ -17,7 +17,13 @@ export { type HandOverPart, Partition } from "./partition.ts";
 export { type PendingWatermark, PendingWatermarks } from "./pending_watermarks.ts";
 export { PipelineBacklog, type ReplayCounts } from "./pipeline_backlog.ts";
 export { RateMeter } from "./rate_meter.ts";
-export { findWritten, type Part, type Receipt, type RunReceipt } from "./receipts.ts";
+export {
+  findWritten,
+  type OpenRequest,
+  type Part,
+  type Receipt,
+  type RunReceipt,
+} from "./receipts.ts";
 export { type BufferSettings, RecordBuffer } from "./record_buffer.ts";
 export type { RecordLog, RunPart, Slice } from "./record_log.ts";
 export * from "./record_run.ts";

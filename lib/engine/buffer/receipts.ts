@@ -9,6 +9,14 @@ export type Part = {
   readonly digest: string;
 };
 
+/** A request of a sink whose outcome is unknown. */
+export type OpenRequest = {
+  /** Its idempotency key. */
+  readonly key: string;
+  /** The number of its records, in all partitions. */
+  readonly size: number;
+};
+
 /** The answer of a stage about records that still wait for another stage, or for their other parts. */
 export type Receipt = {
   /** `StagePlan.key`. */
@@ -25,8 +33,10 @@ export type Receipt = {
   readonly covers:
     | { readonly count: number; readonly isSplit: boolean }
     | Part & { readonly version: string | undefined };
-  /** Without a refusal, the stage is a sink that has written the records. */
+  /** Without a refusal or request, the stage is a sink that has written the records. */
   readonly refusal?: { readonly error: string; readonly attempts: number } | undefined;
+  /** The sink has not answered, and may have the records from this request. */
+  readonly request?: OpenRequest | undefined;
   /** The sink holds the records for an object. */
   readonly hold?: { readonly state: "pending" | "failing" | "written" | "lost" } | undefined;
   /** The records have overtaken one that is retried, and have to follow it again. */
@@ -98,7 +108,9 @@ export class Receipts {
 
 /** The indexes of the records that a sink has written or holds, at least in part. */
 export function findWritten(receipts: readonly Receipt[]): Set<number> {
-  const written = receipts.filter(({ refusal, hold }) => !refusal && hold?.state !== "lost");
+  const written = receipts.filter(({ refusal, request, hold }) =>
+    !refusal && !request && hold?.state !== "lost"
+  );
   return new Set(written.flatMap(({ indexes }) => indexes));
 }
 

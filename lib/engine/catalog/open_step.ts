@@ -290,11 +290,14 @@ class Opener<T> {
   #redactError(error: unknown): Error {
     const message = this.#redactor.redact(messageOf(error));
     if (error instanceof StepUnavailableError) {
-      return new (error instanceof PermanentError ? PermanentError : StepUnavailableError)(
-        message,
-        error.results.map((it) => it && this.redactResult(it)),
-        error.address,
-      );
+      const redacted =
+        new (error instanceof PermanentError ? PermanentError : StepUnavailableError)(
+          message,
+          error.results.map((it) => it && this.redactResult(it)),
+          error.address,
+        );
+      redacted.unanswered = error.unanswered;
+      return redacted;
     }
     if (error instanceof OptionsError) return new PermanentError(message);
     if (error instanceof ConveyorError) return new ConveyorError(error.code, message);

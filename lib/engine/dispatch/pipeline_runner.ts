@@ -236,13 +236,13 @@ export class PipelineRunner implements PipelinePorts {
         const fields = { pipeline: this.backlog.pipelineId, stage: stageId, records: batch.length };
         this.options.logger.warn(SUSPENDED, fields);
       }
-      const { failure, verdicts } = outcome;
+      const { failure, verdicts, unanswered } = outcome;
       // After the core has the outcome.
       queueMicrotask(() => events.onCallEnded(hadFailed && failure === undefined));
       const isHalted = this.#halt !== "no" && failure?.kind === "unreachable" && batch.length > 0;
       if (isHalted) this.#halt = "done";
       // A call that the stop has ended is no error of the stage.
-      return isHalted ? { verdicts } : outcome;
+      return isHalted ? { verdicts, unanswered } : outcome;
     });
     const reported: Promise<void> = ended.then(() => {}).then(() => {
       this.#calls.delete(reported);

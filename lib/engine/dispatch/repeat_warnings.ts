@@ -1,13 +1,13 @@
 import type { StageStatus } from "./core/mod.ts";
 
 export type RepeatWarning = {
-  readonly kind: "repeated" | "rerouted" | "reshaped";
+  readonly kind: "repeated" | "rerouted" | "reshaped" | "rekeyed";
   readonly text: string;
 };
 
 /** The cases in which a sink does not get each record once and in order, although no node has crashed. */
 export function findRepeatWarnings(
-  { repeatedCount, reroutedCount, reshapedCount }: StageStatus["health"],
+  { repeatedCount, reroutedCount, reshapedCount, rekeyedCount }: StageStatus["health"],
 ): RepeatWarning[] {
   const warnings: RepeatWarning[] = [];
   if (repeatedCount > 0) {
@@ -25,6 +25,11 @@ export function findRepeatWarnings(
     const text = `${countOf(reshapedCount, "can", "can")} arrive a second time: ` +
       "an edit or a service has changed parts that the sink had written";
     warnings.push({ kind: "reshaped", text });
+  }
+  if (rekeyedCount > 0) {
+    const text = `${countOf(rekeyedCount, "can", "can")} arrive a second time, with another ` +
+      "idempotency key: a request had no answer, and could not be repeated after a stop or an edit";
+    warnings.push({ kind: "rekeyed", text });
   }
   return warnings;
 }

@@ -71,7 +71,8 @@ async function callService(
   } catch (error) {
     const results = error instanceof StepUnavailableError ? error.results : [];
     const verdicts = results.map((it) => isOfTarget(it) ? undefined : it);
-    return { verdicts, failure: failureOf(error, name, signal) };
+    const unanswered = error instanceof StepUnavailableError ? error.unanswered : undefined;
+    return { verdicts, unanswered, failure: failureOf(error, name, signal) };
   } finally {
     inFlight.add(service.serviceId, -records.length);
   }

@@ -27,7 +27,14 @@ export { countOutputs, Outputs, outputsOf } from "./outputs.ts";
 export { ENVELOPE_BYTES, RecordError, StepRecord } from "./record.ts";
 export * from "./record_id.ts";
 export { type Lines, type Listed, RecordList, type RecordOrigin } from "./record_list.ts";
-export { DONE, type InnerStep, rejected, type Result, type StepResult } from "./result.ts";
+export {
+  DONE,
+  type InnerStep,
+  rejected,
+  type Result,
+  type StepResult,
+  type UnansweredRequest,
+} from "./result.ts";
 export * from "./shape.ts";
 export {
   SourceBatch,

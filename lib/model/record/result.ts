@@ -39,3 +39,6 @@ export const DONE: { readonly kind: "done" } = { kind: "done" };
 export function rejected(error: string): StepResult {
   return { kind: "failed", error, isRetryable: false };
 }
+
+/** A request with an idempotency key whose outcome is unknown. `positions`: of its records in the call. */
+export type UnansweredRequest = { readonly key: string; readonly positions: readonly number[] };

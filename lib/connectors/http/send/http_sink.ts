@@ -1,6 +1,6 @@
 import { Semaphore } from "../../../base/concurrency.ts";
 import { DELIVERY_LIMITS } from "../../../base/mod.ts";
-import type { RecordList, StepRecord } from "../../../model/record/mod.ts";
+import type { RecordList, StepRecord, UnansweredRequest } from "../../../model/record/mod.ts";
 import { NoResponseError } from "../../../steps/http_request.ts";
 import { inSlices } from "../../../steps/in_slices.ts";
 import { findTargets } from "../../../steps/options/template.ts";
@@ -28,6 +28,7 @@ import { type Reply, WebService } from "./web_service.ts";
 
 const CONFLICT = 409;
 const TOO_LARGE = 413;
+const INTERNAL_ERROR = 500;
 /** A gateway has got no response. */
 const GATEWAY_ERRORS: readonly number[] = [502, 504];
 
@@ -43,12 +44,19 @@ type History = {
 type Call = {
   readonly parts: readonly (Part | undefined)[];
   readonly results: (StepResult | undefined)[];
+  /** Requests of batches whose outcome is unknown. */
+  readonly unanswered: UnansweredRequest[];
+  /** Positions of the records whose request was repeated after status 500. */
+  readonly repeated: Set<number>;
   /** Positions of the records that were counted as halved. */
   readonly halved: Set<number>;
   /** Bodies that are still being read. The next request does not wait for them. */
   readonly readings: Promise<void>[];
   readonly signal: AbortSignal;
 };
+
+/** `markUnanswered`: the outcome of the request is unknown despite its response. */
+type Sent = Reply & { readonly markUnanswered: () => void };
 
 /** Turns the records of a call into requests, and their responses into results. */
 export class HttpSink implements Step {
@@ -83,7 +91,15 @@ export class HttpSink implements Step {
     const found = await inSlices(context, findTargets(records, url, URL_SEGMENT, context.clock));
     await this.#bodies.load();
     const parts = await inSlices(context, this.#bodies.toParts(records, found));
-    const call: Call = { parts, results: found.results, halved: new Set(), readings: [], signal };
+    const call: Call = {
+      parts,
+      results: found.results,
+      unanswered: [],
+      repeated: new Set(),
+      halved: new Set(),
+      readings: [],
+      signal,
+    };
     const isRouted = url.fixed === undefined;
     // While a URL fails, a call can have more records than a batch.
     const batchRecords = isRouted
@@ -104,6 +120,9 @@ export class HttpSink implements Step {
         isOrdered: this.#isOrdered,
         isStopping: context.isStopping,
       });
+    } catch (error) {
+      if (error instanceof StepUnavailableError) error.unanswered = call.unanswered;
+      throw error;
     } finally {
       await Promise.all(call.readings);
     }
@@ -118,10 +137,15 @@ export class HttpSink implements Step {
     const parts = positions.map((i) => call.parts[i] as Part);
     const records = parts.map(({ record }) => record);
     const { url } = parts[0] as Part;
-    const reply = await this.#send(url, parts, records, call.signal);
+    const reply = await this.#send(call, positions, parts, records);
     const { status, message } = reply;
     if (!isSuccess(status)) {
-      throw this.#limitHalving(await this.#toError(url, records, reply), status, call, positions);
+      const error = await this.#toError(url, records, reply);
+      if (!this.#repeatsAtOnce(error, reply, call, positions)) {
+        throw this.#limitHalving(error, status, call, positions);
+      }
+      for (const position of positions) call.repeated.add(position);
+      return await this.#write(call, positions);
     }
     unanswered.delete(records);
     errors.onSuccess(url);
@@ -145,13 +169,15 @@ export class HttpSink implements Step {
 
   /** Records are blamed for a request without a response only if the service has just answered a probe. */
   async #send(
-    url: string,
+    call: Call,
+    positions: readonly number[],
     parts: readonly Part[],
     records: readonly StepRecord[],
-    signal: AbortSignal,
-  ): Promise<Reply> {
+  ): Promise<Sent> {
     const { options, context } = this;
-    const { unanswered } = this.#history;
+    const { unanswered, warnings } = this.#history;
+    const { url } = parts[0] as Part;
+    const { signal } = call;
     const isSuspect = unanswered.hasSuspect(records);
     if (isSuspect) await this.#service.probe(url, signal);
     const joined = this.#bodies.join(parts);
@@ -160,11 +186,20 @@ export class HttpSink implements Step {
     const defaults = { ...this.#bodies.headers, ...key && { "idempotency-key": key } };
     const headers = mergeHeaders(defaults, options.headers);
     const body = await this.#bodies.encode(parts, joined);
+    const onUnanswered = (isSilent: boolean): void => {
+      unanswered.add(records, isSilent, key);
+      if (key !== undefined && options.batch !== "none") call.unanswered.push({ key, positions });
+    };
+    warnings.addRekeyed(unanswered.countRekeyed(records, key));
     try {
-      return await this.#service.request(url, { method: options.method, headers, body }, signal);
+      const init = { method: options.method, headers, body };
+      const reply = await this.#service.request(url, init, signal, (status) => {
+        if (GATEWAY_ERRORS.includes(status)) onUnanswered(false);
+      });
+      return { ...reply, markUnanswered: () => onUnanswered(false) };
     } catch (error) {
       if (!(error instanceof NoResponseError)) throw error;
-      unanswered.add(records, !signal.aborted);
+      onUnanswered(!signal.aborted);
       throw isSuspect && !signal.aborted ? new WriteError(error.message, "transient") : error;
     }
   }
@@ -172,7 +207,6 @@ export class HttpSink implements Step {
   async #toError(url: string, records: readonly StepRecord[], reply: Reply): Promise<Error> {
     const { unanswered, errors } = this.#history;
     const { status, message } = reply;
-    if (GATEWAY_ERRORS.includes(status)) unanswered.add(records, false);
     if (status === CONFLICT && unanswered.mayBeInProgress(records)) {
       return new StepUnavailableError(`${message}; an earlier request may still be in progress`);
     }
@@ -182,6 +216,17 @@ export class HttpSink implements Step {
     return verdict === "dead"
       ? new WriteError(message, "record")
       : new StepUnavailableError(message);
+  }
+
+  /** The service may have stored a batch before it failed, and would not recognize the keys of its halves. */
+  #repeatsAtOnce(error: Error, reply: Sent, call: Call, positions: readonly number[]): boolean {
+    if (reply.status !== INTERNAL_ERROR || this.options.batch === "none") return false;
+    if (error.cause === "record") return false;
+    if (error instanceof WriteError && this.options.halve !== false) {
+      return positions.length > 1 && !call.repeated.has(positions[0] as number);
+    }
+    reply.markUnanswered();
+    return false;
   }
 
   /** A service can store a part of a batch that it refuses, unless that is too large. */
@@ -194,7 +239,7 @@ export class HttpSink implements Step {
       const note = `the service may have stored others of these ${positions.length} records`;
       return new WholeWriteError(`${error.message}; ${note}`, error.cause);
     }
-    if (halve === undefined && error.cause === "record") {
+    if (halve === undefined && error.cause !== "unknown") {
       const added = positions.filter((i) => !call.halved.has(i));
       for (const position of added) call.halved.add(position);
       this.#history.warnings.addHalved(added.length, error.message);

@@ -205,3 +205,33 @@ Deno.test("mistakes in body, response and headers are named", () => {
   assert.match(errorOf({ response: { success: "record.json.ok" } }), /on the variables status/);
   assert.match(errorOf({ headers: { A: "${record.json.id}" } }), /^headers.A: has \$\{…\}/);
 });
+
+Deno.test("a batch with status 500 is repeated with its key before it is halved", async () => {
+  for (const failures of [1, 2]) {
+    const keys: (string | null)[] = [];
+    await using sink = openSink(() => ({ batch: "json" }), (_, { headers }) => {
+      const count = keys.push(headers.get("idempotency-key"));
+      return new Response(null, { status: count > failures ? 200 : 500 });
+    });
+    assert.deepEqual(await sink.send(recordsOf(1, 2)), ["done", "done"]);
+    assert.equal(keys[1], keys[0]);
+    assert.deepEqual(sink.bodies, ["[1,2]", "[1,2]", ...failures === 1 ? [] : ["[1]", "[2]"]]);
+    assert.match(sink.notices.warnings.join(), failures === 1 ? /^$/ : /^2 records .* in halves/);
+  }
+});
+
+Deno.test("a warning counts the records of an unanswered request that get another key", async () => {
+  const cases: [status: number, options: object][] = [
+    [504, {}],
+    [500, { halve: false }],
+    [500, { response: { success: true, retry: "status == 500" } }],
+  ];
+  for (const [status, options] of cases) {
+    const respond = () => new Response(null, { status });
+    await using sink = openSink(() => ({ batch: "json", ...options }), respond);
+    for (let i = 0; i < 2; i++) await sink.send(recordsOf(1, 2));
+    assert.deepEqual(sink.notices.warnings, []);
+    await sink.send(recordsOf(1, 2, 3));
+    assert.match(sink.notices.warnings.join(), /^2 records were sent again with another Idem/);
+  }
+});

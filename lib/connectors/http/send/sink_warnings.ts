@@ -24,6 +24,15 @@ export class SinkWarnings {
     );
   }
 
+  addRekeyed(count: number): void {
+    this.#add(
+      "rekeyed",
+      count,
+      "sent again with another Idempotency-Key, since their unanswered request could not be " +
+        "repeated unchanged; check the service for duplicates",
+    );
+  }
+
   addOvertaken(count: number): void {
     this.#add(
       "overtaken",

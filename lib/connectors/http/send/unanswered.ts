@@ -7,7 +7,12 @@ import { HTTP_STEP_LIMITS } from "../limits.ts";
 const MAX_RECORDS = 100_000;
 
 /** `at`: the end of the last such request, on the monotonic clock. `silentCount`: those without any response. */
-type Entry = { readonly at: Millis; readonly silentCount: number };
+type Entry = {
+  readonly at: Millis;
+  readonly silentCount: number;
+  /** The idempotency key of that request, until the record is sent with another one. */
+  key: string | undefined;
+};
 
 /** The records of requests whose outcome is unknown. */
 export class Unanswered {
@@ -16,17 +21,30 @@ export class Unanswered {
   constructor(private readonly clock: Clock) {}
 
   /** `isSilent`: not even a gateway has responded. */
-  add(records: readonly StepRecord[], isSilent: boolean): void {
+  add(records: readonly StepRecord[], isSilent: boolean, key: string | undefined): void {
     if (this.#byDigest.size > MAX_RECORDS) this.#byDigest.clear();
     for (const digest of records.map(digestOf)) {
       const silentCount = isSilent ? (this.#byDigest.get(digest)?.silentCount ?? 0) + 1 : 0;
-      this.#byDigest.set(digest, { at: this.clock.monotonic(), silentCount });
+      this.#byDigest.set(digest, { at: this.clock.monotonic(), silentCount, key });
     }
   }
 
   delete(records: readonly StepRecord[]): void {
     if (this.#byDigest.size === 0) return;
     for (const record of records) this.#byDigest.delete(digestOf(record));
+  }
+
+  /** Call before a request. Returns how many of its records the service may have under another key. */
+  countRekeyed(records: readonly StepRecord[], key: string | undefined): number {
+    if (this.#byDigest.size === 0) return 0;
+    let count = 0;
+    for (const record of records) {
+      const entry = this.#byDigest.get(digestOf(record));
+      if (entry?.key === undefined || entry.key === key) continue;
+      entry.key = undefined;
+      count++;
+    }
+    return count;
   }
 
   /** Whether one of the records may be why the service does not respond. */

@@ -38,8 +38,16 @@ export class WebService {
     this.#pause = previous ? previous.#pause : { until: -Infinity, reason: "" };
   }
 
-  /** Throws StepUnavailableError, or NoResponseError if the outcome is unknown. */
-  async request(url: string, init: Request, signal: AbortSignal): Promise<Reply> {
+  /**
+   * Throws StepUnavailableError, or NoResponseError if the outcome is unknown. `onStatus` also gets the status
+   * of a response that asks for a pause.
+   */
+  async request(
+    url: string,
+    init: Request,
+    signal: AbortSignal,
+    onStatus?: (status: number) => void,
+  ): Promise<Reply> {
     const { clock } = this.context;
     const pause = this.#pause;
     if (clock.monotonic() < pause.until) throw new StepUnavailableError(pause.reason);
@@ -52,6 +60,7 @@ export class WebService {
     };
     const reply = await (this.#tokens?.authorize(limit, send) ?? send());
     const { status, message, retryAfterMs } = reply;
+    onStatus?.(status);
     if (retryAfterMs === 0) return reply;
     const until = clock.monotonic() + retryAfterMs;
     const reason = `${message}; waiting ${Math.ceil(retryAfterMs / 1_000)} s for its Retry-After`;

@@ -6,6 +6,7 @@ import {
   type Rng,
 } from "../../../base/mod.ts";
 import { FaultSearch, type RecordList, type Result } from "../../../model/record/mod.ts";
+import { countForCall, type OpenRequests } from "./open_requests.ts";
 import type { CallFailure, Instant, Item, RetryPolicy, StageResult } from "./protocol.ts";
 import type { StageHealth } from "./stage_health.ts";
 
@@ -44,6 +45,8 @@ export class Delivery<R extends Item> {
   readonly results: StageResult<R>[];
   /** Its calls are not merged with others, since one of them broke. */
   isAlone = false;
+  /** Set if its next call repeats a request. It is merged only with deliveries that have the same value. */
+  repeat: object | undefined;
   #state: DeliveryState = { kind: "done" };
   /** The records that are being delivered, with their retries. */
   #round: readonly number[];
@@ -75,6 +78,8 @@ export class Delivery<R extends Item> {
     private readonly stage: DeliveryStage,
     readonly records: RecordList<R>,
     readonly isReplay: boolean,
+    /** Those whose outcome is unknown, for the records without a verdict. */
+    readonly requests: OpenRequests = new Map(),
   ) {
     this.results = new Array(records.length);
     // No record waits behind it, so its first failure can count.
@@ -111,7 +116,7 @@ export class Delivery<R extends Item> {
   widen(): boolean {
     if (this.#state.kind !== "sending" || this.isAlone) return false;
     this.#search.widen();
-    this.#send();
+    this.#send(false);
     return this.#state.indexes.length === this.#search.openCount &&
       this.retriedIndexes.length === 0;
   }
@@ -255,6 +260,7 @@ export class Delivery<R extends Item> {
     for (const i of [...this.#search.open, ...this.#failed, ...this.#overtakers()]) {
       this.results[i] = { kind: "dead", error, attempts: this.#attempts.get(i) ?? 0 };
     }
+    this.requests.clear();
     this.#state = { kind: "done" };
   }
 
@@ -295,8 +301,10 @@ export class Delivery<R extends Item> {
     this.#send();
   }
 
-  #send(): void {
+  #send(repeatsRequests = this.requests.size > 0): void {
     const next = this.#search.next(this.stage.callRecords);
+    if (repeatsRequests) next.length = countForCall(next, this.requests);
+    this.repeat = repeatsRequests && this.requests.has(next[0] as number) ? this : undefined;
     const isBehindFailure = this.#waitsForRetries && this.#failed.length > 0;
     const indexes = this.#limitBytes(
       isBehindFailure ? next.filter((i) => i < this.#overtakenEnd) : next,
@@ -384,6 +392,7 @@ export class Delivery<R extends Item> {
 
   #judge(index: number, verdict: Result<R>, now: Instant): void {
     const { health, retry } = this.stage;
+    if (this.requests.size > 0) this.requests.delete(index);
     if (verdict.kind !== "failed") {
       this.results[index] = verdict;
       // If it has to come again behind a retried record, it has all its retries again.

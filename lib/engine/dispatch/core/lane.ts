@@ -136,7 +136,9 @@ export class Lane<R extends Item> {
       stage.health.reshapedCount += batch.written.countUnmatched(sorted);
       if (stage.isOrdered) this.#countDisorder(batch, visit);
     }
-    const delivery = new Delivery(stage, visit.records, batch.isReplay);
+    const resumed = batch.written.takeRequests(sorted);
+    stage.health.rekeyedCount += resumed?.rekeyedCount ?? 0;
+    const delivery = new Delivery(stage, visit.records, batch.isReplay, resumed?.requests);
     batch.startDelivery(visit, sorted, delivery);
     const isCancelled = () => this.#isGoingBack || hasPassed(visit);
     const followers = () =>

@@ -48,6 +48,7 @@ export type StageStatus = {
       | "repeatedCount"
       | "reroutedCount"
       | "reshapedCount"
+      | "rekeyedCount"
     >
   >;
   readonly blockage: Blockage | undefined;

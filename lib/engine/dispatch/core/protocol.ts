@@ -1,7 +1,7 @@
 /** Inputs and effects of the core. `R` is the type of records. */
 import type { Backoff, Millis } from "../../../base/mod.ts";
 import type { Outcome, Receipt, Status } from "../../buffer/mod.ts";
-import type { Listed, RecordList, Result } from "../../../model/record/mod.ts";
+import type { Listed, RecordList, Result, UnansweredRequest } from "../../../model/record/mod.ts";
 
 /** What the core knows of a record. */
 export type Item = Listed & {
@@ -107,6 +107,7 @@ export type CallOutcome<R> = {
   /** In the order of the call. Complete unless there is a failure. */
   readonly verdicts: readonly (Result<R> | undefined)[];
   readonly failure?: CallFailure;
+  readonly unanswered?: readonly UnansweredRequest[] | undefined;
   /** A fault of the service that concerns no record of the call. */
   readonly warning?: string;
   /** Of the stage and its tail. `lastFailures`: after the last record that it has processed. */

@@ -2,6 +2,7 @@ import { type DeliveryLimits, type Millis, Queue, type Rng } from "../../../base
 import { RecordList } from "../../../model/record/mod.ts";
 import type { Delivery, DeliveryStage } from "./delivery.ts";
 import { findTrial, onTrialEnded, type Trial } from "./look_ahead.ts";
+import { keepTogether } from "./open_requests.ts";
 import type {
   CallKind,
   CallOutcome,
@@ -220,11 +221,12 @@ export class Stage<R extends Item> implements DeliveryStage {
 
   #onVerdicts(
     jobs: readonly Job<R>[],
-    { verdicts, failure }: CallOutcome<R>,
+    { verdicts, failure, unanswered = [] }: CallOutcome<R>,
     isUnreachable: boolean,
     now: Instant,
   ): void {
     this.#targetFailures = failure?.isOfTargets ? this.#targetFailures + 1 : 0;
+    if (unanswered.length > 0) keepTogether(jobs.map(({ delivery }) => delivery), unanswered);
     let at = 0;
     for (const { delivery } of jobs) {
       const { state } = delivery;
@@ -309,6 +311,7 @@ export class Stage<R extends Item> implements DeliveryStage {
       const isAlone = delivery.isAlone || delivery.state.kind !== "sending";
       if (isAlone && jobs.length > 0) break;
       let isWhole = this.#targetFailures > 0 && delivery.widen();
+      if (jobs.length > 0 && delivery.repeat !== jobs[0]?.delivery.repeat) break;
       // The size of a single job does not matter.
       const needsSize = jobs.length > 0 || this.#queue.size > 1 || isWhole;
       if (needsSize && !fits(job) && jobs.length > 0) break;

@@ -39,6 +39,8 @@ export class StageHealth {
   reroutedCount = 0;
   /** Records that were sent again because their parts have changed between two attempts. */
   reshapedCount = 0;
+  /** Records of an unanswered request that a new attempt could not make again. */
+  rekeyedCount = 0;
   lastError: StageError | undefined;
   warning: string | undefined;
 

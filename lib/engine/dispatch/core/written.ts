@@ -3,6 +3,7 @@ import { findWritten, type Part, type Receipt } from "../../buffer/mod.ts";
 import type { Delivery } from "./delivery.ts";
 import { DEAD_LETTER_STAGE, type Item, type StagePlan } from "./protocol.ts";
 import { type Arrivals, findReceipts, makeReceipts, readAnswers } from "./receipt_rules.ts";
+import { noteRequests, type Resumed, resumeRequests } from "./request_receipts.ts";
 
 type Attempt<R extends Item> = {
   readonly arrivals: Arrivals<R>;
@@ -27,10 +28,14 @@ export type Sorted<R extends Item> = {
 export class Written<R extends Item> {
   readonly #attempts = new Map<Delivery<R>, Attempt<R>>();
 
-  constructor(
-    private readonly earlier: readonly Receipt[],
-    private readonly describePart: (record: R) => Part,
-  ) {}
+  private readonly earlier: readonly Receipt[];
+  /** The receipts of open requests, until their stage has a new delivery. */
+  #requests: readonly Receipt[];
+
+  constructor(receipts: readonly Receipt[], private readonly describePart: (record: R) => Part) {
+    this.earlier = receipts.filter(({ request }) => request === undefined);
+    this.#requests = receipts.filter(({ request }) => request !== undefined);
+  }
 
   /** The source records that a sink has from an earlier attempt. */
   get delivered(): Iterable<number> {
@@ -45,6 +50,14 @@ export class Written<R extends Item> {
     const receipts = findReceipts(arrivals, own);
     const missing = [...receipts.keys()].filter((i) => receipts[i] === undefined);
     return { arrivals, receipts, missing };
+  }
+
+  /** The requests that earlier attempts have left open at the stage, for its new delivery. */
+  takeRequests({ arrivals, missing }: Sorted<R>): Resumed | undefined {
+    const own = this.#requests.filter(({ stage }) => stage === arrivals.plan.key);
+    if (own.length === 0) return undefined;
+    this.#requests = this.#requests.filter(({ stage }) => stage !== arrivals.plan.key);
+    return resumeRequests(arrivals, missing, own);
   }
 
   add({ arrivals, missing }: Sorted<R>, delivery: Delivery<R>): void {
@@ -98,6 +111,10 @@ export class Written<R extends Item> {
       positions.forEach((position, i) => answers[position] = own[i]);
       return makeReceipts(arrivals, answers, hashesParts);
     });
-    return [...this.earlier.filter(({ hold }) => hold?.state !== "lost"), ...added];
+    const open = this.#attempts.values().flatMap(({ arrivals, positions, delivery }) =>
+      noteRequests(arrivals, positions, delivery.requests)
+    );
+    const kept = this.earlier.filter(({ hold }) => hold?.state !== "lost");
+    return [...kept, ...added, ...this.#requests, ...open];
   }
 }
