@@ -40,7 +40,7 @@ export class PageReader {
    * retries here: a run that fails starts again within seconds, whatever the API asks for.
    */
   read<T>(place: PageCursor, request: PageRequest, parse: (it: PageResponse) => T): Promise<T> {
-    return this.#retry(place, () => this.readOnce(request, parse));
+    return this.#retry(place, false, () => this.readOnce(request, parse));
   }
 
   /** The same, but undefined if the cursor has expired. `isStored`: it comes from an earlier poll. */
@@ -53,7 +53,7 @@ export class PageReader {
     const sentAt = Math.max(this.context.clock.monotonic(), this.#pausedUntil);
     const isOld = isStored || sentAt - this.#readAt >= FRESH_MS;
     let isWrong = false;
-    return this.#retry(place, () =>
+    return this.#retry(place, true, () =>
       this.readOnce(request, parse).catch((error: unknown) => {
         if (!(error instanceof PageError && NO_SUCH_PAGE.includes(error.status))) throw error;
         isWrong ||= !isOld && this.tryCount === 1;
@@ -62,7 +62,8 @@ export class PageReader {
       }));
   }
 
-  async #retry<T>(place: PageCursor, attempt: () => Promise<T>): Promise<T> {
+  /** `canRestart`: whether a new run recovers from a cursor that has expired. */
+  async #retry<T>(place: PageCursor, canRestart: boolean, attempt: () => Promise<T>): Promise<T> {
     const { clock, status, endsWithInput } = this.context;
     let doubtfulCount = 0;
     this.tryCount = 0;
@@ -72,7 +73,7 @@ export class PageReader {
         return await attempt();
       } catch (error) {
         if (this.signal.aborted || !(error instanceof StepUnavailableError)) throw error;
-        const message = error.message + this.#hintFor(error, place);
+        const message = error.message + this.#hintFor(error, place, canRestart);
         const prospect = error instanceof PageError ? error.prospect : "likely";
         if (prospect === "doubtful") doubtfulCount++;
         if (endsWithInput && (prospect === "none" || doubtfulCount >= DOUBTFUL_TRIES)) {
@@ -112,7 +113,7 @@ export class PageReader {
     return page;
   }
 
-  #hintFor(error: StepUnavailableError, place: PageCursor): string {
+  #hintFor(error: StepUnavailableError, place: PageCursor, canRestart: boolean): string {
     if (!(error instanceof PageError)) return "";
     if (error.pauseMs > 0) return `; waiting ${Math.ceil(error.pauseMs / 1_000)} s, as it asks`;
     if (!NO_SUCH_PAGE.includes(error.status) || place.kind === "first") return "";
@@ -121,6 +122,10 @@ export class PageReader {
     }
     const { pipelineId, stageId, job } = this.context;
     if (job?.keepsPositions === false) return "";
+    if (canRestart) {
+      const action = job ? "run the job again" : "disable and enable the pipeline";
+      return `; if the page has expired, ${action}, and the poll starts again`;
+    }
     const command = job ? "once --from-start" : `offsets delete ${pipelineId}/${stageId}`;
     return `; if the page has expired, start from the first with "${command}"`;
   }

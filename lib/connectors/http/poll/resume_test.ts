@@ -257,7 +257,8 @@ Deno.test("a cursor that expires during an outage starts the poll again", async 
   assert.match(warnings, /is read from its start, since the cursor of a page has expired/);
   // A cursor that is refused at once has not expired.
   answers.push(400);
-  assert.match((await job.run()).failure, /400/);
+  assert.match((await job.run()).failure, /400.* has expired, run the job again/);
+  assert.equal((await job.run()).failure, "");
 });
 
 for (const options of [{ order: "oldest_first" }, { since: { field: "id", start: 0 } }]) {
