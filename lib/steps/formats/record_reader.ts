@@ -20,6 +20,8 @@ export type ReadOptions = FormatChoice & {
   readonly name: string;
   readonly encoding?: string | undefined;
   readonly skipRows: number;
+  /** Whether NUL bytes at the start of text are skipped. */
+  readonly skipsHole?: boolean;
   /** Bytes of one read of text, which bounds the records that are returned at once. */
   readonly readBytes?: number;
 };

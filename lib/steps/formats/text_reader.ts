@@ -15,6 +15,7 @@ type TextOptions = {
   readonly detectFormat: DetectFormat;
   readonly encoding?: string | undefined;
   readonly skipRows: number;
+  readonly skipsHole?: boolean;
   readonly readBytes?: number;
   readonly signal?: AbortSignal | undefined;
 };
@@ -109,6 +110,7 @@ export class TextReader implements RecordReader {
   async #detectFormat(fileEnding: FileEnding): Promise<RecordFormat | undefined> {
     const { skipRows, detectFormat } = this.options;
     const head = await TextReader.open(this.file, this.options);
+    if (this.options.skipsHole) await head.#skipHole();
     let isEnd = false;
     while (!isEnd && head.#buffer.length < READ_BYTES) isEnd = !await head.#fill();
     const { markBytes, decoder } = head.stream;
@@ -127,8 +129,16 @@ export class TextReader implements RecordReader {
         : "the end of the line";
       return undefined;
     }
-    await this.skipTo(start + format.start);
+    await this.skipTo(head.#mark.offset + start + format.start);
     return format;
+  }
+
+  /** A program that keeps its offset in a truncated file leaves NUL bytes before its next line. */
+  async #skipHole(): Promise<void> {
+    while (this.#buffer.length === 0 && await this.#fill()) {
+      const end = this.#buffer.findIndex((byte) => byte !== 0);
+      this.#advance(end < 0 ? this.#buffer.length : end, 0);
+    }
   }
 
   /** Returns false at the end of the file. */
