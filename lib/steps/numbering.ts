@@ -18,3 +18,8 @@ export function baseNumber(
   const ofTime = BigInt(Math.floor(timeMs)) * PER_MS[unit];
   return [from?.sequence ?? 0n, progress?.usedUpTo ?? 0n].reduce((a, b) => a > b ? a : b, ofTime);
 }
+
+/** The time from which `base` counts, or a later one. */
+export function timeOfBase(unit: keyof typeof PER_MS, base: bigint): Millis {
+  return Number(base / PER_MS[unit]);
+}

@@ -6,7 +6,7 @@ import { isWorkFolder, namesHidden } from "../../steps/formats/data_sets.ts";
 import { PATTERN_OPTIONS } from "../../steps/files/would_read.ts";
 
 /** A folder that has changed within this time may change again without a new time. */
-const SETTLE_MS: Millis = 2_000;
+export const FOLDER_SETTLE_MS: Millis = 2_000;
 
 export function isPattern(path: string): boolean {
   return /[*?[{]/.test(path);
@@ -39,7 +39,9 @@ export class FilePattern {
       await this.#walk(isAbsolute ? "/" : ".", segments.slice(isAbsolute ? 1 : 0), found);
     }
     const now = this.clock.wall();
-    const isSettled = this.#folders.values().every((it) => now - (it?.changedMs ?? 0) > SETTLE_MS);
+    const isSettled = this.#folders.values().every((it) =>
+      now - (it?.changedMs ?? 0) > FOLDER_SETTLE_MS
+    );
     const files = [...found].sort();
     if (isSettled) this.#files = files;
     return files;

@@ -1,4 +1,6 @@
 import * as z from "zod";
+import type { Millis } from "../../base/mod.ts";
+import { timeOfBase } from "../../steps/numbering.ts";
 import type { Mark } from "../../steps/formats/input.ts";
 import type { ResumePoint } from "../../steps/step.ts";
 import type { FileState } from "../../steps/files/open_file.ts";
@@ -29,6 +31,9 @@ export type HeadPosition = {
   readonly head: string;
 };
 
+/** Since when a log is followed that has had no record. `inode` is that of its file then, or -1. */
+export type Origin = Pick<FileState, "inode" | "modifiedMs">;
+
 const BASE = z.string().regex(/^\d+$/).transform(BigInt);
 const VERSION_1 = z.tuple([z.number(), z.int().min(0), z.string(), BASE]);
 const VERSION_2 = z.object({
@@ -42,6 +47,10 @@ const VERSION_2 = z.object({
   failed: z.int().default(0),
 });
 const PENDING = z.object({ pending: z.tuple([BASE, z.string()]) });
+const ORIGIN = z.object({
+  origin: z.tuple([z.number(), z.number()]).optional(),
+  file: VERSION_2.shape.file.optional(),
+});
 
 const UNREAD = z.object({
   base: z.string().optional(),
@@ -142,6 +151,25 @@ export function encodeListed(
   return new TextEncoder().encode(
     JSON.stringify({ file: [inode, size, modifiedMs, changedMs], more }),
   );
+}
+
+/** Older versions ignore it, and read the file at the path from its start. */
+export function encodeOrigin({ inode, modifiedMs }: Origin): Uint8Array {
+  return new TextEncoder().encode(JSON.stringify({ origin: [inode, modifiedMs] }));
+}
+
+/** For a position without a record, also that of a listed file. */
+export function decodeOrigin(position: Uint8Array): Origin | undefined {
+  const { origin, file: listed } = ORIGIN.safeParse(parseJson(position)).data ?? {};
+  if (origin !== undefined) return { inode: origin[0], modifiedMs: origin[1] };
+  return listed && { inode: listed[0], modifiedMs: listed[3] };
+}
+
+/** A time at which the source was following the file of a position. */
+export function followedAt(position: Uint8Array): Millis | undefined {
+  const base = VERSION_2.safeParse(parseJson(position)).data?.base;
+  if (base !== undefined) return timeOfBase("bytes", base);
+  return ORIGIN.safeParse(parseJson(position)).data?.origin?.[1];
 }
 
 export function decodeUnread(position: Uint8Array): Unread {

@@ -10,6 +10,8 @@ export const FILE_LIMITS = {
   restMs: 5_000,
   /** Time for which a rotated file can hold up the new one before a warning. A job then ends. */
   rotationMs: 10_000,
+  /** Bytes at the start of a log that a program may write again after a truncation. */
+  bannerBytes: 64 * 1_024,
   /** Files of a source that are checked for changes in a second. */
   pollsPerSecond: 50,
   /** Rate at which a growing file is read again, to notice that it was overwritten. */

@@ -11,17 +11,21 @@ import {
 } from "../../steps/step.ts";
 import {
   decodeFilePosition,
+  decodeOrigin,
   decodePending,
   type FilePosition,
   type HeadPosition,
+  type Origin,
   TRAILING_BYTES,
 } from "./file_position.ts";
 import { FileReading, type ReadingOptions } from "./file_reading.ts";
 import { FileError } from "../../steps/formats/file_text.ts";
 import type { FileWatcher } from "./file_watcher.ts";
 import { isWrittenBy } from "../../steps/files/line_file.ts";
-import { type FileState, OpenFile, readState } from "../../steps/files/open_file.ts";
-import { findCandidates, findNext, findSiblings, type Sibling } from "./rotation.ts";
+import { type FileState, isSameState, OpenFile, readState } from "../../steps/files/open_file.ts";
+import type { FolderNames } from "./folder_names.ts";
+import { isUnreadable, RotatedFiles } from "./rotated_files.ts";
+import { findAfter, findCandidates, findSince, type Sibling } from "./rotation.ts";
 import { BrokenCompressionError } from "../../steps/formats/compression.ts";
 import { FileChangedError } from "../../steps/formats/text_stream.ts";
 import { baseNumber } from "../../steps/numbering.ts";
@@ -51,6 +55,9 @@ export type PathOptions = ReadingOptions & {
   readonly isOther: (path: string) => boolean;
   /** Whether the file may stay open while it does not grow. */
   readonly mayStayOpen: () => boolean;
+  /** For a log without a position: files that were rotated after this time are read too. */
+  readonly sinceMs: Millis | undefined;
+  readonly folders: FolderNames;
   readonly progress: Progress | undefined;
   readonly unread: UnreadInput;
   readonly slots: Semaphore;
@@ -68,9 +75,12 @@ export class PathReader {
   #previous: Pick<FileState, "inode" | "size" | "modifiedMs"> | undefined;
   /** The end of that file if it was followed, since it can be moved back. */
   #previousEnd: FilePosition | undefined;
+  /** Set until a log has had a record. */
+  #origin: Origin | undefined;
   /** Why the next file is read from its start. */
   #reason: keyof typeof REASONS | undefined;
   readonly #lateLines: LateLines;
+  readonly #rotated: RotatedFiles;
   /** Whether the file has a successor, but may still get lines. */
   #isLeaving = false;
   /** Of the last record. */
@@ -80,6 +90,7 @@ export class PathReader {
   /** Behind records that were read before the start, and not accepted. */
   #pending: FilePosition | HeadPosition | undefined;
   #hasOpened = false;
+  #isOriginStored = false;
   /** Bytes that an earlier run has read. */
   #readBefore = 0;
 
@@ -90,6 +101,7 @@ export class PathReader {
     private readonly signal: AbortSignal,
   ) {
     this.#lateLines = new LateLines(options.name, context);
+    this.#rotated = new RotatedFiles(options, context);
   }
 
   /** Throws when the signal is aborted. */
@@ -102,6 +114,7 @@ export class PathReader {
     const position = from && decodeFilePosition(from);
     if (position && "mark" in position && this.#isRepair(position)) this.#reason = "repair";
     else this.#position = position;
+    if (position === undefined && this.#pending === undefined) await this.#findOrigin(from);
     const { endsWithInput, status, clock, timers } = this.context;
     if (endsWithInput) {
       // A file that waits for its turn counts too.
@@ -113,6 +126,7 @@ export class PathReader {
     try {
       for (let deadline: Millis | undefined;;) {
         const { seen, waitMs } = await slots.run(() => this.#visit());
+        this.#storeOrigin();
         if (endsWithInput) {
           deadline ??= clock.monotonic() + FILE_LIMITS.rotationMs;
           const isOverdue = clock.monotonic() >= deadline;
@@ -133,6 +147,21 @@ export class PathReader {
         if (this.signal.aborted) reportReadAgain(status, partition, undefined);
       }
     }
+  }
+
+  async #findOrigin(from: ResumePoint | undefined): Promise<void> {
+    const { name, sinceMs } = this.options;
+    if (sinceMs === undefined) return;
+    const stored = from && decodeOrigin(from.position);
+    this.#isOriginStored = stored !== undefined;
+    const { inode = -1 } = stored ?? await readState(name) ?? {};
+    this.#origin = { inode, modifiedMs: Math.min(sinceMs, stored?.modifiedMs ?? Infinity) };
+  }
+
+  #storeOrigin(): void {
+    if (this.#origin === undefined || this.#isOriginStored) return;
+    this.options.unread.onEmpty(this.#origin);
+    this.#isOriginStored = true;
   }
 
   /** A match can be removed while it waits for its turn. */
@@ -181,7 +210,14 @@ export class PathReader {
     const reading = this.#reading ??= await this.#open();
     if (reading === undefined) return Infinity;
     if (!await reading.file.reopen()) throw new FileChangedError();
+    const before = reading.position;
     await reading.update();
+    const isBanner = before.mark.offset <= FILE_LIMITS.bannerBytes;
+    if (isBanner && await this.#findCopy(reading, before) !== undefined) {
+      // The position must be older than the copy, to find it again.
+      reading.state = before.file;
+      throw new FileChangedError();
+    }
     const { follow, isMatch, name, mayStayOpen, unread, more } = this.options;
     const next = atPath?.inode === reading.file.inode ? atPath : await readState(name);
     const isMoved = next?.inode !== reading.file.inode;
@@ -317,12 +353,47 @@ export class PathReader {
   async #findNext(path: string): Promise<Sibling | undefined> {
     const state = await readState(path);
     const atPath = state && { ...state, path };
-    if (!this.options.follow || this.#previous === undefined) return atPath;
-    const siblings = await findSiblings(path, this.options.isOther);
+    if (!this.options.follow) return atPath;
+    if (this.#previous === undefined) {
+      const origin = this.#origin;
+      if (origin === undefined) return atPath;
+      const isUntouched = state?.inode === origin.inode && state.changedMs < origin.modifiedMs;
+      return isUntouched ? atPath : await this.#rotated.findFirst(path, origin) ?? atPath;
+    }
+    const siblings = await this.#rotated.list(path);
     const { inode, size, modifiedMs } = this.#previous;
     const moved = siblings.find((it) => it.inode === inode && it.modifiedMs >= modifiedMs);
     this.#lateLines.watch(moved && { ...moved, size });
-    return findNext(path, siblings, moved ?? { modifiedMs }) ?? atPath;
+    const successors = moved === undefined
+      ? findSince(path, siblings, { inode: -1, modifiedMs })
+      : findAfter(path, siblings, moved);
+    return await this.#rotated.choose(successors) ?? atPath;
+  }
+
+  /** The copy that was made before the log was truncated, although it has the lines up to `position`. */
+  async #findCopy(reading: FileReading, position: FilePosition): Promise<Sibling | undefined> {
+    const { follow, name } = this.options;
+    if (!follow || position.mark.offset === 0 || isSameState(position.file, reading.state)) return;
+    const path = await this.context.files.resolve(name);
+    if ((await readState(path))?.inode !== reading.file.inode) return;
+    return await this.#rotated.findCopy(path, position, async (sibling) => {
+      const copy = await this.#resumeIn(sibling, position);
+      copy?.file.release();
+      return copy !== undefined;
+    });
+  }
+
+  async #resumeIn(
+    { path }: Sibling,
+    position: FilePosition | HeadPosition,
+  ): Promise<FileReading | undefined> {
+    try {
+      return await this.#tryFile(path, (it) => FileReading.resume(this.options, it, position));
+    } catch (error) {
+      // A file that cannot be read is not the one that was.
+      if (isUnreadable(error)) return undefined;
+      throw error;
+    }
   }
 
   /**
@@ -359,30 +430,26 @@ export class PathReader {
     path: string,
     position: FilePosition | HeadPosition,
   ): Promise<FileReading | undefined | null> {
-    const { name, follow, isMatch, isOther, unread } = this.options;
+    const { name, follow, isMatch, unread } = this.options;
     const resume = (file: OpenFile) => FileReading.resume(this.options, file, position);
     const before = "mark" in position ? position.file : { inode: position.inode, modifiedMs: 0 };
     const now = await readState(path);
     const isAtPath = now?.inode === before.inode ||
       ("mark" in position && isCopyOf(now, position.file));
     const atPath = isAtPath ? await this.#tryFile(path, resume) : undefined;
-    if (atPath !== undefined) {
+    // The next read opens it again.
+    atPath?.file.release();
+    const copy = atPath && "mark" in position ? await this.#findCopy(atPath, position) : undefined;
+    if (atPath !== undefined && copy === undefined) {
       // While the source runs, a shorter file can be one that is being written again.
-      if (this.#interrupted === undefined) {
-        atPath.file.release();
-        await this.#reportIfCut(atPath);
-      }
+      if (this.#interrupted === undefined) await this.#reportIfCut(atPath);
       return atPath;
     }
     const old = this.#interrupted;
     const hasUnread = this.#hasUnread(position);
-    const siblings = follow || hasUnread ? await findSiblings(path, isOther) : [];
-    for (const sibling of findCandidates(path, siblings, before)) {
-      const reading = await this.#tryFile(sibling.path, resume).catch((error: unknown) => {
-        // A file that cannot be read is not the one that was.
-        if (error instanceof FileError || error instanceof StepUnavailableError) return undefined;
-        throw error;
-      });
+    const siblings = follow || hasUnread ? await this.#rotated.list(path) : [];
+    for (const sibling of copy ? [copy] : findCandidates(path, siblings, before)) {
+      const reading = await this.#resumeIn(sibling, position);
       if (reading === undefined) continue;
       this.#lateLines.onOpened({ isCopy: sibling.inode !== before.inode });
       return reading;
@@ -461,6 +528,7 @@ export class PathReader {
     this.#report(undefined);
     if (this.#hasNewBase) this.options.progress?.rebase();
     this.#hasNewBase = false;
+    this.#origin = undefined;
     await this.push(records);
     const last = records.at(-1) as ResumePoint;
     this.#sequence = last.sequence;

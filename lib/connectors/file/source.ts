@@ -2,15 +2,17 @@ import { hash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import { resolve } from "@std/path";
 import * as z from "zod";
+import type { Millis } from "../../base/mod.ts";
 import { Semaphore } from "../../base/concurrency.ts";
 import { sleep } from "../../base/wait.ts";
 import { source } from "../../steps/define_step.ts";
 import { FilePattern, isPattern } from "./file_pattern.ts";
 import { describeFormats } from "../../steps/formats/formats.ts";
-import { decodeFilePosition, isUnfinished, withPending } from "./file_position.ts";
+import { decodeFilePosition, followedAt, isUnfinished, withPending } from "./file_position.ts";
 import { TableWarnings } from "./find_tables.ts";
 import { PathColumns } from "../../steps/formats/path_columns.ts";
 import { FileWatcher } from "./file_watcher.ts";
+import { FolderNames } from "./folder_names.ts";
 import { PathReader } from "./path_reader.ts";
 import {
   checkCsvOptions,
@@ -87,6 +89,17 @@ A rotated file is found in the same folder, whether it was renamed, copied, or c
 a [notice](../troubleshooting.md#input-that-has-vanished) says that its last lines may be missing. A file that is
 replaced, cut or removed before its end is read gets a notice too.
 
+After several rotations, the files in between are read if a number or a numeric date is added to their names, as in
+\`app.log.2.gz\` or \`app-2026-12-29.log\`. Files that were rotated before the source first ran are not read. A file in doubt is
+not read either, and a notice names it:
+
+- a name such as \`app.log.Tue\`, or a target that a link had in between;
+- another compression, such as xz;
+- a copy of a log that may have been truncated, if the log starts with all of it, or if the copy is compressed and both start
+  with the lines that were read.
+
+NUL bytes at the start of a followed file are skipped. They appear when a program keeps its offset after a truncation.
+
 Programs can still write to a renamed file, so the source reads it until it has not changed for 5 s. The new file waits
 meanwhile; after 10 s, with a warning. A job then ends, and leaves the rest to its next run. Lines that the old file gets even
 later are not read, and a running source reports them with a notice.
@@ -136,6 +149,7 @@ const REMOVED_POLL_MS = 1_000;
 type Shared = {
   readonly slots: Semaphore;
   readonly watcher: FileWatcher;
+  readonly folders: FolderNames;
   /** Paths that are being read, by partition. They stay partitions when they no longer match. */
   readonly running: Map<number, string>;
 };
@@ -149,6 +163,7 @@ class FileSource implements SourceStep {
   readonly #inputs: InputTables | undefined;
   #matched: readonly string[] = [];
   #hasMatched = false;
+  #sinceMs: Millis | undefined;
   /** Partitions whose files were unfinished at the start, and that have not run since. */
   #unfinished: Set<number> | undefined;
   /** Paths by partition. */
@@ -168,6 +183,7 @@ class FileSource implements SourceStep {
     this.#shared = previous instanceof FileSource ? previous.#shared : {
       slots: new Semaphore(FILE_LIMITS.filesAtOnce),
       watcher: new FileWatcher(context.timers),
+      folders: new FolderNames(context.clock),
       running: new Map(),
     };
     if (isPattern(path)) {
@@ -222,7 +238,7 @@ class FileSource implements SourceStep {
     const name = isMatch ? this.#paths.get(partition) : this.options.path;
     if (name === undefined) return;
     const { path: _, follow, ...format } = this.options;
-    const { running, slots, watcher } = this.#shared;
+    const { running, slots, watcher, folders } = this.#shared;
     const shownName = context.redact?.(name) ?? name;
     // The run goes on without its file, since that can be back before the next listing.
     const onPresence = (isPresent: boolean) => {
@@ -242,6 +258,9 @@ class FileSource implements SourceStep {
           clock: this.context.clock,
         },
         ...format,
+        folders,
+        sinceMs: follow ? this.#findSinceMs() : undefined,
+        skipsHole: follow,
         pathColumns: this.#pathColumns,
         warn: warnOfSkipped(context.status, name),
         onContinuedLine: () =>
@@ -271,6 +290,14 @@ class FileSource implements SourceStep {
     } finally {
       onPresence(false);
     }
+  }
+
+  /** A log that is new to a pattern can have been rotated at any time since the source has started. */
+  #findSinceMs(): Millis {
+    const { clock } = this.context;
+    if (this.#pattern === undefined) return clock.wall();
+    return this.#sinceMs ??= [...this.context.positions?.().values() ?? []]
+      .reduce((earliest, it) => Math.min(earliest, followedAt(it) ?? Infinity), clock.wall());
   }
 
   async #survey(names: readonly string[], signal: AbortSignal): Promise<void> {

@@ -5,8 +5,10 @@ import type { Progress, ResumePoint, StepContext } from "../../steps/step.ts";
 import {
   decodeUnread,
   encodeListed,
+  encodeOrigin,
   isUnfinished,
   type More,
+  type Origin,
   TRAILING_BYTES,
   type Unread,
   withoutUnread,
@@ -51,6 +53,11 @@ export class UnreadInput {
 
   onListed(state: FileState, more: More): void {
     if (keepsNotices(this.context)) this.#mark(encodeListed(state, more));
+  }
+
+  /** A log has had no record yet. Its file must still be found after a rotation. */
+  onEmpty(origin: Origin): void {
+    if (!this.exists) this.#mark(encodeOrigin(origin));
   }
 
   /** The records up to `last` may have to wait for room. */
