@@ -357,7 +357,9 @@ export class PathReader {
     if (this.#previous === undefined) {
       const origin = this.#origin;
       if (origin === undefined) return atPath;
-      const isUntouched = state?.inode === origin.inode && state.changedMs < origin.modifiedMs;
+      // The time of a change has whole seconds.
+      const isUntouched = state?.inode === origin.inode &&
+        state.changedMs + 1_000 < origin.modifiedMs;
       return isUntouched ? atPath : await this.#rotated.findFirst(path, origin) ?? atPath;
     }
     const siblings = await this.#rotated.list(path);

@@ -16,11 +16,11 @@ class Logs {
   readonly notices = new Set<string>();
   path = "a.log";
   format = "raw";
-  #nowMs = Date.now() - 3_600_000;
+  nowMs = Date.now() - 3_600_000;
   #monotonicMs = 0;
   /** Every wait for a file to become quiet is over at once. */
   readonly #clock: Clock = {
-    wall: () => this.#nowMs,
+    wall: () => this.nowMs,
     monotonic: () => this.#monotonicMs += 5_000,
   };
 
@@ -34,7 +34,7 @@ class Logs {
   write(files: Readonly<Record<string, string>>): void {
     for (const [name, text] of Object.entries(files)) {
       Deno.writeFileSync(this.at(name), name.endsWith(".gz") ? gzipSync(text) : Buffer.from(text));
-      const time = new Date(this.#nowMs += 2_000);
+      const time = new Date(this.nowMs += 2_000);
       Deno.utimeSync(this.at(name), time, time);
     }
   }
@@ -130,6 +130,15 @@ test("a new log of a pattern is read from its first rotated file on", async (log
   assert.equal(await logs.read(), "1");
   logs.write({ "b.log.1": "2\n", "b.log.pos": "other\n", "b.log": "3\n" });
   assert.deepEqual([await logs.read(), logs.reported], ["2 3", []]);
+});
+
+test("a log that appears in the second of the last run is searched for rotated files", async (logs) => {
+  logs.path = "*.log";
+  logs.write({ "a.log": "1\n" });
+  logs.nowMs = Date.now();
+  await logs.read();
+  logs.write({ "b.log.1": "2\n", "b.log": "3\n" });
+  assert.equal(await logs.read(), "2 3");
 });
 
 for (
