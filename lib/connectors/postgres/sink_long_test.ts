@@ -92,6 +92,25 @@ Deno.test("the postgres sink on a server", async (test) => {
     }
   });
 
+  await test.step("a warning counts a skipped delete, and a row behind a view", async () => {
+    const skip = trigger("return null").replace("before insert", "before insert or delete");
+    await reset(
+      "id int primary key",
+      `insert into t values (1); ${skip}; create view v as table t`,
+    );
+    const own = testContext();
+    const deletes = [1, 2].map((id) => record({ id }, { metadata: { op: "delete" } }));
+    await withSink(POSTGRES_SINK, { ...defaults, deletes: true }, own, async (sink) => {
+      assert.deepEqual(await call(sink, deletes), ["done", "done"]);
+    });
+    const { status } = own;
+    assert.match((status as StageNotices).warnings.join(), /^1 record was .* in table t;/);
+    await withSink(POSTGRES_SINK, { ...defaults, table: "v" }, own, async (sink) => {
+      assert.deepEqual(await call(sink, [record({ id: 1 }), record({ id: 2 })]), ["done", "done"]);
+    }).finally(() => sql.unsafe("drop view v"));
+    assert.match((status as StageNotices).warnings.join(), /^1 record was .* in table v;/);
+  });
+
   await test.step("a write that waits for a migration does not round to the old type", async () => {
     for (const isFirst of [true, false]) {
       await reset("id int primary key, n numeric(9, 1)");

@@ -114,7 +114,7 @@ const COLUMNS = `
     relkind = 'r' and not relhasrules and not relrowsecurity and version() !~* 'emscripten' and not exists (
       select from pg_trigger where tgrelid = attrelid and (not tgisinternal or tgconstrrelid = tgrelid)
         and (not $2::boolean or tgenabled in ('A', 'R'))) as "takesCopy",
-    has_table_privilege(attrelid, 'select') and ((relhasrules and exists (
+    has_table_privilege(attrelid, 'select') and (relkind = 'v' or (relhasrules and exists (
       select from pg_rewrite where ev_class = attrelid and ev_type <> '1' and is_instead)) or exists (
       select from pg_trigger where tgrelid = any(case relkind
           when 'p' then array(select relid::oid from pg_partition_tree(attrelid)) else array[attrelid] end)
