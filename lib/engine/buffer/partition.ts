@@ -28,6 +28,8 @@ export class Partition {
   firstCurrent = 0n;
   /** Whether its records without numbers are moving to the internal source. */
   isRenumbering = false;
+  /** How often such a move has begun. */
+  renumberCount = 0;
   /** After a start, while its dead letters may have no copy. */
   holdsOffset = false;
   /** Ends the run of its built-in source at once, which then starts again at its position. */

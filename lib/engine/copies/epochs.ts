@@ -97,7 +97,10 @@ export class Epochs {
     const id = idOf(log);
     const partition = buffer.source(id.sourceId).partition(id.partition);
     const { generation = 0, firstGeneration = 0 } = getOwnership(localState, id);
-    if (isRenumbering && !partition.isRenumbering) partition.unnumbered.invalidate();
+    if (isRenumbering && !partition.isRenumbering) {
+      partition.unnumbered.invalidate();
+      partition.renumberCount++;
+    }
     partition.isRenumbering = isRenumbering;
     partition.hasEarlierOwners = mayLack;
     partition.firstNumber = (BigInt(generation) << GENERATION_SHIFT) + 1n;

@@ -31,6 +31,7 @@ export class StoredBatch implements TakenBatch {
   readonly #holds: Hold[] = [];
   readonly receipts: readonly Receipt[];
   readonly #epoch: Revision;
+  readonly #renumberCount: number;
   #wasLoaded = false;
   #isHeld = false;
   #isKept = false;
@@ -45,6 +46,7 @@ export class StoredBatch implements TakenBatch {
     this.isReplay = size.log === lane.replayed;
     options.inProgress.bytes += size.bytes;
     this.#epoch = lane.epoch;
+    this.#renumberCount = lane.renumberCount;
     this.receipts = options.records.buffer.receipts.take(size);
     for (const { hold } of this.receipts) {
       if (hold !== undefined && hold.state !== "lost") this.addHold(hold as Hold);
@@ -103,7 +105,7 @@ export class StoredBatch implements TakenBatch {
     const { lane, size: slice, options: { records: { buffer } } } = this;
     if (this.#isKept) return;
     this.#isKept = true;
-    const isRenumbered = slice.log === lane.unnumbered && lane.isRenumbering;
+    const isRenumbered = slice.log === lane.unnumbered && lane.renumberCount > this.#renumberCount;
     const hasMoved = !this.isReplay && (lane.epoch !== this.#epoch || isRenumbered);
     if (!hasMoved) return buffer.receipts.put(slice, receipts);
     // The buffer counts the records of a batch that was settled before the move.
