@@ -53,6 +53,7 @@ export class Operator {
   async remove(id: NodeId, force: boolean): Promise<void> {
     this.#leaving.add(id);
     this.#world.hasChangedMembers = true;
+    this.#world.repeats.removedNodes.add(id);
     await this.#request(`remove n${id}${force ? " by force" : ""}`, async (plane, { records }) => {
       if (!this.#world.settings.records) return await plane.changeMembers({ type: "remove", id });
       return await records?.cluster.removal.remove(id, force, {}) === 0;

@@ -31,6 +31,8 @@ export class Repeats implements Invariant {
   readonly name = "repeats";
   /** False from the first crash or reset on. */
   isActive: boolean;
+  /** The operator has asked to remove them, which moves their partitions, also during a stop. */
+  readonly removedNodes = new Set<NodeId>();
   readonly #written = new Map<string, Written>();
   readonly #owners = new Map<string, NodeId>();
   /** When each node has last lost a partition. */
@@ -78,7 +80,8 @@ export class Repeats implements Invariant {
       }
       if (before === undefined || before === owner) continue;
       // A stop is no reason to give up a partition whose records would be repeated.
-      if (owner === undefined && world.machines[before - 1]?.process?.isStopping) continue;
+      const isStopping = world.machines[before - 1]?.process?.isStopping;
+      if (owner === undefined && isStopping && !this.removedNodes.has(before)) continue;
       this.#lostAt.set(before, Math.max(world.now, this.#lostAt.get(before) ?? 0));
     }
   }
