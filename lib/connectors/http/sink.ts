@@ -14,14 +14,14 @@ export const HTTP_SINK = sink({
     `The payload is the body of the request. [Log stores and bulk APIs](../log-stores.md) has \`body\`, \`response\` and
 \`halve\`, with recipes for Elasticsearch, OpenSearch, Loki and ClickHouse.
 
-| Response                                      | Effect                                                          |
-| --------------------------------------------- | --------------------------------------------------------------- |
-| 2xx                                           | the record is delivered; a warning counts signs of a refusal    |
-| 400, 409, 413, 422                            | the record becomes a dead letter; a batch is halved first       |
-| 410, 415 and other 4xx                        | the same if other records succeed; else the stage waits         |
+| Response                                      | Effect                                                                                               |
+| --------------------------------------------- | ---------------------------------------------------------------------------------------------------- |
+| 2xx                                           | the record is delivered; a warning counts signs of a refusal                                         |
+| 400, 409, 413, 422                            | the record becomes a dead letter; a batch is halved first                                            |
+| 410, 415 and other 4xx                        | the same if other records succeed; else the stage waits                                              |
 | 500                                           | the record is retried; if [many in a row](../records.md#order-and-failures) get 500, the stage waits |
-| 401 to 405, 407, 408, 421, 425, 426, 429, 451 | the stage waits until the service accepts requests              |
-| 3xx, 501 to 599, or none                      | the same                                                        |
+| 401 to 405, 407, 408, 421, 425, 426, 429, 451 | the stage waits until the service accepts requests                                                   |
+| 3xx, 501 to 599, or none                      | the same                                                                                             |
 
 With fewer than three waiting records, status 500 makes dead letters of them after their retries. To wait instead, set
 \`response: { success: true, retry: status == 500 }\`; a record that always gets 500 then blocks its partition.
@@ -53,13 +53,13 @@ applied again; for \`once\` without \`--data-dir\`, if the source has other opti
 The outcome of a request without a response, or with 502 or 504, is unknown. A batch is then repeated with the same records, also
 after a stop and in the next job. After status 500 it is repeated once, and then [halved](../log-stores.md#a-refused-batch).
 
-| A batch with an unknown outcome gets other keys                                | Warning |
-| ------------------------------------------------------------------------------ | ------- |
-| if it is halved, or gets later records because its URL keeps failing           | yes     |
-| after a stop or an edit, if it spans partitions or is cut differently          | yes     |
-| after an edit of the steps before the sink                                     | yes     |
+| A batch with an unknown outcome gets other keys                               | Warning |
+| ----------------------------------------------------------------------------- | ------- |
+| if it is halved, or gets later records because its URL keeps failing          | yes     |
+| after a stop or an edit, if it spans partitions or is cut differently         | yes     |
+| after an edit of the steps before the sink                                    | yes     |
 | after a stop or an edit, if its body differs, as with \`now()\` or a new \`body\` | no      |
-| after a crash, on another node, or after status 500 and a stop                                              | no      |
+| after a crash, on another node, or after status 500 and a stop                | no      |
 
 With \`batch: none\`, a key depends on no other record.
 
