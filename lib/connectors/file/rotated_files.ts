@@ -51,7 +51,7 @@ export class RotatedFiles {
     if (first === undefined || first.inode === origin.inode) return first;
     const length = await this.#measurePrefix(first, path);
     if (length === undefined) return first;
-    await this.#reportPrefix(first, length);
+    this.#warnOfPrefix(first, length);
     return await this.findFirst(path, { inode: -1, modifiedMs: first.modifiedMs });
   }
 
@@ -74,21 +74,24 @@ export class RotatedFiles {
       if (!isCopy || !await hasLines(sibling)) continue;
       const length = await this.#measurePrefix(sibling, path);
       if (length === undefined && isPlain) return sibling;
-      if (length !== undefined) await this.#reportPrefix(sibling, length);
+      if (length !== undefined) this.#warnOfPrefix(sibling, length);
       // It can also be an older file that was compressed late.
       else await this.#reportPackedCopy(sibling);
     }
     return undefined;
   }
 
-  /** A backup looks like the copy of a log that was truncated, and has got the same lines again. */
-  async #reportPrefix(copy: Sibling, length: number): Promise<void> {
+  /**
+   * A backup looks like the copy of a log that was truncated, and has got the same lines again. A backup is
+   * more likely, and must not fail a job, so this is no notice.
+   */
+  #warnOfPrefix({ path }: Sibling, length: number): void {
     if (length === 0 || length > FILE_LIMITS.bannerBytes) return;
     const { name } = this.options;
-    await this.#report(
-      copy,
-      `equals the first ${length} bytes of ${name}, which are delivered once; if ${name} was ` +
-        "truncated and these lines were written again, append the copy to it",
+    this.context.status.setWarning(
+      `copy ${path}`,
+      `${path} equals the first ${length} bytes of ${name}, which are delivered once; if ${name} ` +
+        "was truncated and these lines were written again, append the copy to it",
     );
   }
 

@@ -14,6 +14,7 @@ import { FILE_SOURCE } from "./source.ts";
 class Logs {
   readonly #points = new Map<number, ResumePoint>();
   readonly notices = new Set<string>();
+  readonly warnings = new Set<string>();
   path = "a.log";
   format = "raw";
   nowMs = Date.now() - 3_600_000;
@@ -46,7 +47,8 @@ class Logs {
 
   async start(endsWithInput: boolean): Promise<SourceRun[]> {
     const points = this.#points;
-    const status = new StageNotices(systemClock, undefined, (_key, message) => {
+    const warn = (message: string) => this.warnings.add(message.replaceAll(`${this.folder}/`, ""));
+    const status = new StageNotices(systemClock, warn, (_key, message) => {
       this.notices.add(message.replaceAll(`${this.folder}/`, ""));
       return Promise.resolve(true);
     });
@@ -121,7 +123,8 @@ test("the backup of a log that was empty is not read", async (logs) => {
   logs.write({ "a.log": "" });
   await logs.read();
   logs.write({ "a.log.bak": "1\n", "a.log": "1\n2\n" });
-  assert.deepEqual([await logs.read(), logs.reported], ["1 2", ["a.log.bak"]]);
+  assert.deepEqual([await logs.read(), logs.reported], ["1 2", []]);
+  assert.match([...logs.warnings].join(), /^a.log.bak equals the first 2 bytes/);
 });
 
 test("a new log of a pattern is read from its first rotated file on", async (logs) => {
@@ -206,14 +209,20 @@ test("a running source notices a truncation although the banner is the same", as
   assert.deepEqual(run.payloads, ["v1", "old", "v1", "new"]);
 });
 
-for (const [copy, text] of [["a.log.1", "v1\n"], ["a.log.1.gz", "v1\nold\n"]] as const) {
-  test(`${copy} is reported if it does not prove a truncation`, async (logs) => {
-    logs.write({ "a.log": "v1\n" });
-    await logs.read();
-    logs.write({ [copy]: text, "a.log": "v1\nnew\n" });
-    assert.deepEqual([await logs.read(), logs.reported], ["new", [copy]]);
-  });
-}
+test("a compressed copy is reported if it does not prove a truncation", async (logs) => {
+  logs.write({ "a.log": "v1\n" });
+  await logs.read();
+  logs.write({ "a.log.1.gz": "v1\nold\n", "a.log": "v1\nnew\n" });
+  assert.deepEqual([await logs.read(), logs.reported], ["new", ["a.log.1.gz"]]);
+});
+
+test("a copy with which the log starts gets a warning, and no notice", async (logs) => {
+  logs.write({ "a.log": "v1\n" });
+  await logs.read();
+  logs.write({ "a.log.1": "v1\n", "a.log": "v1\nnew\n" });
+  assert.deepEqual([await logs.read(), logs.reported], ["new", []]);
+  assert.match([...logs.warnings].join(), /^a.log.1 equals the first 3 bytes/);
+});
 
 test("NUL bytes at the start of a log are skipped", async (logs) => {
   logs.format = "json";

@@ -95,8 +95,9 @@ not read either, and a notice names it:
 
 - a name such as \`app.log.Tue\`, or a target that a link had in between;
 - another compression, such as xz;
-- a copy of a log that may have been truncated, if the log starts with all of it, or if the copy is compressed and both start
-  with the lines that were read.
+- a compressed copy of a log that may have been truncated, if both start with the lines that were read.
+
+If the log starts with all of a copy, that counts as a backup, and gets a warning.
 
 NUL bytes at the start of a followed file are skipped. They appear when a program keeps its offset after a truncation.
 
