@@ -1,9 +1,10 @@
 /** The start of a job. `BASELINE_BUNDLE` names the bundle of another version, which runs beside it. */
-import { join, resolve } from "@std/path";
+import { join } from "@std/path";
 import { PROGRAM } from "../program.ts";
 import { type Bench, format, percentile } from "./bench.ts";
 import { orderOf, STEPS, writeLines } from "./pipelines/job.ts";
 import { isInstalled } from "./tools.ts";
+import { findVersions } from "./versions.ts";
 
 type Run = { readonly seconds: number; readonly peakMib: number };
 
@@ -17,7 +18,9 @@ export const start: Bench = {
     const dir = await Deno.makeTempDir({ prefix: "conveyor-bench-" });
     try {
       await writeJob(dir);
-      const programs = await findPrograms();
+      const programs = new Map(
+        findVersions().entries().map(([name, { command }]) => [name, command]),
+      );
       return [
         ["Deno's cache", "program", "seconds", "our time is", "peak MiB"],
         ...await compare(programs, dir, "filled", rounds),
@@ -39,14 +42,6 @@ async function writeJob(dir: string): Promise<void> {
     spec: { source: { file: input }, steps: STEPS, sink: { file: join(dir, "out.jsonl") } },
   };
   await Deno.writeTextFile(join(dir, "job.yaml"), JSON.stringify(manifest));
-}
-
-async function findPrograms(): Promise<Map<string, readonly string[]>> {
-  const programs = new Map([["conveyor", PROGRAM.command]]);
-  const baseline = Deno.env.get("BASELINE_BUNDLE");
-  if (baseline === undefined) return programs;
-  const flags = JSON.parse(await Deno.readTextFile(join(baseline, "deno_flags.json"))) as string[];
-  return programs.set("baseline", [Deno.execPath(), "run", ...flags, resolve(baseline, "main.js")]);
 }
 
 async function compare(

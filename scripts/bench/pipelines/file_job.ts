@@ -1,5 +1,6 @@
 import { fromFileUrl, join } from "@std/path";
 import { isInstalled } from "../tools.ts";
+import { eachVersion } from "../versions.ts";
 import {
   BENTO_MAPPING,
   expectCount,
@@ -87,7 +88,7 @@ function jobOf({ recordOf, steps, mapping, floors, ...job }: FileWork): Job {
         output: { file: { path: output, codec: "lines" } },
       };
       const runs = new Map([
-        ["conveyor", checked("conveyor", () => runNode(dir, spec, count))],
+        ...eachVersion((program) => checked("conveyor", () => runNode(dir, spec, count, program))),
         ...ifBento(checked("bento", () => runBento(dir, bento))),
         ...floors(input, output).map(([name, command]) =>
           [name, checked(name, () => runCommand(command))] as const

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { join } from "@std/path";
 import { NodeProcess } from "../../node_process.ts";
+import type { Program } from "../../program.ts";
 import { isInstalled } from "../tools.ts";
 import { type Usage, usageOf } from "../usage.ts";
 
@@ -65,7 +66,12 @@ export async function writeLines(
 }
 
 /** Runs a new node until its ledger has `count` finished records. */
-export async function runNode(dir: string, spec: object, count: number): Promise<Run> {
+export async function runNode(
+  dir: string,
+  spec: object,
+  count: number,
+  program?: Program,
+): Promise<Run> {
   const dataDir = join(dir, "data");
   const manifests = join(dir, "pipelines");
   const manifest = { apiVersion: "conveyor.etl/v1", kind: "Pipeline", metadata: { name: "job" } };
@@ -76,6 +82,7 @@ export async function runNode(dir: string, spec: object, count: number): Promise
     dataDir,
     flags: ["--pipelines", manifests],
     env: { CONVEYOR_STEPS__PATHS: dir },
+    ...(program && { program }),
   });
   try {
     const { http } = await node.event("serving");

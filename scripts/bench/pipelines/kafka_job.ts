@@ -6,6 +6,7 @@ import { MockRegistry } from "../../../tests/support/kafka/mock_registry.ts";
 import { TestKafka } from "../../../tests/support/kafka/start.ts";
 import { isMet } from "../../../tests/support/needs/mod.ts";
 import { MissingTool } from "../tools.ts";
+import { eachVersion } from "../versions.ts";
 import {
   BENTO_MAPPING,
   expectCount,
@@ -91,7 +92,9 @@ async function prepare(
   const isWritten = (topic: string) => async () => await sizeOf(topic) >= keptOf(count);
   return {
     runs: new Map([
-      ["conveyor", checked("conveyor", (topic) => runNode(dir, specOf(topic), count))],
+      ...eachVersion((program) =>
+        checked("conveyor", (topic) => runNode(dir, specOf(topic), count, program))
+      ),
       ...ifBento(checked("bento", (topic) => runBento(dir, bentoOf(topic), isWritten(topic)))),
     ]),
     async [Symbol.asyncDispose]() {

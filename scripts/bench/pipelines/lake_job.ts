@@ -4,6 +4,8 @@ import { AWS_TEST_ENV } from "../../../tests/support/s3/mock.ts";
 import { MINIO, startMinio } from "../../../tests/support/s3/tools.ts";
 import { isInstalled, MissingTool } from "../tools.ts";
 import { countLines } from "./file_job.ts";
+import type { Program } from "../../program.ts";
+import { eachVersion } from "../versions.ts";
 import {
   expectCount,
   ifBento,
@@ -38,11 +40,16 @@ async function prepareLake(dir: string, count: number) {
       credentials: { id, secret },
     },
     // A node does not know that its input has ended, so the objects are short.
-    upload: (prefix: string) =>
-      runNode(dir, {
-        source: { file: input },
-        sink: { s3: { ...s3, prefix, format: "parquet", every: "500ms" } },
-      }, count),
+    upload: (prefix: string, program?: Program) =>
+      runNode(
+        dir,
+        {
+          source: { file: input },
+          sink: { s3: { ...s3, prefix, format: "parquet", every: "500ms" } },
+        },
+        count,
+        program,
+      ),
   };
 }
 
@@ -68,7 +75,7 @@ export const toLakeJob: Job = {
       },
     };
     const runs = new Map([
-      ["conveyor", () => upload("ours/")],
+      ...eachVersion((program) => () => upload("ours/", program)),
       ...ifBento(() => runBento(dir, bento)),
     ]);
     return { runs, [Symbol.asyncDispose]: minio[Symbol.asyncDispose] };
@@ -99,7 +106,7 @@ export const fromLakeJob: Job = {
       output: { file: { path: output, codec: "lines" } },
     };
     const runs = new Map([
-      ["conveyor", checked("conveyor", () => runNode(dir, spec, count))],
+      ...eachVersion((program) => checked("conveyor", () => runNode(dir, spec, count, program))),
       ...ifBento(checked("bento", () => runBento(dir, bento))),
     ]);
     return { runs, [Symbol.asyncDispose]: minio[Symbol.asyncDispose] };

@@ -3,6 +3,7 @@ import { TestMysql } from "../../../tests/support/mysql/start.ts";
 import { isMet } from "../../../tests/support/needs/mod.ts";
 import { MissingTool } from "../tools.ts";
 import { bentoOf, COLUMNS, specOf, writeCsv } from "./csv_to_sql.ts";
+import { eachVersion } from "../versions.ts";
 import { expectCount, ifBento, type Job, keptOf, type Run, runBento, runNode } from "./job.ts";
 
 /** Bento cannot write a time with a zone into a `datetime`. */
@@ -43,7 +44,7 @@ export const mysqlJob: Job = {
     });
     return {
       runs: new Map([
-        ["conveyor", checked("conveyor", () => runNode(dir, spec, count))],
+        ...eachVersion((program) => checked("conveyor", () => runNode(dir, spec, count, program))),
         ...ifBento(checked("bento", () => runBento(dir, bento))),
       ]),
       [Symbol.asyncDispose]: () => server[Symbol.asyncDispose](),

@@ -4,6 +4,7 @@ import { isMet } from "../../../tests/support/needs/mod.ts";
 import { TestPostgres } from "../../../tests/support/postgres/start.ts";
 import { MissingTool, requireTools } from "../tools.ts";
 import { bentoOf, COLUMNS, FIELDS, specOf, writeCsv } from "./csv_to_sql.ts";
+import { eachVersion } from "../versions.ts";
 import {
   expectCount,
   ifBento,
@@ -55,7 +56,9 @@ export const postgresJob: Job = {
     const copy = ["psql", url, "-c", `\\copy orders (${FIELDS.join()}) from '${input}' csv header`];
     return {
       runs: new Map([
-        ["conveyor", checked("conveyor", keptOf(count), () => runNode(dir, spec, count))],
+        ...eachVersion((program) =>
+          checked("conveyor", keptOf(count), () => runNode(dir, spec, count, program))
+        ),
         ["conveyor, no key", inserts(false)],
         ["conveyor, exactlyOnce", inserts(true)],
         ...ifBento(checked("bento", keptOf(count), () => runBento(dir, bento))),
