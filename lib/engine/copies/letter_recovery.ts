@@ -7,6 +7,7 @@ import {
   type NewDeadLetter,
   originOfCopy,
   type RecordWrite,
+  type StoredDeadLetter,
 } from "../../cluster/storage/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
 import { decodeDeadLetterInfo } from "../store/dead_letter_info.ts";
@@ -178,17 +179,22 @@ export class LetterRecovery {
         this.#highest = Math.max(this.#highest, after = last.position);
         store.nextDeadLetterPosition(last.position);
         const deadLetters: NewDeadLetter[] = [];
+        const removedDeadLetters: DeadLetterKey[] = [];
         for (const letter of letters) {
           const info = decodeDeadLetterInfo(letter.info);
           if (isSuperseded(plane.localState, placement, origin, letter, info)) continue;
-          const own = await this.#infoAt(letter);
+          const own = await this.#ownAt(letter);
           if (own === undefined) deadLetters.push(letter);
           // A dead letter since the start has taken its position.
-          else if (Buffer.compare(own, letter.info) !== 0) {
+          else if (Buffer.compare(own.info, letter.info) !== 0) {
             deadLetters.push({ ...letter, position: store.nextDeadLetterPosition() });
+          } else if (own.payload?.length === 0 && letter.payload.length > 0) {
+            // The copy of an earlier holder was damaged.
+            deadLetters.push({ ...letter, position: store.nextDeadLetterPosition() });
+            removedDeadLetters.push(letter);
           }
         }
-        await this.#write({ deadLetters });
+        await this.#write({ deadLetters, removedDeadLetters });
         count += deadLetters.length;
       }
     }
@@ -206,11 +212,13 @@ export class LetterRecovery {
   }
 
   /** Also finds a dead letter whose replay is not finished. */
-  async #infoAt({ pipelineId, stageId, position }: DeadLetterKey): Promise<Uint8Array | undefined> {
+  async #ownAt(
+    { pipelineId, stageId, position }: DeadLetterKey,
+  ): Promise<StoredDeadLetter | undefined> {
     const after = { stageId, position: position - 1 };
     const [found] = await this.options.replayed.withOwn
       .listDeadLetters({ pipelineId, stageId, after, limit: 1 });
-    return found?.position === position ? found.info : undefined;
+    return found?.position === position ? found : undefined;
   }
 
   async #write(write: RecordWrite): Promise<void> {
