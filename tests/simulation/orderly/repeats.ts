@@ -22,6 +22,8 @@ export type Write = {
   readonly copies: number;
   /** When an ordered service has last got an earlier record for a retry. Older writes follow that again. */
   readonly retriedAt?: Millis | undefined;
+  /** When the sink has got it, if it has held it since. */
+  readonly heldSince?: Millis | undefined;
 };
 
 type Written = { total: number; sinceMove: number; nodeId: NodeId; at: Millis };
@@ -50,7 +52,8 @@ export class Repeats implements Invariant {
     return process.isStopping && hasMajority && this.world.now - startedAt < PATIENCE_MS;
   }
 
-  onWritten({ nodeId }: NodeProcess, { sink, record, part, copies, retriedAt = -1 }: Write): void {
+  onWritten({ nodeId }: NodeProcess, write: Write): void {
+    const { sink, record, part, copies, retriedAt = -1, heldSince } = write;
     if (!this.isActive) return;
     const { world } = this;
     const name = `${record}.${part} at ${sink}`;
@@ -59,7 +62,7 @@ export class Repeats implements Invariant {
     const hasMoved = last?.nodeId !== nodeId || last.at <= (this.#lostAt.get(nodeId) ?? -1);
     const total = (last?.total ?? 0) + 1;
     const sinceMove = hasMoved ? 1 : last.sinceMove + 1;
-    this.#written.set(name, { total, sinceMove, nodeId, at: world.now });
+    this.#written.set(name, { total, sinceMove, nodeId, at: heldSince ?? world.now });
     world.coverage.count("writes checked for repeats");
     if (sinceMove > copies) world.fail(REPEAT_CHECKS.once, `${name} is written ${total} times`);
     else if (total > copies) this.#repeatedRecords.add(record);

@@ -55,7 +55,7 @@ class Sink implements Step {
         return DONE;
       }
       if (!this.#upload?.isOpen) this.#upload = new Upload(target, context);
-      this.#upload.items.push(item);
+      this.#upload.items.push({ ...item, heldSince: target.world.now });
       return held(this.#upload);
     });
   }

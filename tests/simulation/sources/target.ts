@@ -52,12 +52,15 @@ export class Target extends Client {
     return false;
   }
 
-  add(items: readonly Item[], { stageId: sink, timers }: StepContext): void {
+  add(
+    items: readonly (Item & { readonly heldSince?: Millis })[],
+    { stageId: sink, timers }: StepContext,
+  ): void {
     const { processes, repeats } = this.world;
     for (const process of processes.filter(({ clock }) => clock === timers)) {
-      for (const { n, part } of items) {
+      for (const { n, part, heldSince } of items) {
         const copies = this.replayed.has(n) || (part > 0 && this.mayRepeatParts) ? Infinity : 1;
-        repeats.onWritten(process, { sink, record: `${n}`, part, copies });
+        repeats.onWritten(process, { sink, record: `${n}`, part, copies, heldSince });
       }
     }
     const names = items.map(({ n, part }) => `${n}.${part}`);

@@ -7,7 +7,7 @@ import type { Target } from "./target.ts";
 /** Records that a sink holds. They are written together, or lost. */
 export class Upload implements Hold {
   readonly stageId: string;
-  readonly items: Item[] = [];
+  readonly items: (Item & { readonly heldSince: number })[] = [];
   readonly ended: Promise<void>;
   state: Hold["state"] = "pending";
   isOpen = true;

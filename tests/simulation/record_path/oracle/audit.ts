@@ -42,6 +42,16 @@ export class Audit {
     return undefined;
   }
 
+  /** A replay starts at the steps that an edit has added before its stage, and these can drop it. */
+  #isFilteredInReplay(record: SentRecord, stageId: string, item: Item): boolean {
+    const pipeline = this.#pipeline;
+    if (!pipeline.hasFailedAt(stageId, item) || !this.promises.mayBeReplayed(record)) return false;
+    return this.promises.graphsOf(record).flatMap(({ edges }) => edges).some(({ from, to }) =>
+      to === stageId && isService(from) && pipeline.wasProcessed(from, item) &&
+      outputsOf(from, item)?.length === 0
+    );
+  }
+
   /** Follows an item from a stage on. Each stage may have routed it by another version. */
   #findGap(
     record: SentRecord,
@@ -52,7 +62,7 @@ export class Audit {
     const isDead = this.#letters.get(recordKey(record))?.some((letter) =>
       letter.stageId === "" || (letter.stageId === stageId && letter.item.part === item.part)
     );
-    if (isDead) return undefined;
+    if (isDead || this.#isFilteredInReplay(record, stageId, item)) return undefined;
     const missing = `${itemKey(item)} has neither passed ${stageId} nor is it a dead letter there`;
     if (isService(stageId) && !this.#pipeline.wasProcessed(stageId, item)) return missing;
     if (kindOf(stageId) === "sink") return undefined;
