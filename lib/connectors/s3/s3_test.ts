@@ -189,9 +189,9 @@ Deno.test("s3 sink: an upload whose response is lost is stored once", async () =
 
 Deno.test("s3 sink: a stop between two objects warns of those that are written again", async () => {
   await using s3 = new MockS3();
-  const context = testContext();
+  const status = new StageNotices(systemClock);
   const options = { ...s3.options, prefix: "${record.json.c}/" };
-  await withSink(S3_SINK, options, context, async (sink) => {
+  await withSink(S3_SINK, options, testContext({ status }), async (sink) => {
     const records = RecordList.of([record({ c: "a" }), record({ c: "b" })]);
     const hold = holdOf((await sink.call(records, signal))[0])!;
     s3.intercept = ({ method, url }) => {
@@ -202,7 +202,7 @@ Deno.test("s3 sink: a stop between two objects warns of those that are written a
     hold.flush();
     await hold.ended;
     assert.deepEqual([hold.state, s3.keys.length], ["lost", 1]);
-    assert.match(context.status.warnings.join(), /records of 1 object are written a second time/);
+    assert.match(status.warnings.join(), /records of 1 object are written a second time/);
   });
 });
 
