@@ -135,7 +135,9 @@ function casesOf(kind: StepKind, { dir, http, tcp }: Places): Case[] {
 /** Without the options of the example that exclude the planted one, or with those that it needs. */
 function* variantsOf({ options }: Case): Generator<unknown> {
   yield options;
-  const { tls, registry, signature, cursor } = Object(options);
+  const { tls, registry, signature, cursor, body } = Object(options);
+  if (body?.action) yield { ...options as object, batch: "lines" };
+  if (body?.envelope) yield { ...options as object, batch: "json" };
   if (cursor?.parameter) yield { ...options as object, cursor: { field: "next", ...cursor } };
   if (signature) yield { ...options as object, signature: { header: "a", ...signature } };
   if (signature) yield { ...options as object, signature: { scheme: "slack", ...signature } };
