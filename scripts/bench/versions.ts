@@ -11,7 +11,7 @@ export function findVersions(): ReadonlyMap<string, Program> {
   return versions.set("baseline", { command, cwd: PROGRAM.cwd });
 }
 
-/** One entry of the runs of a job for each version. */
+/** Returns an entry of `runs` for the program under test, and one for the baseline if it is set. */
 export function eachVersion<T>(runOf: (program: Program) => T): (readonly [string, T])[] {
   return Array.from(findVersions(), ([name, program]) => [name, runOf(program)]);
 }

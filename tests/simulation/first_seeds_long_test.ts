@@ -54,7 +54,7 @@ for (const simulator of ["records", "edits", "sources"] as const) {
   });
 }
 
-Deno.test("a node goes on while a moved batch waits behind dead letters without space", async () => {
+Deno.test("a node keeps running while a moved batch waits behind dead letters without space", async () => {
   const { failures } = await sweepOrderly("records", { from: 1003, to: 1003 });
   assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
 });

@@ -22,7 +22,7 @@ export async function startOpenSearch(folder: string): Promise<Server> {
   const address = freeAddress();
   const transport = freeAddress();
   const home = join(folder, "opensearch");
-  // It writes to its own folder.
+  // OpenSearch writes to its installation folder, so each server gets a copy.
   await run("cp", "-rs", toolPath("opensearch/libexec/opensearch"), home);
   for (const name of ["bin", "config", "modules"]) {
     await Deno.remove(join(home, name), { recursive: true });

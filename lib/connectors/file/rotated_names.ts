@@ -7,7 +7,7 @@ const PACKED = /\.(gz|zstd?|xz|bz2|lz4|lzma|lzo?|br|zip|7z|z)$/i;
 export type RotatedName = {
   /** For example `orders.jsonl.#`, `orders.jsonl-#` or `orders-#.jsonl`. */
   readonly shape: string;
-  /** The date or number that `#` stands for; empty in a name such as `orders.jsonl.old`. */
+  /** The date or number at the place of `#`; empty in a name such as `orders.jsonl.old`. */
   readonly label: string;
 };
 

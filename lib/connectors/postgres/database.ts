@@ -52,7 +52,7 @@ type ResultField = {
 /** Of results without rows. */
 const FIELDS = new WeakMap<readonly unknown[], readonly ResultField[]>();
 
-/** Of results without rows, from the command tag. */
+/** The row count in the command tag of each result that has no rows. */
 const ROW_COUNTS = new WeakMap<readonly unknown[], number | null>();
 
 /** The number of rows that a statement without a result has written. */

@@ -33,7 +33,7 @@ export function isMisfit(error: unknown): boolean {
     !/^(PL\/|SQL )/m.test(String((error as { where?: string }).where));
 }
 
-/** Its state is that of any violated check. */
+/** A missing partition has the SQLSTATE of any violated check, so the routine identifies it. */
 export function lacksPartition(error: unknown): boolean {
   return sqlState(error) === "23514" &&
     (error as { routine?: string }).routine === "ExecFindPartition";

@@ -229,7 +229,7 @@ export class PostgresSession implements Session<PostgresColumn> {
       cells.noteSkipped(check.table, count);
       return answer;
     });
-    // It is not awaited after an error before it.
+    // The caller does not await this promise if an earlier statement fails.
     checked.catch(() => {});
     return checked;
   }

@@ -19,8 +19,8 @@ export function inputOf(source: Stage | undefined, partition: number): string {
 }
 
 /**
- * See `StagePlan.partsVersion`. Behind a service or a join, several parts can have one id, so it stands for
- * them only while the same parts arrive.
+ * See `StagePlan.partsVersion`. Behind a service or a join, several parts can share an id, so the id
+ * identifies them only while the same parts arrive.
  */
 export function partsVersionOf(spec: PipelineSpec, identity: StageIdentity | undefined): string {
   const path = new Set(identity && [identity]);

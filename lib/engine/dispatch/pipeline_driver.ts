@@ -33,7 +33,7 @@ export interface TakenBatch {
   readonly lane: LaneKey;
   readonly size: BatchSize;
   readonly isReplay: boolean;
-  /** Of earlier attempts at its records. */
+  /** What the stages answered in earlier attempts to deliver these records. */
   readonly receipts?: readonly Receipt[];
   /** `later` while its partition may have got another owner; `never` once it has one. */
   permission(): "now" | "later" | "never";

@@ -190,7 +190,7 @@ export class PipelineRunner implements PipelinePorts {
     const isNodeFull = !request.isFirst && inProgress.bytes >= limits.bytesInFlight;
     if (events.isStopping || this.#isDeleted || isNodeFull) return "later";
     options.held.check(partition);
-    // Its records come again, and need its receipts.
+    // A stale batch must end first: the next batch has the same records, and needs its receipts.
     if (this.driver.endStaleBatches(lane)) return "empty";
     const available = backlog.waiting - recordsInProgress -
       options.held.countOf(backlog.pipelineId);

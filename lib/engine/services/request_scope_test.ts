@@ -19,7 +19,7 @@ function stateWith(topic: string, createdAt: number): ReplicatedState {
   return state;
 }
 
-Deno.test("a pipeline that is applied anew has another scope, and a job only with another input", () => {
+Deno.test("a pipeline that is created again has another scope, and a job only with another input", () => {
   const states = [stateWith("a", 10), stateWith("a", 20), stateWith("b", 30)];
   for (
     const [job, expected] of [[undefined, [0, 1, 2]], [{ keepsPositions: false }, [

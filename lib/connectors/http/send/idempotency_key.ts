@@ -13,7 +13,7 @@ export type RequestContent = {
   readonly body: Uint8Array;
 };
 
-/** Names one request. Undefined if a record has no number or key, and so cannot be told from others. */
+/** Returns the key of one request; undefined if a record has no number or key to identify it. */
 export function idempotencyKey(
   { records, target, body }: RequestContent,
   scope: RequestScope | undefined,

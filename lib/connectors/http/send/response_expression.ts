@@ -45,7 +45,7 @@ export function responseCondition(): z.ZodType<ResponseExpression<boolean>, stri
   return schemaOf(compileExpression);
 }
 
-/** Its result is JSON text. */
+/** The schema of an option whose expression returns a value, as JSON text. */
 export function responseValue(): z.ZodType<ResponseExpression<string>, string | boolean> {
   return schemaOf(compileJson);
 }

@@ -49,7 +49,7 @@ export class OwnerLease {
     return remaining > 0;
   }
 
-  /** As `isValid`, but false shortly before its end. An idle node then gets `onRenewed` a moment later. */
+  /** Whether the lease lasts long enough to start a call. If not, `onRenewed` follows its renewal. */
   get allowsCall(): boolean {
     if (!this.isValid) return false;
     const allows = this.#remainingMs >= CALLS_ABOVE * (this.#confirmation?.validMs ?? 0);

@@ -78,7 +78,7 @@ export class Delivery<R extends Item> {
     private readonly stage: DeliveryStage,
     readonly records: RecordList<R>,
     readonly isReplay: boolean,
-    /** Those whose outcome is unknown, for the records without a verdict. */
+    /** The unanswered request that each record without a verdict was last sent in, if any. */
     readonly requests: OpenRequests = new Map(),
   ) {
     this.results = new Array(records.length);

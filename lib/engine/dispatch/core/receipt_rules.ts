@@ -1,4 +1,4 @@
-/** Makes receipts of what a stage has answered, and finds them again when a batch starts anew. */
+/** Makes receipts of what a stage has answered, and finds them again when a batch restarts. */
 import type { RecordList } from "../../../model/record/mod.ts";
 import type { Part, Receipt } from "../../buffer/mod.ts";
 import type { Delivery } from "./delivery.ts";
