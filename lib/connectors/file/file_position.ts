@@ -153,7 +153,7 @@ export function encodeListed(
   );
 }
 
-/** Older versions ignore it, and read the file at the path from its start. */
+/** The position of a log without a record. From feature version 6 on. */
 export function encodeOrigin({ inode, modifiedMs }: Origin): Uint8Array {
   return new TextEncoder().encode(JSON.stringify({ origin: [inode, modifiedMs] }));
 }

@@ -17,6 +17,8 @@ import {
 
 /** Older nodes do not know positions without a record. */
 const MARKS_SINCE = 4;
+/** Older nodes do not know the origin of a log. */
+const ORIGINS_SINCE = 6;
 
 /** Keeps in the position of a partition whether its file has unread records, and reports their loss. */
 export class UnreadInput {
@@ -57,7 +59,8 @@ export class UnreadInput {
 
   /** A log has had no record yet. Its file must still be found after a rotation. */
   onEmpty(origin: Origin): void {
-    if (!this.exists) this.#mark(encodeOrigin(origin));
+    const isKnown = (this.context.featureVersion?.() ?? Infinity) >= ORIGINS_SINCE;
+    if (isKnown && !this.exists) this.#mark(encodeOrigin(origin));
   }
 
   /** The records up to `last` may have to wait for room. */
