@@ -25,11 +25,15 @@ export function sourceProgram(root: string): Program {
   return { command: [Deno.execPath(), ...START.slice(0, -NODE_FLAGS.length)], cwd: root };
 }
 
+/** The bundle in `folder`. */
+export function bundleProgram(folder: string): Program {
+  return { command: [Deno.execPath(), "run", ...RUN_FLAGS, join(folder, "main.js")], cwd: ROOT };
+}
+
 function selectProgram(): Program {
   if (BINARY !== undefined) return { command: [BINARY], cwd: "/" };
   const bundle = resolvePath(Deno.env.get("NODE_BUNDLE"));
-  if (bundle === undefined) return sourceProgram(ROOT);
-  return { command: [Deno.execPath(), "run", ...RUN_FLAGS, join(bundle, "main.js")], cwd: ROOT };
+  return bundle === undefined ? sourceProgram(ROOT) : bundleProgram(bundle);
 }
 
 export const PROGRAM: Program = selectProgram();

@@ -25,6 +25,8 @@ export type StartOptions = {
   readonly flags?: readonly string[];
   /** Replaces the program under test. */
   readonly program?: Program;
+  /** Adds to the environment variables of the cluster. */
+  readonly env?: Readonly<Record<string, string>>;
 };
 
 /** A member of a cluster. Its process can be stopped and started again. */
@@ -53,12 +55,14 @@ export class ClusterNode {
   }
 
   /** Starts the process without waiting for it. */
-  spawn({ peers = this.peers, flags = [], program = PROGRAM }: StartOptions = {}): NodeProcess {
+  spawn(
+    { peers = this.peers, flags = [], program = PROGRAM, env }: StartOptions = {},
+  ): NodeProcess {
     const { grpc, raft, under = [] } = this.addresses;
     const isLocal = grpc.startsWith("127.");
     this.#process = NodeProcess.start({
       dataDir: this.dataDir,
-      env: this.env,
+      env: { ...this.env, ...env },
       commandPrefix: under,
       program,
       flags: [

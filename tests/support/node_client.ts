@@ -32,6 +32,7 @@ export type CallOptions = {
   readonly stale?: boolean;
   /** Trace context of the caller, in the format of W3C Trace Context. */
   readonly traceparent?: string;
+  readonly token?: string;
 };
 
 const DEADLINE_MS = 20_000;
@@ -73,11 +74,12 @@ export class NodeClient {
   tryCall<In, Out>(
     { path, requestSerialize, responseDeserialize }: ClientMethod<In, Out>,
     request: In,
-    { deadlineMs = DEADLINE_MS, stale = false, traceparent }: CallOptions = {},
+    { deadlineMs = DEADLINE_MS, stale = false, traceparent, token }: CallOptions = {},
   ): Promise<CallResult<Out>> {
     const metadata = new Metadata();
     if (stale) metadata.set("x-conveyor-read", "stale");
     if (traceparent !== undefined) metadata.set("traceparent", traceparent);
+    if (token !== undefined) metadata.set("authorization", `Bearer ${token}`);
     const { channel } = this;
     return new Promise((resolve) => {
       const call = channel.makeUnaryRequest(

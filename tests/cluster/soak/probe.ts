@@ -1,0 +1,34 @@
+// Loaded into each node of a soak with `--preload`. On SIGUSR2 it collects garbage and writes the size
+// of the heap to SOAK_PROBE/PID.json.
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { writeHeapSnapshot } from "node:v8";
+
+const FOLDER = Deno.env.get("SOAK_PROBE");
+const { gc } = globalThis as unknown as { readonly gc: () => void };
+
+async function report(): Promise<void> {
+  gc();
+  // Finalizers run after a collection, and release more for the next.
+  await sleep(10);
+  gc();
+  const { heapUsed, external, rss } = Deno.memoryUsage();
+  const path = `${FOLDER}/${Deno.pid}`;
+  const snapshot = await Deno.readTextFile(`${path}.snapshot`).catch(() => "");
+  if (snapshot !== "") writeHeapSnapshot(snapshot);
+  const memory = { heapBytes: heapUsed + external, residentBytes: rss };
+  await Deno.writeTextFile(`${path}.new`, JSON.stringify(memory));
+  await Deno.rename(`${path}.new`, `${path}.json`);
+}
+
+/** Keeps `mibPerMinute` of heap, and a descriptor per second. */
+function plantLeak(mibPerMinute: number): void {
+  const kept: unknown[] = [];
+  const doublesPerSecond = Math.round(mibPerMinute * 2 ** 20 / 60 / 8);
+  setInterval(() => {
+    kept.push(new Array(doublesPerSecond).fill(0.5), Deno.openSync(new URL(import.meta.url)));
+  }, 1_000);
+}
+
+Deno.addSignalListener("SIGUSR2", () => void report());
+if (Deno.env.has("SOAK_LEAK")) plantLeak(Number(Deno.env.get("SOAK_LEAK")));
