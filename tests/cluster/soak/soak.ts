@@ -119,7 +119,8 @@ class Soak {
   async #repeat({ name, everyMs }: Churn, cycle: Cycle): Promise<void> {
     const counts = { total: 0, inLastThird: 0 };
     this.#cycles.set(name, counts);
-    for (let round = 0, nextMs = 0; await this.#waitUntil(nextMs); round++) {
+    let nextMs = 0;
+    for (let round = 0; await this.#waitUntil(nextMs); round++) {
       nextMs = this.#nowMs + everyMs;
       if (!await this.#attempt(name, () => cycle(round))) continue;
       counts.total++;
