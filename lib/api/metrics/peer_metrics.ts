@@ -45,4 +45,9 @@ export class PeerMetrics implements TransportMetrics {
   onConnected(to: NodeId, isConnected: boolean): void {
     this.#connected.set(to, isConnected);
   }
+
+  onRemoved(id: NodeId): void {
+    this.#dropped.delete(id);
+    this.#connected.delete(id);
+  }
 }

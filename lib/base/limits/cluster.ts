@@ -36,6 +36,8 @@ export const RAFT_LIMITS = {
   groupBytes: 512 * KIB,
   /** Entries kept after a snapshot for followers that lag slightly. */
   logTailEntries: 5_000,
+  /** Bytes of the same entries. */
+  logTailBytes: 16 * MIB,
   /** Entries removed from the log at a time, so that other writes are not delayed. */
   compactionStep: 800,
   /** Log growth in bytes that triggers a snapshot before `snapshot_interval` does. */

@@ -12,7 +12,7 @@ export const RECORD_LIMITS = {
   recordBytes: 8 * MIB,
   /** Bytes per record with the fields that the router adds, and per transform output. */
   payloadBytes: 16 * MIB,
-  /** Free space in the records database from which a start shrinks it. */
+  /** Free space in the database of records or of the log from which a start shrinks it. */
   shrinkMinFreeBytes: 16 * MIB,
   /** A database with more data is not shrunk, since copying it would delay the start. */
   shrinkMaxUsedBytes: 256 * MIB,

@@ -192,6 +192,7 @@ export class Node {
       stats: this.#stats,
       limits,
       lastIndex: recovered.snapshot?.position.index ?? 0,
+      tail: recovered.tail,
       recentEvents: () => this.#serviceWatches.recentEvents(),
       onStateReplaced: (history) => this.#onStateReplaced(history),
       onMembersReplaced: () => this.#updateTransport(),

@@ -5,6 +5,7 @@ import type { ClusterTransport } from "../transport/mod.ts";
 import type { Applier } from "./consensus/applier.ts";
 import type { RaftDriver } from "./consensus/raft_driver.ts";
 import type { NodeOptions } from "./node_options.ts";
+import type { LogTail } from "./snapshots/log_tail.ts";
 import { SnapshotReceiver } from "./snapshots/snapshot_receiver.ts";
 import { SnapshotSender } from "./snapshots/snapshot_sender.ts";
 import { SnapshotTaker } from "./snapshots/snapshot_taker.ts";
@@ -25,6 +26,7 @@ type NodeParts = {
   readonly limits: NodeLimits;
   /** Index of the stored snapshot; 0 if there is none. */
   readonly lastIndex: LogIndex;
+  readonly tail: LogTail;
   readonly recentEvents: () => EventHistory;
   readonly onStateReplaced: (history: EventHistory) => void;
   readonly onMembersReplaced: () => void;
@@ -34,7 +36,7 @@ type NodeParts = {
 /** Connects the taking, sending and receiving of snapshots to each other and to the node. */
 export function createSnapshots(options: NodeOptions, parts: NodeParts): NodeSnapshots {
   const { stores, settings, clock, timers, logger } = options;
-  const { driver, applier, transport, stats, limits, lastIndex } = parts;
+  const { driver, applier, transport, stats, limits, lastIndex, tail } = parts;
   const { recentEvents, onStateReplaced, onMembersReplaced, fail } = parts;
   const { core } = driver;
   const taker = new SnapshotTaker({
@@ -47,6 +49,7 @@ export function createSnapshots(options: NodeOptions, parts: NodeParts): NodeSna
     timers,
     limits,
     lastIndex,
+    tail,
     isSending: () => sender.isSending,
     replicatedIndex: () => Math.min(...core.peers().map(({ matchIndex }) => matchIndex)),
     clock,

@@ -28,6 +28,7 @@ import {
   type StoredSnapshot,
 } from "../storage/mod.ts";
 import { toFatalError } from "./consensus/raft_driver.ts";
+import { LogTail, type TailLimits } from "./snapshots/log_tail.ts";
 import { ChangeHistory } from "./watches/change_history.ts";
 
 /** Snapshot chunks that are read at once. */
@@ -42,10 +43,12 @@ export type RecoveredNode = {
   readonly position: LogPosition;
   /** The events before that position, as far as they are known. */
   readonly history: ChangeHistory<ServiceEvent>;
+  /** Has the entries of the log up to `position`. */
+  readonly tail: LogTail;
 };
 
 type Stores = { readonly log: LogStore; readonly snapshots: SnapshotStore };
-type HistoryLimits = Pick<NodeLimits, "historyEvents" | "historyBytes">;
+type RecoveryLimits = Pick<NodeLimits, "historyEvents" | "historyBytes"> & TailLimits;
 
 /**
  * Reads the snapshot and the log, and applies the entries that are known to be committed. Throws
@@ -55,7 +58,7 @@ type HistoryLimits = Pick<NodeLimits, "historyEvents" | "historyBytes">;
 export async function recoverNode(
   stores: Stores,
   identity: Identity,
-  limits: HistoryLimits,
+  limits: RecoveryLimits,
 ): Promise<RecoveredNode> {
   try {
     return await recover(stores, identity, limits);
@@ -80,7 +83,7 @@ export function applyUncommitted({ raft, state }: RecoveredNode): ReplicatedStat
 async function recover(
   { log: logStore, snapshots }: Stores,
   identity: Identity,
-  limits: HistoryLimits,
+  limits: RecoveryLimits,
 ): Promise<RecoveredNode> {
   const snapshot = await snapshots.latest();
   const { state, history } = snapshot === undefined
@@ -103,12 +106,12 @@ async function recover(
 
 function result(
   { hardState, base, termRuns, lastIndex }: RecoveredLog,
-  { state, position, history, entries, memberships }: Replay,
+  { state, position, history, entries, memberships, tail }: Replay,
   snapshot: StoredSnapshot | undefined,
 ): RecoveredNode {
   const applied = position.index;
   const raft = { hardState, base, termRuns, lastIndex, applied, entries, memberships };
-  return { raft, state, snapshot, position, history };
+  return { raft, state, snapshot, position, history, tail };
 }
 
 function raiseTerm(hardState: HardState, term: Term): HardState {
@@ -141,13 +144,14 @@ class Replay {
   readonly entries: Entry[] = [];
   readonly history: ChangeHistory<ServiceEvent>;
   readonly memberships: Membership[];
+  readonly tail: LogTail;
   position: LogPosition;
 
   constructor(
     public state: ReplicatedState,
     { afterRevision, events }: EventHistory,
     snapshot: StoredSnapshot | undefined,
-    limits: HistoryLimits,
+    limits: RecoveryLimits,
   ) {
     this.position = snapshot?.position ?? ORIGIN;
     this.history = new ChangeHistory({
@@ -155,12 +159,15 @@ class Replay {
       bytes: limits.historyBytes,
       estimateBytes: estimateEventBytes,
     }, afterRevision);
+    this.tail = new LogTail(limits);
     this.history.reset(afterRevision, events);
     this.memberships = snapshot === undefined ? [] : [snapshot.membership];
   }
 
   visit(entry: Entry, isCommitted: boolean): void {
-    if (entry.index <= this.position.index) return;
+    const isInSnapshot = entry.index <= this.position.index;
+    if (isInSnapshot || isCommitted) this.tail.add(entry);
+    if (isInSnapshot) return;
     if (entry.kind === "membership") this.memberships.push(decodeMembership(entry));
     if (!isCommitted) {
       this.entries.push(entry);

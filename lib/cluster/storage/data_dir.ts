@@ -78,6 +78,7 @@ export async function openDataDir(
     const identity = openIdentity(path, nodeId, freshIncarnation);
     const mark = closeLater(new LogMarkFile(join(path, FILE_NAMES.mark)));
     const format = () => identity.format;
+    await shrinkDatabase(join(path, FILE_NAMES.log));
     const log = new KvLogStore(closeLater(await openKv(join(path, FILE_NAMES.log))), mark, format);
     const snapshotFile = join(path, FILE_NAMES.snapshots);
     const snapshotKv = closeLater(await openKv(snapshotFile));

@@ -11,6 +11,7 @@ import type { Entry, LogPosition, RaftCore } from "../../raft/mod.ts";
 import { encodeSnapshot, type EventHistory, type FrozenState } from "../../state/mod.ts";
 import type { SnapshotStore, SnapshotWriter, StoredSnapshot } from "../../storage/mod.ts";
 import type { Applier } from "../consensus/applier.ts";
+import type { LogTail } from "./log_tail.ts";
 
 /** A follower that is behind delays the compaction of the log by at most this many snapshots. */
 const MAX_DELAYED_SNAPSHOTS = 4;
@@ -45,6 +46,8 @@ export type SnapshotTakerOptions = {
   readonly limits: NodeLimits;
   /** Index of the stored snapshot; 0 if there is none. */
   readonly lastIndex: LogIndex;
+  /** Has the applied entries that the log had at the start. */
+  readonly tail: LogTail;
   /** True while the stored snapshot is being sent to a follower. */
   readonly isSending: () => boolean;
   /** All members have the log up to this index. Infinity if this node is not the leader. */
@@ -68,8 +71,8 @@ export type SnapshotTakerOptions = {
 export class SnapshotTaker {
   readonly #options: SnapshotTakerOptions;
   #lastIndex: LogIndex;
-  /** Log bytes since the last snapshot. */
-  #logBytes = 0;
+  /** Log bytes since the last snapshot; after a start, those of the whole log. */
+  #logBytes: number;
   /** Indexes of the last snapshots, oldest first. */
   #takenIndexes: LogIndex[] = [];
   #retryAt: Millis = 0;
@@ -79,9 +82,11 @@ export class SnapshotTaker {
   constructor(options: SnapshotTakerOptions) {
     this.#options = options;
     this.#lastIndex = options.lastIndex;
+    this.#logBytes = options.tail.totalBytes;
   }
 
   onApplied(entry: Entry): void {
+    this.#options.tail.add(entry);
     this.#logBytes += entry.data.length;
     if (this.#running !== undefined || this.#isStopped || !this.#isDue(entry.index)) return;
     if (this.#mustKeepStored(this.#logBytes)) return;
@@ -139,12 +144,13 @@ export class SnapshotTaker {
   }
 
   async #take(before: LogGrowth): Promise<void> {
-    const { driver, applier, store, clock, recentEvents, onTaken } = this.#options;
+    const { driver, applier, store, clock, recentEvents, onTaken, tail } = this.#options;
     const { position, state } = applier;
     const startedAt = clock.monotonic();
     const membership = driver.core.membershipAt(position.index);
     if (membership === undefined) return;
     this.#lastIndex = position.index;
+    const tailBase = tail.baseIndex;
     const content = { state: state.freeze(), history: recentEvents() };
     const writer = await store.create({ position, membership });
     let canPublish = false;
@@ -157,7 +163,7 @@ export class SnapshotTaker {
     if (!canPublish) return this.#postpone(before);
     onTaken(await writer.publish(), clock.monotonic() - startedAt);
     this.#takenIndexes.push(position.index);
-    this.#compactLog();
+    this.#compactLog(tailBase);
   }
 
   /** Returns false if it was stopped. */
@@ -177,12 +183,11 @@ export class SnapshotTaker {
   }
 
   /** Keeps a tail of the log, for followers that are slightly behind. */
-  #compactLog(): void {
-    const { driver, limits, replicatedIndex } = this.#options;
+  #compactLog(tailBase: LogIndex): void {
+    const { driver, replicatedIndex } = this.#options;
     const taken = this.#takenIndexes;
-    const newest = taken.at(-1)!;
     const oldest = taken.length > MAX_DELAYED_SNAPSHOTS ? taken.shift()! : 0;
-    const index = Math.min(newest - limits.logTailEntries, Math.max(oldest, replicatedIndex()));
+    const index = Math.min(tailBase, Math.max(oldest, replicatedIndex()));
     const term = driver.core.termAt(index);
     if (index > driver.core.basePosition.index && term !== undefined) {
       driver.compact({ index, term });

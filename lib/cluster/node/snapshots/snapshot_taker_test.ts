@@ -10,6 +10,7 @@ import {
 import { settled, VirtualTime } from "../../../../tests/support/virtual_time.ts";
 import { Applier } from "../consensus/applier.ts";
 import { limits, spec } from "../fixtures_test.ts";
+import { LogTail } from "./log_tail.ts";
 import { SnapshotTaker } from "./snapshot_taker.ts";
 
 const MEMBERSHIP: Membership = { clusterId: "c" as ClusterId, index: 1, members: [] };
@@ -19,6 +20,8 @@ type Setup = {
   phase: number;
   limits: Partial<NodeLimits>;
   lastIndex: number;
+  /** The sizes of the entries that the log has at the start. */
+  storedSizes: readonly number[];
   membership: Membership | undefined;
   store: SnapshotStore;
 };
@@ -44,6 +47,9 @@ function setup(options: Partial<Setup> = {}) {
     compactions.push(base);
     core.basePosition = base;
   };
+  const nodeLimits = limits({ logTailEntries: 3, snapshotChunkBytes: 200, ...options.limits });
+  const tail = new LogTail(nodeLimits);
+  options.storedSizes?.forEach((size, i) => tail.add(entry(i + 1, size)));
   const taker = new SnapshotTaker({
     driver: { core, compact },
     applier,
@@ -53,7 +59,8 @@ function setup(options: Partial<Setup> = {}) {
     phase: options.phase ?? 0,
     clock: time,
     timers: time,
-    limits: limits({ logTailEntries: 3, snapshotChunkBytes: 200, ...options.limits }),
+    limits: nodeLimits,
+    tail,
     lastIndex: options.lastIndex ?? 0,
     isSending: () => followers.isSending,
     replicatedIndex: () => followers.replicatedIndex,
@@ -182,6 +189,23 @@ Deno.test("the log is compacted up to a tail before the snapshot", async () => {
   await apply(10);
   await apply(10);
   assert.deepEqual(compactions, [{ index: 7, term: 1 }, { index: 17, term: 1 }]);
+});
+
+Deno.test("the tail of the log is limited in bytes", async () => {
+  const { compactions, apply } = setup({ limits: { logTailEntries: 50, logTailBytes: 3_500 } });
+  await apply(20, 1_000);
+  assert.deepEqual(compactions, [{ index: 7, term: 1 }, { index: 17, term: 1 }]);
+});
+
+Deno.test("a log that is too large at the start is compacted after the next entry", async () => {
+  const { compactions, apply } = setup({
+    interval: 1_000,
+    lastIndex: 20,
+    storedSizes: Array(20).fill(1_000),
+    limits: { logTailEntries: 50, logTailBytes: 3_500, snapshotLogBytes: 10_000 },
+  });
+  await apply(1);
+  assert.deepEqual(compactions, [{ index: 17, term: 1 }]);
 });
 
 Deno.test("a log shorter than the tail is not compacted", async () => {

@@ -27,6 +27,8 @@ export interface TransportMetrics {
   onDropped?(to: NodeId, messages: number): void;
   /** The connection to a peer was established or lost. */
   onConnected?(to: NodeId, connected: boolean): void;
+  /** A node is no peer any more. No other callback for it follows. */
+  onRemoved?(id: NodeId): void;
 }
 
 /** Counts and logs a refused connection. */

@@ -90,7 +90,10 @@ export class OutboundPeer {
     this.#state = { name: "closed" };
     this.#retry.clear();
     if (state.name === "connecting") state.cancel();
-    if (state.name === "open") state.connection.closeGracefully(reason);
+    if (state.name === "open") {
+      state.connection.closeGracefully(reason);
+      this.#context.metrics.onConnected?.(this.member.id, false);
+    }
     this.#failPending(`connection to node ${this.member.id} closed`);
   }
 
@@ -168,8 +171,8 @@ export class OutboundPeer {
   #onLost(reason: CloseReason, detail: string | undefined): void {
     const { clock, log, limits, metrics } = this.#context;
     const { id, address } = this.member;
-    metrics.onConnected?.(id, false);
     if (this.#state.name === "closed") return;
+    metrics.onConnected?.(id, false);
     log.info(`connection to node ${id} lost`, { address, reason, detail });
     // A connection that ends soon after it was opened counts as a failure.
     const durationMs = this.#state.name === "open" ? clock.monotonic() - this.#state.since : 0;

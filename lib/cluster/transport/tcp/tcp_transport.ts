@@ -85,6 +85,7 @@ export class TcpTransport implements ClusterTransport {
       peer.close("removed");
       this.#peers.delete(id);
       this.#inbound.get(id)?.close("removed");
+      if (!others.has(id)) this.#context.metrics.onRemoved?.(id);
     }
     for (const [id, member] of others) {
       if (this.#peers.has(id)) continue;
