@@ -225,7 +225,8 @@ steps:
 # Overload protection. Above a limit, requests fail with RESOURCE_EXHAUSTED. Heartbeats, reads and
 # deletions always work.
 limits:
-  # Maximum memory of the replicated state in bytes, approximately.
+  # Maximum memory of the replicated state in bytes, approximately. Above it, only new names are
+  # refused, such as a new service, checkpoint or offset.
   # Allowed: an integer from 1048576 to 1099511627776
   max_state_bytes: 1073741824
 
@@ -234,6 +235,22 @@ limits:
   # checkpoints, watches and pushed records.
   # Allowed: a number above 0, at most 1
   memory_threshold: 0.85
+
+# Removal of unused state. 0 keeps it.
+retention:
+  # Time after which a `file` source forgets a finished file that is gone. A file that comes back
+  # later is read again, with a warning.
+  # Allowed: an integer from 0 to 315360000
+  files_secs: 604800
+
+  # Time without members and commits after which the offsets of a group are deleted. The leader's
+  # value applies. Time without a leader does not count.
+  # Allowed: an integer from 0 to 315360000
+  group_offsets_secs: 0
+
+  # Time for which an expired token is still listed. The leader's value applies.
+  # Allowed: an integer from 0 to 315360000
+  expired_tokens_secs: 604800
 
 # Logs on standard output.
 log:

@@ -52,6 +52,25 @@ groups:
             `status` names it: the node's own certificate, an intermediate one or the CA. Renew it; the
             node reloads the files within seconds.
 
+      - alert: ConveyorClocksDiffer
+        expr: abs(conveyor_clock_offset_seconds) > 2
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: The clocks of {{ $labels.instance }} and node {{ $labels.peer }} differ by {{ $value }} seconds.
+          description: >-
+            Tokens expire too early or too late, and timestamps are wrong. Synchronize the clocks.
+
+      - alert: ConveyorStateNearlyFull
+        expr: conveyor_state_bytes / conveyor_state_limit_bytes > 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The replicated state of {{ $labels.instance }} is near its limit.
+          description: >-
+            At limits.max_state_bytes, new services, pipelines, checkpoints and offsets are refused.
+            conveyor_state_part_bytes shows what takes the space. Delete what is unused, or raise the limit.
+
       - alert: ConveyorLeaderChangesOften
         expr: max(increase(conveyor_raft_leader_changes_total[15m])) > 4
         labels: { severity: warning }

@@ -34,7 +34,14 @@ import {
 } from "../api/metrics/mod.ts";
 import { type GrpcServer, startGrpcServer } from "../api/grpc/mod.ts";
 import { openMigratedDataDir, raiseFormatWithCluster } from "./migration/mod.ts";
-import { type Node, startNode } from "../cluster/node/mod.ts";
+import {
+  ClockMonitor,
+  type Node,
+  startNode,
+  warnOfClocks,
+  warnOfFutureTokens,
+  warnOfStateSize,
+} from "../cluster/node/mod.ts";
 import { type NodeAccess, openNodeAccess } from "./node_access.ts";
 import { PipelineFiles } from "./pipeline_files/mod.ts";
 import { findRestoredBackup } from "./restore/mod.ts";
@@ -61,6 +68,7 @@ export type Components = {
   dir?: DataDir;
   port?: RaftPort;
   node?: Node;
+  clocks?: ClockMonitor;
   stopRaisingFormat?: () => Promise<void>;
   records?: RecordRouter;
   dispatcher?: Dispatcher;
@@ -233,11 +241,24 @@ export async function start(
     onRemoved,
     signal: stopping,
     maxStateBytes: config.limits.maxStateBytes,
+    retention: config.retention,
     ownerTimeoutMs: config.records.ownerTimeoutSecs * 1_000,
     tracing,
   });
   metrics.attach({ node: components.node });
   const plane = components.node.controlPlane;
+  const clocks = components.clocks = new ClockMonitor({
+    ...system,
+    peers: () => plane.localMembers.map(({ id }) => id).filter((id) => id !== nodeId),
+    askClock: (peer) => plane.askClock(peer),
+  });
+  metrics.attach({ clocks });
+  const warnings = (): string[] => [
+    ...access.grpc.warnings(),
+    ...warnOfClocks(nodeId, clocks.offsets),
+    ...warnOfFutureTokens(plane.localState, systemClock.wall()),
+    ...warnOfStateSize(plane.localState, config.limits.maxStateBytes),
+  ];
   const featureVersion = () => plane.localState.featureVersion;
   components.stopRaisingFormat = raiseFormatWithCluster({ ...system, dir, featureVersion, logger });
   components.records = await RecordRouter.start({
@@ -283,6 +304,7 @@ export async function start(
     stepAccess,
     logger,
     held: dispatcher.held,
+    retention: { nodeId, retentionMs: config.retention.filesMs },
   });
   const stats = new PipelineStatsReader(records, dispatcher);
   const { buffer: recordBuffer, intake } = records;
@@ -336,7 +358,7 @@ export async function start(
     cleanUpSource: (id, stage) => cleanUpSource({ ...system, stepAccess, logger }, id, stage),
     removeNode: (id, force, options) => clusterRecords.removal.remove(id, force, options),
     backups: dir.backups,
-    access: access.grpc,
+    access: { ...access.grpc, warnings },
     observer: metrics.grpc,
     metrics: () => metrics.values(),
     overloadReason: () => memory.overloadReason(),
@@ -384,6 +406,7 @@ export async function stop(components: Components, logger: Logger): Promise<void
   await components.history?.stop();
   await components.records?.stop();
   await components.stopRaisingFormat?.();
+  components.clocks?.stop();
   await components.node?.stop();
   await components.port?.close();
   await components.http?.stop();

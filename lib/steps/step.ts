@@ -126,6 +126,11 @@ export interface SourceStep {
     signal: AbortSignal,
     progress?: Progress,
   ): Promise<void>;
+  /**
+   * Of a source that `forgetsPartitions`. Returns those of these partitions that are finished, and whose input is
+   * certainly gone: not merely out of reach.
+   */
+  findGone?(positions: ReadonlyMap<number, Uint8Array>): Promise<ReadonlySet<number>>;
   /** Reports what the other system retains for a disabled pipeline. */
   measure?(signal: AbortSignal): Promise<void>;
   /** Removes what the source has created in the other system. Returns a note if something stays. */
@@ -171,6 +176,8 @@ export type StepContext = {
   readonly freeMemoryBytes?: () => number;
   /** Where a source continues, by partition. */
   readonly positions?: () => ReadonlyMap<number, Uint8Array>;
+  /** An input that the source has forgotten was gone by this time. Undefined if there is none. */
+  readonly forgottenUpToMs?: () => Millis | undefined;
   /** Whether a sink of the source's pipeline has `exactlyOnce`. */
   readonly hasExactlyOnce?: () => boolean;
   /** For temporary files; that of the system by default. */
@@ -468,6 +475,8 @@ export type SourceKind<Options = unknown> = Kind<"source", SourceStep, Options> 
   readonly exactlyOnceSince?: (written: Readonly<Record<string, unknown>>) => number | undefined;
   /** Reads the changes of tables, and so has `withMirrorSource`. Its name ends with `_changes`. */
   readonly hasChanges?: boolean;
+  /** Has a partition for each name that it finds, and so has `findGone`. */
+  readonly forgetsPartitions?: boolean;
   /** Runs on all nodes, not only on the owner of a partition. */
   readonly runsEverywhere?: boolean;
   /**

@@ -34,6 +34,10 @@ import type {
   DeleteCheckpointResponse__Output as _conveyor_etl_checkpoint_DeleteCheckpointResponse__Output,
 } from "./conveyor_etl/checkpoint/DeleteCheckpointResponse.ts";
 import type {
+  DeleteGroupOffsetsRequest as _conveyor_etl_checkpoint_DeleteGroupOffsetsRequest,
+  DeleteGroupOffsetsRequest__Output as _conveyor_etl_checkpoint_DeleteGroupOffsetsRequest__Output,
+} from "./conveyor_etl/checkpoint/DeleteGroupOffsetsRequest.ts";
+import type {
   DeleteOffsetsRequest as _conveyor_etl_checkpoint_DeleteOffsetsRequest,
   DeleteOffsetsRequest__Output as _conveyor_etl_checkpoint_DeleteOffsetsRequest__Output,
 } from "./conveyor_etl/checkpoint/DeleteOffsetsRequest.ts";
@@ -84,6 +88,10 @@ import type {
   GetWatermarkResponse__Output as _conveyor_etl_checkpoint_GetWatermarkResponse__Output,
 } from "./conveyor_etl/checkpoint/GetWatermarkResponse.ts";
 import type {
+  GroupOffsets as _conveyor_etl_checkpoint_GroupOffsets,
+  GroupOffsets__Output as _conveyor_etl_checkpoint_GroupOffsets__Output,
+} from "./conveyor_etl/checkpoint/GroupOffsets.ts";
+import type {
   ListByNameRequest as _conveyor_etl_checkpoint_ListByNameRequest,
   ListByNameRequest__Output as _conveyor_etl_checkpoint_ListByNameRequest__Output,
 } from "./conveyor_etl/checkpoint/ListByNameRequest.ts";
@@ -91,6 +99,10 @@ import type {
   ListCheckpointsResponse as _conveyor_etl_checkpoint_ListCheckpointsResponse,
   ListCheckpointsResponse__Output as _conveyor_etl_checkpoint_ListCheckpointsResponse__Output,
 } from "./conveyor_etl/checkpoint/ListCheckpointsResponse.ts";
+import type {
+  ListGroupOffsetsResponse as _conveyor_etl_checkpoint_ListGroupOffsetsResponse,
+  ListGroupOffsetsResponse__Output as _conveyor_etl_checkpoint_ListGroupOffsetsResponse__Output,
+} from "./conveyor_etl/checkpoint/ListGroupOffsetsResponse.ts";
 import type {
   ListSourcesRequest as _conveyor_etl_checkpoint_ListSourcesRequest,
   ListSourcesRequest__Output as _conveyor_etl_checkpoint_ListSourcesRequest__Output,
@@ -206,6 +218,10 @@ export interface ProtoGrpcType {
         _conveyor_etl_checkpoint_DeleteCheckpointResponse,
         _conveyor_etl_checkpoint_DeleteCheckpointResponse__Output
       >;
+      DeleteGroupOffsetsRequest: MessageTypeDefinition<
+        _conveyor_etl_checkpoint_DeleteGroupOffsetsRequest,
+        _conveyor_etl_checkpoint_DeleteGroupOffsetsRequest__Output
+      >;
       DeleteOffsetsRequest: MessageTypeDefinition<
         _conveyor_etl_checkpoint_DeleteOffsetsRequest,
         _conveyor_etl_checkpoint_DeleteOffsetsRequest__Output
@@ -254,6 +270,10 @@ export interface ProtoGrpcType {
         _conveyor_etl_checkpoint_GetWatermarkResponse,
         _conveyor_etl_checkpoint_GetWatermarkResponse__Output
       >;
+      GroupOffsets: MessageTypeDefinition<
+        _conveyor_etl_checkpoint_GroupOffsets,
+        _conveyor_etl_checkpoint_GroupOffsets__Output
+      >;
       ListByNameRequest: MessageTypeDefinition<
         _conveyor_etl_checkpoint_ListByNameRequest,
         _conveyor_etl_checkpoint_ListByNameRequest__Output
@@ -261,6 +281,10 @@ export interface ProtoGrpcType {
       ListCheckpointsResponse: MessageTypeDefinition<
         _conveyor_etl_checkpoint_ListCheckpointsResponse,
         _conveyor_etl_checkpoint_ListCheckpointsResponse__Output
+      >;
+      ListGroupOffsetsResponse: MessageTypeDefinition<
+        _conveyor_etl_checkpoint_ListGroupOffsetsResponse,
+        _conveyor_etl_checkpoint_ListGroupOffsetsResponse__Output
       >;
       ListSourcesRequest: MessageTypeDefinition<
         _conveyor_etl_checkpoint_ListSourcesRequest,

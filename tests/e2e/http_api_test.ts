@@ -226,6 +226,13 @@ Deno.test("an operator does everything with the HTTP API, as its document descri
       await node.call(PROTOS.checkpoint.ReportWatermark, { watermark });
       const { watermarks } = await api.call("GET /api/watermarks", { name: "shop" });
       assert.deepEqual(watermarks, [{ ...watermark, timestamp: null, is_lowest: true }]);
+      const committed = { group_id: "billing", source_id: "shop", partition: 2, offset: "7" };
+      await node.call(PROTOS.checkpoint.CommitGroupOffset, committed);
+      const { group_offsets } = await api.call("GET /api/group-offsets", {});
+      assert.deepEqual(group_offsets, [{ ...committed, members: 0 }]);
+      const group = { group_id: "billing" };
+      await api.call("DELETE /api/group-offsets/{group_id}", group);
+      assert.equal((await api.request("DELETE /api/group-offsets/{group_id}", group)).status, 404);
 
       const session = await api.call("POST /api/session", { token: "" });
       assert.deepEqual(session, await api.call("GET /api/session", {}));

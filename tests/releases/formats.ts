@@ -217,6 +217,36 @@ const OTHER_COMMANDS: readonly Command[] = [
   },
   { type: "revoke_token", name: "ci" },
   { type: "raise_feature_version", version: 2 },
+  { type: "age_state", elapsedMs: 5, groupOffsetsMs: 60_000, expiredTokensMs: 0 },
+  { type: "delete_group_offsets", groupId: "g", sourceId: "s" },
+  retire("forget", 0),
+];
+
+function retire(change: "gone" | "forget", partition: number): Command {
+  const partitions = [{ sourceId: "s", partition, epoch: 0, offset: 7n }];
+  return { type: "retire_partitions", nodeId: nodeId(1), change, partitions };
+}
+
+const COMMIT = { sourceId: "s", offset: 7n, timestamp: undefined, reset: false };
+
+/** Leads to every record of retention. */
+const RETENTION_HISTORY: readonly Command[] = [
+  { type: "raise_feature_version", version: FEATURE_VERSION },
+  { type: "commit_offset", ...COMMIT, partition: 0 },
+  { type: "commit_offset", ...COMMIT, partition: 1 },
+  retire("gone", 0),
+  retire("gone", 1),
+  retire("forget", 0),
+  { type: "create_token", name: "ci", role: "operator", only: [], hash: "ab", expiresAfter: 1 },
+  {
+    type: "commit_group_offset",
+    ...COMMIT,
+    partition: 0,
+    groupId: "g",
+    serviceId: "",
+    generation: 0n,
+  },
+  { type: "age_state", elapsedMs: 5, groupOffsetsMs: 60_000, expiredTokensMs: 60_000 },
 ];
 
 /** Fields that the generators leave out. */
@@ -243,7 +273,7 @@ function sampleSnapshots(): string[] {
   const kinds = new Set<string>();
   const histories = [commandHistory, sidecarHistory, sourceHistory, noticeHistory]
     .flatMap((history) => fc.sample(history, { numRuns: 300, seed: 1 }));
-  histories.push([{ type: "raise_feature_version", version: FEATURE_VERSION }]);
+  histories.push([{ type: "raise_feature_version", version: FEATURE_VERSION }], RETENTION_HISTORY);
   return histories.flatMap((history) => {
     const state = new ReplicatedState();
     history.forEach((command, i) => state.apply({ at: 1_000 + i, command }, i + 1));

@@ -74,6 +74,12 @@ export function identify(command: Command): string {
       return `${command.type} ${command.losses.length}`;
     case "delete_offsets":
       return `${command.type} ${command.sourceId} ${command.partition}`;
+    case "retire_partitions":
+      return `${command.type} ${command.change} ${describe(command.partitions)}`;
+    case "age_state":
+      return `${command.type} ${command.elapsedMs}`;
+    case "delete_group_offsets":
+      return `${command.type} ${command.groupId}`;
     case "delete_checkpoint":
       return `${command.type} ${command.serviceId}`;
     case "pause_pipeline":

@@ -1,5 +1,5 @@
 import { Histogram, Registry } from "prom-client";
-import type { Clock, Timers } from "../../base/mod.ts";
+import type { Clock, Millis, NodeId, Timers } from "../../base/mod.ts";
 import type { NodeStats } from "../../cluster/node/mod.ts";
 import { addCertificateMetrics, type CertificateExpiries } from "./certificate_metrics.ts";
 import { GrpcMetrics, type GrpcServerCounts } from "./grpc_metrics.ts";
@@ -19,6 +19,7 @@ export type MetricsOptions = {
 /** Sources are attached while the node starts. */
 type Sources = {
   node?: { stats(): NodeStats };
+  clocks?: { readonly offsets: ReadonlyMap<NodeId, Millis> };
   certificates?: CertificateExpiries;
   records?: RecordSource;
   logs?: Readonly<Record<"node" | "audit", { readonly droppedCount: number }>>;
@@ -54,6 +55,17 @@ export class Metrics {
     addRecordMetrics(families, () => this.#sources.records, clock);
     this.grpc = new GrpcMetrics(families, () => this.#sources.grpc?.counts);
     this.peers = new PeerMetrics(families);
+    families.gauge({
+      name: "conveyor_clock_offset_seconds",
+      help:
+        "How far the clock of another member is ahead of this node's; negative if it is behind.",
+      labels: ["peer"],
+      read: () =>
+        Array.from(
+          this.#sources.clocks?.offsets ?? [],
+          ([id, ms]) => [{ peer: String(id) }, ms / 1_000],
+        ),
+    });
     addCertificateMetrics(families, () => this.#sources.certificates?.() ?? []);
     addProcessMetrics(families, build, clock);
     families.counter({

@@ -3,6 +3,7 @@ import { nodeId } from "../../base/mod.ts";
 import type { NodeStats } from "../../cluster/node/mod.ts";
 import { RecordBuffer } from "../../engine/buffer/mod.ts";
 import { VirtualTime } from "../../../tests/support/virtual_time.ts";
+import { getStateSizes, ReplicatedState } from "../../cluster/state/mod.ts";
 import { Metrics } from "./metrics.ts";
 import type { RecordSource } from "./record_metrics.ts";
 
@@ -34,6 +35,8 @@ const STATS: NodeStats = {
     noticeCounts: new Map([["orders", 3]]),
     sidecars: 6,
     bytes: 5_000,
+    sizes: { ...getStateSizes(new ReplicatedState()), offsets: 5_000 },
+    maxBytes: 9_000,
   },
   serviceWatches: 8,
   assignmentWatches: 9,
@@ -174,6 +177,18 @@ Deno.test("peer connections are counted and log writes are timed", () =>
     const bucket = (le: string) =>
       values.get(`conveyor_storage_commit_duration_seconds_bucket{le="${le}"}`);
     assert.deepEqual([bucket("0.0025"), bucket("0.005"), bucket("+Inf")], [0, 1, 1]);
+  }));
+
+Deno.test("a removed peer has no series", () =>
+  withMetrics(async (metrics) => {
+    metrics.peers.onDropped(nodeId(2), 5);
+    metrics.peers.onConnected(nodeId(2), false);
+    metrics.peers.onRemoved(nodeId(2));
+    const names = [...(await metrics.values()).keys()];
+    assert.deepEqual(
+      names.filter((name) => name.includes('peer="2"') && name.includes("transport")),
+      [],
+    );
   }));
 
 Deno.test("build, process and event loop metrics are exported", () =>

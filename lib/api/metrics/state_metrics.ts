@@ -47,8 +47,20 @@ export function addStateMetrics(families: MetricFamilies, getStats: GetNodeStats
   });
   families.gauge({
     name: "conveyor_state_bytes",
-    help: "Estimated memory used by services and checkpoints.",
+    help: "Estimated memory of the replicated state.",
     read: () => single(state()?.bytes),
+  });
+  families.gauge({
+    name: "conveyor_state_part_bytes",
+    help: "Estimated memory of the replicated state, by part.",
+    labels: ["part"],
+    read: () =>
+      Object.entries(state()?.sizes ?? {}).map(([part, bytes]): Sample => [{ part }, bytes]),
+  });
+  families.gauge({
+    name: "conveyor_state_limit_bytes",
+    help: "The setting limits.max_state_bytes, above which new names are refused.",
+    read: () => single(state()?.maxBytes),
   });
   families.gauge({
     name: "conveyor_watchers",

@@ -20,3 +20,4 @@ export {
   PUSH_PERMISSION,
 } from "./permissions.ts";
 export type { Services } from "./services.ts";
+export { type GroupOffset, toGroupOffsets } from "./group_offsets.ts";

@@ -1,8 +1,13 @@
 import { CHECKPOINT_OPERATIONS } from "./checkpoints.ts";
+import { GROUP_OFFSET_OPERATIONS } from "./group_offsets.ts";
 import type { AnyOperation } from "./operation.ts";
 import { PIPELINE_OPERATIONS } from "./pipelines.ts";
 
-const ROWS = [...PIPELINE_OPERATIONS, ...CHECKPOINT_OPERATIONS] as const;
+const ROWS = [
+  ...PIPELINE_OPERATIONS,
+  ...CHECKPOINT_OPERATIONS,
+  ...GROUP_OFFSET_OPERATIONS,
+] as const;
 
 export type DeclaredOperation = typeof ROWS[number];
 

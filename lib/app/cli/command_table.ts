@@ -179,7 +179,7 @@ export const COMMANDS: readonly CliCommand[] = [
   },
   {
     name: "delete",
-    summary: "Delete a pipeline or the checkpoint of a service",
+    summary: "Delete a pipeline, the checkpoint of a service, or the offsets of a group",
     description: "A pipeline that is enabled or has queued records requires --force.",
     arguments: [
       { name: "KIND", isRequired: true, choices: ["pipeline", ...keywordsOf("delete")] },

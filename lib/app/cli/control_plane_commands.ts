@@ -24,7 +24,9 @@ export const GET: CliCommand = {
   description: `Resources:
 ${formatColumns(Object.entries(DESCRIPTIONS))}
 
-NAME selects by id. It also selects services by name, and offsets, checkpoints and watermarks by pipeline. For audit, it selects clients.`,
+NAME selects by id. It also selects services by name, and offsets, checkpoints and watermarks by pipeline. For audit, it selects clients.
+
+groups and offsets also list the offsets of consumer groups.`,
   arguments: [
     { name: "RESOURCE", isRequired: true, choices: RESOURCES },
     { name: "NAME", isRequired: false, isRepeated: true },

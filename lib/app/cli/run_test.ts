@@ -50,7 +50,7 @@ Deno.test("the help of a command has description, usage, examples and flags", as
   assert.deepEqual([code, err], [0, ""]);
   assert.equal(
     out,
-    `Delete a pipeline or the checkpoint of a service.
+    `Delete a pipeline, the checkpoint of a service, or the offsets of a group.
 
 A pipeline that is enabled or has queued records requires --force.
 
@@ -66,6 +66,9 @@ Examples:
 
   # Delete the checkpoint of the service with the id mask-1
   conveyor-etl-router delete checkpoint mask-1
+
+  # Delete the offsets of the group billing
+  conveyor-etl-router delete group billing
 
 Flags:
       --force                 Proceed even if records can be lost or skip a step

@@ -27,7 +27,7 @@ type Pipeline = Pick<CompiledPipeline, "spec" | "unnamedIds">;
 export type JobNodeOptions = {
   readonly pipelines: readonly Pipeline[];
   readonly dataDir: string;
-  readonly config: Pick<Config, "buffer" | "cluster" | "limits" | "records">;
+  readonly config: Pick<Config, "buffer" | "cluster" | "limits" | "retention" | "records">;
   /** For calls to services over TLS. */
   readonly certificates: Reloaded<Certificates> | undefined;
   readonly onFatal: (error: FatalError) => void;
@@ -116,8 +116,9 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
       });
       // Their sinks get the tables that a source declares.
       dispatcher.openPipelines(pipelines.map(({ spec }) => spec.id));
+      const retention = { nodeId: ID, retentionMs: config.retention.filesMs };
       const sources = readsSources
-        ? SourceManager.start({ ...common, records, stepAccess, held: dispatcher.held })
+        ? SourceManager.start({ ...common, records, stepAccess, held: dispatcher.held, retention })
         : undefined;
       stopDelivery = async () => {
         await sources?.stop();

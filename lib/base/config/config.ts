@@ -80,6 +80,12 @@ export type Config = {
     readonly maxStateBytes: number;
     readonly memoryThreshold: number;
   };
+  /** 0 keeps the state. */
+  readonly retention: {
+    readonly filesMs: number;
+    readonly groupOffsetsMs: number;
+    readonly expiredTokensMs: number;
+  };
   readonly log: { readonly level: LogLevel; readonly format: LogFormat };
 };
 
@@ -96,6 +102,7 @@ export function toConfig(settings: ValidSettings, settingsFile: string): Config 
     sidecars,
     steps,
     limits,
+    retention,
     log,
   } = settings;
   const ownAddr = node.raft_advertise_addr ?? node.raft_addr;
@@ -155,6 +162,11 @@ export function toConfig(settings: ValidSettings, settingsFile: string): Config 
     limits: {
       maxStateBytes: limits.max_state_bytes,
       memoryThreshold: limits.memory_threshold,
+    },
+    retention: {
+      filesMs: retention.files_secs * 1_000,
+      groupOffsetsMs: retention.group_offsets_secs * 1_000,
+      expiredTokensMs: retention.expired_tokens_secs * 1_000,
     },
     log: { level: log.level, format: log.format },
   });

@@ -19,6 +19,8 @@ export const CONFIG_LIMITS = {
   maxWatches: { min: 1, max: 1_000_000 },
   maxUnreadBytes: { min: 1_048_576, max: 17_179_869_184 },
   maxStateBytes: { min: 1_048_576, max: 1_099_511_627_776 },
+  /** Up to ten years. */
+  retentionSecs: { min: 0, max: 315_360_000 },
   memoryThreshold: { above: 0, max: 1 },
   sidecarHeartbeatIntervalSecs: { min: 1, max: 600 },
   /** UTF-8 bytes of a path on Linux. */

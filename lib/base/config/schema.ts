@@ -336,6 +336,7 @@ const steps = z.strictObject({
 const limits = z.strictObject({
   max_state_bytes: integer(CONFIG_LIMITS.maxStateBytes).default(1_073_741_824).meta({
     description: "Maximum memory of the replicated state in bytes, approximately",
+    details: "Above it, only new names are refused, such as a new service, checkpoint or offset.",
   }),
   memory_threshold: fraction(CONFIG_LIMITS.memoryThreshold).default(0.85).meta({
     description: "Memory usage above which the node rejects requests that need more memory",
@@ -346,6 +347,21 @@ const limits = z.strictObject({
   "Overload protection. Above a limit, requests fail with RESOURCE_EXHAUSTED. Heartbeats, reads and " +
     "deletions always work.",
 );
+
+const retention = z.strictObject({
+  files_secs: integer(CONFIG_LIMITS.retentionSecs).default(604_800).meta({
+    description: "Time after which a `file` source forgets a finished file that is gone",
+    details: "A file that comes back later is read again, with a warning.",
+  }),
+  group_offsets_secs: integer(CONFIG_LIMITS.retentionSecs).default(0).meta({
+    description: "Time without members and commits after which the offsets of a group are deleted",
+    details: "The leader's value applies. Time without a leader does not count.",
+  }),
+  expired_tokens_secs: integer(CONFIG_LIMITS.retentionSecs).default(604_800).meta({
+    description: "Time for which an expired token is still listed",
+    details: "The leader's value applies.",
+  }),
+}).describe("Removal of unused state. 0 keeps it.");
 
 const log = z.strictObject({
   level: oneOf(["debug", "info", "warn", "error"]).default("info").meta({
@@ -366,6 +382,7 @@ export const configSchema = z.strictObject({
   sidecars,
   steps,
   limits,
+  retention,
   log,
 }).superRefine((settings, { issues }) => {
   const report = (path: string, message: string) =>

@@ -64,3 +64,36 @@ export const STATE_LIMITS = {
   /** Bytes of one record in a snapshot: the result of two commands of maximum size, plus overhead. */
   snapshotRecordBytes: 80 * MIB,
 } as const;
+
+/** Estimated bytes of memory, for `limits.max_state_bytes`. */
+export const STATE_SIZES = {
+  /** A source in a table of offsets or watermarks, without its id. */
+  source: 400,
+  /** An offset or watermark, without the position of a built-in source. */
+  partition: 200,
+  /** A group or its table of offsets, without its id. */
+  group: 600,
+  /** A partition, member or preference of a group. */
+  groupEntry: 50,
+  /** A stage of a pipeline, without its options. */
+  stage: 1_000,
+  sidecar: 2_000,
+  token: 600,
+} as const;
+
+/** Limits of the removal of unused state, and of the comparison of clocks. */
+export const RETENTION_LIMITS = {
+  /** Unused state is looked for ten times per retention, within these bounds. */
+  minIntervalMs: 1_000,
+  maxIntervalMs: 60_000,
+  /** A running node sees for itself that an input is gone for this long, whatever the wall clock says. */
+  observedGoneMs: 3_600_000,
+  /** Partitions of one source whose input is gone. Above it, the oldest are forgotten early. */
+  gonePartitions: 20_000,
+  /** Share of `limits.max_state_bytes` from which `status` warns. */
+  stateWarningShare: 0.8,
+  /** Difference between two clocks from which `status` warns. */
+  clockToleranceMs: 2_000,
+  /** Time between two comparisons of the clocks. */
+  clockIntervalMs: 5_000,
+} as const;

@@ -10,6 +10,7 @@ import {
 import { waitFor } from "../../base/wait.ts";
 import type { Member, MembershipChange, RaftCore } from "../raft/mod.ts";
 import {
+  addsName,
   checkFeature,
   type Command,
   encodeCommand,
@@ -67,17 +68,6 @@ import { MeasuredConfirmation } from "./ownership/owner_confirmation.ts";
 import type { OwnershipHub } from "./ownership/ownership_hub.ts";
 import { traceProposal } from "./tracing.ts";
 import type { Watches } from "./watches/watches.ts";
-
-/** Commands that may increase the size of the state. For `register`, see `#growsState`. */
-const GROWING_COMMANDS: ReadonlySet<Command["type"]> = new Set<Command["type"]>([
-  "register_sidecar",
-  "create_token",
-  "create_pipeline",
-  "update_pipeline",
-  "join_group",
-  "save_checkpoint",
-  "stage_checkpoint",
-]);
 
 const NO_MEMBERS: readonly Member[] = [];
 
@@ -193,16 +183,10 @@ export class NodeControlPlane implements ControlPlane {
       const message = `command is ${bytes} bytes; the limit is ${entryBytes}`;
       throw new ConveyorError("resource_exhausted", message);
     }
-    if (!this.#growsState(command) || stateBytes() + bytes <= maxStateBytes) return;
+    if (!addsName(this.localState, command) || stateBytes() + bytes <= maxStateBytes) return;
     const message = `replicated state is about ${stateBytes()} bytes and would grow by ${bytes}; ` +
-      `the limit is ${maxStateBytes} (limits.max_state_bytes)`;
+      `the limit is ${maxStateBytes} (limits.max_state_bytes); delete what is unused, or raise it`;
     throw new ConveyorError("resource_exhausted", message);
-  }
-
-  #growsState(command: Command): boolean {
-    if (command.type !== "register") return GROWING_COMMANDS.has(command.type);
-    // A repeated registration replaces the previous one.
-    return this.#options.applier.state.services.get(command.service.serviceId) === undefined;
   }
 
   upload<T>(data: Uint8Array, publish: PublishUpload<T>, options: CallOptions): Promise<T> {
@@ -363,6 +347,12 @@ export class NodeControlPlane implements ControlPlane {
   /** Returns the feature version that another member supports. */
   async askFeatureVersion(member: NodeId): Promise<number> {
     return decodeRevision(await this.#requestFrom(member, { type: "feature_version" }));
+  }
+
+  /** Returns the wall clock of another member, which every version reports as its own last contact. */
+  async askClock(member: NodeId): Promise<Millis | undefined> {
+    const { members } = decodeStatus(await this.#requestFrom(member, { type: "status" }));
+    return members.find(({ nodeId }) => nodeId === member)?.lastContact;
   }
 
   #requestFrom(

@@ -7,7 +7,13 @@ import {
   type Rng,
 } from "../../base/mod.ts";
 import { type Member, RaftCore, startedMembers } from "../raft/mod.ts";
-import { checkFeature, type Command, encodeCommand, type EventHistory } from "../state/mod.ts";
+import {
+  checkFeature,
+  type Command,
+  encodeCommand,
+  type EventHistory,
+  getStateBytes,
+} from "../state/mod.ts";
 import { dataLossAdvice } from "../storage/mod.ts";
 import type { ClusterTransport } from "../transport/mod.ts";
 import { Applier } from "./consensus/applier.ts";
@@ -26,6 +32,7 @@ import { logStatus } from "./logger.ts";
 import type { NodeOptions } from "./node_options.ts";
 import { createSnapshots, type NodeSnapshots } from "./node_snapshots.ts";
 import type { RecoveredNode } from "./recovery.ts";
+import { RetentionManager } from "./retention/retention_manager.ts";
 import { admittedNodes } from "./members/admitted_nodes.ts";
 import { MemberConnections } from "./members/member_connections.ts";
 import { MemberManager } from "./members/member_manager.ts";
@@ -57,6 +64,7 @@ export class Node {
   readonly #leases: LeaseManager;
   readonly #groups: GroupManager;
   readonly #features: FeatureManager;
+  readonly #retention: RetentionManager;
   readonly #sidecars: SidecarManager;
   readonly #owners: OwnerActivity;
   readonly #memberManager: MemberManager;
@@ -157,6 +165,11 @@ export class Node {
       peers: () => core.peers().map(({ id }) => id),
       askVersion: (peer) => this.controlPlane.askFeatureVersion(peer),
     });
+    this.#retention = new RetentionManager({
+      ...managerOptions,
+      logger: options.logger,
+      settings: options.retention,
+    });
     this.#leases = new LeaseManager(managerOptions);
     this.#sidecars = new SidecarManager({ ...managerOptions, time: this.#leases.time });
     const { ownerTimeoutMs = OWNER_TIMEOUT_MS } = options;
@@ -173,7 +186,9 @@ export class Node {
       isHealthy: (id) => peerHealth.isHealthy(id),
       isActiveOwner: (id) => this.#owners.isActive(id),
     });
+    const { maxStateBytes = Infinity } = options;
     this.#stats = new StatsCollector({
+      maxStateBytes,
       core,
       clock,
       peerHealth,
@@ -224,8 +239,8 @@ export class Node {
       peerHealth,
       clock,
       timers,
-      stateBytes: () => this.#stats.stateBytes,
-      maxStateBytes: options.maxStateBytes ?? Infinity,
+      stateBytes: () => getStateBytes(this.#applier.state),
+      maxStateBytes,
       tracing: options.tracing,
       entryBytes: limits.entryBytes,
       uploadIdPrefix: `${identity.nodeId}-${randomHex64(rng)}`,
@@ -292,6 +307,7 @@ export class Node {
       this.#leases,
       this.#groups,
       this.#features,
+      this.#retention,
       this.#sidecars,
       this.#owners,
       this.#memberManager,
@@ -393,6 +409,7 @@ export class Node {
     this.#leases.stop();
     this.#groups.stop();
     this.#features.stop();
+    this.#retention.stop();
     this.#sidecars.stop();
     this.#memberManager.stop();
     this.#connections.stop();

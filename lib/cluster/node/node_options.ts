@@ -5,6 +5,7 @@ import type { RaftPort } from "../transport/mod.ts";
 import type { ClusterBackup } from "./api.ts";
 import type { EffectProbe } from "./consensus/raft_driver.ts";
 import type { NodeLogger } from "./logger.ts";
+import type { RetentionSettings } from "./retention/retention_manager.ts";
 
 export type ClusterSettings = {
   readonly electionTimeout: Millis;
@@ -37,6 +38,8 @@ export type NodeOptions = {
   readonly signal: AbortSignal;
   /** Maximum memory size of the replicated state; unlimited by default. */
   readonly maxStateBytes?: number;
+  /** Without it, groups and tokens do not age while this node is the leader. */
+  readonly retention?: RetentionSettings;
   /** See `records.owner_timeout_secs`, whose default it has. */
   readonly ownerTimeoutMs?: Millis;
   /** Undefined if tracing is disabled. */

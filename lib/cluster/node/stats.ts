@@ -1,6 +1,6 @@
 /** Counters and gauges of a node, for metrics. Cheap to read, whatever the size of the state. */
 import type { LogIndex, Millis, NodeId, Term } from "../../base/mod.ts";
-import type { ServiceCount } from "../state/mod.ts";
+import type { ServiceCount, StateSizes } from "../state/mod.ts";
 
 /** Another member as seen by the leader. */
 export type PeerStats = {
@@ -67,8 +67,10 @@ export type StateStats = {
   /** Notices of vanished input, by pipeline. */
   readonly noticeCounts: ReadonlyMap<string, number>;
   readonly sidecars: number;
-  /** Estimated memory size of services and checkpoints. */
+  /** Estimated memory size: the sum of `sizes`. */
   readonly bytes: number;
+  readonly sizes: StateSizes;
+  readonly maxBytes: number;
 };
 
 export type NodeStats = {

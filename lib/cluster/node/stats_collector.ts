@@ -1,5 +1,6 @@
 import type { Clock, LogIndex, Millis } from "../../base/mod.ts";
 import type { RaftCore, SnapshotMeta } from "../raft/mod.ts";
+import { getStateBytes, getStateSizes } from "../state/mod.ts";
 import type { StoredSnapshot } from "../storage/mod.ts";
 import type { Applier } from "./consensus/applier.ts";
 import type { Leadership } from "./consensus/leadership.ts";
@@ -24,6 +25,7 @@ export type StatsSources = {
   readonly leases: LeaseManager;
   readonly serviceWatches: WatchHub;
   readonly assignmentWatches: AssignmentHub;
+  readonly maxStateBytes: number;
   /** The snapshot that the node started from. */
   readonly snapshot: StoredSnapshot | undefined;
 };
@@ -56,12 +58,6 @@ export class StatsCollector {
   onSnapshotRestored({ position }: SnapshotMeta): void {
     const received = this.#snapshots.received + 1;
     this.#snapshots = { ...this.#snapshots, received, lastIndex: position.index };
-  }
-
-  /** Estimated memory size of services and checkpoints. Other objects are limited in number. */
-  get stateBytes(): number {
-    const { services, checkpoints } = this.#sources.applier.state;
-    return services.memoryBytes + checkpoints.memoryBytes;
   }
 
   collect(): NodeStats {
@@ -119,7 +115,9 @@ export class StatsCollector {
       enabledPipelines,
       noticeCounts: new Map(state.notices.values().map((it) => [it.pipelineId, it.count])),
       sidecars: state.sidecars.size,
-      bytes: this.stateBytes,
+      bytes: getStateBytes(state),
+      sizes: getStateSizes(state),
+      maxBytes: this.#sources.maxStateBytes,
     };
   }
 }

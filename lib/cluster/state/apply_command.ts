@@ -12,6 +12,7 @@ import {
   OWNED_COMMITS_VERSION,
   PRESENCE_VERSION,
   RESETS_VERSION,
+  RETENTION_VERSION,
   STAMPS_VERSION,
 } from "./features/feature_version.ts";
 import * as groups from "./groups/rules.ts";
@@ -19,6 +20,7 @@ import * as notices from "./notices/rules.ts";
 import type { PipelineChange } from "./pipelines/pipeline.ts";
 import * as pipelines from "./pipelines/rules.ts";
 import { isSameDefinition } from "./pipelines/spec_changes.ts";
+import * as retention from "./retention/rules.ts";
 import * as services from "./services/rules.ts";
 import * as sidecars from "./sidecars/rules.ts";
 import type { SidecarChanges } from "./sidecars/rules.ts";
@@ -27,6 +29,7 @@ import type { PartitionId } from "./sources/commands.ts";
 import { endGenerations } from "./sources/deleted_sources.ts";
 import { reportPresence } from "./sources/presence_rules.ts";
 import * as sources from "./sources/rules.ts";
+import type { CreateToken } from "./tokens/commands.ts";
 import * as tokens from "./tokens/rules.ts";
 
 /** The outcome of one command, and what it changed. */
@@ -130,6 +133,7 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
     case "remove_expired_service":
       return services.removeExpiredService(parts.services, command, context);
     case "join_group":
+      parts.retention.idleGroups.delete(command.groupId);
       return groups.joinGroup(groupTables(parts), command, context);
     case "leave_group":
       return groups.leaveGroup(groupTables(parts), command, context);
@@ -169,6 +173,7 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
       const sourceIds = stages
         .filter(({ stageType, builtin }) => stageType === "source" && builtin !== "")
         .map(({ selector }) => selector.serviceName);
+      for (const sourceId of sourceIds) parts.retention.forgotten.delete(sourceId);
       return { ...effect, ownershipChanges: endGenerations(parts.offsets, sourceIds) };
     }
     case "set_pipeline_enabled":
@@ -228,12 +233,22 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
       return sources.setCopies(sourceTables(parts), command);
     case "clear_lost":
       return { outcome: sources.clearLost(sourceTables(parts), command) };
-    case "delete_offsets":
-      return sources.deleteOffsets(sourceTables(parts), command, context);
+    case "delete_offsets": {
+      const effect = sources.deleteOffsets(sourceTables(parts), command, context);
+      const deletesAll = effect.outcome.ok && command.partition === undefined;
+      if (deletesAll) parts.retention.forgotten.delete(command.sourceId);
+      return effect;
+    }
+    case "age_state":
+      return { outcome: retention.ageState(parts, command, context) };
+    case "delete_group_offsets":
+      return { outcome: retention.deleteGroupOffsets(parts, command) };
+    case "retire_partitions":
+      return retention.retirePartitions(parts, command, context);
     case "restore_state":
       return restoreState(parts.offsets, parts.checkpoints, command);
     case "create_token":
-      return { outcome: tokens.createToken(parts.tokens, command, context) };
+      return { outcome: createToken(parts, command, context) };
     case "revoke_token":
       return { outcome: tokens.revokeToken(parts.tokens, command) };
     case "raise_feature_version": {
@@ -254,8 +269,20 @@ function commitGroupOffset(
   command: CommitGroupOffset,
   context: ApplyContext,
 ): Outcome {
-  return checkCommitter(parts, command) ??
-    checkpoints.commitOffset(parts.groupOffsets.getOrCreate(command.groupId), command, context);
+  parts.retention.idleGroups.delete(command.groupId);
+  return checkCommitter(parts, command) ?? parts.groupOffsets.update(
+    command.groupId,
+    (offsets) => checkpoints.commitOffset(offsets, command, context),
+  );
+}
+
+function createToken(parts: StateParts, command: CreateToken, context: ApplyContext): Outcome {
+  const isNew = parts.tokens.get(command.name) === undefined;
+  if (isNew && parts.featureVersion >= RETENTION_VERSION) {
+    tokens.evictExpiredToken(parts.tokens, context.time);
+  }
+  parts.retention.expiredTokens.delete(command.name);
+  return tokens.createToken(parts.tokens, command, context);
 }
 
 /** Clients that send neither an id nor a generation are not fenced. */

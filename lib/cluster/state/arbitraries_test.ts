@@ -613,7 +613,9 @@ function resolveEpochs(commands: readonly Command[]): readonly Command[] {
   return commands.map((command, i) => {
     let resolved = command;
     if (command.type === "reset_partition_offset") resolved = resolve(command);
-    else if ("partitions" in command) {
+    else if (command.type === "retire_partitions") {
+      resolved = { ...command, partitions: command.partitions.map(resolve) };
+    } else if ("partitions" in command) {
       resolved = { ...command, partitions: command.partitions.map(resolve) };
     } else if ("offsets" in command) {
       resolved = { ...command, offsets: command.offsets.map(resolve) };

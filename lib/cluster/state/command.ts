@@ -9,6 +9,7 @@ import type { RaiseFeatureVersion } from "./features/commands.ts";
 import type { GroupCommand, GroupMembership } from "./groups/commands.ts";
 import type { NoticeCommand } from "./notices/commands.ts";
 import type { PipelineCommand, PipelineVersion } from "./pipelines/commands.ts";
+import type { RetentionCommand } from "./retention/commands.ts";
 import type { ServiceCommand, ServiceRegistration } from "./services/commands.ts";
 import type { SidecarCommand, SidecarRegistration } from "./sidecars/commands.ts";
 import type { RestoreState } from "./snapshot/commands.ts";
@@ -22,6 +23,7 @@ export type Command =
   | PipelineCommand
   | RaiseFeatureVersion
   | RestoreState
+  | RetentionCommand
   | ServiceCommand
   | SidecarCommand
   | SourceCommand
@@ -104,6 +106,9 @@ const RESULT_FIELDS = {
   create_token: "changed",
   revoke_token: "changed",
   raise_feature_version: "changed",
+  age_state: "changed",
+  delete_group_offsets: "deletedPartitions",
+  retire_partitions: "applied",
 } as const satisfies Record<CommandType, keyof ResultsByField>;
 
 export type ResultOf<C extends Command> = ResultsByField[(typeof RESULT_FIELDS)[C["type"]]];

@@ -10,6 +10,7 @@ import { FEATURE_COMMANDS } from "./features/codec.ts";
 import { GROUP_COMMANDS } from "./groups/codec.ts";
 import { NOTICE_COMMANDS } from "./notices/codec.ts";
 import { PIPELINE_COMMANDS } from "./pipelines/codec.ts";
+import { RETENTION_COMMANDS } from "./retention/codec.ts";
 import { SERVICE_COMMANDS } from "./services/codec.ts";
 import { SIDECAR_COMMANDS } from "./sidecars/codec.ts";
 import { RESTORE_COMMANDS } from "./snapshot/restore_command.ts";
@@ -77,6 +78,9 @@ const TYPE_NUMBERS: Readonly<Record<CommandType, number>> = {
   create_token: 60,
   revoke_token: 61,
   raise_feature_version: 70,
+  age_state: 80,
+  delete_group_offsets: 81,
+  retire_partitions: 82,
 };
 
 const TYPES = new Map(
@@ -90,6 +94,7 @@ const FIELDS: CommandCodecs<Command> = {
   ...NOTICE_COMMANDS,
   ...PIPELINE_COMMANDS,
   ...RESTORE_COMMANDS,
+  ...RETENTION_COMMANDS,
   ...SERVICE_COMMANDS,
   ...SIDECAR_COMMANDS,
   ...SOURCE_COMMANDS,

@@ -38,6 +38,7 @@ export {
   PRESENCE_VERSION,
   RECEIPTS_VERSION,
   requireFeatureVersion,
+  RETENTION_VERSION,
   REWINDS_VERSION,
   SAFE_REMOVALS_VERSION,
   STAMPS_VERSION,
@@ -56,6 +57,9 @@ export {
   WHOLE_PIPELINE,
 } from "./pipelines/pipeline.ts";
 export { checkPipelineCommand, findUnchanged, type StoreCommand } from "./pipelines/rules.ts";
+export type * from "./retention/commands.ts";
+export { findExpiredTokens, findIdleGroups } from "./retention/rules.ts";
+export * from "./state_size.ts";
 export type * from "./services/commands.ts";
 export * from "./services/filter.ts";
 export {

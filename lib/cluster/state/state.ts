@@ -7,12 +7,14 @@ import type { Watermark } from "./checkpoints/commands.ts";
 import type { FrozenSource } from "./checkpoints/partition_table.ts";
 import type { ReadonlyWatermarkTable } from "./checkpoints/watermark_table.ts";
 import type { StampedCommand } from "./command.ts";
+import { CORRECTED_TIME_VERSION } from "./features/feature_version.ts";
 import type { ConsumerGroup } from "./groups/group.ts";
 import type { FrozenGroupOffsets, ReadonlyGroupOffsetTable } from "./groups/group_offset_table.ts";
 import type { ReadonlyGroupTable } from "./groups/group_table.ts";
 import type { PipelineNotices } from "./notices/notices.ts";
 import type { Pipeline } from "./pipelines/pipeline.ts";
 import type { ReadonlyPipelineTable } from "./pipelines/pipeline_table.ts";
+import type { FrozenRetention, ReadonlyRetention } from "./retention/retention.ts";
 import type { Service } from "./services/service.ts";
 import type { ReadonlyServiceTable } from "./services/service_table.ts";
 import type { FrozenSidecar, ReadonlySidecarTable } from "./sidecars/sidecar_table.ts";
@@ -42,6 +44,7 @@ export type FrozenState = {
   readonly presences: Presences;
   readonly diskStamps: readonly (readonly [NodeId, number])[];
   readonly tokens: readonly Token[];
+  readonly retention: FrozenRetention;
   readonly featureVersion: number;
   readonly contentKeysAt: Millis | undefined;
 };
@@ -63,7 +66,7 @@ export class ReplicatedState {
     return this.#parts.revision;
   }
 
-  /** The latest time of all commands. Never goes back, even if a new leader's clock is behind. */
+  /** The leader's clock at the last command. Before `CORRECTED_TIME_VERSION`, the latest time of all commands. */
   get time(): Millis {
     return this.#parts.time;
   }
@@ -130,6 +133,10 @@ export class ReplicatedState {
     return this.#parts.tokens;
   }
 
+  get retention(): ReadonlyRetention {
+    return this.#parts.retention;
+  }
+
   /** All members support what it allows to write. */
   get featureVersion(): number {
     return this.#parts.featureVersion;
@@ -152,7 +159,7 @@ export class ReplicatedState {
       throw new FatalError(`cannot apply log entry ${revision} after entry ${parts.revision}`);
     }
     parts.revision = revision;
-    if (at > parts.time) parts.time = at;
+    setTime(parts, { at, command });
     return applyCommand(parts, command);
   }
 
@@ -177,8 +184,17 @@ export class ReplicatedState {
       presences: parts.presences,
       diskStamps: [...parts.diskStamps].sort(([a], [b]) => a - b),
       tokens: parts.tokens.toArray(),
+      retention: parts.retention.freeze(),
       featureVersion: parts.featureVersion,
       contentKeysAt: parts.contentKeysAt,
     };
   }
+}
+
+function setTime(parts: StateParts, { at, command }: StampedCommand): void {
+  const raisedTo = command.type === "raise_feature_version" ? command.version : 0;
+  const followsClock = Math.max(parts.featureVersion, raisedTo) >= CORRECTED_TIME_VERSION;
+  if (followsClock || at > parts.time) parts.time = at;
+  // Later pipelines must not look older than the upgrade.
+  if (parts.contentKeysAt !== undefined && at < parts.contentKeysAt) parts.contentKeysAt = at;
 }

@@ -6,6 +6,7 @@ import { GroupOffsetTable } from "./groups/group_offset_table.ts";
 import { GroupTable } from "./groups/group_table.ts";
 import type { NoticeTable } from "./notices/notices.ts";
 import { PipelineTable } from "./pipelines/pipeline_table.ts";
+import { Retention } from "./retention/retention.ts";
 import { ServiceTable } from "./services/service_table.ts";
 import { SidecarTable } from "./sidecars/sidecar_table.ts";
 import { FinishedCountTable } from "./sources/finished_counts.ts";
@@ -34,6 +35,7 @@ export type StateParts = {
   presences: Presences;
   readonly diskStamps: Map<NodeId, number>;
   readonly tokens: TokenTable;
+  readonly retention: Retention;
   featureVersion: number;
   contentKeysAt: Millis | undefined;
 };
@@ -57,6 +59,7 @@ export function emptyParts(): StateParts {
     presences: [],
     diskStamps: new Map(),
     tokens: new TokenTable(),
+    retention: new Retention(),
     featureVersion: FIRST_FEATURE_VERSION,
     contentKeysAt: undefined,
   };

@@ -15,7 +15,7 @@ import { encodeSnapshot } from "./snapshot/encoder.ts";
 import { fingerprint } from "./snapshot/fingerprint.ts";
 import { ReplicatedState } from "./state.ts";
 
-Deno.test("the time of the state never goes back", () => {
+Deno.test("before feature version 6, the time of the state never goes back", () => {
   const replica = new Replica();
   replica.now = 5_000;
   replica.register("a");

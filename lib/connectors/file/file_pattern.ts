@@ -47,6 +47,13 @@ export class FilePattern {
     return files;
   }
 
+  /** The last change of the folders that `match` has listed. Undefined if none of them exists. */
+  get changedMs(): Millis | undefined {
+    const times = this.#folders.values().flatMap((state) => state ? [state.changedMs] : [])
+      .toArray();
+    return times.length === 0 ? undefined : times.reduce((a, b) => Math.max(a, b));
+  }
+
   async #isCurrent(): Promise<boolean> {
     for (const [path, state] of this.#folders) {
       if (!isSameState(state, await readState(path))) return false;

@@ -165,6 +165,11 @@ export function decodeOrigin(position: Uint8Array): Origin | undefined {
   return listed && { inode: listed[0], modifiedMs: listed[3] };
 }
 
+/** The last change of its file that a position knows; 0 if it knows none. */
+export function lastChangeOf(position: Uint8Array): Millis {
+  return ORIGIN.safeParse(parseJson(position)).data?.file?.[3] ?? 0;
+}
+
 /** A time at which the source was following the file of a position. */
 export function followedAt(position: Uint8Array): Millis | undefined {
   const base = VERSION_2.safeParse(parseJson(position)).data?.base;

@@ -82,6 +82,7 @@ export class FileWatcher {
       if (state === null || !isSameState(waiter.seen, state)) waiter.wake();
     }
     if (this.#cancelTimer !== cancelTimer) return;
+    this.#unwatchUnused();
     this.#cancelTimer = this.timers.after(POLL_MS, () => void this.#poll());
   }
 
@@ -90,6 +91,16 @@ export class FileWatcher {
     this.#folders.set(folder, undefined);
     // Where the system has no watches left, polling still works.
     this.#readEvents(folder).catch(() => {});
+  }
+
+  #unwatchUnused(): void {
+    if (this.#folders.size <= 1) return;
+    const used = new Set(this.#waiters.keys().map((path) => dirname(path)));
+    for (const [folder, events] of this.#folders) {
+      if (used.has(folder)) continue;
+      events?.close();
+      this.#folders.delete(folder);
+    }
   }
 
   async #readEvents(folder: string): Promise<void> {

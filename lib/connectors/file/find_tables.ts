@@ -8,17 +8,20 @@ import {
 import type { StepContext } from "../../steps/step.ts";
 
 export class TableWarnings {
-  /** Each is searched once. */
-  readonly #roots = new Set<string>();
+  /** Those of the last listing. Each is searched once. */
+  #roots = new Set<string>();
 
   constructor(private readonly context: StepContext) {}
 
   async check(paths: readonly string[]): Promise<void> {
+    const searched = this.#roots;
+    this.#roots = new Set();
     for (const folder of foldersOfRows(paths)) {
       for (const { index } of folder.matchAll(/(?<=^|\/)/g)) {
         const root = folder.slice(0, index);
         if (this.#roots.has(root)) continue;
         this.#roots.add(root);
+        if (searched.has(root)) continue;
         for (const name of TABLE_FOLDERS.keys()) await this.#search(root, name).catch(() => {});
       }
     }

@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import { resolve } from "@std/path";
 import * as z from "zod";
-import type { Millis } from "../../base/mod.ts";
+import { groupDigits, type Millis, RETENTION_LIMITS } from "../../base/mod.ts";
 import { Semaphore } from "../../base/concurrency.ts";
 import { sleep } from "../../base/wait.ts";
 import { source } from "../../steps/define_step.ts";
@@ -13,6 +13,7 @@ import { TableWarnings } from "./find_tables.ts";
 import { PathColumns } from "../../steps/formats/path_columns.ts";
 import { FileWatcher } from "./file_watcher.ts";
 import { FolderNames } from "./folder_names.ts";
+import { wasRemoved } from "./gone_files.ts";
 import { PathReader } from "./path_reader.ts";
 import {
   checkCsvOptions,
@@ -36,6 +37,8 @@ import {
 import { checkFileLoop } from "./loop.ts";
 import { FILE_LIMITS } from "./limits.ts";
 import { UnreadInput } from "./unread_input.ts";
+import { readState } from "../../steps/files/open_file.ts";
+import { reportReadAgain } from "../../steps/read_again.ts";
 import { keepsNotices } from "../../steps/stage_notices.ts";
 
 const OPTIONS = z.strictObject({
@@ -106,7 +109,17 @@ meanwhile; after 10 s, with a warning. A job then ends, and leaves the rest to i
 later are not read, and a running source reports them with a notice.
 
 Every file that matches a pattern is a partition of its own, so the order between files is not kept. A pattern
-must not match the names that rotated files get. A wildcard skips [folders of unfinished work](../lake.md#what-is-not-read).`,
+must not match the names that rotated files get. A wildcard skips [folders of unfinished work](../lake.md#what-is-not-read).
+
+### Files that are gone
+
+The offset of a finished file is kept while the file matches the pattern. After its removal, it is kept for
+[\`retention.files_secs\`](../configuration.md), 7 days by default, and for at most ${
+    groupDigits(RETENTION_LIMITS.gonePartitions)
+  } files of a source.
+A file that comes back later is read again. It gets a warning if it is older than the removal of a forgotten file.
+
+No file is forgotten while the folder is missing, cannot be listed, or is older than the file, as an empty mount point is.`,
   example: "file: { path: orders.jsonl, follow: true }",
   shorthand: "path",
   isLocal: true,
@@ -122,6 +135,7 @@ must not match the names that rotated files get. A wildcard skips [folders of un
     return isStandardInput(path) ? undefined : follow === false ? 4 : 5;
   },
   ignoresOtherPositions: true,
+  forgetsPartitions: true,
   describeEdit,
   inputPath: (config) => config.get("path"),
   checkLoop: checkFileLoop,
@@ -153,6 +167,8 @@ type Shared = {
   readonly folders: FolderNames;
   /** Paths that are being read, by partition. They stay partitions when they no longer match. */
   readonly running: Map<number, string>;
+  /** Paths that were read, until their removal is certain. */
+  readonly left: Map<number, string>;
 };
 
 class FileSource implements SourceStep {
@@ -186,6 +202,7 @@ class FileSource implements SourceStep {
       watcher: new FileWatcher(context.timers),
       folders: new FolderNames(context.clock),
       running: new Map(),
+      left: new Map(),
     };
     if (isPattern(path)) {
       const checkFolder = (folder: string) => context.files.resolve(folder, "list");
@@ -204,6 +221,7 @@ class FileSource implements SourceStep {
     if (matched !== this.#matched) {
       for (const path of matched) this.#pathColumns.note(path);
       await this.#tables.check(matched);
+      await this.#inputs?.retain(matched);
       await this.#survey(matched, signal);
     }
     const unfinished = this.#unfinished ??= new Set(
@@ -220,6 +238,22 @@ class FileSource implements SourceStep {
       this.#partitions = [...new Set([...this.#paths.keys(), ...unfinished])];
     }
     return this.#partitions;
+  }
+
+  async findGone(positions: ReadonlyMap<number, Uint8Array>): Promise<ReadonlySet<number>> {
+    const gone = new Set<number>();
+    if (this.#pattern === undefined) return gone;
+    const matched = new Set((await this.#pattern.match()).map(partitionOf));
+    const { changedMs } = this.#pattern;
+    if (changedMs === undefined) return gone;
+    const { left } = this.#shared;
+    for (const [partition, position] of positions) {
+      if (matched.has(partition) || isUnfinished(position)) continue;
+      if (!await wasRemoved(position, left.get(partition), changedMs)) continue;
+      gone.add(partition);
+      left.delete(partition);
+    }
+    return gone;
   }
 
   async run(
@@ -241,6 +275,7 @@ class FileSource implements SourceStep {
     const { path: _, follow, ...format } = this.options;
     const { running, slots, watcher, folders } = this.#shared;
     const shownName = context.redact?.(name) ?? name;
+    if (isMatch && from === undefined) await this.#warnIfForgotten(partition, name);
     // The run goes on without its file, since that can be back before the next listing.
     const onPresence = (isPresent: boolean) => {
       if (isPresent) running.set(partition, name);
@@ -290,7 +325,19 @@ class FileSource implements SourceStep {
       await reader.run(from);
     } finally {
       onPresence(false);
+      if (isMatch) this.#shared.left.set(partition, name);
     }
+  }
+
+  /** Nothing identifies a forgotten file, but it cannot be newer than its removal. */
+  async #warnIfForgotten(partition: number, name: string): Promise<void> {
+    const upToMs = this.context.forgottenUpToMs?.();
+    if (upToMs === undefined) return;
+    const { modifiedMs = Infinity } = await readState(name) ?? {};
+    if (modifiedMs > upToMs) return;
+    const reason = "it has no offset, but is old enough to be a file that was forgotten after " +
+      "retention.files_secs";
+    reportReadAgain(this.context.status, partition, { input: name, reason });
   }
 
   /** A log that is new to a pattern can have been rotated at any time since the source has started. */

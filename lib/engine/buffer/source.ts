@@ -16,6 +16,12 @@ export class SourceState {
     return this.#partitions.get(number);
   }
 
+  /** Forgets a partition that this node does not own, unless it has records. */
+  removeIfUnused(partition: Partition): void {
+    const isUnused = partition.epoch === 0 && partition.isHandedOver && partition.replayed.isEmpty;
+    if (isUnused) this.#partitions.delete(partition.number);
+  }
+
   /** Creates the partition if it is new. */
   partition(number: number): Partition {
     let partition = this.#partitions.get(number);

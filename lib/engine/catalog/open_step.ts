@@ -106,6 +106,8 @@ export function openSource(
         if (!signal.aborted) throw error;
       }
     },
+    findGone: (positions) =>
+      opener.use(async (source) => await source.findGone?.(positions) ?? new Set()),
     measure: (signal) => opener.use(async (source) => await source.measure?.(signal)),
     cleanUp: (signal) => opener.use(async (source) => await source.cleanUp?.(signal)),
     withMirrorSource: (signal, task) =>

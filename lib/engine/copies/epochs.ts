@@ -58,8 +58,9 @@ export class Epochs {
   async removeOutdated(): Promise<void> {
     const { buffer, writer } = this.options;
     const outdated = [...buffer.sources()].flatMap((source) => [...source.partitions()])
-      .filter(({ sourceId, number: partition }) =>
-        this.#resetAt({ sourceId, partition }) > this.#lastReset
+      .filter((it) =>
+        this.#resetAt({ sourceId: it.sourceId, partition: it.number }) > this.#lastReset ||
+        this.#isForgotten(it)
       );
     await Promise.all(
       outdated.map((it) => writer.applyCommittedOffset(it, it.numbered.lastNumber)),
@@ -180,6 +181,13 @@ export class Epochs {
     this.#held = [];
     for (const partition of held) partition.holdsOffset = false;
     for (const partition of held) this.options.onOwned(partition);
+  }
+
+  #isForgotten({ sourceId, number, numbered }: Partition): boolean {
+    const { offsets, retention } = this.options.plane.localState;
+    const forgotten = retention.forgotten.get(sourceId);
+    return forgotten !== undefined && numbered.lastNumber <= forgotten.offset &&
+      !offsets.get(sourceId)?.has(number);
   }
 
   #resetAt({ sourceId, partition }: PartitionId): Revision {

@@ -1,4 +1,11 @@
-import { type Clock, ConveyorError, messageOf, type Millis, type Rng } from "../../base/mod.ts";
+import {
+  type Clock,
+  ConveyorError,
+  messageOf,
+  type Millis,
+  type NodeId,
+  type Rng,
+} from "../../base/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
 import { findStep, openPosition, openSource, sealPosition, stateFor } from "../catalog/mod.ts";
 import {
@@ -12,6 +19,7 @@ import {
 } from "../../steps/mod.ts";
 import { rateLimited } from "../../base/telemetry/mod.ts";
 import type { StepAccess } from "../services/step_service.ts";
+import { PartitionRetirement } from "./partition_retirement.ts";
 import { PartitionRun, type PartitionRunOptions } from "./partition_run.ts";
 import { type NoticeOrigin, storeNotice } from "./store_notice.ts";
 
@@ -30,6 +38,8 @@ export type RunningSourceOptions =
   & {
     readonly stepAccess: StepAccess;
     readonly rng: Rng;
+    /** For sources that `forgetsPartitions`. Without it, they keep all. */
+    readonly retention?: { readonly nodeId: NodeId; readonly retentionMs: Millis };
     /** The records that sinks hold for their objects. */
     readonly held?: { flushIfAllHeld(pipelineId: string): void };
   };
@@ -60,6 +70,7 @@ export class RunningSource {
   readonly #runs = new Map<number, PartitionRun>();
   readonly #abort = new AbortController();
   readonly #clock: Clock;
+  readonly #retirement: PartitionRetirement | undefined;
   #surplusSince: ReadonlyMap<number, Millis> = new Map();
   #claimed: { readonly numbers: readonly number[]; readonly at: Millis } | undefined;
   #update: Promise<void> | undefined;
@@ -101,6 +112,7 @@ export class RunningSource {
       featureVersion: () => options.plane.localState.featureVersion,
       hasExactlyOnce: () => options.records.pipelines.get(pipelineId)?.hasExactlyOnce === true,
       positions: () => this.#findPositions(),
+      forgottenUpToMs: () => options.plane.localState.retention.forgotten.get(sourceId)?.goneAt,
     };
     const given = fromStageConfig(stage.config);
     const source = this.#source = openSource(kind, given, context);
@@ -127,6 +139,10 @@ export class RunningSource {
       flush: () => options.held?.flushIfAllHeld(pipelineId),
       failsForGood,
     };
+    const { retention } = options;
+    this.#retirement = kind.forgetsPartitions && retention !== undefined
+      ? new PartitionRetirement({ ...this.#options, ...retention, isJob: origin.isJob })
+      : undefined;
   }
 
   /** Undefined if this version does not know the source. */
@@ -182,11 +198,14 @@ export class RunningSource {
     const { records, sourceId, status } = this.#options;
     if (!this.found.isEnabled) return await this.#measure();
     await (this.#positionsLoaded ??= this.#loadPositions());
+    // Before the listing, which fails while no input is left.
+    await this.#retire();
     const numbers = await this.#source.partitions(this.#abort.signal);
     status.setWait(LISTING, undefined);
     [status.partitions, this.#listingFailure] = [numbers, undefined];
     if (this.kind.runsEverywhere) return this.#start(new Map(numbers.map((it) => [it, undefined])));
     if (this.#isUpToDate(numbers)) return;
+    await this.#retirement?.onListed(numbers);
     const { owned, surplus } = await records.partitions.claim(
       sourceId,
       numbers,
@@ -208,6 +227,15 @@ export class RunningSource {
       // Its last records may not be finished yet.
       await records.partitions.release([{ sourceId, partition }], {}).catch(() => {});
     }
+  }
+
+  /** A failure does not hold up the reading. */
+  async #retire(): Promise<void> {
+    const { logger, sourceId } = this.#options;
+    await this.#retirement?.sweep(this.#runs).catch((error: unknown) => {
+      const fields = { source: sourceId, error: messageOf(error) };
+      logger.warn("cannot forget the partitions of removed input; retrying", fields);
+    });
   }
 
   async #loadPositions(): Promise<void> {

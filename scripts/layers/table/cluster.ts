@@ -35,6 +35,10 @@ export const CLUSTER: Layers = {
         folders: ["encoding", "pipelines"],
       },
       tokens: { purpose: "Tokens of clients", folders: ["collections", "encoding"] },
+      retention: {
+        purpose: "Removal of unused offsets and expired tokens",
+        folders: ["encoding", "sources", "groups", "tokens"],
+      },
       features: {
         purpose: "What a cluster of different versions can write",
         folders: ["encoding"],
@@ -51,6 +55,7 @@ export const CLUSTER: Layers = {
           "sidecars",
           "notices",
           "tokens",
+          "retention",
           "features",
         ],
       },
@@ -91,6 +96,7 @@ export const CLUSTER: Layers = {
       checkpoints: { purpose: "Uploads of large checkpoints", folders: [] },
       groups: { purpose: "Rebalancing of consumer groups", folders: ["consensus"] },
       features: { purpose: "Feature version during upgrades", folders: ["consensus"] },
+      retention: { purpose: "Ages unused state, and corrects its time", folders: ["consensus"] },
       leases: {
         purpose: "Leases, drains, and repeated assignments of services and sidecars",
         folders: ["consensus"],

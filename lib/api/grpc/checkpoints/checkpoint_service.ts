@@ -90,6 +90,12 @@ function addGroupOffsets(
     return { success: true };
   });
 
+  methods.unary(service.DeleteGroupOffsets, async (request, call) => {
+    const query = requests.parseGroupOffsetsQuery(request);
+    const { result } = await plane.propose({ type: "delete_group_offsets", ...query }, call);
+    return { deleted: result.deletedPartitions };
+  });
+
   methods.unary(
     service.GetGroupOffsets,
     async (request, call): Promise<GetGroupOffsetsResponse> => {

@@ -1,7 +1,9 @@
 import { mayCall } from "../../../base/auth/mod.ts";
 import {
   findPipelineIds,
+  getGroupOffsets,
   listCheckpoints,
+  listGroupsWithOffsets,
   listSources,
   listWatermarks,
   type ReplicatedState,
@@ -12,14 +14,14 @@ import type { CallAccess } from "../rpc/call_access.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { parseSourcesQuery } from "./requests.ts";
-import { toCheckpointInfo, toGetWatermarkResponse } from "./responses.ts";
+import { toCheckpointInfo, toGetWatermarkResponse, toOffsetsBySource } from "./responses.ts";
 
 const PIPELINE_METHOD = "conveyor_etl.checkpoint.CheckpointService/GetPipelineCheckpoints";
 
-/** CheckpointService.ListCheckpoints, ListWatermarks and ListSources. */
+/** CheckpointService.ListCheckpoints, ListWatermarks, ListSources and ListGroupOffsets. */
 export function addLists(
   methods: MethodRegistrar,
-  { ListCheckpoints, ListWatermarks, ListSources }: CheckpointServiceDefinition,
+  { ListCheckpoints, ListWatermarks, ListSources, ListGroupOffsets }: CheckpointServiceDefinition,
   { plane }: HandlerContext,
 ): void {
   methods.unary(ListCheckpoints, ({ name, ...page }, call) => {
@@ -49,6 +51,20 @@ export function addLists(
       const isSelected = selectSources(state, name, call.access);
       const { sourceIds, next } = listSources(state, query, isSelected);
       return { source_ids: [...sourceIds], next, revision, name };
+    }, call.readOptions());
+  });
+
+  methods.unary(ListGroupOffsets, ({ name, ...page }, call) => {
+    const query = parseSourcesQuery(page);
+    return plane.read((state, revision) => {
+      const isSelected = (id: string) => isUnderName(id, name);
+      const { items, next } = listGroupsWithOffsets(state, { ...query, isSelected });
+      const groups = items.map((groupId) => ({
+        group_id: groupId,
+        source_offsets: toOffsetsBySource(getGroupOffsets(state, groupId)),
+        members: state.groups.get(groupId)?.members.length ?? 0,
+      }));
+      return { groups, next, revision };
     }, call.readOptions());
   });
 }

@@ -4,6 +4,7 @@ import type { ClusterClient } from "../client.ts";
 import { toPlainData } from "../format.ts";
 import { formatTable } from "../table.ts";
 import { readAllPages } from "../read_all_pages.ts";
+import { readGroupOffsets, withGroupOffsets } from "./group_offsets.ts";
 import type { ResourceList } from "./resource.ts";
 
 export async function getGroups(
@@ -19,7 +20,12 @@ export async function getGroups(
     )
   ));
   const groups = pages.flat();
-  const text = () =>
+  const offsets = await Promise.all(selections.map(async (name) => {
+    const found = await readGroupOffsets(client, name);
+    return found.filter(({ group_id }) => name === "" || group_id === name);
+  }));
+  const group_offsets = offsets.flat();
+  const members = () =>
     formatTable(
       ["GROUP", "GENERATION", "MEMBER", "PARTITIONS", "REBALANCING"],
       groups.flatMap(({ group_id, generation, members }) =>
@@ -31,9 +37,10 @@ export async function getGroups(
           formatRebalancing(member),
         ])
       ),
-      "no groups",
+      group_offsets.length === 0 ? "no groups" : "",
     );
-  return { data: { groups: toPlainData(groups) }, text };
+  const text = () => withGroupOffsets(members(), group_offsets);
+  return { data: { groups: toPlainData(groups), group_offsets }, text };
 }
 
 function formatRebalancing(

@@ -6,6 +6,7 @@ import type { ClusterClient } from "../client.ts";
 import { formatTime } from "../format.ts";
 import { formatTable } from "../table.ts";
 import { readAllPages } from "../read_all_pages.ts";
+import { readGroupOffsets, withGroupOffsets } from "./group_offsets.ts";
 import type { ResourceList } from "./resource.ts";
 
 type PartitionOffset = {
@@ -32,7 +33,10 @@ export async function getOffsets(
     sources,
     (source) => offsetsOf(client, source),
   )).flat();
-  const text = () =>
+  const group_offsets = (await readGroupOffsets(client, "")).filter(({ group_id, source_id }) =>
+    selections.some((name) => name === group_id || isUnderName(source_id, name))
+  );
+  const ofSources = () =>
     formatTable(
       ["SOURCE", "PARTITION", "OFFSET", "COMMITTED AT", "NODE", "HELD BY"],
       offsets.map(({ source_id, partition, offset, committed_at, node_id, held_by }) => [
@@ -43,9 +47,10 @@ export async function getOffsets(
         node_id === "0" ? "" : node_id,
         held_by.join(", "),
       ]),
-      "no offsets",
+      group_offsets.length === 0 ? "no offsets" : "",
     );
-  return { data: { offsets }, text };
+  const text = () => withGroupOffsets(ofSources(), group_offsets);
+  return { data: { offsets, group_offsets }, text };
 }
 
 /** The source `name`, and the sources of the pipeline `name`. */

@@ -33,7 +33,9 @@ export class LogTail {
     this.#lastIndex = index;
     const totalBytes = this.#totalBytes += data.length;
     const spanStart = this.#spans.at(-1)?.totalBytes ?? this.#overflowBytes;
-    if (totalBytes - spanStart >= logTailBytes / SPANS) this.#spans.push({ last: index, totalBytes });
+    if (totalBytes - spanStart >= logTailBytes / SPANS) {
+      this.#spans.push({ last: index, totalBytes });
+    }
     while (totalBytes - this.#overflowBytes > logTailBytes) {
       const oldest = this.#spans.shift() ?? { last: index, totalBytes };
       this.#overflowIndex = oldest.last;

@@ -103,7 +103,8 @@ export class CheckpointTable implements ReadonlyCheckpointTable {
   /** Removes uploads whose sender has stopped. */
   removeIdleUploads(time: Millis): void {
     for (const { uploadId, updatedAt } of this.#uploads.values()) {
-      if (time - updatedAt <= CHECKPOINT_LIMITS.uploadIdleMs) return;
+      // The time goes back when a clock is corrected.
+      if (Math.abs(time - updatedAt) <= CHECKPOINT_LIMITS.uploadIdleMs) return;
       this.removeUpload(uploadId);
     }
   }

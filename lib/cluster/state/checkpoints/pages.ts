@@ -1,4 +1,4 @@
-/** Lists of checkpoints and watermarks, in code-unit order of the ids. */
+/** Lists of checkpoints, watermarks and group offsets, in code-unit order of the ids. */
 import { CHECKPOINT_LIMITS } from "../../../base/mod.ts";
 import type { ReplicatedState } from "../state.ts";
 import type { Checkpoint } from "./checkpoint_table.ts";
@@ -41,6 +41,17 @@ export function listWatermarks(
     items: items.map(({ sourceId }) => ({ sourceId, ...getSourceWatermarks(state, sourceId) })),
     next,
   };
+}
+
+/** The items are ids. */
+export function listGroupsWithOffsets(state: ReplicatedState, query: IdPageQuery): IdPage<string> {
+  const { items, next } = takePage(
+    state.groupOffsets.startingAt(query.after),
+    query,
+    ({ groupId }) => groupId,
+    ({ offsets }) => offsets.size,
+  );
+  return { items: items.map(({ groupId }) => groupId), next };
 }
 
 function takePage<Item>(

@@ -1,3 +1,4 @@
+import { STATE_SIZES } from "../../../base/mod.ts";
 import { SortedRecords } from "../collections/sorted_records.ts";
 
 /** The values of one source, by partition. */
@@ -9,6 +10,8 @@ export type SourcePartitions<T> = {
 export interface ReadonlyPartitionTable<T> {
   /** Partitions of all sources. */
   readonly size: number;
+  /** Estimated. */
+  readonly memoryBytes: number;
   /** Unordered; undefined for an unknown source. */
   get(sourceId: string): ReadonlyMap<number, T> | undefined;
   /** In code-unit order of the source ids. */
@@ -31,9 +34,14 @@ export class PartitionTable<T> implements ReadonlyPartitionTable<T> {
   readonly #bySource = new Map<string, MutablePartitions<T>>();
   readonly #sorted = new SortedRecords<MutablePartitions<T>>((source) => source.sourceId);
   #size = 0;
+  #sourceBytes = 0;
 
   get size(): number {
     return this.#size;
+  }
+
+  get memoryBytes(): number {
+    return this.#sourceBytes + this.#size * STATE_SIZES.partition;
   }
 
   get(sourceId: string): ReadonlyMap<number, T> | undefined {
@@ -63,6 +71,7 @@ export class PartitionTable<T> implements ReadonlyPartitionTable<T> {
     if (partitions.size === 0) {
       this.#bySource.delete(sourceId);
       this.#sorted.remove(sourceId);
+      this.#sourceBytes -= STATE_SIZES.source + sourceId.length;
     }
     return true;
   }
@@ -80,6 +89,7 @@ export class PartitionTable<T> implements ReadonlyPartitionTable<T> {
     const source = { sourceId, partitions: new Map<number, T>() };
     this.#bySource.set(sourceId, source);
     this.#sorted.put(source);
+    this.#sourceBytes += STATE_SIZES.source + sourceId.length;
     return source;
   }
 }

@@ -5,6 +5,8 @@ import { type FrozenSource, PartitionTable, type SourcePartitions } from "./part
 export interface ReadonlyWatermarkTable {
   /** Partitions of all sources. */
   readonly size: number;
+  /** Estimated. */
+  readonly memoryBytes: number;
   /** Unordered; undefined for an unknown source. */
   get(sourceId: string): ReadonlyMap<number, Watermark> | undefined;
   /** The watermark furthest behind; undefined for an unknown source. */
@@ -20,6 +22,11 @@ export class WatermarkTable implements ReadonlyWatermarkTable {
 
   get size(): number {
     return this.#table.size;
+  }
+
+  /** Each watermark is also in two rankings. */
+  get memoryBytes(): number {
+    return 3 * this.#table.memoryBytes;
   }
 
   get(sourceId: string): ReadonlyMap<number, Watermark> | undefined {

@@ -19,7 +19,7 @@ import type { Command, CommandType } from "../command.ts";
  *    members of a group commit only their own partitions;
  *    removals of nodes that never started; stamps of disks.
  * 6: steps, options and functions with `since: 6`; receipts and adoptions in the record store;
- *    removals that keep all records.
+ *    removals that keep all records; retention; the time of the state follows the leader's clock.
  */
 export const FEATURE_VERSION = 6;
 
@@ -64,6 +64,12 @@ export const ADOPTIONS_VERSION = 6;
 /** A removal without `--force` is checked again when it is applied. */
 export const SAFE_REMOVALS_VERSION = 6;
 
+/** Unused offsets and expired tokens are removed. */
+export const RETENTION_VERSION = 6;
+
+/** The time of the state goes back with the leader's clock. */
+export const CORRECTED_TIME_VERSION = 6;
+
 /** The feature version of a new cluster until its leader raises it. */
 export const FIRST_FEATURE_VERSION = 1;
 
@@ -74,6 +80,9 @@ const INTRODUCED_IN: Readonly<Partial<Record<CommandType, number>>> = {
   stamp_disk: STAMPS_VERSION,
   add_notice: NOTICES_VERSION,
   dismiss_notices: NOTICES_VERSION,
+  age_state: RETENTION_VERSION,
+  delete_group_offsets: RETENTION_VERSION,
+  retire_partitions: RETENTION_VERSION,
 };
 
 /** Throws ConveyorError `failed_precondition` if some members may not know the command. */

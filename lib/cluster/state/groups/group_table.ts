@@ -4,6 +4,8 @@ import { nextRebalanceStep } from "./rebalance.ts";
 
 export interface ReadonlyGroupTable {
   readonly size: number;
+  /** The sum of `countEntries` over all groups. */
+  readonly entryCount: number;
   get(groupId: string): ConsumerGroup | undefined;
   /** In code-unit order of the ids. */
   values(): Iterable<ConsumerGroup>;
@@ -27,7 +29,6 @@ export class GroupTable implements ReadonlyGroupTable {
     return this.#byId.size;
   }
 
-  /** The sum of `countEntries` over all groups. */
   get entryCount(): number {
     return this.#entryCount;
   }

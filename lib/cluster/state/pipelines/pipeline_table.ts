@@ -1,9 +1,12 @@
+import { STATE_SIZES } from "../../../base/mod.ts";
 import { isExactlyOnce } from "../../../model/pipeline/mod.ts";
 import { SortedRecords } from "../collections/sorted_records.ts";
 import type { Pipeline } from "./pipeline.ts";
 
 export interface ReadonlyPipelineTable {
   readonly size: number;
+  /** Estimated. */
+  readonly memoryBytes: number;
   /** Incremented by every change, also of a pause. */
   readonly changeCount: number;
   get(pipelineId: string): Pipeline | undefined;
@@ -17,9 +20,14 @@ export class PipelineTable implements ReadonlyPipelineTable {
 
   readonly #exactlyOnce = new Set<string>();
   #changeCount = 0;
+  #memoryBytes = 0;
 
   get size(): number {
     return this.#byId.size;
+  }
+
+  get memoryBytes(): number {
+    return this.#memoryBytes;
   }
 
   get changeCount(): number {
@@ -62,6 +70,7 @@ export class PipelineTable implements ReadonlyPipelineTable {
 
   put(pipeline: Pipeline): void {
     this.#changeCount++;
+    this.#memoryBytes += estimateBytes(pipeline) - estimateBytes(this.#byId.get(pipeline.spec.id));
     this.#byId.set(pipeline.spec.id, pipeline);
     this.#sorted.put(pipeline);
     if (pipeline.spec.stages.some(isExactlyOnce)) this.#exactlyOnce.add(pipeline.spec.id);
@@ -70,10 +79,20 @@ export class PipelineTable implements ReadonlyPipelineTable {
 
   remove(pipelineId: string): void {
     this.#changeCount++;
+    this.#memoryBytes -= estimateBytes(this.#byId.get(pipelineId));
     this.#byId.delete(pipelineId);
     this.#sorted.remove(pipelineId);
     this.#exactlyOnce.delete(pipelineId);
   }
+}
+
+function estimateBytes(pipeline: Pipeline | undefined): number {
+  let bytes = 0;
+  for (const { config } of pipeline?.spec.stages ?? []) {
+    bytes += STATE_SIZES.stage;
+    for (const [name, value] of config) bytes += name.length + value.length;
+  }
+  return bytes;
 }
 
 /** In a spec, 0 means "not set". */

@@ -7,6 +7,7 @@ import { describeNewerFeatures, FEATURE_VERSION } from "../features/feature_vers
 import { GroupReader } from "../groups/codec.ts";
 import { STORED_NOTICES } from "../notices/codec.ts";
 import { STORED_PIPELINE } from "../pipelines/codec.ts";
+import { FORGOTTEN } from "../retention/codec.ts";
 import { STORED_SERVICE } from "../services/codec.ts";
 import { setOwnedPartitions } from "../services/owned_partitions.ts";
 import type { GroupPartitions } from "../services/service.ts";
@@ -159,6 +160,7 @@ export class SnapshotDecoder {
   #readContent(kind: number, fields: FieldReader): void {
     const { services, pipelines, offsets, watermarks, groupOffsets, removedNodes, tokens } = this
       .#parts;
+    const { retention } = this.#parts;
     switch (kind) {
       case KIND.SERVICE:
         return services.put(STORED_SERVICE.read(fields));
@@ -193,8 +195,9 @@ export class SnapshotDecoder {
       case KIND.WATERMARK:
         return watermarks.put(fields.string(), fields.integer(), STORED_WATERMARK.read(fields));
       case KIND.GROUP_OFFSET:
-        return groupOffsets.getOrCreate(fields.string())
-          .put(fields.string(), fields.integer(), STORED_OFFSET.read(fields));
+        return groupOffsets.update(fields.string(), (table) => {
+          table.put(fields.string(), fields.integer(), STORED_OFFSET.read(fields));
+        });
       case KIND.GROUP:
         this.#checkGroupComplete();
         this.#group = new GroupReader(fields);
@@ -222,6 +225,14 @@ export class SnapshotDecoder {
         return this.#readFeatureVersion(fields);
       case KIND.TOKEN:
         return tokens.put(STORED_TOKEN.read(fields));
+      case KIND.GONE_INPUT:
+        return this.#readGoneInput(fields);
+      case KIND.IDLE_GROUP:
+        return void retention.idleGroups.set(fields.string(), fields.number());
+      case KIND.EXPIRED_TOKEN:
+        return void retention.expiredTokens.set(fields.string(), fields.number());
+      case KIND.FORGOTTEN:
+        return void retention.forgotten.set(fields.string(), FORGOTTEN.read(fields));
       default:
         throw new DecodeError(`record kind ${kind} is unknown`);
     }
@@ -248,15 +259,26 @@ export class SnapshotDecoder {
 
   #readEpochEnds(fields: FieldReader): void {
     const { offsets } = this.#parts;
-    const [sourceId, partition] = [fields.string(), fields.integer()];
+    const sourceId = fields.string();
+    const partition = fields.integer();
     const offset = offsets.get(sourceId)?.get(partition);
     if (offset === undefined) throw new DecodeError("epochs end in an unknown partition");
     offsets.put(sourceId, partition, { ...offset, epochEnds: ENDS.read(fields) });
   }
 
+  #readGoneInput(fields: FieldReader): void {
+    const { offsets } = this.#parts;
+    const sourceId = fields.string();
+    const partition = fields.integer();
+    const offset = offsets.get(sourceId)?.get(partition);
+    if (offset === undefined) throw new DecodeError("the input of an unknown partition is gone");
+    offsets.put(sourceId, partition, { ...offset, goneAt: fields.number() });
+  }
+
   #readCopies(fields: FieldReader): void {
     const { offsets } = this.#parts;
-    const [sourceId, partition] = [fields.string(), fields.integer()];
+    const sourceId = fields.string();
+    const partition = fields.integer();
     const offset = offsets.get(sourceId)?.get(partition);
     if (offset?.ownership === undefined) throw new DecodeError("copies of an unknown partition");
     const ownership = this.#ownerships.withCopies(offset.ownership, fields);

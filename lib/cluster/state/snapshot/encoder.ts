@@ -19,6 +19,8 @@ import { FIRST_FEATURE_VERSION } from "../features/feature_version.ts";
 import { GROUP_HEAD, STORED_MEMBER } from "../groups/codec.ts";
 import { STORED_NOTICES } from "../notices/codec.ts";
 import { STORED_PIPELINE } from "../pipelines/codec.ts";
+import { FORGOTTEN } from "../retention/codec.ts";
+import type { FrozenRetention } from "../retention/retention.ts";
 import { STORED_SERVICE } from "../services/codec.ts";
 import { STORED_ASSIGNMENT, STORED_SIDECAR } from "../sidecars/codec.ts";
 import {
@@ -86,12 +88,13 @@ function* packState(frozen: FrozenState, history?: EventHistory): Generator<Pack
   for (const notices of frozen.notices) yield packed(STORED_NOTICES, notices, KIND.NOTICES);
   for (const [sourceId, partition, committed] of sortedPartitions(frozen.offsets)) {
     const key = [packString(sourceId), packInteger(partition)];
-    const { ownership, position, epochEnds } = committed;
+    const { ownership, position, epochEnds, goneAt } = committed;
     const fields = [...packed(STORED_OFFSET, committed, ...key), packOwnership(ownership)];
     yield [KIND.OFFSET, ...fields, ...(position === undefined ? [] : packed(POSITION, position))];
     if (epochEnds !== undefined) yield packed(ENDS, epochEnds, KIND.EPOCH_ENDS, ...key);
     const copies = packCopies(ownership);
     if (copies !== undefined) yield [KIND.COPIES, ...key, ...copies];
+    if (goneAt !== undefined) yield [KIND.GONE_INPUT, ...key, packNumber(goneAt)];
   }
   for (const nodeId of frozen.removedNodes.nodeIds) {
     const isUnstarted = frozen.removedNodes.unstartedIds.includes(nodeId);
@@ -143,10 +146,23 @@ function* packState(frozen: FrozenState, history?: EventHistory): Generator<Pack
     for (const member of group.members) yield packed(STORED_MEMBER, member, KIND.GROUP_MEMBER);
   }
   for (const token of frozen.tokens) yield packed(STORED_TOKEN, token, KIND.TOKEN);
+  yield* packRetention(frozen.retention);
   yield* packCheckpoints(frozen.checkpoints);
   if (history === undefined) return;
   yield [KIND.EVENT_HISTORY, packInteger(history.afterRevision)];
   for (const event of packEvents(history, frozen.services)) yield [KIND.EVENT, ...event];
+}
+
+function* packRetention(retention: FrozenRetention): Generator<Packed> {
+  for (const [groupId, ageMs] of retention.idleGroups) {
+    yield [KIND.IDLE_GROUP, packString(groupId), packNumber(ageMs)];
+  }
+  for (const [name, ageMs] of retention.expiredTokens) {
+    yield [KIND.EXPIRED_TOKEN, packString(name), packNumber(ageMs)];
+  }
+  for (const [sourceId, forgotten] of retention.forgotten) {
+    yield packed(FORGOTTEN, forgotten, KIND.FORGOTTEN, packString(sourceId));
+  }
 }
 
 /** Data has its own records, so that no single record takes long to encode. */

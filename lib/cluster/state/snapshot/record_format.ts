@@ -50,6 +50,10 @@ export const KIND = {
   TOKEN: 30,
   /** Before everything else, unless it is the first one. */
   FEATURES: 40,
+  GONE_INPUT: 50,
+  IDLE_GROUP: 51,
+  EXPIRED_TOKEN: 52,
+  FORGOTTEN: 53,
 } as const;
 
 /** The length of the first record with its prefix; Infinity if the prefix is incomplete. */

@@ -127,7 +127,7 @@ export const SOURCE_COMMANDS: c.CommandCodecs<SourceCommand> = c.byType<SourceCo
  * [source id, [partition, ...fields, partition, ...], source id, ...]: a run of partitions of one
  * source stores its id once, so that 30,000 of them fit into a log entry.
  */
-function entries<T extends PartitionId>(
+export function entries<T extends PartitionId>(
   codecs: c.Codecs<Omit<NoInfer<T>, keyof PartitionId>>,
 ): c.Codec<readonly T[]> {
   const entry = c.inline<T>({ partition: c.integer, ...codecs } as c.Codecs<T>);

@@ -1,4 +1,4 @@
-import type { NodeId } from "../../../base/mod.ts";
+import type { Millis, NodeId } from "../../../base/mod.ts";
 import type { CommittedOffset } from "../checkpoints/offset_table.ts";
 import { PartitionTable, type ReadonlyPartitionTable } from "../checkpoints/partition_table.ts";
 import { NEVER_OWNED, type Ownership } from "./ownership.ts";
@@ -19,6 +19,8 @@ export type SourceOffset = CommittedOffset & {
   readonly epochEnds?: readonly EpochEnd[];
   /** Only of built-in sources. It can be behind the offset. */
   readonly position?: SourcePosition;
+  /** Since when the input of a built-in source is gone. From `RETENTION_VERSION` on. */
+  readonly goneAt?: Millis;
 };
 
 export interface ReadonlySourceOffsetTable extends ReadonlyPartitionTable<SourceOffset> {
@@ -36,6 +38,11 @@ export class SourceOffsetTable extends PartitionTable<SourceOffset>
   implements ReadonlySourceOffsetTable {
   readonly #owned = new Map<NodeId, number>();
   readonly #unsettled = new Map<NodeId, number>();
+  #positionBytes = 0;
+
+  override get memoryBytes(): number {
+    return super.memoryBytes + this.#positionBytes;
+  }
 
   ownership(sourceId: string, partition: number): Ownership {
     return this.get(sourceId)?.get(partition)?.ownership ?? NEVER_OWNED;
@@ -54,7 +61,9 @@ export class SourceOffsetTable extends PartitionTable<SourceOffset>
   }
 
   override put(sourceId: string, partition: number, value: SourceOffset): void {
-    const previous = this.ownership(sourceId, partition);
+    const before = this.get(sourceId)?.get(partition);
+    const previous = before?.ownership ?? NEVER_OWNED;
+    this.#positionBytes += positionBytesOf(value) - positionBytesOf(before);
     super.put(sourceId, partition, value);
     if (previous === value.ownership) return;
     this.#count(previous, -1);
@@ -63,6 +72,7 @@ export class SourceOffsetTable extends PartitionTable<SourceOffset>
 
   override remove(sourceId: string, partition: number): boolean {
     this.#count(this.ownership(sourceId, partition), -1);
+    this.#positionBytes -= positionBytesOf(this.get(sourceId)?.get(partition));
     return super.remove(sourceId, partition);
   }
 
@@ -95,6 +105,10 @@ export function findPartitions(
     if (found.length > 0) bySource.push(found.sort((a, b) => a.partition - b.partition));
   }
   return none.concat(...bySource);
+}
+
+function positionBytesOf(entry: SourceOffset | undefined): number {
+  return entry?.position?.bytes.length ?? 0;
 }
 
 function addTo(counts: Map<NodeId, number>, nodeId: NodeId, change: number): void {

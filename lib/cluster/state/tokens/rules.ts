@@ -1,7 +1,22 @@
-import { TOKEN_LIMITS } from "../../../base/mod.ts";
+import type { Token } from "../../../base/auth/mod.ts";
+import { type Millis, TOKEN_LIMITS } from "../../../base/mod.ts";
 import { type ApplyContext, type Outcome, refuse } from "../command.ts";
 import type { CreateToken, RevokeToken } from "./commands.ts";
 import type { TokenTable } from "./token_table.ts";
+
+export function isExpired({ expiresAt = Infinity }: Token, time: Millis): boolean {
+  return time >= expiresAt;
+}
+
+/** Makes room in a full table. Removes only the token that has expired first, since the clock may be wrong. */
+export function evictExpiredToken(tokens: TokenTable, time: Millis): void {
+  if (tokens.size < TOKEN_LIMITS.tokens) return;
+  let oldest: Token | undefined;
+  for (const token of tokens.toArray()) {
+    if ((token.expiresAt ?? Infinity) < (oldest?.expiresAt ?? Infinity)) oldest = token;
+  }
+  if (oldest !== undefined && isExpired(oldest, time)) tokens.remove(oldest.name);
+}
 
 export function createToken(
   tokens: TokenTable,
@@ -9,8 +24,7 @@ export function createToken(
   { time }: ApplyContext,
 ): Outcome<CreateToken> {
   const existing = tokens.get(name);
-  const isExpired = existing?.expiresAt !== undefined && time >= existing.expiresAt;
-  if (existing !== undefined && !isExpired) {
+  if (existing !== undefined && !isExpired(existing, time)) {
     return refuse("already_exists", `token ${JSON.stringify(name)} exists; revoke it first`);
   }
   if (existing === undefined && tokens.size >= TOKEN_LIMITS.tokens) {

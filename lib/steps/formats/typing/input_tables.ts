@@ -53,6 +53,18 @@ export class InputTables {
     return this.#lock.run(() => this.#surveyAll(files, signal));
   }
 
+  /** Forgets all other files. Their tables keep their types. */
+  retain(names: readonly string[]): Promise<void> {
+    const listed = new Set(names);
+    return this.#lock.run(() => {
+      for (const name of this.#files.keys().filter((name) => !listed.has(name))) {
+        this.#files.delete(name);
+        this.#fresh.delete(name);
+      }
+      return Promise.resolve();
+    });
+  }
+
   /** For the second pass over a file. */
   typingOf(file: string): Typing {
     const tableOf = (sheet: string | undefined): TypedTable => {

@@ -27,6 +27,10 @@ import type {
   DeleteCheckpointResponse__Output as _conveyor_etl_checkpoint_DeleteCheckpointResponse__Output,
 } from "../../conveyor_etl/checkpoint/DeleteCheckpointResponse.ts";
 import type {
+  DeleteGroupOffsetsRequest as _conveyor_etl_checkpoint_DeleteGroupOffsetsRequest,
+  DeleteGroupOffsetsRequest__Output as _conveyor_etl_checkpoint_DeleteGroupOffsetsRequest__Output,
+} from "../../conveyor_etl/checkpoint/DeleteGroupOffsetsRequest.ts";
+import type {
   DeleteOffsetsRequest as _conveyor_etl_checkpoint_DeleteOffsetsRequest,
   DeleteOffsetsRequest__Output as _conveyor_etl_checkpoint_DeleteOffsetsRequest__Output,
 } from "../../conveyor_etl/checkpoint/DeleteOffsetsRequest.ts";
@@ -84,6 +88,10 @@ import type {
   ListCheckpointsResponse as _conveyor_etl_checkpoint_ListCheckpointsResponse,
   ListCheckpointsResponse__Output as _conveyor_etl_checkpoint_ListCheckpointsResponse__Output,
 } from "../../conveyor_etl/checkpoint/ListCheckpointsResponse.ts";
+import type {
+  ListGroupOffsetsResponse as _conveyor_etl_checkpoint_ListGroupOffsetsResponse,
+  ListGroupOffsetsResponse__Output as _conveyor_etl_checkpoint_ListGroupOffsetsResponse__Output,
+} from "../../conveyor_etl/checkpoint/ListGroupOffsetsResponse.ts";
 import type {
   ListSourcesRequest as _conveyor_etl_checkpoint_ListSourcesRequest,
   ListSourcesRequest__Output as _conveyor_etl_checkpoint_ListSourcesRequest__Output,
@@ -250,6 +258,53 @@ export interface CheckpointServiceClient extends grpc.Client {
   ): grpc.ClientUnaryCall;
 
   /**
+   * Deletes the committed offsets of a consumer group. Fails while it has members.
+   */
+  DeleteGroupOffsets(
+    argument: _conveyor_etl_checkpoint_DeleteGroupOffsetsRequest,
+    metadata: grpc.Metadata,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_DeleteOffsetsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  DeleteGroupOffsets(
+    argument: _conveyor_etl_checkpoint_DeleteGroupOffsetsRequest,
+    metadata: grpc.Metadata,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_DeleteOffsetsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  DeleteGroupOffsets(
+    argument: _conveyor_etl_checkpoint_DeleteGroupOffsetsRequest,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_DeleteOffsetsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  DeleteGroupOffsets(
+    argument: _conveyor_etl_checkpoint_DeleteGroupOffsetsRequest,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_DeleteOffsetsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  /**
+   * Deletes the committed offsets of a consumer group. Fails while it has members.
+   */
+  deleteGroupOffsets(
+    argument: _conveyor_etl_checkpoint_DeleteGroupOffsetsRequest,
+    metadata: grpc.Metadata,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_DeleteOffsetsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  deleteGroupOffsets(
+    argument: _conveyor_etl_checkpoint_DeleteGroupOffsetsRequest,
+    metadata: grpc.Metadata,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_DeleteOffsetsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  deleteGroupOffsets(
+    argument: _conveyor_etl_checkpoint_DeleteGroupOffsetsRequest,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_DeleteOffsetsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  deleteGroupOffsets(
+    argument: _conveyor_etl_checkpoint_DeleteGroupOffsetsRequest,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_DeleteOffsetsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+
+  /**
    * Deletes the committed offsets and watermarks of a source, which then starts from the beginning.
    * Fails while a node holds records of it.
    */
@@ -572,6 +627,53 @@ export interface CheckpointServiceClient extends grpc.Client {
   listCheckpoints(
     argument: _conveyor_etl_checkpoint_ListByNameRequest,
     callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListCheckpointsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+
+  /**
+   * Lists the committed offsets of consumer groups, also of those without members.
+   */
+  ListGroupOffsets(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    metadata: grpc.Metadata,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListGroupOffsetsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  ListGroupOffsets(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    metadata: grpc.Metadata,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListGroupOffsetsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  ListGroupOffsets(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListGroupOffsetsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  ListGroupOffsets(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListGroupOffsetsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  /**
+   * Lists the committed offsets of consumer groups, also of those without members.
+   */
+  listGroupOffsets(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    metadata: grpc.Metadata,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListGroupOffsetsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  listGroupOffsets(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    metadata: grpc.Metadata,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListGroupOffsetsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  listGroupOffsets(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListGroupOffsetsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  listGroupOffsets(
+    argument: _conveyor_etl_checkpoint_ListByNameRequest,
+    callback: grpc.requestCallback<_conveyor_etl_checkpoint_ListGroupOffsetsResponse__Output>,
   ): grpc.ClientUnaryCall;
 
   /**
@@ -786,6 +888,14 @@ export interface CheckpointServiceHandlers extends grpc.UntypedServiceImplementa
   >;
 
   /**
+   * Deletes the committed offsets of a consumer group. Fails while it has members.
+   */
+  DeleteGroupOffsets: grpc.handleUnaryCall<
+    _conveyor_etl_checkpoint_DeleteGroupOffsetsRequest__Output,
+    _conveyor_etl_checkpoint_DeleteOffsetsResponse
+  >;
+
+  /**
    * Deletes the committed offsets and watermarks of a source, which then starts from the beginning.
    * Fails while a node holds records of it.
    */
@@ -840,6 +950,14 @@ export interface CheckpointServiceHandlers extends grpc.UntypedServiceImplementa
   >;
 
   /**
+   * Lists the committed offsets of consumer groups, also of those without members.
+   */
+  ListGroupOffsets: grpc.handleUnaryCall<
+    _conveyor_etl_checkpoint_ListByNameRequest__Output,
+    _conveyor_etl_checkpoint_ListGroupOffsetsResponse
+  >;
+
+  /**
    * Lists sources with committed offsets or owners.
    */
   ListSources: grpc.handleUnaryCall<
@@ -891,6 +1009,12 @@ export interface CheckpointServiceDefinition extends grpc.ServiceDefinition {
     _conveyor_etl_checkpoint_DeleteCheckpointRequest__Output,
     _conveyor_etl_checkpoint_DeleteCheckpointResponse__Output
   >;
+  DeleteGroupOffsets: MethodDefinition<
+    _conveyor_etl_checkpoint_DeleteGroupOffsetsRequest,
+    _conveyor_etl_checkpoint_DeleteOffsetsResponse,
+    _conveyor_etl_checkpoint_DeleteGroupOffsetsRequest__Output,
+    _conveyor_etl_checkpoint_DeleteOffsetsResponse__Output
+  >;
   DeleteOffsets: MethodDefinition<
     _conveyor_etl_checkpoint_DeleteOffsetsRequest,
     _conveyor_etl_checkpoint_DeleteOffsetsResponse,
@@ -932,6 +1056,12 @@ export interface CheckpointServiceDefinition extends grpc.ServiceDefinition {
     _conveyor_etl_checkpoint_ListCheckpointsResponse,
     _conveyor_etl_checkpoint_ListByNameRequest__Output,
     _conveyor_etl_checkpoint_ListCheckpointsResponse__Output
+  >;
+  ListGroupOffsets: MethodDefinition<
+    _conveyor_etl_checkpoint_ListByNameRequest,
+    _conveyor_etl_checkpoint_ListGroupOffsetsResponse,
+    _conveyor_etl_checkpoint_ListByNameRequest__Output,
+    _conveyor_etl_checkpoint_ListGroupOffsetsResponse__Output
   >;
   ListSources: MethodDefinition<
     _conveyor_etl_checkpoint_ListSourcesRequest,

@@ -1,0 +1,139 @@
+import {
+  type Clock,
+  type Millis,
+  NO_BYTES,
+  type NodeId,
+  RETENTION_LIMITS,
+} from "../../base/mod.ts";
+import type { ControlPlane } from "../../cluster/node/api.ts";
+import {
+  inPartitionBatches,
+  RETENTION_VERSION,
+  type RetirementChange,
+  type SourceOffset,
+} from "../../cluster/state/mod.ts";
+import type { SourceStep } from "../../steps/mod.ts";
+import { openPosition } from "../catalog/mod.ts";
+import type { RecordRouter } from "../record_router.ts";
+
+export type PartitionRetirementOptions = {
+  readonly nodeId: NodeId;
+  readonly sourceId: string;
+  readonly source: Pick<SourceStep, "findGone">;
+  readonly plane: ControlPlane;
+  readonly records: Pick<RecordRouter, "buffer" | "pipelines">;
+  readonly clock: Clock;
+  /** 0 keeps all partitions. */
+  readonly retentionMs: Millis;
+  /** A job is too short to watch an input, so it trusts the wall clock. */
+  readonly isJob: boolean;
+};
+
+type Entry = readonly [partition: number, committed: SourceOffset];
+
+/**
+ * Forgets the partitions of a source whose input has been gone for the retention. The state has the time at which
+ * each was found gone, so restarts do not delay that. Calls must not overlap with the start of a run.
+ */
+export class PartitionRetirement {
+  /** By partition: the monotonic time since which this node knows that its input is gone. */
+  #knownSince: ReadonlyMap<number, Millis> = new Map();
+  #sweptAt: Millis = -Infinity;
+
+  constructor(private readonly options: PartitionRetirementOptions) {}
+
+  /** Call before these partitions are read. */
+  async onListed(numbers: readonly number[]): Promise<void> {
+    const { plane, sourceId } = this.options;
+    const offsets = plane.localState.offsets.get(sourceId);
+    const back = numbers.flatMap((number): Entry[] => {
+      const committed = offsets?.get(number);
+      return committed?.goneAt !== undefined && this.#isOwn(committed) ? [[number, committed]] : [];
+    });
+    await this.#propose("back", back);
+  }
+
+  /** Does nothing if the last sweep is recent. */
+  async sweep(running: Pick<ReadonlySet<number>, "has">): Promise<void> {
+    const { plane, source, clock, retentionMs } = this.options;
+    const intervalMs = Math.min(RETENTION_LIMITS.maxIntervalMs, retentionMs / 10 || Infinity);
+    if (clock.monotonic() - this.#sweptAt < intervalMs) return;
+    if (plane.localState.featureVersion < RETENTION_VERSION) return;
+    this.#sweptAt = clock.monotonic();
+    this.#freeForgotten();
+    if (retentionMs === 0) return;
+    const idle = this.#findIdle(running);
+    // A time in the future comes from a wrong clock.
+    const latest = clock.wall() + RETENTION_LIMITS.clockToleranceMs;
+    const isMarked = ([, { goneAt = Infinity }]: Entry): boolean => goneAt <= latest;
+    const unmarked = idle.filter((entry) => !isMarked(entry));
+    const due = this.#findDue(idle.filter(isMarked));
+    if (unmarked.length + due.length === 0) return;
+    const gone = await source.findGone?.(positionsOf([...unmarked, ...due]));
+    const isGone = ([number]: Entry): boolean => gone?.has(number) === true;
+    await this.#propose("gone", unmarked.filter(isGone));
+    await this.#propose("forget", due.filter(isGone));
+  }
+
+  /** Own partitions that are not read, and have no unfinished records. */
+  #findIdle(running: Pick<ReadonlySet<number>, "has">): Entry[] {
+    const { plane, records: { buffer }, sourceId } = this.options;
+    return [...plane.localState.offsets.get(sourceId) ?? []].filter(([number, committed]) =>
+      !running.has(number) && this.#isOwn(committed) &&
+      buffer.findPartition(sourceId, number)?.isEmpty !== false
+    );
+  }
+
+  #findDue(marked: readonly Entry[]): Entry[] {
+    const { clock, retentionMs, isJob } = this.options;
+    const now = clock.monotonic();
+    const wallMs = clock.wall();
+    const before = this.#knownSince;
+    this.#knownSince = new Map(marked.map(([number]) => [number, before.get(number) ?? now]));
+    const observedMs = isJob ? 0 : Math.min(retentionMs, RETENTION_LIMITS.observedGoneMs);
+    const excessCount = marked.length - RETENTION_LIMITS.gonePartitions;
+    return marked.toSorted(([, a], [, b]) => (a.goneAt ?? 0) - (b.goneAt ?? 0))
+      .filter(([number, { goneAt = wallMs }], rank) => {
+        const isObserved = now - (before.get(number) ?? now) >= observedMs;
+        return rank < excessCount || (isObserved && wallMs - goneAt >= retentionMs);
+      });
+  }
+
+  /** Another node has other files, so it cannot tell whether one is gone. */
+  #isOwn({ ownership }: SourceOffset): boolean {
+    const { nodeId, sourceId, plane, records: { pipelines } } = this.options;
+    const reader = ownership?.owner ?? pipelines.nodeFor(plane.localState, sourceId);
+    return reader === undefined ? plane.localMembers.length <= 1 : reader === nodeId;
+  }
+
+  /** Runs on all nodes, since earlier owners and replays leave logs too. */
+  #freeForgotten(): void {
+    const { plane, records: { buffer }, sourceId } = this.options;
+    const offsets = plane.localState.offsets.get(sourceId);
+    const logs = buffer.source(sourceId);
+    for (const partition of logs.partitions()) {
+      if (!offsets?.has(partition.number)) logs.removeIfUnused(partition);
+    }
+  }
+
+  async #propose(change: RetirementChange, entries: readonly Entry[]): Promise<void> {
+    if (entries.length === 0) return;
+    const { plane, nodeId, sourceId } = this.options;
+    const all = entries.map(([partition, { offset, ownership }]) => {
+      return { sourceId, partition, epoch: ownership?.epoch ?? 0, offset };
+    });
+    for (const partitions of inPartitionBatches(all)) {
+      await plane.propose({ type: "retire_partitions", nodeId, change, partitions });
+    }
+    // This node may apply the commands later than the leader.
+    await plane.read(() => {}, { consistency: "linearizable" });
+  }
+}
+
+function positionsOf(entries: readonly Entry[]): Map<number, Uint8Array> {
+  return new Map(
+    entries.map((
+      [number, { position }],
+    ) => [number, openPosition(position?.bytes ?? NO_BYTES).state]),
+  );
+}
