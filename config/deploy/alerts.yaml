@@ -124,6 +124,49 @@ groups:
         annotations:
           summary: Node {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its memory limit.
 
+      - alert: ConveyorDiskNearFull
+        expr: conveyor_disk_free_bytes / conveyor_disk_size_bytes < 0.15
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Only {{ $value | humanizePercentage }} of the disk of {{ $labels.instance }} is free.
+          description: >-
+            With a nearly full disk, a node refuses new records and takes no copies. Enlarge the volume,
+            or replay or discard dead letters.
+
+      - alert: ConveyorDiskFillsUp
+        expr: predict_linear(conveyor_disk_free_bytes[1h], 4 * 3600) < 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: At the rate of the last hour, the disk of {{ $labels.instance }} is full within four hours.
+
+      - alert: ConveyorDescriptorsNearLimit
+        expr: process_open_fds{job="conveyor"} / process_max_fds > 0.6
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Node {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors.
+          description: >-
+            Near the limit, the node closes new connections. Raise it: `ulimit -n`, or
+            LimitNOFILE of systemd.
+
+      - alert: ConveyorConnectionsShed
+        expr: increase(conveyor_port_connections_shed_total[5m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} closes connections to its {{ $labels.port }} port for lack of descriptors."
+          description: Raise the limit of open files, or find the client that opens so many connections.
+
+      - alert: ConveyorPortFailed
+        expr: conveyor_port_up == 0 or increase(conveyor_port_failures_total[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: The {{ $labels.port }} port of {{ $labels.instance }} has stopped accepting connections.
+          description: >-
+            The node listens again by itself, and /livez fails until it succeeds. The usual cause is the
+            limit of open files.
+
       - alert: ConveyorRequestsRejected
         expr: >-
           sum by (instance, method)

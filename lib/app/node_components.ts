@@ -4,6 +4,7 @@ import { ConveyorError, FatalError, type Incarnation, STOP_GRACE_MS } from "../b
 import { randomHex, systemClock, systemRng, systemTimers } from "../base/system.ts";
 import { commandLine, type VersionInfo } from "./cli/mod.ts";
 import type { Config } from "../base/config/mod.ts";
+import { Descriptors, Ports } from "../base/ports/mod.ts";
 import {
   cleanUpSource,
   ClusterRecords,
@@ -64,6 +65,7 @@ const TRANSPORT_LOG_INTERVAL_MS = 10_000;
 /** Running components, in the order in which they start. */
 export type Components = {
   readonly log: LineBuffer;
+  ports?: Ports;
   access?: NodeAccess;
   dir?: DataDir;
   port?: RaftPort;
@@ -96,6 +98,7 @@ async function startHttp(
   metrics: Metrics,
   stopping: AbortSignal,
   posts: PostRoutes,
+  ports: Ports,
 ): Promise<string | undefined> {
   if (listenAddr === undefined) return undefined;
   const getReadiness = () => {
@@ -131,6 +134,8 @@ async function startHttp(
     components.http = await startHttpServer({
       ...{ host, port, getReadiness, metrics, posts, api, page, nodeUrls, logger, ...security },
       hostnames: names,
+      portShare: ports.share("http"),
+      getDeadPorts: () => ports.dead,
     });
   } catch (error) {
     const isInUse = error instanceof ConveyorError && error.code === "already_exists";
@@ -187,13 +192,26 @@ export async function start(
   const { version, commit = "" } = info;
   const metrics = new Metrics({ ...system, build: { version, commit } });
   components.metrics = metrics;
+  const descriptors = new Descriptors();
+  const ports = new Ports({ ...system, descriptors, logger });
+  components.ports = ports;
+  metrics.attach({ resources: { dataDir: node.dataDir, descriptors, ports } });
   collectStartupGarbage();
   const access = openNodeAccess(config, () => components.node?.controlPlane, logger);
   components.access = access;
   metrics.attach({ certificates: access.certificateExpiries });
   metrics.attach({ logs: { node: components.log, audit: access.audit } });
   const posts = new PostRoutes();
-  const warning = await startHttp(config, version, logger, components, metrics, stopping, posts);
+  const warning = await startHttp(
+    config,
+    version,
+    logger,
+    components,
+    metrics,
+    stopping,
+    posts,
+    ports,
+  );
   const backup = await findRestoredBackup(node.dataDir);
   const dir = await openMigratedDataDir(
     node.dataDir,
@@ -218,6 +236,7 @@ export async function start(
     nodeId,
     incarnation,
     sockets: access.sockets,
+    portShare: ports.share("raft"),
     log: transportLogger,
     metrics: metrics.peers,
     onFailure: (error) =>
@@ -340,6 +359,8 @@ export async function start(
   components.grpc = await startGrpcServer({
     ...system,
     listenAddr: node.listenAddr.hostPort,
+    portShare: ports.share("grpc"),
+    isLive: () => ports.dead.length === 0,
     settings: {
       ...grpc,
       sidecarHeartbeatIntervalMs: config.sidecars.heartbeatIntervalSecs * 1_000,
@@ -399,6 +420,7 @@ export function logAddresses(
 }
 
 export async function stop(components: Components, logger: Logger): Promise<void> {
+  components.ports?.stop();
   components.pipelineFiles?.stop();
   await components.grpc?.stop(STOP_GRACE_MS);
   await components.sources?.stop();

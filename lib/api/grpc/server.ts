@@ -32,6 +32,7 @@ import {
 import { CallGuard } from "./rpc/call_guard.ts";
 import { LocalCalls } from "./rpc/local_calls.ts";
 import { AnonymousBudget } from "./rpc/server/anonymous_budget.ts";
+import type { PortShare } from "../../base/ports/mod.ts";
 import { ConnectionListener } from "./rpc/server/listener.ts";
 import { OpenStreams } from "./rpc/streams.ts";
 import { SessionStarter } from "./rpc/server/session_starter.ts";
@@ -57,6 +58,9 @@ export type GrpcSettings = {
 export type GrpcServerOptions = {
   /** `host:port`; port 0 selects a free one. */
   readonly listenAddr: string;
+  readonly portShare?: PortShare;
+  /** False while a port of the node is dead. */
+  readonly isLive?: () => boolean;
   readonly settings: GrpcSettings;
   /** Program version, for GetClusterStatus. */
   readonly version: string;
@@ -165,8 +169,9 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
     (error) => logger.error("cannot accept a connection", { error }),
     settings.maxConnections,
     access?.tls,
+    options.portShare,
   );
-  const stopChecks = startChecks(streams, health, options.hasLeader, context);
+  const stopChecks = startChecks(streams, health, options, context);
   const { port } = listener;
 
   return {
@@ -221,14 +226,17 @@ function handlerContext(options: GrpcServerOptions): HandlerContext {
 /** Ends streams whose client has lost its access, and updates the health. Returns a function that stops both. */
 function startChecks(
   streams: OpenStreams,
-  health: { setHasLeader(hasLeader: boolean): void },
-  hasLeader: (() => boolean) | undefined,
+  health: { setHasLeader(hasLeader: boolean): void; setIsLive(isLive: boolean): void },
+  { hasLeader, isLive = () => true }: GrpcServerOptions,
   { guard, timers }: HandlerContext,
 ): Cancel {
   const revalidate = () => streams.endInvalid((identity) => guard.isValid(identity));
   const cancels = [repeat(timers, GRPC_LIMITS.revalidationIntervalMs, revalidate)];
   if (hasLeader !== undefined) {
-    const update = () => health.setHasLeader(hasLeader());
+    const update = () => {
+      health.setHasLeader(hasLeader());
+      health.setIsLive(isLive());
+    };
     update();
     cancels.push(repeat(timers, GRPC_LIMITS.healthIntervalMs, update));
   }

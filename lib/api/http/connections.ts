@@ -10,11 +10,12 @@ export class Connections {
   /** With the response to their latest request, in the order of these requests. */
   readonly #open = new Map<Socket, ServerResponse | undefined>();
 
-  constructor(server: Server, limit: number) {
+  /** `mustShed` can lower the limit. */
+  constructor(server: Server, limit: number, mustShed: () => boolean = () => false) {
     server.on("connection", (socket: Socket) => {
       this.#open.set(socket, undefined);
       socket.once("close", () => this.#open.delete(socket));
-      if (this.#open.size > limit) this.#closeOldestIdle();
+      if (this.#open.size > limit || mustShed()) this.#closeOldestIdle();
     });
     server.on("request", (request: IncomingMessage, response: ServerResponse) => {
       const socket = tcpSocketOf(request.socket);

@@ -8,6 +8,7 @@ import {
   type TlsServerOptions,
   tlsServerOptions,
 } from "../../base/credentials/mod.ts";
+import type { PortName, PortShare } from "../../base/ports/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
 import { isSameOrigin, PAGE_HEADERS, refuseHost } from "./browser_requests.ts";
 import {
@@ -29,6 +30,8 @@ export type HttpServerOptions = {
   readonly host: string;
   /** 0 selects a free one. */
   readonly port: number;
+  readonly portShare?: PortShare;
+  readonly getDeadPorts?: () => readonly PortName[];
   readonly getReadiness: () => Promise<Readiness>;
   readonly metrics: { readonly contentType: string; text(): Promise<string> };
   /** Further paths. */
@@ -70,11 +73,12 @@ const TOKEN_IN_URL =
 /** Throws ConveyorError: `already_exists` if the port is in use, otherwise `unavailable`. */
 export async function startHttpServer(options: HttpServerOptions): Promise<HttpServer> {
   const server = createHttpServer(options);
-  const connections = new Connections(server, HTTP_LIMITS.connections);
+  const connections = new Connections(server, HTTP_LIMITS.connections, options.portShare?.mustShed);
   // Malformed and slow requests get no response.
   server.on("clientError", (_error: Error, socket: { destroy(): void }) => socket.destroy());
   const port = await listen(server, options);
   server.on("error", (error) => options.logger.warn("http: cannot accept a connection", { error }));
+  options.portShare?.supervise(server);
   const { host } = options;
   return {
     address: `${host.includes(":") ? `[${host}]` : host}:${port}`,
@@ -104,11 +108,11 @@ function createHttpServer(options: HttpServerOptions): Server {
   return server;
 }
 
-function listen(server: Server, { host, port }: HttpServerOptions): Promise<number> {
+function listen(server: Server, { host, port, portShare }: HttpServerOptions): Promise<number> {
   return new Promise((resolve, reject) => {
     const onError = (error: Error) => reject(listenError(`${host}:${port}`, error));
     server.once("error", onError);
-    server.listen({ host, port }, () => {
+    server.listen({ host, port, backlog: portShare?.backlog }, () => {
       server.off("error", onError);
       const address = server.address();
       resolve(typeof address === "object" && address !== null ? address.port : port);
@@ -271,7 +275,11 @@ function isKnownPath(path: string): path is HttpPath {
 
 const HANDLERS: Readonly<Record<HttpPath, (options: HttpServerOptions) => Promise<HttpResponse>>> =
   {
-    "/livez": () => Promise.resolve(json(200, { live: true })),
+    "/livez": ({ getDeadPorts }) => {
+      const dead = getDeadPorts?.() ?? [];
+      if (dead.length === 0) return Promise.resolve(json(200, { live: true }));
+      return Promise.resolve(json(503, { live: false, dead_ports: dead }));
+    },
     "/readyz": async ({ getReadiness }) => {
       const readiness = await getReadiness();
       return json(readiness.ready ? 200 : 503, readiness);

@@ -50,7 +50,8 @@ export class GrpcMetrics {
     });
     families.counter({
       name: "conveyor_grpc_connections_refused_total",
-      help: "Client connections refused because of grpc.max_connections.",
+      help:
+        "Client connections refused because of grpc.max_connections, or for lack of descriptors.",
       read: () => single(getCounts()?.connectionsRefused ?? 0),
     });
     families.gauge({

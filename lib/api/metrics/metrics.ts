@@ -8,6 +8,7 @@ import { PeerMetrics } from "./peer_metrics.ts";
 import { addProcessMetrics, type BuildInfo, EventLoopLag } from "./process_metrics.ts";
 import { addRaftMetrics } from "./raft_metrics.ts";
 import { addRecordMetrics, type RecordSource } from "./record_metrics.ts";
+import { addResourceMetrics, type Resources } from "./resource_metrics.ts";
 import { addStateMetrics } from "./state_metrics.ts";
 
 export type MetricsOptions = {
@@ -22,6 +23,7 @@ type Sources = {
   clocks?: { readonly offsets: ReadonlyMap<NodeId, Millis> };
   certificates?: CertificateExpiries;
   records?: RecordSource;
+  resources?: Resources;
   logs?: Readonly<Record<"node" | "audit", { readonly droppedCount: number }>>;
   grpc?: { readonly counts: GrpcServerCounts };
 };
@@ -68,6 +70,7 @@ export class Metrics {
     });
     addCertificateMetrics(families, () => this.#sources.certificates?.() ?? []);
     addProcessMetrics(families, build, clock);
+    addResourceMetrics(families, () => this.#sources.resources);
     families.counter({
       name: "conveyor_log_lines_dropped_total",
       help:

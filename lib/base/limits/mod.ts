@@ -9,6 +9,7 @@ export * from "./history.ts";
 export * from "./http.ts";
 export * from "./log.ts";
 export * from "./pipelines.ts";
+export * from "./ports.ts";
 export * from "./records.ts";
 export * from "./requests.ts";
 export * from "./state.ts";

@@ -14,6 +14,7 @@ export const API: Layers = {
       "base/audit",
       "base/auth",
       "base/credentials",
+      "base/ports",
       "base/protobuf",
       "model/pipeline",
       "cluster/backup",
@@ -63,7 +64,14 @@ export const API: Layers = {
   }),
   "api/metrics": impure({
     purpose: "Prometheus metrics of a node",
-    folders: ["base", "cluster/node", "cluster/storage", "cluster/transport", "engine"],
+    folders: [
+      "base",
+      "base/ports",
+      "cluster/node",
+      "cluster/storage",
+      "cluster/transport",
+      "engine",
+    ],
     packages: ["prom-client"],
   }),
   "api/http": impure({
@@ -73,6 +81,7 @@ export const API: Layers = {
       "base/audit",
       "base/auth",
       "base/credentials",
+      "base/ports",
       "model/manifest",
       "engine",
       "engine/catalog",

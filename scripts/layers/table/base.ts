@@ -38,6 +38,10 @@ export const BASE: Layers = {
     folders: ["base"],
     packages: ["@std/path"],
   }),
+  "base/ports": impure({
+    purpose: "Keeps ports alive, and their connections below the limit of file descriptors",
+    folders: ["base", "base/telemetry"],
+  }),
   "base/credentials": impure({
     purpose: "Certificates and the admin token, from files that may change",
     folders: ["base", "base/auth"],

@@ -168,6 +168,11 @@ bin/pip install --quiet --only-binary=:all: grpcio protobuf`,
     debian: ["systemd"],
     isMet: hasPrograms("systemd-analyze"),
   },
+  prlimit: {
+    description: "prlimit, which changes the limits of a process on Linux",
+    debian: ["util-linux"],
+    isMet: hasPrograms("prlimit"),
+  },
   containers: {
     description: "buildah and crun",
     debian: ["buildah", "crun"],

@@ -11,19 +11,26 @@ export class HealthService {
   readonly #implementation = new HealthImplementation();
   #isServing = true;
   #hasLeader = true;
+  #isLive = true;
 
   constructor(private readonly ownName: string, private readonly services: readonly string[]) {
     this.#publish(["", ownName, ...services], true);
   }
 
   get isServing(): boolean {
-    return this.#isServing;
+    return this.#isServing && this.#isLive;
   }
 
   setServing(serving: boolean): void {
     this.#isServing = serving;
-    this.#publish(["", this.ownName], serving);
+    this.#publish(["", this.ownName], serving && this.#isLive);
     this.#publish(this.services, serving && this.#hasLeader);
+  }
+
+  setIsLive(isLive: boolean): void {
+    if (isLive === this.#isLive) return;
+    this.#isLive = isLive;
+    this.#publish(["", this.ownName], this.#isServing && isLive);
   }
 
   setHasLeader(hasLeader: boolean): void {

@@ -30,7 +30,7 @@ function prove(secret: string, side: Side, challenges: readonly Buffer[]): Buffe
 export function secretSockets(inner: Sockets, secret: string, timers: Timers): Sockets {
   return {
     ...inner,
-    async listen(at, accept, failed) {
+    async listen(at, accept, failed, share) {
       const pending = new Set<Socket>();
       const onSocket = (socket: Socket) => {
         // It can be reset between two steps.
@@ -47,7 +47,7 @@ export function secretSockets(inner: Sockets, secret: string, timers: Timers): S
         const [oldest] = pending;
         if (pending.size > TRANSPORT_LIMITS.unidentifiedConnections) oldest?.destroy();
       };
-      const listener = await inner.listen(at, onSocket, failed);
+      const listener = await inner.listen(at, onSocket, failed, share);
       return {
         port: listener.port,
         close() {

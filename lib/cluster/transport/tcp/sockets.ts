@@ -2,6 +2,7 @@
 import "./patch_socket_close.ts";
 import net from "node:net";
 import { ConveyorError } from "../../../base/mod.ts";
+import type { PortShare } from "../../../base/ports/mod.ts";
 
 export type Socket = net.Socket;
 
@@ -22,6 +23,7 @@ export interface Sockets {
     at: HostPort,
     accept: (socket: Socket) => void,
     failed: (error: Error) => void,
+    share?: PortShare,
   ): Promise<Listener>;
   /** Connects to `to` and calls `ready` once the connection is ready for data. */
   dial(to: HostPort, ready: () => void): Socket;
@@ -35,14 +37,18 @@ export interface Sockets {
  * a leader.
  */
 export const plainSockets: Sockets = {
-  listen({ host, port }, accept, failed) {
-    const server = net.createServer((socket) => accept(socket.setNoDelay()));
+  listen({ host, port }, accept, failed, share) {
+    const server = net.createServer((socket) => {
+      if (share?.mustShed()) socket.destroy();
+      else accept(socket.setNoDelay());
+    });
     return new Promise((resolve, reject) => {
       const refuse = (error: Error) => reject(cannotListen({ host, port }, error));
       server.once("error", refuse);
-      server.listen({ host, port }, () => {
+      server.listen({ host, port, backlog: share?.backlog }, () => {
         server.off("error", refuse);
         server.on("error", failed);
+        share?.supervise(server);
         const address = server.address();
         resolve({
           port: address !== null && typeof address === "object" ? address.port : port,

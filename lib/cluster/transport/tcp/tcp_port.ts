@@ -8,6 +8,7 @@ import {
   TRANSPORT_LIMITS,
   type TransportLimits,
 } from "../../../base/mod.ts";
+import type { PortShare } from "../../../base/ports/mod.ts";
 import type { Cluster } from "../admission.ts";
 import type { Refusal } from "../frames/frame.ts";
 import { loadFrameCodec } from "../frames/frame_codec.ts";
@@ -46,6 +47,7 @@ export type RaftPortOptions = {
   readonly onFailure: (error: unknown) => void;
   /** Plain TCP by default. */
   readonly sockets?: Sockets;
+  readonly portShare?: PortShare;
   readonly limits?: Partial<TransportLimits>;
 };
 
@@ -65,7 +67,7 @@ export async function openRaftPort(options: RaftPortOptions): Promise<RaftPort> 
     onRefused: options.onRefused ?? (() => {}),
     onFailure,
   });
-  await port.listen(options.listen, options.advertise);
+  await port.listen(options.listen, options.advertise, options.portShare);
   return port;
 }
 
@@ -93,7 +95,7 @@ class TcpRaftPort implements RaftPort {
     }, context);
   }
 
-  async listen(address: string, advertise: string | undefined): Promise<void> {
+  async listen(address: string, advertise: string | undefined, share?: PortShare): Promise<void> {
     const { host, port } = parseAddress(address);
     this.#listener = await this.#context.sockets.listen(
       { host, port },
@@ -102,6 +104,7 @@ class TcpRaftPort implements RaftPort {
         this.#handshakes.accept(socket);
       },
       (error) => this.#context.log.warn("cannot accept a connection", { reason: error.message }),
+      share,
     );
     this.#address = advertise ?? formatAddress({ host, port: this.#listener.port });
   }

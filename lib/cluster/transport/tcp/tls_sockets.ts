@@ -16,7 +16,7 @@ export function tlsSockets(
   throttle: HandshakeThrottle,
 ): Sockets {
   return {
-    listen(at, accept, failed) {
+    listen(at, accept, failed, share) {
       const secure = acceptTls({
         certificates,
         protocols: [],
@@ -25,7 +25,7 @@ export function tlsSockets(
         throttle,
         onFailure: (reason, address) => failed(new Error(`${address}: TLS failed: ${reason}`)),
       }, (socket) => accept(socket.setNoDelay()));
-      return plainSockets.listen(at, secure, failed);
+      return plainSockets.listen(at, secure, failed, share);
     },
     dial(to, ready) {
       const socket = connectTls(to, certificates.current, () => {

@@ -2,6 +2,7 @@ import { createServer, type Server, type Socket } from "node:net";
 import { setImmediate } from "node:timers";
 import { ConveyorError, GRPC_LIMITS, type Timers } from "../../../../base/mod.ts";
 import { acceptTls, type TlsServerOptions } from "../../../../base/credentials/mod.ts";
+import type { PortShare } from "../../../../base/ports/mod.ts";
 
 /**
  * The listening socket and its connections. grpc-js could listen itself, but a client that keeps
@@ -19,6 +20,7 @@ export class ConnectionListener {
     accept: (socket: Socket) => void,
     maxConnections: number,
     tls: TlsServerOptions | undefined,
+    private readonly share: PortShare | undefined,
   ) {
     this.#timers = timers;
     const serve = (socket: Socket) => {
@@ -29,7 +31,7 @@ export class ConnectionListener {
     };
     const start = tls === undefined ? serve : acceptTls(tls, serve);
     this.#server = createServer((socket) => {
-      if (this.#sockets.size >= maxConnections) {
+      if (this.#sockets.size >= maxConnections || share?.mustShed()) {
         this.#refused++;
         socket.destroy();
         return;
@@ -51,14 +53,16 @@ export class ConnectionListener {
     onError: (error: Error) => void,
     maxConnections = Infinity,
     tls: TlsServerOptions | undefined = undefined,
+    share: PortShare | undefined = undefined,
   ): Promise<ConnectionListener> {
-    const listener = new ConnectionListener(timers, accept, maxConnections, tls);
+    const listener = new ConnectionListener(timers, accept, maxConnections, tls, share);
     await listener.#listen(address);
     listener.#server.on("error", onError);
+    share?.supervise(listener.#server);
     return listener;
   }
 
-  /** Number of connections closed because of `maxConnections`. */
+  /** Number of connections closed because of `maxConnections`, or for lack of descriptors. */
   get refused(): number {
     return this.#refused;
   }
@@ -92,7 +96,8 @@ export class ConnectionListener {
     return new Promise((resolve, reject) => {
       const onError = (error: Error) => reject(listenError(address, error));
       this.#server.once("error", onError);
-      this.#server.listen({ host, port: Number(address.slice(colon + 1)) }, () => {
+      const port = Number(address.slice(colon + 1));
+      this.#server.listen({ host, port, backlog: this.share?.backlog }, () => {
         this.#server.off("error", onError);
         resolve();
       });

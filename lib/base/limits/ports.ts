@@ -1,0 +1,26 @@
+/** How the ports of a node share its file descriptors, and how they are checked. */
+export const PORT_LIMITS = {
+  /** Part of the descriptors that stays free of clients, for files and outgoing connections. */
+  reserveShare: 1 / 4,
+  /** An idle node has about half of these open. */
+  reserveMin: 96,
+  reserveMax: 1_024,
+  /** Part of the clients' descriptors that is kept for each port, whatever the others get. */
+  guaranteedShare: 1 / 12,
+  /** Enough for two peers, or for a health check beside a client. */
+  guaranteedMin: 4,
+  guaranteedMax: 128,
+  /** The start finds a limit below this one. A higher limit is found when the node comes near it. */
+  startDescriptors: 1_025,
+  /** Free descriptors that the node verifies ahead of its use. More would stall it for too long. */
+  lookAheadMax: 2_048,
+  /** Connections that wait in the kernel for a port; the default of `node:net`. */
+  backlog: 511,
+  /** A port that has accepted nothing for this many checks gets a connection from its own node. */
+  idleChecks: 4,
+  /** Checks after which the port must have accepted that connection. */
+  probeChecks: 2,
+  checkMs: 1_000,
+  /** Minimum time between two warnings about refused connections. */
+  warningMs: 60_000,
+} as const;

@@ -1,0 +1,100 @@
+import type { Server } from "node:net";
+import { type Cancel, type Clock, PORT_LIMITS, type Timers } from "../mod.ts";
+import { type Logger, rateLimited } from "../telemetry/mod.ts";
+import type { Descriptors } from "./descriptors.ts";
+import { allowedBacklog, allowedConnections } from "./shares.ts";
+import { SupervisedPort } from "./supervised_port.ts";
+
+const PORT_NAMES = ["grpc", "http", "raft"] as const;
+export type PortName = typeof PORT_NAMES[number];
+
+export type PortStatus = {
+  readonly name: PortName;
+  readonly isDead: boolean;
+  readonly failures: number;
+  /** Connections that were closed for lack of descriptors. */
+  readonly shed: number;
+};
+
+/** What one server needs from `Ports`. */
+export type PortShare = {
+  /** For `listen`. */
+  readonly backlog: number;
+  /** Call it once the server listens, and has its handlers of `connection`. */
+  supervise(server: Server): void;
+  /** Call it for each new connection. If it returns true, close this or another connection. */
+  mustShed(): boolean;
+};
+
+export type PortsOptions = {
+  readonly descriptors: Pick<Descriptors, "limit" | "available">;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly logger: Logger;
+};
+
+export class Ports {
+  readonly #ports = new Map<PortName, SupervisedPort>();
+  readonly #shed = new Map<PortName, number>();
+  readonly #warnings: Logger;
+  #cancelCheck: Cancel;
+
+  constructor(private readonly options: PortsOptions) {
+    const { logger, clock } = options;
+    this.#warnings = rateLimited(logger, { clock, intervalMs: PORT_LIMITS.warningMs });
+    this.#cancelCheck = this.#scheduleCheck();
+  }
+
+  get statuses(): PortStatus[] {
+    return [...this.#ports].map(([name, { isDead, failures }]) => ({
+      name,
+      isDead,
+      failures,
+      shed: this.#shed.get(name) ?? 0,
+    }));
+  }
+
+  get dead(): PortName[] {
+    return this.statuses.filter(({ isDead }) => isDead).map(({ name }) => name);
+  }
+
+  share(name: PortName): PortShare {
+    const { descriptors, logger } = this.options;
+    const backlog = allowedBacklog(descriptors.limit ?? Infinity);
+    return {
+      backlog,
+      supervise: (server) => {
+        this.#ports.set(name, new SupervisedPort({ name, server, backlog, logger }));
+      },
+      mustShed: () => this.#mustShed(name),
+    };
+  }
+
+  /** Call it before the servers close, or they would listen again. */
+  stop(): void {
+    this.#cancelCheck();
+    for (const port of this.#ports.values()) port.stop();
+  }
+
+  #mustShed(name: PortName): boolean {
+    const count = (port: PortName): number => this.#ports.get(port)?.connections ?? 0;
+    const others = PORT_NAMES.filter((other) => other !== name).map(count);
+    const inUse = others.reduce((sum, other) => sum + other, count(name) + PORT_LIMITS.reserveMin);
+    const descriptors = this.options.descriptors.available(inUse);
+    const allowed = allowedConnections(descriptors, others);
+    if (count(name) <= allowed) return false;
+    this.#shed.set(name, (this.#shed.get(name) ?? 0) + 1);
+    this.#warnings.warn(
+      `closing connections to the ${name} port: too few file descriptors; raise ulimit -n`,
+      { connections: allowed, descriptors },
+    );
+    return true;
+  }
+
+  #scheduleCheck(): Cancel {
+    return this.options.timers.after(PORT_LIMITS.checkMs, () => {
+      this.#cancelCheck = this.#scheduleCheck();
+      for (const port of this.#ports.values()) port.check();
+    });
+  }
+}

@@ -1,0 +1,49 @@
+import assert from "node:assert/strict";
+import { Agent } from "node:http";
+import { run } from "../support/commands.ts";
+import { needs } from "../support/needs/mod.ts";
+import { withNode } from "../support/nodes.ts";
+import { until } from "../support/until.ts";
+import {
+  assertServes,
+  checkFloods,
+  flood,
+  limitedTo,
+  metric,
+  portOf,
+  PORTS,
+  request,
+} from "./descriptors.ts";
+
+Deno.test("a node with 1,024 descriptors serves during and after floods of its ports", () =>
+  checkFloods(1_024, 640));
+
+Deno.test("ports that die without descriptors fail /livez, and then listen again", () =>
+  withNode(async (node) => {
+    await needs("prlimit");
+    const setLimit = (soft: number) =>
+      run("prlimit", `--pid=${node.process.pid}`, `--nofile=${soft}:`);
+    const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+    assert.equal((await request(node, "/livez", agent)).status, 200);
+
+    await setLimit(3);
+    for (const name of PORTS) (await flood(await portOf(node, name), 1))[Symbol.dispose]();
+    const answer = await until("/livez names all ports", async () => {
+      const { status, text } = await request(node, "/livez", agent);
+      return JSON.parse(text).dead_ports?.length === PORTS.length ? status : undefined;
+    }, { everyMs: 100 });
+    assert.equal(answer, 503);
+    agent.destroy();
+
+    await setLimit(1_024);
+    const portsWith = (message: string) =>
+      node.process.log.filter((event) => event.message === message).map(({ port }) => port).sort();
+    await until(
+      "all ports accept",
+      () => portsWith("a port accepts connections again").length === PORTS.length || undefined,
+    );
+    assert.deepEqual(portsWith("a port accepts no connections; listening again"), PORTS);
+    await assertServes(node);
+    assert.equal(await metric(node, 'conveyor_port_failures_total{port="raft"}'), 1);
+    await node.stop();
+  }, limitedTo(1_024)));
