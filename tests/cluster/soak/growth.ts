@@ -1,5 +1,6 @@
 // Decides from samples whether a node leaks. Pure.
 
+const KIB = 2 ** 10;
 const MIB = 2 ** 20;
 
 /** `allowance` is the growth over the last third of a run that still counts as noise. */
@@ -10,6 +11,7 @@ export const GAUGES = {
   fileBytes: { title: "size of the files", unit: "MiB", allowance: 4 * MIB },
   series: { title: "series of metrics", unit: "", allowance: 20 },
   objects: { title: "live objects", unit: "", allowance: 30 },
+  stateBytes: { title: "replicated state", unit: "KiB", allowance: 32 * KIB },
   // The allocator keeps freed pages, so resident memory is reported but not judged.
   residentBytes: { title: "resident memory", unit: "MiB", allowance: Infinity },
 } as const;

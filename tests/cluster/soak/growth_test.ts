@@ -10,6 +10,7 @@ const FLAT = {
   fileBytes: 20 * MIB,
   series: 700,
   objects: 30,
+  stateBytes: 50_000,
   residentBytes: 150 * MIB,
 };
 

@@ -15,6 +15,9 @@ const SETTINGS = {
   // Low bounds are reached before the last third of a short run.
   CONVEYOR_CLUSTER__SNAPSHOT_INTERVAL: "500",
   CONVEYOR_SIDECARS__HEARTBEAT_INTERVAL_SECS: "5",
+  CONVEYOR_RETENTION__FILES_SECS: "10",
+  CONVEYOR_RETENTION__GROUP_OFFSETS_SECS: "10",
+  CONVEYOR_RETENTION__EXPIRED_TOKENS_SECS: "5",
 };
 
 export type NodeOptions = {

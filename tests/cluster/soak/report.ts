@@ -20,6 +20,7 @@ export type Outcome = {
 };
 
 const LISTED = 5;
+const UNIT_BYTES = { KiB: 2 ** 10, MiB: 2 ** 20 };
 
 /** A soak passes if the result is empty. */
 export function findProblems({ durationMs, samples, records, cycles, errors }: Outcome): string[] {
@@ -49,8 +50,9 @@ function describeLeak({ nodeId, gauge, perMinute, verdict }: Trend): string[] {
 }
 
 function formatValue(gauge: Gauge, value: number, digits?: number): string {
-  if (GAUGES[gauge].unit === "") return value.toFixed(digits ?? 0);
-  return `${(value / 2 ** 20).toFixed(digits ?? 1)} MiB`;
+  const { unit } = GAUGES[gauge];
+  if (unit === "") return value.toFixed(digits ?? 0);
+  return `${(value / UNIT_BYTES[unit]).toFixed(digits ?? 1)} ${unit}`;
 }
 
 /** One line with the latest sample of each node. */

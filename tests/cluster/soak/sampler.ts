@@ -24,7 +24,8 @@ export async function measure(
   const memory = await readMemory(node, options);
   const { text } = await options.clients.request(node, "/metrics");
   const series = text.split("\n").filter((line) => line !== "" && !line.startsWith("#"));
-  const objects = series.filter((line) => OBJECTS.test(line));
+  const total = (names: RegExp): number =>
+    sum(series.filter((line) => names.test(line)).map((line) => Number(line.split(" ").at(-1))));
   const descriptors = await Array.fromAsync(Deno.readDir(`/proc/${node.process.pid}/fd`));
   const sizes = await fileSizes(node.dataDir);
   return {
@@ -33,7 +34,8 @@ export async function measure(
     files: sizes.length,
     fileBytes: sum(sizes),
     series: series.length,
-    objects: sum(objects.map((line) => Number(line.split(" ").at(-1)))),
+    objects: total(OBJECTS),
+    stateBytes: total(/^conveyor_state_bytes /),
   };
 }
 

@@ -22,7 +22,7 @@ export const CHURN: readonly Churn[] = [...RECORD_CHURN, ...CONTROL_CHURN, ...CO
 export type SoakOptions = NodeOptions & {
   readonly minutes: number;
   readonly churn?: readonly Churn[];
-  /** Gets heap snapshots of each node from the start and the end of the last third. */
+  /** Gets heap snapshots of node 1 from the start and the end of the last third. */
   readonly snapshotDir?: string | undefined;
   readonly log: (line: string) => void;
 };
@@ -154,8 +154,9 @@ class Soak {
     return this.#sampling = this.#sampling.then(async () => {
       for (const node of this.cluster.nodes) {
         if (!this.#nodes.serving.includes(node)) continue;
-        const snapshot = snapshotDir && snapshotName &&
-          join(snapshotDir, `node-${node.id}-${snapshotName}.heapsnapshot`);
+        // A snapshot stops its node for many seconds, so the majority takes none.
+        const hasSnapshot = snapshotDir && snapshotName && node.id === 1;
+        const snapshot = hasSnapshot ? join(snapshotDir, `${snapshotName}.heapsnapshot`) : "";
         // The verdict notices if too many samples fail.
         const values = await measure(node, { clients, probeDir, snapshot }).catch(() => undefined);
         if (values) this.#samples.push({ nodeId: node.id, atMs: this.#nowMs, values });
