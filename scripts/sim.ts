@@ -7,7 +7,8 @@
 //   --edits                                  edits of a manifest while records wait
 //   --exactly-once                           the same, with a SQL sink that may repeat no row
 //   --sources                                built-in sources whose input changes while records wait
-//   --orderly                                with one of these four: stops only, and no repeat
+//   --routing                                pushes right after changes; addresses that are reused
+//   --orderly                                with --records to --sources: stops only, and no repeat
 
 import { parseArgs } from "@std/cli";
 import {
@@ -20,6 +21,7 @@ import {
   simulateEdits,
   simulateExactlyOnce,
   simulateRecords,
+  simulateRouting,
   simulateSources,
   sweep,
   sweepEdits,
@@ -27,6 +29,7 @@ import {
   sweepOrderly,
   sweepRecords,
   type SweepResult,
+  sweepRouting,
   sweepSources,
 } from "../tests/simulation/mod.ts";
 import { runProgram, UsageError } from "./usage_error.ts";
@@ -34,7 +37,7 @@ import { runProgram, UsageError } from "./usage_error.ts";
 const DEFAULT_STEPS = 15_000;
 const DEFAULT_TRACE_LINES = 60;
 const USAGE =
-  "usage: deno task sim (--seed=N | --seeds=FROM..TO) [--steps=N | --records | --edits | --exactly-once | --sources] [--orderly] [--trace=N]";
+  "usage: deno task sim (--seed=N | --seeds=FROM..TO) [--steps=N | --records | --edits | --exactly-once | --sources | --routing] [--orderly] [--trace=N]";
 
 type Simulator = {
   readonly run: (seed: number, traceLines: number) => Promise<RunResult>;
@@ -103,13 +106,15 @@ function findOrderly(flags: Readonly<Record<string, unknown>>): Simulator {
 await runProgram(async (args) => {
   const flags = parseArgs([...args], {
     string: ["seed", "seeds", "steps", "trace"],
-    boolean: ["records", "edits", "exactly-once", "sources", "orderly"],
+    boolean: ["records", "edits", "exactly-once", "sources", "routing", "orderly"],
   });
   const { seed, seeds, steps, trace, records, edits, sources, "exactly-once": once } = flags;
   if ((seed === undefined) === (seeds === undefined)) throw new UsageError(USAGE);
   const stepCount = parseNumber("steps", steps, DEFAULT_STEPS);
   const simulator: Simulator = flags.orderly
     ? findOrderly(flags)
+    : flags.routing
+    ? { run: simulateRouting, sweep: sweepRouting }
     : once
     ? { run: simulateExactlyOnce, sweep: sweepExactlyOnce }
     : sources

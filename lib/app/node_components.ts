@@ -201,7 +201,9 @@ export async function start(
   components.access = access;
   metrics.attach({ certificates: access.certificateExpiries });
   metrics.attach({ logs: { node: components.log, audit: access.audit } });
-  const posts = new PostRoutes();
+  const posts = new PostRoutes(async (signal) => {
+    await components.node?.controlPlane.read(() => {}, { consistency: "linearizable", signal });
+  });
   const warning = await startHttp(
     config,
     version,

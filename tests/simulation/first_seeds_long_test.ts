@@ -9,6 +9,7 @@ import {
   sweepExactlyOnce,
   sweepOrderly,
   sweepRecords,
+  sweepRouting,
   sweepSources,
 } from "./mod.ts";
 
@@ -44,6 +45,11 @@ Deno.test("ten runs with exactlyOnce have each row once", async () => {
 
 Deno.test("ten runs with a changing input lose no accepted record", async () => {
   const { failures } = await sweepSources(SEEDS);
+  assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
+});
+
+Deno.test("ten runs route by the latest changes, and only to the right service", async () => {
+  const { failures } = await sweepRouting(SEEDS);
   assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
 });
 

@@ -14,6 +14,7 @@ export { ORDERLY_RUNS, sweepOrderly } from "./orderly/sweep.ts";
 export { simulateRecords } from "./record_path/run.ts";
 export { drawScenario, type ScenarioOverrides } from "./record_path/scenario.ts";
 export { sweepRecords } from "./record_path/sweep.ts";
+export { simulateRouting, sweepRouting } from "./routing/run.ts";
 export { drawSettings, type Overrides, type RunSettings } from "./settings.ts";
 export { type RunResult, simulate } from "./simulation.ts";
 export { simulateSources } from "./sources/run.ts";

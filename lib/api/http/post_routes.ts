@@ -36,6 +36,9 @@ export type PostRoute = {
 export class PostRoutes {
   readonly #routes = new Map<string, PostRoute>();
 
+  /** `catchUp` resolves once this node has applied all that the cluster has committed. */
+  constructor(private readonly catchUp: (signal: AbortSignal) => Promise<void>) {}
+
   /** Returns a function that removes the path. Throws `already_exists` if it is taken. */
   add(
     path: string,
@@ -50,8 +53,12 @@ export class PostRoutes {
     return () => this.#routes.delete(path);
   }
 
-  /** As `get`, but waits a moment for a path that is about to be added. */
+  /** As `get`, but waits a moment for the latest pipelines, and for a path that is about to be added. */
   async waitFor(path: string, timers: Timers): Promise<PostRoute | undefined> {
+    const late = new AbortController();
+    const cancel = timers.after(START_MS, () => late.abort());
+    // An outdated source stores nothing: its push waits for the cluster too, and ends with the source.
+    await this.catchUp(late.signal).catch(() => {}).finally(cancel);
     for (let ms = 0; ms < START_MS && !this.#routes.has(path); ms += POLL_MS) {
       await sleep(timers, POLL_MS);
     }

@@ -58,6 +58,8 @@ export type NewCheckpoint =
 export type ReadOptions = CallOptions & {
   /** `stale` reads this node's state as it is, without contacting the leader. */
   readonly consistency: "linearizable" | "stale";
+  /** For `read`: waits until this node has applied the revision. */
+  readonly minRevision?: Revision | undefined;
 };
 
 export type Registration = { readonly serviceId: string; readonly registrationId: string };

@@ -209,7 +209,15 @@ export class NodeControlPlane implements ControlPlane {
       this.#checkOpen();
       await readBarrier.wait(options.signal);
     }
+    const { minRevision = 0, signal } = options;
+    if (minRevision > applier.index) await this.#whenApplied(minRevision, signal);
     return query(applier.state, applier.index);
+  }
+
+  #whenApplied(revision: Revision, signal: AbortSignal | undefined): Promise<void> {
+    const { applier, timers } = this.#options;
+    const options = { timers, timeoutMs: WAIT_LIMITS.requestMs, onTimeout: isBehind, signal };
+    return waitFor<void>(options, ({ resolve }) => applier.whenApplied(revision, resolve));
   }
 
   heartbeat(
@@ -251,15 +259,14 @@ export class NodeControlPlane implements ControlPlane {
   }
 
   async confirmOwner({ signal }: CallOptions = {}): Promise<OwnerConfirmation> {
-    const { identity: { nodeId }, applier, clock, timers, ownerTimeoutMs } = this.#options;
+    const { identity: { nodeId }, clock, ownerTimeoutMs } = this.#options;
     const confirmation = new MeasuredConfirmation(clock, ownerTimeoutMs);
     const revision = await this.#leader.execute({
       executeLocally: () => this.#handler.confirmOwner(nodeId),
       request: { type: "confirm_owner" },
       decodeResponse: decodeRevision,
     }, signal);
-    const options = { timers, timeoutMs: WAIT_LIMITS.requestMs, onTimeout: isBehind, signal };
-    await waitFor<void>(options, ({ resolve }) => applier.whenApplied(revision, resolve));
+    await this.#whenApplied(revision, signal);
     return confirmation;
   }
 

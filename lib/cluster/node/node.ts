@@ -170,7 +170,7 @@ export class Node {
       logger: options.logger,
       settings: options.retention,
     });
-    this.#leases = new LeaseManager(managerOptions);
+    this.#leases = new LeaseManager({ ...managerOptions, logger: options.logger });
     this.#sidecars = new SidecarManager({ ...managerOptions, time: this.#leases.time });
     const { ownerTimeoutMs = OWNER_TIMEOUT_MS } = options;
     this.#owners = new OwnerActivity({

@@ -60,6 +60,7 @@ export { checkPipelineCommand, findUnchanged, type StoreCommand } from "./pipeli
 export type * from "./retention/commands.ts";
 export { findExpiredTokens, findIdleGroups } from "./retention/rules.ts";
 export * from "./state_size.ts";
+export { isSameAddress } from "./services/addresses.ts";
 export type * from "./services/commands.ts";
 export * from "./services/filter.ts";
 export {

@@ -50,7 +50,7 @@ const SENDERS = {
 };
 
 async function receive(signature: object, env: Record<string, string>) {
-  const posts = new PostRoutes();
+  const posts = new PostRoutes(() => Promise.resolve());
   const server = await startHttpServer({
     host: "127.0.0.1",
     port: 0,

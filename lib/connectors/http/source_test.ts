@@ -19,7 +19,7 @@ async function withSource(
   body: (run: SourceRun, post: Post, url: string) => Promise<void>,
   onPush?: () => Promise<void>,
 ): Promise<void> {
-  const posts = new PostRoutes();
+  const posts = new PostRoutes(() => Promise.resolve());
   const server = await startHttpServer({
     host: "127.0.0.1",
     port: 0,

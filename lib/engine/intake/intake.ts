@@ -201,16 +201,6 @@ export class Intake {
     return { credits, freeCapacity, backpressure };
   }
 
-  /** Credits for a source that has just registered; 0 if no pipeline takes its records. */
-  async initialCredits(sourceId: string): Promise<number> {
-    try {
-      return (await this.grant(sourceId, Number.MAX_SAFE_INTEGER, "normal")).credits;
-    } catch (error) {
-      if (error instanceof ConveyorError && error.code === "not_found") return 0;
-      throw error;
-    }
-  }
-
   /** For records that a built-in source has read. */
   addCount(result: keyof IntakeCounts, count: number): void {
     this.#counts[result] += count;
@@ -426,6 +416,7 @@ export class Intake {
     return { ...backpressure, level: "critical", pause: true, batchSize: 1, resumeAfter: 1_000 };
   }
 
+  /** By the state of this node. `PushRouter` has brought that up to date. */
   async findPipelines(sourceIds: readonly string[]): Promise<SourcePipelines> {
     const { plane, pipelines } = this.#options;
     return await plane.read((state) => {

@@ -57,13 +57,13 @@ export class Channel {
    * All calls of a session use one connection. Behind a load balancer another one can lead to another
    * server, whose flush says nothing about a batch that this one has buffered.
    */
-  openSession(signal: AbortSignal): Call {
+  openSession(signal: AbortSignal, serviceIds: readonly string[] = []): Call {
     let connection: ServiceConnection | undefined;
     return async (path, request) => {
       this.#openCalls++;
       try {
         connection ??= this.#connections.choose();
-        const response = await connection.call(path, request, signal);
+        const response = await connection.call(path, request, signal, serviceIds);
         this.#backoff.reset();
         this.#consecutiveTimeouts = 0;
         return response;

@@ -11,13 +11,13 @@ export function connectByGrpc(options: GrpcConnectionOptions): Connect {
       get isConnected(): boolean {
         return connection?.isConnected === true;
       },
-      async call(path, request, signal) {
+      async call(path, request, signal, serviceIds) {
         if (connection === undefined) {
           const { GrpcConnection } = await import("./grpc_connection.ts");
           if (isClosed) throw new ServiceCallError(Code.UNAVAILABLE, "the connection was closed");
           connection ??= new GrpcConnection(endpoint, options);
         }
-        return await connection.call(path, request, signal);
+        return await connection.call(path, request, signal, serviceIds);
       },
       close() {
         isClosed = true;

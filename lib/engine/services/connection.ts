@@ -5,8 +5,16 @@ import type { Certificates, Reloaded } from "../../base/credentials/mod.ts";
 /** Carries unary calls to one service. */
 export interface ServiceConnection {
   readonly isConnected?: boolean;
-  /** Returns the encoded response. Fails with an error whose `code` is a gRPC status. */
-  call(path: string, request: Buffer, signal: AbortSignal): Promise<Buffer>;
+  /**
+   * Returns the encoded response. Fails with an error whose `code` is a gRPC status. `serviceIds` are the
+   * services that the call is for; a fixed address has none.
+   */
+  call(
+    path: string,
+    request: Buffer,
+    signal: AbortSignal,
+    serviceIds: readonly string[],
+  ): Promise<Buffer>;
   close(): void;
 }
 

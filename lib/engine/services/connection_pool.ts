@@ -63,12 +63,17 @@ class PooledConnection implements ServiceConnection {
     return !this.#isClosed && this.connection.isConnected === true;
   }
 
-  async call(path: string, request: Buffer, signal: AbortSignal): Promise<Buffer> {
+  async call(
+    path: string,
+    request: Buffer,
+    signal: AbortSignal,
+    serviceIds: readonly string[],
+  ): Promise<Buffer> {
     if (this.#isClosed) throw new ServiceCallError(Code.UNAVAILABLE, "the connection was closed");
     this.openCalls++;
     this.requestBytes += request.length;
     try {
-      return await this.connection.call(path, request, signal);
+      return await this.connection.call(path, request, signal, serviceIds);
     } finally {
       this.openCalls--;
       this.requestBytes -= request.length;

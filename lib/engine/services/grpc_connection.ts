@@ -7,6 +7,8 @@ import { addressOf, type GrpcConnectionOptions, type ServiceConnection } from ".
 import { ServiceCallError } from "./service_call_error.ts";
 import { Code } from "./status_code.ts";
 
+const SERVICE_ID_KEY = "conveyor-service-id";
+
 export class GrpcConnection implements ServiceConnection {
   readonly #client: Client;
 
@@ -18,7 +20,12 @@ export class GrpcConnection implements ServiceConnection {
     return this.#client.getChannel().getConnectivityState(false) === connectivityState.READY;
   }
 
-  call(path: string, request: Buffer, signal: AbortSignal): Promise<Buffer> {
+  call(
+    path: string,
+    request: Buffer,
+    signal: AbortSignal,
+    serviceIds: readonly string[],
+  ): Promise<Buffer> {
     // grpc-js compares it with the time of the system.
     const options = { deadline: systemClock.wall() + this.options.limits.callTimeoutMs };
     return new Promise<Buffer>((resolve, reject) => {
@@ -32,6 +39,7 @@ export class GrpcConnection implements ServiceConnection {
         else resolve(response ?? Buffer.alloc(0));
       };
       const metadata = new Metadata();
+      if (serviceIds.length > 0) metadata.set(SERVICE_ID_KEY, serviceIds.map(escapeId).join());
       const call = this.#client.makeUnaryRequest(
         path,
         identity,
@@ -69,6 +77,11 @@ function createClient(
     "grpc.min_reconnect_backoff_ms": limits.coolDownMs,
     "grpc.max_reconnect_backoff_ms": limits.coolDownMaxMs,
   });
+}
+
+/** Metadata is printable ASCII, and a comma separates the ids. */
+function escapeId(id: string): string {
+  return id.toWellFormed().replace(/[^!-~]|[%,]/gu, encodeURIComponent);
 }
 
 function identity(bytes: Buffer): Buffer {

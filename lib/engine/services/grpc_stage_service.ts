@@ -21,11 +21,13 @@ export class GrpcStageService implements StageService {
     private readonly getChannel: () => Channel,
     private readonly stage: Stage,
     private readonly options: CallOptions,
+    /** The services that may answer; see `ServiceConnection.call`. */
+    private readonly addressees: readonly string[] = [],
   ) {}
 
   async call(records: RecordList, signal: AbortSignal): Promise<StageResults> {
     const { timeoutMs, nextBatchId } = this.options;
-    const call = this.getChannel().openSession(signal);
+    const call = this.getChannel().openSession(signal, this.addressees);
     const context = { call, batchId: nextBatchId(), timeoutMs };
     const { results, unmatchedCount } = this.stage.stageType === "sink"
       ? await callSink(this.stage.id, records, context)
@@ -45,7 +47,7 @@ export class GrpcStageService implements StageService {
   async probe(signal: AbortSignal): Promise<void> {
     const path = this.stage.stageType === "sink" ? PATHS.getCapacity : PATHS.getCapabilities;
     try {
-      await this.getChannel().openSession(signal)(path, Buffer.alloc(0));
+      await this.getChannel().openSession(signal, this.addressees)(path, Buffer.alloc(0));
     } catch (error) {
       // The method is optional; any answer of the service will do.
       if (error instanceof ServiceCallError && error.code === Code.UNIMPLEMENTED) return;

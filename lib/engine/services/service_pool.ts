@@ -1,7 +1,12 @@
-import type { Endpoint, Millis } from "../../base/mod.ts";
+import type { Millis } from "../../base/mod.ts";
 import type { Deferral } from "../dispatch/core/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
-import { findEndpoints, type ReplicatedState } from "../../cluster/state/mod.ts";
+import {
+  findEndpoints,
+  isSameAddress,
+  type ReplicatedState,
+  type Service,
+} from "../../cluster/state/mod.ts";
 import type { StageNotices } from "../../steps/mod.ts";
 import { ChangeDetector } from "../routing/watch_changes.ts";
 import type { ChannelPool } from "./channel_pool.ts";
@@ -31,6 +36,11 @@ type PooledService = BalancingTarget & {
   /** Concurrent calls that the service accepts; Infinity if it has not set a limit. */
   readonly maxCalls: number;
 };
+
+type Instance = Pick<Service, "serviceId" | "endpoint" | "weight" | "maxConcurrentRequests">;
+
+/** Keeps the metadata of a call below the 8 KiB that gRPC servers accept. */
+const MAX_ADDRESSEES = 8;
 
 /** The services of one stage, as registered in the replicated state, or its built-in step. */
 export class ServicePool implements StageServices {
@@ -84,7 +94,9 @@ export class ServicePool implements StageServices {
       return;
     }
     if (endpoint !== undefined) {
-      this.#services = [this.#createService(stage, "", endpoint, 1, 0)];
+      this.#services = [
+        this.#createService({ serviceId: "", endpoint, weight: 1, maxConcurrentRequests: 0 }, []),
+      ];
       return;
     }
     if (name === "") {
@@ -99,8 +111,12 @@ export class ServicePool implements StageServices {
       if (!this.#registrations.has(registrationId)) this.options.channels.get(endpoint).reset();
     }
     this.#registrations = registrations;
-    this.#services = found.map(({ serviceId, endpoint, weight, maxConcurrentRequests }) =>
-      this.#createService(stage, serviceId, endpoint, weight, maxConcurrentRequests)
+    const byAddress = Map.groupBy(found, ({ addressHash }) => addressHash);
+    this.#services = found.map((service) =>
+      this.#createService(
+        service,
+        findAddressees(service, byAddress.get(service.addressHash) ?? []),
+      )
     );
   }
 
@@ -134,17 +150,20 @@ export class ServicePool implements StageServices {
   }
 
   #createService(
-    stage: Stage,
-    serviceId: string,
-    endpoint: Endpoint,
-    weight: number,
-    maxCalls: number,
+    { serviceId, endpoint, weight, maxConcurrentRequests: maxCalls }: Instance,
+    addressees: readonly string[],
   ): PooledService {
     const { channels, nextBatchId, limits: { callTimeoutMs: timeoutMs } } = this.options;
     const getChannel = () => channels.get(endpoint);
     return {
       name: serviceId,
-      service: new GrpcStageService(serviceId, getChannel, stage, { timeoutMs, nextBatchId }),
+      service: new GrpcStageService(
+        serviceId,
+        getChannel,
+        this.#stage,
+        { timeoutMs, nextBatchId },
+        addressees,
+      ),
       weight: Math.max(1, weight),
       maxCalls: maxCalls === 0 ? Infinity : maxCalls,
       // Not cached: the pool replaces a channel that was idle.
@@ -156,6 +175,12 @@ export class ServicePool implements StageServices {
       },
     };
   }
+}
+
+/** Any replica at the address may answer, as behind a load balancer. Empty if there are too many to name. */
+function findAddressees({ endpoint }: Service, neighbours: readonly Service[]): readonly string[] {
+  if (neighbours.length > MAX_ADDRESSEES) return [];
+  return neighbours.filter((it) => isSameAddress(it.endpoint, endpoint)).map((it) => it.serviceId);
 }
 
 function createStepTarget(step: StepService): PooledService {

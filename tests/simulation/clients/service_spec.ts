@@ -19,7 +19,7 @@ export function serviceSpec(
     version: tag,
     capabilities: ["a"],
     groupId: "",
-    endpoint: { host: "10.0.0.1", port: 1 + draw, useTls: false },
+    endpoint: { host: serviceId, port: 1 + draw, useTls: false },
     labels: new Map([["zone", draw % 2 === 0 ? "east" : "west"]]),
     recordTypes: [],
     maxConcurrentRequests: 1,

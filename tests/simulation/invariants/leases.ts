@@ -1,6 +1,6 @@
 import { type Millis, type Term, toLeaseTtl } from "../../../lib/base/mod.ts";
 import type { Effect } from "../../../lib/cluster/raft/mod.ts";
-import { decodeCommand } from "../../../lib/cluster/state/mod.ts";
+import { decodeCommand, type ServiceSpec } from "../../../lib/cluster/state/mod.ts";
 import type { Invariant, SimulationView } from "../invariant.ts";
 import type { Period } from "../isolation.ts";
 import type { CommittedEntry } from "../ledger.ts";
@@ -11,6 +11,9 @@ type Heartbeat = { readonly sentAt: Millis; readonly answeredAt: Millis };
 
 type Lease = {
   readonly ttl: Millis;
+  readonly service: ServiceSpec;
+  /** Whether a service with another name has registered at its address since. */
+  isDisplaced: boolean;
   /** Time of the last registration, expiry or renewal. */
   since: Millis;
   heartbeats: Heartbeat[];
@@ -23,7 +26,8 @@ const UNNOTICED_INTERVALS = 3;
 
 /**
  * A lease expires after a TTL without heartbeats, and the service is removed after another TTL. Time
- * without a ready leader, and time in which the leader was paused or isolated, does not count.
+ * without a ready leader, and time in which the leader was paused or isolated, does not count. Only a
+ * newer service at the same address ends a lease early.
  */
 export class Leases implements Invariant {
   readonly name = "leases never expire early";
@@ -54,7 +58,10 @@ export class Leases implements Invariant {
     if (ledger.events.at(-1)?.revision !== entry.index) return;
     switch (command?.type) {
       case "register":
+        this.#displace(command.service);
         this.#leases.set(`reg-${entry.index}`, {
+          service: command.service,
+          isDisplaced: false,
           ttl: toLeaseTtl(command.service.heartbeatInterval),
           since: now,
           heartbeats: [],
@@ -68,6 +75,13 @@ export class Leases implements Invariant {
         return this.#restart(command.registrationId, now);
       default:
         return;
+    }
+  }
+
+  #displace({ name, endpoint: { host, port } }: ServiceSpec): void {
+    for (const lease of this.#leases.values()) {
+      const { endpoint, name: older } = lease.service;
+      lease.isDisplaced ||= endpoint.host === host && endpoint.port === port && older !== name;
     }
   }
 
@@ -90,6 +104,7 @@ export class Leases implements Invariant {
     const lease = this.#leases.get(registrationId);
     const proposal = this.#proposals.get(`${index}/${term}`);
     if (lease === undefined || proposal === undefined) return;
+    if (type === "expire_lease" && lease.isDisplaced) return;
     const shortest = lease.ttl / (1 + this.world.settings.drift) - 1;
     const longestGap = this.#longestGap(lease, proposal, this.#readyAt.get(term) ?? Infinity);
     if (longestGap >= shortest) return;

@@ -64,7 +64,7 @@ function addRegistration(
       registration_id: result.registrationId,
       lease_id: result.leaseId,
       lease_ttl: toDuration(result.leaseTtl),
-      initial_credits: isSource ? await intake.initialCredits(service.serviceId) : 0,
+      initial_credits: isSource ? await intake.initialCredits(service.serviceId, revision) : 0,
       revision,
     };
   });

@@ -5,7 +5,12 @@ import {
   type NodeId,
   type Revision,
 } from "../../../base/mod.ts";
-import { type Command, decodeProposal, FEATURE_VERSION } from "../../state/mod.ts";
+import {
+  type Command,
+  decodeProposal,
+  FEATURE_VERSION,
+  type RegisterService,
+} from "../../state/mod.ts";
 import type { MembershipChange } from "../../raft/mod.ts";
 import type { Span, Tracing } from "../../../base/telemetry/mod.ts";
 import type {
@@ -99,8 +104,20 @@ export class RequestHandler {
   /** `encoded` is the same command. */
   propose(command: Command, encoded: Uint8Array, span?: Span): Promise<ProposalResult> {
     const { proposals, owners } = this.#options;
+    if (command.type === "register") return this.#register(command, encoded, span);
     if (command.type !== "claim_partitions") return proposals.submit(encoded, span);
     return owners.claim(command, (allowed) => proposals.submit(allowed, span));
+  }
+
+  /** A revision has one event at most, so each suspension is a command of its own. */
+  async #register(
+    { service }: RegisterService,
+    encoded: Uint8Array,
+    span: Span | undefined,
+  ): Promise<ProposalResult> {
+    const result = await this.#options.proposals.submit(encoded, span);
+    await this.#options.leases.suspendDisplaced(service.serviceId);
+    return result;
   }
 
   /** See `OwnerActivity.confirm`. */

@@ -1,6 +1,7 @@
 import {
   type Cancel,
   type Clock,
+  ConveyorError,
   type Millis,
   type Timers,
   toLeaseTtl,
@@ -17,6 +18,7 @@ import {
 } from "../../state/mod.ts";
 import type { Heartbeat, HeartbeatResult, Registration } from "../api.ts";
 import type { Applier } from "../consensus/applier.ts";
+import type { NodeLogger } from "../logger.ts";
 import type { LeaseStats } from "../stats.ts";
 import { DrainTable, type FinishedDrain } from "./drain_table.ts";
 import { LeaseClock, type LeaseTime } from "./lease_clock.ts";
@@ -27,6 +29,8 @@ const CHECK_INTERVAL_MS: Millis = 250;
 const GRANTS_PER_TURN = 5_000;
 /** Limits the commands in the log when many leases expire together. */
 const MAX_PENDING_ACTIONS = 1_000;
+
+const SUSPENDED = "suspended a service until its next heartbeat: a newer one has its address";
 
 type Action = LeaseAction | FinishedDrain;
 
@@ -40,6 +44,7 @@ export type LeaseManagerOptions = {
   readonly applier: Pick<Applier, "state">;
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly logger: Pick<NodeLogger, "warn">;
   readonly propose: (command: Command) => Promise<unknown>;
   /** Resolves once a majority has confirmed that this node is the leader. */
   readonly confirmLeadership: () => Promise<void>;
@@ -145,6 +150,32 @@ export class LeaseManager {
     const result = this.#leases?.setExpired(serviceId, leaseExpired, this.#time.maxElapsed());
     // If this fails, the next heartbeat proposes it again.
     if (result?.needsRenewal) this.#tryPropose({ type: "renew_lease", serviceId, registrationId });
+  }
+
+  /**
+   * Call after a registration is applied. Expires the leases of the services whose address it has taken, until
+   * their next heartbeat. Fails with `outcome_unknown`, after which a client registers again.
+   */
+  async suspendDisplaced(serviceId: string): Promise<void> {
+    const { services, pipelines } = this.#options.applier.state;
+    const service = services.get(serviceId);
+    const displaced = service ? services.addresses.findDisplaced(service, pipelines) : [];
+    if (displaced.length === 0) return;
+    try {
+      await Promise.all(displaced.map((older) => this.#suspend(older, serviceId)));
+    } catch (error) {
+      if (!(error instanceof ConveyorError)) throw error;
+      const message = "an older service at this address could not be suspended; register again";
+      throw new ConveyorError("outcome_unknown", message);
+    }
+  }
+
+  async #suspend({ serviceId, registrationId }: Service, newerId: string): Promise<void> {
+    const { propose, logger } = this.#options;
+    this.#grantIfMissing(serviceId);
+    this.#leases?.cutShort(serviceId, this.#time.maxElapsed());
+    await propose({ type: "expire_lease", serviceId, registrationId });
+    logger.warn(SUSPENDED, { service: serviceId, newer: newerId });
   }
 
   /**

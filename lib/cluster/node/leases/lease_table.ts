@@ -92,6 +92,12 @@ export class LeaseTable {
     return { isKnown: true, isExpired, remainingTtlMs: ttl };
   }
 
+  /** Ends a lease at `now`, before its expiry is proposed. A later heartbeat renews the lease. */
+  cutShort(serviceId: string, now: Millis): void {
+    const slot = this.#slotByService.get(serviceId);
+    if (slot !== undefined) this.#slots.deadlines[slot] = now;
+  }
+
   /** Wall-clock time. */
   lastHeartbeat(serviceId: string, registrationId: string): Millis | undefined {
     const slot = this.#find(serviceId, registrationId);

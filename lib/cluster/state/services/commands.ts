@@ -48,7 +48,7 @@ export type ReportHealth = {
   readonly health: ServiceHealth;
 };
 
-/** Marks a service as unhealthy because its lease expired without a heartbeat. */
+/** Marks a service as unhealthy because its lease expired, or a newer registration has its address. */
 export type ExpireLease = {
   readonly type: "expire_lease";
   readonly serviceId: string;

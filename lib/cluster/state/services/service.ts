@@ -59,6 +59,8 @@ export type Service = ServiceSpec & {
   readonly ownedPartitions: readonly GroupPartitions[];
   /** The revision of the last change of this record. */
   readonly modifiedRevision: Revision;
+  /** Equal for services at one address; see `hashAddress`. */
+  readonly addressHash: number;
   /** Estimated memory size. */
   readonly memoryBytes: number;
 };

@@ -1,6 +1,7 @@
 import type { Endpoint, Millis, Revision } from "../../../base/mod.ts";
 import { PackedStringMap } from "../collections/packed_string_map.ts";
 import { PackedStringReader, packStrings } from "../collections/packed_strings.ts";
+import { hashAddress } from "./addresses.ts";
 import type { GroupPartitions, Service, ServiceHealth, ServiceSpec } from "./service.ts";
 import { internTraits, type ServiceTraits } from "./service_traits.ts";
 
@@ -53,6 +54,7 @@ export class ServiceRecord implements Service {
     private readonly traits: ServiceTraits,
     private readonly status: ServiceStatus,
     private readonly packed: string,
+    readonly addressHash: number,
     readonly modifiedRevision: Revision,
   ) {}
 
@@ -61,9 +63,18 @@ export class ServiceRecord implements Service {
     change: Partial<ServiceStatus>,
     modifiedRevision: Revision = this.modifiedRevision,
   ): ServiceRecord {
-    const { serviceId, name, groupId, traits, packed } = this;
+    const { serviceId, name, groupId, traits, packed, addressHash } = this;
     const status = internStatus({ ...this.status, ...change });
-    return new ServiceRecord(serviceId, name, groupId, traits, status, packed, modifiedRevision);
+    return new ServiceRecord(
+      serviceId,
+      name,
+      groupId,
+      traits,
+      status,
+      packed,
+      addressHash,
+      modifiedRevision,
+    );
   }
 
   get serviceType(): ServiceSpec["serviceType"] {
@@ -155,7 +166,7 @@ export class ServiceRecord implements Service {
 
 export function createServiceRecord(
   spec: ServiceSpec,
-  registration: Omit<Service, keyof ServiceSpec | "memoryBytes">,
+  registration: Omit<Service, keyof ServiceSpec | "addressHash" | "memoryBytes">,
 ): ServiceRecord {
   const { serviceId, name, groupId, sidecarId, endpoint, labels } = spec;
   const { registrationId, registeredAt, modifiedRevision } = registration;
@@ -168,6 +179,7 @@ export function createServiceRecord(
     internTraits(spec),
     internStatus(registration),
     packStrings(strings),
+    hashAddress(spec),
     modifiedRevision,
   );
 }

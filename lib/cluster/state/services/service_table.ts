@@ -1,10 +1,12 @@
 import { SortedRecords } from "../collections/sorted_records.ts";
+import { AddressIndex, type ReadonlyAddressIndex } from "./addresses.ts";
 import type { Service } from "./service.ts";
 import { type ServiceCount, ServiceCounts } from "./service_counts.ts";
 import type { ServiceRecord } from "./service_record.ts";
 
 export interface ReadonlyServiceTable {
   readonly size: number;
+  readonly addresses: ReadonlyAddressIndex;
   get(serviceId: string): Service | undefined;
   /** In code-unit order of the ids. */
   values(): Iterable<Service>;
@@ -30,11 +32,16 @@ export class ServiceTable implements ReadonlyServiceTable {
   readonly #byId = new Map<string, ServiceRecord>();
   readonly #sorted = new SortedRecords<ServiceRecord>((service) => service.serviceId);
   readonly #byName = new SortedRecords<ServiceRecord, NameKey>((service) => service, isNameLess);
+  readonly #addresses = new AddressIndex();
   readonly #counts = new ServiceCounts();
   #changeCount = 0;
 
   get size(): number {
     return this.#byId.size;
+  }
+
+  get addresses(): ReadonlyAddressIndex {
+    return this.#addresses;
   }
 
   get(serviceId: string): ServiceRecord | undefined {
@@ -74,8 +81,12 @@ export class ServiceTable implements ReadonlyServiceTable {
     const { serviceId } = service;
     const previous = this.#byId.get(serviceId);
     this.#changeCount++;
-    if (previous !== undefined) this.#counts.remove(previous);
+    if (previous !== undefined) {
+      this.#counts.remove(previous);
+      this.#addresses.remove(previous);
+    }
     this.#counts.add(service);
+    this.#addresses.add(service);
     this.#byId.set(serviceId, service);
     this.#sorted.put(service);
     if (previous !== undefined && previous.name !== service.name) this.#byName.remove(previous);
@@ -87,6 +98,7 @@ export class ServiceTable implements ReadonlyServiceTable {
     if (previous === undefined) return;
     this.#changeCount++;
     this.#counts.remove(previous);
+    this.#addresses.remove(previous);
     this.#byId.delete(service.serviceId);
     this.#sorted.remove(service.serviceId);
     this.#byName.remove(service);

@@ -9,6 +9,7 @@ import {
 } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import { type Backpressure, type CreditPriority } from "../../buffer/mod.ts";
+import type { ControlPlane } from "../../../cluster/node/api.ts";
 import {
   isInternalSource,
   type Ownership,
@@ -31,6 +32,7 @@ import type { RemotePush, RemotePushResult } from "./remote_push.ts";
 
 export type PushRouterOptions = {
   readonly nodeId: NodeId;
+  readonly plane: Pick<ControlPlane, "read" | "localState">;
   readonly intake: Intake;
   readonly claims: Claims;
   readonly losses: Losses;
@@ -75,11 +77,13 @@ export class PushRouter {
   }
 
   /**
-   * As `Intake.push`, for partitions of any node. Fails also with `unavailable` if a partition of a
-   * source that has resumed gets another owner: the source has to resume again.
+   * As `Intake.push`, for partitions of any node, and with every change that had returned before. Fails also
+   * with `unavailable` if a partition of a source that has resumed gets another owner: the source has to resume
+   * again.
    */
   async push(batches: readonly RecordBatch[], client: PushClient): Promise<PushResult> {
     const { nodeId } = this.#options;
+    await this.#catchUp(client);
     const { partitions, sourceIds } = await this.#partitionsOf(batches);
     const owners = await this.#findOwners(partitions, client);
     if (partitions.every((id) => owners.get(partitionKey(id)) === nodeId)) {
@@ -102,19 +106,32 @@ export class PushRouter {
     priority: CreditPriority,
     pipelineId = "",
   ): Promise<CreditGrant> {
-    const grant = await this.#options.intake.grant(sourceId, requested, priority, pipelineId);
+    const { intake, plane } = this.#options;
+    const ask = () => intake.grant(sourceId, requested, priority, pipelineId);
+    // Credits promise nothing, so only a refusal needs the latest state.
+    const grant = await ask().catch(() => plane.read(ask, { consistency: "linearizable" }));
     return this.#remoteGrants.limit(sourceId, grant);
   }
 
-  initialCredits(sourceId: string): Promise<number> {
-    return this.#options.intake.initialCredits(sourceId);
+  /** Credits for a source that has registered at `revision`; 0 if no pipeline takes its records. */
+  async initialCredits(sourceId: string, revision: Revision): Promise<number> {
+    const { intake, plane } = this.#options;
+    const ask = () => intake.grant(sourceId, Number.MAX_SAFE_INTEGER, "normal");
+    try {
+      return (await plane.read(ask, { consistency: "stale", minRevision: revision })).credits;
+    } catch (error) {
+      if (error instanceof ConveyorError) return 0;
+      throw error;
+    }
   }
 
   /** Accepts records that another node has forwarded, as far as there is room. */
   async acceptForwarded(
-    { batch: bytes, resumed, pipelineIds, numbers, creditsFor, keptBy, isOwnCopy }: RemotePush,
+    push: RemotePush,
   ): Promise<RemotePushResult> {
-    const { intake, lease, claims, nodeId } = this.#options;
+    const { batch: bytes, resumed, pipelineIds, numbers, creditsFor, keptBy, isOwnCopy } = push;
+    const { intake, lease, claims, nodeId, plane } = this.#options;
+    await plane.read(() => {}, { consistency: "stale", minRevision: push.minRevision });
     const batch = { ...decodeBatch(bytes), numbers: numbers?.map(BigInt) };
     const { partitions, sourceIds } = await this.#partitionsOf([batch], pipelineIds !== undefined);
     const found = await claims.findOwners(partitions, () => false);
@@ -199,12 +216,16 @@ export class PushRouter {
     part: BatchPart,
     client: PushClient,
   ): Promise<readonly ResultRange[] | undefined> {
-    const { nodeId, pushTo } = this.#options;
+    const { nodeId, pushTo, plane } = this.#options;
     const bytes = encodePart(batch, part);
     if (owner === nodeId) return (await this.#pushHere([decodeBatch(bytes)], client)).results[0];
     try {
       const resumed = [...client.resumedOffsets ?? []];
-      const response = await pushTo(owner, { batch: bytes, resumed });
+      const response = await pushTo(owner, {
+        batch: bytes,
+        resumed,
+        minRevision: plane.localState.revision,
+      });
       this.#absent.delete(owner);
       if (response.results.length > 0) client.onStored?.();
       for (const [partition, offset] of response.resumed) {
@@ -235,6 +256,20 @@ export class PushRouter {
       this.#reportSent(batch, result.results[i] ?? [], client.resumedOffsets);
     });
     return result;
+  }
+
+  /** Waits until this node has applied all that the cluster has committed so far. */
+  async #catchUp(client: PushClient): Promise<void> {
+    const { plane } = this.#options;
+    for (;;) {
+      try {
+        return await plane.read(() => {}, { consistency: "linearizable", signal: client.signal });
+      } catch (error) {
+        if (!(error instanceof ConveyorError) || !RETRYABLE.has(error.code)) throw error;
+      }
+      client.onBackpressure(PAUSE);
+      await this.#wait(client);
+    }
   }
 
   /** Returns the owners by partition. Waits until every partition has one. */
@@ -356,7 +391,7 @@ export class PushRouter {
   }
 }
 
-/** Claims that failed in these ways can be repeated. */
+/** Reads and claims that failed in these ways can be repeated. */
 const RETRYABLE: ReadonlySet<ErrorCode> = new Set([
   "unavailable",
   "outcome_unknown",

@@ -1,5 +1,5 @@
 /** Records that one node forwards to another, and the response. */
-import { NO_BYTES } from "../../../base/mod.ts";
+import { NO_BYTES, type Revision } from "../../../base/mod.ts";
 import type { Backpressure } from "../../buffer/mod.ts";
 import type { HandedOver } from "../../intake/intake.ts";
 import type { ResultRange } from "../../intake/push.ts";
@@ -17,6 +17,8 @@ export type RemotePush = HandedOver & {
   readonly numbers?: readonly string[] | undefined;
   /** The source whose credits an empty batch asks for. Version 0.2.0 ignores it. */
   readonly creditsFor?: string | undefined;
+  /** The owner routes the records by this revision or a later one. Version 0.5.0 ignores it. */
+  readonly minRevision?: Revision | undefined;
 };
 
 export type RemotePushResult = {
