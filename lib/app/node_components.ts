@@ -8,6 +8,7 @@ import { Descriptors, Ports } from "../base/ports/mod.ts";
 import {
   cleanUpSource,
   ClusterRecords,
+  deleteAbandonedOffsets,
   Dispatcher,
   findMissingRecords,
   PipelineStatsReader,
@@ -75,6 +76,7 @@ export type Components = {
   records?: RecordRouter;
   dispatcher?: Dispatcher;
   sources?: SourceManager;
+  stopDeletingOffsets?: () => void;
   history?: HistoryRecorder;
   clusterRecords?: ClusterRecords;
   pipelineFiles?: PipelineFiles;
@@ -357,6 +359,14 @@ export async function start(
     readUsage: async () => ({ version, httpUrl, ...await readNodeUsage(node.dataDir) }),
   });
   components.clusterRecords = clusterRecords;
+  const { offsets } = clusterRecords;
+  components.stopDeletingOffsets = deleteAbandonedOffsets({
+    ...system,
+    nodeId,
+    plane,
+    offsets,
+    logger,
+  });
   const memory = new MemoryGuard(config.limits.memoryThreshold, systemClock);
   components.grpc = await startGrpcServer({
     ...system,
@@ -424,6 +434,7 @@ export function logAddresses(
 export async function stop(components: Components, logger: Logger): Promise<void> {
   components.ports?.stop();
   components.pipelineFiles?.stop();
+  components.stopDeletingOffsets?.();
   await components.grpc?.stop(STOP_GRACE_MS);
   await components.sources?.stop();
   await components.dispatcher?.stop(STOP_GRACE_MS);

@@ -24,6 +24,7 @@ export type {
   PipelineReport,
   SummaryReport,
 } from "./all_nodes/cluster_progress.ts";
+export { deleteAbandonedOffsets } from "./all_nodes/abandoned_offsets.ts";
 export { ClusterRecords } from "./all_nodes/cluster_records.ts";
 export type { ClusterSearch } from "./all_nodes/cluster_search.ts";
 export { takeReadings } from "./all_nodes/history_readings.ts";

@@ -28,6 +28,7 @@ import { OwnerLease } from "./copies/ownership/owner_lease.ts";
 import { PartitionControl } from "./copies/ownership/partition_control.ts";
 import { PushRouter } from "./copies/ownership/push_router.ts";
 import type { RemotePush } from "./copies/ownership/remote_push.ts";
+import { Leftovers } from "./leftovers.ts";
 import type { NodeParts } from "./node_parts.ts";
 import { prepareCall } from "./peer_requests.ts";
 import { OffsetCommitter } from "./progress/offset_committer.ts";
@@ -81,6 +82,7 @@ export interface RecordsListener {
   /** This node may call services again. */
   onResumed(): void;
   onDeadLetterSpace(): void;
+  hasRunner(pipelineId: string): boolean;
 }
 
 /** Composes what accepts, stores, copies and hands over the records of one node. */
@@ -107,7 +109,9 @@ export class RecordRouter {
   readonly #repair: StoreRepair;
   readonly #committer: OffsetCommitter;
   readonly #lease: OwnerLease;
+  readonly #leftovers: Leftovers;
   readonly #unwatchState: () => void;
+  readonly #unwatchOwnership: () => void;
   #listener: RecordsListener | undefined;
   #isReleasing = false;
   #calls = new AbortController();
@@ -241,6 +245,19 @@ export class RecordRouter {
         if (!start.isStarting) this.#committer.schedule();
       },
     });
+    const leftovers = this.#leftovers = new Leftovers({
+      ...common,
+      whenStarted: () => start.whenRunning(),
+      isDelivering: (id) => this.#listener?.hasRunner(id) === true,
+    });
+    buffer.onAdded = () => leftovers.check();
+    this.#unwatchOwnership = plane.watchOwnership({
+      changed: (ids) => {
+        const { offsets } = plane.localState;
+        if (ids.some((id) => !offsets.get(id.sourceId)?.has(id.partition))) leftovers.check();
+      },
+      replaced: () => leftovers.check(),
+    });
     this.#unwatchState = watchChanges(plane, ({ hasNewPipelines, hasNewServices }) => {
       if (hasNewPipelines) this.refresh();
       if (hasNewPipelines) this.#listener?.onPipelinesChanged();
@@ -269,6 +286,7 @@ export class RecordRouter {
     if (notes.length > 0) void router.writer.write({ notes });
     await router.copies.replayed.link();
     router.refresh();
+    router.#leftovers.check();
     router.copies.start();
     // Waits for a leader, and while the disk is full; the node starts nevertheless.
     void router.nodeStart.run({
@@ -370,6 +388,8 @@ export class RecordRouter {
     if (this.buffer.provisional.bytes > 0) await this.lateWrites.flush();
     this.lateWrites.stop();
     this.#unwatchState();
+    this.#unwatchOwnership();
+    this.#leftovers.stop();
     this.pushes.stop();
     this.intake.stop();
     this.copies.stop();
@@ -389,11 +409,12 @@ export class RecordRouter {
 
   #onPipelineChange(): void {
     const active: string[] = [];
-    for (const { spec } of this.pipelines.all()) {
-      this.buffer.setPipelineLimit(spec.id, spec.maxBufferedRecords);
+    for (const { spec, createdRevision = 0 } of this.state.pipelines.values()) {
+      this.buffer.updatePipeline(spec.id, createdRevision, spec.maxBufferedRecords);
       if (spec.enabled) active.push(spec.id);
     }
     this.buffer.flow.setActivePipelines(active);
+    this.#leftovers.check();
     // A pipeline that pushes wait for can have a larger limit now, or take no more records.
     this.#onCapacityReleased();
   }

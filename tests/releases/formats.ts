@@ -147,7 +147,13 @@ async function writeRecords({ records }: DataDir): Promise<void> {
       ...new IdempotencyKeyLog().notesFor(new Map([["shop", [payload]]])).notes,
       {
         key: NOTE_KEYS.ledger("orders"),
-        value: encodeLedger({ accepted: 1, delivered: 2, filtered: 3, dead: 4 }),
+        value: encodeLedger({
+          accepted: 1,
+          delivered: 2,
+          filtered: 3,
+          dead: 4,
+          createdRevision: 0,
+        }),
       },
       ...receiptNotes(),
       {

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import type { Pipeline } from "../../lib/api/http/api/contract.ts";
+import type { NodeOptions } from "../../scripts/node_process.ts";
 import { runProgram, TestNode, withTempDir } from "./nodes.ts";
 import { until } from "./until.ts";
 
@@ -17,11 +18,12 @@ export class PostingNode {
 
   /** Steps may use `folder`. */
   static run(
-    { env = {}, dataDir }: { readonly env?: Record<string, string>; readonly dataDir?: string },
+    { env = {}, dataDir, ...rest }: Partial<NodeOptions>,
     body: (node: PostingNode) => Promise<void>,
   ): Promise<void> {
     return withTempDir(async (folder) => {
       const options = {
+        ...rest,
         dataDir: dataDir ?? join(folder, "data"),
         env: { CONVEYOR_STEPS__PATHS: folder, ...env },
       };

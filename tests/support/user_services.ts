@@ -94,11 +94,15 @@ export class UserService {
   }
 
   /** A service with one method, whose messages stay encoded. */
-  static async raw(path: string, handle: (request: Buffer) => Buffer): Promise<UserService> {
+  static async raw(
+    path: string,
+    handle: (request: Buffer) => Buffer,
+    port = 0,
+  ): Promise<UserService> {
     const server = newServer();
     const asBytes = (bytes: Buffer) => bytes;
     server.register(path, unary(handle), asBytes, asBytes, "unary");
-    return new UserService(server, await bind(server, 0));
+    return new UserService(server, await bind(server, port));
   }
 
   get endpoint(): Endpoint {

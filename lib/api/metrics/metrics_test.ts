@@ -57,6 +57,7 @@ function records(): RecordSource {
     capacity: 10,
     ledger,
     replays,
+    isDeleted: false,
     unacceptedCount: 0,
     repeatedCount: 0,
     onOneDisk: 4,

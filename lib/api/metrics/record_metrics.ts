@@ -20,7 +20,9 @@ export function addRecordMetrics(
   clock: Clock,
 ): void {
   addNodeTotals(families, getSource, clock);
-  const getPipelines = () => getSource()?.pipelines() ?? [];
+  const getAll = () => getSource()?.pipelines() ?? [];
+  const getPipelines = () => getAll().filter(({ isDeleted }) => !isDeleted);
+  addDeadLetters(families, getAll);
   addStages(families, getPipelines);
   addLedger(families, getPipelines);
   addMissing(families, () => [...getSource()?.missing() ?? []]);
@@ -79,6 +81,22 @@ function addLedger(families: MetricFamilies, getPipelines: () => readonly Pipeli
       getPipelines().map((
         { pipelineId, repeatedCount },
       ) => [{ pipeline: pipelineId }, repeatedCount]),
+  });
+}
+
+/** A deleted pipeline keeps these series while it has dead letters. */
+function addDeadLetters(
+  families: MetricFamilies,
+  getPipelines: () => readonly PipelineStats[],
+): void {
+  families.gauge({
+    name: "conveyor_dead_records",
+    help: "Dead letters stored on this node, waiting for an operator.",
+    labels: STAGE_LABELS,
+    read: () =>
+      getPipelines().flatMap(({ pipelineId: pipeline, stages }) =>
+        stages.map(({ stageId: stage, dead }): Sample => [{ pipeline, stage }, dead])
+      ),
   });
   families.gauge({
     name: "conveyor_records_on_one_disk",
@@ -198,11 +216,5 @@ function addStages(families: MetricFamilies, getPipelines: () => readonly Pipeli
     help: "Records that failed for good and were sent to the dead-letter service or stored.",
     labels: STAGE_LABELS,
     read: perStage(({ deadLettered }) => deadLettered),
-  });
-  families.gauge({
-    name: "conveyor_dead_records",
-    help: "Dead letters stored on this node, waiting for an operator.",
-    labels: STAGE_LABELS,
-    read: perStage(({ dead }) => dead),
   });
 }

@@ -159,6 +159,8 @@ export const DELIVERY_LIMITS = {
   replayIds: 10_000,
   /** Time for other nodes to report the status of their records. */
   statusTimeoutMs: 1_000,
+  /** How long calls wait for a registration when the address of a service accepts connections again. */
+  registrationGraceMs: 2_000,
   /** How long records of a removed stage wait for it to return before they become dead letters. */
   removedStageGraceMs: 5_000,
   /** How long a request waits for partitions to be released, which needs their records finished. */

@@ -107,10 +107,9 @@ function sourceTables(parts: StateParts): sources.SourceTables {
     finishedCounts: parts.finishedCounts,
     tombstones: parts.tombstones,
     presences: parts.presences,
-    hasPipeline: (id) => parts.pipelines.get(id) !== undefined,
+    pipelines: parts.pipelines,
     keepsResets: parts.featureVersion >= RESETS_VERSION,
     reopensReleased: parts.featureVersion >= STAMPS_VERSION,
-    hasExactlyOnce: () => parts.pipelines.hasExactlyOnce,
   };
 }
 
@@ -156,7 +155,7 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
     case "drop_upload":
       return { outcome: checkpoints.dropUpload(parts.checkpoints, command) };
     case "create_pipeline":
-      return pipelines.createPipeline(parts.pipelines, command, context);
+      return pipelines.createPipeline(parts.pipelines, command, context, parts.featureVersion);
     case "update_pipeline":
       return pipelines.updatePipeline(parts.pipelines, command, context);
     case "delete_pipeline": {

@@ -140,8 +140,8 @@ export function restore(state: ReplicatedState, chunkBytes = 1_000): ReplicatedS
   return decoder.finish();
 }
 
-/** A plain object for comparisons, without `memoryBytes`. */
-export function plainService(service: Service): Omit<Service, "memoryBytes"> {
+/** A plain object for comparisons, without derived fields. */
+export function plainService(service: Service): Omit<Service, "addressHash" | "memoryBytes"> {
   return {
     serviceId: service.serviceId,
     serviceType: service.serviceType,

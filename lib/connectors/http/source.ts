@@ -273,7 +273,7 @@ class Receiver {
   }
 }
 
-/** Leaves room for the number of the record in the request. */
+/** Leaves room for the number of the record in the request, and for the suffix that the engine adds. */
 const MAX_KEY_BYTES = RECORD_LIMITS.keyBytes - 10;
 
 /**

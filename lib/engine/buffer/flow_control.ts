@@ -29,6 +29,11 @@ export class FlowControl {
     this.#quotas.setActive(ids);
   }
 
+  /** See `PipelineQuotas.remove`. */
+  remove({ pipelineId }: PipelineBacklog): void {
+    this.#quotas.remove(pipelineId);
+  }
+
   /** Counts records that wait for a pipeline; `count` is negative when they leave. */
   add({ capacity, pipelineId }: PipelineBacklog, count: number): void {
     capacity.add(count);

@@ -98,14 +98,14 @@ Deno.test("a single pipeline can fill the whole buffer", () => {
 
 Deno.test("a pipeline can have a limit of its own, and records above a lower one stay", () => {
   const { buffer, backlog } = setUp();
-  buffer.setPipelineLimit("p", 80);
+  buffer.updatePipeline("p", 0, 80);
   fill(buffer, ["p"], 60);
   assert.equal(buffer.freeCapacity(["p"]), 20);
-  buffer.setPipelineLimit("p", 10);
+  buffer.updatePipeline("p", 0, 10);
   assert.deepEqual([backlog.capacity.used, buffer.freeCapacity(["p"])], [60, 0]);
   assert.equal(deliver(buffer, "p", 55), 55);
   assert.equal(buffer.freeCapacity(["p"]), 5);
-  buffer.setPipelineLimit("p", 0);
+  buffer.updatePipeline("p", 0, 0);
   assert.equal(
     buffer.freeCapacity(["p"]),
     40,

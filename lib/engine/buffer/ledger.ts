@@ -1,3 +1,4 @@
+import type { Revision } from "../../base/mod.ts";
 import { type Outcome, type RecordRun, STATUS, type Status } from "./record_run.ts";
 
 export type LedgerCounts = {
@@ -23,6 +24,9 @@ export type LedgerTotals = {
   dead: number;
 };
 
+/** `createdRevision`: see `Ledger`. */
+export type StoredLedger = Readonly<LedgerTotals> & { readonly createdRevision: Revision };
+
 const OUTCOME_NAMES = { 1: "delivered", 2: "filtered", 3: "dead" } as const;
 
 /**
@@ -38,8 +42,14 @@ export class Ledger {
   #unwritten = noTotals();
   /** Replayed dead letters in the store. */
   storedReplays = 0;
+  #createdRevision: Revision = 0;
 
   constructor(readonly pipelineId: string) {}
+
+  /** The `Pipeline.createdRevision` of the pipeline that this ledger counts; 0 if that has none. */
+  get createdRevision(): Revision {
+    return this.#createdRevision;
+  }
 
   get waiting(): number {
     return this.#stored.waiting;
@@ -61,9 +71,20 @@ export class Ledger {
   }
 
   /** Sets what the store had when the node started. */
-  restoreTotals(totals: LedgerTotals): void {
+  restoreTotals(totals: StoredLedger): void {
+    this.#createdRevision = totals.createdRevision;
     addTotals(this.#totals, totals, 1);
     addTotals(this.#written, totals, 1);
+  }
+
+  /** Counts a new pipeline with the same id from now on. Forgets the records that have left the store. */
+  startOver(createdRevision: Revision): void {
+    this.#createdRevision = createdRevision;
+    for (const name of Object.values(OUTCOME_NAMES)) {
+      const count = this.#totals[name];
+      this.#add(name, -count);
+      this.#add("accepted", -count);
+    }
   }
 
   /** Takes the replicated totals if the disk has lost writes. */
@@ -137,10 +158,11 @@ export class Ledger {
   /** What has changed since the last call, for the write that stores the same change of records. */
   takeChange(): LedgerChange {
     const change = this.#unwritten;
+    const { createdRevision } = this;
     this.#unwritten = noTotals();
     return {
       pipelineId: this.pipelineId,
-      apply: () => addTotals(this.#written, change, 1),
+      apply: () => ({ ...addTotals(this.#written, change, 1), createdRevision }),
       revert: () => void addTotals(this.#written, change, -1),
     };
   }
@@ -155,7 +177,7 @@ export class Ledger {
 export type LedgerChange = {
   readonly pipelineId: string;
   /** Returns the totals to write. */
-  readonly apply: () => Readonly<LedgerTotals>;
+  readonly apply: () => StoredLedger;
   /** The write has failed. */
   readonly revert: () => void;
 };

@@ -1,5 +1,6 @@
+import type { Revision } from "../../base/mod.ts";
 import { CapacityTracker } from "./capacity_tracker.ts";
-import { Ledger } from "./ledger.ts";
+import { Ledger, type LedgerTotals } from "./ledger.ts";
 import { RateMeter } from "./rate_meter.ts";
 
 /** What became of replayed dead letters. */
@@ -10,7 +11,10 @@ export type ReplayCounts = {
   readonly failed: number;
 };
 
-/** The records that wait for one pipeline on this node. */
+/**
+ * Owns all that a node keeps of one pipeline, apart from its runner. State of a pipeline belongs here, never in a
+ * map by its id: a backlog ends with the deletion of its pipeline, and a reused id gets a new one.
+ */
 export class PipelineBacklog {
   readonly ledger: Ledger;
   /** For records of audiences with `isUncounted`. It is neither stored nor shown. */
@@ -24,16 +28,29 @@ export class PipelineBacklog {
   rewindCount = 0;
   /** Records that a sink may have written before their partition moved, since the start of the node. */
   repeatedCount = 0;
+  /** The totals that this node has last committed. The state of a follower can be behind them. */
+  committedCounts: Omit<LedgerTotals, "accepted"> | undefined;
   #capacity: CapacityTracker;
 
+  /** `predecessor`: see `succeed`. */
   constructor(
     readonly pipelineId: string,
     limit: number,
     private readonly threshold: number,
+    predecessor?: PipelineBacklog,
   ) {
-    this.ledger = new Ledger(pipelineId);
-    this.uncounted = new Ledger(pipelineId);
-    this.#capacity = new CapacityTracker(limit, threshold);
+    this.ledger = predecessor?.ledger ?? new Ledger(pipelineId);
+    this.uncounted = predecessor?.uncounted ?? new Ledger(pipelineId);
+    this.#capacity = predecessor?.capacity ?? new CapacityTracker(limit, threshold);
+  }
+
+  /** The backlog of a new pipeline with the same id. It inherits only the records that are still stored. */
+  succeed(createdRevision: Revision): PipelineBacklog {
+    const next = new PipelineBacklog(this.pipelineId, this.capacity.limit, this.threshold, this);
+    next.ledger.startOver(createdRevision);
+    next.addReplays(this.replays.waiting);
+    next.rewindCount = this.rewindCount;
+    return next;
   }
 
   /** Unfinished records, including those that the ledger does not count. */

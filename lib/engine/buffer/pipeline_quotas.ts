@@ -37,6 +37,11 @@ export class PipelineQuotas {
     this.#reserved += this.#unusedQuota(usage);
   }
 
+  /** For a pipeline that is not active, and has no records. */
+  remove(pipelineId: string): void {
+    this.#usages.delete(pipelineId);
+  }
+
   /** Records that all of these pipelines can take while the buffer has `used` ones. */
   roomOf(pipelineIds: readonly string[], used: number): number {
     const free = Math.max(0, this.bufferLimit - used);

@@ -1,3 +1,4 @@
+import type { Revision } from "../../base/mod.ts";
 import { FlowControl } from "./flow_control.ts";
 import { type KnownLoss, type Ledger, type LedgerChange, type LedgerTotals } from "./ledger.ts";
 import { PipelineBacklog } from "./pipeline_backlog.ts";
@@ -33,6 +34,8 @@ export class RecordBuffer {
   readonly receipts = new Receipts();
   /** Called when written records are to be delivered again, since their partition has moved. */
   onRepeated: (pipelineId: string, count: number) => void = () => {};
+  /** Called when a backlog or a source is created, which a late message can do after a deletion. */
+  onAdded: () => void = () => {};
   readonly #sources = new Map<string, SourceState>();
   readonly #backlogs = new Map<string, PipelineBacklog>();
   /** Ledgers that the next write has to store. */
@@ -52,8 +55,20 @@ export class RecordBuffer {
   /** Creates the source if it is new. */
   source(id: string): SourceState {
     let source = this.#sources.get(id);
-    if (source === undefined) this.#sources.set(id, source = new SourceState(id));
+    if (source === undefined) {
+      this.#sources.set(id, source = new SourceState(id));
+      this.onAdded();
+    }
     return source;
+  }
+
+  /** Returns whether the source had no partitions, and is removed with its idempotency keys. */
+  removeSourceIfEmpty(id: string): boolean {
+    return this.#sources.get(id)?.isEmpty === true && this.#sources.delete(id);
+  }
+
+  *partitions(): Generator<Partition> {
+    for (const source of this.#sources.values()) yield* source.partitions();
   }
 
   findPartition(sourceId: string, number: number): Partition | undefined {
@@ -68,16 +83,47 @@ export class RecordBuffer {
   backlog(pipelineId: string): PipelineBacklog {
     let backlog = this.#backlogs.get(pipelineId);
     if (backlog === undefined) {
-      const { maxPerStage, backpressureThreshold } = this.settings;
-      backlog = new PipelineBacklog(pipelineId, maxPerStage, backpressureThreshold);
-      this.#backlogs.set(pipelineId, backlog);
+      this.#backlogs.set(pipelineId, backlog = this.peekBacklog(pipelineId));
+      this.onAdded();
     }
     return backlog;
   }
 
-  /** `limit` 0: the node's setting. */
-  setPipelineLimit(pipelineId: string, limit: number): void {
-    this.backlog(pipelineId).setLimit(limit === 0 ? this.settings.maxPerStage : limit);
+  /** For reading. An unknown pipeline gets an empty backlog that is not kept. */
+  peekBacklog(pipelineId: string): PipelineBacklog {
+    const { maxPerStage, backpressureThreshold } = this.settings;
+    return this.#backlogs.get(pipelineId) ??
+      new PipelineBacklog(pipelineId, maxPerStage, backpressureThreshold);
+  }
+
+  /**
+   * Call for each pipeline of the replicated state, before it gets records. `limit` 0: the node's setting. The
+   * state of a node that has just started can have an earlier `createdRevision` than its store.
+   */
+  updatePipeline(pipelineId: string, createdRevision: Revision, limit: number): void {
+    const backlog = this.backlog(pipelineId);
+    backlog.setLimit(limit === 0 ? this.settings.maxPerStage : limit);
+    if (createdRevision <= backlog.ledger.createdRevision) return;
+    this.#backlogs.set(pipelineId, backlog.succeed(createdRevision));
+  }
+
+  /** Ends the backlogs of deleted pipelines that have no stored records, and returns their ids. O(runs). */
+  removeBacklogs(pipelineIds: readonly string[]): ReadonlySet<string> {
+    const removed = new Set(pipelineIds.filter((id) => this.backlog(id).waiting === 0));
+    if (removed.size === 0) return removed;
+    for (const partition of this.partitions()) {
+      for (const id of partition.pipelineIds()) removed.delete(id);
+    }
+    for (const partition of this.partitions()) {
+      for (const log of partition.logs()) log.removeReaders(removed);
+    }
+    for (const id of removed) {
+      const backlog = this.backlog(id);
+      this.#changedLedgers.delete(backlog.ledger);
+      this.flow.remove(backlog);
+      this.#backlogs.delete(id);
+    }
+    return removed;
   }
 
   /** Records that all of these pipelines can take. */
@@ -116,7 +162,7 @@ export class RecordBuffer {
     });
   }
 
-  /** Counts records that were finished before the start, and never stored. */
+  /** Counts finished records that the store does not have, such as those of the last commit before a crash. */
   addFinished(pipelineId: string, outcome: Outcome, count: number): void {
     const { ledger } = this.backlog(pipelineId);
     ledger.accept(count);

@@ -173,6 +173,7 @@ export class RecordLog {
 
   /** The next records that wait for the pipeline; undefined if there are none. */
   take(pipelineId: string, limits: SliceLimits): Slice | undefined {
+    if (this.isEmpty) return undefined;
     const reader = this.#readerOf(pipelineId);
     const slice = { parts: [] as RunPart[], count: 0, bytes: 0 };
     for (let part = reader.missed[0]; part !== undefined; part = reader.missed[0]) {
@@ -191,6 +192,13 @@ export class RecordLog {
       const rest = { run, from: Math.max(from, reader.index), to };
       reader.index = takeFrom(rest, pipelineId, limits, slice);
       if (reader.index < to) return;
+    }
+  }
+
+  /** Forgets the positions of deleted pipelines. */
+  removeReaders(pipelineIds: ReadonlySet<string>): void {
+    for (const id of this.#readers?.keys() ?? []) {
+      if (pipelineIds.has(id)) this.#readers?.delete(id);
     }
   }
 
@@ -315,6 +323,7 @@ export class RecordLog {
     // Idle partitions, of which there can be many, keep nothing.
     const minimum = this.isEmpty ? 1 : COMPACT_AT;
     if (this.#start < minimum || this.#start * 2 < this.#parts.length) return;
+    if (this.isEmpty) this.#readers = undefined;
     this.#parts.splice(0, this.#start);
     for (const reader of this.#readers?.values() ?? []) {
       reader.part -= this.#start;

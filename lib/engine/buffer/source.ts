@@ -16,10 +16,15 @@ export class SourceState {
     return this.#partitions.get(number);
   }
 
+  get isEmpty(): boolean {
+    return this.#partitions.size === 0;
+  }
+
   /** Forgets a partition that this node does not own, unless it has records. */
-  removeIfUnused(partition: Partition): void {
-    const isUnused = partition.epoch === 0 && partition.isHandedOver && partition.replayed.isEmpty;
-    if (isUnused) this.#partitions.delete(partition.number);
+  removeIfUnused(number: number): void {
+    const partition = this.#partitions.get(number);
+    const isUnused = partition?.epoch === 0 && partition.isHandedOver && partition.replayed.isEmpty;
+    if (isUnused) this.#partitions.delete(number);
   }
 
   /** Creates the partition if it is new. */

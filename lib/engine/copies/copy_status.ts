@@ -77,7 +77,7 @@ export class CopyStatus {
       }
       const ids = pipelines.allPipelinesOf(localState, publicSourceOf(source.id));
       // Finished records need their copies until the offset is committed, which takes a leader.
-      const isFinished = places.size > 0 && ids.every((id) => buffer.backlog(id).waiting === 0);
+      const isFinished = places.size > 0 && ids.every((id) => buffer.peekBacklog(id).waiting === 0);
       const finishedCount = isFinished ? countRecords(source) : 0;
       for (const id of ids) {
         uncommitted.set(id, (uncommitted.get(id) ?? 0) + finishedCount);
@@ -85,7 +85,7 @@ export class CopyStatus {
       }
     }
     for (const [id, places] of byPipeline) {
-      const { waiting, replays } = buffer.backlog(id);
+      const { waiting, replays } = buffer.peekBacklog(id);
       add(id, places, waiting - replays.waiting || (uncommitted.get(id) ?? 0));
     }
     for (const { pipelineId, count } of replayed.withOwn.deadLetterCounts()) {

@@ -1,7 +1,7 @@
 import { type Clock, ConveyorError, DELIVERY_LIMITS } from "../../base/mod.ts";
 import { Semaphore } from "../../base/concurrency.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
-import { type Partition, RecordRun } from "../buffer/mod.ts";
+import { type Partition, RecordRun, STATUS } from "../buffer/mod.ts";
 import { findPlacement, forcedPlace, type ReplayPlace } from "../../model/pipeline/mod.ts";
 import { findReplayWarning, localSteps } from "../catalog/mod.ts";
 import type { FinishedReplays } from "../../cluster/state/mod.ts";
@@ -260,7 +260,11 @@ export class DeadLetterManager extends DeadLetterReader {
     const requeued = fitting.map(({ deadLetter, record }, i) => {
       const { pipelineId, info } = deadLetter;
       const { stageId, place } = starts[i]!;
-      const { sourceId, partition: number, isUncounted, failedAt } = decodeDeadLetterInfo(info);
+      const { sourceId, partition: number, isUncounted, failedAt, createdRevision = 0 } =
+        decodeDeadLetterInfo(info);
+      // The ledger of a pipeline does not have the dead letters of its predecessors.
+      const isInherited = createdRevision < buffer.backlog(pipelineId).ledger.createdRevision;
+      if (isInherited && !isUncounted) buffer.addFinished(pipelineId, STATUS.dead, 1);
       const partition = buffer.source(sourceId).partition(number);
       const audience = audiences.get([pipelineId], stageId, isUncounted, place);
       // Without a number: the committed offset has passed the record already.

@@ -7,17 +7,17 @@ export async function discardBacklog(
   records: RecordRouter,
 ): Promise<void> {
   const { buffer, writer, deadLetters, pipelines } = records;
+  if (buffer.backlog(pipelineId).waiting === 0) return;
   const { batchRecords, batchBytes } = DELIVERY_LIMITS;
-  for (const source of buffer.sources()) {
-    for (const partition of source.partitions()) {
-      while (!deadLetters.isFull && pipelines.get(pipelineId) === undefined) {
-        const limits = { records: batchRecords, bytes: batchBytes };
-        const slice = partition.take(pipelineId, limits);
-        if (slice === undefined) break;
-        await writer.giveUp(partition, slice, deletedPipeline(pipelineId));
-      }
-      records.onProgress(partition);
+  for (const partition of buffer.partitions()) {
+    if (!partition.pipelineIds().has(pipelineId)) continue;
+    while (!deadLetters.isFull && pipelines.get(pipelineId) === undefined) {
+      const limits = { records: batchRecords, bytes: batchBytes };
+      const slice = partition.take(pipelineId, limits);
+      if (slice === undefined) break;
+      await writer.giveUp(partition, slice, deletedPipeline(pipelineId));
     }
+    records.onProgress(partition);
   }
 }
 

@@ -21,6 +21,7 @@ import { ChannelPool } from "../services/channel_pool.ts";
 import { connectByGrpc } from "../services/connect_by_grpc.ts";
 import type { Connect } from "../services/connection.ts";
 import { InFlightRecords } from "../services/in_flight_records.ts";
+import { MisroutedRecords } from "../services/misrouted_records.ts";
 import type { StepAccess } from "../services/step_service.ts";
 import { StageTaps } from "../taps/stage_taps.ts";
 import { discardBacklog } from "./discard_backlog.ts";
@@ -109,6 +110,7 @@ export class Dispatcher implements RunnerEvents {
       events: this,
     };
     records.deadLetters.limitBytes = limits.storedDeadLetterBytes;
+    const misrouted = new MisroutedRecords(this.#options.channels, logger);
     this.#unwatch = records.watch({
       onRecords: (partition, pipelineIds) => this.#add(partition, pipelineIds),
       onFull: (pipelineIds) => {
@@ -119,9 +121,9 @@ export class Dispatcher implements RunnerEvents {
       },
       onPipelinesChanged: () => this.#updatePipelines(),
       onServicesChanged: () => {
-        if (this.#deferred.size === 0) return;
         this.#cancelWake ??= timers.after(SERVICE_WAKE_MS, () => {
           this.#cancelWake = undefined;
+          misrouted.check(records.state);
           wake(this.#deferred);
         });
       },
@@ -130,6 +132,8 @@ export class Dispatcher implements RunnerEvents {
         wake(new Set(this.#runners.values()));
         this.#updatePipelines();
       },
+      hasRunner: (id) =>
+        this.#runners.has(id) || this.#deleted.values().some(({ routes }) => routes.spec.id === id),
     });
   }
 
@@ -243,6 +247,17 @@ export class Dispatcher implements RunnerEvents {
     if (!this.held.isBusy) this.#onStopped();
   }
 
+  /** The only end of a runner before the node stops. */
+  onOver(runner: PipelineRunner): void {
+    const { id } = runner.routes.spec;
+    const isCurrent = this.#runners.get(id) === runner;
+    if (this.isStopping || !runner.isOver || !(isCurrent || this.#deleted.has(runner))) return;
+    runner.close();
+    for (const set of [this.#deleted, this.#deferred, this.#waitingForCalls]) set.delete(runner);
+    if (isCurrent) this.#runners.delete(id);
+    this.#updatePipelines();
+  }
+
   onDeferred(runner: PipelineRunner, { kind, until }: Deferral): void {
     this.#deferred.add(runner);
     const needsService = kind === "busy" || kind === "unreachable";
@@ -282,9 +297,6 @@ export class Dispatcher implements RunnerEvents {
   #updatePipelines(): void {
     const { records: { buffer, pipelines } } = this.#options;
     const started: string[] = [];
-    for (const runner of this.#deleted) {
-      if (!runner.driver.isBusy && this.#deleted.delete(runner)) runner.close();
-    }
     for (const { pipelineId: id, waiting } of buffer.backlogs()) {
       const runner = this.#runners.get(id);
       this.held.flushIfDrained(id);
@@ -314,7 +326,7 @@ export class Dispatcher implements RunnerEvents {
     const started = new Map<string, PipelineRunner>();
     for (const id of pipelineIds) {
       const routes = pipelines.get(id);
-      if (routes) started.set(id, new PipelineRunner(routes, buffer.backlog(id), this.#options));
+      if (routes) started.set(id, new PipelineRunner(routes, this.#options));
     }
     for (const [id, runner] of started) this.#runners.set(id, runner);
     for (const source of buffer.sources()) {
@@ -333,7 +345,8 @@ export class Dispatcher implements RunnerEvents {
       // The offsets of built-in sources are deleted with their pipeline, so it cannot continue.
       const isFinal = this.#runners.get(pipelineId)?.routes.spec.stages
         .some(({ stageType, builtin }) => stageType === "source" && builtin !== "");
-      if (!isFinal) await sleep(timers, limits.removedStageGraceMs, signal);
+      const hasRecords = records.buffer.backlog(pipelineId).waiting > 0;
+      if (hasRecords && !isFinal) await sleep(timers, limits.removedStageGraceMs, signal);
       // After a start this node can lag behind, so only a linearizable read proves the deletion.
       const exists = await plane.read(({ pipelines }) => pipelines.get(pipelineId) !== undefined, {
         consistency: "linearizable",
@@ -342,8 +355,8 @@ export class Dispatcher implements RunnerEvents {
       if (!exists) {
         const runner = this.#runners.get(pipelineId);
         this.#runners.delete(pipelineId);
-        runner?.onDeleted();
         if (runner !== undefined) this.#deleted.add(runner);
+        runner?.onDeleted();
         await discardBacklog(pipelineId, records);
       }
     } catch (error) {

@@ -55,6 +55,8 @@ export interface RunnerEvents {
   /** `hasRecovered`: the service had failed before. */
   onCallEnded(hasRecovered: boolean): void;
   onIdle(): void;
+  /** See `PipelineRunner.isOver`. */
+  onOver(runner: PipelineRunner): void;
 }
 
 /** In case no event ends the wait. */
@@ -84,17 +86,27 @@ export class PipelineRunner implements PipelinePorts {
   readonly #loggedWarnings = new Set<string>();
   readonly #deliveries: Deliveries;
   readonly #slices: Slices;
+  readonly #firstBacklog: PipelineBacklog;
 
   constructor(
     public routes: PipelineRoutes,
-    private readonly backlog: PipelineBacklog,
     private readonly options: PipelineRunnerOptions,
   ) {
-    const { pipelineId } = backlog;
+    const pipelineId = routes.spec.id;
+    this.#firstBacklog = this.backlog;
     this.#slices = new Slices(options);
     this.#sinkCalls = new SinkCalls(options.timers, options.limits.formerTargetMs);
     this.#deliveries = new Deliveries(options.plane, options.clock.wall());
     this.driver = new PipelineDriver(this.#makeVersion(), this, { ...options, pipelineId });
+  }
+
+  private get backlog(): PipelineBacklog {
+    return this.options.records.buffer.backlog(this.routes.spec.id);
+  }
+
+  /** Whether a new pipeline has its id. The runner then finishes its batches, and leaves the rest to a new one. */
+  get isSucceeded(): boolean {
+    return this.backlog !== this.#firstBacklog;
   }
 
   /** Undefined unless the stage has a built-in step. */
@@ -139,6 +151,11 @@ export class PipelineRunner implements PipelinePorts {
     this.#closePools();
   }
 
+  /** Whether its pipeline is gone, and its last batch has ended. */
+  get isOver(): boolean {
+    return !this.driver.isBusy && (this.#isDeleted || this.isSucceeded);
+  }
+
   get hasOneSink(): boolean {
     return this.routes.stages.filter(({ stageType }) => stageType === "sink").length === 1;
   }
@@ -175,6 +192,7 @@ export class PipelineRunner implements PipelinePorts {
     const stored = plane.localState.pipelines.get(this.backlog.pipelineId);
     if (stored === undefined || stored === this.#planned || this.#isDeleted) return undefined;
     records.refresh();
+    if (this.isOver) return undefined;
     const before = this.routes;
     this.routes = records.pipelines.get(this.backlog.pipelineId) ?? before;
     // The waiting records are sent again, along other edges.
@@ -188,7 +206,7 @@ export class PipelineRunner implements PipelinePorts {
     const partition = lane as Partition;
     if (this.#isElsewhere) this.#skipped.add(partition);
     const isNodeFull = !request.isFirst && inProgress.bytes >= limits.bytesInFlight;
-    if (events.isStopping || this.#isDeleted || isNodeFull) return "later";
+    if (events.isStopping || this.#isDeleted || this.isSucceeded || isNodeFull) return "later";
     options.held.check(partition);
     // A stale batch must end first: the next batch has the same records, and needs its receipts.
     if (this.driver.endStaleBatches(lane)) return "empty";
@@ -318,8 +336,10 @@ export class PipelineRunner implements PipelinePorts {
   }
 
   onIdle(): void {
-    this.backlog.bottleneck = this.driver.core.bottleneck;
-    this.options.events.onIdle();
+    const { events } = this.options;
+    if (!this.#isDeleted) this.backlog.bottleneck = this.driver.core.bottleneck;
+    if (this.isOver) queueMicrotask(() => events.onOver(this));
+    events.onIdle();
   }
 
   /** Empty unless the stage is a sink. */

@@ -21,6 +21,8 @@ export type StageStats = StageProgress & {
 
 export type PipelineStats = {
   readonly pipelineId: string;
+  /** Only its dead letters are left. */
+  readonly isDeleted: boolean;
   /** Records that the pipeline may have waiting. */
   readonly capacity: number;
   readonly ledger: LedgerCounts;
@@ -37,7 +39,7 @@ export type PipelineStats = {
 /** A pipeline that holds its sources back. */
 type Holder = { readonly pipelineId: string; readonly since: Millis };
 
-/** Reads the state of pipelines that have, or had, records on this node. */
+/** Reads the state of pipelines on this node, and of deleted ones that have left dead letters. */
 export class PipelineStatsReader {
   constructor(private readonly records: RecordRouter, private readonly dispatcher: Dispatcher) {}
 
@@ -47,10 +49,11 @@ export class PipelineStatsReader {
     const heldSources = this.#findHeldSources();
     const uncopied = this.records.copies.status.countUncopied();
     const unaccepted = countUnaccepted(this.records);
-    return Array.from(this.records.buffer.backlogs(), (backlog) => {
-      const { pipelineId: id } = backlog;
+    const { buffer } = this.records;
+    const ids = Array.from(buffer.backlogs(), ({ pipelineId }) => pipelineId);
+    return Array.from(new Set([...ids, ...dead.keys()]), (id) => {
       return this.#read(
-        backlog,
+        buffer.peekBacklog(id),
         dead.get(id) ?? [],
         heldSources,
         uncopied,
@@ -64,7 +67,7 @@ export class PipelineStatsReader {
     const counts = this.records.deadLetters.counts();
     const dead = counts.filter((count) => count.pipelineId === pipelineId);
     const age = this.records.oldestWaiting(pipelineId).get(pipelineId);
-    const backlog = this.records.buffer.backlog(pipelineId);
+    const backlog = this.records.buffer.peekBacklog(pipelineId);
     const uncopied = this.records.copies.status.countUncopied(pipelineId);
     const unaccepted = countUnaccepted(this.records);
     return this.#read(backlog, dead, this.#findHeldSources(), uncopied, unaccepted, age);
@@ -113,6 +116,7 @@ export class PipelineStatsReader {
     const onOneDisk = uncopied.get(pipelineId) ?? 0;
     return {
       pipelineId,
+      isDeleted: routes === undefined && backlog.waiting === 0,
       capacity: capacity.limit,
       ledger: counts,
       unacceptedCount,

@@ -176,14 +176,16 @@ export class OffsetCommitter {
       buffer.source(sourceId).partition(partition);
     const passed = offsets.map((it) => [partitionOf(it), it.offset] as const);
     await writer.prepareCommit(passed);
-    const counts = this.#counts.findChanged(passed);
+    const { fields, onCommitted } = this.#counts.findChanged(passed);
+    const { counts } = fields;
     const replayCount = writer.finishedReplays.length;
     if (offsets.length + counts.length + replayCount === 0) return false;
     const type = "commit_partition_offsets";
     const replays = replayCount > 0 && { replays: mergeReplays(writer.finishedReplays) };
     // No offset says that such records are counted. After a crash they would be delivered and counted again.
     if (await writer.unnumberedWritten === false) return false;
-    const { applied } = (await plane.propose({ type, nodeId, offsets, counts, ...replays })).result;
+    const { applied } =
+      (await plane.propose({ type, nodeId, offsets, ...fields, ...replays })).result;
     // In parallel, so that the removals share a write.
     await Promise.all(offsets.map(async (entry, i) => {
       // Another node owns the partition now.
@@ -193,7 +195,7 @@ export class OffsetCommitter {
     }));
     onRemoved();
     if (applied.includes(false)) return true;
-    this.#counts.onCommitted(counts);
+    onCommitted();
     writer.finishedReplays.splice(0, replayCount);
     return counts.length === PARTITION_BATCH_LIMITS.pipelines;
   }

@@ -1,7 +1,11 @@
-import { type NodeId, PARTITION_BATCH_LIMITS } from "../../base/mod.ts";
+import { type NodeId, PARTITION_BATCH_LIMITS, type Revision } from "../../base/mod.ts";
 import type { Partition, RecordBuffer } from "../buffer/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import { COPIES_VERSION, type FinishedCounts } from "../../cluster/state/mod.ts";
+import {
+  COPIES_VERSION,
+  CREATION_REVISIONS_VERSION,
+  type FinishedCounts,
+} from "../../cluster/state/mod.ts";
 
 export type ReplicatedCountsOptions = {
   readonly nodeId: NodeId;
@@ -9,35 +13,46 @@ export type ReplicatedCountsOptions = {
   readonly buffer: RecordBuffer;
 };
 
+export type ChangedCounts = {
+  /** The fields of `commit_partition_offsets`. */
+  readonly fields: {
+    readonly counts: readonly FinishedCounts[];
+    readonly knownRevision?: Revision;
+  };
+  readonly onCommitted: () => void;
+};
+
 const NONE = { delivered: 0, filtered: 0, dead: 0 } as const;
 
 /** Tracks which ledgers of this node differ from their copy in the replicated state. */
 export class ReplicatedCounts {
-  /** A follower's own state can be behind what it has committed. */
-  readonly #committed = new Map<string, FinishedCounts>();
-
   constructor(private readonly options: ReplicatedCountsOptions) {}
 
   /** Returns the counts to commit with these offsets, as many as fit into one command. */
-  findChanged(offsets: Iterable<readonly [Partition, bigint]>): readonly FinishedCounts[] {
-    const { nodeId, buffer, plane: { localState: { pipelines, finishedCounts, featureVersion } } } =
-      this.options;
+  findChanged(offsets: Iterable<readonly [Partition, bigint]>): ChangedCounts {
+    const { nodeId, buffer, plane: { localState } } = this.options;
+    const { pipelines, finishedCounts, featureVersion, revision } = localState;
     const changed: FinishedCounts[] = [];
     for (const [pipelineId, totals] of buffer.totalsAfter(offsets)) {
-      if (pipelines.get(pipelineId) === undefined) continue;
+      const pipeline = pipelines.get(pipelineId);
+      const backlog = buffer.backlog(pipelineId);
+      if (pipeline === undefined) continue;
+      if ((pipeline.createdRevision ?? 0) > backlog.ledger.createdRevision) continue;
       const { delivered, filtered } = totals;
       // Negative after a replay of a removed node's dead letters, or before the offset has passed a record.
       const dead = featureVersion < COPIES_VERSION ? Math.max(0, totals.dead) : totals.dead;
-      const known = this.#committed.get(pipelineId) ??
+      const known = backlog.committedCounts ??
         finishedCounts.get(pipelineId)?.get(nodeId) ?? NONE;
       if (known.delivered !== delivered || known.filtered !== filtered || known.dead !== dead) {
         changed.push({ pipelineId, delivered, filtered, dead });
       }
     }
-    return changed.slice(0, PARTITION_BATCH_LIMITS.pipelines);
-  }
-
-  onCommitted(counts: readonly FinishedCounts[]): void {
-    for (const one of counts) this.#committed.set(one.pipelineId, one);
+    const counts = changed.slice(0, PARTITION_BATCH_LIMITS.pipelines);
+    const backlogs = counts.map(({ pipelineId }) => buffer.backlog(pipelineId));
+    const isFenced = counts.length > 0 && featureVersion >= CREATION_REVISIONS_VERSION;
+    return {
+      fields: isFenced ? { counts, knownRevision: revision } : { counts },
+      onCommitted: () => backlogs.forEach((backlog, i) => backlog.committedCounts = counts[i]),
+    };
   }
 }

@@ -1,5 +1,6 @@
 import type { Buffer } from "node:buffer";
-import { type Endpoint, messageOf, type Millis } from "../../base/mod.ts";
+import { type Endpoint, messageOf, type Millis, type Timers } from "../../base/mod.ts";
+import { sleep } from "../../base/wait.ts";
 import { connectionFailure } from "../../base/credentials/mod.ts";
 import { CallBackoff, type CallBackoffOptions } from "./call_backoff.ts";
 import type { Connect, ServiceConnection } from "./connection.ts";
@@ -7,13 +8,18 @@ import { ConnectionPool } from "./connection_pool.ts";
 import { ServiceCallError } from "./service_call_error.ts";
 import { Code } from "./status_code.ts";
 
-export type ChannelOptions = CallBackoffOptions & { readonly connect: Connect };
+export type ChannelOptions = CallBackoffOptions & {
+  readonly connect: Connect;
+  readonly timers: Timers;
+};
 
 /** Returns the encoded response. Fails with ServiceCallError. */
 export type Call = (path: string, request: Buffer) => Promise<Buffer>;
 
 /** Calls the service at one address. After a failure it backs off before the next call. */
 export class Channel {
+  /** By service: the records that the process at the address has taken since this node connected. */
+  readonly takenCounts = new Map<string, number>();
   readonly #options: ChannelOptions;
   readonly #connections: ConnectionPool;
   #lastUsedAt: Millis;
@@ -21,6 +27,7 @@ export class Channel {
   #consecutiveTimeouts = 0;
   #openCalls = 0;
   #lastError: ServiceCallError | undefined;
+  #mayHaveNewListener = false;
 
   constructor(endpoint: Endpoint, options: ChannelOptions) {
     this.#options = options;
@@ -48,6 +55,22 @@ export class Channel {
     return this.hasFailed && this.#lastError?.isUnavailable ? this.#lastError : undefined;
   }
 
+  get isConnected(): boolean {
+    return this.#connections.isConnected;
+  }
+
+  /** Whether nothing has listened at the address for a while, and no service has registered there since. */
+  get mayHaveNewListener(): boolean {
+    return this.#mayHaveNewListener;
+  }
+
+  /** Gives a new process at the address the time to register. */
+  async awaitRegistration(signal: AbortSignal): Promise<void> {
+    const { timers, limits } = this.#options;
+    await sleep(timers, limits.registrationGraceMs, signal);
+    this.#mayHaveNewListener = false;
+  }
+
   get isIdle(): boolean {
     const { clock, limits } = this.#options;
     return this.#openCalls === 0 && clock.monotonic() - this.#lastUsedAt > limits.idleConnectionMs;
@@ -59,6 +82,7 @@ export class Channel {
    */
   openSession(signal: AbortSignal, serviceIds: readonly string[] = []): Call {
     let connection: ServiceConnection | undefined;
+    if (this.takenCounts.size > 0 && !this.isConnected) this.takenCounts.clear();
     return async (path, request) => {
       this.#openCalls++;
       try {
@@ -80,6 +104,7 @@ export class Channel {
 
   /** Forgets earlier failures, and connects again for the next call. */
   reset(): void {
+    this.#mayHaveNewListener = false;
     if (!this.hasFailed) return;
     this.#backoff.reset();
     this.#consecutiveTimeouts = 0;
@@ -93,9 +118,10 @@ export class Channel {
   #handleFailure(error: ServiceCallError, connection: ServiceConnection | undefined): void {
     const { code, isDeadConnection } = this.#lastError = error;
     this.#backoff.onFailure();
+    const isDisconnected = code === Code.UNAVAILABLE && !connection?.isConnected;
+    this.#mayHaveNewListener ||= isDisconnected && error.isUnavailable;
     // grpc-js has a backoff of its own before it reconnects, which would add to this one.
-    const isUnused = code === Code.UNAVAILABLE && this.#openCalls === 1 &&
-      !connection?.isConnected;
+    const isUnused = isDisconnected && this.#openCalls === 1;
     if (isDeadConnection || isUnused) this.close();
     if (code !== Code.DEADLINE_EXCEEDED) return;
     // A connection whose packets were dropped takes seconds to recover; a new one works at once.

@@ -1,4 +1,4 @@
-import type { Cancel, Endpoint, Timers } from "../../base/mod.ts";
+import type { Cancel, Endpoint } from "../../base/mod.ts";
 import { Channel, type ChannelOptions } from "./channel.ts";
 import { addressOf } from "./connection.ts";
 
@@ -7,7 +7,7 @@ export class ChannelPool {
   readonly #channels = new Map<string, Channel>();
   #cancelTimer: Cancel | undefined;
 
-  constructor(private readonly options: ChannelOptions & { readonly timers: Timers }) {}
+  constructor(private readonly options: ChannelOptions) {}
 
   /** Creates the channel if necessary. */
   get(endpoint: Endpoint): Channel {
@@ -18,6 +18,10 @@ export class ChannelPool {
       this.#closeIdleLater();
     }
     return channel;
+  }
+
+  values(): Iterable<Channel> {
+    return this.#channels.values();
   }
 
   close(): void {

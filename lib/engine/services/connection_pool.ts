@@ -18,6 +18,10 @@ export class ConnectionPool {
     private readonly options: ConnectionPoolOptions,
   ) {}
 
+  get isConnected(): boolean {
+    return this.#connections.some(({ isConnected }) => isConnected);
+  }
+
   /** Returns the first connection with a free window, else a new one, else the least busy one. */
   choose(): ServiceConnection {
     const { clock, limits } = this.options;

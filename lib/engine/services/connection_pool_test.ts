@@ -33,6 +33,7 @@ function createChannel() {
   const connections: FakeConnection[] = [];
   const channel = new Channel({ host: "sink", port: 1, useTls: false }, {
     clock: time,
+    timers: time,
     rng: seededRng(1),
     limits: DELIVERY_LIMITS,
     connect: () => connections[connections.push(new FakeConnection()) - 1]!,

@@ -27,11 +27,22 @@ export class GrpcStageService implements StageService {
 
   async call(records: RecordList, signal: AbortSignal): Promise<StageResults> {
     const { timeoutMs, nextBatchId } = this.options;
-    const call = this.getChannel().openSession(signal, this.addressees);
+    const channel = this.getChannel();
+    if (this.serviceId !== "" && channel.mayHaveNewListener) {
+      await this.probe(signal);
+      await channel.awaitRegistration(signal);
+      // The next call chooses among the services of that time.
+      throw new ServiceCallError(Code.UNAVAILABLE, "its address accepts connections again");
+    }
+    const call = channel.openSession(signal, this.addressees);
     const context = { call, batchId: nextBatchId(), timeoutMs };
     const { results, unmatchedCount } = this.stage.stageType === "sink"
       ? await callSink(this.stage.id, records, context)
       : await callTransform(this.stage, records, context);
+    if (this.serviceId !== "") {
+      const { takenCounts } = channel;
+      takenCounts.set(this.serviceId, (takenCounts.get(this.serviceId) ?? 0) + records.length);
+    }
     return {
       results: results.map((result, i) => {
         if (result.kind !== "outputs") return result;

@@ -131,7 +131,7 @@ Deno.test("a batch that fits only in part is stored with the position of that pa
   const { test, node } = await start(
     1,
     undefined,
-    (test) => test.node(1).router.buffer.setPipelineLimit("p", 2),
+    (test) => test.node(1).router.buffer.updatePipeline("p", 0, 2),
   );
   await test.time.advance(2 * RECORD_LIMITS.unstoredMs);
   assert.deepEqual([acceptedOn(node), await positionOn(node)], [2, "after 20"]);

@@ -60,7 +60,6 @@ export class PartitionRetirement {
     if (clock.monotonic() - this.#sweptAt < intervalMs) return;
     if (plane.localState.featureVersion < RETENTION_VERSION) return;
     this.#sweptAt = clock.monotonic();
-    this.#freeForgotten();
     if (retentionMs === 0) return;
     const idle = this.#findIdle(running);
     // A time in the future comes from a wrong clock.
@@ -104,16 +103,6 @@ export class PartitionRetirement {
     const { nodeId, sourceId, plane, records: { pipelines } } = this.options;
     const reader = ownership?.owner ?? pipelines.nodeFor(plane.localState, sourceId);
     return reader === undefined ? plane.localMembers.length <= 1 : reader === nodeId;
-  }
-
-  /** Runs on all nodes, since earlier owners and replays leave logs too. */
-  #freeForgotten(): void {
-    const { plane, records: { buffer }, sourceId } = this.options;
-    const offsets = plane.localState.offsets.get(sourceId);
-    const logs = buffer.source(sourceId);
-    for (const partition of logs.partitions()) {
-      if (!offsets?.has(partition.number)) logs.removeIfUnused(partition);
-    }
   }
 
   async #propose(change: RetirementChange, entries: readonly Entry[]): Promise<void> {

@@ -1,3 +1,4 @@
+import { Buffer } from "node:buffer";
 import {
   type Backoff,
   backoffPause,
@@ -9,7 +10,12 @@ import {
 import { sleep } from "../../base/wait.ts";
 import type { Partition } from "../buffer/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import { ReadBatch, type SourceRecords, toSourceBatch } from "../../model/record/mod.ts";
+import {
+  ReadBatch,
+  SourceBatch,
+  type SourceRecords,
+  toSourceBatch,
+} from "../../model/record/mod.ts";
 import type { Progress, Push, SourceStep, StepStatus } from "../../steps/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
@@ -20,6 +26,8 @@ import { openPosition } from "../catalog/mod.ts";
 export type PartitionRunOptions = {
   readonly source: SourceStep;
   readonly sourceId: string;
+  /** See `SourceStage`. */
+  readonly createdRevision: number;
   readonly status: StepStatus;
   readonly records: RecordRouter;
   readonly plane: ControlPlane;
@@ -160,11 +168,13 @@ export class PartitionRun {
 
   /** For a client that waits for the answer. Returns the number of duplicates. */
   async #post(records: SourceRecords, sender: AbortSignal | undefined): Promise<number> {
-    const { sourceId, clock, status } = this.options;
+    const { sourceId, createdRevision, clock, status } = this.options;
     const { number } = this;
     this.#abort.signal.throwIfAborted();
     const origin = { sourceId, partition: number, wallMs: clock.wall() };
-    const batch = toBatch(new ReadBatch(toSourceBatch(records), origin));
+    const batch = toBatch(
+      new ReadBatch(toSourceBatch(scopeKeys(records, createdRevision)), origin),
+    );
     const signals = [this.#abort.signal, ...sender ? [sender] : []];
     const { results } = await pushUnlessStalled(this.options, origin, batch, signals);
     let duplicateCount = 0;
@@ -185,4 +195,17 @@ export class PartitionRun {
     const pipelines = await records.intake.findPipelines([sourceId]);
     return (pipelines.get(sourceId)?.length ?? 0) > 0;
   }
+}
+
+/**
+ * Adds the creation of the pipeline to each idempotency key. Absent nodes and late copies can still have the keys
+ * of a deleted pipeline with the same id.
+ */
+function scopeKeys(records: SourceRecords, createdRevision: number): SourceRecords {
+  if (createdRevision === 0 || records instanceof SourceBatch) return records;
+  const scope = Buffer.from(`@${createdRevision.toString(36)}`);
+  return records.map((record) => {
+    const { idempotencyKey: key } = record;
+    return key === undefined ? record : { ...record, idempotencyKey: Buffer.concat([key, scope]) };
+  });
 }

@@ -28,6 +28,7 @@ export type RunningSourceOptions =
     PartitionRunOptions,
     | "source"
     | "sourceId"
+    | "createdRevision"
     | "status"
     | "storesFirst"
     | "seal"
@@ -51,6 +52,8 @@ const LISTING = Symbol();
 /** A stage with a built-in source. */
 export type SourceStage = {
   readonly pipelineId: string;
+  /** See `Pipeline.createdRevision`; 0 if the pipeline has none. */
+  readonly createdRevision: number;
   readonly stage: Stage;
   /** The pipeline has steps that belong to one machine. */
   readonly isLocal: boolean;
@@ -132,6 +135,7 @@ export class RunningSource {
       logger,
       source,
       sourceId,
+      createdRevision: found.createdRevision,
       status,
       storesFirst,
       seal: (state) => sealPosition(stage, state, context.featureVersion()),

@@ -58,7 +58,7 @@ export class SourceManager {
     for (const [key, { found }] of this.#sources) {
       const next = wanted.get(key);
       const isSame = next?.isLocal === found.isLocal && next.isEnabled === found.isEnabled &&
-        isSameSource(found.stage, next.stage);
+        next.createdRevision === found.createdRevision && isSameSource(found.stage, next.stage);
       if (!isSame) this.#stopSource(key);
     }
     // A source that was replaced must have stopped reading before the next one starts.
@@ -86,13 +86,19 @@ export class SourceManager {
   }
 
   *#stages(): Generator<[key: string, SourceStage]> {
-    for (const { spec } of this.options.records.pipelines.all()) {
+    for (const { spec, createdRevision = 0 } of this.options.plane.localState.pipelines.values()) {
       const { id: pipelineId, enabled: isEnabled } = spec;
       for (const stage of spec.stages) {
         if (stage.stageType !== "source" || stage.builtin === "") continue;
         if (!isEnabled && !findStep("source", stage.builtin)?.manualCleanUp) continue;
         const isLocal = localSteps(spec).length > 0;
-        yield [stage.selector.serviceName, { pipelineId, stage, isLocal, isEnabled }];
+        yield [stage.selector.serviceName, {
+          pipelineId,
+          createdRevision,
+          stage,
+          isLocal,
+          isEnabled,
+        }];
       }
     }
   }

@@ -46,12 +46,22 @@ export class Audiences {
 
   /** Deletes the audiences that no record has. */
   removeUnused(used: ReadonlySet<number>): NoteChange[] {
+    return this.#remove(({ id }) => !used.has(id));
+  }
+
+  /** Deletes the audiences that name one of these pipelines, which must have no records. */
+  removeOf(pipelineIds: ReadonlySet<string>): NoteChange[] {
+    return this.#remove((audience) => audience.pipelineIds.some((id) => pipelineIds.has(id)));
+  }
+
+  #remove(isUnused: (audience: Audience) => boolean): NoteChange[] {
     const notes: NoteChange[] = [];
-    for (const [key, { id }] of this.#byKey) {
-      if (used.has(id)) continue;
+    for (const [key, audience] of this.#byKey) {
+      if (!isUnused(audience)) continue;
       this.#byKey.delete(key);
-      this.#byId.delete(id);
-      notes.push({ key: NOTE_KEYS.audience(id), value: undefined });
+      this.#byId.delete(audience.id);
+      this.#unstored.delete(audience);
+      notes.push({ key: NOTE_KEYS.audience(audience.id), value: undefined });
     }
     return notes;
   }

@@ -24,6 +24,8 @@ export type DeadLetterInfo = {
   readonly place?: string | undefined;
   /** The `letterIdOf` of the dead letter whose replay has failed. From feature version 5 on. */
   readonly replaces?: string | undefined;
+  /** The `createdRevision` of the ledger that counts the dead letter. From feature version 6 on. */
+  readonly createdRevision?: number | undefined;
 };
 
 /** A node with an older disk can use a position again, but only later. */

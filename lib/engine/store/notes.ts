@@ -1,7 +1,7 @@
 /** Notes are small named values that the record store keeps besides the items. */
 import { Buffer } from "node:buffer";
 import type { Millis, Revision } from "../../base/mod.ts";
-import type { LedgerTotals, PendingWatermark } from "../buffer/mod.ts";
+import type { PendingWatermark, StoredLedger } from "../buffer/mod.ts";
 import type { FinishedReplays, SourcePosition } from "../../cluster/state/mod.ts";
 
 /** Ids have no control characters. */
@@ -87,13 +87,18 @@ export function parseNoteKey(key: string): NoteKey | undefined {
   }
 }
 
-export function encodeLedger({ accepted, delivered, filtered, dead }: LedgerTotals): Uint8Array {
-  return encodeJson([accepted, delivered, filtered, dead]);
+/** Only a pipeline from feature version 6 on has a `createdRevision`. */
+export function encodeLedger(ledger: StoredLedger): Uint8Array {
+  const { accepted, delivered, filtered, dead, createdRevision } = ledger;
+  const totals = [accepted, delivered, filtered, dead];
+  return encodeJson(createdRevision > 0 ? [...totals, createdRevision] : totals);
 }
 
-export function decodeLedger(value: Uint8Array): LedgerTotals {
-  const [accepted = 0, delivered = 0, filtered = 0, dead = 0] = decodeJson<number[]>(value);
-  return { accepted, delivered, filtered, dead };
+export function decodeLedger(value: Uint8Array): StoredLedger {
+  const [accepted = 0, delivered = 0, filtered = 0, dead = 0, createdRevision = 0] = decodeJson<
+    number[]
+  >(value);
+  return { accepted, delivered, filtered, dead, createdRevision };
 }
 
 /** Position, committed offset that reaches it, seconds, nanoseconds. */

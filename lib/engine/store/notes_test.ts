@@ -13,7 +13,7 @@ import {
 const decoder = new TextDecoder();
 
 Deno.test("ledgers and watermarks keep their format on disk", () => {
-  const ledger = { accepted: 9, delivered: 4, filtered: 3, dead: -1 };
+  const ledger = { accepted: 9, delivered: 4, filtered: 3, dead: -1, createdRevision: 0 };
   assert.equal(decoder.decode(encodeLedger(ledger)), "[9,4,3,-1]");
   assert.deepEqual(decodeLedger(encodeLedger(ledger)), ledger);
 

@@ -402,7 +402,7 @@ export class RecordWriter {
     { record: { bytes, index, shape }, stageId, error, attempts, place }: FailedRecord,
     isFirstOfRecord: boolean,
   ): NewDeadLetter {
-    const { nodeId, store, clock, deadLetterIndex } = this.#options;
+    const { nodeId, buffer, store, clock, deadLetterIndex } = this.#options;
     const { run, at } = locate(parts, index);
     const sequence = run.first === 0n ? 0n : run.numberAt(at);
     const replayed = this.#options.mayAnnotate() ? run.letters?.[at] : undefined;
@@ -417,6 +417,7 @@ export class RecordWriter {
       isUncounted: isFirstOfRecord ? run.audience.isUncounted : true,
       place,
       replaces: replayed && letterIdOf(nodeId, replayed.position, replayed.failedAt),
+      createdRevision: buffer.backlog(pipelineId).ledger.createdRevision || undefined,
     });
     const key = { pipelineId, stageId, position: store.nextDeadLetterPosition() };
     if (sequence > 0n) deadLetterIndex.add(partition, sequence, key);

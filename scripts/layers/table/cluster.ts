@@ -12,20 +12,20 @@ export const CLUSTER: Layers = {
     subfolders: {
       collections: { purpose: "Sorted records and compact strings", folders: [] },
       encoding: { purpose: "Building blocks of all codecs", folders: ["collections"] },
-      services: { purpose: "Service registry", folders: ["collections", "encoding"] },
+      services: { purpose: "Service registry", folders: ["collections", "encoding", "pipelines"] },
       checkpoints: {
         purpose: "Offsets, watermarks and checkpoints",
         folders: ["collections", "encoding"],
       },
       sources: {
         purpose: "Owners of source partitions, counts of finished records",
-        folders: ["collections", "encoding", "checkpoints", "features"],
+        folders: ["collections", "encoding", "checkpoints", "features", "pipelines"],
       },
       groups: {
         purpose: "Consumer groups and their partitions",
         folders: ["collections", "encoding", "services", "checkpoints"],
       },
-      pipelines: { purpose: "Pipelines", folders: ["collections", "encoding"] },
+      pipelines: { purpose: "Pipelines", folders: ["collections", "encoding", "features"] },
       sidecars: {
         purpose: "Sidecars and the assignment of stages",
         folders: ["collections", "encoding"],

@@ -56,7 +56,8 @@ export async function simulateRouting(seed: number, tailLines = 60): Promise<Run
   const clients = [...pods, ...[0, 1].map((number) => new ChangingSource(world, number, oracle))];
   const sinks = new Sinks(world, oracle, pods);
   const disks = new RecordDisks(world, scenario);
-  const [supervisor, faults] = [new Supervisor(world), new FaultInjector(world)];
+  const supervisor = new Supervisor(world);
+  const faults = new FaultInjector(world);
   world.invariants.push(supervisor);
   world.recordEnvironment = {
     buffer: { ...scenario.buffer, maxTotalRecords: 10_000, maxPerStage: 1_000 },

@@ -91,7 +91,7 @@ async function deleteOffsets(
     if (!(error instanceof ConveyorError)) throw error;
     const warning =
       `the offsets of source ${JSON.stringify(sourceId)} remain (${error.message}); ` +
-      `run offsets delete ${sourceId} later`;
+      "the cluster deletes them when it can, and until then a pipeline with this id continues at them";
     context.logger.warn(warning);
     return [warning];
   }

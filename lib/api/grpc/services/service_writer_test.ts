@@ -97,7 +97,9 @@ Deno.test("clients decode health, drain, expired lease and partitions of a servi
   const ownedPartitions = [{ groupId: "g", partitions: [0, 1, 300] }];
   const drain = { reason: "upgrade", timeout: 1_000 };
   const changes = [{}, { health }, { drain }, { leaseExpired: true }, { ownedPartitions }];
-  check(changes.map((change) => ({ ...plainService(full), memoryBytes: 0, ...change })));
+  check(
+    changes.map((change) => ({ ...plainService(full), addressHash: 0, memoryBytes: 0, ...change })),
+  );
 });
 
 Deno.test("an event has a kind, a service and a revision; a bookmark has no service", () => {
@@ -131,6 +133,7 @@ Deno.test("an endpoint has the partitions of one group, or of all groups", () =>
   state.apply({ at: AT, command: { type: "register", service: FULL_SPEC } }, 1);
   const service: Service = {
     ...plainService(state.services.get(FULL_SPEC.serviceId)!),
+    addressHash: 0,
     memoryBytes: 0,
     endpoint: { host: "example", port: 443, useTls: true },
     weight: 7,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { ConveyorError } from "../../../base/mod.ts";
-import type { Command, ServiceHealth } from "../../state/mod.ts";
+import type { Command, ServiceHealth, ServiceSpec } from "../../state/mod.ts";
 import { settled, VirtualTime } from "../../../../tests/support/virtual_time.ts";
 import { sleep } from "../../../base/wait.ts";
 import { health, Outcome, Replica } from "../fixtures_test.ts";
@@ -29,12 +29,13 @@ class Leader {
     propose: (command) => this.propose(command),
     confirmLeadership: () => this.confirmed,
     intervalMs: 100,
+    logger: { warn: () => {} },
   });
 
-  register(id: string, heartbeatInterval = INTERVAL): string {
+  register(id: string, heartbeatInterval = INTERVAL, rest: Partial<ServiceSpec> = {}): string {
     const { event } = this.replica.apply({
       type: "register",
-      service: { ...SPEC, serviceId: id, heartbeatInterval },
+      service: { ...SPEC, serviceId: id, heartbeatInterval, ...rest },
     });
     this.manager.onEvent(event!);
     return event!.service.registrationId;
@@ -559,4 +560,23 @@ Deno.test("acknowledged revocations are replicated once and then no longer sent"
   assert.deepEqual(leader.proposed, ["acknowledge_revokes"]);
   const replaced = { serviceId: "a", registrationId: "reg-0", groups: new Map([["g", 4]]) };
   assert.equal((await leader.manager.heartbeat([replaced]))?.[0]?.pendingCommands, undefined);
+});
+
+Deno.test("a service whose address a newer one has is suspended until its next heartbeat", async () => {
+  const leader = startLeader();
+  const sink = (name: string) => leader.register(name, INTERVAL, { serviceType: "sink", name });
+  const billing = sink("billing");
+  sink("mailer");
+  await leader.manager.suspendDisplaced("mailer");
+  await leader.time.advance(INTERVAL);
+  assert.deepEqual([leader.healthOf("billing"), leader.healthOf("mailer")], ["expired", "healthy"]);
+  assert.equal((await leader.heartbeat("billing", billing))?.acknowledged, true);
+  assert.deepEqual([leader.healthOf("billing"), leader.healthOf("mailer")], ["healthy", "healthy"]);
+});
+
+Deno.test("a registration does not succeed before the older service is suspended", async () => {
+  const leader = startLeader();
+  for (const name of ["old", "new"]) leader.register(name, INTERVAL, { serviceType: "sink", name });
+  leader.fails = true;
+  await assert.rejects(leader.manager.suspendDisplaced("new"), { code: "outcome_unknown" });
 });

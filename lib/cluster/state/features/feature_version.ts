@@ -19,7 +19,8 @@ import type { Command, CommandType } from "../command.ts";
  *    members of a group commit only their own partitions;
  *    removals of nodes that never started; stamps of disks.
  * 6: steps, options and functions with `since: 6`; receipts and adoptions in the record store;
- *    removals that keep all records; retention; the time of the state follows the leader's clock.
+ *    removals that keep all records; retention; the time of the state follows the leader's clock;
+ *    the revision at which a pipeline was created.
  */
 export const FEATURE_VERSION = 6;
 
@@ -69,6 +70,9 @@ export const RETENTION_VERSION = 6;
 
 /** The time of the state goes back with the leader's clock. */
 export const CORRECTED_TIME_VERSION = 6;
+
+/** A pipeline and its ledgers have the revision of its creation. */
+export const CREATION_REVISIONS_VERSION = 6;
 
 /** The feature version of a new cluster until its leader raises it. */
 export const FIRST_FEATURE_VERSION = 1;

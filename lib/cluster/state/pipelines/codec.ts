@@ -25,4 +25,5 @@ export const STORED_PIPELINE: c.Codec<Pipeline> = c.inline({
     (it: Pauses) => it,
     (it) => it?.size ? it : NO_PAUSES,
   ),
+  createdRevision: c.tail(c.integer),
 });

@@ -12,6 +12,8 @@ export type Pipeline = {
   /** The revision of the last change of this record. */
   readonly modifiedRevision: Revision;
   readonly pauses: Pauses;
+  /** Distinguishes pipelines that have had the same id. Undefined before `CREATION_REVISIONS_VERSION`. */
+  readonly createdRevision?: Revision | undefined;
 };
 
 /** By stage; `WHOLE_PIPELINE` pauses all of them. */

@@ -9,6 +9,7 @@ export interface ReadonlyPipelineTable {
   readonly memoryBytes: number;
   /** Incremented by every change, also of a pause. */
   readonly changeCount: number;
+  readonly hasExactlyOnce: boolean;
   get(pipelineId: string): Pipeline | undefined;
   /** In code-unit order of the ids. */
   values(): Iterable<Pipeline>;

@@ -8,6 +8,7 @@ import {
   type Outcome,
   refuse,
 } from "../command.ts";
+import { CREATION_REVISIONS_VERSION } from "../features/feature_version.ts";
 import type {
   CreatePipeline,
   DeletePipeline,
@@ -98,6 +99,7 @@ export function createPipeline(
   table: PipelineTable,
   command: CreatePipeline,
   { revision, time }: ApplyContext,
+  featureVersion: number,
 ): StoreEffect {
   const refusal = checkPipelineCommand(table, command);
   if (refusal !== undefined) return refused(refusal);
@@ -105,7 +107,8 @@ export function createPipeline(
   const existing = table.get(spec.id);
   if (existing !== undefined) return keep(existing);
   const times = { createdAt: time, updatedAt: time, modifiedRevision: revision };
-  return store(table, { spec, version: 1, ...times, pauses: NO_PAUSES }, undefined);
+  const creation = featureVersion >= CREATION_REVISIONS_VERSION && { createdRevision: revision };
+  return store(table, { spec, version: 1, ...times, pauses: NO_PAUSES, ...creation }, undefined);
 }
 
 export function updatePipeline(
@@ -153,9 +156,9 @@ function replaceSpec(
 ): StoreEffect {
   if (changedFields(previous.spec, spec).length === 0) return keep(previous);
   const version = previous.version + 1;
-  const times = { createdAt: previous.createdAt, updatedAt: time, modifiedRevision: revision };
+  const times = { updatedAt: time, modifiedRevision: revision };
   const pauses = keepPauses(previous.pauses, spec);
-  return store(table, { spec, version, ...times, pauses }, previous);
+  return store(table, { ...previous, spec, version, ...times, pauses }, previous);
 }
 
 /** A stage that was removed loses its pause. */

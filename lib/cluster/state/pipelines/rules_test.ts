@@ -149,7 +149,7 @@ Deno.test("the number of pipelines is limited", () => {
   const context = { revision: 1, time: 1 };
   const create = (id: string) => {
     const spec = { ...ORDERS, id };
-    return createPipeline(table, { type: "create_pipeline", spec }, context).outcome;
+    return createPipeline(table, { type: "create_pipeline", spec }, context, 1).outcome;
   };
   for (let i = 0; i < PIPELINE_LIMITS.pipelines; i++) assert.ok(create(`p${i}`).ok);
   assert.equal(
@@ -165,7 +165,7 @@ Deno.test("the parallelism of a stage is found with or without the pipeline id",
   assert.ok(source !== undefined);
   const add = (id: string, stageId: string, parallelism: number) => {
     const spec = { ...ORDERS, id, stages: [{ ...source, id: stageId, parallelism }] };
-    createPipeline(table, { type: "create_pipeline", spec }, { revision: 1, time: 1 });
+    createPipeline(table, { type: "create_pipeline", spec }, { revision: 1, time: 1 }, 1);
   };
   add("b", "in", 8);
   add("a", "in", 0);

@@ -43,6 +43,8 @@ export interface ReadonlyAddressIndex {
    * only if a pipeline selects among instances. O(log n) plus the result.
    */
   findDisplaced(service: Service, pipelines: ReadonlyPipelineTable): Service[];
+  /** A newer registration with another name at the address of `service`. */
+  findSuccessor(service: Service): Service | undefined;
 }
 
 /** The services whose lease has not expired, by address. */
@@ -62,13 +64,20 @@ export class AddressIndex implements ReadonlyAddressIndex {
     if (addressHash === NO_ADDRESS) return [];
     const replicasStart = { addressHash, name, serviceType, groupId, version, serviceId: "" };
     const replicasEnd = { ...replicasStart, version: `${version}\0` };
-    const [start, end] = [startOf(addressHash), startOf(addressHash + 1)];
+    const start = startOf(addressHash);
+    const end = startOf(addressHash + 1);
     const countsReplicas = pipelines.size > 0 && this.#hasReplica(service, replicasStart) &&
       selectsInstances(pipelines, name);
     const found = countsReplicas
       ? this.#sorted.range(start, end)
       : [...this.#sorted.range(start, replicasStart), ...this.#sorted.range(replicasEnd, end)];
     return found.filter((other) => isDisplacedBy(other, service));
+  }
+
+  findSuccessor(service: Service): Service | undefined {
+    const { addressHash, name } = service;
+    return this.#sorted.range(startOf(addressHash), startOf(addressHash + 1))
+      .find((other) => other.name !== name && isDisplacedBy(service, other));
   }
 
   #hasReplica(service: Service, replicasStart: AddressKey): boolean {

@@ -2,6 +2,7 @@ import type { NodeId, Revision } from "../../../base/mod.ts";
 import { isInternalSource } from "../checkpoints/unnumbered.ts";
 import { RESETS_VERSION } from "../features/feature_version.ts";
 import type { FrozenSource } from "../checkpoints/partition_table.ts";
+import type { Pipeline } from "../pipelines/pipeline.ts";
 import type { Service } from "../services/service.ts";
 import { createServiceRecord, NO_OWNED_PARTITIONS } from "../services/service_record.ts";
 import type { FrozenSidecar } from "../sidecars/sidecar_table.ts";
@@ -39,6 +40,7 @@ export function restoredState(
     ...state,
     revision,
     services: state.services.map((service) => fenceService(service, registrationId, revision)),
+    pipelines: state.pipelines.map((pipeline) => limitCreation(pipeline, revision)),
     groups: [],
     checkpoints: { ...state.checkpoints, uploads: [] },
     sidecars: state.sidecars.map((sidecar) => fenceSidecar(sidecar, registrationId, revision)),
@@ -59,6 +61,12 @@ export function restoredState(
     presences: [],
     diskStamps: [],
   };
+}
+
+/** A later pipeline with the same id must have a higher revision, also after the backup of another cluster. */
+function limitCreation(pipeline: Pipeline, revision: Revision): Pipeline {
+  const { createdRevision = 0 } = pipeline;
+  return createdRevision > revision ? { ...pipeline, createdRevision: revision } : pipeline;
 }
 
 function fenceService(service: Service, registrationId: string, revision: Revision): Service {

@@ -72,10 +72,14 @@ const commit = c.converted(
     positions: c.tail(c.map(c.integer, POSITION)),
     counts: c.tail(c.list(COUNTS)),
     replays: c.tail(REPLAYS),
+    knownRevision: c.tail(c.integer),
   }),
   (command: Commit) => {
     const positions = new Map<number, SourcePosition>();
     command.offsets.forEach(({ position }, i) => position && positions.set(i, position));
+    if (command.knownRevision !== undefined) {
+      return { counts: [], replays: [], ...command, positions };
+    }
     return positions.size > 0 || command.counts ? { ...command, positions } : command;
   },
   ({ positions, ...command }): Commit => {

@@ -77,6 +77,8 @@ export type CommitPartitionOffsets = {
   readonly counts?: readonly FinishedCounts[];
   /** Those that `counts` has as finished. From feature version 4 on. */
   readonly replays?: readonly FinishedReplays[];
+  /** Counts of a pipeline that was created later belong to its predecessor. From feature version 6 on. */
+  readonly knownRevision?: Revision;
 };
 
 export type PartitionOffset = PartitionEpoch & {

@@ -11,6 +11,7 @@ import {
   type Outcome,
   refuse,
 } from "../command.ts";
+import type { ReadonlyPipelineTable } from "../pipelines/pipeline_table.ts";
 import type {
   ClaimPartitions,
   ClearLost,
@@ -59,13 +60,11 @@ export type SourceTables = {
   readonly finishedCounts: FinishedCountTable;
   readonly tombstones: Tombstones;
   readonly presences: Presences;
-  readonly hasPipeline: (pipelineId: string) => boolean;
+  readonly pipelines: ReadonlyPipelineTable;
   /** Whether `resetRevision` is kept: it says since when the numbers of a partition mean the same records. */
   readonly keepsResets: boolean;
   /** Whether a start makes all members hand over their copies of what the node has released. */
   readonly reopensReleased: boolean;
-  /** A sink can then have records of a partition that has no offset yet. */
-  readonly hasExactlyOnce: () => boolean;
 };
 
 /** The outcome of a command, and the partitions of which it changed owner, epoch or earlier owners. */
@@ -150,8 +149,8 @@ export function settlePartitions(
 }
 
 export function commitPartitionOffsets(
-  { offsets: table, finishedCounts, tombstones, hasPipeline, keepsResets }: SourceTables,
-  { nodeId, offsets, counts = [], replays = [] }: CommitPartitionOffsets,
+  { offsets: table, finishedCounts, tombstones, pipelines, keepsResets }: SourceTables,
+  { nodeId, offsets, counts = [], replays = [], knownRevision = Infinity }: CommitPartitionOffsets,
 ): Outcome<CommitPartitionOffsets> {
   const applied = offsets.map(({ sourceId, partition, epoch, offset, position }) => {
     const current = table.get(sourceId)?.get(partition);
@@ -170,7 +169,11 @@ export function commitPartitionOffsets(
     return true;
   });
   if (!applied.includes(false)) {
-    for (const one of counts) if (hasPipeline(one.pipelineId)) finishedCounts.put(nodeId, one);
+    for (const one of counts) {
+      const pipeline = pipelines.get(one.pipelineId);
+      const isKnown = pipeline !== undefined && (pipeline.createdRevision ?? 0) <= knownRevision;
+      if (isKnown) finishedCounts.put(nodeId, one);
+    }
     tombstones.addReplays(nodeId, replays);
   }
   return { ok: true, result: { applied } };
@@ -327,14 +330,15 @@ function changeOwnerships(
 
 /** Removes partitions of which nothing is known: no offset, no owner, no records anywhere. */
 export function setOwnership(
-  { offsets, hasExactlyOnce }: SourceTables,
+  { offsets, pipelines }: SourceTables,
   { sourceId, partition }: PartitionId,
   ownership: Ownership,
   removed?: NodeId,
 ): void {
   const current = offsets.get(sourceId)?.get(partition) ?? { offset: 0n, timestamp: undefined };
+  // A sink with `exactlyOnce` can have records of a partition that has no offset yet.
   const isUnknown = current.offset === 0n && ownership.owner === undefined &&
-    ownership.earlier.length === 0 && !hasExactlyOnce();
+    ownership.earlier.length === 0 && !pipelines.hasExactlyOnce;
   if (isUnknown) offsets.remove(sourceId, partition);
   else {
     const { epochEnds: _, ...committed } = current;

@@ -30,6 +30,12 @@ export class RemoteGrants {
   update(sourceId: string, owner: NodeId, { credits, backpressure }: RemotePushResult): void {
     if (backpressure === undefined) return;
     const at = this.options.clock.monotonic();
+    this.#grants.delete(sourceId);
+    // The oldest come first. A source that is gone does not ask again.
+    for (const [id, grant] of this.#grants) {
+      if (at - grant.at <= CREDIT_TTL_MS) break;
+      this.#grants.delete(id);
+    }
     this.#grants.set(sourceId, { owner, credits, backpressure, at, isRenewing: false });
   }
 

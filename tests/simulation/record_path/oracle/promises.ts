@@ -55,18 +55,18 @@ export class Promises {
     return this.#versions(sentAt, until).every(({ isEnabled }) => isEnabled);
   }
 
-  /** How often the ledger must count it. The counts of removed nodes are deleted with the pipeline. */
+  /** How often the ledger must count it. The ledger of a pipeline that is created again starts at 0. */
   minCount(record: SentRecord): number {
-    const { machines, ledger: { members } } = this.history.world;
-    const hasRemovals = machines.some(({ nodeId }) => !members.some(({ id }) => id === nodeId));
-    return Number(this.isOwed(record) && !(hasRemovals && this.wasDeleted(record)));
+    return Number(this.isOwed(record) && !this.wasDeleted(record));
   }
 
   /** How often the ledger may count it. A new owner does not know the keys of finished records. */
   maxCount(record: SentRecord): number {
     // A dead letter that its node has just replayed can come back from its copy, and then counts again.
     if (this.history.hasLostWrites && this.mayBeReplayed(record)) return Infinity;
-    return !record.isNumbered && this.#hasMoved(record) ? record.pushCount + 1 : 1;
+    // A new pipeline inherits a finished record that is still stored, and counts its dead letter at the replay.
+    const inherited = Number(this.wasDeleted(record) && this.mayBeReplayed(record));
+    return inherited + (!record.isNumbered && this.#hasMoved(record) ? record.pushCount + 1 : 1);
   }
 
   /** Whether its replay can count as delivered on two nodes, which lowers the count of dead letters. */
