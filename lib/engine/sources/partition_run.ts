@@ -92,10 +92,12 @@ export class PartitionRun {
       const onWorking = () => this.#report(undefined);
       const cancelTimer = timers.after(RECOVERY_MS, onWorking);
       try {
-        return await this.#read(() => {
+        await this.#read(() => {
           failures = 0;
           onWorking();
         });
+        cancelTimer();
+        return onWorking();
       } catch (error) {
         cancelTimer();
         if (signal.aborted) return;

@@ -3,6 +3,7 @@
 import { join } from "@std/path";
 import { freeAddress } from "../../../scripts/ports.ts";
 import { BINARY, PROGRAM, ROOT, sourceProgram } from "../../../scripts/program.ts";
+import { findInHeap, type Retained } from "../../support/heap_snapshot.ts";
 import { PROTOS } from "../../support/nodes.ts";
 import { PostingNode, webService } from "../../support/posting_node.ts";
 import { recordsOf, SourceStream } from "../../support/source_stream.ts";
@@ -13,34 +14,19 @@ import { collectPayloads, UserService } from "../../support/user_services.ts";
 const ROUNDS = 8;
 /** Caches of the last value, such as the last match of a regular expression, can keep a few names. */
 const MAX_KEPT = 3;
-/** The key of an entry in the bounded list of deleted offsets, and its source. */
-const TOMBSTONE = /^ ?doomed-\w+-\d+\/\w+$/;
-
-/** The strings in the heap of the process whose inspector listens at `address`, after a collection. */
-async function readHeapStrings(address: string): Promise<string[]> {
-  const [{ webSocketDebuggerUrl }] = await (await fetch(`http://${address}/json`)).json();
-  const socket = new WebSocket(webSocketDebuggerUrl);
-  const chunks: string[] = [];
-  await new Promise((resolve, reject) => {
-    socket.onerror = reject;
-    socket.onopen = () => socket.send('{"id":1,"method":"HeapProfiler.takeHeapSnapshot"}');
-    socket.onmessage = ({ data }) => {
-      const { id, params } = JSON.parse(data);
-      if (id === 1) resolve(undefined);
-      else chunks.push(params?.chunk ?? "");
-    };
-  });
-  socket.close();
-  const snapshot = chunks.join("");
-  return JSON.parse(`{${snapshot.slice(snapshot.lastIndexOf('"strings":['))}`).strings;
-}
+/** These have a limit of their own. */
+const BOUNDED = ["AuditLog", "RateMeter", "StringPool", "Tombstones"];
+const NAME = /doomed-[a-z]+-\d+/;
 
 async function useAndDelete(posting: PostingNode, url: string, sink: UserService): Promise<void> {
   const { node, folder } = posting;
   const path = join(folder, "input.jsonl");
   await Deno.writeTextFile(path, '{"id": 1}\n');
   const names = (kind: string) => Array.from({ length: ROUNDS }, (_, i) => `doomed-${kind}-${i}`);
-  const posted = { steps: [{ dedupe: { key: "record.json.id" } }], sink: { http: { url } } };
+  const posted = {
+    steps: [{ dedupe: { key: "record.json.id", within: "1h" } }],
+    sink: { http: { url } },
+  };
   const read = { source: { file: { path } }, sink: { http: { url } } };
   await posting.apply(Object.fromEntries([
     ...names("posted").map((name) => [name, posted]),
@@ -73,12 +59,10 @@ Deno.test("a node keeps no trace of deleted pipelines", async () => {
     await until("the series are gone", async () => {
       return !(await posting.request("/metrics")).text.includes("doomed") || undefined;
     });
-    let traces: string[] = [];
+    let traces: Retained[] = [];
     await until("the names are gone", async () => {
-      traces = (await readHeapStrings(inspector))
-        .filter((it) => it.includes("doomed-") && !TOMBSTONE.test(it));
-      const names = new Set(traces.map((it) => /doomed-\w+-\d+/.exec(it)?.[0]));
-      return names.size <= MAX_KEPT || undefined;
-    }, { state: () => traces.map((it) => it.slice(0, 100)).join("\n") });
+      traces = await findInHeap(inspector, NAME, BOUNDED);
+      return new Set(traces.map(({ text }) => NAME.exec(text)?.[0])).size <= MAX_KEPT || undefined;
+    }, { state: () => traces.map(({ text, path }) => [text, ...path].join(" < ")).join("\n") });
   });
 });
