@@ -31,6 +31,8 @@ const MINUTE_MS = 60_000;
 /** A sample stops its node for two collections, so a long run does not take them more often. */
 const SAMPLES = 240;
 const MIN_SAMPLE_MS = 3_000;
+/** The part of a run by which the caches are full. */
+const LATEST_FILL = 0.6;
 /** A run ends early after so many errors. */
 const MAX_ERRORS = 20;
 
@@ -41,11 +43,11 @@ export function soak(options: SoakOptions): Promise<Outcome> {
 class Soak {
   readonly #nodes: SoakNodes;
   readonly #world: World;
-  readonly #durationMs: number;
   readonly #samples: Sample[] = [];
   readonly #cycles = new Map<string, CycleCounts>();
   readonly #errors: string[] = [];
   readonly #end = new AbortController();
+  #durationMs: number;
   #startedAt = 0;
   /** Samples run one after the other, since the probe answers each request in the same file. */
   #sampling: Promise<void> = Promise.resolve();
@@ -72,8 +74,7 @@ class Soak {
     const cycles = await Promise.all(churn.map(({ prepare }) => prepare(this.#world)));
     this.#startedAt = performance.now();
     const [cores] = await Promise.all([
-      this.#measureLastThird(),
-      this.#attempt("restarts", () => this.#restartAndFill()),
+      this.#attempt("restarts", () => this.#restartAndFill()).then(() => this.#measureLastThird()),
       this.#sample(),
       this.#logProgress(),
       ...churn.map((it, index) => this.#repeat(it, cycles[index]!)),
@@ -137,6 +138,11 @@ class Soak {
     // A restart empties some of the caches.
     await fillCaches(this.#world);
     this.options.log("the caches are full");
+    // On a busy machine, filling must not reach into the last third and look like a leak.
+    const minutes = Math.ceil(this.#nowMs / LATEST_FILL / MINUTE_MS);
+    if (minutes * MINUTE_MS <= this.#durationMs) return;
+    this.#durationMs = minutes * MINUTE_MS;
+    this.options.log(`the machine is slow, so the run takes ${minutes} minutes`);
   }
 
   async #sample(): Promise<void> {
