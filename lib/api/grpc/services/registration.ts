@@ -1,3 +1,4 @@
+import { isIPv6 } from "node:net";
 import {
   type Endpoint,
   hasControlCharacter,
@@ -92,9 +93,17 @@ function parseEndpoint(errors: RequestErrors, given: Endpoint__Output | null): E
   checkByteLength(errors, "endpoint.host", host, REQUEST_LIMITS.hostBytes);
   if (/\s/.test(host) || hasControlCharacter(host)) {
     errors.add("endpoint.host", "contains white space or a control character");
+  } else if (isAddressOrUrl(host)) {
+    const rule = "must be a host name or an IP address, without a scheme or a port";
+    errors.add("endpoint.host", `${rule}; the port belongs in endpoint.port`);
   }
   checkPort(errors, "endpoint.port", port);
   return { host, port, useTls: use_tls };
+}
+
+/** Nodes can call an IPv6 address with or without brackets. */
+function isAddressOrUrl(host: string): boolean {
+  return /[:/]/.test(host) && !isIPv6(host.replace(/^\[(.*)\]$/, "$1"));
 }
 
 function parseMetadata(

@@ -144,6 +144,12 @@ Deno.test("a host is required, has at most 253 bytes and no white space", () => 
   assert.deepEqual(withHost("x".repeat(253)), []);
   assert.deepEqual(withHost("::1"), []);
   assert.deepEqual(withHost(""), ["endpoint.host: is missing"]);
+  for (const host of ["127.0.0.1:7001", "http://billing", "billing/v1", "[::1]:7001", "db:"]) {
+    assert.match(withHost(host).join(), /^endpoint.host: must be a host name or an IP/, host);
+  }
+  for (const host of ["::1", "[::1]", "fe80::1%eth0", "::ffff:10.0.0.1", "my_pod.svc."]) {
+    assert.deepEqual(withHost(host), [], host);
+  }
   assert.equal(withHost("x".repeat(254)).length, 1);
   for (const host of ["a b", "a\u00a0b", "a\nb", "\u007f"]) assert.equal(withHost(host).length, 1);
 });
