@@ -3,7 +3,7 @@
 It registers the service, renews its lease with heartbeats, answers health checks, and finishes its work
 before it stops. Environment variables:
 
-CONVEYOR_SERVER   a node of the router; the default is 127.0.0.1:50051
+CONVEYOR_SERVER   nodes of the router, separated by commas; the default is 127.0.0.1:50051
 CONVEYOR_TOKEN    token, if the router requires one
 CONVEYOR_TLS__CA, CONVEYOR_TLS__CERT, CONVEYOR_TLS__KEY   files, if the router uses TLS
 SERVICE_ADDR      where the router reaches this service; the default is 127.0.0.1 with a free port
@@ -19,14 +19,27 @@ import threading
 import time
 import traceback
 import uuid
+from collections.abc import Callable, Iterator
 from concurrent import futures
+from typing import Any
 
 import grpc
 from google.protobuf import descriptor_pb2, descriptor_pool, message_factory
 
 HEARTBEAT_SECONDS = 5
+# The lease of three heartbeats leaves time to try the other nodes.
+HEARTBEAT_TIMEOUT_SECONDS = 3
+RETRY_SECONDS = 0.5
 STOP_SECONDS = 20
 BATCH_RECORDS = 500
+CHANNEL_OPTIONS = [
+    # Pings end the streams to a node that hangs.
+    ("grpc.keepalive_time_ms", 5_000),
+    ("grpc.keepalive_timeout_ms", 5_000),
+    ("grpc.http2.ping_timeout_ms", 5_000),
+    ("grpc.http2.max_pings_without_data", 0),
+    ("grpc.max_reconnect_backoff_ms", 2_000),
+]
 
 # The messages and services of the router, as protoc describes them.
 DESCRIPTORS = "{{descriptors}}"
@@ -136,6 +149,58 @@ def read_file(variable):
         return file.read()
 
 
+def connect(address: str) -> grpc.Channel:
+    files = [read_file(f"CONVEYOR_TLS__{part}") for part in ("CA", "KEY", "CERT")]
+    if any(files):
+        return grpc.secure_channel(address, grpc.ssl_channel_credentials(*files), CHANNEL_OPTIONS)
+    return grpc.insecure_channel(address, CHANNEL_OPTIONS)
+
+
+class Router:
+    """The nodes of the router. After a failed call, the next call goes to the next node."""
+
+    def __init__(self) -> None:
+        addresses = os.environ.get("CONVEYOR_SERVER", "127.0.0.1:50051").split(",")
+        self.channels = [connect(address.strip()) for address in addresses]
+        self.current = 0
+        token = os.environ.get("CONVEYOR_TOKEN")
+        self.metadata = [("authorization", f"Bearer {token}")] if token else []
+
+    def call(self, method: str, request: Any, timeout: float = 10) -> Any:
+        """Calls a method such as `registry.ServiceRegistry/Register`."""
+        node = self.current
+        try:
+            return self.start(node, method, request, timeout)
+        except grpc.RpcError:
+            self.skip(node)
+            raise
+
+    def stream(self, method: str, requests: Iterator[Any], timeout: float | None = None) -> Iterator[Any]:
+        node = self.current
+        try:
+            yield from self.start(node, method, requests, timeout)
+        except grpc.RpcError:
+            self.skip(node)
+            raise
+
+    def start(self, node: int, method: str, request: Any, timeout: float | None) -> Any:
+        path, name = method.split("/")
+        found = pool.FindServiceByName(f"conveyor_etl.{path}").methods_by_name[name]
+        channel = self.channels[node]
+        kind = channel.stream_stream if found.client_streaming else channel.unary_unary
+        call = kind(
+            f"/conveyor_etl.{method}",
+            request_serializer=lambda it: it.SerializeToString(),
+            response_deserializer=message_factory.GetMessageClass(found.output_type).FromString,
+        )
+        return call(request, metadata=self.metadata, timeout=timeout)
+
+    def skip(self, node: int) -> None:
+        """Several calls can fail at one node, and must not skip the next one too."""
+        if self.current == node:
+            self.current = (node + 1) % len(self.channels)
+
+
 class Service:
     """A registered service."""
 
@@ -143,26 +208,7 @@ class Service:
         self.name, self.kind = name, kind
         self.id = f"{name}-{uuid.uuid4().hex[:8]}"
         self.stopped = threading.Event()
-        server = os.environ.get("CONVEYOR_SERVER", "127.0.0.1:50051").split(",")[0]
-        files = [read_file(f"CONVEYOR_TLS__{part}") for part in ("CA", "KEY", "CERT")]
-        if any(files):
-            self.channel = grpc.secure_channel(server, grpc.ssl_channel_credentials(*files))
-        else:
-            self.channel = grpc.insecure_channel(server)
-        token = os.environ.get("CONVEYOR_TOKEN")
-        self.metadata = [("authorization", f"Bearer {token}")] if token else []
-
-    def call(self, method, request, **options):
-        """Calls a method such as `registry.ServiceRegistry/Register`. A stream takes an iterator."""
-        path, name = method.split("/")
-        found = pool.FindServiceByName(f"conveyor_etl.{path}").methods_by_name[name]
-        kind = self.channel.stream_stream if found.client_streaming else self.channel.unary_unary
-        call = kind(
-            f"/conveyor_etl.{method}",
-            request_serializer=lambda it: it.SerializeToString(),
-            response_deserializer=message_factory.GetMessageClass(found.output_type).FromString,
-        )
-        return call(request, metadata=self.metadata, **options)
+        self.router = Router()
 
     def run(self, services):
         """Serves until the process gets a signal."""
@@ -170,7 +216,7 @@ class Service:
             signal.signal(name, lambda *_: self.stopped.set())
         host, _, port = os.environ.get("SERVICE_ADDR", "127.0.0.1:0").rpartition(":")
         server = grpc.server(futures.ThreadPoolExecutor(max_workers=8))
-        server.add_generic_rpc_handlers([handler(*entry) for entry in services.items()])
+        server.add_generic_rpc_handlers([handler(self.id, *entry) for entry in services.items()])
         server.add_generic_rpc_handlers([self.health_handler()])
         self.endpoint = {"host": host, "port": server.add_insecure_port(f"{host}:{port}")}
         server.start()
@@ -181,33 +227,43 @@ class Service:
         heartbeats.join()
         server.stop(STOP_SECONDS).wait()
 
-    def stay_registered(self):
+    def stay_registered(self) -> None:
+        ids = None
+        while not self.stopped.is_set():
+            try:
+                if ids is None or not self.send_heartbeat(ids):
+                    ids = self.register()
+                self.stopped.wait(HEARTBEAT_SECONDS)
+            except grpc.RpcError as error:
+                log.warning("a node of the router is not available: %s", error.details())
+                self.stopped.wait(RETRY_SECONDS)
+        if ids is not None:
+            self.deregister(ids)
+
+    def register(self) -> dict[str, str]:
         identity = {"service_id": self.id, "name": self.name, "service_type": f"SERVICE_TYPE_{self.kind}"}
         request = message("registry.RegisterRequest")(identity=identity, endpoint=self.endpoint)
         request.heartbeat_interval.seconds = HEARTBEAT_SECONDS
-        while not self.stopped.is_set():
-            try:
-                registration = self.call("registry.ServiceRegistry/Register", request, timeout=10)
-                log.info("registered %s at %s:%s", self.name, *self.endpoint.values())
-                ids = {"service_id": self.id, "registration_id": registration.registration_id}
-                beats = self.call("registry.ServiceRegistry/Heartbeat", self.heartbeats(ids))
-                for response in beats:
-                    if not response.acknowledged:
-                        break  # The lease has expired: register again.
-                if self.stopped.is_set():
-                    leave = message("registry.DeregisterRequest")(**ids)
-                    self.call("registry.ServiceRegistry/Deregister", leave, timeout=5)
-            except grpc.RpcError as error:
-                log.warning("the router is not available: %s", error.details())
-                self.stopped.wait(1)
+        registration = self.router.call("registry.ServiceRegistry/Register", request)
+        log.info("registered %s at %s:%s", self.name, *self.endpoint.values())
+        return {"service_id": self.id, "registration_id": registration.registration_id}
 
-    def heartbeats(self, ids):
+    def send_heartbeat(self, ids: dict[str, str]) -> bool:
+        """Returns False if the lease has expired. Each heartbeat has its own stream, for the timeout."""
         request = message("registry.HeartbeatRequest")(**ids)
         request.health.status = 1  # HEALTH_STATUS_HEALTHY
-        while True:
-            yield request
-            if self.stopped.wait(HEARTBEAT_SECONDS):
+        method = "registry.ServiceRegistry/Heartbeat"
+        responses = list(self.router.stream(method, iter([request]), HEARTBEAT_TIMEOUT_SECONDS))
+        return any(response.acknowledged for response in responses)
+
+    def deregister(self, ids: dict[str, str]) -> None:
+        request = message("registry.DeregisterRequest")(**ids)
+        for _ in self.router.channels:
+            try:
+                self.router.call("registry.ServiceRegistry/Deregister", request, HEARTBEAT_TIMEOUT_SECONDS)
                 return
+            except grpc.RpcError as error:
+                log.warning("cannot deregister: %s", error.details())
 
     def health_handler(self):
         """grpc.health.v1.Health, whose answer SERVING is the bytes 08 01."""
@@ -222,13 +278,21 @@ class Service:
         })
 
 
-def handler(service, methods):
+def check_service_id(own: str, context: grpc.ServicerContext) -> None:
+    """A call can be for an earlier service at this address. Older nodes send no id."""
+    asked = dict(context.invocation_metadata()).get("conveyor-service-id", own)
+    if asked != own:
+        context.abort(grpc.StatusCode.UNAVAILABLE, f"this is service {own}, not {asked}")
+
+
+def handler(service_id: str, service: str, methods: dict[str, Callable[..., Any]]) -> grpc.GenericRpcHandler:
     """Handles one request at a time, so that the user's function needs no locks."""
     lock = threading.Lock()
     known = pool.FindServiceByName(f"conveyor_etl.{service}").methods_by_name
 
     def one_at_a_time(function):
         def run(request, context):
+            check_service_id(service_id, context)
             with lock:
                 return function(request, context)
         return run
@@ -264,12 +328,12 @@ class Pusher:
     def push(self):
         request = message("checkpoint.GetOffsetRequest")(source_id=self.service.name)
         method = "checkpoint.CheckpointService/GetSourceOffset"
-        after = self.service.call(method, request, timeout=10).offsets.get(0, 0)
+        after = self.service.router.call(method, request).offsets.get(0, 0)
         log.info("reading after number %s", after)
         stream = PushStream(self.service, after)
         threading.Thread(target=stream.read, args=(self.read,), daemon=True).start()
         try:
-            for response in self.service.call("source.SourceRouter/PushRecords", stream.requests()):
+            for response in self.service.router.stream("source.SourceRouter/PushRecords", stream.requests()):
                 stream.receive(response)
         finally:
             stream.is_over = True

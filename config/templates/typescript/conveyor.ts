@@ -4,7 +4,7 @@
  * It registers the service, renews its lease with heartbeats, answers health checks, and finishes its
  * work before it stops. Environment variables:
  *
- * CONVEYOR_SERVER   a node of the router; the default is 127.0.0.1:50051
+ * CONVEYOR_SERVER   nodes of the router, separated by commas; the default is 127.0.0.1:50051
  * CONVEYOR_TOKEN    token, if the router requires one
  * CONVEYOR_TLS__CA, CONVEYOR_TLS__CERT, CONVEYOR_TLS__KEY   files, if the router uses TLS
  * SERVICE_ADDR      where the router reaches this service; the default is 127.0.0.1 with a free port
@@ -21,6 +21,7 @@ import {
   type ServerUnaryCall,
   type ServerWritableStream,
   type ServiceDefinition,
+  status as Code,
 } from "@grpc/grpc-js";
 import { loadFileDescriptorSetFromBuffer } from "@grpc/proto-loader";
 import { Buffer } from "node:buffer";
@@ -31,9 +32,20 @@ import { setImmediate } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
 
 const HEARTBEAT_SECONDS = 5;
+/** The lease of three heartbeats leaves time to try the other nodes. */
+const HEARTBEAT_TIMEOUT_MS = 3_000;
+const RETRY_MS = 500;
 const STOP_SECONDS = 20;
 const BATCH_RECORDS = 500;
 const WINDOW_RECORDS = 5_000;
+const CHANNEL_OPTIONS = {
+  // Pings end the streams to a node that hangs.
+  "grpc.keepalive_time_ms": 5_000,
+  "grpc.keepalive_timeout_ms": 5_000,
+  "grpc.max_reconnect_backoff_ms": 2_000,
+  // A failed call is repeated at the next node instead.
+  "grpc.enable_retries": 0,
+};
 
 /** The messages and services of the router, as protoc describes them. */
 const DESCRIPTORS = "{{descriptors}}";
@@ -160,23 +172,80 @@ function readFile(variable: string): Buffer | null {
   return path ? readFileSync(path) : null;
 }
 
-function connect(): Client {
-  const [address = ""] = (process.env.CONVEYOR_SERVER ?? "127.0.0.1:50051").split(",");
+function connect(address: string): Client {
   const [ca, key, cert] = ["CA", "KEY", "CERT"].map((part) => readFile(`CONVEYOR_TLS__${part}`));
   const isSecure = ca || key || cert;
   return new Client(
     address,
     isSecure ? credentials.createSsl(ca, key, cert) : credentials.createInsecure(),
+    CHANNEL_OPTIONS,
   );
+}
+
+/** The nodes of the router. After a failed call, the next call goes to the next node. */
+class Router {
+  readonly #clients = (process.env.CONVEYOR_SERVER ?? "127.0.0.1:50051").split(",")
+    .map((address) => connect(address.trim()));
+  readonly #metadata = new Metadata();
+  #current = 0;
+
+  constructor() {
+    const token = process.env.CONVEYOR_TOKEN;
+    if (token) this.#metadata.set("authorization", `Bearer ${token}`);
+  }
+
+  get size(): number {
+    return this.#clients.length;
+  }
+
+  /** Calls a method such as `registry.ServiceRegistry/Register`. */
+  call(method: string, request: Message, timeoutMs = 10_000): Promise<Message> {
+    const [service = "", name = ""] = method.split("/");
+    const { path, requestSerialize, responseDeserialize } = definition(service)[name] as Message;
+    const node = this.#current;
+    return new Promise((resolve, reject) => {
+      this.#clients[node]!.makeUnaryRequest(
+        path,
+        requestSerialize,
+        responseDeserialize,
+        request,
+        this.#metadata,
+        { deadline: Date.now() + timeoutMs },
+        (error, response) => {
+          if (!error) return resolve(response);
+          this.#skip(node);
+          reject(error);
+        },
+      );
+    });
+  }
+
+  open(method: string, timeoutMs = Infinity): ClientDuplexStream<Message, Message> {
+    const [service = "", name = ""] = method.split("/");
+    const { path, requestSerialize, responseDeserialize } = definition(service)[name] as Message;
+    const node = this.#current;
+    const stream = this.#clients[node]!.makeBidiStreamRequest(
+      path,
+      requestSerialize,
+      responseDeserialize,
+      this.#metadata,
+      { deadline: Date.now() + timeoutMs },
+    );
+    return stream.on("error", () => this.#skip(node));
+  }
+
+  /** Several calls can fail at one node, and must not skip the next one too. */
+  #skip(node: number): void {
+    if (this.#current === node) this.#current = (node + 1) % this.size;
+  }
 }
 
 /** A registered service. */
 class Service {
   readonly id: string;
   readonly name: string;
+  readonly router = new Router();
   readonly #kind: string;
-  readonly #client = connect();
-  readonly #metadata = new Metadata();
   readonly #stop = new AbortController();
   #endpoint = { host: "127.0.0.1", port: 0 };
 
@@ -184,8 +253,6 @@ class Service {
     this.name = name;
     this.#kind = kind;
     this.id = `${name}-${randomUUID().slice(0, 8)}`;
-    const token = process.env.CONVEYOR_TOKEN;
-    if (token) this.#metadata.set("authorization", `Bearer ${token}`);
   }
 
   get stopped(): AbortSignal {
@@ -201,36 +268,12 @@ class Service {
     await sleep(ms, undefined, { signal: this.stopped }).catch(() => {});
   }
 
-  /** Calls a method such as `registry.ServiceRegistry/Register`. */
-  call(method: string, request: Message): Promise<Message> {
-    const [service = "", name = ""] = method.split("/");
-    const { path, requestSerialize, responseDeserialize } = definition(service)[name] as Message;
-    return new Promise((resolve, reject) => {
-      this.#client.makeUnaryRequest(
-        path,
-        requestSerialize,
-        responseDeserialize,
-        request,
-        this.#metadata,
-        { deadline: Date.now() + 10_000 },
-        (error, response) => error ? reject(error) : resolve(response),
-      );
-    });
-  }
-
-  open(method: string): ClientDuplexStream<Message, Message> {
-    const [service = "", name = ""] = method.split("/");
-    const { path, requestSerialize, responseDeserialize } = definition(service)[name] as Message;
-    return this.#client
-      .makeBidiStreamRequest(path, requestSerialize, responseDeserialize, this.#metadata);
-  }
-
   /** Serves until the process gets a signal. */
   async run(services: Record<string, Record<string, Handler>>): Promise<void> {
     for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => this.stop());
     const server = new Server();
     for (const [service, methods] of Object.entries(services)) {
-      server.addService(definition(service), handlers(methods));
+      server.addService(definition(service), handlers(this.id, methods));
     }
     server.addService(HEALTH, healthHandlers(this.stopped));
     const address = process.env.SERVICE_ADDR ?? "127.0.0.1:0";
@@ -250,54 +293,69 @@ class Service {
   }
 
   async #stayRegistered(): Promise<void> {
+    let ids: Message;
     while (!this.stopped.aborted) {
       try {
-        const { registration_id } = await this.call("registry.ServiceRegistry/Register", {
-          identity: {
-            service_id: this.id,
-            name: this.name,
-            service_type: `SERVICE_TYPE_${this.#kind}`,
-          },
-          endpoint: this.#endpoint,
-          heartbeat_interval: { seconds: HEARTBEAT_SECONDS },
-        });
-        log(`registered ${this.name} at ${this.#endpoint.host}:${this.#endpoint.port}`);
-        const ids = { service_id: this.id, registration_id };
-        await this.#sendHeartbeats(ids);
-        if (this.stopped.aborted) await this.call("registry.ServiceRegistry/Deregister", ids);
+        if (ids === undefined || !await this.#sendHeartbeat(ids)) ids = await this.#register();
+        await this.wait(HEARTBEAT_SECONDS * 1_000);
       } catch (error) {
-        log(`the router is not available: ${(error as Error).message}`);
-        await this.wait(1_000);
+        log(`a node of the router is not available: ${(error as Error).message}`);
+        await this.wait(RETRY_MS);
       }
     }
+    if (ids !== undefined) await this.#deregister(ids);
   }
 
-  /** Resolves when the service stops, or when its lease has expired and it has to register again. */
-  async #sendHeartbeats(ids: Message): Promise<void> {
-    const stream = this.open("registry.ServiceRegistry/Heartbeat");
-    let isOver = false;
-    const ended = new Promise<void>((resolve, reject) => {
-      stream.on("data", ({ acknowledged }: Message) => acknowledged || stream.end());
-      stream.on("end", resolve);
+  async #register(): Promise<Message> {
+    const { registration_id } = await this.router.call("registry.ServiceRegistry/Register", {
+      identity: {
+        service_id: this.id,
+        name: this.name,
+        service_type: `SERVICE_TYPE_${this.#kind}`,
+      },
+      endpoint: this.#endpoint,
+      heartbeat_interval: { seconds: HEARTBEAT_SECONDS },
+    });
+    log(`registered ${this.name} at ${this.#endpoint.host}:${this.#endpoint.port}`);
+    return { service_id: this.id, registration_id };
+  }
+
+  /** Returns false if the lease has expired. Each heartbeat has its own stream, for the timeout. */
+  #sendHeartbeat(ids: Message): Promise<boolean> {
+    const stream = this.router.open("registry.ServiceRegistry/Heartbeat", HEARTBEAT_TIMEOUT_MS);
+    return new Promise((resolve, reject) => {
+      stream.on("data", ({ acknowledged }: Message) => resolve(acknowledged));
+      stream.on("end", () => resolve(false));
       stream.on("error", reject);
-    }).finally(() => isOver = true);
-    ended.catch(() => {});
-    while (!isOver && !this.stopped.aborted) {
-      stream.write({ ...ids, health: { status: "HEALTH_STATUS_HEALTHY" } });
-      await Promise.race([this.wait(HEARTBEAT_SECONDS * 1_000), ended]);
+      stream.end({ ...ids, health: { status: "HEALTH_STATUS_HEALTHY" } });
+    });
+  }
+
+  async #deregister(ids: Message): Promise<void> {
+    for (let attempt = 0; attempt < this.router.size; attempt++) {
+      try {
+        await this.router.call("registry.ServiceRegistry/Deregister", ids, HEARTBEAT_TIMEOUT_MS);
+        return;
+      } catch (error) {
+        log(`cannot deregister: ${(error as Error).message}`);
+      }
     }
-    stream.end();
-    await ended;
   }
 }
 
 /** Handles one request at a time, so that the user's function runs only once at the same time. */
-function handlers(methods: Record<string, Handler>): Message {
+function handlers(serviceId: string, methods: Record<string, Handler>): Message {
   let last: Promise<unknown> = Promise.resolve();
   return Object.fromEntries(
     Object.entries(methods).map(([name, handle]) => [
       name,
-      ({ request }: ServerUnaryCall<Message, Message>, reply: sendUnaryData<Message>) => {
+      ({ request, metadata }: ServerUnaryCall<Message, Message>, reply: sendUnaryData<Message>) => {
+        // A call can be for an earlier service at this address. Older nodes send no id.
+        const [asked = serviceId] = metadata.get("conveyor-service-id");
+        if (asked !== serviceId) {
+          const details = `this is service ${serviceId}, not ${asked}`;
+          return reply({ code: Code.UNAVAILABLE, details });
+        }
         last = last.then(() => handle(request)).then(
           (response) => reply(null, response),
           (error) => reply(error),
@@ -336,9 +394,8 @@ type Read = (after: number) => AsyncIterable<unknown> | Iterable<unknown>;
 async function pushAll(service: Service, read: Read): Promise<void> {
   while (!service.stopped.aborted) {
     try {
-      const { offsets } = await service.call("checkpoint.CheckpointService/GetSourceOffset", {
-        source_id: service.name,
-      });
+      const method = "checkpoint.CheckpointService/GetSourceOffset";
+      const { offsets } = await service.router.call(method, { source_id: service.name });
       const after = Number(offsets.find(({ key }: Message) => key === 0)?.value ?? 0);
       log(`reading after number ${after}`);
       await push(service, read, after);
@@ -351,7 +408,7 @@ async function pushAll(service: Service, read: Read): Promise<void> {
 }
 
 async function push(service: Service, read: Read, after: number): Promise<void> {
-  const stream = service.open("source.SourceRouter/PushRecords");
+  const stream = service.router.open("source.SourceRouter/PushRecords");
   let [waiting, resumeAt] = [0, 0];
   const failed = new Promise<never>((_, reject) => stream.on("error", reject));
   const ended = new Promise<void>((resolve) => stream.on("end", resolve));
