@@ -58,10 +58,19 @@ export class NodeProcess {
     commandPrefix: readonly string[] = [],
     program: Program = PROGRAM,
   ): NodeProcess {
-    const [executable = "", ...args] = [...commandPrefix, ...nodeCommand(program)];
+    const command = [...commandPrefix, ...nodeCommand(program), "--log-format", "json", ...flags];
+    return NodeProcess.exec(command, env, program.cwd);
+  }
+
+  /** Runs a whole command line, which must select the log format `json`. */
+  static exec(
+    [executable = "", ...args]: readonly string[],
+    env: Readonly<Record<string, string>>,
+    cwd: string = PROGRAM.cwd,
+  ): NodeProcess {
     const command = new Deno.Command(executable, {
-      args: [...args, "--log-format", "json", ...flags],
-      cwd: program.cwd,
+      args,
+      cwd,
       env: { NO_COLOR: "1", ...env },
       stdin: "null",
       stdout: "piped",

@@ -1,5 +1,6 @@
 # Three nodes on one machine, for tests: docker compose -f compose.yaml up. Clients connect to
-# localhost:50051, :50061 or :50071. Build the image with `deno task image`.
+# localhost:50051, :50061 or :50071. The web page, webhooks and metrics are at localhost:9090, :9091 and
+# :9092. Build the image with `deno task image`.
 name: conveyor
 
 x-node: &node
@@ -30,7 +31,7 @@ services:
       CONVEYOR_NODE__ID: "1"
       CONVEYOR_NODE__RAFT_ADVERTISE_ADDR: node-1:50052
       CONVEYOR_NODE__PEERS: *peers
-    ports: ["127.0.0.1:50051:50051"]
+    ports: ["127.0.0.1:50051:50051", "127.0.0.1:9090:9090"]
     volumes: ["node-1:/data"]
   node-2:
     <<: *node
@@ -40,7 +41,7 @@ services:
       CONVEYOR_NODE__ID: "2"
       CONVEYOR_NODE__RAFT_ADVERTISE_ADDR: node-2:50052
       CONVEYOR_NODE__PEERS: *peers
-    ports: ["127.0.0.1:50061:50051"]
+    ports: ["127.0.0.1:50061:50051", "127.0.0.1:9091:9090"]
     volumes: ["node-2:/data"]
   node-3:
     <<: *node
@@ -50,7 +51,7 @@ services:
       CONVEYOR_NODE__ID: "3"
       CONVEYOR_NODE__RAFT_ADVERTISE_ADDR: node-3:50052
       CONVEYOR_NODE__PEERS: *peers
-    ports: ["127.0.0.1:50071:50051"]
+    ports: ["127.0.0.1:50071:50051", "127.0.0.1:9092:9090"]
     volumes: ["node-3:/data"]
 
 volumes:

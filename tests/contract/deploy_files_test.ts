@@ -3,10 +3,11 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { PodDisruptionBudget } from "kubernetes-models/policy/v1";
-import { Service } from "kubernetes-models/v1";
+import { ConfigMap, Service } from "kubernetes-models/v1";
 import { StatefulSet } from "kubernetes-models/apps/v1";
-import { parseAllDocuments, parseDocument } from "yaml";
+import { parseDocument } from "yaml";
 import { type Config, resolveConfig } from "../../lib/base/config/mod.ts";
+import { type Manifest, parseManifests, resolvePod } from "../support/kubernetes.ts";
 import { needs } from "../support/needs/mod.ts";
 import { ROOT, runCommand, withTempDir } from "../support/nodes.ts";
 
@@ -17,8 +18,12 @@ function read(...path: string[]): string {
   return Deno.readTextFileSync(join(DEPLOY, ...path));
 }
 
-function configOf(args: readonly string[], env: Readonly<Record<string, string>>): Config {
-  const resolution = resolveConfig({ args, env, readFile: () => undefined });
+function configOf(
+  args: readonly string[],
+  env: Readonly<Record<string, string>>,
+  files: ReadonlyMap<string, string> = new Map(),
+): Config {
+  const resolution = resolveConfig({ args, env, readFile: (path) => files.get(path) });
   assert.equal(resolution.kind, "run", JSON.stringify(resolution));
   return (resolution as Extract<typeof resolution, { kind: "run" }>).config;
 }
@@ -51,46 +56,26 @@ Deno.test("the image listens on all interfaces and stores its data in the volume
   assert.match(read("Containerfile"), /^EXPOSE 50051 50052 9090$/m);
 });
 
-const KINDS = { PodDisruptionBudget, Service, StatefulSet };
-
-// deno-lint-ignore no-explicit-any -- the schemas check the manifests
-type Manifest = any;
-
-function manifests(): Manifest[] {
-  return parseAllDocuments(read("kubernetes", "conveyor.yaml")).map((document) => document.toJS());
-}
+const KINDS = { ConfigMap, PodDisruptionBudget, Service, StatefulSet };
 
 function manifest(kind: string, name = "conveyor"): Manifest {
-  return manifests().find((one) => one.kind === kind && one.metadata.name === name);
+  return parseManifests().find((one) => one.kind === kind && one.metadata.name === name);
 }
 
 Deno.test("the Kubernetes manifests match the published schemas", () => {
-  assert.equal(manifests().length, 4);
-  for (const one of manifests()) {
+  assert.equal(parseManifests().length, 6);
+  for (const one of parseManifests()) {
     const Model = KINDS[one.kind as keyof typeof KINDS] as new (data: Manifest) => {
       validate(): void;
     };
     new Model(one).validate();
-    assert.throws(() => new Model({ ...one, spec: [] }).validate());
+    assert.throws(() => new Model({ ...one, spec: [], data: [] }).validate());
   }
 });
 
-/** Resolves variables and `$(NAME)` in arguments like the kubelet. */
 function podConfig(ordinal: number): Config {
-  const { spec } = manifest("StatefulSet");
-  const [container] = spec.template.spec.containers;
-  const fields: Record<string, string> = {
-    "metadata.name": `conveyor-${ordinal}`,
-    "metadata.labels['apps.kubernetes.io/pod-index']": String(ordinal),
-  };
-  const env: Record<string, string> = {};
-  for (const { name, value, valueFrom } of container.env) {
-    env[name] = value ?? fields[valueFrom.fieldRef.fieldPath];
-  }
-  const args = container.args.map((arg: string) =>
-    arg.replace(/\$\((\w+)\)/g, (_, name: string) => env[name] ?? assert.fail(name))
-  );
-  return configOf(args, { ...imageEnv(), ...env });
+  const { args, env, files } = resolvePod(ordinal);
+  return configOf(args, { ...imageEnv(), ...env }, files);
 }
 
 Deno.test("the pods form one cluster and store their data in volumes", () => {
@@ -128,7 +113,9 @@ Deno.test("services, probes and the disruption budget select the pods and their 
   assert.equal(budget.maxUnavailable, 1);
   const headless = manifest("Service", spec.serviceName).spec;
   assert.deepEqual([headless.clusterIP, headless.publishNotReadyAddresses], ["None", true]);
-  for (const { selector, ports } of [headless, manifest("Service").spec]) {
+  const web = manifest("Service", "conveyor-http").spec;
+  assert.deepEqual([web.ports[0].targetPort, web.sessionAffinity], ["http", "ClientIP"]);
+  for (const { selector, ports } of [headless, manifest("Service").spec, web]) {
     assert.deepEqual(selector, labels);
     for (const { port, targetPort } of ports) {
       assert.equal(
@@ -147,6 +134,7 @@ Deno.test("the compose file defines a cluster of three nodes with volumes and po
     assert.deepEqual(service.volumes, [`node-${id}:/data`]);
     assert.ok(`node-${id}` in volumes);
     assert.match(service.ports[0], /^127\.0\.0\.1:500[567]1:50051$/);
+    assert.equal(service.ports[1], `127.0.0.1:${9089 + id}:9090`);
     assert.deepEqual(service.healthcheck.test, ["CMD", "/conveyor-etl-router", "health"]);
     return configOf([], { ...imageEnv(), ...service.environment }).node;
   });

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { parseAllDocuments, parseDocument } from "yaml";
 import { resolveConfig } from "../../lib/base/config/mod.ts";
+import { resolvePod } from "../support/kubernetes.ts";
 import { ROOT } from "../support/nodes.ts";
 
 // deno-lint-ignore no-explicit-any -- manifests, whose shape other tests check
@@ -25,10 +26,10 @@ Deno.test("the certificate of the nodes is valid for every address at which they
   const peers: string = container.args.find((arg: string) => arg.startsWith("--peers="));
   const hosts = peers.replace("--peers=", "").split(",").map((peer) => peer.split(":")[0]);
   assert.equal(hosts.length, set.spec.replicas);
-  const service = manifests("conveyor.yaml").find(({ kind, spec }) => {
+  const services = manifests("conveyor.yaml").filter(({ kind, spec }) => {
     return kind === "Service" && spec.clusterIP !== "None";
   });
-  for (const host of [...hosts, service.metadata.name, "localhost"]) {
+  for (const host of [...hosts, ...services.map(({ metadata }) => metadata.name), "localhost"]) {
     assert.ok(node.spec.dnsNames.includes(host), host);
   }
   assert.deepEqual(node.spec.usages.slice(1), ["server auth", "client auth"]);
@@ -39,10 +40,8 @@ Deno.test("the certificate of the nodes is valid for every address at which they
 Deno.test("pods use TLS and authentication, and their probes do too", () => {
   const [set] = manifests("conveyor.yaml").filter(({ kind }) => kind === "StatefulSet");
   const [container] = set.spec.template.spec.containers;
-  const env = Object.fromEntries(
-    container.env.map(({ name, value = "1" }: Manifest) => [name, value]),
-  );
-  const resolution = resolveConfig({ args: [], env, readFile: () => undefined });
+  const { args, env, files } = resolvePod(1);
+  const resolution = resolveConfig({ args, env, readFile: (path) => files.get(path) });
   assert.equal(resolution.kind, "run", JSON.stringify(resolution));
   const { tls, security } = resolution.kind === "run" ? resolution.config : assert.fail();
   assert.ok(tls.grpc?.ca && tls.raft?.ca && tls.http?.ca && security.adminTokenFile);

@@ -33,12 +33,13 @@ metadata:
 spec:
   secretName: conveyor-node-tls
   commonName: conveyor-node
-  # The Raft addresses of all nodes, the service of the clients, and the node itself.
+  # The Raft addresses of all nodes, the services of the clients, and the node itself.
   dnsNames:
     - conveyor-1.conveyor-raft
     - conveyor-2.conveyor-raft
     - conveyor-3.conveyor-raft
     - conveyor
+    - conveyor-http
     - localhost
   ipAddresses: ["127.0.0.1"]
   # Nodes are also clients of each other.

@@ -6,8 +6,24 @@
 # To try it without both, replace the volumes `tls` and `admin`, their mounts and their variables by the
 # argument --insecure, and remove `scheme: HTTPS` from the probes.
 #
-# The ordinal of a pod is the id of its node, and its name in the headless service is the Raft address.
-# The members are fixed at the first start: increasing `replicas` does not add nodes to the cluster.
+# Webhooks post to https://conveyor-http:9090/push/PIPELINE. For the web page at https://localhost:9090:
+#
+#   kubectl port-forward service/conveyor-http 9090
+#
+# The name of a pod in the headless service is its Raft address. The members are fixed at the first start:
+# increasing `replicas` does not add nodes to the cluster.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: conveyor-nodes
+  labels: { app.kubernetes.io/name: conveyor-etl-router }
+data:
+  # The settings file of each pod. A pod that has lost its volume needs a new id: see "A lost volume in
+  # Kubernetes" in docs/cluster.md. Keep the ids when you take this manifest from a later release.
+  conveyor-1.yaml: "node: { id: 1 }"
+  conveyor-2.yaml: "node: { id: 2 }"
+  conveyor-3.yaml: "node: { id: 3 }"
+---
 apiVersion: v1
 kind: Service
 metadata:
@@ -31,6 +47,19 @@ spec:
   selector: { app.kubernetes.io/name: conveyor-etl-router }
   ports:
     - { name: grpc, port: 50051, targetPort: grpc }
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: conveyor-http
+  labels: { app.kubernetes.io/name: conveyor-etl-router }
+spec:
+  # For webhooks, the web page and the HTTP API. A browser's session is known only to the node at which it
+  # signed in, so an Ingress needs sticky sessions too.
+  sessionAffinity: ClientIP
+  selector: { app.kubernetes.io/name: conveyor-etl-router }
+  ports:
+    - { name: http, port: 9090, targetPort: http }
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -86,14 +115,12 @@ spec:
         - name: node
           image: conveyor-etl-router:0.5.0
           args:
+            - --config=/nodes/$(POD_NAME).yaml
             - --raft-advertise-addr=$(POD_NAME).conveyor-raft:50052
             - --peers=conveyor-1.conveyor-raft:50052,conveyor-2.conveyor-raft:50052,conveyor-3.conveyor-raft:50052
           env:
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
-            - name: CONVEYOR_NODE__ID
-              valueFrom:
-                fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" }
             - { name: CONVEYOR_NODE__LISTEN_ADDR, value: "0.0.0.0:50051" }
             - { name: CONVEYOR_NODE__RAFT_ADDR, value: "0.0.0.0:50052" }
             - { name: CONVEYOR_HTTP__LISTEN_ADDR, value: "0.0.0.0:9090" }
@@ -132,10 +159,12 @@ spec:
             - { name: data, mountPath: /data }
             - { name: tls, mountPath: /tls, readOnly: true }
             - { name: admin, mountPath: /admin, readOnly: true }
+            - { name: nodes, mountPath: /nodes, readOnly: true }
       volumes:
         # cert-manager renews the certificate, and nodes use it without a restart.
         - { name: tls, secret: { secretName: conveyor-node-tls, defaultMode: 0440 } }
         - { name: admin, secret: { secretName: conveyor-admin, defaultMode: 0440 } }
+        - { name: nodes, configMap: { name: conveyor-nodes } }
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:
