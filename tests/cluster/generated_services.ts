@@ -88,9 +88,10 @@ async function checkServiceId(node: ClusterNode, language: Language, sink: Runni
     details: `this is service ${found!.service_id}, not billing-1`,
   });
   await write("with its id", found!.service_id);
+  await write("in a list", `billing-1,${found!.service_id.replace("-", "%2D")}`);
   await write("without an id");
-  const notes = (await sink.readOutput()).match(/for another|with its id|without an id/g);
-  assert.deepEqual(notes, ["with its id", "without an id"]);
+  const notes = (await sink.readOutput()).match(/for another|with its id|in a list|without an id/g);
+  assert.deepEqual(notes, ["with its id", "in a list", "without an id"]);
 }
 
 export async function checkFailover(

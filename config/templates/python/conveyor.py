@@ -22,6 +22,7 @@ import uuid
 from collections.abc import Callable, Iterator
 from concurrent import futures
 from typing import Any
+from urllib.parse import unquote
 
 import grpc
 from google.protobuf import descriptor_pb2, descriptor_pool, message_factory
@@ -279,9 +280,9 @@ class Service:
 
 
 def check_service_id(own: str, context: grpc.ServicerContext) -> None:
-    """A call can be for an earlier service at this address. Older nodes send no id."""
-    asked = dict(context.invocation_metadata()).get("conveyor-service-id", own)
-    if asked != own:
+    """A call can be for an earlier service at this address. It lists percent-encoded ids, or none."""
+    asked = dict(context.invocation_metadata()).get("conveyor-service-id")
+    if asked is not None and own not in map(unquote, asked.split(",")):
         context.abort(grpc.StatusCode.UNAVAILABLE, f"this is service {own}, not {asked}")
 
 

@@ -28,6 +28,7 @@ import { Buffer } from "node:buffer";
 import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
 import process from "node:process";
+import { unescape } from "node:querystring";
 import { setImmediate } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -350,9 +351,9 @@ function handlers(serviceId: string, methods: Record<string, Handler>): Message 
     Object.entries(methods).map(([name, handle]) => [
       name,
       ({ request, metadata }: ServerUnaryCall<Message, Message>, reply: sendUnaryData<Message>) => {
-        // A call can be for an earlier service at this address. Older nodes send no id.
-        const [asked = serviceId] = metadata.get("conveyor-service-id");
-        if (asked !== serviceId) {
+        // A call can be for an earlier service at this address. It lists percent-encoded ids, or none.
+        const asked = metadata.get("conveyor-service-id").join();
+        if (asked !== "" && !asked.split(",").map((id) => unescape(id)).includes(serviceId)) {
           const details = `this is service ${serviceId}, not ${asked}`;
           return reply({ code: Code.UNAVAILABLE, details });
         }
