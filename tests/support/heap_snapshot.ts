@@ -59,7 +59,8 @@ function findParents(
   const countField = meta.node_fields.indexOf("edge_count");
   const weak = meta.edge_types[0].indexOf("weak");
   const firstEdges = new Uint32Array(nodes.length);
-  for (let node = 0, edge = 0; node < nodes.length; node += meta.node_fields.length) {
+  let edge = 0;
+  for (let node = 0; node < nodes.length; node += meta.node_fields.length) {
     firstEdges[node] = edge;
     edge += EDGE_FIELDS * nodes[node + countField]!;
   }
