@@ -1,6 +1,7 @@
 // Commands and readings for the tests of state that is bounded.
 
 import assert from "node:assert/strict";
+import { join } from "@std/path";
 import { run } from "../../lib/app/cli/fixtures_test.ts";
 import { type ClusterNode, PROTOS } from "../support/cluster.ts";
 import { until } from "../support/until.ts";
@@ -52,5 +53,35 @@ export async function assertRightTime(node: ClusterNode, name: string): Promise<
       from <= seconds && seconds <= Date.now() / 1_000,
       new Date(seconds * 1_000).toISOString(),
     );
+  }
+}
+
+/** Applies the pipeline `spool`, which copies `in/*.jsonl` to `out.jsonl`. */
+export async function applySpool(node: ClusterNode, folder: string): Promise<void> {
+  const manifest = join(folder, "pipeline.yaml");
+  await Deno.mkdir(join(folder, "in"));
+  await Deno.writeTextFile(
+    manifest,
+    JSON.stringify({
+      apiVersion: "conveyor.etl/v1",
+      kind: "Pipeline",
+      metadata: { name: "spool" },
+      spec: {
+        node: node.id,
+        source: { file: join(folder, "in", "*.jsonl") },
+        sink: { file: join(folder, "out.jsonl") },
+      },
+    }),
+  );
+  await command(node, "apply", "-f", manifest);
+}
+
+/** The ids in the output of `spool`, sorted. */
+export function delivered(folder: string): string[] {
+  try {
+    return Deno.readTextFileSync(join(folder, "out.jsonl")).match(/(?<="id":")\w+/g)?.sort() ?? [];
+  } catch (error) {
+    if (error instanceof Deno.errors.NotFound) return [];
+    throw error;
   }
 }

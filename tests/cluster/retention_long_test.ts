@@ -6,7 +6,15 @@ import { PROTOS, type TestCluster, withNodes } from "../support/cluster.ts";
 import { withTempDir } from "../support/nodes.ts";
 import { ShiftedClock, YEAR_MS } from "../support/shifted_clock.ts";
 import { until } from "../support/until.ts";
-import { assertRightTime, command, listed, metricsOf, untilWarns } from "./retention.ts";
+import {
+  applySpool,
+  assertRightTime,
+  command,
+  delivered,
+  listed,
+  metricsOf,
+  untilWarns,
+} from "./retention.ts";
 
 const { CommitGroupOffset, CommitOffset, ReportWatermark, SaveCheckpoint } = PROTOS.checkpoint;
 
@@ -34,15 +42,6 @@ Deno.test("the state of a cluster is bounded", (t) =>
     })
   ));
 
-function delivered(folder: string): string[] {
-  try {
-    return Deno.readTextFileSync(join(folder, "out.jsonl")).match(/(?<="id":")\w+/g)?.sort() ?? [];
-  } catch (error) {
-    if (error instanceof Deno.errors.NotFound) return [];
-    throw error;
-  }
-}
-
 async function deliver(folder: string, id: string): Promise<void> {
   const count = delivered(folder).length;
   await Deno.writeTextFile(join(folder, "in", `${id}.jsonl`), `{"id":"${id}"}\n`);
@@ -51,22 +50,7 @@ async function deliver(folder: string, id: string): Promise<void> {
 
 async function forgetFiles(cluster: TestCluster, folder: string): Promise<void> {
   const node = await cluster.follower();
-  const manifest = join(folder, "pipeline.yaml");
-  await Deno.mkdir(join(folder, "in"));
-  await Deno.writeTextFile(
-    manifest,
-    JSON.stringify({
-      apiVersion: "conveyor.etl/v1",
-      kind: "Pipeline",
-      metadata: { name: "spool" },
-      spec: {
-        node: node.id,
-        source: { file: join(folder, "in", "*.jsonl") },
-        sink: { file: join(folder, "out.jsonl") },
-      },
-    }),
-  );
-  await command(node, "apply", "-f", manifest);
+  await applySpool(node, folder);
   await Deno.writeTextFile(join(folder, "in", "stays.jsonl"), '{"id":"stays"}\n');
   await until("the first file is delivered", () => delivered(folder).length === 1 || undefined);
   await deliver(folder, "goes");

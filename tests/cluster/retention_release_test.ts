@@ -3,12 +3,21 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { MIB } from "../../lib/base/mod.ts";
-import { type ClusterNode, PROTOS, withNodes } from "../support/cluster.ts";
+import { type ClusterNode, PROTOS, withCluster, withNodes } from "../support/cluster.ts";
+import { run } from "../support/commands.ts";
 import { withTempDir } from "../support/nodes.ts";
 import { ShiftedClock, YEAR_MS } from "../support/shifted_clock.ts";
 import { until } from "../support/until.ts";
 import { checkOut, RELEASE_0_5_0 } from "./released_program.ts";
-import { assertRightTime, command, listed, metricsOf, untilWarns } from "./retention.ts";
+import {
+  applySpool,
+  assertRightTime,
+  command,
+  delivered,
+  listed,
+  metricsOf,
+  untilWarns,
+} from "./retention.ts";
 
 const { CommitGroupOffset, SaveCheckpoint } = PROTOS.checkpoint;
 
@@ -93,3 +102,44 @@ Deno.test("idle groups and expired tokens are removed, also across a restart", (
     assert.deepEqual(await listed(node, "groups", "group_offsets"), []);
   });
 });
+
+Deno.test("an older disk does not bring back the records of a forgotten file", () =>
+  withTempDir((folder) => {
+    const env = { CONVEYOR_RETENTION__FILES_SECS: "1", CONVEYOR_STEPS__PATHS: folder };
+    return withCluster({ env }, async (cluster) => {
+      const node = cluster.node(1);
+      const write = (id: string) =>
+        Deno.writeTextFile(join(folder, "in", `${id}.jsonl`), `{"id":"${id}"}\n`);
+      const shows = (text: string) =>
+        until(
+          text,
+          async () =>
+            (await command(node, "describe", "pipeline", "spool")).includes(text) || undefined,
+        );
+      await applySpool(node, folder);
+      await command(node, "pause", "spool");
+      await write("old");
+      await shows("1 waiting");
+      await node.stop();
+      await run("cp", "-a", node.dataDir, join(folder, "older"));
+
+      await node.restart();
+      await command(node, "resume", "spool");
+      await shows("1 delivered");
+      await Deno.remove(join(folder, "in", "old.jsonl"));
+      await until(
+        "the file is forgotten",
+        async () => (await listed(node, "offsets")).length === 0 || undefined,
+        { everyMs: 100 },
+      );
+      await node.stop();
+      for (const name of ["records.kv", "records.mark"]) {
+        await Deno.copyFile(join(folder, "older", name), join(node.dataDir, name));
+      }
+
+      await node.restart();
+      await write("new");
+      await shows("2 accepted: 2 delivered, 0 filtered, 0 dead, 0 waiting");
+      assert.deepEqual(delivered(folder), ["new", "old"]);
+    });
+  }));

@@ -1,17 +1,18 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { systemClock } from "../../base/system.ts";
-import { withTempDir } from "../../../tests/support/nodes.ts";
+import { SourceRun, testContext, withFolder } from "../../steps/fixtures_test.ts";
 import { FilePattern } from "./file_pattern.ts";
 import { encodeListed } from "./file_position.ts";
 import { wasRemoved } from "./gone_files.ts";
+import { FILE_SOURCE } from "./source.ts";
 
 function positionAt(changedMs: number): Uint8Array {
   return encodeListed({ inode: 1, size: 1, modifiedMs: changedMs, changedMs }, true);
 }
 
 Deno.test("a file counts as removed only if its folder has changed after it", () =>
-  withTempDir(async (folder) => {
+  withFolder(async (folder) => {
     const older = positionAt(Date.now() - 60_000);
     // As on a volume that was mounted on this folder.
     const newer = positionAt(Date.now() + 60_000);
@@ -22,13 +23,13 @@ Deno.test("a file counts as removed only if its folder has changed after it", ()
   }));
 
 Deno.test("a link to a missing file does not count as removed", () =>
-  withTempDir(async (folder) => {
+  withFolder(async (folder) => {
     await Deno.symlink(join(folder, "volume", "a.jsonl"), join(folder, "a.jsonl"));
     assert.equal(await wasRemoved(positionAt(0), join(folder, "a.jsonl"), Date.now()), false);
   }));
 
 Deno.test("a pattern whose folder is missing has no time of change", () =>
-  withTempDir(async (folder) => {
+  withFolder(async (folder) => {
     const pattern = new FilePattern(
       join(folder, "in", "*.jsonl"),
       systemClock,
@@ -39,4 +40,23 @@ Deno.test("a pattern whose folder is missing has no time of change", () =>
     await Deno.mkdir(join(folder, "in"));
     await pattern.match();
     assert.equal(typeof pattern.changedMs, "number");
+  }));
+
+Deno.test("a removed file leaves the partitions, also if the source was opened again after an error", () =>
+  withFolder(async (folder) => {
+    const { signal } = new AbortController();
+    // The folder then counts as settled, and is not listed again.
+    const clock = { ...systemClock, wall: () => Date.now() + 60_000 };
+    const context = testContext({ folder, clock, endsWithInput: false });
+    const options = FILE_SOURCE.options.parse({ path: join(folder, "*.jsonl") });
+    await Deno.writeTextFile(join(folder, "a.jsonl"), "1\n");
+    const first = await FILE_SOURCE.create(options, context, undefined);
+    const [partition = 0] = await first.partitions(signal);
+    const run = new SourceRun(first, { partition });
+    await run.waitFor(1);
+    await Deno.remove(join(folder, "a.jsonl"));
+    const second = await FILE_SOURCE.create(options, context, first);
+    await second.partitions(signal);
+    await assert.rejects(run.stop(), { code: "cancelled" });
+    assert.deepEqual(await second.partitions(signal), []);
   }));

@@ -169,6 +169,10 @@ type Shared = {
   readonly running: Map<number, string>;
   /** Paths that were read, until their removal is certain. */
   readonly left: Map<number, string>;
+  /** Whether a path has left `running` since the last list of partitions. */
+  hasFewerRuns: boolean;
+  /** The pattern, once it has matched a file. */
+  matchedPattern: string | undefined;
 };
 
 class FileSource implements SourceStep {
@@ -179,7 +183,6 @@ class FileSource implements SourceStep {
   /** Set if an option names or types the columns. */
   readonly #inputs: InputTables | undefined;
   #matched: readonly string[] = [];
-  #hasMatched = false;
   #sinceMs: Millis | undefined;
   /** Partitions whose files were unfinished at the start, and that have not run since. */
   #unfinished: Set<number> | undefined;
@@ -203,6 +206,8 @@ class FileSource implements SourceStep {
       folders: new FolderNames(context.clock),
       running: new Map(),
       left: new Map(),
+      hasFewerRuns: false,
+      matchedPattern: undefined,
     };
     if (isPattern(path)) {
       const checkFolder = (folder: string) => context.files.resolve(folder, "list");
@@ -229,11 +234,13 @@ class FileSource implements SourceStep {
         number
       ),
     );
-    this.#hasMatched ||= matched.length > 0 || this.#shared.running.size > 0;
-    if (!this.#hasMatched && unfinished.size === 0) {
+    const shared = this.#shared;
+    if (matched.length > 0 || shared.running.size > 0) shared.matchedPattern = this.options.path;
+    if (shared.matchedPattern !== this.options.path && unfinished.size === 0) {
       throw new PermanentError(`${this.options.path} matches no file`);
     }
-    if (matched !== this.#matched || this.#partitions === undefined) {
+    if (matched !== this.#matched || this.#partitions === undefined || shared.hasFewerRuns) {
+      shared.hasFewerRuns = false;
       [this.#matched, this.#paths] = [matched, this.#toPartitions(matched)];
       this.#partitions = [...new Set([...this.#paths.keys(), ...unfinished])];
     }
@@ -279,7 +286,7 @@ class FileSource implements SourceStep {
     // The run goes on without its file, since that can be back before the next listing.
     const onPresence = (isPresent: boolean) => {
       if (isPresent) running.set(partition, name);
-      else if (running.delete(partition)) this.#partitions = undefined;
+      else if (running.delete(partition)) this.#shared.hasFewerRuns = true;
     };
     const reader = new PathReader(
       {
