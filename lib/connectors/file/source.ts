@@ -117,7 +117,7 @@ The offset of a finished file is kept while the file matches the pattern. After 
 [\`retention.files_secs\`](../configuration.md), 7 days by default, and for at most ${
     groupDigits(RETENTION_LIMITS.gonePartitions)
   } files of a source.
-A file that comes back later is read again. It gets a warning if it is older than the removal of a forgotten file.
+With \`exactlyOnce\`, only that number applies. A file that comes back later is read again. It gets a warning if it is older than the removal of a forgotten file.
 
 No file is forgotten while the folder is missing, cannot be listed, or is older than the file, as an empty mount point is.`,
   example: "file: { path: orders.jsonl, follow: true }",

@@ -27,6 +27,8 @@ export type PartitionRetirementOptions = {
   readonly retentionMs: Millis;
   /** A job is too short to watch an input, so it trusts the wall clock. */
   readonly isJob: boolean;
+  /** Such a sink detects a restore of its database by the partitions, so only their number is limited. */
+  readonly hasExactlyOnce: () => boolean;
 };
 
 type Entry = readonly [partition: number, committed: SourceOffset];
@@ -90,11 +92,12 @@ export class PartitionRetirement {
     const before = this.#knownSince;
     this.#knownSince = new Map(marked.map(([number]) => [number, before.get(number) ?? now]));
     const observedMs = isJob ? 0 : Math.min(retentionMs, RETENTION_LIMITS.observedGoneMs);
+    const expires = !this.options.hasExactlyOnce();
     const excessCount = marked.length - RETENTION_LIMITS.gonePartitions;
     return marked.toSorted(([, a], [, b]) => (a.goneAt ?? 0) - (b.goneAt ?? 0))
       .filter(([number, { goneAt = wallMs }], rank) => {
         const isObserved = now - (before.get(number) ?? now) >= observedMs;
-        return rank < excessCount || (isObserved && wallMs - goneAt >= retentionMs);
+        return rank < excessCount || (expires && isObserved && wallMs - goneAt >= retentionMs);
       });
   }
 

@@ -145,7 +145,12 @@ export class RunningSource {
     };
     const { retention } = options;
     this.#retirement = kind.forgetsPartitions && retention !== undefined
-      ? new PartitionRetirement({ ...this.#options, ...retention, isJob: origin.isJob })
+      ? new PartitionRetirement({
+        ...this.#options,
+        ...retention,
+        isJob: origin.isJob,
+        hasExactlyOnce: context.hasExactlyOnce,
+      })
       : undefined;
   }
 
