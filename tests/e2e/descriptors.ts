@@ -39,14 +39,24 @@ export async function metric(node: TestNode, series: string): Promise<number> {
   return Number(text.split("\n").find((line) => line.startsWith(`${series} `))?.split(" ")[1]);
 }
 
-/** Opens connections that send nothing, a few at a time so that the kernel drops none. */
-export async function flood(port: number, count: number): Promise<Disposable> {
+/** Resolves when the kernel has made the connection, which the node may not have accepted yet. */
+export function openConnection(port: number): Promise<Socket> {
+  return new Promise((resolve) => {
+    const socket = connect({ host: "127.0.0.1", port }, () => resolve(socket));
+    socket.on("error", () => resolve(socket));
+  });
+}
+
+/** Opens connections that send nothing. */
+export async function flood(node: TestNode, name: Port, count: number): Promise<Disposable> {
+  const port = await portOf(node, name);
   const sockets: Socket[] = [];
-  const open = (): Promise<unknown> =>
-    new Promise((resolve) => {
-      sockets.push(connect({ host: "127.0.0.1", port }, () => resolve(0)).on("error", resolve));
-    });
-  while (sockets.length < count) await Promise.all(Array.from({ length: 10 }, open));
+  while (sockets.length < count) {
+    // The node accepts during this call. A full backlog would delay each connection by seconds.
+    await node.list();
+    sockets.push(...await Promise.all(Array.from({ length: 20 }, () => openConnection(port))));
+  }
+  await node.list();
   return { [Symbol.dispose]: () => sockets.forEach((socket) => socket.destroy()) };
 }
 
@@ -63,7 +73,7 @@ export function checkFloods(limit: number, allowed: number): Promise<void> {
   return withNode(async (node) => {
     await node.register(registerRequest("before"));
     for (const name of PORTS) {
-      using _flood = await flood(await portOf(node, name), limit + 76);
+      using _flood = await flood(node, name, limit + 76);
       await node.register(registerRequest(name));
       assert.equal((await request(node, "/livez")).status, 200);
       assert.equal(await metric(node, "process_max_fds"), limit);

@@ -7,9 +7,9 @@ import { until } from "../support/until.ts";
 import {
   assertServes,
   checkFloods,
-  flood,
   limitedTo,
   metric,
+  openConnection,
   portOf,
   PORTS,
   request,
@@ -27,7 +27,7 @@ Deno.test("ports that die without descriptors fail /livez, and then listen again
     assert.equal((await request(node, "/livez", agent)).status, 200);
 
     await setLimit(3);
-    for (const name of PORTS) (await flood(await portOf(node, name), 1))[Symbol.dispose]();
+    for (const name of PORTS) (await openConnection(await portOf(node, name))).destroy();
     const answer = await until("/livez names all ports", async () => {
       const { status, text } = await request(node, "/livez", agent);
       return JSON.parse(text).dead_ports?.length === PORTS.length ? status : undefined;

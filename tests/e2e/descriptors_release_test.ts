@@ -3,7 +3,7 @@ import { run } from "../support/commands.ts";
 import { needs } from "../support/needs/mod.ts";
 import { withNode } from "../support/nodes.ts";
 import { until } from "../support/until.ts";
-import { checkFloods, flood, limitedTo, metric, portOf } from "./descriptors.ts";
+import { checkFloods, flood, limitedTo, metric } from "./descriptors.ts";
 
 Deno.test("a node with 128 descriptors serves during and after floods of its ports", () =>
   checkFloods(128, 24));
@@ -12,7 +12,7 @@ Deno.test("a node finds a higher limit before it reaches it, and counts its desc
   withNode(async (node) => {
     await needs("prlimit");
     assert.equal(await metric(node, "process_max_fds"), NaN);
-    using _flood = await flood(await portOf(node, "grpc"), 1_600);
+    using _flood = await flood(node, "grpc", 1_600);
     const warning = await node.process.event(/^closing connections to the grpc port/);
     assert.equal(warning.descriptors, 1_500);
     await until("the metric agrees with the kernel", async () => {
