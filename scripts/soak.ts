@@ -69,6 +69,12 @@ await runProgram(async (args) => {
   });
   const problems = findProblems(outcome);
   console.log(`\n${formatFigures(outcome)}\n`);
-  console.log(problems.length === 0 ? "passed" : `failed:\n${problems.join("\n")}`);
-  return problems.length === 0 ? 0 : 1;
+  if (problems.length === 0) {
+    console.log("passed");
+    return 0;
+  }
+  const logFile = await Deno.makeTempFile({ prefix: "conveyor-soak-", suffix: ".log" });
+  await Deno.writeTextFile(logFile, outcome.nodeLogs);
+  console.log(`failed; the nodes' logs are in ${logFile}\n${problems.join("\n")}`);
+  return 1;
 });

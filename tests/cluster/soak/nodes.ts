@@ -1,6 +1,7 @@
 // The three nodes of a soak, each with the probe.
 
 import { fromFileUrl, join } from "@std/path";
+import type { NodeProcess } from "../../../scripts/node_process.ts";
 import type { Program } from "../../../scripts/program.ts";
 import type { ClusterNode, TestCluster } from "../../support/cluster.ts";
 import { ADMIN_TOKEN } from "./clients.ts";
@@ -32,6 +33,7 @@ export class SoakNodes {
   readonly stepsDir: string;
   /** Nodes that have been asked to stop, or do not serve yet. */
   readonly #restarting = new Set<ClusterNode>();
+  readonly #processes: [nodeId: number, process: NodeProcess][] = [];
 
   constructor(
     private readonly cluster: TestCluster,
@@ -44,6 +46,13 @@ export class SoakNodes {
 
   get serving(): ClusterNode[] {
     return this.cluster.running.filter((node) => !this.#restarting.has(node));
+  }
+
+  /** The output of all processes so far. */
+  describe(): string {
+    return this.#processes.map(([id, process]) => `--- node ${id}\n${process.describe()}\n`).join(
+      "",
+    );
   }
 
   async start(): Promise<void> {
@@ -77,6 +86,7 @@ export class SoakNodes {
       flags: ["--admin-token-file", this.#tokenFile],
       env,
     });
+    this.#processes.push([node.id, node.process]);
     node.process.exited.then(({ code, signal, errors }) => {
       if (this.#restarting.has(node)) return;
       this.onEnd(`node ${node.id} has ended with ${signal ?? `exit code ${code}`}\n${errors}`);

@@ -17,6 +17,7 @@ export type Outcome = {
   readonly errors: readonly string[];
   /** CPU time of the nodes and the clients in the last third, as a share of one core. */
   readonly cores: number;
+  readonly nodeLogs: string;
 };
 
 const LISTED = 5;

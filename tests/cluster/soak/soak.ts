@@ -87,6 +87,7 @@ class Soak {
       cycles: this.#cycles,
       errors: [...this.#errors],
       cores,
+      nodeLogs: this.#nodes.describe(),
     };
   }
 
