@@ -173,7 +173,8 @@ export class LeaseManager {
   async #suspend({ serviceId, registrationId }: Service, newerId: string): Promise<void> {
     const { propose, logger } = this.#options;
     this.#grantIfMissing(serviceId);
-    this.#leases?.cutShort(serviceId, this.#time.maxElapsed());
+    // `maxElapsed` falls after a slow round, and a deadline above it would look like a heartbeat.
+    this.#leases?.cutShort(serviceId, this.#time.elapsed());
     await propose({ type: "expire_lease", serviceId, registrationId });
     logger.warn(SUSPENDED, { service: serviceId, newer: newerId });
   }

@@ -580,3 +580,15 @@ Deno.test("a registration does not succeed before the older service is suspended
   leader.fails = true;
   await assert.rejects(leader.manager.suspendDisplaced("new"), { code: "outcome_unknown" });
 });
+
+Deno.test("a suspension holds if a slow round of confirmation ends while it is in the log", async () => {
+  const leader = startLeader();
+  for (const name of ["old", "new"]) leader.register(name, INTERVAL, { serviceType: "sink", name });
+  leader.confirmed = sleep(leader.time, 600);
+  await leader.time.advance(590);
+  leader.delay = 20;
+  const suspended = leader.manager.suspendDisplaced("new");
+  await leader.time.advance(INTERVAL);
+  await suspended;
+  assert.equal(leader.healthOf("old"), "expired");
+});
