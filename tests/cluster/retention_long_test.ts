@@ -3,9 +3,12 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { PROTOS, type TestCluster, withNodes } from "../support/cluster.ts";
+import { GrpcClient } from "../support/grpc_client.ts";
 import { withTempDir } from "../support/nodes.ts";
 import { ShiftedClock, YEAR_MS } from "../support/shifted_clock.ts";
+import { recordsOf, SourceStream } from "../support/source_stream.ts";
 import { until } from "../support/until.ts";
+import { createPipeline } from "../support/user_pipelines.ts";
 import {
   applySpool,
   assertRightTime,
@@ -106,6 +109,7 @@ async function correctClock(cluster: TestCluster, clocks: readonly ShiftedClock[
 async function fillState(cluster: TestCluster, folder: string): Promise<void> {
   const node = await cluster.leader();
   const { client } = node;
+  await createPipeline(client, { id: "pushed", edges: [["till", "absent"]], services: {} });
   const id = (i: number) => `${i}`.padEnd(200, "x");
   const commit = (i: number, offset: number) =>
     client.tryCall(CommitGroupOffset, { group_id: id(i), source_id: id(i), offset });
@@ -122,6 +126,11 @@ async function fillState(cluster: TestCluster, folder: string): Promise<void> {
   for (const result of refused) {
     assert.ok(result.type !== "done" && /limits\.max_state_bytes/.test(result.details));
   }
+  const pusher = new GrpcClient(node.addresses.grpc);
+  const stream = new SourceStream(pusher);
+  stream.send({ records: recordsOf("till", [1, 1], () => Uint8Array.of(1)) });
+  assert.match(JSON.stringify(await stream.end()), /limits\.max_state_bytes/);
+  pusher.close();
   assert.equal((await commit(0, 2)).type, "done");
   await client.call(SaveCheckpoint, { service_id: "new", data: new Uint8Array(10) });
   await untilWarns(node, /of limits\.max_state_bytes, mostly for group offsets/);

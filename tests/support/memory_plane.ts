@@ -241,6 +241,8 @@ export class MemoryPlane implements ControlPlane {
     for (const listener of this.#ownershipListeners) listener.replaced();
   }
 
+  checkRoom(): void {}
+
   watchState(listener: () => void): () => void {
     this.#stateListeners.add(listener);
     return () => void this.#stateListeners.delete(listener);

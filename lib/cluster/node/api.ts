@@ -260,6 +260,9 @@ export interface ControlPlane {
   /** Returns a function that ends the watch. */
   watchOwnership(listener: OwnershipListener): () => void;
 
+  /** Throws ConveyorError `resource_exhausted` if the state has no room for a new name of this size. */
+  checkRoom(bytes: number): void;
+
   /** Calls `listener` after every change of `localState`. Returns a function that ends the watch. */
   watchState(listener: () => void): () => void;
 

@@ -178,12 +178,17 @@ export class NodeControlPlane implements ControlPlane {
    * limits, but their states must be equal. Concurrent writes can exceed the limit slightly.
    */
   #checkSize(command: Command, bytes: number): void {
-    const { entryBytes, stateBytes, maxStateBytes } = this.#options;
+    const { entryBytes } = this.#options;
     if (bytes > entryBytes) {
       const message = `command is ${bytes} bytes; the limit is ${entryBytes}`;
       throw new ConveyorError("resource_exhausted", message);
     }
-    if (!addsName(this.localState, command) || stateBytes() + bytes <= maxStateBytes) return;
+    if (addsName(this.localState, command)) this.checkRoom(bytes);
+  }
+
+  checkRoom(bytes: number): void {
+    const { stateBytes, maxStateBytes } = this.#options;
+    if (stateBytes() + bytes <= maxStateBytes) return;
     const message = `replicated state is about ${stateBytes()} bytes and would grow by ${bytes}; ` +
       `the limit is ${maxStateBytes} (limits.max_state_bytes); delete what is unused, or raise it`;
     throw new ConveyorError("resource_exhausted", message);

@@ -21,6 +21,8 @@ export type ResumedOffsets = Map<number, bigint>;
 export interface PushClient {
   /** Undefined if the source doesn't say where it has resumed. */
   readonly resumedOffsets?: ResumedOffsets | undefined;
+  /** A built-in source has a fixed number of partitions, which the limit of the state does not refuse. */
+  readonly isBuiltIn?: boolean;
   /** Aborted when the source disconnects. Its unstored records are dropped. */
   readonly signal: AbortSignal;
   /** The push has to wait. Can be called several times. */

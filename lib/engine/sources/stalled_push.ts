@@ -33,6 +33,7 @@ export async function pushUnlessStalled(
   let cancelTimer = startTimer();
   let [hasStored, waitsForRoom] = [false, false];
   const client: PushClient = {
+    isBuiltIn: true,
     signal: abort.signal,
     // A pause for any other cause names no stage.
     onBackpressure: ({ stage, pause }) => waitsForRoom = stage !== undefined || !pause,

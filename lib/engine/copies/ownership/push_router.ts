@@ -5,6 +5,7 @@ import {
   type Millis,
   type NodeId,
   type Revision,
+  STATE_SIZES,
   type Timers,
 } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
@@ -32,7 +33,7 @@ import type { RemotePush, RemotePushResult } from "./remote_push.ts";
 
 export type PushRouterOptions = {
   readonly nodeId: NodeId;
-  readonly plane: Pick<ControlPlane, "read" | "localState">;
+  readonly plane: Pick<ControlPlane, "read" | "localState" | "checkRoom">;
   readonly intake: Intake;
   readonly claims: Claims;
   readonly losses: Losses;
@@ -79,12 +80,13 @@ export class PushRouter {
   /**
    * As `Intake.push`, for partitions of any node, and with every change that had returned before. Fails also
    * with `unavailable` if a partition of a source that has resumed gets another owner: the source has to resume
-   * again.
+   * again. Fails with `resource_exhausted` if the state has no room for a new partition.
    */
   async push(batches: readonly RecordBatch[], client: PushClient): Promise<PushResult> {
     const { nodeId } = this.#options;
     await this.#catchUp(client);
     const { partitions, sourceIds } = await this.#partitionsOf(batches);
+    if (!client.isBuiltIn) this.#checkRoom(partitions);
     const owners = await this.#findOwners(partitions, client);
     if (partitions.every((id) => owners.get(partitionKey(id)) === nodeId)) {
       const result = await this.#pushHere(batches, client);
@@ -256,6 +258,17 @@ export class PushRouter {
       this.#reportSent(batch, result.results[i] ?? [], client.resumedOffsets);
     });
     return result;
+  }
+
+  /** A claim is never refused, since it can be for accepted records. */
+  #checkRoom(partitions: readonly PartitionId[]): void {
+    const { plane } = this.#options;
+    const { offsets } = plane.localState;
+    const added = partitions.filter(({ sourceId, partition }) =>
+      !offsets.get(sourceId)?.has(partition) &&
+      !offsets.get(publicSourceOf(sourceId))?.has(partition)
+    );
+    if (added.length > 0) plane.checkRoom(added.length * STATE_SIZES.partition);
   }
 
   /** Waits until this node has applied all that the cluster has committed so far. */
