@@ -119,7 +119,8 @@ The offset of a finished file is kept while the file matches the pattern. After 
   } files of a source.
 With \`exactlyOnce\`, only that number applies. A file that comes back later is read again. It gets a warning if it is older than the removal of a forgotten file.
 
-No file is forgotten while the folder is missing, cannot be listed, or is older than the file, as an empty mount point is.`,
+No file is forgotten while the folder is missing, cannot be listed, or is older than the file. An empty mount point
+that is created again counts as a removal.`,
   example: "file: { path: orders.jsonl, follow: true }",
   shorthand: "path",
   isLocal: true,

@@ -2,7 +2,7 @@
 
 import { join } from "@std/path";
 import { freeAddress } from "../../../scripts/ports.ts";
-import { BINARY, PROGRAM, ROOT, sourceProgram } from "../../../scripts/program.ts";
+import { ROOT, sourceProgram } from "../../../scripts/program.ts";
 import { findInHeap, type Retained } from "../../support/heap_snapshot.ts";
 import { PROTOS } from "../../support/nodes.ts";
 import { PostingNode, webService } from "../../support/posting_node.ts";
@@ -50,7 +50,8 @@ async function useAndDelete(posting: PostingNode, url: string, sink: UserService
 
 Deno.test("a node keeps no trace of deleted pipelines", async () => {
   const inspector = freeAddress();
-  const { command: [deno = "", run = "", ...rest], cwd } = BINARY ? sourceProgram(ROOT) : PROGRAM;
+  // The bundle has no names of classes.
+  const { command: [deno = "", run = "", ...rest], cwd } = sourceProgram(ROOT);
   const program = { command: [deno, run, `--inspect=${inspector}`, ...rest], cwd };
   await using target = webService(() => 200);
   using sink = await UserService.sink(collectPayloads(() => {}));
