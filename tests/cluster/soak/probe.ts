@@ -1,11 +1,18 @@
 // Loaded into each node of a soak with `--preload`. On SIGUSR2 it collects garbage and writes the size
-// of the heap to SOAK_PROBE/PID.json.
+// of the heap, without compiled code, to SOAK_PROBE/PID.json.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { writeHeapSnapshot } from "node:v8";
+import { getHeapSpaceStatistics, writeHeapSnapshot } from "node:v8";
 
 const FOLDER = Deno.env.get("SOAK_PROBE");
 const { gc } = globalThis as unknown as { readonly gc: () => void };
+
+/** V8 still compiles rare paths after an hour. The trusted space has their bytecode and metadata. */
+function codeBytes(): number {
+  return getHeapSpaceStatistics()
+    .filter(({ space_name }) => /code|trusted/.test(space_name))
+    .reduce((sum, { space_used_size }) => sum + space_used_size, 0);
+}
 
 async function report(): Promise<void> {
   gc();
@@ -13,10 +20,11 @@ async function report(): Promise<void> {
   await sleep(10);
   gc();
   const { heapUsed, external, rss } = Deno.memoryUsage();
+  const heapBytes = heapUsed + external - codeBytes();
   const path = `${FOLDER}/${Deno.pid}`;
   const snapshot = await Deno.readTextFile(`${path}.snapshot`).catch(() => "");
   if (snapshot !== "") writeHeapSnapshot(snapshot);
-  const memory = { heapBytes: heapUsed + external, residentBytes: rss };
+  const memory = { heapBytes, residentBytes: rss };
   await Deno.writeTextFile(`${path}.new`, JSON.stringify(memory));
   await Deno.rename(`${path}.new`, `${path}.json`);
 }

@@ -137,7 +137,7 @@ class Soak {
       this.options.log(`node ${node.id} has restarted`);
     }
     // A restart empties some of the caches.
-    await fillCaches(this.#world);
+    await fillCaches(this.#world, this.cluster.nodes);
     this.options.log("the caches are full");
     // On a busy machine, filling must not reach into the last third and look like a leak.
     const minutes = Math.ceil(this.#nowMs / LATEST_FILL / MINUTE_MS);
