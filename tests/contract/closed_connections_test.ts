@@ -1,9 +1,10 @@
 // What a connection to the gRPC port leaves behind. Deno frees neither sockets nor HTTP/2 sessions by itself.
 
 import "../../lib/cluster/transport/tcp/patch_socket_close.ts";
+import "../../lib/engine/services/grpc_connection.ts";
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import * as http2 from "node:http2";
+import http2 from "node:http2";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { GRPC_LIMITS, HTTP2_PREFACE } from "../../lib/base/mod.ts";
 import { checkHealth } from "../../lib/app/cli/health_probe.ts";
@@ -17,10 +18,14 @@ const HOST = "127.0.0.1";
 class TestServer {
   readonly time = new VirtualTime();
   readonly sockets: WeakRef<Socket>[] = [];
+  readonly sessions: WeakRef<object>[] = [];
   sessionCount = 0;
   isServing = true;
   readonly #http2 = http2.createServer((_, response) => response.end())
-    .on("session", () => this.sessionCount++);
+    .on("session", (session) => {
+      this.sessionCount++;
+      this.sessions.push(new WeakRef(session));
+    });
   readonly starter = new SessionStarter({
     timers: this.time,
     startSession: (socket) => this.#http2.emit("connection", socket),
@@ -64,7 +69,7 @@ Deno.test("TCP checks and garbage get no session, and their sockets are freed", 
   assert.equal(server.sessionCount, 0);
 });
 
-Deno.test("the socket of a closed session is freed", async () => {
+Deno.test("a closed session and its socket are freed", async () => {
   using server = await TestServer.start();
   for (let i = 0; i < 20; i++) {
     const session = http2.connect(`http://${HOST}:${server.port}`);
@@ -72,6 +77,20 @@ Deno.test("the socket of a closed session is freed", async () => {
     session.close();
   }
   await untilFreed("the sockets", server.sockets);
+  await untilFreed("the sessions", server.sessions);
+});
+
+Deno.test("closed connections to a service are freed", async () => {
+  using server = await TestServer.start();
+  const sessions: WeakRef<object>[] = [];
+  const visit = async () => {
+    const session = http2.connect(`http://${HOST}:${server.port}`);
+    sessions.push(new WeakRef(session));
+    await once(session.request().end().resume(), "end");
+    session.close();
+  };
+  for (let i = 0; i < 20; i++) await visit();
+  await untilFreed("the sessions", sessions);
 });
 
 Deno.test("the health command gets no session while the node is serving", async () => {

@@ -1,3 +1,4 @@
+import "./patch_http2_connect.ts";
 import { Buffer } from "node:buffer";
 import { Client, connectivityState, Metadata, type ServiceError } from "@grpc/grpc-js";
 import type { Endpoint } from "../../base/mod.ts";

@@ -38,6 +38,10 @@ export const BASE: Layers = {
     folders: ["base"],
     packages: ["@std/path"],
   }),
+  "base/http2": impure({
+    purpose: "Frees closed HTTP/2 sessions",
+    folders: [],
+  }),
   "base/ports": impure({
     purpose: "Keeps ports alive, and their connections below the limit of file descriptors",
     folders: ["base", "base/telemetry"],

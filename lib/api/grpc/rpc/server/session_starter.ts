@@ -1,6 +1,5 @@
-import { EventEmitter } from "node:events";
 import type { Socket } from "node:net";
-import { setImmediate } from "node:timers";
+import { detachAfterClose, findInternal } from "../../../../base/http2/mod.ts";
 import {
   concatBytes,
   equalBytes,
@@ -61,27 +60,8 @@ export class SessionStarter {
     if (startsWith(received, HEALTH_PROBE) && isServing()) return void socket.end(SERVING);
     socket.pause().unshift(received);
     startSession(socket);
-    detachAfterClose(socket);
+    detachAfterClose(findInternal(socket, "kBoundSession"));
   }
-}
-
-/** The native part of a session would also retain the socket, its buffers and its TLS state. */
-function detachAfterClose(socket: Socket): void {
-  const session = findInternal(socket, "kBoundSession");
-  const handle = findInternal(session, "kHandle");
-  if (handle === undefined || !(session instanceof EventEmitter)) return;
-  const detach = () => {
-    session.removeAllListeners().on("error", ignore);
-    for (const name of ["sendPending", "onstreamclose", "ongracefulclosecomplete"]) {
-      Reflect.set(handle, name, ignore);
-    }
-  };
-  session.once("close", () => setImmediate(detach));
-}
-
-function findInternal(owner: object | undefined, name: string): object | undefined {
-  const key = Object.getOwnPropertySymbols(owner ?? {}).find((it) => it.description === name);
-  return owner && key && Reflect.get(owner, key);
 }
 
 function startsWith(bytes: Uint8Array, prefix: Uint8Array): boolean {
