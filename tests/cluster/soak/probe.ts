@@ -1,6 +1,7 @@
 // Loaded into each node of a soak with `--preload`. On SIGUSR2 it collects garbage and writes the size
 // of the heap, without compiled code, to SOAK_PROBE/PID.json.
 
+import { setInterval } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { getHeapSpaceStatistics, writeHeapSnapshot } from "node:v8";
 
@@ -33,9 +34,10 @@ async function report(): Promise<void> {
 function plantLeak(mibPerMinute: number): void {
   const kept: unknown[] = [];
   const doublesPerSecond = Math.round(mibPerMinute * 2 ** 20 / 60 / 8);
+  // Deno starts the program only when a preloaded module has no timer left to wait for.
   setInterval(() => {
     kept.push(new Array(doublesPerSecond).fill(0.5), Deno.openSync(new URL(import.meta.url)));
-  }, 1_000);
+  }, 1_000).unref();
 }
 
 Deno.addSignalListener("SIGUSR2", () => void report());
