@@ -216,7 +216,9 @@ class Service:
         for name in (signal.SIGINT, signal.SIGTERM):
             signal.signal(name, lambda *_: self.stopped.set())
         host, _, port = os.environ.get("SERVICE_ADDR", "127.0.0.1:0").rpartition(":")
-        server = grpc.server(futures.ThreadPoolExecutor(max_workers=8))
+        # By default, two processes could share a port, and each get calls for the other.
+        options = [("grpc.so_reuseport", 0)]
+        server = grpc.server(futures.ThreadPoolExecutor(max_workers=8), options=options)
         server.add_generic_rpc_handlers([handler(self.id, *entry) for entry in services.items()])
         server.add_generic_rpc_handlers([self.health_handler()])
         self.endpoint = {"host": host, "port": server.add_insecure_port(f"{host}:{port}")}
