@@ -109,7 +109,8 @@ async function correctClock(cluster: TestCluster, clocks: readonly ShiftedClock[
 async function fillState(cluster: TestCluster, folder: string): Promise<void> {
   const node = await cluster.leader();
   const { client } = node;
-  await createPipeline(client, { id: "pushed", edges: [["till", "absent"]], services: {} });
+  const pusher = new GrpcClient(node.addresses.grpc);
+  await createPipeline(pusher, { id: "pushed", edges: [["till", "absent"]], services: {} });
   const id = (i: number) => `${i}`.padEnd(200, "x");
   const commit = (i: number, offset: number) =>
     client.tryCall(CommitGroupOffset, { group_id: id(i), source_id: id(i), offset });
@@ -126,7 +127,6 @@ async function fillState(cluster: TestCluster, folder: string): Promise<void> {
   for (const result of refused) {
     assert.ok(result.type !== "done" && /limits\.max_state_bytes/.test(result.details));
   }
-  const pusher = new GrpcClient(node.addresses.grpc);
   const stream = new SourceStream(pusher);
   stream.send({ records: recordsOf("till", [1, 1], () => Uint8Array.of(1)) });
   assert.match(JSON.stringify(await stream.end()), /limits\.max_state_bytes/);

@@ -48,6 +48,7 @@ export type RunningSourceOptions =
 const LOG_INTERVAL_MS = 10_000;
 /** Key of the notice that the partitions cannot be listed. */
 const LISTING = Symbol();
+const INHERITED = Symbol();
 
 /** A stage with a built-in source. */
 export type SourceStage = {
@@ -209,7 +210,8 @@ export class RunningSource {
     await (this.#positionsLoaded ??= this.#loadPositions());
     // Before the listing, which fails while no input is left.
     await this.#retire();
-    const numbers = await this.#source.partitions(this.#abort.signal);
+    const numbers = this.#isElsewhere() ? [] : await this.#source.partitions(this.#abort.signal);
+    this.#warnOfInheritedOffsets();
     status.setWait(LISTING, undefined);
     [status.partitions, this.#listingFailure] = [numbers, undefined];
     if (this.kind.runsEverywhere) return this.#start(new Map(numbers.map((it) => [it, undefined])));
@@ -236,6 +238,25 @@ export class RunningSource {
       // Its last records may not be finished yet.
       await records.partitions.release([{ sourceId, partition }], {}).catch(() => {});
     }
+  }
+
+  /** Whether the input is on the disk of another node, so that this one cannot list it. */
+  #isElsewhere(): boolean {
+    const { records: { pipelines, nodeId }, plane, sourceId } = this.#options;
+    return this.kind.isLocal === true &&
+      (pipelines.nodeFor(plane.localState, sourceId) ?? nodeId) !== nodeId;
+  }
+
+  /** A deletion leaves the offsets while a node that may have records is absent. */
+  #warnOfInheritedOffsets(): void {
+    const { plane, sourceId, status, createdRevision } = this.#options;
+    const isInherited = plane.localState.offsets.get(sourceId)?.values()
+      .some(({ position, resetRevision = Infinity }) =>
+        position !== undefined && resetRevision < createdRevision
+      );
+    const warning = "continues at the offsets of a deleted pipeline with this name; to start " +
+      `from the beginning, disable the pipeline, and run offsets delete ${sourceId}`;
+    status.setWarning(INHERITED, isInherited ? warning : undefined);
   }
 
   /** A failure does not hold up the reading. */

@@ -91,7 +91,7 @@ async function deleteOffsets(
     if (!(error instanceof ConveyorError)) throw error;
     const warning =
       `the offsets of source ${JSON.stringify(sourceId)} remain (${error.message}); ` +
-      "the cluster deletes them when it can, and until then a pipeline with this id continues at them";
+      "the cluster deletes them when it can, but a pipeline that reuses the name before then keeps them";
     context.logger.warn(warning);
     return [warning];
   }
