@@ -60,6 +60,7 @@ const AUDIT_INTERVAL_MS: Millis = 5_000;
 export class Dispatcher implements RunnerEvents {
   readonly taps: StageTaps;
   readonly held: HeldBatches;
+  readonly misrouted: MisroutedRecords;
   isStopping = false;
   readonly #options: PipelineRunnerOptions;
   readonly #runners = new Map<string, PipelineRunner>();
@@ -110,7 +111,7 @@ export class Dispatcher implements RunnerEvents {
       events: this,
     };
     records.deadLetters.limitBytes = limits.storedDeadLetterBytes;
-    const misrouted = new MisroutedRecords(this.#options.channels, logger);
+    this.misrouted = new MisroutedRecords(this.#options.channels, logger);
     this.#unwatch = records.watch({
       onRecords: (partition, pipelineIds) => this.#add(partition, pipelineIds),
       onFull: (pipelineIds) => {
@@ -123,7 +124,7 @@ export class Dispatcher implements RunnerEvents {
       onServicesChanged: () => {
         this.#cancelWake ??= timers.after(SERVICE_WAKE_MS, () => {
           this.#cancelWake = undefined;
-          misrouted.check(records.state);
+          this.misrouted.check(records.state);
           wake(this.#deferred);
         });
       },

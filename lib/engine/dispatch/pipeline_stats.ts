@@ -100,6 +100,7 @@ export class PipelineStatsReader {
         this.dispatcher.held.countOf(pipelineId, stageId);
       const notices = this.#sourceNotices(stage);
       const own = stage?.stageType === "source" ? this.#sourceWarnings(backlog) : [];
+      const misrouted = this.#misroutedWarnings(stage);
       return {
         ...stats,
         ...(unread > 0 && runner && heldBackWarning(stats, runner)),
@@ -107,6 +108,7 @@ export class PipelineStatsReader {
         ...notices,
         ...(notices.isFinished && { isFinished: unacceptedCount === 0 }),
         ...(own.length > 0 && { warnings: [...own, ...notices.warnings ?? []] }),
+        ...(misrouted.length > 0 && { warnings: [...misrouted, ...stats.warnings] }),
         ...(stage?.stageType === "source" && this.#diskProblem(uncopied.has(pipelineId))),
         buffered,
         dead: dead.get(stageId) ?? 0,
@@ -143,6 +145,11 @@ export class PipelineStatsReader {
       }
     }
     return holders;
+  }
+
+  #misroutedWarnings(stage: Stage | undefined): string[] {
+    if (stage === undefined || stage.stageType === "source" || stage.builtin !== "") return [];
+    return this.dispatcher.misrouted.warningsOf(stage.selector.serviceName);
   }
 
   #sourceWarnings(backlog: PipelineBacklog): string[] {

@@ -59,16 +59,16 @@ export class Channel {
     return this.#connections.isConnected;
   }
 
-  /** Whether nothing has listened at the address for a while, and no service has registered there since. */
+  /** Whether the process at the address may have ended, and no service has registered there since. */
   get mayHaveNewListener(): boolean {
-    return this.#mayHaveNewListener;
+    return this.#mayHaveNewListener || this.#connections.hasLostConnection;
   }
 
   /** Gives a new process at the address the time to register. */
   async awaitRegistration(signal: AbortSignal): Promise<void> {
     const { timers, limits } = this.#options;
     await sleep(timers, limits.registrationGraceMs, signal);
-    this.#mayHaveNewListener = false;
+    this.#trustListener();
   }
 
   get isIdle(): boolean {
@@ -82,6 +82,8 @@ export class Channel {
    */
   openSession(signal: AbortSignal, serviceIds: readonly string[] = []): Call {
     let connection: ServiceConnection | undefined;
+    // A call connects again, which would hide the loss.
+    this.#mayHaveNewListener = this.mayHaveNewListener;
     if (this.takenCounts.size > 0 && !this.isConnected) this.takenCounts.clear();
     return async (path, request) => {
       this.#openCalls++;
@@ -104,7 +106,7 @@ export class Channel {
 
   /** Forgets earlier failures, and connects again for the next call. */
   reset(): void {
-    this.#mayHaveNewListener = false;
+    this.#trustListener();
     if (!this.hasFailed) return;
     this.#backoff.reset();
     this.#consecutiveTimeouts = 0;
@@ -113,6 +115,11 @@ export class Channel {
 
   close(): void {
     this.#connections.close();
+  }
+
+  #trustListener(): void {
+    this.#mayHaveNewListener = false;
+    this.#connections.closeLost();
   }
 
   #handleFailure(error: ServiceCallError, connection: ServiceConnection | undefined): void {

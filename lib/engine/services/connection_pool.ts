@@ -22,6 +22,11 @@ export class ConnectionPool {
     return this.#connections.some(({ isConnected }) => isConnected);
   }
 
+  /** Whether the other side has closed a connection on which it had answered. */
+  get hasLostConnection(): boolean {
+    return this.#connections.some(({ isLost }) => isLost);
+  }
+
   /** Returns the first connection with a free window, else a new one, else the least busy one. */
   choose(): ServiceConnection {
     const { clock, limits } = this.options;
@@ -42,12 +47,20 @@ export class ConnectionPool {
     for (const connection of this.#connections.splice(0)) connection.close();
   }
 
+  closeLost(): void {
+    this.#closeIf(({ isLost }) => isLost);
+  }
+
   /** A firewall may have dropped them without notice. */
   #closeIdle(usedSince: Millis): void {
+    this.#closeIf(({ openCalls, lastUsedAt }) => openCalls === 0 && lastUsedAt < usedSince);
+  }
+
+  #closeIf(shouldClose: (connection: PooledConnection) => boolean): void {
     this.#connections = this.#connections.filter((connection) => {
-      const isIdle = connection.openCalls === 0 && connection.lastUsedAt < usedSince;
-      if (isIdle) connection.close();
-      return !isIdle;
+      const closes = shouldClose(connection);
+      if (closes) connection.close();
+      return !closes;
     });
   }
 }
@@ -58,6 +71,7 @@ class PooledConnection implements ServiceConnection {
   requestBytes = 0;
   lastUsedAt: Millis;
   #isClosed = false;
+  #hasAnswered = false;
 
   constructor(private readonly connection: ServiceConnection, private readonly clock: Clock) {
     this.lastUsedAt = clock.monotonic();
@@ -65,6 +79,10 @@ class PooledConnection implements ServiceConnection {
 
   get isConnected(): boolean {
     return !this.#isClosed && this.connection.isConnected === true;
+  }
+
+  get isLost(): boolean {
+    return this.#hasAnswered && this.connection.isConnected === false;
   }
 
   async call(
@@ -77,7 +95,9 @@ class PooledConnection implements ServiceConnection {
     this.openCalls++;
     this.requestBytes += request.length;
     try {
-      return await this.connection.call(path, request, signal, serviceIds);
+      const response = await this.connection.call(path, request, signal, serviceIds);
+      this.#hasAnswered = true;
+      return response;
     } finally {
       this.openCalls--;
       this.requestBytes -= request.length;

@@ -1,41 +1,54 @@
 import type { Logger } from "../../base/telemetry/mod.ts";
-import type { ReplicatedState } from "../../cluster/state/mod.ts";
+import type { ReplicatedState, Service } from "../../cluster/state/mod.ts";
 import type { ChannelPool } from "./channel_pool.ts";
 
-const MISROUTED = "records for a service may have reached another one, which listened at its " +
-  "address before it registered; check both, and let services check conveyor-service-id";
+/** Above it, the oldest warning is dropped. The log has all. */
+const MAX_WARNINGS = 100;
 
-type Suspicion = { readonly service: string; readonly receiver: string; readonly records: number };
+type Warning = Pick<Service, "name" | "serviceId"> & { readonly text: string };
 
 /**
- * Reports records that the wrong process has taken. A process is the wrong one if it is still connected when it
- * registers under another name, and the service that the records were for sends no further heartbeat.
+ * Reports records that the wrong process may have taken: one that is still connected when it registers under
+ * another name. A heartbeat of the suspended service shows that the process has both.
  */
 export class MisroutedRecords {
-  /** By the id of the suspended service. */
-  readonly #suspicions = new Map<string, Suspicion>();
+  /** By the id of the suspended registration. */
+  readonly #warnings = new Map<string, Warning>();
 
   constructor(private readonly channels: ChannelPool, private readonly logger: Logger) {}
 
+  /** For the stages that select this name. */
+  warningsOf(serviceName: string): string[] {
+    return [...this.#warnings.values()].flatMap(({ name, text }) =>
+      name === serviceName ? text : []
+    );
+  }
+
   /** Call when services have changed. */
   check({ services }: ReplicatedState): void {
-    for (const [serviceId, suspicion] of this.#suspicions) {
+    for (const [registrationId, { serviceId }] of this.#warnings) {
       const service = services.get(serviceId);
-      if (service?.leaseExpired) continue;
-      this.#suspicions.delete(serviceId);
-      if (service === undefined) this.logger.error(MISROUTED, suspicion);
+      const isAlive = service?.registrationId === registrationId && !service.leaseExpired;
+      if (isAlive) this.#warnings.delete(registrationId);
     }
     for (const { isConnected, takenCounts } of this.channels.values()) {
-      for (const [serviceId, records] of takenCounts) {
+      for (const [serviceId, count] of takenCounts) {
         const service = services.get(serviceId);
         if (service?.leaseExpired === false) continue;
         takenCounts.delete(serviceId);
-        const newer = service && isConnected
-          ? services.addresses.findSuccessor(service)
-          : undefined;
-        if (newer === undefined) continue;
-        this.#suspicions.set(serviceId, { service: serviceId, receiver: newer.serviceId, records });
+        if (service === undefined || !isConnected) continue;
+        const newer = services.addresses.findSuccessor(service);
+        if (newer !== undefined) this.#warn(service, newer, count);
       }
     }
+  }
+
+  #warn({ name, serviceId, registrationId }: Service, newer: Service, count: number): void {
+    const text = `${count} records for service ${serviceId} may have reached ${newer.serviceId}, ` +
+      "which has registered at its address since; they count as delivered, so check both services";
+    this.logger.warn(text);
+    this.#warnings.set(registrationId, { name, serviceId, text });
+    const [oldest = ""] = this.#warnings.keys();
+    if (this.#warnings.size > MAX_WARNINGS) this.#warnings.delete(oldest);
   }
 }

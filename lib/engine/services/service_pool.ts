@@ -39,8 +39,9 @@ type PooledService = BalancingTarget & {
 
 type Instance = Pick<Service, "serviceId" | "endpoint" | "weight" | "maxConcurrentRequests">;
 
-/** Keeps the metadata of a call below the 8 KiB that gRPC servers accept. */
-const MAX_ADDRESSEES = 8;
+/** These keep the metadata of a call below the 8 KiB that gRPC servers accept. */
+const MAX_ADDRESSEES = 100;
+const MAX_ADDRESSEE_BYTES = 4_096;
 
 /** The services of one stage, as registered in the replicated state, or its built-in step. */
 export class ServicePool implements StageServices {
@@ -180,7 +181,10 @@ export class ServicePool implements StageServices {
 /** Any replica at the address may answer, as behind a load balancer. Empty if there are too many to name. */
 function findAddressees({ endpoint }: Service, neighbours: readonly Service[]): readonly string[] {
   if (neighbours.length > MAX_ADDRESSEES) return [];
-  return neighbours.filter((it) => isSameAddress(it.endpoint, endpoint)).map((it) => it.serviceId);
+  const ids = neighbours.filter((it) => isSameAddress(it.endpoint, endpoint)).map((it) =>
+    it.serviceId
+  );
+  return encodeURI(ids.join().toWellFormed()).length > MAX_ADDRESSEE_BYTES ? [] : ids;
 }
 
 function createStepTarget(step: StepService): PooledService {

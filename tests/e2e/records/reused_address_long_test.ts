@@ -3,9 +3,11 @@
 import assert from "node:assert/strict";
 import { PROTOS, type TestNode, testsWithSharedNode } from "../../support/nodes.ts";
 import { recordsOf, SourceStream } from "../../support/source_stream.ts";
-import { until } from "../../support/until.ts";
+import { until, withTimeout } from "../../support/until.ts";
 import { createPipeline } from "../../support/user_pipelines.ts";
 import { collectPayloads, UserService } from "../../support/user_services.ts";
+
+const GET_CAPACITY = "/conveyor_etl.sink.SinkService/GetCapacity";
 
 const test = testsWithSharedNode();
 
@@ -15,27 +17,34 @@ async function startSink(port = 0) {
   return Object.assign(service, { received });
 }
 
-function register(node: TestNode, name: string, { port }: UserService, seconds = 600) {
+function register(node: TestNode, name: string, { port }: UserService) {
   return node.register({
     identity: { service_id: `${name}-1`, service_type: "SERVICE_TYPE_SINK", name },
     endpoint: { host: "127.0.0.1", port },
-    heartbeat_interval: { seconds },
+    heartbeat_interval: { seconds: 600 },
   });
 }
 
 /** Pushes 20 records to a new pipeline for the sink. */
 async function pushFor(node: TestNode, name: string): Promise<void> {
   await createPipeline(node, { id: name, edges: [[`for-${name}`, name]], services: {} });
+  await push(node, name, 1);
+}
+
+async function push(node: TestNode, name: string, first: number): Promise<void> {
   const stream = new SourceStream(node);
-  stream.send({ records: recordsOf(`for-${name}`, [1, 20], () => new TextEncoder().encode(name)) });
+  stream.send({
+    records: recordsOf(`for-${name}`, [first, first + 19], () => new TextEncoder().encode(name)),
+  });
   await stream.end();
 }
 
-function whenBlocked(node: TestNode, name: string, reason: RegExp): Promise<boolean> {
-  return until(`${name} is blocked: ${reason}`, async () => {
+function whenShown(node: TestNode, name: string, reason: RegExp): Promise<string> {
+  return until(`${name} shows ${reason}`, async () => {
     const { http } = await node.process.event("serving");
     const response = await fetch(`http://${http}/api/pipelines/${name}`);
-    return reason.test(await response.text()) || undefined;
+    const text = await response.text();
+    return reason.test(text) ? text : undefined;
   });
 }
 
@@ -48,7 +57,7 @@ test("records wait for their service when another one has registered at its addr
   const { services } = await node.call(PROTOS.registry.ListServices, {});
   assert.deepEqual(services.map(({ identity }) => identity?.name), ["mailer"]);
   await pushFor(node, "billing");
-  await whenBlocked(node, "billing", /no healthy service/);
+  await whenShown(node, "billing", /no healthy service/);
   using next = await startSink();
   await register(node, "billing", next);
   await until("billing has its records", () => next.received.length === 20 || undefined);
@@ -60,9 +69,9 @@ test("a process at an address that was closed has time to register", async (node
   await register(node, "archive", archive);
   archive.crash();
   await pushFor(node, "archive");
-  await whenBlocked(node, "archive", /UNAVAILABLE/);
+  await whenShown(node, "archive", /UNAVAILABLE/);
   const called = Promise.withResolvers<void>();
-  const probed = await UserService.raw("/conveyor_etl.sink.SinkService/GetCapacity", (request) => {
+  const probed = await UserService.raw(GET_CAPACITY, (request) => {
     called.resolve();
     return request;
   }, archive.port);
@@ -70,8 +79,27 @@ test("a process at an address that was closed has time to register", async (node
   probed.crash();
   using printer = await startSink(archive.port);
   await register(node, "printer", printer);
-  await whenBlocked(node, "archive", /no healthy service/);
+  await whenShown(node, "archive", /no healthy service/);
   assert.deepEqual(printer.received, []);
+});
+
+test("a process at the address of a service that was killed while idle has time to register", async (node) => {
+  const ledger = await startSink();
+  await register(node, "ledger", ledger);
+  await pushFor(node, "ledger");
+  await whenShown(node, "ledger", /"delivered":\s*20/);
+  ledger.crash();
+  const called = Promise.withResolvers<void>();
+  using _probed = await UserService.raw(GET_CAPACITY, (request) => {
+    called.resolve();
+    return request;
+  }, ledger.port);
+  await whenShown(node, "ledger", /"delivered":\s*20/);
+  await push(node, "ledger", 21);
+  await withTimeout("the node probes the address", called.promise);
+  // A call with records would have failed with UNIMPLEMENTED.
+  const shown = await whenShown(node, "ledger", /accepts connections again/);
+  assert.doesNotMatch(shown, /UNIMPLEMENTED/);
 });
 
 test("records that a process has taken before it registered are reported", async (node) => {
@@ -79,8 +107,7 @@ test("records that a process has taken before it registered are reported", async
   await register(node, "invoices", scanner);
   await pushFor(node, "invoices");
   await until("the records have arrived", () => scanner.received.length === 20 || undefined);
-  await register(node, "invoices", scanner, 1);
   await register(node, "scanner", scanner);
-  const { service, receiver, records } = await node.process.event(/may have reached another/);
-  assert.deepEqual([service, receiver, records], ["invoices-1", "scanner-1", 20]);
+  await whenShown(node, "invoices", /20 records for service invoices-1 may have reached scanner-1/);
+  await node.process.event(/may have reached scanner-1/);
 });
