@@ -5,6 +5,7 @@ type Reading = { count: number; at: Millis; perSecond: number | null };
 /** Computes rates from counts that requests have read, since nodes only have counts. */
 export class RateMeter {
   readonly #readings = new Map<string, Reading>();
+  #sweptAt: Millis = -Infinity;
 
   constructor(private readonly clock: Pick<Clock, "monotonic">) {}
 
@@ -24,10 +25,20 @@ export class RateMeter {
   }
 
   #add(counter: string, count: number, at: Millis): Reading {
+    this.#removeOutdated(at);
     // Those in use are back with the next request.
     if (this.#readings.size >= API_LIMITS.counters) this.#readings.clear();
     const reading = { count, at, perSecond: null };
     this.#readings.set(counter, reading);
     return reading;
+  }
+
+  /** An outdated reading gives no rate, and can be that of a deleted pipeline. */
+  #removeOutdated(now: Millis): void {
+    if (now - this.#sweptAt <= API_LIMITS.rateWindowMaxMs) return;
+    this.#sweptAt = now;
+    for (const [counter, { at }] of this.#readings) {
+      if (now - at > API_LIMITS.rateWindowMaxMs) this.#readings.delete(counter);
+    }
   }
 }
