@@ -126,7 +126,7 @@ export class Channel {
     const { code, isDeadConnection } = this.#lastError = error;
     this.#backoff.onFailure();
     const isDisconnected = code === Code.UNAVAILABLE && !connection?.isConnected;
-    this.#mayHaveNewListener ||= isDisconnected && error.isUnavailable;
+    this.#mayHaveNewListener ||= isDisconnected;
     // grpc-js has a backoff of its own before it reconnects, which would add to this one.
     const isUnused = isDisconnected && this.#openCalls === 1;
     if (isDeadConnection || isUnused) this.close();

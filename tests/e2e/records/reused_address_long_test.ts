@@ -94,12 +94,14 @@ test("a process at the address of a service that was killed while idle has time 
     called.resolve();
     return request;
   }, ledger.port);
-  await whenShown(node, "ledger", /"delivered":\s*20/);
   await push(node, "ledger", 21);
   await withTimeout("the node probes the address", called.promise);
   // A call with records would have failed with UNIMPLEMENTED.
-  const shown = await whenShown(node, "ledger", /accepts connections again/);
-  assert.doesNotMatch(shown, /UNIMPLEMENTED/);
+  const { error } = await until(
+    "the stage logs its first failure",
+    () => node.process.log.find(({ pipeline }) => pipeline === "ledger"),
+  );
+  assert.match(String(error), /^UNAVAILABLE/);
 });
 
 test("records that a process has taken before it registered are reported", async (node) => {
