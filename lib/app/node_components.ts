@@ -1,6 +1,6 @@
 /** Composes a node: starts its components in order, and stops them. */
 import { dirname, join } from "@std/path";
-import { ConveyorError, FatalError, type Incarnation, STOP_GRACE_MS } from "../base/mod.ts";
+import { FatalError, type Incarnation, STOP_GRACE_MS } from "../base/mod.ts";
 import { randomHex, systemClock, systemRng, systemTimers } from "../base/system.ts";
 import { commandLine, type VersionInfo } from "./cli/mod.ts";
 import type { Config } from "../base/config/mod.ts";
@@ -18,14 +18,7 @@ import {
 } from "../engine/mod.ts";
 import { History, HistoryFiles, HistoryRecorder } from "../engine/history/mod.ts";
 import { NodeTrials } from "../engine/trial/mod.ts";
-import {
-  checkReadiness,
-  HttpApi,
-  type HttpServer,
-  NodeUrls,
-  PostRoutes,
-  startHttpServer,
-} from "../api/http/mod.ts";
+import { PostRoutes } from "../api/http/mod.ts";
 import {
   collectStartupGarbage,
   freeMemoryForSteps,
@@ -34,118 +27,30 @@ import {
   readNodeUsage,
   timedLogStore,
 } from "../api/metrics/mod.ts";
-import { type GrpcServer, startGrpcServer } from "../api/grpc/mod.ts";
+import { startGrpcServer } from "../api/grpc/mod.ts";
 import { openMigratedDataDir, raiseFormatWithCluster } from "./migration/mod.ts";
 import {
   ClockMonitor,
-  type Node,
   startNode,
   warnOfClocks,
   warnOfFutureTokens,
   warnOfStateSize,
 } from "../cluster/node/mod.ts";
-import { type NodeAccess, openNodeAccess } from "./node_access.ts";
+import type { Components } from "./components.ts";
+import { openNodeAccess } from "./node_access.ts";
+import { startHttp } from "./node_http.ts";
 import { PipelineFiles } from "./pipeline_files/mod.ts";
 import { findRestoredBackup } from "./restore/mod.ts";
 import { AllowedFiles } from "../steps/mod.ts";
 import { Mirrors } from "../engine/catalog/mod.ts";
-import { type DataDir, FILE_NAMES } from "../cluster/storage/mod.ts";
-import {
-  LineBuffer,
-  type Logger,
-  openTracing,
-  rateLimited,
-  type Tracing,
-} from "../base/telemetry/mod.ts";
-import { openRaftPort, type RaftPort } from "../cluster/transport/mod.ts";
-import { PageFiles } from "../api/web/mod.ts";
+import { FILE_NAMES } from "../cluster/storage/mod.ts";
+import { type Logger, openTracing, rateLimited, type Tracing } from "../base/telemetry/mod.ts";
+import { openRaftPort } from "../cluster/transport/mod.ts";
 
 /** Any client can cause these events on the Raft port. */
 const TRANSPORT_LOG_INTERVAL_MS = 10_000;
 
-/** Running components, in the order in which they start. */
-export type Components = {
-  readonly log: LineBuffer;
-  ports?: Ports;
-  access?: NodeAccess;
-  dir?: DataDir;
-  port?: RaftPort;
-  node?: Node;
-  clocks?: ClockMonitor;
-  stopRaisingFormat?: () => Promise<void>;
-  records?: RecordRouter;
-  dispatcher?: Dispatcher;
-  sources?: SourceManager;
-  stopDeletingOffsets?: () => void;
-  history?: HistoryRecorder;
-  clusterRecords?: ClusterRecords;
-  pipelineFiles?: PipelineFiles;
-  trials?: NodeTrials;
-  grpc?: GrpcServer;
-  http?: HttpServer;
-  metrics?: Metrics;
-};
-
 const system = { clock: systemClock, timers: systemTimers, rng: systemRng };
-
-/**
- * The HTTP server starts first, so that the start of the node can be observed. Returns a warning if it is
- * disabled because its port is in use.
- */
-async function startHttp(
-  { http: { listenAddr, publicHost, isDefaultAddr, hostnames } }: Config,
-  version: string,
-  logger: Logger,
-  components: Components,
-  metrics: Metrics,
-  stopping: AbortSignal,
-  posts: PostRoutes,
-  ports: Ports,
-): Promise<string | undefined> {
-  if (listenAddr === undefined) return undefined;
-  const getReadiness = () => {
-    const { node, grpc } = components;
-    const started = node !== undefined && grpc !== undefined && {
-      hasLeader: () => node.stats().raft.hasLeader,
-      readLinearizable: (signal: AbortSignal) =>
-        node.controlPlane.read(() => undefined, { consistency: "linearizable", signal }),
-    };
-    return checkReadiness(started || undefined, stopping.aborted, systemTimers);
-  };
-  const { host, port } = listenAddr;
-  const { access } = components;
-  const security = { access: access?.http, tls: access?.httpTls };
-  const names = [host, publicHost ?? host, ...hostnames];
-  const page = new PageFiles();
-  const nodeUrls = new NodeUrls(async () =>
-    await components.clusterRecords?.progress.usage() ?? []
-  );
-  const api = access && new HttpApi({
-    ...system,
-    access: access.http,
-    calls: () => components.grpc?.calls,
-    runTrial: (spec, samples) =>
-      components.trials?.run(spec, samples) ??
-        Promise.reject(new ConveyorError("unavailable", "the node is starting", 1_000)),
-    stateSize: () => components.node?.controlPlane.localState,
-    hostnames: names,
-    version,
-    logger,
-  });
-  try {
-    components.http = await startHttpServer({
-      ...{ host, port, getReadiness, metrics, posts, api, page, nodeUrls, logger, ...security },
-      hostnames: names,
-      portShare: ports.share("http"),
-      getDeadPorts: () => ports.dead,
-    });
-  } catch (error) {
-    const isInUse = error instanceof ConveyorError && error.code === "already_exists";
-    if (!isInUse || !isDefaultAddr) throw error;
-    return `no web page, health checks and metrics: ${error.message}`;
-  }
-  return undefined;
-}
 
 function allowedFiles({ node, steps, tls, security }: Config, logger: Logger): AllowedFiles {
   // The default of a systemd unit.
@@ -206,16 +111,14 @@ export async function start(
   const posts = new PostRoutes(async (signal) => {
     await components.node?.controlPlane.read(() => {}, { consistency: "linearizable", signal });
   });
-  const warning = await startHttp(
-    config,
+  const warning = await startHttp(config, components, {
     version,
     logger,
-    components,
     metrics,
     stopping,
     posts,
     ports,
-  );
+  });
   const backup = await findRestoredBackup(node.dataDir);
   const dir = await openMigratedDataDir(
     node.dataDir,

@@ -3,7 +3,8 @@ import { concatBytes, ConveyorError, FatalError } from "../base/mod.ts";
 import { systemClock, systemTimers } from "../base/system.ts";
 import { EXIT, type VersionInfo } from "./cli/mod.ts";
 import type { Config } from "../base/config/mod.ts";
-import { type Components, logAddresses, start, stop } from "./node_components.ts";
+import type { Components } from "./components.ts";
+import { logAddresses, start, stop } from "./node_components.ts";
 import {
   createLogger,
   LineBuffer,

@@ -49,7 +49,9 @@ export const ASYNC_FILES: readonly string[] = ["lib/base/concurrency.ts", "lib/b
 /** They compose a node from all parts, so they may import everything but a connector. */
 export const ROOT_FILES: readonly string[] = [
   "lib/app/node_access.ts",
+  "lib/app/components.ts",
   "lib/app/node_components.ts",
+  "lib/app/node_http.ts",
   "lib/app/serve.ts",
 ];
 

@@ -1,0 +1,36 @@
+import type { GrpcServer } from "../api/grpc/mod.ts";
+import type { HttpServer } from "../api/http/mod.ts";
+import type { Metrics } from "../api/metrics/mod.ts";
+import type { Ports } from "../base/ports/mod.ts";
+import type { LineBuffer } from "../base/telemetry/mod.ts";
+import type { ClockMonitor, Node } from "../cluster/node/mod.ts";
+import type { DataDir } from "../cluster/storage/mod.ts";
+import type { RaftPort } from "../cluster/transport/mod.ts";
+import type { HistoryRecorder } from "../engine/history/mod.ts";
+import type { ClusterRecords, Dispatcher, RecordRouter, SourceManager } from "../engine/mod.ts";
+import type { NodeTrials } from "../engine/trial/mod.ts";
+import type { NodeAccess } from "./node_access.ts";
+import type { PipelineFiles } from "./pipeline_files/mod.ts";
+
+/** Running components, in the order in which they start. */
+export type Components = {
+  readonly log: LineBuffer;
+  ports?: Ports;
+  access?: NodeAccess;
+  dir?: DataDir;
+  port?: RaftPort;
+  node?: Node;
+  clocks?: ClockMonitor;
+  stopRaisingFormat?: () => Promise<void>;
+  records?: RecordRouter;
+  dispatcher?: Dispatcher;
+  sources?: SourceManager;
+  stopDeletingOffsets?: () => void;
+  history?: HistoryRecorder;
+  clusterRecords?: ClusterRecords;
+  pipelineFiles?: PipelineFiles;
+  trials?: NodeTrials;
+  grpc?: GrpcServer;
+  http?: HttpServer;
+  metrics?: Metrics;
+};

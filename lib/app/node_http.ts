@@ -1,0 +1,89 @@
+/** Connects the HTTP server to the other components of a node, which start later. */
+import {
+  checkReadiness,
+  HttpApi,
+  NodeUrls,
+  type PostRoutes,
+  startHttpServer,
+} from "../api/http/mod.ts";
+import type { Metrics } from "../api/metrics/mod.ts";
+import { PageFiles } from "../api/web/mod.ts";
+import type { Config } from "../base/config/mod.ts";
+import { ConveyorError } from "../base/mod.ts";
+import type { Ports } from "../base/ports/mod.ts";
+import { systemClock, systemTimers } from "../base/system.ts";
+import type { Logger } from "../base/telemetry/mod.ts";
+import type { Components } from "./components.ts";
+
+type HttpParts = {
+  readonly version: string;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  readonly stopping: AbortSignal;
+  readonly posts: PostRoutes;
+  readonly ports: Ports;
+};
+
+/**
+ * The HTTP server starts first, so that the start of the node can be observed. Returns a warning if it is
+ * disabled because its port is in use.
+ */
+export async function startHttp(
+  { http: { listenAddr, publicHost, isDefaultAddr, hostnames } }: Config,
+  components: Components,
+  { version, logger, metrics, stopping, posts, ports }: HttpParts,
+): Promise<string | undefined> {
+  if (listenAddr === undefined) return undefined;
+  const getReadiness = () => {
+    const { node, grpc } = components;
+    const started = node !== undefined && grpc !== undefined && {
+      hasLeader: () => node.stats().raft.hasLeader,
+      readLinearizable: (signal: AbortSignal) =>
+        node.controlPlane.read(() => undefined, { consistency: "linearizable", signal }),
+    };
+    return checkReadiness(started || undefined, stopping.aborted, systemTimers);
+  };
+  const { host, port } = listenAddr;
+  const { access } = components;
+  const names = [host, publicHost ?? host, ...hostnames];
+  const page = new PageFiles();
+  const nodeUrls = new NodeUrls(async () =>
+    await components.clusterRecords?.progress.usage() ?? []
+  );
+  const api = access && new HttpApi({
+    clock: systemClock,
+    timers: systemTimers,
+    access: access.http,
+    calls: () => components.grpc?.calls,
+    runTrial: (spec, samples) =>
+      components.trials?.run(spec, samples) ??
+        Promise.reject(new ConveyorError("unavailable", "the node is starting", 1_000)),
+    stateSize: () => components.node?.controlPlane.localState,
+    hostnames: names,
+    version,
+    logger,
+  });
+  try {
+    components.http = await startHttpServer({
+      host,
+      port,
+      getReadiness,
+      metrics,
+      posts,
+      api,
+      page,
+      nodeUrls,
+      logger,
+      access: access?.http,
+      tls: access?.httpTls,
+      hostnames: names,
+      portShare: ports.share("http"),
+      getDeadPorts: () => ports.dead,
+    });
+  } catch (error) {
+    const isInUse = error instanceof ConveyorError && error.code === "already_exists";
+    if (!isInUse || !isDefaultAddr) throw error;
+    return `no web page, health checks and metrics: ${error.message}`;
+  }
+  return undefined;
+}
