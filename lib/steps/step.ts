@@ -127,8 +127,8 @@ export interface SourceStep {
     progress?: Progress,
   ): Promise<void>;
   /**
-   * Of a source that `forgetsPartitions`. Returns those of these partitions that are finished, and whose input is
-   * certainly gone: not merely out of reach.
+   * Returns the finished partitions whose input is certainly gone, not merely out of reach. A source with
+   * `forgetsPartitions` must have this method.
    */
   findGone?(positions: ReadonlyMap<number, Uint8Array>): Promise<ReadonlySet<number>>;
   /** Reports what the other system retains for a disabled pipeline. */
@@ -475,7 +475,7 @@ export type SourceKind<Options = unknown> = Kind<"source", SourceStep, Options> 
   readonly exactlyOnceSince?: (written: Readonly<Record<string, unknown>>) => number | undefined;
   /** Reads the changes of tables, and so has `withMirrorSource`. Its name ends with `_changes`. */
   readonly hasChanges?: boolean;
-  /** Has a partition for each name that it finds, and so has `findGone`. */
+  /** Whether the source has a partition for each name that it finds. It then needs `findGone`. */
   readonly forgetsPartitions?: boolean;
   /** Runs on all nodes, not only on the owner of a partition. */
   readonly runsEverywhere?: boolean;
