@@ -106,6 +106,8 @@ Deno.test("a node with a cut database is refilled with records, dead letters, ke
       const { ledger } = await whenFinished(other, "hooks");
       assert.deepEqual([ledger.accepted, ledger.delivered, ledger.dead], [205, 200, 5]);
       await receiver.expect("log", 30);
+      // Records that are delivered at once count only with their commit.
+      await pipelineWhen(other, "log", ({ ledger }) => ledger.accepted >= 30);
       const ofLog = await whenFinished(other, "log");
       assert.deepEqual([receiver.numbers("log"), ofLog.ledger.accepted], [range(1, 30), 30]);
     }, { env: { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "4", CONVEYOR_STEPS__PATHS: folder } })
