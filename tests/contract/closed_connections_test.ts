@@ -1,16 +1,18 @@
 // What a connection to the gRPC port leaves behind. Deno frees neither sockets nor HTTP/2 sessions by itself.
 
 import "../../lib/cluster/transport/tcp/patch_socket_close.ts";
-import "../../lib/engine/services/grpc_connection.ts";
 import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
 import { once } from "node:events";
 import http2 from "node:http2";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
-import { GRPC_LIMITS, HTTP2_PREFACE } from "../../lib/base/mod.ts";
+import { DELIVERY_LIMITS, GRPC_LIMITS, HTTP2_PREFACE } from "../../lib/base/mod.ts";
 import { checkHealth } from "../../lib/app/cli/health_probe.ts";
 import { SessionStarter } from "../../lib/api/grpc/rpc/server/session_starter.ts";
+import { GrpcConnection } from "../../lib/engine/services/grpc_connection.ts";
 import { eventually } from "../support/eventually.ts";
 import { untilFreed } from "../support/garbage.ts";
+import { UserService } from "../support/user_services.ts";
 import { VirtualTime } from "../support/virtual_time.ts";
 
 const HOST = "127.0.0.1";
@@ -81,15 +83,25 @@ Deno.test("a closed session and its socket are freed", async () => {
 });
 
 Deno.test("closed connections to a service are freed", async () => {
-  using server = await TestServer.start();
+  using service = await UserService.raw("/test.Echo/Echo", (request) => request);
   const sessions: WeakRef<object>[] = [];
-  const visit = async () => {
-    const session = http2.connect(`http://${HOST}:${server.port}`);
+  const { connect } = http2;
+  http2.connect = ((...args: Parameters<typeof connect>) => {
+    const session = connect(...args);
     sessions.push(new WeakRef(session));
-    await once(session.request().end().resume(), "end");
-    session.close();
+    return session;
+  }) as typeof connect;
+  const visit = async () => {
+    const connection = new GrpcConnection(service.endpoint, { limits: DELIVERY_LIMITS });
+    await connection.call("/test.Echo/Echo", Buffer.alloc(1), new AbortController().signal, []);
+    connection.close();
   };
-  for (let i = 0; i < 20; i++) await visit();
+  try {
+    for (let i = 0; i < 20; i++) await visit();
+  } finally {
+    http2.connect = connect;
+  }
+  assert.equal(sessions.length, 20);
   await untilFreed("the sessions", sessions);
 });
 

@@ -6,5 +6,7 @@ const connect = http2.connect;
 
 http2.connect = ((...args: Parameters<typeof connect>) => {
   const session = connect(...args);
-  return session.once("connect", () => detachAfterClose(session));
+  const detach = (): void => detachAfterClose(session);
+  // grpc-js removes all listeners of a session when the settings of the server arrive.
+  return session.once("connect", detach).once("remoteSettings", () => queueMicrotask(detach));
 }) as typeof connect;
