@@ -61,13 +61,13 @@ export class LocalPods implements AsyncDisposable {
     return process;
   }
 
-  /** As `kubectl delete` of the pod and its claim. */
+  /** Kills a pod and removes its volume, like `kubectl delete` of the pod and its claim. */
   async destroy(ordinal: number): Promise<void> {
     await this.#processes.get(ordinal)?.stop("SIGKILL");
     await Deno.remove(this.#localize(ordinal, "/data"), { recursive: true });
   }
 
-  /** As `kubectl exec`. In a pod, the default address is that of its node. */
+  /** Runs a command like `kubectl exec`. The command connects to the pod's own node by default. */
   exec(ordinal: number, args: readonly string[]): Promise<CommandResult> {
     const env = { ...this.#env(ordinal), CONVEYOR_SERVER: this.address(ordinal, 50051) };
     return runProgram(args, { env });

@@ -53,7 +53,7 @@ export class PostRoutes {
     return () => this.#routes.delete(path);
   }
 
-  /** As `get`, but waits a moment for the latest pipelines, and for a path that is about to be added. */
+  /** Returns the route of `path`, after a short wait for the latest pipelines and for a new path. */
   async waitFor(path: string, timers: Timers): Promise<PostRoute | undefined> {
     const late = new AbortController();
     const cancel = timers.after(START_MS, () => late.abort());

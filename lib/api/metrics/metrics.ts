@@ -59,8 +59,7 @@ export class Metrics {
     this.peers = new PeerMetrics(families);
     families.gauge({
       name: "conveyor_clock_offset_seconds",
-      help:
-        "How far the clock of another member is ahead of this node's; negative if it is behind.",
+      help: "Offset of another member's clock from this node's; positive if it is ahead.",
       labels: ["peer"],
       read: () =>
         Array.from(

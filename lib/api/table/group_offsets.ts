@@ -50,7 +50,7 @@ export const GROUP_OFFSET_OPERATIONS = [
   }),
 ] as const;
 
-/** One row for each partition. */
+/** Converts the offsets of a group to table rows, one for each partition. */
 export function toGroupOffsets(
   { group_id, source_offsets, members }: GroupOffsets__Output,
 ): GroupOffset[] {

@@ -25,7 +25,7 @@ export class ClockMonitor {
     this.#cancel = options.timers.after(0, () => this.#compareAll());
   }
 
-  /** By member that has responded: how far its clock is ahead at least, or behind if negative. */
+  /** The minimum clock offset of each member that has responded. It is positive if that clock is ahead. */
   get offsets(): ReadonlyMap<NodeId, Millis> {
     return this.#offsets;
   }

@@ -8,7 +8,7 @@ import {
 import type { StepContext } from "../../steps/step.ts";
 
 export class TableWarnings {
-  /** Those of the last listing. Each is searched once. */
+  /** The root folders of the last listing. Each folder is searched once. */
   #roots = new Set<string>();
 
   constructor(private readonly context: StepContext) {}

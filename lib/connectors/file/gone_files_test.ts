@@ -14,7 +14,7 @@ function positionAt(changedMs: number): Uint8Array {
 Deno.test("a file counts as removed only if its folder has changed after it", () =>
   withFolder(async (folder) => {
     const older = positionAt(Date.now() - 60_000);
-    // As on a volume that was mounted on this folder.
+    // The position is newer than the folder, like that of a file on a volume that was mounted here.
     const newer = positionAt(Date.now() + 60_000);
     for (const path of [join(folder, "a.jsonl"), join(folder, "day", "a.jsonl"), undefined]) {
       assert.equal(await wasRemoved(older, path, Date.now()), true);

@@ -56,7 +56,7 @@ function formatValue(gauge: Gauge, value: number, digits?: number): string {
   return `${(value / UNIT_BYTES[unit]).toFixed(digits ?? 1)} ${unit}`;
 }
 
-/** One line with the latest sample of each node. */
+/** Formats a progress line with the latest sample of each node. */
 export function formatProgress(minute: number, sent: number, samples: readonly Sample[]): string {
   const latest = NODE_IDS.map((id) => samples.findLast(({ nodeId }) => nodeId === id));
   const show = (gauge: Gauge): string =>

@@ -7,7 +7,7 @@ export const ROUTING_CHECKS = {
   progress: "accepted records are delivered",
 } as const;
 
-/** One record, and what was known when its first push began. */
+/** A pushed record, with the facts that the oracle knew when its first push began. */
 export type RoutedRecord = {
   readonly sourceId: string;
   readonly number: number;

@@ -29,7 +29,7 @@ async function startLastingSink(world: World): Promise<string> {
   return name;
 }
 
-/** One pipeline for the whole run, with a source that pushes by gRPC. */
+/** Pushes batches by gRPC into one pipeline that lasts for the whole run. */
 const batches: Churn = {
   name: "batches",
   everyMs: 500,
@@ -47,7 +47,7 @@ const batches: Churn = {
   },
 };
 
-/** One pipeline for the whole run, which reads files that are removed after their delivery. */
+/** Writes files for one pipeline that lasts for the whole run, and removes them after delivery. */
 const files: Churn = {
   name: "files",
   everyMs: 1_000,
