@@ -33,9 +33,10 @@ export function parseServiceSpec(
   const errors = new RequestErrors();
   checkSize(errors, "request", requestBytes, REQUEST_LIMITS.registrationBytes);
   checkName(errors, "sidecar_id", request.sidecar_id);
+  const identity = parseIdentity(errors, request.identity);
   const spec = {
-    ...parseIdentity(errors, request.identity),
-    endpoint: parseEndpoint(errors, request.endpoint),
+    ...identity,
+    endpoint: parseEndpoint(errors, request.endpoint, identity.serviceType),
     ...parseMetadata(errors, request.metadata),
     heartbeatInterval: parseHeartbeatInterval(errors, request),
     sidecarId: request.sidecar_id,
@@ -83,7 +84,12 @@ function parseIdentity(
   };
 }
 
-function parseEndpoint(errors: RequestErrors, given: Endpoint__Output | null): Endpoint {
+/** Nodes never call a source, so its host may also be a URL. */
+function parseEndpoint(
+  errors: RequestErrors,
+  given: Endpoint__Output | null,
+  serviceType: ServiceSpec["serviceType"],
+): Endpoint {
   if (given === null) {
     errors.add("endpoint", "is missing");
     return { host: "", port: 0, useTls: false };
@@ -93,7 +99,7 @@ function parseEndpoint(errors: RequestErrors, given: Endpoint__Output | null): E
   checkByteLength(errors, "endpoint.host", host, REQUEST_LIMITS.hostBytes);
   if (/\s/.test(host) || hasControlCharacter(host)) {
     errors.add("endpoint.host", "contains white space or a control character");
-  } else if (isAddressOrUrl(host)) {
+  } else if (serviceType !== "source" && isAddressOrUrl(host)) {
     const rule = "must be a host name or an IP address, without a scheme or a port";
     errors.add("endpoint.host", `${rule}; the port belongs in endpoint.port`);
   }

@@ -332,3 +332,11 @@ Deno.test("a filter without a type matches all types; an unknown type is an erro
     "label_selector: has 257 entries, the limit is 256",
   ]);
 });
+
+Deno.test("only a source may register a URL as its host", () => {
+  const endpoint = { host: "http://orders:7001", port: 1 };
+  const errorsFor = (service_type: "SERVICE_TYPE_SOURCE" | "SERVICE_TYPE_SINK") =>
+    register({ ...valid, endpoint, identity: { ...valid.identity, service_type } });
+  assert.deepEqual(errorsFor("SERVICE_TYPE_SOURCE"), []);
+  assert.match(errorsFor("SERVICE_TYPE_SINK").join(), /^endpoint.host: must be a host name/);
+});
