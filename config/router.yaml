@@ -239,7 +239,7 @@ limits:
 # Removal of unused state. 0 keeps it.
 retention:
   # Time after which a `file` source forgets a finished file that is gone. A file that comes back
-  # later is read again, with a warning.
+  # later is read again, with a warning if it keeps its time.
   # Allowed: an integer from 0 to 315360000
   files_secs: 604800
 

@@ -351,7 +351,7 @@ const limits = z.strictObject({
 const retention = z.strictObject({
   files_secs: integer(CONFIG_LIMITS.retentionSecs).default(604_800).meta({
     description: "Time after which a `file` source forgets a finished file that is gone",
-    details: "A file that comes back later is read again, with a warning.",
+    details: "A file that comes back later is read again, with a warning if it keeps its time.",
   }),
   group_offsets_secs: integer(CONFIG_LIMITS.retentionSecs).default(0).meta({
     description: "Time without members and commits after which the offsets of a group are deleted",
