@@ -7,8 +7,8 @@ import { decodeNodePage, encodeNodePage } from "./all_nodes/dead_letter_pages.ts
 import type * as all from "./all_nodes/messages.ts";
 import type { RetireResponse } from "./all_nodes/node_removal.ts";
 import type { PipelineProgress, PipelineSummary } from "./all_nodes/pipeline_progress.ts";
-import type { LetterDigests } from "./copies/letter_digests.ts";
-import * as copies from "./copies/messages.ts";
+import type { LetterDigests } from "./copies/letters/letter_digests.ts";
+import * as copies from "./copies/nodes/messages.ts";
 import { PUSH, PUSH_RESULT } from "./copies/ownership/remote_push.ts";
 import type {
   DeadLetterChange,

@@ -17,10 +17,10 @@ import {
 import type { RecordStore } from "../cluster/storage/mod.ts";
 import type { Logger } from "../base/telemetry/mod.ts";
 import { Copies } from "./copies/copies.ts";
-import { DiskStamps } from "./copies/disk_stamps.ts";
+import { DiskStamps } from "./copies/nodes/disk_stamps.ts";
 import { leave } from "./copies/leave.ts";
 import { logRepeats } from "./store/move_repeats.ts";
-import { NodeStart } from "./copies/node_start.ts";
+import { NodeStart } from "./copies/nodes/node_start.ts";
 import { DeadLetterManager } from "./dead_letters/dead_letter_manager.ts";
 import { DeadLetterReader } from "./dead_letters/dead_letter_reader.ts";
 import { Intake } from "./intake/intake.ts";

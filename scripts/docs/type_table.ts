@@ -1,8 +1,8 @@
 // Each type of a field with its counterparts, as the sinks choose them. docs/types.md shows this table, and
 // tests/e2e/types sends values of each row from every source to every sink.
 
-import { typeFor as mysqlTypeOf } from "../../lib/connectors/mysql/types.ts";
-import { typeOf as postgresTypeOf } from "../../lib/connectors/postgres/column_types.ts";
+import { typeFor as mysqlTypeOf } from "../../lib/connectors/mysql/columns/types.ts";
+import { typeOf as postgresTypeOf } from "../../lib/connectors/postgres/write/column_types.ts";
 import { typeOf as sqliteTypeOf } from "../../lib/connectors/sqlite/values.ts";
 import type { FieldType } from "../../lib/model/record/mod.ts";
 import { typeName } from "../../lib/model/values/mod.ts";

@@ -5,7 +5,7 @@ import { Buffer } from "node:buffer";
 import { loadPackageDefinition, Metadata, status as Code } from "@grpc/grpc-js";
 import { loadSync } from "@grpc/proto-loader";
 import { join } from "@std/path";
-import { createProject } from "../../lib/app/cli/project.ts";
+import { createProject } from "../../lib/app/cli/starters/project.ts";
 import type { ProtoGrpcType } from "../../proto/gen/sink.ts";
 import { ROOT } from "../../scripts/program.ts";
 import { type ClusterNode, PROTOS, type TestCluster, withCluster } from "../support/cluster.ts";

@@ -6,7 +6,7 @@ import {
   type Language,
   type OutputFormat,
 } from "./flags.ts";
-import type { Io } from "./io.ts";
+import type { Io, VersionInfo } from "./io.ts";
 
 export const PROGRAM = "conveyor-etl-router";
 
@@ -68,7 +68,19 @@ export type CliCommand = {
   readonly load: () => Promise<{ readonly run: CommandHandler }>;
 };
 
+export const STEP_KINDS = ["transform", "sink", "source"] as const;
+export const SHELLS = ["bash", "zsh", "fish"] as const;
+
+/** The arguments `pipeline ID`. */
+export const PIPELINE: Argument = { name: "pipeline", isRequired: true, choices: ["pipeline"] };
+export const ID: Argument = { name: "ID", isRequired: true };
+
 /** All flags of a command. */
 export function flagsOf({ flags }: Pick<CliCommand, "flags">): readonly FlagName[] {
   return [...flags, ...(flags.includes("server") ? CONNECTION_FLAGS : []), "help"];
+}
+
+/** Output of `--version`. */
+export function versionText({ version, commit }: VersionInfo): string {
+  return `${PROGRAM} ${version}${commit === undefined ? "" : ` (${commit})`}`;
 }

@@ -2,7 +2,6 @@ import { flagsHelp, formatColumns, formatFlag } from "../../base/config/mod.ts";
 import { type Argument, type CliCommand, flagsOf, PROGRAM } from "./command.ts";
 import { COMMANDS } from "./command_table.ts";
 import { COMMAND_FLAGS, type FlagName } from "./flags.ts";
-import type { VersionInfo } from "./io.ts";
 
 const LINE_WIDTH = 100;
 
@@ -74,9 +73,4 @@ Examples:
 
 Use "${PROGRAM} COMMAND --help" for details of a command.
 `;
-}
-
-/** Output of `--version`. */
-export function versionText({ version, commit }: VersionInfo): string {
-  return `${PROGRAM} ${version}${commit === undefined ? "" : ` (${commit})`}`;
 }

@@ -7,8 +7,9 @@
  */
 export { commandLine } from "./command_line.ts";
 export { EXIT } from "./errors.ts";
-export { programHelp, versionText } from "./help.ts";
+export { versionText } from "./command.ts";
+export { programHelp } from "./help.ts";
 export type { Io, VersionInfo } from "./io.ts";
 export { type Program, selectProgram } from "./program.ts";
-export { prepareQuickstart } from "./quickstart.ts";
+export { prepareQuickstart } from "./starters/quickstart.ts";
 export { runCommand } from "./run.ts";

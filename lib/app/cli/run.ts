@@ -3,7 +3,7 @@ import { parseArguments } from "./arguments.ts";
 import type { CliCommand } from "./command.ts";
 import { readConnection } from "./connection.ts";
 import { CommandError, EXIT, UsageError } from "./errors.ts";
-import { escapeControlCharacters } from "./format.ts";
+import { escapeControlCharacters } from "./output/format.ts";
 import { commandHelp } from "./help.ts";
 import type { Io } from "./io.ts";
 

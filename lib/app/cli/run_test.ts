@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { COMMANDS } from "./command_table.ts";
-import { RESOURCES } from "./control_plane_commands.ts";
+import { RESOURCES } from "./declarations/control_plane_commands.ts";
 import { completionScript } from "./commands/completion.ts";
 import { run } from "./fixtures_test.ts";
 import { COMMAND_FLAGS } from "./flags.ts";
@@ -189,7 +189,7 @@ Deno.test("version shows version and commit", async () => {
 
 Deno.test("completion scripts have every command, flag and choice", () => {
   for (const shell of ["bash", "zsh", "fish"] as const) {
-    const script = completionScript(shell);
+    const script = completionScript(shell, COMMANDS);
     for (const { name } of [...COMMANDS, ...Object.values(COMMAND_FLAGS)]) {
       assert.ok(script.includes(name), `${shell}: ${name}`);
     }
@@ -200,7 +200,7 @@ Deno.test("completion scripts have every command, flag and choice", () => {
 Deno.test("the bash completion script completes commands, choices and flags", async () => {
   const complete = async (...words: string[]) => {
     const quoted = words.map((word) => `'${word}'`).join(" ");
-    const script = `${completionScript("bash")}
+    const script = `${completionScript("bash", COMMANDS)}
 COMP_WORDS=(${quoted}); COMP_CWORD=${words.length - 1}
 _conveyor_etl_router; echo "\${COMPREPLY[@]}"`;
     const bash = new Deno.Command("bash", { args: ["-c", script], env: { LC_ALL: "C" } });

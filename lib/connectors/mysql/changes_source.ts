@@ -5,8 +5,8 @@ import {
   selectionFeatures,
 } from "../../steps/database/changes/selection.ts";
 import { source } from "../../steps/define_step.ts";
-import { checkOptions, URL_OPTION } from "./options.ts";
-import { ZERO_DATES_OPTION } from "./zero_dates.ts";
+import { checkOptions, URL_OPTION } from "./connection/options.ts";
+import { ZERO_DATES_OPTION } from "./columns/zero_dates.ts";
 
 const OPTIONS = z.strictObject({
   url: URL_OPTION,

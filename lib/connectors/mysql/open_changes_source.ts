@@ -4,11 +4,11 @@ import { namesOf } from "./binlog/names.ts";
 import { MysqlMirrorSource } from "./binlog/mirror_source.ts";
 import { readChanges } from "../../steps/database/changes/change_reader.ts";
 import { MysqlOrigin } from "./cutover/origin.ts";
-import { Database } from "./database.ts";
-import { unavailable } from "./errors.ts";
+import { Database } from "./connection/database.ts";
+import { unavailable } from "./connection/errors.ts";
 import type { SourceStep, StepContext } from "../../steps/step.ts";
 import type { ReaderOptions } from "./binlog/logged_tables.ts";
-import type { ZeroDates } from "./zero_dates.ts";
+import type { ZeroDates } from "./columns/zero_dates.ts";
 
 type Options = ReaderOptions & ZeroDates;
 

@@ -1,4 +1,4 @@
-import { MYSQL, MysqlConnection, type Options } from "./dialect.ts";
+import { MYSQL, MysqlConnection, type Options } from "./write/dialect.ts";
 import { SqlSink } from "../../steps/database/sql/sink.ts";
 import type { Step, StepContext } from "../../steps/step.ts";
 

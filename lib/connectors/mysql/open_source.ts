@@ -1,6 +1,6 @@
-import { Database } from "./database.ts";
-import { unavailable } from "./errors.ts";
-import { MysqlPolled } from "./polled.ts";
+import { Database } from "./connection/database.ts";
+import { unavailable } from "./connection/errors.ts";
+import { MysqlPolled } from "./read/polled.ts";
 import { openWhole } from "./whole_read.ts";
 import { readsWhole, readWhole } from "../../steps/database/whole/read_whole.ts";
 import { checkPolled, type SourceOptions } from "../../steps/database/polling/options.ts";

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { sink } from "../../steps/define_step.ts";
-import { checkOptions, URL_OPTION } from "./options.ts";
+import { checkOptions, URL_OPTION } from "./connection/options.ts";
 import { integer } from "../../steps/options/schema.ts";
 import { replacedTarget, whyWholeNeedsJob } from "../../steps/options/job_target.ts";
 import { checkTemplate, parseTemplate } from "../../steps/options/template.ts";
@@ -9,7 +9,7 @@ import {
   checkTableOptions,
   tableOptions,
 } from "../../steps/database/sql/options.ts";
-import { NAME_RULES } from "./table.ts";
+import { NAME_RULES } from "./columns/table.ts";
 
 const OPTIONS = z.strictObject({
   url: URL_OPTION,

@@ -1,6 +1,6 @@
 import { source } from "../../steps/define_step.ts";
-import { checkOptions, URL_OPTION } from "./options.ts";
-import { URL_DETAILS } from "./url.ts";
+import { checkOptions, URL_OPTION } from "./connection/options.ts";
+import { URL_DETAILS } from "./connection/url.ts";
 import { checkInput } from "../../steps/database/whole/options.ts";
 import { pollingOptions, whyNotPolled } from "../../steps/database/polling/options.ts";
 

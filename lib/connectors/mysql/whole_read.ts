@@ -14,12 +14,12 @@ import { readCatalog, type Table } from "./binlog/catalog.ts";
 import { MysqlScanner } from "./binlog/logged_database.ts";
 import { formatOf } from "./binlog/logged_tables.ts";
 import { takeSnapshot } from "./binlog/server.ts";
-import { Client, type Database } from "./database.ts";
-import { errorNumber, LOCK_TIMEOUT, unavailable } from "./errors.ts";
+import { Client, type Database } from "./connection/database.ts";
+import { errorNumber, LOCK_TIMEOUT, unavailable } from "./connection/errors.ts";
 import { MYSQL_LIMITS } from "./limits.ts";
-import type { Link, Value } from "./link.ts";
-import { parseQuery, quoteName } from "./quote.ts";
-import { type NamedColumn, toColumn } from "./result_columns.ts";
+import type { Link, Value } from "./connection/link.ts";
+import { parseQuery, quoteName } from "./connection/quote.ts";
+import { type NamedColumn, toColumn } from "./columns/result_columns.ts";
 
 const { readMs } = MYSQL_LIMITS;
 const NAME = /`(?:[^`]|``)*`|"(?:[^"]|"")*"/g;

@@ -6,7 +6,7 @@ import {
   selectionFeatures,
 } from "../../steps/database/changes/selection.ts";
 import { source } from "../../steps/define_step.ts";
-import { checkOptions, isTooLong } from "./checks.ts";
+import { checkOptions, isTooLong } from "./connection/checks.ts";
 import { dropSlotStatement, namesOf } from "./replication/names.ts";
 import { POSTGRES_LIMITS } from "./limits.ts";
 

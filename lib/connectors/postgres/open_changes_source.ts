@@ -3,9 +3,9 @@ import { type OpenLog, readChanges } from "../../steps/database/changes/change_r
 import type { MirrorSource } from "../../steps/database/mirror/ports.ts";
 import { PostgresOrigin } from "./cutover/origin.ts";
 import type { Origin } from "../../steps/database/cutover/ports.ts";
-import { Database, type Query } from "./database.ts";
-import { unavailable } from "./errors.ts";
-import { READER_NAME } from "./open_transactions.ts";
+import { Database, type Query } from "./connection/database.ts";
+import { unavailable } from "./connection/errors.ts";
+import { READER_NAME } from "./connection/open_transactions.ts";
 import { PostgresLog } from "./replication/log.ts";
 import { dropSlotStatement, type Names, namesOf } from "./replication/names.ts";
 import { PostgresMirrorSource, rowsOf } from "./replication/mirror_source.ts";

@@ -1,8 +1,8 @@
 import { withDestination } from "./cutover/destination.ts";
 import type { Destination } from "../../steps/database/cutover/ports.ts";
-import { type Options, POSTGRES, PostgresConnection } from "./dialect.ts";
+import { type Options, POSTGRES, PostgresConnection } from "./write/dialect.ts";
 import { SqlSink } from "../../steps/database/sql/sink.ts";
-import { Loads } from "./loads.ts";
+import { Loads } from "./write/loads.ts";
 import type { Step, StepContext } from "../../steps/step.ts";
 
 export function openSink(options: Options, context: StepContext, previous: Step | undefined): Step {

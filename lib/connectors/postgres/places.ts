@@ -1,6 +1,6 @@
 import { databasePlaces, serverId } from "../../steps/places/database_places.ts";
 import type { Places } from "../../steps/places/place.ts";
-import { parseUrl } from "./url.ts";
+import { parseUrl } from "./connection/url.ts";
 
 export const POSTGRES_PLACES: Places = databasePlaces("postgres", ({ text, written, env }) => {
   if (!/^postgres(ql)?:\/\//.test(text)) return undefined;

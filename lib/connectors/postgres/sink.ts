@@ -3,13 +3,13 @@ import { sink } from "../../steps/define_step.ts";
 import { integer } from "../../steps/options/schema.ts";
 import { replacedTarget, whyWholeNeedsJob } from "../../steps/options/job_target.ts";
 import { checkTemplate, parseTemplate } from "../../steps/options/template.ts";
-import { checkOptions } from "./checks.ts";
+import { checkOptions } from "./connection/checks.ts";
 import {
   CHANGE_DETAILS,
   checkTableOptions,
   tableOptions,
 } from "../../steps/database/sql/options.ts";
-import { NAME_RULES } from "./table.ts";
+import { NAME_RULES } from "./write/table.ts";
 
 const OPTIONS = z.strictObject({
   url: z.string().regex(/^postgres(ql)?:\/\//, {

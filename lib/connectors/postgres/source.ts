@@ -2,8 +2,8 @@ import * as z from "zod";
 import { source } from "../../steps/define_step.ts";
 import { checkInput } from "../../steps/database/whole/options.ts";
 import { pollingOptions, whyNotPolled } from "../../steps/database/polling/options.ts";
-import { checkOptions } from "./checks.ts";
-import { URL_DETAILS } from "./url_details.ts";
+import { checkOptions } from "./connection/checks.ts";
+import { URL_DETAILS } from "./connection/url_details.ts";
 
 const OPTIONS = pollingOptions(
   z.string().regex(/^postgres(ql)?:\/\//, {

@@ -15,10 +15,10 @@ import {
 } from "../../steps/database/whole/read_whole.ts";
 import { numberRepeated } from "../../steps/database/whole/statement.ts";
 import { PermanentError } from "../../steps/step.ts";
-import type { Query } from "./database.ts";
-import { messageOf, sqlState, unavailable } from "./errors.ts";
+import type { Query } from "./connection/database.ts";
+import { messageOf, sqlState, unavailable } from "./connection/errors.ts";
 import { POSTGRES_LIMITS } from "./limits.ts";
-import { parseQuery } from "./relation.ts";
+import { parseQuery } from "./read/relation.ts";
 import { Link } from "./replication/link.ts";
 import { loadFormat } from "./replication/published_tables.ts";
 import { copyRows, PostgresScanner } from "./replication/snapshot.ts";

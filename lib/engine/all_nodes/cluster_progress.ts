@@ -3,7 +3,7 @@ import type { LedgerCounts, ReplayCounts } from "../buffer/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { findHeldPartitions, type ReplicatedState } from "../../cluster/state/mod.ts";
 import type { Holder } from "../copies/core/mod.ts";
-import { ignoreConveyorError } from "../copies/holders.ts";
+import { ignoreConveyorError } from "../copies/nodes/holders.ts";
 import type { RecordRouter } from "../record_router.ts";
 import type { RequestOf, ResponseOf } from "../peer_requests.ts";
 import { countCopiedLetters } from "./copied_letters.ts";

@@ -1,7 +1,7 @@
 import { type Clock, ConveyorError, type NodeId, type Timers } from "../../base/mod.ts";
 import type { HistoryRecorder } from "../history/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import { readStage } from "../copies/letter_store.ts";
+import { readStage } from "../copies/letters/letter_store.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import type { PipelineStatsReader } from "../dispatch/pipeline_stats.ts";
 import type { RecordRouter } from "../record_router.ts";

@@ -3,11 +3,11 @@ import type { RecordBuffer, RunPart, SourceState } from "../buffer/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { isOnTwoDisks, PRESENCE_VERSION, publicSourceOf } from "../../cluster/state/mod.ts";
 import type { PipelineView } from "../routing/pipeline_view.ts";
-import type { Holders } from "./holders.ts";
-import type { Reliance } from "./messages.ts";
+import type { Holders } from "./nodes/holders.ts";
+import type { Reliance } from "./nodes/messages.ts";
 import type { OwnerDriver } from "./owner_driver.ts";
-import type { CopyPlacement } from "./placement.ts";
-import type { ReplayedLetters } from "./replayed_letters.ts";
+import type { CopyPlacement } from "./nodes/placement.ts";
+import type { ReplayedLetters } from "./letters/replayed_letters.ts";
 import type { Verification } from "./verification.ts";
 
 export type CopyStatusOptions = {

@@ -18,9 +18,9 @@ import type { DeadLetterIndex } from "../store/dead_letter_index.ts";
 import { encodeJson, NOTE_KEYS } from "../store/notes.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
 import { keysOf } from "../store/run_parts.ts";
-import type { CopyStore } from "./copy_store.ts";
-import type { NodeStart } from "./node_start.ts";
-import type { CopyPlacement } from "./placement.ts";
+import type { CopyStore } from "./records/copy_store.ts";
+import type { NodeStart } from "./nodes/node_start.ts";
+import type { CopyPlacement } from "./nodes/placement.ts";
 
 export type EpochsOptions = NodeParts & {
   readonly writer: RecordWriter;

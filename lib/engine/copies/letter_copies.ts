@@ -13,13 +13,13 @@ import {
 } from "./core/mod.ts";
 import { type DeadLetterKey, type NewDeadLetter, originOfCopy } from "../../cluster/storage/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
-import { type Holders, ignoreConveyorError } from "./holders.ts";
-import type { LetterAdoption } from "./letter_adoption.ts";
-import type { LetterRecovery } from "./letter_recovery.ts";
-import { PAGE_LETTERS, readStage } from "./letter_store.ts";
-import type { StageKey } from "./messages.ts";
-import { FAILED, type Sent } from "./record_copies.ts";
-import type { ReplayedLetters } from "./replayed_letters.ts";
+import { type Holders, ignoreConveyorError } from "./nodes/holders.ts";
+import type { LetterAdoption } from "./letters/letter_adoption.ts";
+import type { LetterRecovery } from "./letters/letter_recovery.ts";
+import { PAGE_LETTERS, readStage } from "./letters/letter_store.ts";
+import type { StageKey } from "./nodes/messages.ts";
+import { FAILED, type Sent } from "./records/record_copies.ts";
+import type { ReplayedLetters } from "./letters/replayed_letters.ts";
 import type { Verification } from "./verification.ts";
 
 export type LetterCopiesOptions = NodeParts & {

@@ -25,11 +25,11 @@ import type { Roles } from "./ownership/claims.ts";
 import type { OwnerLease } from "./ownership/owner_lease.ts";
 import { findLog, idOf, partitionKey, PartitionQueue } from "./ownership/partition_queue.ts";
 import type { Epochs } from "./epochs.ts";
-import type { Holders } from "./holders.ts";
+import type { Holders } from "./nodes/holders.ts";
 import type { LetterCopies } from "./letter_copies.ts";
-import type { NodeStart } from "./node_start.ts";
-import type { CopyPlacement } from "./placement.ts";
-import type { RecordCopies } from "./record_copies.ts";
+import type { NodeStart } from "./nodes/node_start.ts";
+import type { CopyPlacement } from "./nodes/placement.ts";
+import type { RecordCopies } from "./records/record_copies.ts";
 import type { Tasks } from "./tasks.ts";
 import { Waiters } from "./waiters.ts";
 

@@ -9,12 +9,12 @@ import { encodeItemHead } from "../store/item_head.ts";
 import { positionsOf, type RecordWriter } from "../store/record_writer.ts";
 import { fromBinaryString } from "../store/idempotency_key_log.ts";
 import { encodeFullRecordId } from "../../model/record/mod.ts";
-import type { CopyStore } from "./copy_store.ts";
-import { type Holders, ignoreConveyorError } from "./holders.ts";
-import { recordsOfCopy } from "./messages.ts";
-import type { NodeHealth } from "./node_health.ts";
-import type { CopyPlacement } from "./placement.ts";
-import type { ReplayedLetters } from "./replayed_letters.ts";
+import type { CopyStore } from "./records/copy_store.ts";
+import { type Holders, ignoreConveyorError } from "./nodes/holders.ts";
+import { recordsOfCopy } from "./nodes/messages.ts";
+import type { NodeHealth } from "./nodes/node_health.ts";
+import type { CopyPlacement } from "./nodes/placement.ts";
+import type { ReplayedLetters } from "./letters/replayed_letters.ts";
 
 export type RecordRepairOptions = NodeParts & {
   readonly writer: RecordWriter;

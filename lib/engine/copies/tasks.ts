@@ -4,7 +4,7 @@ import { inPartitionBatches, type PartitionEpoch } from "../../cluster/state/mod
 import type { NodeParts } from "../node_parts.ts";
 import type { HandOver } from "./ownership/hand_over.ts";
 import { idOf, partitionKey } from "./ownership/partition_queue.ts";
-import type { CopyRecovery } from "./copy_recovery.ts";
+import type { CopyRecovery } from "./records/copy_recovery.ts";
 
 export type TasksOptions = NodeParts & {
   readonly handOver: HandOver;

@@ -13,15 +13,15 @@ import {
   pauseOf,
   type UpkeepNeeds,
 } from "./core/mod.ts";
-import type { CopyStore } from "./copy_store.ts";
-import { ignoreConveyorError } from "./holders.ts";
-import type { LetterAdoption } from "./letter_adoption.ts";
+import type { CopyStore } from "./records/copy_store.ts";
+import { ignoreConveyorError } from "./nodes/holders.ts";
+import type { LetterAdoption } from "./letters/letter_adoption.ts";
 import type { LetterCopies } from "./letter_copies.ts";
-import type { NodeHealth } from "./node_health.ts";
-import type { NodeStart } from "./node_start.ts";
+import type { NodeHealth } from "./nodes/node_health.ts";
+import type { NodeStart } from "./nodes/node_start.ts";
 import type { OwnerDriver } from "./owner_driver.ts";
-import type { CopyPlacement } from "./placement.ts";
-import type { ReplayedLetters } from "./replayed_letters.ts";
+import type { CopyPlacement } from "./nodes/placement.ts";
+import type { ReplayedLetters } from "./letters/replayed_letters.ts";
 
 export type UpkeepOptions = {
   readonly plane: ControlPlane;

@@ -1,8 +1,8 @@
 import type { Logger } from "../../base/telemetry/mod.ts";
-import type { CopyStore } from "./copy_store.ts";
-import { ignoreConveyorError } from "./holders.ts";
-import type { LetterRecovery } from "./letter_recovery.ts";
-import type { NodeStart } from "./node_start.ts";
+import type { CopyStore } from "./records/copy_store.ts";
+import { ignoreConveyorError } from "./nodes/holders.ts";
+import type { LetterRecovery } from "./letters/letter_recovery.ts";
+import type { NodeStart } from "./nodes/node_start.ts";
 import type { RecordRepair } from "./record_repair.ts";
 
 export type VerificationOptions = {

@@ -97,26 +97,32 @@ export const APP: Layers = {
     ],
     generatedTypes: true,
     subfolders: {
-      pipelines: { purpose: "Reading manifests, finding and printing pipelines", folders: [] },
-      records: { purpose: "Ids and payloads of records as text", folders: [] },
+      output: { purpose: "Tables, JSON, progress lines and output files", folders: [] },
+      starters: { purpose: "The files that `init`, `new` and `quickstart` write", folders: [] },
+      pipelines: {
+        purpose: "Reading manifests, finding and printing pipelines",
+        folders: ["output"],
+      },
+      records: { purpose: "Ids and payloads of records as text", folders: ["output"] },
       resources: {
         purpose: "Columns and queries of the resources that `get` lists",
-        folders: ["pipelines"],
+        folders: ["output", "pipelines"],
       },
       dead_letters: {
         purpose: "Reading, correcting and replaying dead letters",
-        folders: ["pipelines", "records"],
+        folders: ["output", "pipelines", "records"],
       },
       jobs: {
         purpose: "Runs a job, and shows its progress and dead letters",
-        folders: ["records", "dead_letters"],
+        folders: ["output", "records", "dead_letters"],
       },
       copy: { purpose: "The manifest for the arguments of `copy`", folders: [] },
       call: { purpose: "Methods and JSON messages of `call`", folders: [] },
-      cases: { purpose: "Test cases with expected results", folders: ["records"] },
+      cases: { purpose: "Test cases with expected results", folders: ["output", "records"] },
       commands: {
         purpose: "One file per subcommand",
         folders: [
+          "output",
           "call",
           "cases",
           "copy",
@@ -125,7 +131,12 @@ export const APP: Layers = {
           "resources",
           "dead_letters",
           "jobs",
+          "starters",
         ],
+      },
+      declarations: {
+        purpose: "Names, arguments, flags and examples of the subcommands",
+        folders: ["commands"],
       },
     },
     shared: "all",

@@ -35,9 +35,30 @@ export const ENGINE: Layers = {
         purpose: "One owner per source partition: claims, forwarding, hand-over",
         folders: ["wire", "routing", "store", "intake"],
       },
+      "copies/nodes": {
+        purpose: "Starts and health of nodes, the choice of holders, and their messages",
+        folders: ["wire", "store", "copies/ownership"],
+      },
+      "copies/records": {
+        purpose: "Copies of records: storage, comparison and recovery",
+        folders: ["wire", "routing", "store", "intake", "copies/ownership", "copies/nodes"],
+      },
+      "copies/letters": {
+        purpose: "Copies of dead letters: storage, adoption and recovery",
+        folders: ["wire", "store", "copies/nodes"],
+      },
       copies: {
-        purpose: "Drives the core of ownership and copies; holders and recovery",
-        folders: ["wire", "routing", "store", "intake", "copies/ownership"],
+        purpose: "Drives the core of ownership and copies; repair and upkeep",
+        folders: [
+          "wire",
+          "routing",
+          "store",
+          "intake",
+          "copies/ownership",
+          "copies/nodes",
+          "copies/records",
+          "copies/letters",
+        ],
       },
       services: { purpose: "Load balancing and calls of services", folders: ["wire", "routing"] },
       dead_letters: {

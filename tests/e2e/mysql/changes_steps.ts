@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import { POSITION_FORMAT } from "../../../lib/connectors/mysql/binlog/position.ts";
 import { TestChanges } from "../../../lib/connectors/postgres/replication/fixtures_test.ts";
 import { MYSQL_CHANGES } from "../../../lib/connectors/mysql/changes_source.ts";
-import { Database } from "../../../lib/connectors/mysql/database.ts";
+import { Database } from "../../../lib/connectors/mysql/connection/database.ts";
 import { testContext } from "../../../lib/steps/fixtures_test.ts";
 import type { SourceKind } from "../../../lib/steps/step.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";

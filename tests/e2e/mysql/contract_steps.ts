@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { SourceRun, testContext } from "../../../lib/steps/fixtures_test.ts";
 import { findStep, openSource } from "../../../lib/engine/catalog/mod.ts";
 import type { ResumePoint } from "../../../lib/steps/mod.ts";
-import { quoteText } from "../../../lib/connectors/mysql/quote.ts";
+import { quoteText } from "../../../lib/connectors/mysql/connection/quote.ts";
 import { freeAddress } from "../../../scripts/ports.ts";
 import {
   AMOUNT,

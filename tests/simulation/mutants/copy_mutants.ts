@@ -1,9 +1,9 @@
 /** Each bug leaves out one rule of copies. */
 import { COPY_LIMITS } from "../../../lib/base/mod.ts";
 import { OwnerCore, type OwnerInput, type Peer } from "../../../lib/engine/copies/core/mod.ts";
-import { CopyStore } from "../../../lib/engine/copies/copy_store.ts";
-import { DiskStamps } from "../../../lib/engine/copies/disk_stamps.ts";
-import { LetterRecovery } from "../../../lib/engine/copies/letter_recovery.ts";
+import { CopyStore } from "../../../lib/engine/copies/records/copy_store.ts";
+import { DiskStamps } from "../../../lib/engine/copies/nodes/disk_stamps.ts";
+import { LetterRecovery } from "../../../lib/engine/copies/letters/letter_recovery.ts";
 import { OwnerDriver } from "../../../lib/engine/copies/owner_driver.ts";
 import { PushAdmitter } from "../../../lib/engine/intake/push_admitter.ts";
 import { type Command, ReplicatedState } from "../../../lib/cluster/state/mod.ts";

@@ -1,7 +1,7 @@
 /** Compares what became of the records of a case with what is expected. */
 import { diffArrays } from "diff";
 import { formatPath } from "../../../base/config/mod.ts";
-import { formatCount } from "../format.ts";
+import { formatCount } from "../output/format.ts";
 import { MAX_PAYLOAD } from "../records/record_step.ts";
 import type { Outcome } from "./expected_file.ts";
 import { canonicalText, isObject } from "./json_values.ts";

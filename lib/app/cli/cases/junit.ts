@@ -1,5 +1,5 @@
 /** The JUnit XML that CI systems read: one suite per pipeline. */
-import { escapeControlCharacters } from "../format.ts";
+import { escapeControlCharacters } from "../output/format.ts";
 import type { CaseReport } from "./run_case.ts";
 
 export function formatJunit(reports: readonly CaseReport[]): string {

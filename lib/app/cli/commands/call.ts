@@ -9,7 +9,7 @@ import { detailsOf, formatStatus, NoNodeError, withClient, withoutInternals } fr
 import type { Invocation } from "../command.ts";
 import { commandLine } from "../command_line.ts";
 import { CommandError, EXIT, UsageError } from "../errors.ts";
-import { formatJson } from "../format.ts";
+import { formatJson } from "../output/format.ts";
 import type { Io } from "../io.ts";
 import { parseSeconds } from "../parse_seconds.ts";
 

@@ -1,26 +1,37 @@
 import { FLAGS } from "../../../base/config/mod.ts";
-import { type Argument, type CliCommand, flagsOf, type Invocation, PROGRAM } from "../command.ts";
-import { COMMANDS, type SHELLS } from "../command_table.ts";
+import {
+  type Argument,
+  type CliCommand,
+  type CommandHandler,
+  flagsOf,
+  PROGRAM,
+  type SHELLS,
+} from "../command.ts";
 import { EXIT } from "../errors.ts";
 import { COMMAND_FLAGS, type CommandFlag } from "../flags.ts";
-import type { Io } from "../io.ts";
 
 export type Shell = typeof SHELLS[number];
 
-export function run({ args: [shell] }: Invocation, io: Io): number {
-  // Parsing has checked the shell.
-  io.out(completionScript(shell as Shell));
-  return EXIT.ok;
+type Commands = readonly CliCommand[];
+
+export function createHandler(table: Commands): { run: CommandHandler } {
+  return {
+    run({ args: [shell] }, io) {
+      // Parsing has checked the shell.
+      io.out(completionScript(shell as Shell, table));
+      return EXIT.ok;
+    },
+  };
 }
 
-export function completionScript(shell: Shell): string {
+export function completionScript(shell: Shell, table: Commands): string {
   switch (shell) {
     case "bash":
-      return bashScript();
+      return bashScript(table);
     case "zsh":
-      return zshScript();
+      return zshScript(table);
     case "fish":
-      return fishScript();
+      return fishScript(table);
     default: {
       const rest: never = shell;
       return rest;
@@ -28,9 +39,12 @@ export function completionScript(shell: Shell): string {
   }
 }
 
-const COMMAND_NAMES = ["run", "quickstart", "help", ...COMMANDS.map(({ name }) => name)];
 const RUN_FLAGS = FLAGS.map(({ name }) => `--${name}`);
 const FUNCTION_NAME = `_${PROGRAM.replaceAll("-", "_")}`;
+
+function listNames(table: Commands): string[] {
+  return ["run", "quickstart", "help", ...table.map(({ name }) => name)];
+}
 
 function commandFlags(command: CliCommand): CommandFlag[] {
   return flagsOf(command).map((name) => COMMAND_FLAGS[name]);
@@ -48,7 +62,7 @@ function choicesOf(argument: Argument | undefined): readonly string[] {
   return argument?.choices ?? [];
 }
 
-function bashScript(): string {
+function bashScript(table: Commands): string {
   const flagValues = Object.values<CommandFlag>(COMMAND_FLAGS).flatMap((flag) => {
     if (flag.value === undefined) return [];
     const completion = flag.choices === undefined
@@ -56,7 +70,7 @@ function bashScript(): string {
       : `COMPREPLY=($(compgen -W "${flag.choices.join(" ")}" -- "$current"))`;
     return [`    ${notationsOf(flag).join("|")}) ${completion}; return ;;`];
   });
-  const commandWords = COMMANDS.map((command) => {
+  const commandWords = table.map((command) => {
     const choices = choicesOf(command.arguments[0]);
     const flags = commandFlags(command).map(({ name }) => `--${name}`);
     return `    ${command.name}) words="${[...choices, ...flags].join(" ")}" ;;`;
@@ -69,12 +83,12 @@ ${FUNCTION_NAME}() {
 ${flagValues.join("\n")}
   esac
   if [ "$COMP_CWORD" -eq 1 ]; then
-    COMPREPLY=($(compgen -W "${[...COMMAND_NAMES, ...RUN_FLAGS].join(" ")}" -- "$current"))
+    COMPREPLY=($(compgen -W "${[...listNames(table), ...RUN_FLAGS].join(" ")}" -- "$current"))
     return
   fi
   case "\${COMP_WORDS[1]}" in
 ${commandWords.join("\n")}
-    help) words="${COMMAND_NAMES.join(" ")}" ;;
+    help) words="${listNames(table).join(" ")}" ;;
     *) words="${RUN_FLAGS.join(" ")}" ;;
   esac
   COMPREPLY=($(compgen -W "$words" -- "$current"))
@@ -83,12 +97,12 @@ complete -o default -F ${FUNCTION_NAME} ${PROGRAM}
 `;
 }
 
-function zshScript(): string {
+function zshScript(table: Commands): string {
   const quoted = (text: string) => text.replaceAll("'", "'\\''").replaceAll(/[[\]:]/g, "\\$&");
   const commands = [
     "'run:Run a node'",
     "'help:Show help for a command'",
-    ...COMMANDS.map(({ name, summary }) => `'${name}:${quoted(summary)}'`),
+    ...table.map(({ name, summary }) => `'${name}:${quoted(summary)}'`),
   ];
   const flagSpecs = (one: CommandFlag) => {
     const action = one.value === undefined
@@ -97,7 +111,7 @@ function zshScript(): string {
     const repeated = one.isRepeatable ? "*" : "";
     return notationsOf(one).map((name) => `'${repeated}${name}[${quoted(one.help)}]${action}'`);
   };
-  const cases = COMMANDS.map((command) => {
+  const cases = table.map((command) => {
     const words = command.arguments.map((argument, i) => {
       const position = argument.isRepeated ? "*" : String(i + 1);
       return `'${position}:${argument.name}:(${choicesOf(argument).join(" ")})'`;
@@ -120,7 +134,7 @@ ${FUNCTION_NAME}() {
   (( CURRENT-- ))
   case "$command" in
 ${cases.join("\n")}
-    help) compadd -- ${COMMAND_NAMES.join(" ")} ;;
+    help) compadd -- ${listNames(table).join(" ")} ;;
     *) compadd -- ${RUN_FLAGS.join(" ")} ;;
   esac
 }
@@ -132,15 +146,13 @@ fi
 `;
 }
 
-function fishScript(): string {
+function fishScript(table: Commands): string {
   const quoted = (text: string) => `'${text.replaceAll("\\", "\\\\").replaceAll("'", "\\'")}'`;
   const onFirstArgument = `complete -c ${PROGRAM} -n __fish_use_subcommand`;
   const commands = [
     `${onFirstArgument} -f -a run -d ${quoted("Run a node")}`,
     `${onFirstArgument} -f -a help -d ${quoted("Show help for a command")}`,
-    ...COMMANDS.map(({ name, summary }) =>
-      `${onFirstArgument} -f -a ${name} -d ${quoted(summary)}`
-    ),
+    ...table.map(({ name, summary }) => `${onFirstArgument} -f -a ${name} -d ${quoted(summary)}`),
     ...FLAGS.map(({ name, short, value, help }) => {
       const shortOption = short === undefined ? "" : ` -s ${short}`;
       return `${onFirstArgument} -l ${name}${shortOption}${value === undefined ? "" : " -r"} -d ${
@@ -148,7 +160,7 @@ function fishScript(): string {
       }`;
     }),
   ];
-  const commandArguments = COMMANDS.flatMap((command) => {
+  const commandArguments = table.flatMap((command) => {
     const onCommand = `complete -c ${PROGRAM} -n '__fish_seen_subcommand_from ${command.name}'`;
     const choices = choicesOf(command.arguments[0]);
     const words = choices.length === 0 ? [] : [`${onCommand} -f -a ${quoted(choices.join(" "))}`];

@@ -2,7 +2,7 @@ import { withClient } from "../client.ts";
 import type { Invocation } from "../command.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import type { Io } from "../io.ts";
-import { printResult } from "../output.ts";
+import { printResult } from "../output/output.ts";
 import { getAudit } from "../resources/audit.ts";
 import { getCluster } from "../resources/cluster.ts";
 import { getGroups } from "../resources/groups.ts";

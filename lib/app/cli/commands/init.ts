@@ -2,7 +2,7 @@ import { commandLineAnywhere } from "../command_line.ts";
 import type { Invocation } from "../command.ts";
 import { EXIT } from "../errors.ts";
 import type { Io } from "../io.ts";
-import { PIPELINES, TESTS, writeStarter, writeStarterCase } from "../starter.ts";
+import { PIPELINES, TESTS, writeStarter, writeStarterCase } from "../starters/starter.ts";
 
 export async function run({ args: [dir = "."] }: Invocation, io: Io): Promise<number> {
   const { path, isNew } = await writeStarter(dir, "");

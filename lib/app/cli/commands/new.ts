@@ -3,7 +3,7 @@ import { commandLine } from "../command_line.ts";
 import type { Invocation } from "../command.ts";
 import { CommandError, EXIT, UsageError } from "../errors.ts";
 import type { Io } from "../io.ts";
-import { createProject, type Project, type StepKind } from "../project.ts";
+import { createProject, type Project, type StepKind } from "../starters/project.ts";
 
 export function run({ args: [kind, dir = ""], language }: Invocation, io: Io): number {
   const name = basename(dir);

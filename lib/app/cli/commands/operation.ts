@@ -4,8 +4,8 @@ import { withClient } from "../client.ts";
 import type { Invocation } from "../command.ts";
 import { EXIT } from "../errors.ts";
 import type { Io } from "../io.ts";
-import { printResult } from "../output.ts";
-import { formatTable } from "../table.ts";
+import { printResult } from "../output/output.ts";
+import { formatTable } from "../output/table.ts";
 import { readAllPages } from "../read_all_pages.ts";
 import type { ResourceList } from "../resources/resource.ts";
 

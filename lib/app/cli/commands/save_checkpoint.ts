@@ -3,10 +3,10 @@ import { checkpointNotFound } from "../../../api/table/mod.ts";
 import { withClient } from "../client.ts";
 import type { Invocation } from "../command.ts";
 import { EXIT, UsageError } from "../errors.ts";
-import { formatCount } from "../format.ts";
+import { formatCount } from "../output/format.ts";
 import type { Io } from "../io.ts";
-import { printResult } from "../output.ts";
-import { canReplace, saveOutputFile, toWriteError } from "../output_file.ts";
+import { printResult } from "../output/output.ts";
+import { canReplace, saveOutputFile, toWriteError } from "../output/output_file.ts";
 
 const STDOUT = "-";
 

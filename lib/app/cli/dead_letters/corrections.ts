@@ -3,7 +3,7 @@ import * as z from "zod";
 import type { Record as WireRecord } from "../../../../proto/gen/conveyor_etl/common/Record.ts";
 import { EXPORTED_RECORD, toBytes } from "./exported_record.ts";
 import { CommandError } from "../errors.ts";
-import { formatCount } from "../format.ts";
+import { formatCount } from "../output/format.ts";
 import { parseJson } from "../records/payload.ts";
 import { ID_FORMAT, parseDeadLetterId } from "../../../api/operations/mod.ts";
 

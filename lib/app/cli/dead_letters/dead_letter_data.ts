@@ -1,6 +1,6 @@
 import type { DeadRecord__Output } from "../../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
 import type { OutputFormat } from "../flags.ts";
-import { formatTime } from "../format.ts";
+import { formatTime } from "../output/format.ts";
 import { bytesData, payloadData } from "../records/payload.ts";
 import { formatRecordId } from "../../../api/operations/dead_letter_ids.ts";
 

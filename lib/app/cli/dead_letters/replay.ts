@@ -6,10 +6,10 @@ import { sleep } from "../../../base/wait.ts";
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import { CallError, type ClusterClient } from "../client.ts";
 import { CommandError } from "../errors.ts";
-import { formatCount } from "../format.ts";
+import { formatCount } from "../output/format.ts";
 import type { Io } from "../io.ts";
 import { findPipeline, pipelineNotFound } from "../pipelines/pipelines.ts";
-import { ProgressLine } from "../progress.ts";
+import { ProgressLine } from "../output/progress.ts";
 import type { Search } from "./search.ts";
 
 export type ReplayResult = {

@@ -4,10 +4,10 @@ import type { SearchDeadRecordsResponse__Output } from "../../../../proto/gen/co
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import { CallError, type ClusterClient } from "../client.ts";
 import { CommandError } from "../errors.ts";
-import { formatCount } from "../format.ts";
+import { formatCount } from "../output/format.ts";
 import type { Io } from "../io.ts";
 import { findPipeline } from "../pipelines/pipelines.ts";
-import { ProgressLine } from "../progress.ts";
+import { ProgressLine } from "../output/progress.ts";
 import { SearchReport } from "../records/search_report.ts";
 
 /** Methods of their own: an older node would ignore a new field, and change all dead letters. */

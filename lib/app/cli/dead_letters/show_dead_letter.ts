@@ -1,8 +1,8 @@
 import type { DeadRecord__Output } from "../../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
 import type { Invocation } from "../command.ts";
-import { escapeControlCharacters, formatTime } from "../format.ts";
+import { escapeControlCharacters, formatTime } from "../output/format.ts";
 import type { Io } from "../io.ts";
-import { printItem } from "../output.ts";
+import { printItem } from "../output/output.ts";
 import { formatBytes, payloadData } from "../records/payload.ts";
 import { formatRecordId } from "../../../api/operations/mod.ts";
 import { deadLetterData } from "./dead_letter_data.ts";

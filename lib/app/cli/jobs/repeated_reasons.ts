@@ -1,5 +1,5 @@
 import { reasonOf } from "../../../engine/mod.ts";
-import { formatCount } from "../format.ts";
+import { formatCount } from "../output/format.ts";
 
 /** Dead letters with one reason that are printed. */
 const PRINTED_LETTERS = 10;

@@ -18,12 +18,12 @@ import { silentLogger } from "../../../base/telemetry/mod.ts";
 import { fromStageConfig } from "../../../steps/mod.ts";
 import type { Invocation } from "../command.ts";
 import { CommandError, EXIT, UsageError } from "../errors.ts";
-import { escapeControlCharacters, formatCount } from "../format.ts";
+import { escapeControlCharacters, formatCount } from "../output/format.ts";
 import type { Io } from "../io.ts";
 import { JobReport } from "./job_report.ts";
 import { RejectsFile } from "./rejects_file.ts";
 import { RepeatedReasons } from "./repeated_reasons.ts";
-import { printResult } from "../output.ts";
+import { printResult } from "../output/output.ts";
 import { parseSeconds } from "../parse_seconds.ts";
 import { findReplayWarning, findStep, sinksOf } from "../../../engine/catalog/mod.ts";
 

@@ -9,7 +9,7 @@ import { loadPipelines } from "../../../api/operations/load_pipelines.ts";
 import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
 import { commandLine } from "../command_line.ts";
 import { CommandError } from "../errors.ts";
-import { escapeControlCharacters, formatCount } from "../format.ts";
+import { escapeControlCharacters, formatCount } from "../output/format.ts";
 import type { Io } from "../io.ts";
 import { readManifestFiles } from "./manifest_files.ts";
 

@@ -2,7 +2,7 @@ import type { PipelineConfig__Output } from "../../../../proto/gen/conveyor_etl/
 import type { DeadLetter__Output } from "../../../../proto/gen/conveyor_etl/router/DeadLetter.ts";
 import type { Stage__Output } from "../../../../proto/gen/conveyor_etl/router/Stage.ts";
 import type { GraphFormat } from "../flags.ts";
-import { escapeControlCharacters, formatEndpoint, formatEnum } from "../format.ts";
+import { escapeControlCharacters, formatEndpoint, formatEnum } from "../output/format.ts";
 import { formatCondition } from "../../../api/operations/mod.ts";
 
 type PipelineConfig = PipelineConfig__Output;

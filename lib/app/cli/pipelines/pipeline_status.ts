@@ -5,8 +5,8 @@ import type { PipelineConfig__Output } from "../../../../proto/gen/conveyor_etl/
 import type { PipelineStatus__Output } from "../../../../proto/gen/conveyor_etl/router/PipelineStatus.ts";
 import type { StageStatus__Output } from "../../../../proto/gen/conveyor_etl/router/StageStatus.ts";
 import { CLI_LIMITS, HELD_PARTITIONS_PER_SOURCE } from "../../../base/mod.ts";
-import { formatCount, formatTime } from "../format.ts";
-import { formatTable } from "../table.ts";
+import { formatCount, formatTime } from "../output/format.ts";
+import { formatTable } from "../output/table.ts";
 
 /** UTF-16 units of an error message in a list of pipelines. */
 const MAX_LISTED_ERROR = 100;

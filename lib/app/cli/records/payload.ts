@@ -1,7 +1,7 @@
 /** Payloads and other bytes of records, for people and for scripts. */
 import { Buffer } from "node:buffer";
 import type { OutputFormat } from "../flags.ts";
-import { escapeControlCharacters } from "../format.ts";
+import { escapeControlCharacters } from "../output/format.ts";
 
 /** The reviver's third argument, and what it allows, are too new for the types. */
 type Reviver = (key: string, value: unknown, context: { readonly source?: string }) => unknown;

@@ -1,7 +1,7 @@
 /** Shows what a stage has made of a record. */
 import { formatBytes, payloadData } from "./payload.ts";
 import type { OutputFormat } from "../flags.ts";
-import { escapeControlCharacters } from "../format.ts";
+import { escapeControlCharacters } from "../output/format.ts";
 
 /** UTF-16 units of a payload in a terminal. */
 export const MAX_PAYLOAD = 2_000;

@@ -1,7 +1,7 @@
 import type { SearchCounts__Output } from "../../../../proto/gen/conveyor_etl/router/SearchCounts.ts";
 import type { Invocation } from "../command.ts";
 import { UsageError } from "../errors.ts";
-import { escapeControlCharacters, formatCount } from "../format.ts";
+import { escapeControlCharacters, formatCount } from "../output/format.ts";
 
 /** Undefined without the flag. An empty value, as of an unset variable, must not select everything. */
 export function whereOf({ flagValues }: Pick<Invocation, "flagValues">): string | undefined {

@@ -1,7 +1,7 @@
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import type { ClusterClient } from "../client.ts";
-import { formatCount, formatTime, toPlainData } from "../format.ts";
-import { formatTable } from "../table.ts";
+import { formatCount, formatTime, toPlainData } from "../output/format.ts";
+import { formatTable } from "../output/table.ts";
 import { isSelected, type ResourceList } from "./resource.ts";
 
 export async function getAudit(

@@ -1,8 +1,8 @@
 import type { GetClusterStatusResponse__Output } from "../../../../proto/gen/conveyor_etl/router/GetClusterStatusResponse.ts";
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import type { ClusterClient } from "../client.ts";
-import { formatEnum, toPlainData } from "../format.ts";
-import { formatTable } from "../table.ts";
+import { formatEnum, toPlainData } from "../output/format.ts";
+import { formatTable } from "../output/table.ts";
 import type { ResourceList } from "./resource.ts";
 
 export async function getCluster(client: ClusterClient): Promise<ResourceList> {

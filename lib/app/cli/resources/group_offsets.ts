@@ -3,7 +3,7 @@ import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import { type GroupOffset, toGroupOffsets } from "../../../api/table/mod.ts";
 import { CallError, type ClusterClient } from "../client.ts";
 import { readAllPages } from "../read_all_pages.ts";
-import { formatTable } from "../table.ts";
+import { formatTable } from "../output/table.ts";
 
 /** `name` selects groups; "" selects all. Nodes up to 0.5.0 list none. */
 export async function readGroupOffsets(

@@ -1,8 +1,8 @@
 import type { GroupMember__Output } from "../../../../proto/gen/conveyor_etl/registry/GroupMember.ts";
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import type { ClusterClient } from "../client.ts";
-import { toPlainData } from "../format.ts";
-import { formatTable } from "../table.ts";
+import { toPlainData } from "../output/format.ts";
+import { formatTable } from "../output/table.ts";
 import { readAllPages } from "../read_all_pages.ts";
 import { readGroupOffsets, withGroupOffsets } from "./group_offsets.ts";
 import type { ResourceList } from "./resource.ts";

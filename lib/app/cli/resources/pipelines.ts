@@ -3,8 +3,8 @@ import type { PipelineConfig__Output } from "../../../../proto/gen/conveyor_etl/
 import type { PipelineStatus__Output } from "../../../../proto/gen/conveyor_etl/router/PipelineStatus.ts";
 import { CLI_LIMITS } from "../../../base/mod.ts";
 import type { ClusterClient } from "../client.ts";
-import { toPlainData } from "../format.ts";
-import { formatTable } from "../table.ts";
+import { toPlainData } from "../output/format.ts";
+import { formatTable } from "../output/table.ts";
 import { isFinished, summarizeProblems } from "../pipelines/pipeline_status.ts";
 import { findPipeline, listPipelines, pipelineNotFound } from "../pipelines/pipelines.ts";
 import { isSelected, type ResourceList } from "./resource.ts";

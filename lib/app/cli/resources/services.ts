@@ -1,7 +1,7 @@
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import type { ClusterClient } from "../client.ts";
-import { formatEndpoint, formatEnum, toPlainData } from "../format.ts";
-import { formatTable } from "../table.ts";
+import { formatEndpoint, formatEnum, toPlainData } from "../output/format.ts";
+import { formatTable } from "../output/table.ts";
 import { formatPartitions } from "./groups.ts";
 import { isSelected, type ResourceList } from "./resource.ts";
 import type { RegisteredService__Output } from "../../../../proto/gen/conveyor_etl/registry/RegisteredService.ts";

@@ -2,8 +2,8 @@ import type { AssignmentInfo__Output } from "../../../../proto/gen/conveyor_etl/
 import type { SidecarInfo__Output } from "../../../../proto/gen/conveyor_etl/sidecar/SidecarInfo.ts";
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import type { ClusterClient } from "../client.ts";
-import { toPlainData } from "../format.ts";
-import { formatTable } from "../table.ts";
+import { toPlainData } from "../output/format.ts";
+import { formatTable } from "../output/table.ts";
 import { readAllPages } from "../read_all_pages.ts";
 import type { ResourceList } from "./resource.ts";
 

@@ -5,10 +5,10 @@ import type { SidecarInfo__Output } from "../../../../proto/gen/conveyor_etl/sid
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import type { ClusterClient } from "../client.ts";
 import type { Invocation } from "../command.ts";
-import { toPlainData } from "../format.ts";
+import { toPlainData } from "../output/format.ts";
 import type { Io } from "../io.ts";
-import { printItem } from "../output.ts";
-import { GrowingTable } from "../table.ts";
+import { printItem } from "../output/output.ts";
+import { GrowingTable } from "../output/table.ts";
 import { follow } from "./follow.ts";
 import { isSelected } from "./resource.ts";
 import { SERVICE_COLUMNS, serviceRow } from "./services.ts";

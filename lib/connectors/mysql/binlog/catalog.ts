@@ -9,11 +9,11 @@ import {
   type SkippedTable,
   type TableName,
 } from "../../../steps/database/changes/selection.ts";
-import type { Client } from "../database.ts";
-import { DENIED, errorNumber } from "../errors.ts";
-import type { Server } from "../link.ts";
-import { partsOf, quoteName, quoteTable } from "../quote.ts";
-import { type MysqlColumn, type MysqlTable, readTable, seesAllTables } from "../table.ts";
+import type { Client } from "../connection/database.ts";
+import { DENIED, errorNumber } from "../connection/errors.ts";
+import type { Server } from "../connection/link.ts";
+import { partsOf, quoteName, quoteTable } from "../connection/quote.ts";
+import { type MysqlColumn, type MysqlTable, readTable, seesAllTables } from "../columns/table.ts";
 import { DOT_IN_NAME } from "../../../steps/database/sql/column_types.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import { type Aliases, columnHash, idOf, longTableHash, tableHash } from "./stable_ids.ts";

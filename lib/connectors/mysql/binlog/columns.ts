@@ -1,7 +1,7 @@
 /** The columns of a table map: their types, and how their values are read. */
 import { Buffer, isAscii } from "node:buffer";
-import { type NamedColumn, TYPE_NAMES } from "../result_columns.ts";
-import { type MysqlType, parseType } from "../types.ts";
+import { type NamedColumn, TYPE_NAMES } from "../columns/result_columns.ts";
+import { type MysqlType, parseType } from "../columns/types.ts";
 import { jsonTextOf } from "./binary_json.ts";
 import { Bytes, Undecodable } from "./bytes.ts";
 import { readDate, readDateTime, readDecimal, readTime, readTimestamp } from "./numbers.ts";

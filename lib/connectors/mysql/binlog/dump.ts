@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
 import type { Run } from "../../../steps/database/changes/ports.ts";
-import { Client, type Database } from "../database.ts";
+import { Client, type Database } from "../connection/database.ts";
 import type { GtidSet } from "./gtids.ts";
 import { explainDenied, findFile } from "./server.ts";
 

@@ -5,7 +5,7 @@ import { Bytes, Undecodable } from "./bytes.ts";
 import { type Gtid, GtidSet } from "./gtids.ts";
 import type { Session } from "./statements.ts";
 import type { Writer } from "./table_map.ts";
-import { parseVersion } from "../version.ts";
+import { parseVersion } from "../connection/version.ts";
 import { MYSQL_LIMITS } from "../limits.ts";
 
 export type RowsEvent = {

@@ -8,7 +8,7 @@ import type {
 } from "../../../steps/database/changes/change_log.ts";
 import type { Run, Scanner } from "../../../steps/database/changes/ports.ts";
 import { PermanentError, StepUnavailableError } from "../../../steps/step.ts";
-import type { Database } from "../database.ts";
+import type { Database } from "../connection/database.ts";
 import type { Table } from "./catalog.ts";
 import { Decoder } from "./decoder.ts";
 import { dumpLog } from "./dump.ts";

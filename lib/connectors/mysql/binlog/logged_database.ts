@@ -9,12 +9,12 @@ import type {
   Tuple,
 } from "../../../steps/database/changes/ports.ts";
 import type { Key } from "../../../steps/database/mirror/ports.ts";
-import { Client, type Database } from "../database.ts";
-import { DENIED, errorNumber, LOCK_TIMEOUT, NO_TABLE, unavailable } from "../errors.ts";
-import { compareKey } from "../key_order.ts";
-import { quoteName, quoteTable } from "../quote.ts";
-import { columnOf, listOf, MysqlRows } from "../row_reader.ts";
-import { isTable, readTable } from "../table.ts";
+import { Client, type Database } from "../connection/database.ts";
+import { DENIED, errorNumber, LOCK_TIMEOUT, NO_TABLE, unavailable } from "../connection/errors.ts";
+import { compareKey } from "../columns/key_order.ts";
+import { quoteName, quoteTable } from "../connection/quote.ts";
+import { columnOf, listOf, MysqlRows } from "../read/row_reader.ts";
+import { isTable, readTable } from "../columns/table.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import { explainUnreadable, type Table } from "./catalog.ts";
 import type { GtidSet } from "./gtids.ts";

@@ -7,13 +7,13 @@ import type { TableName } from "../../../steps/database/changes/selection.ts";
 import { MirroredTables } from "../../../steps/database/changes/mirrored_tables.ts";
 import { positionLimit, type Run } from "../../../steps/database/changes/ports.ts";
 import { RowFormat } from "../../../steps/database/changes/row_format.ts";
-import type { Database } from "../database.ts";
-import type { Server } from "../link.ts";
-import { partsOf } from "../quote.ts";
-import { converterOf, ROW_TRAITS } from "../read_values.ts";
-import type { NamedColumn } from "../result_columns.ts";
-import { toField } from "../types.ts";
-import { withZeroDates, type ZeroDates } from "../zero_dates.ts";
+import type { Database } from "../connection/database.ts";
+import type { Server } from "../connection/link.ts";
+import { partsOf } from "../connection/quote.ts";
+import { converterOf, ROW_TRAITS } from "../columns/read_values.ts";
+import type { NamedColumn } from "../columns/result_columns.ts";
+import { toField } from "../columns/types.ts";
+import { withZeroDates, type ZeroDates } from "../columns/zero_dates.ts";
 import {
   type Catalog,
   foldName,

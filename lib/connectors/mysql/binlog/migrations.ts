@@ -4,7 +4,7 @@
  */
 import type { Difference, Operation } from "../../../steps/database/changes/change_log.ts";
 import type { TableName } from "../../../steps/database/changes/selection.ts";
-import type { MysqlColumn } from "../table.ts";
+import type { MysqlColumn } from "../columns/table.ts";
 import type { Table } from "./catalog.ts";
 import type { LoggedTables, ReaderOptions } from "./logged_tables.ts";
 import type { Position } from "./position.ts";

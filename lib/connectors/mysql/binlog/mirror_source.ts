@@ -6,11 +6,11 @@ import type {
   MirrorSource,
   ReadRequest,
 } from "../../../steps/database/mirror/ports.ts";
-import type { Client, Database } from "../database.ts";
-import { DENIED, errorNumber, messageOf, NO_TABLE, READ_ONLY } from "../errors.ts";
-import { quoteName, quoteText } from "../quote.ts";
-import { MysqlRows } from "../row_reader.ts";
-import type { ZeroDates } from "../zero_dates.ts";
+import type { Client, Database } from "../connection/database.ts";
+import { DENIED, errorNumber, messageOf, NO_TABLE, READ_ONLY } from "../connection/errors.ts";
+import { quoteName, quoteText } from "../connection/quote.ts";
+import { MysqlRows } from "../read/row_reader.ts";
+import type { ZeroDates } from "../columns/zero_dates.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import { readCatalog, type Table } from "./catalog.ts";
 import { type Names, REQUESTS_TABLE } from "./names.ts";

@@ -1,9 +1,9 @@
 /** Whether a stored position is one of this server's log, and where the stream continues. */
 import { crc32 } from "node:zlib";
 import type { Run } from "../../../steps/database/changes/ports.ts";
-import type { Database } from "../database.ts";
-import { errorNumber, messageOf } from "../errors.ts";
-import type { Server } from "../link.ts";
+import type { Database } from "../connection/database.ts";
+import { errorNumber, messageOf } from "../connection/errors.ts";
+import type { Server } from "../connection/link.ts";
 import { PermanentError, StepUnavailableError } from "../../../steps/step.ts";
 import { Undecodable } from "./bytes.ts";
 import { dumpLog, LogGone } from "./dump.ts";

@@ -1,10 +1,10 @@
 /** The binary log of a server: its settings, its end, and what of it other sessions see. */
 import { sleep } from "../../../base/wait.ts";
 import type { Run } from "../../../steps/database/changes/ports.ts";
-import type { Client } from "../database.ts";
-import { DENIED, errorNumber } from "../errors.ts";
-import type { Server } from "../link.ts";
-import { quoteText } from "../quote.ts";
+import type { Client } from "../connection/database.ts";
+import { DENIED, errorNumber } from "../connection/errors.ts";
+import type { Server } from "../connection/link.ts";
+import { quoteText } from "../connection/quote.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import type { Charset } from "./columns.ts";
 import { lsnOf } from "./events.ts";

@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 import type { Column, Constraint, Sql } from "../../../steps/database/cutover/plan/schema.ts";
 import { quoteName, quoteText } from "../../../steps/database/cutover/plan/sql.ts";
-import { hasCollation, type MysqlType, parseType } from "../types.ts";
+import { hasCollation, type MysqlType, parseType } from "../columns/types.ts";
 import { nowFor, translate } from "./expressions.ts";
 import { after, inside, splitList, textOf, type Token, wordOf } from "./tokens.ts";
 

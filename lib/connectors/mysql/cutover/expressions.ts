@@ -1,7 +1,7 @@
 /** Translates those expressions of MySQL that mean the same in the target. Keywords are in upper case. */
 import type { Sql } from "../../../steps/database/cutover/plan/schema.ts";
 import { quoteName, quoteText } from "../../../steps/database/cutover/plan/sql.ts";
-import type { MysqlType } from "../types.ts";
+import type { MysqlType } from "../columns/types.ts";
 import { inside, splitList, type Token, wordOf } from "./tokens.ts";
 
 export type Scope = {

@@ -1,7 +1,7 @@
 /** An index of `show create table`, in the terms of the target. */
 import { type Index, plainSql, type Sql } from "../../../steps/database/cutover/plan/schema.ts";
 import { quoteName } from "../../../steps/database/cutover/plan/sql.ts";
-import type { MysqlType } from "../types.ts";
+import type { MysqlType } from "../columns/types.ts";
 import { type Reading, translateOrName } from "./columns.ts";
 import { after, inside, splitList, type Token, wordOf } from "./tokens.ts";
 

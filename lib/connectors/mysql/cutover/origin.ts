@@ -1,10 +1,10 @@
 /** A database of MySQL or MariaDB that an application leaves. */
 import type { Sequence, SourceSchema } from "../../../steps/database/cutover/plan/schema.ts";
 import type { Origin, SourceTable } from "../../../steps/database/cutover/ports.ts";
-import type { Client, Database } from "../database.ts";
-import { DENIED, errorNumber } from "../errors.ts";
-import { quoteName, quoteText } from "../quote.ts";
-import { seesAllTables } from "../table.ts";
+import type { Client, Database } from "../connection/database.ts";
+import { DENIED, errorNumber } from "../connection/errors.ts";
+import { quoteName, quoteText } from "../connection/quote.ts";
+import { seesAllTables } from "../columns/table.ts";
 import { type DescribedTable, describeTable } from "./table.ts";
 
 /** With other modes, `show create table` has other quotes, or leaves things out. */

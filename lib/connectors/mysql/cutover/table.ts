@@ -10,7 +10,7 @@ import type {
   Table,
 } from "../../../steps/database/cutover/plan/schema.ts";
 import type { SourceTable } from "../../../steps/database/cutover/ports.ts";
-import { hasCollation } from "../types.ts";
+import { hasCollation } from "../columns/types.ts";
 import { checksOf, type Reading, toColumn, translateOrName, typeOf } from "./columns.ts";
 import { fitsInEntry, toIndex } from "./indexes.ts";
 import { after, inside, splitList, textOf, type Token, tokenize, wordOf } from "./tokens.ts";

@@ -3,12 +3,12 @@ import type { TargetSchema } from "../../../steps/database/cutover/plan/schema.t
 import { type Destination, StatementError } from "../../../steps/database/cutover/ports.ts";
 import { quoteTable } from "../../../steps/database/sql/column_types.ts";
 import type { StepContext } from "../../../steps/step.ts";
-import { attempt } from "../alterations.ts";
-import { connect, type Connection, destroy } from "../connect.ts";
-import { Database, setFormats } from "../database.ts";
-import { messageOf, sqlState, unavailable } from "../errors.ts";
+import { attempt } from "../write/alterations.ts";
+import { connect, type Connection, destroy } from "../connection/connect.ts";
+import { Database, setFormats } from "../connection/database.ts";
+import { messageOf, sqlState, unavailable } from "../connection/errors.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
-import { parseUrl } from "../url.ts";
+import { parseUrl } from "../connection/url.ts";
 import { IS_USER_SCHEMA } from "./catalog_queries.ts";
 import { readSchema } from "./read_schema.ts";
 

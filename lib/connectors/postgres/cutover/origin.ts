@@ -1,7 +1,7 @@
 /** A PostgreSQL database that an application leaves. */
 import type { SourceSchema } from "../../../steps/database/cutover/plan/schema.ts";
 import type { Origin, SourceTable } from "../../../steps/database/cutover/ports.ts";
-import type { Database } from "../database.ts";
+import type { Database } from "../connection/database.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
 import { IS_USER_SCHEMA } from "./catalog_queries.ts";
 import { readSchema } from "./read_schema.ts";

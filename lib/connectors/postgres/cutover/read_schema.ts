@@ -10,8 +10,8 @@ import type {
   Sql,
   Table,
 } from "../../../steps/database/cutover/plan/schema.ts";
-import type { Query } from "../database.ts";
-import { CREATED_FOR } from "../table.ts";
+import type { Query } from "../connection/database.ts";
+import { CREATED_FOR } from "../write/table.ts";
 import * as queries from "./catalog_queries.ts";
 
 type Part = { readonly table: number; readonly partition: string | null; readonly name: string };

@@ -10,7 +10,7 @@ import {
 } from "../../../steps/database/changes/selection.ts";
 import { quoteName, quoteTable } from "../../../steps/database/sql/column_types.ts";
 import { PermanentError } from "../../../steps/step.ts";
-import type { Query } from "../database.ts";
+import type { Query } from "../connection/database.ts";
 import type { Names } from "./names.ts";
 import { type Publication, type Published, readPublication } from "./publication.ts";
 import {

@@ -1,7 +1,7 @@
 /** Turns the text of a value into the JSON that `row_to_json` makes of it. */
 import { quoteString } from "../../../model/record/mod.ts";
 import type { ToJson } from "../../../steps/database/changes/row_format.ts";
-import type { Types } from "../fields.ts";
+import type { Types } from "../read/fields.ts";
 
 const QUOTED = String.raw`"([^"\\]*(?:\\.[^"\\]*)*)"`;
 const HSTORE_PAIR = new RegExp(`${QUOTED}=>(?:NULL|${QUOTED})`, "gs");

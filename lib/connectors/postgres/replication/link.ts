@@ -1,11 +1,11 @@
 import { Buffer } from "node:buffer";
 import { STEP_LIMITS } from "../../../base/mod.ts";
-import { connect, type Connection, destroy } from "../connect.ts";
-import { setFormats } from "../database.ts";
-import { sqlState } from "../errors.ts";
-import { READER_NAME } from "../open_transactions.ts";
-import type { TypedColumn } from "../fields.ts";
-import { parseUrl } from "../url.ts";
+import { connect, type Connection, destroy } from "../connection/connect.ts";
+import { setFormats } from "../connection/database.ts";
+import { sqlState } from "../connection/errors.ts";
+import { READER_NAME } from "../connection/open_transactions.ts";
+import type { TypedColumn } from "../read/fields.ts";
+import { parseUrl } from "../connection/url.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { type TimeLimit, withTimeLimit } from "../../../steps/time_limit.ts";
 import { setTlsReading } from "../../../steps/tls_flow.ts";

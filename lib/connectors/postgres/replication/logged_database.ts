@@ -1,8 +1,8 @@
 import type { LoggedDatabase, Run, Scanner, Tuple } from "../../../steps/database/changes/ports.ts";
 import type { Key } from "../../../steps/database/mirror/ports.ts";
-import type { Query } from "../database.ts";
-import { sqlState, unavailable } from "../errors.ts";
-import type { PostgresRows } from "../row_reader.ts";
+import type { Query } from "../connection/database.ts";
+import { sqlState, unavailable } from "../connection/errors.ts";
+import type { PostgresRows } from "../read/row_reader.ts";
 import { quoteName } from "../../../steps/database/sql/column_types.ts";
 import type { Link } from "./link.ts";
 import { markOf } from "./marks.ts";

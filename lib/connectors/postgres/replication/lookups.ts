@@ -1,7 +1,7 @@
 import type { Run, Tuple } from "../../../steps/database/changes/ports.ts";
 import type { RowFormat } from "../../../steps/database/changes/row_format.ts";
-import { type Query, quoteText } from "../database.ts";
-import { sqlState } from "../errors.ts";
+import { type Query, quoteText } from "../connection/database.ts";
+import { sqlState } from "../connection/errors.ts";
 import { quoteName } from "../../../steps/database/sql/column_types.ts";
 import type { PublishedTables } from "./published_tables.ts";
 import { fromOf } from "./snapshot.ts";

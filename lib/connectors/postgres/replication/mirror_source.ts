@@ -6,8 +6,8 @@ import type {
   MirrorSource,
   ReadRequest,
 } from "../../../steps/database/mirror/ports.ts";
-import type { Database, Query } from "../database.ts";
-import { PostgresRows } from "../row_reader.ts";
+import type { Database, Query } from "../connection/database.ts";
+import { PostgresRows } from "../read/row_reader.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import { readCatalog } from "./catalog.ts";
 import { compare } from "./marks.ts";

@@ -1,6 +1,6 @@
 /** The publication of a source. */
-import type { Query } from "../database.ts";
-import { messageOf, sqlState } from "../errors.ts";
+import type { Query } from "../connection/database.ts";
+import { messageOf, sqlState } from "../connection/errors.ts";
 import { quoteName } from "../../../steps/database/sql/column_types.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import type { Names } from "./names.ts";

@@ -4,8 +4,8 @@ import type { ReaderOptions as SharedOptions } from "../../../steps/database/cha
 import { MirroredTables } from "../../../steps/database/changes/mirrored_tables.ts";
 import type { Run } from "../../../steps/database/changes/ports.ts";
 import { RowFormat } from "../../../steps/database/changes/row_format.ts";
-import type { Query } from "../database.ts";
-import { readFields, type TypedColumn } from "../fields.ts";
+import type { Query } from "../connection/database.ts";
+import { readFields, type TypedColumn } from "../read/fields.ts";
 import { type Catalog, readCatalog } from "./catalog.ts";
 import { converterOf } from "./json_values.ts";
 import type { Names } from "./names.ts";

@@ -1,7 +1,7 @@
 /** The replication slot of a source, and the server that has it. */
 import { sleep } from "../../../base/wait.ts";
-import type { Query } from "../database.ts";
-import { messageOf, sqlState } from "../errors.ts";
+import type { Query } from "../connection/database.ts";
+import { messageOf, sqlState } from "../connection/errors.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import type { Link } from "./link.ts";
 import { dropSlotStatement, type Names, startAgain } from "./names.ts";

@@ -6,8 +6,8 @@ import {
   type ScannedRows,
   type Scanner,
 } from "../../../steps/database/changes/ports.ts";
-import { quoteText } from "../database.ts";
-import { messageOf, sqlState } from "../errors.ts";
+import { quoteText } from "../connection/database.ts";
+import { messageOf, sqlState } from "../connection/errors.ts";
 import { quoteName } from "../../../steps/database/sql/column_types.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import { CopiedRows } from "./copied_rows.ts";

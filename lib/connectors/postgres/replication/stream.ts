@@ -4,8 +4,8 @@ import type { LogEvents, LogStream, Relation } from "../../../steps/database/cha
 import type { Run, Tuple } from "../../../steps/database/changes/ports.ts";
 import { quoteName } from "../../../steps/database/sql/column_types.ts";
 import { PermanentError, StepUnavailableError } from "../../../steps/step.ts";
-import type { Query } from "../database.ts";
-import { messageOf, sqlState } from "../errors.ts";
+import type { Query } from "../connection/database.ts";
+import { messageOf, sqlState } from "../connection/errors.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
 import { Decoder, type DecoderPorts } from "./decoder.ts";
 import type { Link } from "./link.ts";

@@ -4,10 +4,10 @@ import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
 import { withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { EXIT, UsageError } from "../../errors.ts";
-import { formatEnum, formatTime, toPlainData } from "../../format.ts";
+import { formatEnum, formatTime, toPlainData } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
-import { printResult } from "../../output.ts";
-import { formatTable } from "../../table.ts";
+import { printResult } from "../../output/output.ts";
+import { formatTable } from "../../output/table.ts";
 import { parseSeconds } from "../../parse_seconds.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {

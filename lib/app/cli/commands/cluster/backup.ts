@@ -2,13 +2,13 @@ import { type BackupInfo, verifyBackup } from "../../../../cluster/backup/mod.ts
 import { CLI_LIMITS } from "../../../../base/mod.ts";
 import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
 import { readBackupFile } from "../../../restore/mod.ts";
-import { asCommand, formatBackupInfo, toBackupData } from "../../backup_info.ts";
+import { asCommand, formatBackupInfo, toBackupData } from "../../output/backup_info.ts";
 import { type ClusterClient, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";
 import type { Io } from "../../io.ts";
-import { printResult } from "../../output.ts";
-import { canReplace, saveOutputFile } from "../../output_file.ts";
+import { printResult } from "../../output/output.ts";
+import { canReplace, saveOutputFile } from "../../output/output_file.ts";
 
 const NOT_SAVED = "they are not part of the backup";
 

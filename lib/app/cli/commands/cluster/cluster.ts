@@ -6,9 +6,9 @@ import { type ClusterClient, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { commandLine } from "../../command_line.ts";
 import { CommandError, EXIT, UsageError } from "../../errors.ts";
-import { formatCount } from "../../format.ts";
+import { formatCount } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
-import { printResult } from "../../output.ts";
+import { printResult } from "../../output/output.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
   const [action, id, address] = invocation.args;

@@ -11,7 +11,7 @@ import { checkDataDir, type Diagnosis, type Findings } from "../../../doctor/mod
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";
 import type { Io } from "../../io.ts";
-import { printResult } from "../../output.ts";
+import { printResult } from "../../output/output.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
   const { errors, warnings = [], dataDir, id } = readConfiguration(invocation, io);

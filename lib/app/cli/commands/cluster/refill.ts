@@ -1,9 +1,9 @@
 import { refillRecords } from "../../../restore/mod.ts";
-import { asCommand } from "../../backup_info.ts";
+import { asCommand } from "../../output/backup_info.ts";
 import type { Invocation } from "../../command.ts";
 import { EXIT } from "../../errors.ts";
 import type { Io } from "../../io.ts";
-import { printResult } from "../../output.ts";
+import { printResult } from "../../output/output.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
   const { dataDir = "", force } = invocation;

@@ -1,9 +1,9 @@
 import { restoreBackup, restoreDataDir } from "../../../restore/mod.ts";
-import { asCommand, formatBackupInfo, toBackupData } from "../../backup_info.ts";
+import { asCommand, formatBackupInfo, toBackupData } from "../../output/backup_info.ts";
 import type { Invocation } from "../../command.ts";
 import { EXIT } from "../../errors.ts";
 import type { Io } from "../../io.ts";
-import { printResult } from "../../output.ts";
+import { printResult } from "../../output/output.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
   const [source = ""] = invocation.args;

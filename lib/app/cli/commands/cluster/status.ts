@@ -4,9 +4,9 @@ import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
 import { type ClusterClient, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";
-import { escapeControlCharacters, formatEnum } from "../../format.ts";
+import { escapeControlCharacters, formatEnum } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
-import { printItem, printResult } from "../../output.ts";
+import { printItem, printResult } from "../../output/output.ts";
 import { formatNodes } from "../../resources/cluster.ts";
 
 type ClusterStatus = GetClusterStatusResponse__Output;

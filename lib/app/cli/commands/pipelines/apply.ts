@@ -5,10 +5,10 @@ import { type AppliedPipeline, applyPipeline } from "../../../../api/operations/
 import { CallError, type ClusterClient, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";
-import { escapeControlCharacters } from "../../format.ts";
+import { escapeControlCharacters } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
 import { printWarnings, readPipelinesFor } from "../../pipelines/manifests.ts";
-import { printResult } from "../../output.ts";
+import { printResult } from "../../output/output.ts";
 import { listPipelineSpecs } from "../../pipelines/pipelines.ts";
 
 type Result =

@@ -7,7 +7,7 @@ import { locateOrigin, locateTarget } from "../../copy/locations.ts";
 import { manifestOf, planCopy } from "../../copy/manifest.ts";
 import { DATABASE_FLAGS, FILE_FLAGS, parseRequest } from "../../copy/request.ts";
 import { EXIT, UsageError } from "../../errors.ts";
-import { escapeControlCharacters } from "../../format.ts";
+import { escapeControlCharacters } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
 import { runPipelines } from "../../jobs/run_pipelines.ts";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { parse } from "@std/yaml";
 import { systemClock, systemTimers } from "../../../../base/system.ts";
 import { flagHints } from "../../copy/flag_hints.ts";
-import { JOB_COMMANDS } from "../../job_commands.ts";
+import { JOB_COMMANDS } from "../../declarations/job_commands.ts";
 import { runCommand } from "../../run.ts";
 
 const URL = "postgres://app@db/shop";

@@ -8,9 +8,9 @@ import {
 import { withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { EXIT, UsageError } from "../../errors.ts";
-import { formatCount } from "../../format.ts";
+import { formatCount } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
-import { printResult } from "../../output.ts";
+import { printResult } from "../../output/output.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
   const { args: [pipeline_id = ""], servers, flagValues } = invocation;

@@ -2,9 +2,9 @@ import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
 import { withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";
-import { escapeControlCharacters } from "../../format.ts";
+import { escapeControlCharacters } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
-import { printResult } from "../../output.ts";
+import { printResult } from "../../output/output.ts";
 import { findOperation } from "../../operation_commands.ts";
 import { runDeclared } from "../operation.ts";
 

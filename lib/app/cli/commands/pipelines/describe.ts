@@ -12,10 +12,10 @@ import {
   formatEndpoint,
   formatTime,
   toPlainData,
-} from "../../format.ts";
+} from "../../output/format.ts";
 import type { Io } from "../../io.ts";
-import { printResult } from "../../output.ts";
-import { formatTable } from "../../table.ts";
+import { printResult } from "../../output/output.ts";
+import { formatTable } from "../../output/table.ts";
 import { drawGraph, formatRetries, hasDeadLetterService } from "../../pipelines/pipeline_graph.ts";
 import {
   formatLag,

@@ -4,9 +4,9 @@ import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
 import { type ClusterClient, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";
-import { escapeControlCharacters, formatCount } from "../../format.ts";
+import { escapeControlCharacters, formatCount } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
-import { printResult } from "../../output.ts";
+import { printResult } from "../../output/output.ts";
 import { findPipeline } from "../../pipelines/pipelines.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {

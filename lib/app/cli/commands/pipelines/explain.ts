@@ -5,10 +5,10 @@ import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
 import { type ClusterClient, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { EXIT } from "../../errors.ts";
-import { formatCount, toPlainData } from "../../format.ts";
+import { formatCount, toPlainData } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
-import { printResult } from "../../output.ts";
-import { formatTable } from "../../table.ts";
+import { printResult } from "../../output/output.ts";
+import { formatTable } from "../../output/table.ts";
 
 type Explanation = Pick<
   ExplainStageResponse__Output,

@@ -14,10 +14,10 @@ import { findCases } from "../../cases/find_cases.ts";
 import { reportEarlyEnd, runCases } from "../../cases/run_cases.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT, UsageError } from "../../errors.ts";
-import { escapeControlCharacters, formatCount } from "../../format.ts";
+import { escapeControlCharacters, formatCount } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
 import { printWarnings, readPipelines } from "../../pipelines/manifests.ts";
-import { printItem } from "../../output.ts";
+import { printItem } from "../../output/output.ts";
 import { formatBytes, payloadData } from "../../records/payload.ts";
 import { pipelineNotFound } from "../../pipelines/pipelines.ts";
 import {

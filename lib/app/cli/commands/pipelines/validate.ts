@@ -1,10 +1,10 @@
 import type { ManifestError, Manifests } from "../../../../model/manifest/mod.ts";
 import type { Invocation } from "../../command.ts";
 import { EXIT } from "../../errors.ts";
-import { formatCount } from "../../format.ts";
+import { formatCount } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
 import { formatManifestErrors, printWarnings, readManifests } from "../../pipelines/manifests.ts";
-import { printResult } from "../../output.ts";
+import { printResult } from "../../output/output.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
   const manifests = await readManifests(invocation.files);

@@ -8,8 +8,8 @@ import { withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { EXIT } from "../../errors.ts";
 import type { Io } from "../../io.ts";
-import { printResult } from "../../output.ts";
-import { formatTable } from "../../table.ts";
+import { printResult } from "../../output/output.ts";
+import { formatTable } from "../../output/table.ts";
 
 /** The node ends the call if the mirror stands still. */
 const TIMEOUT_MS = 7 * 86_400_000;

@@ -3,10 +3,10 @@ import { type OffsetReset, resetOffsets } from "../../../../api/operations/mod.t
 import { withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT, UsageError } from "../../errors.ts";
-import { formatCount } from "../../format.ts";
+import { formatCount } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
-import { printResult } from "../../output.ts";
-import { formatTable } from "../../table.ts";
+import { printResult } from "../../output/output.ts";
+import { formatTable } from "../../output/table.ts";
 
 const MAX_OFFSET = 2n ** 64n - 1n;
 const MAX_PARTITION = 2n ** 32n - 1n;

@@ -4,10 +4,10 @@ import { formatRecordId } from "../../../../api/operations/mod.ts";
 import { withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";
-import { formatTime } from "../../format.ts";
+import { formatTime } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
-import { printResult } from "../../output.ts";
-import { formatTable } from "../../table.ts";
+import { printResult } from "../../output/output.ts";
+import { formatTable } from "../../output/table.ts";
 import { bytesData, formatBytes, payloadData } from "../../records/payload.ts";
 import { SearchReport, whereOf } from "../../records/search_report.ts";
 

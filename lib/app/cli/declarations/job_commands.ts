@@ -1,0 +1,72 @@
+/** The commands of `COMMANDS` that run a job. */
+import type { CliCommand } from "../command.ts";
+
+const EXIT_CODES = `Exit codes:
+  0  all records are delivered or filtered
+  3  finished, with dead letters
+  1  not finished: a permanent error, or a stage is blocked for longer than --timeout
+  2  wrong command line`;
+
+export const JOB_COMMANDS: readonly CliCommand[] = [
+  {
+    name: "copy",
+    summary: "Copy a file, a query or a whole database",
+    description:
+      `FROM and TO are a path, - for standard input or output, s3://BUCKET/KEY, a URL of postgres:// or mysql://, a SQLite file, or env:NAME for a variable that has one of these. It reads CSV, Excel, JSON, Parquet and Avro, and writes CSV, JSON lines and Parquet. A target that has data needs --append, --key or --replace.
+
+${EXIT_CODES}`,
+    arguments: [{ name: "FROM", isRequired: true }, { name: "TO", isRequired: true }],
+    flags: [
+      "table",
+      "exclude",
+      "query",
+      "into",
+      "append",
+      "key",
+      "replace",
+      "sheet",
+      "type",
+      "null",
+      "snake-case",
+      "read",
+      "write",
+      "print",
+      "rejects",
+      "replay",
+      "timeout",
+      "config",
+      "output",
+    ],
+    examples: [
+      ["Load a workbook into SQLite", "copy orders.xlsx shop.db"],
+      [
+        "Update a table from several files",
+        "copy 'exports/*.csv' postgres://app@db/shop --into orders --key id",
+      ],
+      ["Export a query", "copy env:SHOP report.parquet --query 'select * from orders' --replace"],
+      ["Copy some tables", "copy mysql://app@old/shop postgres://app@db/shop --table 'order*'"],
+      ["Start a pipeline with more steps", "copy orders.csv shop.db --print > load.yaml"],
+    ],
+    load: () => import("../commands/pipelines/copy.ts"),
+  },
+  {
+    name: "once",
+    summary: "Run pipelines without a server until their sources end",
+    description:
+      `Prints dead letters and the ledger. With --data-dir the next run continues where this one ended. The path "-" of a file source is standard input.
+
+${EXIT_CODES}`,
+    arguments: [],
+    flags: ["file", "data-dir", "from-start", "rejects", "replay", "timeout", "config", "output"],
+    requiredFlags: ["file"],
+    examples: [
+      ["Load a file", "once -f load.yaml"],
+      ["Load what is new, from cron", "once -f load.yaml --data-dir state --rejects rejects.jsonl"],
+      [
+        "Deliver the dead letters again",
+        "once -f load.yaml --data-dir state --rejects rejects.jsonl --replay",
+      ],
+    ],
+    load: () => import("../commands/pipelines/once.ts"),
+  },
+];

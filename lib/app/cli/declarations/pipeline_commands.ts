@@ -1,0 +1,118 @@
+/** The commands that inspect and change applied pipelines. */
+import { type CliCommand, ID, PIPELINE } from "../command.ts";
+import { examplesOf, keywordsOf, OPERATION_COMMANDS } from "../operation_commands.ts";
+import { CALL, GET } from "./control_plane_commands.ts";
+
+export const PIPELINE_COMMANDS: readonly CliCommand[] = [
+  {
+    name: "graph",
+    summary: "Draw pipelines as text, Graphviz or Mermaid",
+    description: "Draws the pipelines of the server, or of manifests with --file. IDs select some.",
+    arguments: [{ name: "ID", isRequired: false, isRepeated: true }],
+    flags: ["file", "format", "server"],
+    examples: [
+      ["Draw all pipelines as text", "graph"],
+      ["Create an SVG file of one pipeline", "graph orders --format dot | dot -Tsvg > orders.svg"],
+      ["Draw manifests for a Markdown page", "graph -f pipelines/ --format mermaid"],
+    ],
+    load: () => import("../commands/pipelines/graph.ts"),
+  },
+  GET,
+  CALL,
+  {
+    name: "describe",
+    summary: "Show details of a pipeline",
+    arguments: [PIPELINE, ID],
+    flags: ["output", "server"],
+    examples: [
+      ["Show stages, record counts and rejected assignments", "describe pipeline orders"],
+      ["Print the definition and status as YAML", "describe pipeline orders -o yaml"],
+    ],
+    load: () => import("../commands/pipelines/describe.ts"),
+  },
+  {
+    name: "explain",
+    summary: "Explain where sidecars send the records of a stage",
+    description: "Without SIDECAR, all sidecars that host a service of the pipeline are listed.",
+    arguments: [
+      { name: "PIPELINE", isRequired: true },
+      { name: "STAGE", isRequired: true },
+      { name: "SIDECAR", isRequired: false },
+    ],
+    flags: ["output", "server"],
+    examples: [
+      ["Show the target of every sidecar for the stage mask", "explain orders mask"],
+      ["Show the target of one sidecar", "explain orders mask sidecar-3"],
+      [
+        "List sidecars without a target",
+        "explain orders mask -o json | jq '.sidecars[] | select(.target == null)'",
+      ],
+    ],
+    load: () => import("../commands/pipelines/explain.ts"),
+  },
+  ...OPERATION_COMMANDS,
+  {
+    name: "disable",
+    summary: "Disable a pipeline",
+    description: "A disabled pipeline accepts no records. Records that it has accepted are still " +
+      "processed. With --drain the command waits for them, except on nodes that are down.",
+    arguments: [PIPELINE, ID],
+    flags: ["drain", "output", "server"],
+    examples: [
+      ["Stop accepting records", "disable pipeline orders"],
+      [
+        "Also wait for accepted records, before stopping services",
+        "disable pipeline orders --drain",
+      ],
+    ],
+    load: () => import("../commands/pipelines/disable.ts"),
+  },
+  {
+    name: "verify",
+    summary: "Compare the tables of a mirror with their source",
+    description:
+      "Changes flow meanwhile. Exits with 1 if a row differs or a table cannot be compared.",
+    arguments: [{ name: "PIPELINE", isRequired: true }, { name: "TABLE", isRequired: false }],
+    flags: ["repair", "output", "server"],
+    examples: [
+      ["Print the keys of the rows that differ", "verify mirror"],
+      ["Repair those of one table", "verify mirror orders --repair"],
+    ],
+    load: () => import("../commands/pipelines/verify.ts"),
+  },
+  {
+    name: "cutover",
+    summary: "Make the target of a mirror ready for the application",
+    description:
+      "Run it without a flag once the application has stopped writing. It waits for the last change, " +
+      "verifies all rows, completes the schema, sets the sequences, and disables the pipeline. Exits with 0 " +
+      "if the application can start; otherwise the mirror continues. Each form can be repeated.",
+    arguments: [{ name: "PIPELINE", isRequired: true }],
+    flags: ["plan", "prepare", "output", "server"],
+    examples: [
+      ["Review what the target lacks", "cutover move --plan"],
+      ["Build indexes and constraints while the application runs", "cutover move --prepare"],
+      ["Finish the move", "cutover move"],
+    ],
+    load: () => import("../commands/pipelines/cutover.ts"),
+  },
+  {
+    name: "delete",
+    summary: "Delete a pipeline, the checkpoint of a service, or the offsets of a group",
+    description: "A pipeline that is enabled or has queued records requires --force.",
+    arguments: [
+      { name: "KIND", isRequired: true, choices: ["pipeline", ...keywordsOf("delete")] },
+      ID,
+    ],
+    flags: ["force", "output", "server"],
+    examples: [
+      ["Delete a disabled pipeline", "delete pipeline orders"],
+      [
+        "Delete an enabled pipeline; its waiting records become dead letters",
+        "delete pipeline orders --force",
+      ],
+      ...examplesOf("delete"),
+    ],
+    load: () => import("../commands/pipelines/delete.ts"),
+  },
+];

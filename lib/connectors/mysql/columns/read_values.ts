@@ -1,0 +1,74 @@
+/** From a column to JSON. The text of a value is the same in a `select` and in the binary log. */
+import { isJson, quoteString } from "../../../model/record/mod.ts";
+import { floatText, nearestFloat } from "../../../model/values/mod.ts";
+import type { DatabaseTraits, ToJson } from "../../../steps/database/changes/row_format.ts";
+import type { Family, MysqlType } from "./types.ts";
+import { ZERO_DATE } from "./zero_dates.ts";
+
+export const ROW_TRAITS: DatabaseTraits = { normalizesJson: true };
+
+/** An expression for the text of a value, with all its digits. Bytes are in hex. */
+export function textOf(column: string, { family, isZeroNull }: MysqlType): string {
+  if (family === "bytes") return `lower(hex(${column}))`;
+  if (family === "float" || family === "double") return floatTextOf(column);
+  const value = family === "bit" || family === "year" ? `cast(${column} as unsigned)` : column;
+  const text = `convert(${value} using utf8mb4)`;
+  return isZeroNull ? `if(${text} regexp '${ZERO_DATE.source}', null, ${text})` : text;
+}
+
+/**
+ * MySQL rounds the text of a double to 22 characters, except in JSON. MariaDB does not round, and skips
+ * comments with this version. Without `.0`, both give the same text, and so the same checksum.
+ */
+function floatTextOf(column: string): string {
+  const exact = `/*!50708 cast( */ ${column} + 0e0 /*!50708 as json) */`;
+  return `trim(trailing '.0' from convert(${exact} using utf8mb4))`;
+}
+
+export function converterOf({ family, isZeroNull }: MysqlType): ToJson {
+  const convert = converterOfFamily(family);
+  return isZeroNull ? (text) => ZERO_DATE.test(text) ? "null" : convert(text) : convert;
+}
+
+function converterOfFamily(family: Family): ToJson {
+  switch (family) {
+    case "integer":
+    case "decimal":
+    case "bit":
+    case "year":
+      // `zerofill` adds zeros.
+      return (text) => text[0] === "0" ? text.replace(/^0+(?=\d)/, "") : text;
+    case "float":
+    case "double": {
+      const bits = family === "float" ? 32 : 64;
+      // Not every server keeps the sign of a zero, and `verify` must find them equal.
+      return (text) => floatText(nearestFloat(text, bits) || 0, bits);
+    }
+    case "date":
+      return (text) => `"${text}"`;
+    case "time":
+      return (text) => `"${withoutZeros(text)}"`;
+    case "datetime":
+      return (text) => `"${text.slice(0, 10)}T${withoutZeros(text.slice(11))}"`;
+    case "timestamp":
+      return (text) => `"${text.slice(0, 10)}T${withoutZeros(text.slice(11))}+00:00"`;
+    case "bytes":
+      return (text) => `"\\\\x${text}"`;
+    case "json":
+      // MariaDB stores text, which can be older than its check.
+      return (text) => isJson(text) ? text : quoteString(text);
+    case "string":
+    case "enum":
+    case "set":
+    case "fixed":
+      return quoteString;
+    default: {
+      const rest: never = family;
+      return rest;
+    }
+  }
+}
+
+function withoutZeros(time: string): string {
+  return time.includes(".") ? time.replace(/\.?0*$/, "") : time;
+}

@@ -1,0 +1,77 @@
+/** `mysql://user:password@host:3306/database`, with the parameters of the `mysql` client. */
+import { PermanentError } from "../../../steps/step.ts";
+
+const SSL_MODES = ["disabled", "preferred", "required", "verify_ca", "verify_identity"] as const;
+const PARAMETERS = [
+  ...["ssl-mode", "ssl-ca", "ssl-cert", "ssl-key", "get-server-public-key"],
+  ...["socket", "user", "password", "connect-timeout"],
+];
+const URL_PARTS =
+  /^(?:mysql|mariadb):\/\/(?:([^:/?]*)(?::([^/?]*))?@)?([^/?@]*)(?:\/([^?@]*))?(?:\?(.*))?$/s;
+const ADDRESS = /^(?:\[([\da-f:.]+)\]|([^:[\]]*))(?::(\d{1,5}))?$/i;
+
+export type Address = { readonly host: string; readonly port: number };
+
+export type Target = {
+  readonly addresses: readonly Address[];
+  readonly database: string | undefined;
+  readonly sslMode: typeof SSL_MODES[number];
+  /** With `user` and `password`. */
+  readonly parameters: ReadonlyMap<string, string>;
+};
+
+export const URL_DETAILS: string =
+  `The URL is \`mysql://user:password@host:3306/database\`, also for MariaDB. Of several hosts, separated by commas, the first
+writable one is used. Its parameters are those of the \`mysql\` client: \`ssl-mode\` (\`preferred\` by default, or \`verify_ca\` with
+\`ssl-ca\`), \`ssl-ca\`, \`ssl-cert\`, \`ssl-key\`, \`socket\`, \`connect-timeout\`, and \`get-server-public-key=true\` to log in to MySQL
+without TLS. Its files must be in the working directory or \`steps.paths\`.`;
+
+/** Its errors contain no part of the password. */
+export function parseUrl(url: string): Target {
+  const [all, user, password, hosts = "", database, query = ""] = URL_PARTS.exec(url) ?? [];
+  if (all === undefined) throw invalid("write / and ? in a password as %2F and %3F");
+  const parameters = new Map<string, string>();
+  if (user) parameters.set("user", decode(user));
+  if (password) parameters.set("password", decode(password));
+  for (const pair of query.split("&").filter(Boolean)) {
+    const [, written = "", value = ""] = /^([^=]*)=?(.*)$/s.exec(pair) ?? [];
+    const name = PARAMETERS.find((it) => fold(it) === fold(written));
+    if (name === undefined) {
+      const shown = /^[\w-]+$/.test(written) && !query.includes("@") ? ` ${written}` : "";
+      throw invalid(`the parameter${shown} is not supported; use ${PARAMETERS.join(", ")}`);
+    }
+    parameters.set(name, decode(value));
+  }
+  const mode = parameters.get("ssl-mode") ?? (parameters.has("ssl-ca") ? "verify_ca" : "preferred");
+  const sslMode = SSL_MODES.find((it) => fold(it) === fold(mode));
+  if (sslMode === undefined) throw invalid(`ssl-mode must be one of ${SSL_MODES.join(", ")}`);
+  if (!parameters.has("user")) throw invalid("it has no user; write mysql://user@host/database");
+  return {
+    addresses: hosts.split(",").map(parseAddress),
+    database: database ? decode(database) : undefined,
+    sslMode,
+    parameters,
+  };
+}
+
+function parseAddress(text: string): Address {
+  const [all, ip, name, port = "3306"] = ADDRESS.exec(text) ?? [];
+  if (all === undefined || Number(port) > 65_535) throw invalid("a host must be name or name:port");
+  return { host: ip ?? (name || "localhost"), port: Number(port) };
+}
+
+function decode(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    throw invalid("a % starts no escape; write it as %25");
+  }
+}
+
+function fold(name: string): string {
+  return name.toLowerCase().replaceAll(/[-_]/g, "");
+}
+
+function invalid(problem: string): PermanentError {
+  return new PermanentError(`the URL is not valid: ${problem}`);
+}

@@ -1,0 +1,254 @@
+/** The rows of a table, for comparing it with another. */
+import { createHash } from "node:crypto";
+import { isJson, itemsOf, membersOf } from "../../../model/record/mod.ts";
+import { valuesOf } from "../../../steps/database/mirror/keys.ts";
+import type {
+  Key,
+  KeyRange,
+  RowDigest,
+  RowReader,
+  View,
+} from "../../../steps/database/mirror/ports.ts";
+import { parseDecimal } from "../../../model/values/mod.ts";
+import { PermanentError } from "../../../steps/step.ts";
+import { WriteError } from "../../../steps/write_records.ts";
+import type { Database } from "../connection/database.ts";
+import { errorNumber, MISFITS, unavailable } from "../connection/errors.ts";
+import { compareKey } from "../columns/key_order.ts";
+import type { TextRow } from "../connection/link.ts";
+import { quoteName, quoteTable } from "../connection/quote.ts";
+import { converterOf, textOf } from "../columns/read_values.ts";
+import type { NamedColumn } from "../columns/result_columns.ts";
+import { type MysqlColumn, readTable } from "../columns/table.ts";
+import { matches, toLiteral, toText } from "../columns/write_values.ts";
+import { withZeroDates, type ZeroDates } from "../columns/zero_dates.ts";
+import { MYSQL_LIMITS } from "../limits.ts";
+
+const FOUND_KEYS = 500;
+/** Longer digests are hashed. */
+const DIGEST_CHARS = 64;
+
+export class MysqlRows implements RowReader {
+  readonly dialect = "mysql";
+  readonly #columns = new Map<string, readonly MysqlColumn[]>();
+
+  constructor(
+    private readonly database: Database,
+    private readonly signal: AbortSignal,
+    private readonly options: ZeroDates = {},
+  ) {}
+
+  async columns(table: string): Promise<ReadonlyMap<string, string>> {
+    this.#columns.delete(table);
+    return new Map((await this.#columnsOf(table)).map(({ name, type }) => [name, type]));
+  }
+
+  async list(view: View, range: KeyRange, limit: number): Promise<readonly RowDigest[]> {
+    const { key, compared } = await this.#resolve(view);
+    const rows = await this.#query(
+      `select ${listOf([...key, ...compared])} from ${within(view, key, range)}
+       order by ${key.map(columnOf)} limit ${limit}`,
+    );
+    return rows.map(digester(view, key, compared));
+  }
+
+  async find(view: View, keys: readonly Key[]): Promise<(RowDigest | undefined)[]> {
+    const { key, compared } = await this.#resolve(view);
+    const digest = digester(view, key, compared);
+    return (await this.select(view.table, key, [...key, ...compared], keys)).map((it) =>
+      it && digest(it)
+    );
+  }
+
+  /** The texts of `columns` for each of the keys. A key that its columns cannot hold finds no row. */
+  async select(
+    table: string,
+    key: readonly MysqlColumn[],
+    columns: readonly MysqlColumn[],
+    keys: readonly Key[],
+  ): Promise<(TextRow | undefined)[]> {
+    const wanted = keys.map((it) => textsOf(valuesOf(it), key));
+    const found = new Map<string, TextRow>();
+    const converters = key.map(converterOf);
+    const read = async (some: readonly (readonly (string | null)[])[]): Promise<void> => {
+      const literals = some.map((texts) => literalsOf(texts, key));
+      try {
+        const where = matches(key.map((it) => [columnOf(it), it]), literals);
+        const select = `select ${listOf([...key, ...columns])} from ${
+          quoteTable(table)
+        } t where ${where}`;
+        for (const row of await this.#run(select)) {
+          const json = converters.map((convert, i) => convert(row[i] ?? ""));
+          found.set(JSON.stringify(textsOf(json, key)), row.slice(key.length));
+        }
+      } catch (error) {
+        if (!MISFITS.includes(errorNumber(error))) throw unavailable(error);
+        if (some.length === 1) return;
+        await read(some.slice(0, some.length >> 1));
+        await read(some.slice(some.length >> 1));
+      }
+    };
+    const valid = wanted.filter((it) => it !== undefined);
+    for (let from = 0; from < valid.length; from += FOUND_KEYS) {
+      await read(valid.slice(from, from + FOUND_KEYS));
+    }
+    return wanted.map((texts) => texts && found.get(JSON.stringify(texts)));
+  }
+
+  async endOfRange(view: View, after: Key | undefined, count: number): Promise<Key | undefined> {
+    const { key } = await this.#resolve(view);
+    const [last] = await this.#query(
+      `select ${listOf(key)} from ${within(view, key, { after })}
+       order by ${key.map(columnOf)} limit 1 offset ${count - 1}`,
+    );
+    return last && digester(view, key, [])(last).key;
+  }
+
+  async checksum(view: View, range: KeyRange): Promise<{ count: number; sum: string }> {
+    const { key, compared } = await this.#resolve(view);
+    // Each value is hashed alone: a joined string above max_allowed_packet would be null.
+    const hashes = compared.map((it) => `coalesce(sha2(${textOf(columnOf(it), it)}, 224), '-')`);
+    const [[count, sum] = []] = await this.#query(
+      `select count(*), sum(cast(conv(left(sha2(concat(${[
+        "''",
+        ...hashes,
+      ]}), 224), 15), 16, 10) as unsigned))
+       from ${within(view, key, range)}`,
+    );
+    return { count: Number(count), sum: sum ?? "0" };
+  }
+
+  async scan(view: View, take: (digests: readonly string[]) => Promise<void>): Promise<void> {
+    const { compared } = await this.#resolve(view);
+    const [select, digest] = [
+      `select ${listOf(compared)} from ${quoteTable(view.table)} t`,
+      digester(view, [], compared),
+    ];
+    await this.database.use(
+      { signal: this.signal, limitMs: MYSQL_LIMITS.readMs },
+      async ({ link, wait }) => {
+        for await (const rows of link.stream(select, wait)) {
+          await take(
+            rows.map((row) => digest(row).digest),
+          );
+        }
+      },
+    ).catch(rethrow);
+  }
+
+  async digestsOf(view: View, rows: readonly string[]): Promise<readonly string[]> {
+    const { compared } = await this.#resolve(view);
+    return rows.map((row) => digestOf(valuesOf(row), compared));
+  }
+
+  async #resolve(view: View): Promise<Record<"key" | "compared", readonly MysqlColumn[]>> {
+    const columns = await this.#columnsOf(view.table);
+    const find = (name: string) => {
+      const column = columns.find((it) => it.name.toLowerCase() === name.toLowerCase());
+      if (column !== undefined) return column;
+      throw new PermanentError(`table ${view.table} has no column "${name}"`);
+    };
+    const compared = view.columns.map(({ name }) => find(name));
+    return { key: view.key.map(find), compared: withZeroDates(compared, view.key, this.options) };
+  }
+
+  async #columnsOf(table: string): Promise<readonly MysqlColumn[]> {
+    const columns = this.#columns.get(table) ??
+      (await this.database.use({ signal: this.signal }, (client) => readTable(client, table)).catch(
+        rethrow,
+      )).columns;
+    this.#columns.set(table, columns);
+    return columns;
+  }
+
+  #query(select: string): Promise<readonly TextRow[]> {
+    return this.#run(select).catch(rethrow);
+  }
+
+  #run(select: string): Promise<readonly TextRow[]> {
+    const wait = { signal: this.signal, limitMs: MYSQL_LIMITS.readMs };
+    return this.database.use(wait, ({ rows }) => rows(select));
+  }
+}
+
+function rethrow(error: unknown): never {
+  throw unavailable(error);
+}
+
+export function columnOf({ name }: { readonly name: string }): string {
+  return `t.${quoteName(name)}`;
+}
+
+/** A select list over the table `t`. */
+export function listOf(columns: readonly NamedColumn[]): string {
+  return columns.map((it, i) => `${textOf(columnOf(it), it)} c${i}`).join();
+}
+
+function within({ table }: View, key: readonly MysqlColumn[], { after, upTo }: KeyRange): string {
+  const bound = (operator: ">" | "<=", given: Key | undefined) => {
+    if (given === undefined) return "";
+    const texts = valuesOf(given).map((json, i) => {
+      const column = key[i] as MysqlColumn;
+      return textsOf([json], [column])?.[0] ?? (json[0] === '"' ? JSON.parse(json) : json);
+    });
+    return ` and ${compareKey(key.map((it) => [columnOf(it), it]), operator, texts)}`;
+  };
+  return `${quoteTable(table)} t where true${bound(">", after)}${bound("<=", upTo)}`;
+}
+
+function digester(
+  { givesValues }: View,
+  key: readonly MysqlColumn[],
+  compared: readonly MysqlColumn[],
+): (row: TextRow) => RowDigest {
+  const converters = [...key, ...compared].map(converterOf);
+  return (row) => {
+    const json = converters.map((convert, i) => row[i] === null ? "null" : convert(row[i] ?? ""));
+    const values = json.splice(key.length);
+    const digest = givesValues ? `[${values.join()}]` : digestOf(values, compared);
+    // A row has no version of its own.
+    return { key: `[${json.join()}]`, digest, version: digest };
+  };
+}
+
+/** Undefined if the columns cannot hold the values. */
+function textsOf(
+  values: readonly string[],
+  columns: readonly MysqlColumn[],
+): (string | null)[] | undefined {
+  try {
+    return columns.map((column, i) => {
+      const json = values[i] ?? "null";
+      return json === "null" ? null : toText(json, column);
+    });
+  } catch (error) {
+    if (error instanceof WriteError) return undefined;
+    throw error;
+  }
+}
+
+function literalsOf(texts: readonly (string | null)[], columns: readonly MysqlColumn[]): string[] {
+  return columns.map((column, i) => texts[i] === null ? "null" : toLiteral(texts[i] ?? "", column));
+}
+
+function digestOf(values: readonly string[], columns: readonly MysqlColumn[]): string {
+  const digest = JSON.stringify(columns.map((column, i) => {
+    const json = values[i] ?? "null";
+    return column.family === "json" ? canonical(json) : textsOf([json], [column]) ?? json;
+  }));
+  return digest.length > DIGEST_CHARS
+    ? createHash("sha256").update(digest).digest("base64")
+    : digest;
+}
+
+/** The same for JSON with another order of fields, or another notation of a string or number. */
+function canonical(json: string): string {
+  const text = json.trim();
+  if (text[0] === '"') return isJson(text) ? JSON.stringify(JSON.parse(text)) : text;
+  if (text[0] === "[") return `[${itemsOf(text)?.map((it) => canonical(it.text))}]`;
+  if (text[0] !== "{") return JSON.stringify(parseDecimal(text) ?? text);
+  const fields = new Map(
+    membersOf(text)?.map((it) => [it.key, canonical(it.text.slice(it.valueAt))]),
+  );
+  return `{${Array.from(fields, ([name, value]) => `${JSON.stringify(name)}:${value}`).sort()}}`;
+}

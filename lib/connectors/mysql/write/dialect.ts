@@ -1,0 +1,336 @@
+import { createHash } from "node:crypto";
+import { STEP_LIMITS } from "../../../base/mod.ts";
+import type { Field } from "../../../model/record/mod.ts";
+import type { RowReader } from "../../../steps/database/mirror/ports.ts";
+import type {
+  Alteration,
+  Cells,
+  Connection,
+  Dialect,
+  Note,
+  Replacement,
+  Session,
+  TextRow,
+} from "../../../steps/database/sql/dialect.ts";
+import { NOTES_TABLE } from "../../../steps/database/sql/dialect.ts";
+import { parseDefinition } from "../../../steps/database/sql/migration.ts";
+import type { SqlOptions } from "../../../steps/database/sql/options.ts";
+import type { Row } from "../../../steps/database/sql/rows.ts";
+import type { Table, TableShape } from "../../../steps/database/sql/table_shape.ts";
+import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
+import { alter, collationOf, statementOf } from "./alterations.ts";
+import { Client, Database } from "../connection/database.ts";
+import {
+  CONFLICTS,
+  DENIED,
+  errorNumber,
+  MISFITS,
+  NO_PARTITION,
+  NO_TABLE,
+  NO_VALUE,
+  READ_ONLY,
+} from "../connection/errors.ts";
+import { tableError, toWriteError, unavailable } from "../connection/errors.ts";
+import { quoteName, quoteTable, quoteText } from "../connection/quote.ts";
+import { hasRows, MysqlReplacement, type Staging } from "./replacement.ts";
+import { Misfit } from "./row_literals.ts";
+import { MysqlRows } from "../read/row_reader.ts";
+import { type MysqlColumn, type MysqlTable, NAME_RULES, readTable } from "../columns/table.ts";
+import { columnTypeOf, valuesOf } from "../columns/types.ts";
+import { RowWriter } from "./write_rows.ts";
+import { MYSQL_LIMITS } from "../limits.ts";
+
+export const MYSQL: Dialect<MysqlColumn> = {
+  name: "mysql",
+  maxColumns: MYSQL_LIMITS.columns,
+  normalize: (name) => name.toLowerCase(),
+  names: NAME_RULES,
+  guessedTypes: {
+    number: "decimal(65,30)",
+    string: "longtext",
+    timestamp: "datetime(6)",
+    boolean: "tinyint(1)",
+    json: "json",
+  },
+  valuesOf,
+  // Each value that would be rounded is refused.
+  rounds: () => false,
+  commitsAlterations: true,
+  convertsValues: false,
+  statementOf,
+  toWriteError,
+  toTableError: tableError,
+  isConflict: (error) => CONFLICTS.includes(errorNumber(error)),
+  lacksValue: (error) => NO_VALUE.includes(errorNumber(error)),
+  lacksPartition: (error) => errorNumber(error) === NO_PARTITION,
+  isMisfit: (error) => error instanceof Misfit || MISFITS.includes(errorNumber(error)),
+  remedyFor: ({ table, column, run }) =>
+    /^(decimal|float|double|date|time|datetime|timestamp)$/.test(column.family)
+      ? run(`alter table ${quoteTable(table)} modify ${quoteName(column.name)} longtext`)
+      : undefined,
+  costOfTable: "costs statements of its own per batch",
+  progress: {
+    textType: "longtext",
+    tableOptions: " engine = InnoDB character set utf8mb4",
+    forUpdate: " for update",
+  },
+};
+
+export type Options = SqlOptions & {
+  readonly url: string;
+  readonly connections: number;
+  readonly triggers: boolean;
+};
+
+const NO_DATABASE = 1046;
+const NO_STAGING: Staging = { nameOf: (table) => table, onAltered() {} };
+
+export class MysqlConnection implements Connection<MysqlColumn> {
+  readonly #database: Database;
+  /** Rises when a failed transaction may have altered tables, so that the sink reads them again. */
+  #databaseId = 0;
+
+  constructor(
+    private readonly options: Options,
+    private readonly context: StepContext,
+    private readonly staging: Staging = NO_STAGING,
+  ) {
+    this.#database = new Database(options.url, options.connections, context);
+  }
+
+  transaction<T>(
+    signal: AbortSignal,
+    body: (session: Session<MysqlColumn>) => Promise<T>,
+  ): Promise<T> {
+    const { options, context, staging } = this;
+    return this.#database.use({ signal }, async (client) => {
+      const session = new MysqlSession(client, options, context, staging, this.#databaseId);
+      try {
+        await client.execute("begin");
+        const result = await body(session);
+        await client.execute("commit");
+        return result;
+      } catch (error) {
+        if (session.hasAltered) this.#databaseId++;
+        // After a failover, a new connection finds the writable server.
+        if (READ_ONLY.includes(errorNumber(error))) client.link[Symbol.dispose]();
+        await client.execute("rollback").catch(() => client.link[Symbol.dispose]());
+        throw error;
+      } finally {
+        await session.reset().catch(() => client.link[Symbol.dispose]());
+      }
+    });
+  }
+
+  inTurn<T>(call: () => Promise<T>): Promise<T> {
+    return call();
+  }
+
+  reader(signal: AbortSignal): RowReader {
+    return new MysqlRows(this.#database, signal);
+  }
+
+  async probe(signal: AbortSignal): Promise<void> {
+    await this.#database.use({ signal }, ({ execute }) => execute("do 1")).catch(
+      (error: unknown) => {
+        throw unavailable(error);
+      },
+    );
+  }
+
+  replace(): Replacement<MysqlColumn> {
+    const connect = (staging: Staging) => new MysqlConnection(this.options, this.context, staging);
+    return new MysqlReplacement(this.#database, connect);
+  }
+
+  close(): Promise<void> {
+    return Promise.resolve(this.#database[Symbol.dispose]());
+  }
+}
+
+/** A statement that defines a table commits what the transaction has written before it. */
+class MysqlSession implements Session<MysqlColumn> {
+  hasAltered = false;
+  #notes: { readonly owner: string; readonly all: readonly Note[] } | undefined;
+  #hasLocks = false;
+  #isMuted = false;
+  #hasIdleLimit = false;
+  #hasSavepoint = false;
+  /** A deadlock ends the transaction, so no statement may follow an error. */
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    private readonly client: Client,
+    private readonly options: Options,
+    private readonly context: StepContext,
+    private readonly staging: Staging,
+    readonly databaseId: number,
+  ) {}
+
+  async readTable(
+    name: string,
+    known: Table<MysqlColumn> | undefined,
+    isMirror: boolean,
+  ): Promise<MysqlTable> {
+    const mayMute = isMirror && !this.options.triggers;
+    if (mayMute && !this.#isMuted) {
+      this.#isMuted = true;
+      await this.client.execute("set foreign_key_checks = 0");
+    }
+    const table = await readTable(
+      this.client,
+      this.staging.nameOf(name),
+      known as MysqlTable | undefined,
+    );
+    const warning =
+      `triggers of table ${name} fire again, and can change rows; drop them, then disable and ` +
+      `enable the pipeline and run \`verify ${this.context.pipelineId} --repair\``;
+    if (mayMute && table.hasTriggers) this.context.status.setWarning(`triggers ${name}`, warning);
+    return table;
+  }
+
+  async attempt<T>(body: (session: Session<MysqlColumn>) => Promise<T>): Promise<T> {
+    const { execute } = this.client;
+    await execute("savepoint part");
+    this.#hasSavepoint = true;
+    try {
+      return await body(this);
+    } catch (error) {
+      // It fails after a deadlock, which has ended the transaction.
+      await execute("rollback to part").catch(() => {
+        throw unavailable(error);
+      });
+      throw error;
+    } finally {
+      this.#hasSavepoint = false;
+    }
+  }
+
+  /** After a statement that has committed. */
+  async #begin(): Promise<void> {
+    await this.client.execute("begin");
+    if (this.#hasSavepoint) await this.client.execute("savepoint part");
+  }
+
+  hasRows(name: string): Promise<boolean> {
+    return hasRows(this.client, quoteTable(name));
+  }
+
+  async lock(name: string): Promise<void> {
+    const { rows, server } = this.client;
+    const id = createHash("sha256").update(`${server.database} ${name}`).digest("hex").slice(0, 32);
+    this.#hasLocks = true;
+    const [[result] = []] = await rows(
+      `select get_lock('conveyor ${id}', ${MYSQL_LIMITS.lockWaitMs / 1_000})`,
+    );
+    if (String(result) !== "1") {
+      throw new StepUnavailableError(`MySQL: another sink is altering table ${name}`);
+    }
+  }
+
+  typesOf(fields: readonly Field[]): Promise<readonly string[]> {
+    return Promise.resolve(fields.map((field) => columnTypeOf(field, this.client.server)));
+  }
+
+  async alter(
+    name: string,
+    table: Table<MysqlColumn>,
+    alteration: Alteration,
+    mayClear: boolean,
+  ): Promise<void> {
+    const { link, wait } = this.client;
+    // It can copy the whole table.
+    const patient = new Client(link, { ...wait, limitMs: MYSQL_LIMITS.readMs });
+    const { owner = "", all = [] } = this.#notes ?? {};
+    const note = alteration.kind === "rename" ? all.find((it) => it.name === name) : undefined;
+    const isFirst = !this.hasAltered;
+    this.hasAltered = true;
+    // Renames must not run again after a crash. Without fields in the note, the columns are matched by name.
+    if (note !== undefined) {
+      const definition = JSON.stringify({ ...parseDefinition(note.definition), fields: [] });
+      await this.writeNote(owner, { name, definition }, name);
+    }
+    const target = this.staging.nameOf(name);
+    await alter(patient, target, table, alteration, mayClear).catch(async (error: unknown) => {
+      if (note !== undefined && isFirst && link.isOpen) await this.writeNote(owner, note, name);
+      throw error;
+    });
+    this.staging.onAltered(name, alteration);
+    await this.#begin();
+  }
+
+  async readNotes(owner: string): Promise<readonly Note[]> {
+    const select = `select name, definition from ${NOTES_TABLE} where owner = ${
+      quoteText(ownerId(owner))
+    }`;
+    const all = await this.client.query<Note>(select).catch((error: unknown) => {
+      if ([NO_TABLE, NO_DATABASE, ...DENIED].includes(errorNumber(error))) return [];
+      throw error;
+    });
+    this.#notes = { owner, all };
+    return all;
+  }
+
+  /** Commits it, since the alterations that it describes are committed. */
+  async writeNote(owner: string, { name, definition }: Note, oldName: string): Promise<void> {
+    const { execute } = this.client;
+    const [id, ...values] = [ownerId(owner), name, definition].map(quoteText);
+    try {
+      await execute(
+        `create table if not exists ${NOTES_TABLE} (owner varchar(500), name varchar(255),
+        definition longtext not null, primary key (owner, name)) engine = InnoDB collate ${
+          collationOf(this.client)
+        }`,
+      );
+      await execute(`replace into ${NOTES_TABLE} values (${id}, ${values})`);
+      if (oldName !== name) {
+        await execute(
+          `delete from ${NOTES_TABLE} where owner = ${id} and name = ${quoteText(oldName)}`,
+        );
+      }
+    } catch (error) {
+      if (![NO_DATABASE, ...DENIED].includes(errorNumber(error))) throw error;
+    }
+    await this.#begin();
+  }
+
+  execute(statement: string, values: readonly string[]): Promise<readonly TextRow[]> {
+    const executed = this.#last.then(() => this.#execute(statement, values));
+    this.#last = executed;
+    return executed;
+  }
+
+  async #execute(statement: string, values: readonly string[]): Promise<readonly TextRow[]> {
+    const { client } = this;
+    let at = 0;
+    const sql = statement.replaceAll("?", () => quoteText(values[at++] ?? ""));
+    if (!sql.startsWith("select")) return await client.execute(sql).then(() => []);
+    // A suspended node must not hold its locks for hours.
+    if (!this.#hasIdleLimit) {
+      await client.execute(`set wait_timeout = ${STEP_LIMITS.callTimeoutMs / 1_000}`);
+    }
+    this.#hasIdleLimit = true;
+    // In `repeatable read`, only a locking read sees the latest commit.
+    const needsLock = client.server.logsStatements && !sql.endsWith(MYSQL.progress.forUpdate);
+    return await client.query<TextRow>(needsLock ? `${sql} lock in share mode` : sql);
+  }
+
+  write(
+    tables: ReadonlyMap<string, TableShape<MysqlColumn>>,
+    rows: readonly Row[],
+    cells: Cells<MysqlColumn>,
+  ): Promise<void> {
+    return new RowWriter(this.client, this.options, cells, this.staging.nameOf).write(tables, rows);
+  }
+
+  /** Leaves the connection as it was. */
+  async reset(): Promise<void> {
+    if (this.#hasLocks) await this.client.execute("do release_all_locks()");
+    if (this.#hasIdleLimit) await this.client.execute("set wait_timeout = default");
+    if (this.#isMuted) await this.client.execute("set foreign_key_checks = 1");
+  }
+}
+
+function ownerId(owner: string): string {
+  return owner.slice(0, 500).toWellFormed();
+}

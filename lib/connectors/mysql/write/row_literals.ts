@@ -1,0 +1,61 @@
+/** The values of a row as the literals of a statement. */
+import type { Cell, RowCells } from "../../../steps/database/sql/dialect.ts";
+import { invalidValue, type Row } from "../../../steps/database/sql/rows.ts";
+import { WriteError } from "../../../steps/write_records.ts";
+import type { MysqlColumn } from "../columns/table.ts";
+import { toLiteral, toText } from "../columns/write_values.ts";
+
+/** A value does not fit its column, so no row has it. */
+export class Misfit extends WriteError {}
+
+const PLAIN_STRING = /^"[^'\\]*$/;
+
+/** For rows with these names and cells: the result of `literalOf` for each column, in parentheses. */
+export function rowLiterals(
+  columns: readonly MysqlColumn[],
+  names: readonly string[],
+  cells: RowCells<MysqlColumn>,
+): (row: Row) => string {
+  const places = columns.map((column) => {
+    const cell = cells.get(column) as Cell;
+    const takesAnyString = column.family === "string" && column.base !== "char";
+    return { column, cell, index: names.lastIndexOf(cell.name), takesAnyString };
+  });
+  return (row) => {
+    const { values } = row.object;
+    let text = "";
+    for (const { column, cell, index, takesAnyString } of places) {
+      const given = values[index] as string;
+      const json = cell.check === undefined ? given : cell.check(given);
+      const isFirst = text === "";
+      text += takesAnyString && PLAIN_STRING.test(json)
+        ? `${isFirst ? "('" : ",'"}${json.slice(1, -1)}'`
+        : `${isFirst ? "(" : ","}${literalOf(json, row, column, cell)}`;
+    }
+    return `${text})`;
+  };
+}
+
+/** `json` has passed the check of its cell. Throws WriteError. */
+export function literalOf(
+  json: string,
+  row: Row,
+  column: MysqlColumn,
+  cell: Cell | undefined,
+): string {
+  if (json === "null") return nullOf(row, column, cell?.name ?? column.name);
+  try {
+    return toLiteral(toText(json, column, cell?.field?.type), column);
+  } catch (error) {
+    throw error instanceof WriteError ? new Misfit(error.message, "record") : error;
+  }
+}
+
+function nullOf(row: Row, { family, isNotNull }: MysqlColumn, field: string): string {
+  if (family === "json" && (isNotNull || row.literals?.get(field)?.literal?.trim() === "null")) {
+    return "'null'";
+  }
+  // A `timestamp` can take the current time for it.
+  if (!isNotNull || family !== "timestamp") return "null";
+  throw invalidValue(field, "null", "is not allowed in its column");
+}

@@ -1,0 +1,56 @@
+import { isIP } from "node:net";
+import { checkServerIdentity, type ConnectionOptions, type PeerCertificate } from "node:tls";
+import { serverCheck } from "../../../base/credentials/mod.ts";
+import { type FileAccess, PermanentError } from "../../../steps/step.ts";
+import type { Server, Target } from "./url.ts";
+
+/** The ways to connect to a server, in the order in which they are tried. `false` is plain text. */
+export async function listTransports(
+  target: Target,
+  { host, address }: Server,
+  files: FileAccess,
+): Promise<readonly (ConnectionOptions | false)[]> {
+  if (target.sslMode === "disable" || address.startsWith("/")) return [false];
+  const tls = await tlsOptions(target, host, files);
+  if (target.sslMode === "allow") return [false, tls];
+  return target.sslMode === "prefer" ? [tls, false] : [tls];
+}
+
+async function tlsOptions(
+  { sslMode, options }: Target,
+  host: string,
+  files: FileAccess,
+): Promise<ConnectionOptions> {
+  const read = (name: string) => readFile(name, options.get(name), files);
+  const ca = options.get("sslrootcert") === "system" ? undefined : await read("sslrootcert");
+  const [cert, key] = [await read("sslcert"), await read("sslkey")];
+  const common: ConnectionOptions = {
+    ...(cert !== undefined && { cert, key: key ?? cert }),
+    ...(isIP(host) === 0 && { servername: host }),
+    minVersion: options.get("ssl_min_protocol_version") === "TLSv1.3" ? "TLSv1.3" : "TLSv1.2",
+  };
+  if (ca === undefined) {
+    if (!sslMode.startsWith("verify")) return { ...common, rejectUnauthorized: false };
+    // Public authorities sign for everyone, so verify-ca needs the name as well.
+    return { ...common, checkServerIdentity: (_, peer) => checkServerIdentity(host, peer) };
+  }
+  const check = (_: string, peer: PeerCertificate) => {
+    const error = serverCheck(ca)(host, peer);
+    const isOtherName = error && "code" in error && error.code === "ERR_TLS_CERT_ALTNAME_INVALID";
+    return isOtherName && sslMode !== "verify-full" ? undefined : error;
+  };
+  return { ...common, ca, checkServerIdentity: check };
+}
+
+async function readFile(
+  option: string,
+  path: string | undefined,
+  files: FileAccess,
+): Promise<string | undefined> {
+  if (path === undefined) return undefined;
+  try {
+    return await Deno.readTextFile(await files.resolve(path, "tls"));
+  } catch (error) {
+    throw new PermanentError(`cannot read ${option}: ${(error as Error).message}`);
+  }
+}

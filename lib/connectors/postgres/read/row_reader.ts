@@ -1,0 +1,226 @@
+/** Checksums and digests of the rows of a table, for comparing it with another. */
+import type {
+  Key,
+  KeyRange,
+  RowDigest,
+  RowReader,
+  View,
+} from "../../../steps/database/mirror/ports.ts";
+import { quoteName } from "../../../steps/database/sql/column_types.ts";
+import { type Database, quoteText } from "../connection/database.ts";
+import { sqlState, unavailable } from "../connection/errors.ts";
+import { POSTGRES_LIMITS } from "../limits.ts";
+
+/** `filter`: a condition for the rows that count. */
+export type RowSet = { readonly sqlName: string; readonly filter?: string | null | undefined };
+
+type Column = { readonly name: string; readonly type: string; readonly plainType: string };
+type Facts = { readonly from: string; readonly columns: readonly Column[] };
+
+const SCANNED_ROWS = 1_000;
+
+const COLUMNS = `
+  select attname as name, format_type(atttypid, atttypmod) as type, format_type(atttypid, -1) as "plainType",
+    relkind = 'r' and not exists (select from pg_trigger where tgrelid = attrelid and not tgisinternal
+      and $2::boolean) as "isOnly"
+  from pg_attribute join pg_class on oid = attrelid
+  where attrelid = to_regclass($1) and attnum > 0 and not attisdropped order by attnum`;
+
+export class PostgresRows implements RowReader {
+  readonly dialect = "postgres";
+  readonly #facts = new Map<string, Facts>();
+
+  constructor(
+    private readonly database: Database,
+    private readonly signal: AbortSignal,
+    private readonly rowsOf: (table: string) => RowSet,
+  ) {}
+
+  async columns(table: string): Promise<ReadonlyMap<string, string>> {
+    this.#facts.delete(table);
+    return new Map((await this.#factsOf(table)).columns.map(({ name, type }) => [name, type]));
+  }
+
+  async list(view: View, range: KeyRange, limit: number): Promise<readonly RowDigest[]> {
+    return await this.#query(
+      `select ${keyOf(view)} as key, ${digestOf(view)} as digest
+       from ${await this.#within(view, range)} order by ${keyColumns(view)} limit ${limit}`,
+    );
+  }
+
+  find(view: View, keys: readonly Key[]): Promise<(RowDigest | undefined)[]> {
+    const list = `${keyOf(view)} as key, ${digestOf(view)} as digest, t.xmin::text as version`;
+    return this.select<RowDigest>(view, list, keys);
+  }
+
+  /** `list` is a select list over the table `t`. A key that its columns cannot hold finds no row. */
+  async select<Row>(view: View, list: string, keys: readonly Key[]): Promise<(Row | undefined)[]> {
+    if (keys.length === 0) return [];
+    const facts = await this.#factsOf(view.table);
+    const values = valuesOf(view, facts, "wanted.key");
+    const found: (Row | undefined)[] = keys.map(() => undefined);
+    try {
+      const rows = await this.#run<Row & { at: number }>(
+        `select wanted.at::int - 1 as at, found.*
+         from json_array_elements($1) with ordinality wanted (key, at), lateral (
+           select ${list} from ${facts.from} and (${
+          keyColumns(view)
+        }) = (${values}) limit 1) found`,
+        [`[${keys.join()}]`],
+      );
+      for (const row of rows) found[row.at] = row;
+      return found;
+    } catch (error) {
+      if (!/^(22(?!021|P05)|23)/.test(sqlState(error) ?? "")) throw unavailable(error);
+      if (keys.length === 1) return found;
+      const half = keys.length >> 1;
+      const first = await this.select<Row>(view, list, keys.slice(0, half));
+      return [...first, ...await this.select<Row>(view, list, keys.slice(half))];
+    }
+  }
+
+  async endOfRange(view: View, after: Key | undefined, count: number): Promise<Key | undefined> {
+    const [last] = await this.#query<{ key: Key }>(
+      `select ${keyOf(view)} as key from (select ${keyColumns(view)}
+       from ${await this.#within(view, { after })}
+       order by ${keyColumns(view)} offset ${count - 1} limit 1) t`,
+    );
+    return last?.key;
+  }
+
+  async checksum(view: View, range: KeyRange): Promise<{ count: number; sum: string }> {
+    const [result] = await this.#query<{ count: number; sum: string }>(
+      `select count(*)::float8 as count,
+         coalesce(sum(hashtextextended(${textOf(view)} collate "C", 0)), 0)::text as sum
+       from ${await this.#within(view, range)}`,
+    );
+    return result as { count: number; sum: string };
+  }
+
+  async scan(view: View, take: (digests: readonly string[]) => Promise<void>): Promise<void> {
+    const from = await this.#within(view, {});
+    await this.database.transaction(this.signal, async (query) => {
+      await query("set local row_security = off");
+      await query(
+        `declare rows no scroll cursor for select ${digestOf(view)} as digest from ${from}`,
+      );
+      for (;;) {
+        const rows = await query<{ digest: string }>(`fetch ${SCANNED_ROWS} from rows`);
+        if (rows.length === 0) return;
+        await take(rows.map(({ digest }) => digest));
+      }
+    }, POSTGRES_LIMITS.readMs).catch((error: unknown) => {
+      throw unavailable(error);
+    });
+  }
+
+  /** Empty for a row that its columns cannot hold. */
+  async digestsOf(view: View, rows: readonly string[]): Promise<readonly string[]> {
+    if (rows.length === 0) return [];
+    const { columns } = await this.#factsOf(view.table);
+    const values = view.columns.map(({ name }, i) => {
+      const { type = "text" } = columns.find((it) => it.name === name) ?? {};
+      const value = /^jsonb?$/.test(type) ? `(given.row->${i})` : `(given.row->>${i})`;
+      // A cast would cut a string off.
+      return `${value}::${type.replace(/^character varying\(\d+\)$/, "text")} as ${
+        quoteName(name)
+      }`;
+    });
+    try {
+      const found = await this.#run<{ digest: string }>(
+        `select ${digestOf(view)} as digest
+         from json_array_elements($1) with ordinality given (row, at), lateral (select ${values}) t
+         order by given.at`,
+        [`[${rows.join()}]`],
+      );
+      return found.map(({ digest }) => digest);
+    } catch (error) {
+      if (!/^2[23]/.test(sqlState(error) ?? "")) throw unavailable(error);
+      if (rows.length === 1) return [""];
+      const first = await this.digestsOf(view, rows.slice(0, rows.length >> 1));
+      return [...first, ...await this.digestsOf(view, rows.slice(rows.length >> 1))];
+    }
+  }
+
+  async #within(view: View, { after, upTo }: KeyRange): Promise<string> {
+    const facts = await this.#factsOf(view.table);
+    const bound = (operator: string, key: Key | undefined) =>
+      key === undefined
+        ? ""
+        : ` and (${keyColumns(view)}) ${operator} (${
+          valuesOf(view, facts, `${quoteText(key)}::json`)
+        })`;
+    return facts.from + bound(">", after) + bound("<=", upTo);
+  }
+
+  async #factsOf(table: string): Promise<Facts> {
+    const known = this.#facts.get(table);
+    if (known !== undefined) return known;
+    const { sqlName, filter } = this.rowsOf(table);
+    // The trigger of a sink may pass its rows on to the tables that inherit from it.
+    const columns = await this.#query<Column & { isOnly: boolean }>(COLUMNS, [
+      sqlName,
+      String(filter === undefined),
+    ]);
+    const from = `${columns[0]?.isOnly ? "only " : ""}${sqlName} t where (${filter ?? "true"})`;
+    this.#facts.set(table, { from, columns });
+    return { from, columns };
+  }
+
+  #query<Row>(statement: string, parameters: readonly string[] = []): Promise<readonly Row[]> {
+    return this.#run<Row>(statement, parameters).catch((error: unknown) => {
+      throw unavailable(error);
+    });
+  }
+
+  #run<Row>(statement: string, parameters: readonly string[]): Promise<readonly Row[]> {
+    return this.database.transaction(this.signal, (query) => {
+      // A policy then is an error, instead of hiding rows.
+      query("set local row_security = off").catch(() => {});
+      return query<Row>(statement, parameters);
+    }, POSTGRES_LIMITS.readMs);
+  }
+}
+
+function columnOf(name: string): string {
+  return `t.${quoteName(name)}`;
+}
+
+function keyColumns({ key }: View): string {
+  return key.map(columnOf).join(", ");
+}
+
+function keyOf({ key }: View): string {
+  return jsonListOf(key);
+}
+
+function jsonListOf(names: readonly string[]): string {
+  return `array_to_json(array[${names.map((it) => `to_json(${columnOf(it)})`)}]::json[])::text`;
+}
+
+/** `json` is the expression of a key. */
+function valuesOf({ key }: View, { columns }: Facts, json: string): string {
+  return key.map((name, i) => {
+    const type = columns.find((column) => column.name === name)?.plainType ?? "text";
+    return `(${json}->>${i})::${type}`;
+  }).join(", ");
+}
+
+function textOf({ columns }: View): string {
+  // Without quotes and the offset of UTC, a value is the same in most columns that can hold it.
+  const values = columns.map(({ name, isConverted }) =>
+    isConverted
+      ? `regexp_replace(to_jsonb(${
+        columnOf(name)
+      }) #>> '{}', '(?<=:\\d\\d|\\.\\d{1,6})\\+00:00$', '')`
+      : columnOf(name)
+  );
+  return `row(${values.join(", ")})::text`;
+}
+
+function digestOf(view: View): string {
+  if (view.givesValues) return jsonListOf(view.columns.map(({ name }) => name));
+  return view.columns.length === 0
+    ? "''"
+    : `encode(sha256(convert_to(${textOf(view)}, 'UTF8')), 'base64')`;
+}

@@ -1,0 +1,160 @@
+import type { RowReader } from "../../../steps/database/mirror/ports.ts";
+import { Database, type Query } from "../connection/database.ts";
+import type { BulkLines } from "../../../steps/database/sql/bulk_lines.ts";
+import { quoteTable } from "../../../steps/database/sql/column_types.ts";
+import {
+  type Connection,
+  type Dialect,
+  PROGRESS_TABLE,
+  type Replacement,
+  type Session,
+} from "../../../steps/database/sql/dialect.ts";
+import { HeldTransaction } from "../../../steps/database/sql/held_transaction.ts";
+import type { SqlOptions } from "../../../steps/database/sql/options.ts";
+import type { TableShape } from "../../../steps/database/sql/table_shape.ts";
+import type { StepContext } from "../../../steps/step.ts";
+import { statementOf } from "./alterations.ts";
+import { rounds, valuesOf } from "./column_types.ts";
+import {
+  isMisfit,
+  lacksPartition,
+  sqlState,
+  tableError,
+  toWriteError,
+  unavailable,
+} from "../connection/errors.ts";
+import { type Loads, MIN_COPIED_ROWS } from "./loads.ts";
+import { remedyFor } from "./remedies.ts";
+import { ReplacedTables } from "./replaced_tables.ts";
+import { advanceSequences } from "./sequences.ts";
+import { PostgresRows } from "../read/row_reader.ts";
+import { PostgresSession, type SessionParts } from "./session.ts";
+import { planLines } from "./statements.ts";
+import { NAME_RULES, type PostgresColumn } from "./table.ts";
+import { POSTGRES_LIMITS } from "../limits.ts";
+
+export const POSTGRES: Dialect<PostgresColumn> = {
+  name: "postgres",
+  maxColumns: POSTGRES_LIMITS.columns,
+  normalize: (name) => name,
+  names: NAME_RULES,
+  guessedTypes: {
+    number: "numeric",
+    string: "text",
+    timestamp: "timestamptz",
+    boolean: "boolean",
+    json: "jsonb",
+  },
+  valuesOf,
+  rounds,
+  convertsValues: true,
+  statementOf,
+  toWriteError,
+  toTableError: tableError,
+  isConflict: (error) => ["23503", "23505", "23P01"].includes(sqlState(error) ?? ""),
+  lacksValue: (error) => sqlState(error) === "23502",
+  lacksPartition,
+  isMisfit,
+  remedyFor,
+  costOfTable: "costs statements of its own per batch",
+  progress: {
+    textType: "text",
+    tableOptions: "",
+    forUpdate: " for update",
+    selectSchema: `select nullif(
+      coalesce(
+        (select nspname from pg_class join pg_namespace n on n.oid = relnamespace
+          where pg_class.oid = to_regclass(quote_ident(nullif(?, '')))),
+        current_schema()),
+      (select nspname from pg_class join pg_namespace n on n.oid = relnamespace
+        where pg_class.oid = to_regclass('${PROGRESS_TABLE}')))::text as name`,
+  },
+};
+
+export type Options = SqlOptions & {
+  readonly url: string;
+  readonly connections: number;
+  readonly triggers: boolean;
+  readonly sequences: boolean;
+};
+
+/** The source of a job can be slow, and its tables can refer to each other. */
+const HOLD = "set local idle_in_transaction_session_timeout = 0; set constraints all deferred";
+
+export class PostgresConnection implements Connection<PostgresColumn> {
+  readonly sendsAhead = true;
+  readonly #database: Database;
+  readonly #parts: SessionParts;
+
+  constructor(
+    private readonly options: Options,
+    private readonly context: StepContext,
+    loads: Loads,
+  ) {
+    this.#parts = { options, context, loads, role: {} };
+    this.#database = new Database({ ...options, applicationName: "conveyor-etl-router" }, context);
+  }
+
+  transaction<T>(
+    signal: AbortSignal,
+    body: (session: Session<PostgresColumn>) => Promise<T>,
+  ): Promise<T> {
+    return this.#database.transaction(
+      signal,
+      (query) => body(new PostgresSession(query, this.#parts)),
+    );
+  }
+
+  takesLines(table: TableShape<PostgresColumn>, bulk: BulkLines): boolean {
+    return bulk.count >= MIN_COPIED_ROWS && this.#parts.loads.isOpen(bulk.first.table, table) &&
+      planLines(table, bulk) !== undefined;
+  }
+
+  inTurn<T>(call: () => Promise<T>): Promise<T> {
+    return call();
+  }
+
+  reader(signal: AbortSignal): RowReader {
+    return new PostgresRows(this.#database, signal, (name) => ({ sqlName: quoteTable(name) }));
+  }
+
+  async probe(signal: AbortSignal): Promise<void> {
+    await this.#database.transaction(signal, () => Promise.resolve()).catch((error: unknown) => {
+      throw unavailable(error);
+    });
+  }
+
+  async finishLoad(table: string): Promise<void> {
+    if (!this.options.sequences) return;
+    const { signal } = new AbortController();
+    const advance = (query: Query) => advanceSequences(query, table);
+    await this.#database.transaction(signal, advance, POSTGRES_LIMITS.readMs).catch((error) => {
+      const { message } = unavailable(error);
+      this.context.job?.note?.(
+        `warning: a sequence of table ${table} can be behind its rows: ${message}`,
+      );
+    });
+  }
+
+  replace(): Replacement<PostgresColumn> {
+    const held = new HeldTransaction<PostgresSession>((body) =>
+      this.#database.transaction(new AbortController().signal, async (query) => {
+        await query(HOLD);
+        await body(new PostgresSession(query, this.#parts));
+      }, POSTGRES_LIMITS.readMs)
+    );
+    const tables = new ReplacedTables(!this.options.triggers);
+    return {
+      transaction: (_, body) => held.run(body),
+      clear: (names) => held.run(({ query }) => tables.clear(query, names)),
+      mutesTriggers: () => tables.isMuted,
+      check: () => held.run(({ query }) => tables.check(query)),
+      commit: () => held.commit(),
+      close: () => held.close(),
+    };
+  }
+
+  close(): Promise<void> {
+    return this.#database.close();
+  }
+}

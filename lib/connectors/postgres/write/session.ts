@@ -1,0 +1,267 @@
+/** One transaction of the sink. */
+import type { Field } from "../../../model/record/mod.ts";
+import type { BulkLines } from "../../../steps/database/sql/bulk_lines.ts";
+import { quoteTable } from "../../../steps/database/sql/column_types.ts";
+import {
+  type Alteration,
+  type Cells,
+  type Note,
+  type NoteFilter,
+  NOTES_TABLE,
+  RepeatWrite,
+  type Session,
+  type TextRow,
+} from "../../../steps/database/sql/dialect.ts";
+import type { Row } from "../../../steps/database/sql/rows.ts";
+import type { Table, TableShape } from "../../../steps/database/sql/table_shape.ts";
+import type { StepContext } from "../../../steps/step.ts";
+import { WriteError } from "../../../steps/write_records.ts";
+import { alter, attempt } from "./alterations.ts";
+import { typesOf } from "./column_types.ts";
+import type { Query } from "../connection/database.ts";
+import { tableError, toWriteError, unavailable } from "../connection/errors.ts";
+import type { Loads } from "./loads.ts";
+import { AS_REPLICA, hasRows } from "./replaced_tables.ts";
+import { countSkipped, type Summary } from "./skipped_rows.ts";
+import {
+  type Copy,
+  type Ordinary,
+  planLines,
+  planStatements,
+  type Statement,
+} from "./statements.ts";
+import {
+  checkTypes,
+  isUnchanged,
+  type PostgresColumn,
+  type PostgresTable,
+  readTable,
+} from "./table.ts";
+
+/** What the sessions of a connection share. */
+export type SessionParts = {
+  readonly options: { readonly deletes: boolean; readonly triggers: boolean };
+  readonly context: StepContext;
+  /** Whether the role may keep triggers from firing. */
+  readonly role: { isAllowed?: boolean };
+  readonly loads: Loads;
+};
+
+type Shapes = ReadonlyMap<string, TableShape<PostgresColumn>>;
+
+export class PostgresSession implements Session<PostgresColumn> {
+  readonly databaseId = 0;
+  #asReplica: Promise<boolean> | undefined;
+
+  constructor(
+    readonly query: Query,
+    private readonly parts: SessionParts,
+  ) {}
+
+  async readTable(
+    name: string,
+    known: Table<PostgresColumn> | undefined,
+    isMirror: boolean,
+  ): Promise<PostgresTable> {
+    const mayMute = isMirror && !this.parts.options.triggers;
+    const isMuted = mayMute && await this.#mute();
+    const table = await readTable(this.query, name, known as PostgresTable | undefined, isMuted);
+    if (mayMute && !isMuted && table.hasTriggers) {
+      this.parts.context.status.setWarning(
+        `triggers ${name}`,
+        `triggers or foreign keys of table ${name} fire again, and can change or delete rows; drop ` +
+          `them, or run \`grant set on parameter session_replication_role to ${table.role}\`, ` +
+          `then disable and enable the pipeline and run \`verify ${this.parts.context.pipelineId} --repair\``,
+      );
+    }
+    return table;
+  }
+
+  async attempt<T>(body: (session: PostgresSession) => Promise<T>): Promise<T> {
+    const { query, parts } = this;
+    await query("savepoint part");
+    try {
+      // The rollback takes back the settings of a session too.
+      const result = await body(new PostgresSession(query, parts));
+      await query("release part");
+      return result;
+    } catch (error) {
+      await query("rollback to part; release part").catch(() => {
+        throw unavailable(error);
+      });
+      throw error;
+    }
+  }
+
+  hasRows(name: string): Promise<boolean> {
+    return hasRows(this.query, quoteTable(name));
+  }
+
+  async lock(name: string): Promise<void> {
+    await this.query("select pg_advisory_xact_lock(hashtext($1))", [`conveyor table ${name}`]);
+  }
+
+  typesOf(fields: readonly Field[]): Promise<readonly string[]> {
+    return typesOf(this.query, fields);
+  }
+
+  alter(
+    name: string,
+    table: Table<PostgresColumn>,
+    alteration: Alteration,
+    mayClear: boolean,
+  ): Promise<void> {
+    return alter(this.query, name, table as PostgresTable, alteration, mayClear);
+  }
+
+  async readNotes(owner: string, about?: NoteFilter): Promise<readonly Note[]> {
+    const [notes] = await this.query<{ isUsable: boolean | null }>(
+      `select has_table_privilege(to_regclass('${NOTES_TABLE}'), 'select') as "isUsable"`,
+    );
+    if (!notes?.isUsable) return [];
+    return await this.query(
+      `select name, definition from ${NOTES_TABLE}
+        where owner = $1 and (name = $2 or strpos(definition, $3) > 0)`,
+      [owner, about?.name ?? "", about?.text ?? ""],
+    );
+  }
+
+  async writeNote(owner: string, { name, definition }: Note, oldName: string): Promise<void> {
+    const { query } = this;
+    await attempt(query, /^(42501|3F000)$/, async () => {
+      if ((await query(`select where to_regclass('${NOTES_TABLE}') is null`)).length > 0) {
+        await this.lock(NOTES_TABLE);
+        await query(`create table if not exists ${NOTES_TABLE} (
+          owner text, name text, definition text not null, primary key (owner, name))`);
+      }
+      const remove = `delete from ${NOTES_TABLE} where owner = $1 and name in ($2, $3)`;
+      await query(remove, [owner, name, oldName]);
+      await query(`insert into ${NOTES_TABLE} values ($1, $2, $3)`, [owner, name, definition]);
+    });
+  }
+
+  execute(statement: string, values: readonly string[]): Promise<readonly TextRow[]> {
+    let count = 0;
+    return this.query(statement.replaceAll("?", () => `$${++count}`), values);
+  }
+
+  async write(tables: Shapes, rows: readonly Row[], cells: Cells<PostgresColumn>): Promise<void> {
+    const { options: { deletes } } = this.parts;
+    // The changes of a log go to rows that exist.
+    const loads = rows[0]?.isChange && rows[0].record.transaction ? undefined : this.parts.loads;
+    if (loads !== undefined) await loads.inspect(this.query, tables, rows);
+    await this.#run(
+      tables,
+      planStatements(rows, { deletes, tables, cells, loads, isEmpty: false }),
+      cells,
+    );
+  }
+
+  async writeIfUnchanged(
+    tables: Shapes,
+    rows: readonly Row[],
+    cells: Cells<PostgresColumn>,
+    areChanges: boolean,
+    bulk?: BulkLines,
+  ): Promise<boolean> {
+    const isMuted = areChanges && !this.parts.options.triggers && await this.#mute();
+    if (bulk !== undefined) return await this.#writeLines(tables, bulk, isMuted);
+    const checks = Array.from(
+      tables,
+      ([name, { table }]) => isUnchanged(this.query, name, table as PostgresTable, isMuted),
+    );
+    const written = this.write(tables, rows, cells);
+    // Its error counts only if the tables are unchanged, and no statement may follow the rollback.
+    await Promise.allSettled([written, ...checks]);
+    const areSame = await Promise.all(checks).catch((error: unknown) => {
+      throw tableError(error);
+    });
+    if (areSame.includes(false)) return false;
+    await written;
+    return true;
+  }
+
+  async rehearse(
+    tables: Shapes,
+    rows: readonly Row[],
+    cells: Cells<PostgresColumn>,
+  ): Promise<void> {
+    const { deletes } = this.parts.options;
+    const plan = { deletes, tables, cells, loads: undefined, isEmpty: true };
+    await this.#run(tables, planStatements(rows, plan), cells);
+  }
+
+  /** `COPY` has locked the table before the check, so no second one is needed. */
+  async #writeLines(tables: Shapes, bulk: BulkLines, isMuted: boolean): Promise<boolean> {
+    const { table: name } = bulk.first;
+    const shape = tables.get(name) as TableShape<PostgresColumn>;
+    const copy = planLines(shape, bulk);
+    if (copy === undefined) return false;
+    const copied = this.#copy(copy);
+    const isSame = isUnchanged(this.query, name, shape.table as PostgresTable, isMuted);
+    isSame.catch(() => {});
+    await copied;
+    return await isSame;
+  }
+
+  /** Each statement is sent when it is encoded, so the server runs it while the next one is. */
+  async #run(
+    tables: Shapes,
+    statements: readonly Statement[],
+    cells: Cells<PostgresColumn>,
+  ): Promise<void> {
+    const answers = statements.map((it) => "input" in it ? this.#copy(it) : this.#send(it, cells));
+    const checked = checkTypes(this.query, tables);
+    checked.catch(() => {});
+    // In order, since the later statements fail with the same error, but only the first knows what it means.
+    let hasRepeats = false;
+    for (const answer of answers) hasRepeats = (await answer)[0]?.hasRepeats || hasRepeats;
+    await checked;
+    if (hasRepeats) throw new WriteError("records have the same key", "unknown");
+  }
+
+  #send(statement: Ordinary, cells: Cells<PostgresColumn>): Promise<readonly Summary[]> {
+    const { text, check } = statement;
+    const parameters = statement.parameters();
+    const answer = this.query<Summary>(text, parameters);
+    if (check === undefined) return answer;
+    const checked = countSkipped(this.query, check, parameters, answer).then((count) => {
+      cells.noteSkipped(check.table, count);
+      return answer;
+    });
+    // The caller does not await this promise if an earlier statement fails.
+    checked.catch(() => {});
+    return checked;
+  }
+
+  /** After an error the rows take the ordinary statement, which updates them or finds the one at fault. */
+  #copy({ text, table, count, input }: Copy): Promise<readonly Summary[]> {
+    const { loads } = this.parts;
+    const lines = input();
+    if (lines === undefined) {
+      loads.onFailed(table);
+      throw new RepeatWrite();
+    }
+    const answer = this.query<Summary>(text, [], lines).then((rows) => {
+      loads.onCopied(table, count);
+      return rows;
+    }, (error: unknown) => {
+      loads.onFailed(table);
+      throw toWriteError(error) instanceof WriteError ? new RepeatWrite() : error;
+    });
+    // It is not awaited after an error before it, or if a later row cannot be encoded.
+    answer.catch(() => {});
+    return answer;
+  }
+
+  #mute(): Promise<boolean> {
+    return this.#asReplica ??= this.#actAsReplica();
+  }
+
+  async #actAsReplica(): Promise<boolean> {
+    const { query, parts: { role } } = this;
+    // An error fails the statements after it.
+    if (role.isAllowed) query(AS_REPLICA).catch(() => {});
+    return role.isAllowed ??= await attempt(query, /^42501$/, () => query(AS_REPLICA));
+  }
+}

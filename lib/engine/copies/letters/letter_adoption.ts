@@ -1,0 +1,206 @@
+import { ConveyorError, COPY_LIMITS, type Millis, type NodeId } from "../../../base/mod.ts";
+import { ADOPTIONS_VERSION, isInSpans } from "../../../cluster/state/mod.ts";
+import type { NewDeadLetter } from "../../../cluster/storage/mod.ts";
+import type { NodeParts } from "../../node_parts.ts";
+import type { RequestOf, ResponseOf } from "../../peer_requests.ts";
+import { decodeDeadLetterInfo, letterIdOf } from "../../store/dead_letter_info.ts";
+import type { Holders } from "../nodes/holders.ts";
+import { digestOf } from "./letter_digests.ts";
+import { type LetterRequestType, type LetterStore, readStage } from "./letter_store.ts";
+import type { StageKey } from "../nodes/messages.ts";
+import type { CopyPlacement } from "../nodes/placement.ts";
+import { isSuperseded } from "./superseded.ts";
+
+export type LetterAdoptionOptions = NodeParts & {
+  readonly holders: Holders;
+  readonly placement: CopyPlacement;
+  readonly letterStore: LetterStore;
+  readonly driver: { onLettersChanged(): void };
+};
+
+const ADOPTED =
+  "took over the dead letters of a removed node; they include its unfinished replays, " +
+  "whose records a sink may already have";
+
+/** The copies with the same digest that are of the newest epoch. */
+type Candidates = { readonly positions: number[]; readonly epoch: number };
+
+/**
+ * Makes the copies of a removed node's dead letters this node's own. Several nodes can have the same copy,
+ * so they adopt in the order of their ids, and each leaves out what another node has or had.
+ */
+export class LetterAdoption {
+  /** Since when each node has not responded. */
+  readonly #silentSince = new Map<NodeId, Millis>();
+  #isRunning = false;
+
+  constructor(private readonly options: LetterAdoptionOptions) {}
+
+  get isPending(): boolean {
+    return this.#goneOrigins().length > 0;
+  }
+
+  /** Adopts what it can now; the caller repeats it while `isPending`. */
+  async run(): Promise<void> {
+    const { nodeId, plane, letterStore, driver, logger } = this.options;
+    if (this.#isRunning || !this.isPending) return;
+    this.#isRunning = true;
+    try {
+      await plane.read(() => {}, { consistency: "linearizable" }).catch((error: unknown) => {
+        // This node may be the one that is cut off.
+        this.#silentSince.clear();
+        throw error;
+      });
+      for (const origin of this.#goneOrigins()) {
+        if (!await this.#isNext(origin)) continue;
+        const replaced = await this.#findReplaced(origin);
+        let count = 0;
+        for (const stage of letterStore.viewOf(origin).deadLetterCounts()) {
+          const obsolete = await this.#findObsolete(origin, stage, replaced);
+          const remembers = plane.localState.featureVersion >= ADOPTIONS_VERSION;
+          await letterStore.adopt(origin, stage, obsolete, remembers);
+          count += stage.count - obsolete.size;
+        }
+        if (count > 0) logger.warn(ADOPTED, { removed_node: origin, count });
+        await this.#ask(nodeId, "letters/complete", { origin, removalCount: null });
+        driver.onLettersChanged();
+      }
+      this.#silentSince.clear();
+    } catch (error) {
+      if (!(error instanceof ConveyorError)) throw error;
+    } finally {
+      this.#isRunning = false;
+    }
+  }
+
+  #goneOrigins(): NodeId[] {
+    const { plane, nodeId, letterStore } = this.options;
+    // A restored node can have the id of one whose copies it holds.
+    return letterStore.origins().filter((origin) =>
+      origin === nodeId || plane.localState.removedNodes.has(origin) ||
+      !plane.localMembers.some(({ id }) => id === origin)
+    );
+  }
+
+  async #isNext(origin: NodeId): Promise<boolean> {
+    const { nodeId, holders, letterStore } = this.options;
+    if (letterStore.viewOf(origin).deadLetterCounts().length === 0) return true;
+    for (const id of holders.all.filter((id) => id < nodeId)) {
+      const stages = await this.#ask(id, "letters/stages", { origin });
+      if (stages !== undefined && stages.length > 0) return false;
+    }
+    return true;
+  }
+
+  /** The new dead letter of a failed replay has a copy, on any node, before the old one has its tombstone. */
+  async #findReplaced(origin: NodeId): Promise<Set<string>> {
+    const { nodeId, holders, letterStore } = this.options;
+    const replaced = new Set<string>();
+    if (letterStore.viewOf(origin).deadLetterCounts().length === 0) return replaced;
+    for (const id of [nodeId, ...holders.all]) {
+      for (const stage of await this.#ask(id, "letters/stages", { origin }) ?? []) {
+        for await (const { info } of this.#readCopies(id, origin, stage)) {
+          const { replaces } = decodeDeadLetterInfo(info);
+          if (replaces !== undefined) replaced.add(replaces);
+        }
+      }
+    }
+    return replaced;
+  }
+
+  async *#readCopies(
+    id: NodeId,
+    origin: NodeId,
+    { pipelineId, stageId }: StageKey,
+  ): AsyncGenerator<NewDeadLetter> {
+    const { nodeId, holders, letterStore } = this.options;
+    const stage = { pipelineId, stageId };
+    for (let after: number | undefined = 0; after !== undefined;) {
+      const letters: readonly NewDeadLetter[] = id === nodeId
+        ? await letterStore.list(origin, stage, after)
+        : (await holders.call(id, "letters/list", { origin, stage, after })).letters;
+      yield* letters;
+      after = letters.at(-1)?.position;
+    }
+  }
+
+  /** The positions of the copies whose records are delivered again, or are dead letters of a member. */
+  async #findObsolete(
+    origin: NodeId,
+    { pipelineId, stageId }: StageKey,
+    replaced: ReadonlySet<string>,
+  ): Promise<Set<number>> {
+    const { nodeId, plane, holders, placement, letterStore } = this.options;
+    const stage = { pipelineId, stageId };
+    const obsolete = new Set<number>();
+    const missing = new Map<string, Candidates>();
+    const positions = new Map<string | undefined, number>();
+    const failedAt = new Map<number, Millis>();
+    for await (const letters of readStage(letterStore.viewOf(origin), stage, 0)) {
+      for (const letter of letters) {
+        const info = decodeDeadLetterInfo(letter.info);
+        const letterId = letterIdOf(origin, letter.position, info.failedAt);
+        positions.set(letterId, letter.position);
+        failedAt.set(letter.position, info.failedAt);
+        if (
+          replaced.has(letterId) || isSuperseded(plane.localState, placement, origin, letter, info)
+        ) {
+          obsolete.add(letter.position);
+          continue;
+        }
+        const [digest, { epoch = 0 }] = [digestOf(letter, info), info];
+        const known = missing.get(digest);
+        if (known?.epoch === epoch) known.positions.push(letter.position);
+        else if (known !== undefined && known.epoch > epoch) obsolete.add(letter.position);
+        else {
+          for (const position of known?.positions ?? []) obsolete.add(position);
+          missing.set(digest, { positions: [letter.position], epoch });
+        }
+      }
+    }
+    for (const id of [nodeId, ...holders.all]) {
+      for (let after: number | null = 0; after !== null && missing.size > 0;) {
+        const request: RequestOf<"letters/digests"> = { origin, stage, after };
+        const page = await this.#ask(id, "letters/digests", request);
+        for (const [position, at] of page?.adopted ? failedAt : []) {
+          if (isInSpans(page?.adopted ?? [], position, at)) obsolete.add(position);
+        }
+        for (const { digest, epoch, isFinal, replaces } of page?.letters ?? []) {
+          const older = positions.get(replaces);
+          if (older !== undefined) obsolete.add(older);
+          const known = missing.get(digest);
+          if (known === undefined || (epoch < known.epoch && !isFinal)) continue;
+          // An equal output of the same record, adopted before an interruption.
+          if (id === nodeId && epoch === known.epoch) continue;
+          const position = known.positions.pop();
+          if (position !== undefined) obsolete.add(position);
+        }
+        after = page?.next ?? null;
+      }
+    }
+    return obsolete;
+  }
+
+  /** Undefined if the node is absent: it compares its copies when it returns. */
+  async #ask<T extends LetterRequestType>(
+    id: NodeId,
+    type: T,
+    request: RequestOf<T>,
+  ): Promise<ResponseOf<T> | undefined> {
+    const { nodeId, plane, clock, holders, letterStore } = this.options;
+    if (id === nodeId) return await letterStore.handlers[type](request);
+    try {
+      const response = await holders.call(id, type, request);
+      this.#silentSince.delete(id);
+      return response;
+    } catch (error) {
+      const since = this.#silentSince.get(id) ?? clock.monotonic();
+      this.#silentSince.set(id, since);
+      if (clock.monotonic() - since < COPY_LIMITS.absenceMs) throw error;
+      // A node that responds to the leader may be adopting right now.
+      const { members } = await plane.status();
+      if (members.some((it) => it.nodeId === id && it.healthy)) throw error;
+      return undefined;
+    }
+  }
+}

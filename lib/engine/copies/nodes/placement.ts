@@ -1,0 +1,126 @@
+import { COPY_LIMITS, type Millis, type Revision } from "../../../base/mod.ts";
+import type { Partition } from "../../buffer/mod.ts";
+import {
+  ANNOTATIONS_VERSION,
+  COPIES_VERSION,
+  internalSourceOf,
+  isInternalSource,
+  publicSourceOf,
+} from "../../../cluster/state/mod.ts";
+import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
+import { findStep, localSteps } from "../../catalog/mod.ts";
+import type { Placement } from "../../intake/push_admitter.ts";
+import type { NodeParts } from "../../node_parts.ts";
+import type { PipelineView } from "../../routing/pipeline_view.ts";
+import type { Holders } from "./holders.ts";
+
+export type CopyPlacementOptions = NodeParts & {
+  readonly makesCopies: boolean;
+  readonly pipelines: PipelineView;
+  readonly holders: Holders;
+};
+
+/** Decides which records are copied, and under which source they are stored. */
+export class CopyPlacement implements Placement {
+  /** When a record first had to wait for the gap of an epoch. */
+  readonly #waits = new WeakMap<Partition, { readonly epoch: Revision; readonly since: Millis }>();
+
+  constructor(private readonly options: CopyPlacementOptions) {}
+
+  /** Whether there is another node, and all know copies. */
+  get isPossible(): boolean {
+    const { plane, holders } = this.options;
+    return plane.localState.featureVersion >= COPIES_VERSION && holders.all.length > 0;
+  }
+
+  /** False for `records.copies: 1`. */
+  get isWanted(): boolean {
+    return this.options.makesCopies;
+  }
+
+  get isOn(): boolean {
+    return this.isWanted && this.isPossible;
+  }
+
+  /** Undefined if not all nodes know copies. */
+  wantsCopies(sourceId: string): boolean | undefined {
+    if (this.options.plane.localState.featureVersion < COPIES_VERSION) return undefined;
+    // Copies cost a built-in source nothing while its records flow, and without them it could not move.
+    return this.isPushed(sourceId) ? this.isOn : this.isPossible && this.needsCopies(sourceId);
+  }
+
+  /** False for a built-in source that the next owner reads again from its committed position. */
+  needsCopies(sourceId: string): boolean {
+    if (this.isPushed(sourceId)) return true;
+    const { featureVersion } = this.options.plane.localState;
+    const specs = this.#specsOf(sourceId);
+    return featureVersion >= ANNOTATIONS_VERSION && specs.length > 0 && !specs.some(staysWithOwner);
+  }
+
+  /** Whether it is a built-in source whose accepted records can get no copy. */
+  isBoundToOwner(sourceId: string): boolean {
+    return this.#specsOf(sourceId).some(staysWithOwner) && !this.isPushed(sourceId);
+  }
+
+  #specsOf(sourceId: string): PipelineSpec[] {
+    const { pipelines, plane: { localState } } = this.options;
+    return pipelines.allPipelinesOf(localState, sourceId)
+      .flatMap((id) => pipelines.get(id)?.spec ?? []);
+  }
+
+  /** Whether a built-in source can have read its records, also one that an edit has removed. */
+  mayBeRead(sourceId: string): boolean {
+    const { pipelines, plane } = this.options;
+    if (isInternalSource(sourceId)) return false;
+    return !this.isPushed(sourceId) ||
+      pipelines.allPipelinesOf(plane.localState, sourceId).length === 0;
+  }
+
+  /** False for a built-in source that runs on the owner of each partition. */
+  isPushed(sourceId: string): boolean {
+    // No pipeline names it, and records without numbers cannot be read again.
+    if (isInternalSource(sourceId)) return true;
+    const { pipelines, plane } = this.options;
+    const pipelineIds = pipelines.allPipelinesOf(plane.localState, sourceId);
+    if (pipelineIds.length === 0) {
+      // A source that has lost its pipelines stays what it was.
+      const [first] = plane.localState.offsets.get(sourceId)?.values() ?? [];
+      return first?.ownership === undefined || first.ownership.copies !== undefined;
+    }
+    return !pipelineIds.some((id) =>
+      pipelines.get(id)?.spec.stages.some(({ stageType, builtin, selector }) => {
+        if (stageType !== "source" || selector.serviceName !== sourceId) return false;
+        const kind = findStep("source", builtin);
+        return kind?.role === "source" && !kind.runsEverywhere;
+      })
+    );
+  }
+
+  /** Once an internal source exists it stays in use, so that its records keep their order. */
+  sourceOfUnnumbered(sourceId: string): string {
+    const { pipelines, plane: { localState: state } } = this.options;
+    const internal = internalSourceOf(sourceId);
+    const needsNumbers = state.offsets.get(internal) !== undefined || this.isOn ||
+      pipelines.allPipelinesOf(state, sourceId).some((id) => pipelines.get(id)?.hasExactlyOnce);
+    return needsNumbers ? internal : sourceId;
+  }
+
+  /** Older records get their numbers first, and other nodes may still bring idempotency keys. */
+  mayNumber(partition: Partition): boolean {
+    const { buffer, clock } = this.options;
+    const { sourceId, number, epoch } = partition;
+    const older = buffer.findPartition(publicSourceOf(sourceId), number)?.unnumbered;
+    if (older?.isEmpty === false) return false;
+    if (!partition.hasEarlierOwners) return true;
+    const now = clock.monotonic();
+    if (this.#waits.get(partition)?.epoch !== epoch) {
+      this.#waits.set(partition, { epoch, since: now });
+    }
+    return now - (this.#waits.get(partition)?.since ?? now) >= COPY_LIMITS.keyWaitMs;
+  }
+}
+
+/** A pipeline with files and without `node` stays with its first owner, which a holder would replace. */
+function staysWithOwner(spec: PipelineSpec): boolean {
+  return spec.nodeId === 0 && localSteps(spec).length > 0;
+}
