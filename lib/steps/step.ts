@@ -14,36 +14,13 @@ import type {
   SourceRecords,
   StepRecord,
   StepResult,
-  UnansweredRequest,
 } from "../model/record/mod.ts";
 import type { TargetRules } from "./options/value_rule.ts";
+import type { StepStatus } from "./step_status.ts";
 
 export { DONE, rejected, type SourceRecord, type StepResult } from "../model/record/mod.ts";
-
-/**
- * The system behind a step cannot be reached, or refuses to serve. No record is at fault: the stage
- * blocks and is probed.
- */
-export class StepUnavailableError extends Error {
-  override readonly name = "StepUnavailableError";
-  /** The requests of the call that the system may have applied. */
-  unanswered: readonly UnansweredRequest[] = [];
-
-  /**
-   * `results`: by the index in the call. Records that have one are not sent again. `address`: set if no
-   * step can connect to it; the stages that wait for it share their probes.
-   */
-  constructor(
-    message?: string,
-    readonly results: readonly (StepResult | undefined)[] = [],
-    readonly address: string | undefined = undefined,
-  ) {
-    super(message);
-  }
-}
-
-/** No retry can help: the options or the other system have to change. It ends a job at once. */
-export class PermanentError extends StepUnavailableError {}
+export * from "./step_errors.ts";
+export type * from "./step_status.ts";
 
 /** A transform or sink of one stage on one node. */
 export interface Step {
@@ -299,45 +276,6 @@ export interface KeptKeys {
   /** Keeps a copy of the key once `record` is finished, unless it becomes a dead letter. */
   add(key: Uint8Array, seenAt: Millis, record: StepRecord): void;
 }
-
-/** Identifies a notice within its stage. A number is the partition of a source. */
-export type NoticeKey = string | number | symbol;
-
-/** What `describe`, the web page and the metrics show of a step. `undefined` withdraws a notice. */
-export interface StepStatus {
-  /** The stage is blocked for this reason. */
-  setWait(key: NoticeKey, reason: string | undefined): void;
-  /** The stage works, but its results may not be what the user expects. */
-  setWarning(key: NoticeKey, message: string | undefined): void;
-  /** A sink has changed more values. The warning has their total, and the first `change` of `key`. */
-  addChanged(key: string, count: number, change: string): void;
-  /** Records that a source cannot read any more. `count` is the total for `key`. */
-  setSkipped(key: NoticeKey, count: number, reason: string | undefined): void;
-  /**
-   * Input of a source has vanished before it was read. Await it before the position passes the loss. The
-   * notice stays until it is dismissed; `key` must be the same when a restart finds the loss again.
-   */
-  reportVanished(key: string, message: string): Promise<void>;
-  /** A source has pushed all records of a partition whose input is not expected to grow. */
-  setFinished(partition: number, isFinished: boolean): void;
-  /** Bytes of a partition that this run of a source has read, and is going to read in all. */
-  setProgress(partition: number, readBytes: number, totalBytes: number | undefined): void;
-  setLag(partition: number, lag: Omit<PartitionLag, "partition"> | undefined): void;
-  /** Bytes of its log that the other system keeps for a source. */
-  setRetainedBytes(bytes: number | undefined): void;
-  setLogLag(lag: LogDistance | undefined): void;
-}
-
-/** From the committed position of a source of changes to the end of the log. `ms`: the age of the oldest change. */
-export type LogDistance = { readonly bytes: number; readonly ms: Millis };
-
-/** Distance from the committed offset of a source to the end of a partition. */
-export type PartitionLag = {
-  readonly partition: number;
-  /** In the other system, such as `orders/0`. */
-  readonly name: string;
-  readonly records: number;
-};
 
 /** A result of `check`. An error refuses a new pipeline, and is a warning for a stored one. */
 export type Finding = FieldError & { readonly severity: "error" | "warning" };

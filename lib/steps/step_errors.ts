@@ -1,0 +1,27 @@
+/** The errors with which a step fails as a whole. */
+import type { StepResult, UnansweredRequest } from "../model/record/mod.ts";
+
+/**
+ * The system behind a step cannot be reached, or refuses to serve. No record is at fault: the stage
+ * blocks and is probed.
+ */
+export class StepUnavailableError extends Error {
+  override readonly name = "StepUnavailableError";
+  /** The requests of the call that the system may have applied. */
+  unanswered: readonly UnansweredRequest[] = [];
+
+  /**
+   * `results`: by the index in the call. Records that have one are not sent again. `address`: set if no
+   * step can connect to it; the stages that wait for it share their probes.
+   */
+  constructor(
+    message?: string,
+    readonly results: readonly (StepResult | undefined)[] = [],
+    readonly address: string | undefined = undefined,
+  ) {
+    super(message);
+  }
+}
+
+/** No retry can help: the options or the other system have to change. It ends a job at once. */
+export class PermanentError extends StepUnavailableError {}
