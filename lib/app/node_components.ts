@@ -41,7 +41,7 @@ import { openNodeAccess } from "./node_access.ts";
 import { startHttp } from "./node_http.ts";
 import { PipelineFiles } from "./pipeline_files/mod.ts";
 import { findRestoredBackup } from "./restore/mod.ts";
-import { AllowedFiles } from "../steps/mod.ts";
+import { AllowedFiles, ON_NODE } from "../steps/mod.ts";
 import { Mirrors } from "../engine/catalog/mod.ts";
 import { FILE_NAMES } from "../cluster/storage/mod.ts";
 import { type Logger, openTracing, rateLimited, type Tracing } from "../base/telemetry/mod.ts";
@@ -201,6 +201,7 @@ export async function start(
   const lent = {
     files: allowedFiles(config, logger),
     http: posts,
+    mode: ON_NODE,
     spoolDir: config.node.dataDir,
     env: (name: string) => Deno.env.get(name),
     freeMemoryBytes: () => freeMemoryForSteps(config.limits.memoryThreshold),

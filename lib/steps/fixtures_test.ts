@@ -10,18 +10,19 @@ import { openSource, openStep } from "../engine/catalog/open_step.ts";
 import { type FieldType, RecordList, StepRecord, writeTimestamp } from "../model/record/mod.ts";
 import { parseType } from "../model/values/mod.ts";
 import { StageNotices } from "./stage_notices.ts";
-import type {
-  HttpHandler,
-  Progress,
-  ResumePoint,
-  SinkKind,
-  SourceKind,
-  SourceRecord,
-  SourceStep,
-  Step,
-  StepContext,
-  StepResult,
-  TransformKind,
+import {
+  type HttpHandler,
+  IN_TRIAL,
+  type Progress,
+  type ResumePoint,
+  type SinkKind,
+  type SourceKind,
+  type SourceRecord,
+  type SourceStep,
+  type Step,
+  type StepContext,
+  type StepResult,
+  type TransformKind,
 } from "./step.ts";
 
 /** Runs `body` with a new folder, which steps may use. */
@@ -50,7 +51,7 @@ export function testContext(
     files: new AllowedFiles({ folders: [folder], dataDir: `${folder}/data` }),
     http: new TestRoutes(),
     env: (name) => env[name],
-    endsWithInput: true,
+    mode: IN_TRIAL,
     status: new StageNotices(systemClock),
     ...rest,
   };

@@ -6,7 +6,9 @@ export const KEY_BYTES = 40;
 
 /** What makes a source read from its beginning. A job has no node that `offsets delete` could call. */
 export function restartRemedy(
-  { pipelineId, stageId, job }: Pick<StepContext, "pipelineId" | "stageId" | "job">,
+  { pipelineId, stageId, mode }: Pick<StepContext, "pipelineId" | "stageId" | "mode">,
 ): string {
-  return job === undefined ? `"offsets delete ${pipelineId}/${stageId}"` : `"once --from-start"`;
+  return mode.job === undefined
+    ? `"offsets delete ${pipelineId}/${stageId}"`
+    : `"once --from-start"`;
 }

@@ -145,10 +145,7 @@ export type StepContext = {
   readonly isStopping?: () => boolean;
   /** That of the cluster; the newest by default. Positions must be readable by all its nodes. */
   readonly featureVersion?: () => number;
-  /** For `test` and `once`: a source ends with the input that is there now, and does not wait for changes. */
-  readonly endsWithInput?: boolean;
-  /** Set for `once`. */
-  readonly job?: JobContext;
+  readonly mode: Mode;
   /** Memory that steps may still take; no limit by default. A call reads files of the system. */
   readonly freeMemoryBytes?: () => number;
   /** Where a source continues, by partition. */
@@ -223,10 +220,27 @@ export type SourcePartition = {
   readonly rewind: ((offset: bigint) => Promise<void>) | undefined;
 };
 
+/** How a pipeline is run. */
+export type Mode =
+  /** On a node, without an end: sources wait for new input. */
+  | { readonly kind: "node"; readonly job?: never }
+  /** On samples, by `test` or the web editor. No sink is opened. */
+  | { readonly kind: "trial"; readonly job?: never }
+  /** As a job with a data directory. The next run continues where this one ends. */
+  | { readonly kind: "continuing_job"; readonly job: JobContext }
+  /** As a job without a data directory. Every run reads its whole input. */
+  | { readonly kind: "whole_job"; readonly job: JobContext };
+
+export const ON_NODE: Mode = { kind: "node" };
+export const IN_TRIAL: Mode = { kind: "trial" };
+
+/** Whether a source stops at the current end of its input, instead of waiting for more. */
+export function endsWithInput(mode: Mode): boolean {
+  return mode.kind !== "node";
+}
+
 /** What steps and the engine get from `once`. */
 export type JobContext = {
-  /** Without a data directory, positions end with the job. */
-  readonly keepsPositions: boolean;
   /** Undefined if the keys of this `dedupe` stage end with the job. */
   readonly keptKeys?: (pipelineId: string, stageId: string) => KeptKeys | undefined;
   /** Records are sent to a stage or to a dead-letter sink. */

@@ -16,7 +16,7 @@ import {
   type StoreCommand,
   WHOLE_PIPELINE,
 } from "../../cluster/state/mod.ts";
-import { AllowedFiles, type JobContext, StandardInput } from "../../steps/mod.ts";
+import { AllowedFiles, type Mode, StandardInput } from "../../steps/mod.ts";
 import { Mirrors } from "../../engine/catalog/mod.ts";
 import { FILE_NAMES, type RecordStore } from "../../cluster/storage/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
@@ -43,7 +43,7 @@ export type JobNode = {
   readonly store: RecordStore;
   readonly records: RecordRouter;
   readonly standardInput: StandardInput;
-  start(job: JobContext, options: { readonly readsSources: boolean }): Delivery;
+  start(mode: Mode, options: { readonly readsSources: boolean }): Delivery;
   /** Stops sources and delivery, and commits the offsets. The records stay readable. */
   finish(): Promise<void>;
   close(): Promise<void>;
@@ -93,13 +93,15 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
   return {
     ...{ dataDir, earlierSpecs, plane, records, standardInput, finish, store: dir.records },
     specs: pipelines.map(({ spec }) => plane.localState.pipelines.get(spec.id)?.spec ?? spec),
-    start(job, { readsSources }) {
+    start(mode, { readsSources }) {
       const lent = {
         files: new AllowedFiles({ folders: ["/"], dataDir }),
         http: { add: () => () => {} },
         env: (name: string) => Deno.env.get(name),
         freeMemoryBytes: () => freeMemoryForSteps(config.limits.memoryThreshold),
-        ...{ endsWithInput: true, job, standardInput, spoolDir: dataDir },
+        mode,
+        standardInput,
+        spoolDir: dataDir,
       };
       const mirrors = new Mirrors({
         state: () => plane.localState,

@@ -1,7 +1,7 @@
 import type { Clock, Millis, Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { PipelineNotices } from "../../cluster/state/mod.ts";
-import { changeIn, type JobContext } from "../../steps/mod.ts";
+import { changeIn, type JobContext, type Mode } from "../../steps/mod.ts";
 import { StepRecord } from "../../model/record/mod.ts";
 import { migrateJobReceipts } from "../migration/mod.ts";
 import { findChangeWarnings } from "./change_warnings.ts";
@@ -159,7 +159,11 @@ class Job {
       this.parts,
       (...it) => void this.#permanentErrors.set(...it),
     );
-    const delivery = node.start(this.#context(outputs), { readsSources: replay === undefined });
+    const mode: Mode = {
+      kind: this.parts.keepsPositions ? "continuing_job" : "whole_job",
+      job: this.#context(outputs),
+    };
+    const delivery = node.start(mode, { readsSources: replay === undefined });
     const outcome = await this.#watch(delivery, outputs).finally(() => {
       outputs.stop();
       return node.finish();
@@ -247,10 +251,9 @@ class Job {
   }
 
   #context(outputs: JobOutputs): JobContext {
-    const { keys, keepsPositions, listener } = this.parts;
+    const { keys, listener } = this.parts;
     const sinkNames = new Set(this.node.specs.map(({ deadLetter }) => deadLetter?.serviceName));
     return {
-      keepsPositions,
       keptKeys: (pipelineId, stageId) => keys?.of(pipelineId, stageId),
       addSink: (...it) => outputs.addSink(...it),
       addOutput: (...it) => outputs.add(...it),

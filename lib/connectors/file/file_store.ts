@@ -77,7 +77,7 @@ export class FileStore implements ObjectStore {
     // Another program can have written it since.
     await this.check(name);
     const path = await this.options.resolve(name);
-    const { job = this } = this.context;
+    const { job = this } = this.context.mode;
     const replaced = REPLACED.get(job) ?? new Set();
     if (replaced.has(path)) {
       throw new TargetError(`${name} would be replaced twice; give each sink its own file`);
@@ -100,8 +100,8 @@ export class FileStore implements ObjectStore {
 
   /** The name is the same after a crash, so that what that has left is removed. */
   async #writeBeside(path: string, content: Content): Promise<string> {
-    const { pipelineId, stageId, spoolDir, job } = this.context;
-    const writer = job && !job.keepsPositions ? spoolDir : "";
+    const { pipelineId, stageId, spoolDir, mode } = this.context;
+    const writer = mode.kind === "whole_job" ? spoolDir : "";
     const id = hash("sha256", `${basename(path)}/${pipelineId}/${stageId}/${writer}`, "hex");
     const temporary = join(dirname(path), `.${id.slice(0, 16)}.tmp`);
     await Deno.mkdir(dirname(path), { recursive: true });

@@ -43,7 +43,6 @@ export async function readFiles(
       await Deno.writeFile(`${folder}/${name}`, Buffer.from(content));
     }
     const job: JobContext = {
-      keepsPositions: false,
       note: (text) => result.notes.push(short(text)),
       declareTables(_pipelineId, _stageId, tables) {
         for (const { metadata, shape } of tables) {
@@ -55,7 +54,8 @@ export async function readFiles(
     };
     const status = new StageNotices(systemClock);
     const given = { path: `${folder}/*`, detectTypes: true, ...options };
-    const source = openSource(FILE_SOURCE, given, testContext({ folder, status, job }));
+    const context = testContext({ folder, status, mode: { kind: "whole_job", job } });
+    const source = openSource(FILE_SOURCE, given, context);
     try {
       const partitions = await source.partitions(new AbortController().signal);
       await between(folder);

@@ -6,6 +6,7 @@ import { FilePattern } from "./file_pattern.ts";
 import { encodeListed } from "./file_position.ts";
 import { wasRemoved } from "./gone_files.ts";
 import { FILE_SOURCE } from "./source.ts";
+import { ON_NODE } from "../../steps/step.ts";
 
 function positionAt(changedMs: number): Uint8Array {
   return encodeListed({ inode: 1, size: 1, modifiedMs: changedMs, changedMs }, true);
@@ -47,7 +48,7 @@ Deno.test("a removed file leaves the partitions, also if the source was opened a
     const { signal } = new AbortController();
     // The folder then counts as settled, and is not listed again.
     const clock = { ...systemClock, wall: () => Date.now() + 60_000 };
-    const context = testContext({ folder, clock, endsWithInput: false });
+    const context = testContext({ folder, clock, mode: ON_NODE });
     const options = FILE_SOURCE.options.parse({ path: join(folder, "*.jsonl") });
     await Deno.writeTextFile(join(folder, "a.jsonl"), "1\n");
     const first = await FILE_SOURCE.create(options, context, undefined);

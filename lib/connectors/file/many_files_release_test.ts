@@ -5,6 +5,7 @@ import { openSource } from "../../engine/catalog/open_step.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
 import { FILE_SOURCE } from "./source.ts";
 import { FILE_LIMITS } from "./limits.ts";
+import { ON_NODE } from "../../steps/step.ts";
 
 Deno.test("thousands of files are followed, and those beyond the limit are reported", () =>
   withFolder(async (folder) => {
@@ -16,7 +17,7 @@ Deno.test("thousands of files are followed, and those beyond the limit are repor
     const source = openSource(
       FILE_SOURCE,
       options,
-      testContext({ folder, status, endsWithInput: false }),
+      testContext({ folder, status, mode: ON_NODE }),
     );
     const partitions = await source.partitions(signal);
     assert.equal(partitions.length, files);

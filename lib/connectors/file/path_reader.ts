@@ -3,6 +3,7 @@ import type { SourceRecords } from "../../model/record/mod.ts";
 import type { Semaphore } from "../../base/concurrency.ts";
 import { sleep } from "../../base/wait.ts";
 import {
+  endsWithInput,
   type Progress,
   type Push,
   type ResumePoint,
@@ -115,8 +116,8 @@ export class PathReader {
     if (position && "mark" in position && this.#isRepair(position)) this.#reason = "repair";
     else this.#position = position;
     if (position === undefined && this.#pending === undefined) await this.#findOrigin(from);
-    const { endsWithInput, status, clock, timers } = this.context;
-    if (endsWithInput) {
+    const { mode, status, clock, timers } = this.context;
+    if (endsWithInput(mode)) {
       // A file that waits for its turn counts too.
       const { size = 0 } = await readState(name) ?? {};
       const { offset = 0 } = position && "mark" in position ? position.mark : {};
@@ -127,7 +128,7 @@ export class PathReader {
       for (let deadline: Millis | undefined;;) {
         const { seen, waitMs } = await slots.run(() => this.#visit());
         this.#storeOrigin();
-        if (endsWithInput) {
+        if (endsWithInput(mode)) {
           deadline ??= clock.monotonic() + FILE_LIMITS.rotationMs;
           const isOverdue = clock.monotonic() >= deadline;
           if (!this.#isLeaving || isOverdue) return this.#lateLines.warnIf(this.#isLeaving);
@@ -141,7 +142,7 @@ export class PathReader {
       this.#reading?.file.release();
       this.#report(undefined);
       this.#setFinished(false);
-      if (!endsWithInput) {
+      if (!endsWithInput(mode)) {
         status.setWarning(partition, undefined);
         this.#lateLines.warnIf(false);
         if (this.signal.aborted) reportReadAgain(status, partition, undefined);
@@ -198,7 +199,7 @@ export class PathReader {
       // Removing a file that has no readable record is a repair.
       if (this.#sequence === 0n && seen !== undefined) this.options.unread.clear();
       const message = error.about(name);
-      if (this.context.endsWithInput) throw new StepUnavailableError(message);
+      if (endsWithInput(this.context.mode)) throw new StepUnavailableError(message);
       // A file that is still being copied is no problem.
       this.#report(untilRestMs > 0 ? undefined : message);
       return { seen, waitMs: untilRestMs || Infinity };
@@ -221,7 +222,7 @@ export class PathReader {
     const { follow, isMatch, name, mayStayOpen, unread, more } = this.options;
     const next = atPath?.inode === reading.file.inode ? atPath : await readState(name);
     const isMoved = next?.inode !== reading.file.inode;
-    const isAtRest = reading.untilRestMs === 0 || (!follow && this.context.endsWithInput === true);
+    const isAtRest = reading.untilRestMs === 0 || (!follow && endsWithInput(this.context.mode));
     // Until the new file has content, the writer may still use the old one.
     const hasSuccessor = isMoved && (Boolean(next?.size) || (isAtRest && (isMatch || !follow)));
     this.#isLeaving = follow && this.#lateLines.mustWait(reading, hasSuccessor);
@@ -234,7 +235,7 @@ export class PathReader {
       this.#setFinished(false);
       if (marksPending) unread.beforePush(records.at(-1) as ResumePoint, more());
       await this.#push(records);
-      if (this.context.endsWithInput) this.#reportProgress(reading);
+      if (endsWithInput(this.context.mode)) this.#reportProgress(reading);
       // Other files get their turn while this one keeps growing.
       if (!isFinal && !isMoved && reading.reader.mark.offset > 2 * reading.state.size) return 0;
     }
@@ -243,7 +244,7 @@ export class PathReader {
       if (unread.isCutAt(size)) {
         if (size !== reading.state.size) return undefined;
         // A shorter file can be one that is being written again.
-        if (!isAtRest && !this.context.endsWithInput) return reading.untilRestMs;
+        if (!isAtRest && !endsWithInput(this.context.mode)) return reading.untilRestMs;
         await this.#reportIfCut(reading);
       }
     }
@@ -267,10 +268,10 @@ export class PathReader {
       else if (!follow) this.#reason = "changed";
       return undefined;
     }
-    this.#reportRest(reading, isAtRest || this.context.endsWithInput === true);
+    this.#reportRest(reading, isAtRest || endsWithInput(this.context.mode));
     const { waitsFor, mark } = reading.reader;
     const isWaiting = waitsFor !== "";
-    if (isWaiting && !follow && this.context.endsWithInput) {
+    if (isWaiting && !follow && endsWithInput(this.context.mode)) {
       throw new FileError(`line ${mark.lineBreaks + 1} lacks ${waitsFor}`);
     }
     if (!isMoved && !(mayStayOpen() && (follow || isWaiting))) reading.file.release();

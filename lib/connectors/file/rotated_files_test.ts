@@ -7,7 +7,7 @@ import { systemClock } from "../../base/system.ts";
 import { openSource } from "../../engine/catalog/open_step.ts";
 import { SourceRun, testContext, withFolder } from "../../steps/fixtures_test.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
-import type { Progress, ResumePoint } from "../../steps/step.ts";
+import { IN_TRIAL, ON_NODE, type Progress, type ResumePoint } from "../../steps/step.ts";
 import { FILE_SOURCE } from "./source.ts";
 
 /** A folder of logs, and runs of a source that keep their positions. Each write has a later time. */
@@ -56,7 +56,7 @@ class Logs {
       folder: this.folder,
       status,
       clock: this.#clock,
-      endsWithInput,
+      mode: endsWithInput ? IN_TRIAL : ON_NODE,
       positions: () => new Map(points.entries().map(([number, it]) => [number, it.position])),
     });
     const options = { path: this.at(this.path), follow: true, format: this.format };

@@ -29,6 +29,7 @@ import { findInputFiles } from "./input_files.ts";
 import { readStandardInput } from "./read_standard_input.ts";
 import { isStandardInput } from "../../steps/files/standard_input.ts";
 import {
+  endsWithInput,
   PermanentError,
   type SourceEdit,
   type SourceStep,
@@ -371,7 +372,7 @@ class FileSource implements SourceStep {
     this.#unfinished?.delete(partition);
     this.#partitions = undefined;
     // If the file is back before the next listing, no other run starts for it.
-    while (!this.context.endsWithInput && !this.#paths.has(partition)) {
+    while (!endsWithInput(this.context.mode) && !this.#paths.has(partition)) {
       await sleep(this.context.timers, REMOVED_POLL_MS, signal);
     }
   }

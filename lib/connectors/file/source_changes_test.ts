@@ -16,7 +16,7 @@ import {
 import { openSource } from "../../engine/catalog/open_step.ts";
 import { FILE_SINK } from "./sink.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
-import type { ResumePoint, SourceStep } from "../../steps/step.ts";
+import { IN_TRIAL, ON_NODE, type ResumePoint, type SourceStep } from "../../steps/step.ts";
 import { FILE_SOURCE } from "./source.ts";
 
 /** A folder with a source as a node runs it. */
@@ -42,7 +42,7 @@ class Folder {
       folder: this.path,
       status: this.status,
       clock: this.#clock,
-      endsWithInput,
+      mode: endsWithInput ? IN_TRIAL : ON_NODE,
     });
     return openSource(FILE_SOURCE, { path: this.at(name), ...options }, context);
   }
@@ -172,7 +172,7 @@ test("a file that is removed and delivered again is read again", async (folder) 
 
 test("a file that is gone leaves the partitions, and is read when it is back", async (folder) => {
   await folder.write("a.csv", "stock\n1\n");
-  const context = testContext({ folder: folder.path, endsWithInput: false });
+  const context = testContext({ folder: folder.path, mode: ON_NODE });
   const source = openSource(FILE_SOURCE, folder.at("*.csv"), context);
   const list = () => source.partitions(new AbortController().signal);
   const run = new SourceRun(source, { partition: (await list())[0]! });

@@ -5,6 +5,7 @@ import { until } from "../../../tests/support/until.ts";
 import { readAll, SourceRun, testContext, withFolder } from "../../steps/fixtures_test.ts";
 import { openSource } from "../../engine/catalog/open_step.ts";
 import { FILE_SOURCE } from "./source.ts";
+import { ON_NODE } from "../../steps/step.ts";
 
 const lines = (...numbers: number[]) => numbers.map((n) => `{"n":${n}}\n`).join("");
 const payloads = (...numbers: number[]) => numbers.map((n) => `{"n":${n}}`);
@@ -21,7 +22,7 @@ function followed(
   return () =>
     withFolder(async (folder) => {
       const path = `${folder}/orders.jsonl`;
-      const context = testContext({ folder, endsWithInput: false });
+      const context = testContext({ folder, mode: ON_NODE });
       const source = openSource(FILE_SOURCE, { path, follow: true }, context);
       const runs: SourceRun[] = [];
       const start = (previous?: SourceRun) => {

@@ -8,6 +8,7 @@ import { StandardInput } from "../../steps/files/standard_input.ts";
 import { readAll, SourceRun, testContext, withFolder } from "../../steps/fixtures_test.ts";
 import { describeShape, readFiles } from "./fixtures_test.ts";
 import { FILE_SOURCE } from "./source.ts";
+import { ON_NODE } from "../../steps/step.ts";
 
 /** The type of a column with these cells, and its values as JSON. Cells are separated by `|`. */
 async function readColumn(cells: string, options: object = {}): Promise<string> {
@@ -246,7 +247,7 @@ Deno.test("a restart finds the same types, and a node detects those of a new ver
     const path = `${folder}/a.csv`;
     await Deno.writeTextFile(path, "zip,n\n01067,1\n10115,2\n");
     const options = { path, detectTypes: true };
-    const context = testContext({ folder, endsWithInput: false });
+    const context = testContext({ folder, mode: ON_NODE });
     const run = new SourceRun(openSource(FILE_SOURCE, options, context));
     try {
       await run.waitFor(2);

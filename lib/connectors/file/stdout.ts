@@ -52,7 +52,7 @@ a dead letter. Parquet and compression are for [\`once\`](../once.md); Parquet i
   writesStandardOutput: true,
   create(options, context, previous) {
     const output = outputOf(options.format);
-    if (context.job === undefined && (output.isBinary || outerCompression(options))) {
+    if (context.mode.job === undefined && (output.isBinary || outerCompression(options))) {
       throw new PermanentError("the log of a node would damage binary output; use once, or a file");
     }
     if (!output.isBinary) return previous ?? new Printer(options, context);
@@ -100,7 +100,7 @@ class Printer implements Step {
 
   /** A table without rows still has a header. */
   expect([table]: readonly InputTable[]): Promise<void> {
-    const { options, context: { job, pipelineId, stageId } } = this;
+    const { options, context: { mode, pipelineId, stageId } } = this;
     const csv = this.#csv;
     const columns = options.columns ?? table?.shape.fields.map(({ name }) => name) ?? [];
     const done = () => Promise.resolve();
@@ -109,7 +109,7 @@ class Printer implements Step {
       if (this.#header !== undefined) return;
       await this.#print(Buffer.from(csv.headerOf(columns)), new AbortController().signal);
     };
-    job?.addOutput?.(pipelineId, stageId, { prepare: done, commit, close: done });
+    mode.job?.addOutput?.(pipelineId, stageId, { prepare: done, commit, close: done });
     return done();
   }
 

@@ -20,6 +20,7 @@ import { testMessages } from "./message_steps_test.ts";
 import { testProgress } from "./progress_steps_test.ts";
 import { testRegistry } from "./registry_steps_test.ts";
 import { createTopics } from "../../../tests/support/kafka/topics.ts";
+import { ON_NODE } from "../../steps/step.ts";
 
 Deno.test("the kafka source and sink", (test) => withFolder((folder) => runSteps(test, folder)));
 
@@ -30,7 +31,7 @@ async function runSteps(test: Deno.TestContext, folder: string): Promise<void> {
   const admin = new Admin(client);
   const brokers = [kafka.address];
   const sourceOf = (topic: string, options: object = {}) =>
-    openSource(KAFKA_SOURCE, { brokers, topic, ...options }, testContext({ endsWithInput: false }));
+    openSource(KAFKA_SOURCE, { brokers, topic, ...options }, testContext({ mode: ON_NODE }));
   const { signal } = new AbortController();
 
   await test.step("records come back with key, metadata and event time, a key in one partition", async () => {

@@ -13,7 +13,7 @@ import { StepRecord } from "../../model/record/mod.ts";
 import { KAFKA_SINK } from "./sink.ts";
 import { KAFKA_SOURCE } from "./source.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
-import type { ResumePoint, SourceRecord } from "../../steps/step.ts";
+import { ON_NODE, type ResumePoint, type SourceRecord } from "../../steps/step.ts";
 import { findTopic, loadKafka } from "./client.ts";
 import { createTopics } from "../../../tests/support/kafka/topics.ts";
 
@@ -78,7 +78,7 @@ export async function testMessages(
   };
   const status = new StageNotices(systemClock);
   const start = (topic: string, from?: ResumePoint, options: object = {}) => {
-    const context = testContext({ status, endsWithInput: false });
+    const context = testContext({ status, mode: ON_NODE });
     return new SourceRun(openSource(KAFKA_SOURCE, { brokers, topic, ...options }, context), {
       from,
     });
@@ -214,7 +214,7 @@ export async function testMessages(
     const source = openSource(
       KAFKA_SOURCE,
       { brokers, topic: "again" },
-      testContext({ endsWithInput: false }),
+      testContext({ mode: ON_NODE }),
     );
     const { signal } = new AbortController();
     const records: SourceRecord[] = [];

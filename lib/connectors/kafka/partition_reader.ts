@@ -1,7 +1,7 @@
 import type { RecordsBatch } from "@platformatic/kafka";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { type SourceBatch, toSourceBatch } from "../../model/record/mod.ts";
-import { PermanentError, type Push, type ResumePoint } from "../../steps/step.ts";
+import { endsWithInput, PermanentError, type Push, type ResumePoint } from "../../steps/step.ts";
 import { inSlices } from "../../steps/in_slices.ts";
 import { restartRemedy } from "../../steps/job.ts";
 import { keepsNotices } from "../../steps/stage_notices.ts";
@@ -78,7 +78,7 @@ export class PartitionReader {
     // Message n has the number n + 1, so the next one is n + 1. Without a message, `from` is a start.
     const next = from && BigInt(marked ?? (from.sequence || (stored.start?.offset ?? 0)));
     const start = next === undefined ? await this.#first() : await this.#resume(next);
-    const end = context.endsWithInput ? await this.#offsetAt(LATEST, true) : undefined;
+    const end = endsWithInput(context.mode) ? await this.#offsetAt(LATEST, true) : undefined;
     const reporter = new LagReporter(this.options, start);
     const ended = new AbortController();
     const reported = reporter.run(

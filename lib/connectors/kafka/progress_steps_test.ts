@@ -9,7 +9,7 @@ import { openSource } from "../../engine/catalog/open_step.ts";
 import { KAFKA_SINK } from "./sink.ts";
 import { KAFKA_SOURCE } from "./source.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
-import type { Progress, StepContext } from "../../steps/step.ts";
+import { ON_NODE, type Progress, type StepContext } from "../../steps/step.ts";
 import { createTopics } from "../../../tests/support/kafka/topics.ts";
 
 export async function testProgress(
@@ -48,7 +48,7 @@ export async function testProgress(
         mark() {},
       };
       const room = Promise.withResolvers<void>();
-      const source = open({ topic: "lag", group: "tools" }, { status, endsWithInput: false });
+      const source = open({ topic: "lag", group: "tools" }, { status, mode: ON_NODE });
       const run = new SourceRun(source, { progress, onPush: () => room.promise });
       const lagIs = (records: number) =>
         until(`a lag of ${records}`, () => status.lags.find((it) => it.records === records));

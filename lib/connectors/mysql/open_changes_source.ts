@@ -13,7 +13,7 @@ import type { ZeroDates } from "./columns/zero_dates.ts";
 type Options = ReaderOptions & ZeroDates;
 
 export function openChanges(options: Options, context: StepContext): SourceStep {
-  const names = namesOf(`${context.pipelineId}/${context.stageId}`, context.job !== undefined);
+  const names = namesOf(`${context.pipelineId}/${context.stageId}`, context.mode.job !== undefined);
   const withDatabase = async <T>(task: (database: Database) => Promise<T>): Promise<T> => {
     using database = new Database(options.url, 2, context);
     return await task(database).catch((error: unknown) => {

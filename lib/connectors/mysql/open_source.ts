@@ -2,7 +2,7 @@ import { Database } from "./connection/database.ts";
 import { unavailable } from "./connection/errors.ts";
 import { MysqlPolled } from "./read/polled.ts";
 import { openWhole } from "./whole_read.ts";
-import { readsWhole, readWhole } from "../../steps/database/whole/read_whole.ts";
+import { readWhole } from "../../steps/database/whole/read_whole.ts";
 import { checkPolled, type SourceOptions } from "../../steps/database/polling/options.ts";
 import { Reader } from "../../steps/database/polling/reader.ts";
 import type { SourceStep, StepContext } from "../../steps/step.ts";
@@ -12,7 +12,7 @@ export function openSource(options: SourceOptions, context: StepContext): Source
     partitions: () => Promise.resolve([0]),
     async run(_partition, from, push, signal, progress) {
       using database = new Database(options.url, 1, context);
-      if (readsWhole(context)) {
+      if (context.mode.kind === "whole_job") {
         const run = { push, progress, context, signal };
         const open = (cleanUp: AsyncDisposableStack) => openWhole(options, database, run, cleanUp);
         return await readWhole({ open, toError: unavailable }, from, run);

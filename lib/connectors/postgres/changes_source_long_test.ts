@@ -257,7 +257,7 @@ testChanges("postgres_changes reads rows and changes", async (t, { server, run, 
   });
 
   await t.step("a job without a data directory reads the rows, and creates nothing", async () => {
-    const context = testContext({ pipelineId: "job", job: { keepsPositions: false } });
+    const context = testContext({ pipelineId: "job", mode: { kind: "whole_job", job: {} } });
     assert.equal(
       (await readAll(POSTGRES_CHANGES, { url: server.url, tables: ["m"] }, context)).length,
       2,

@@ -28,7 +28,7 @@ class ChangesSource implements SourceStep {
     this.#names = namesOf(
       options,
       `${context.pipelineId}/${context.stageId}`,
-      context.job !== undefined,
+      context.mode.job !== undefined,
     );
   }
 

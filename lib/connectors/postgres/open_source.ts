@@ -1,5 +1,5 @@
 import { STEP_LIMITS } from "../../base/mod.ts";
-import { readsWhole, readWhole } from "../../steps/database/whole/read_whole.ts";
+import { readWhole } from "../../steps/database/whole/read_whole.ts";
 import { checkPolled, type SourceOptions } from "../../steps/database/polling/options.ts";
 import { Reader } from "../../steps/database/polling/reader.ts";
 import { Database, type Query } from "./connection/database.ts";
@@ -15,7 +15,7 @@ export function openSource(options: SourceOptions, context: StepContext): Source
   return {
     partitions: () => Promise.resolve([0]),
     async run(_partition, from, push, signal, progress) {
-      if (readsWhole(context)) {
+      if (context.mode.kind === "whole_job") {
         const run = { push, progress, context, signal };
         const open = (cleanUp: AsyncDisposableStack) => openWhole(options, run, cleanUp);
         return await readWhole({ open, toError: unavailable }, from, run);

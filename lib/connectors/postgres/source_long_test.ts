@@ -7,7 +7,7 @@ import { systemClock } from "../../base/system.ts";
 import { readAll, SourceRun, testContext } from "../../steps/fixtures_test.ts";
 import { openSource } from "../../engine/catalog/open_step.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
-import type { ResumePoint } from "../../steps/step.ts";
+import { IN_TRIAL, ON_NODE, type ResumePoint } from "../../steps/step.ts";
 import { POSTGRES_SOURCE } from "./source.ts";
 
 Deno.test("the postgres source", runSteps);
@@ -16,7 +16,7 @@ async function runSteps(test: Deno.TestContext): Promise<void> {
   await using server = await TestPostgres.start("server");
   const sql = postgres(server.url, { onnotice: () => {} });
   const timers = new CountingTimers();
-  const context = testContext({ env: { DATABASE_URL: server.url }, endsWithInput: false, timers });
+  const context = testContext({ env: { DATABASE_URL: server.url }, mode: ON_NODE, timers });
   const url = { env: "DATABASE_URL" };
   const follow = (options: object, from?: SourceRun) =>
     new SourceRun(
@@ -58,7 +58,7 @@ async function runSteps(test: Deno.TestContext): Promise<void> {
   });
 
   await test.step("a followed table ends with its rows if the context says so", async () => {
-    const once = { ...context, endsWithInput: true };
+    const once = { ...context, mode: IN_TRIAL };
     assert.equal((await readAll(POSTGRES_SOURCE, { url, table: "types" }, once)).length, 2);
   });
 
@@ -131,7 +131,7 @@ async function runSteps(test: Deno.TestContext): Promise<void> {
       env: { DATABASE_URL: serverUrl },
       status,
       clock,
-      endsWithInput: false,
+      mode: ON_NODE,
     });
     const source = openSource(POSTGRES_SOURCE, { url, intervalMs: 100, ...options }, own);
     const run = new SourceRun(source, { from });

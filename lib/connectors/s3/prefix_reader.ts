@@ -131,7 +131,7 @@ export class PrefixReader {
       }
     }
     // Otherwise a wrong key would replace the target with no rows.
-    if (files.length === 0 && this.run.context.job?.keepsPositions === false) {
+    if (files.length === 0 && this.run.context.mode.kind === "whole_job") {
       throw new PermanentError(
         `s3://${options.bucket}/${options.prefix} has no objects that match`,
       );

@@ -14,7 +14,7 @@ import { duration } from "../../steps/options/schema.ts";
 import { BUCKET_OPTIONS, checkAccess, checkPrefix, PREFIX_ITSELF, SECRETS } from "./options.ts";
 import { decodePosition } from "./position.ts";
 import { PrefixReader } from "./prefix_reader.ts";
-import { PermanentError } from "../../steps/step.ts";
+import { endsWithInput, PermanentError } from "../../steps/step.ts";
 import { checkBucketLoop } from "./loop.ts";
 import { S3_LIMITS } from "./limits.ts";
 import { baseNumber } from "../../steps/numbering.ts";
@@ -119,7 +119,7 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
         );
       }
       const firstNumber = baseNumber("bytes", context.clock.wall(), from, progress);
-      const intervalMs = follow && !context.endsWithInput ? interval : undefined;
+      const intervalMs = follow && !endsWithInput(context.mode) ? interval : undefined;
       const bucket = new (await import("./bucket.ts")).Bucket(options, context);
       const ended = new AbortController();
       context.status.setFinished(0, false);

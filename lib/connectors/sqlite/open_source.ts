@@ -1,4 +1,4 @@
-import { readsWhole, readWhole } from "../../steps/database/whole/read_whole.ts";
+import { readWhole } from "../../steps/database/whole/read_whole.ts";
 import { NEEDS_JOB, unavailable } from "./errors.ts";
 import { openWhole } from "./whole_read.ts";
 import { PermanentError, type SourceStep, type StepContext } from "../../steps/step.ts";
@@ -10,7 +10,7 @@ export function openSource(options: Options, context: StepContext): SourceStep {
   return {
     partitions: () => Promise.resolve([0]),
     async run(_partition, from, push, signal, progress) {
-      if (!readsWhole(context)) throw new PermanentError(NEEDS_JOB);
+      if (context.mode.kind !== "whole_job") throw new PermanentError(NEEDS_JOB);
       const run = { push, progress, context, signal };
       const open = (cleanUp: AsyncDisposableStack) => openWhole(options, run, cleanUp);
       const toError = (error: unknown) => new PermanentError(unavailable(error).message);

@@ -14,7 +14,7 @@ import {
 } from "../../steps/fixtures_test.ts";
 import { openSource, openStep } from "./open_step.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
-import { DONE, rejected, StepUnavailableError } from "../../steps/step.ts";
+import { DONE, ON_NODE, rejected, StepUnavailableError } from "../../steps/step.ts";
 import { findStep } from "./steps.ts";
 
 /** A sink that works only with the password "right". */
@@ -100,7 +100,7 @@ Deno.test("a running http source takes a new token, and its path is never missin
   withFolder(async (folder) => {
     const [file, http] = [`${folder}/token`, new TestRoutes()];
     await Deno.writeTextFile(file, "old");
-    const context = testContext({ folder, http, endsWithInput: false, ...HURRIED });
+    const context = testContext({ folder, http, mode: ON_NODE, ...HURRIED });
     const run = new SourceRun(
       openSource(findStep("source", "http")!, { token: { file } }, context),
     );
@@ -122,7 +122,7 @@ Deno.test("a running source continues after its last record with the new value",
     const file = `${folder}/value`;
     await Deno.writeTextFile(file, '"old"');
     const options = { rate: 10, template: { n: "record.sequence_number", value: { file } } };
-    const context = testContext({ folder, endsWithInput: false, ...HURRIED });
+    const context = testContext({ folder, mode: ON_NODE, ...HURRIED });
     const run = new SourceRun(openSource(findStep("source", "generate")!, options, context));
     await run.waitFor(3);
     await Deno.writeTextFile(file, '"new"');

@@ -145,7 +145,7 @@ export class Dispatcher implements RunnerEvents {
   }
 
   get isJob(): boolean {
-    return this.#options.access.job !== undefined;
+    return this.#options.access.mode.job !== undefined;
   }
 
   runner(pipelineId: string): PipelineRunner | undefined {

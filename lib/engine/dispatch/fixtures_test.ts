@@ -1,6 +1,6 @@
 import { type Clock, type DeliveryLimits, nodeId, seededRng, type Timers } from "../../base/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
-import { AllowedFiles } from "../../steps/mod.ts";
+import { AllowedFiles, ON_NODE } from "../../steps/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
 import { MemoryPlane } from "../../../tests/support/memory_plane.ts";
 import { type Edge, pipelineOf } from "../../../tests/support/pipelines.ts";
@@ -23,6 +23,7 @@ const LIMITS: Partial<DeliveryLimits> = {
 /** Steps may use all files. */
 const STEP_ACCESS: StepAccess = {
   files: new AllowedFiles({ folders: ["/"], dataDir: "/nonexistent" }),
+  mode: ON_NODE,
   http: { add: () => () => {} },
   env: () => undefined,
 };

@@ -393,7 +393,7 @@ export class PipelineRunner implements PipelinePorts {
 
   #lendBacklog(): Backlog | undefined {
     const { records: { buffer, lateWrites }, access } = this.options;
-    if (access.job?.keepsPositions === false) return undefined;
+    if (access.mode.kind === "whole_job") return undefined;
     return {
       rewindCount: () => this.backlog.rewindCount,
       deliveredCounts: () => {

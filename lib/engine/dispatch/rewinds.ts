@@ -36,7 +36,7 @@ export function findSourcePartition(
   const source = findBuiltInSource(spec, sourceId);
   if (entry === undefined || inputOf(source, partition) !== input) return undefined;
   // The keys of earlier runs would filter the records.
-  const filtersRepeats = access.job !== undefined &&
+  const filtersRepeats = access.mode.job !== undefined &&
     spec.stages.some(({ builtin }) => findStep("transform", builtin)?.keepsKeys);
   const kind = source && findStep("source", source.builtin);
   const canRewind = source !== undefined && kind?.rewind !== undefined && !filtersRepeats &&

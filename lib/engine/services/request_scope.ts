@@ -1,7 +1,7 @@
 import type { Millis } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { definitionOf, type PipelineSpec, type StageIdentity } from "../../model/pipeline/mod.ts";
-import type { JobContext, RequestScope } from "../../steps/mod.ts";
+import type { Mode, RequestScope } from "../../steps/mod.ts";
 import { identitiesOf } from "../catalog/mod.ts";
 
 /** A node learns of a new feature version after the leader, and has another clock. */
@@ -14,14 +14,14 @@ export function findRequestScope(
   { pipelines, contentKeysAt }: ControlPlane["localState"],
   pipelineId: string,
   stageId: string,
-  job: Pick<JobContext, "keepsPositions"> | undefined,
+  mode: Mode,
 ): RequestScope | undefined {
   const { spec, createdAt = 0 } = pipelines.get(pipelineId) ?? {};
   if (spec === undefined) return undefined;
   const identities = IDENTITIES.get(spec) ?? identitiesOf(spec);
   IDENTITIES.set(spec, identities);
   // Such a job creates its pipeline in each run, and a run after a failure repeats the requests.
-  const input = job?.keepsPositions === false
+  const input = mode.kind === "whole_job"
     ? spec.stages.filter(({ stageType }) => stageType === "source").map((it) => definitionOf(it))
     : createdAt;
   return {
@@ -30,7 +30,7 @@ export function findRequestScope(
     mayPredateContentKeys(record) {
       if (contentKeysAt === undefined) return true;
       if (createdAt >= contentKeysAt) return false;
-      const until = contentKeysAt + (job === undefined ? UPGRADE_MARGIN_MS : 0);
+      const until = contentKeysAt + (mode.job === undefined ? UPGRADE_MARGIN_MS : 0);
       return (record.ingestionTimeMs ?? Infinity) < until;
     },
   };

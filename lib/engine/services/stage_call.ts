@@ -1,7 +1,7 @@
 import { type Clock, messageOf, NO_BYTES } from "../../base/mod.ts";
 import type { CallFailure, CallKind, CallOutcome, Deferral } from "../dispatch/core/mod.ts";
 import type { RecordList, StepRecord } from "../../model/record/mod.ts";
-import { type JobContext, type StepResult, StepUnavailableError } from "../../steps/mod.ts";
+import { type Mode, type StepResult, StepUnavailableError } from "../../steps/mod.ts";
 import type { InFlightRecords } from "./in_flight_records.ts";
 import { ServiceCallError } from "./service_call_error.ts";
 import type { StageService, StageServices } from "./stage_service.ts";
@@ -10,7 +10,7 @@ import { Code } from "./status_code.ts";
 export type StageCallOptions = {
   readonly clock: Clock;
   readonly inFlight: InFlightRecords;
-  readonly access?: { readonly job?: JobContext };
+  readonly access?: { readonly mode: Mode };
   /** Aborted when the node must not deliver records any more. */
   readonly signal: AbortSignal;
 };
@@ -25,7 +25,7 @@ export function callStage(
   options: StageCallOptions,
 ): Promise<Outcome> | Deferral {
   const now = options.clock.monotonic();
-  options.access?.job?.onCall?.(services.name, records);
+  options.access?.mode.job?.onCall?.(services.name, records);
   const call = (service: StageService, some: RecordList) =>
     callService(service, services.name, kind, some, options);
   if (!services.isKeyed || records.length === 0) {

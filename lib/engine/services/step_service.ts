@@ -25,9 +25,8 @@ export type StepAccess = Pick<
   | "files"
   | "http"
   | "env"
-  | "endsWithInput"
   | "standardInput"
-  | "job"
+  | "mode"
   | "freeMemoryBytes"
   | "mirrors"
   | "spoolDir"
@@ -80,10 +79,10 @@ export class StepService implements StageService {
       backlog: options.backlog,
       memory: this.#witness,
       requestScope: () =>
-        plane && findRequestScope(plane.localState, pipelineId, stage.id, access.job),
+        plane && findRequestScope(plane.localState, pipelineId, stage.id, access.mode),
     };
     const step = this.#step = kind && openStep(kind, fromStageConfig(stage.config), context);
-    if (step && stage.stageType === "sink") access.job?.addSink?.(pipelineId, stage.id, step);
+    if (step && stage.stageType === "sink") access.mode.job?.addSink?.(pipelineId, stage.id, step);
   }
 
   get openCalls(): number {
@@ -160,7 +159,7 @@ export class StepService implements StageService {
       if (!signal.aborted) this.#backoff.onFailure(unavailable?.address);
       if (error instanceof PermanentError) {
         const { access, pipelineId } = this.options;
-        access.job?.onPermanentError?.(pipelineId, this.stage.id, error.message);
+        access.mode.job?.onPermanentError?.(pipelineId, this.stage.id, error.message);
       }
       throw error;
     } finally {

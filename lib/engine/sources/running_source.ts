@@ -9,6 +9,7 @@ import {
 import type { Stage } from "../../model/pipeline/mod.ts";
 import { findStep, openPosition, openSource, sealPosition, stateFor } from "../catalog/mod.ts";
 import {
+  endsWithInput,
   fromStageConfig,
   PermanentError,
   restartRemedy,
@@ -97,7 +98,7 @@ export class RunningSource {
       logger: options.logger,
       pipelineId,
       stageId: stage.id,
-      isJob: stepAccess.job !== undefined,
+      isJob: stepAccess.mode.job !== undefined,
       signal: this.#abort.signal,
     };
     const status = new StageNotices(clock, (warning) => {
@@ -122,14 +123,14 @@ export class RunningSource {
     const source = this.#source = openSource(kind, given, context);
     const input = kind.input(writtenOptions(kind, given));
     const storesFirst = (isRebased: boolean): boolean => {
-      if (stepAccess.job?.keepsPositions === false) return false;
+      if (stepAccess.mode.kind === "whole_job") return false;
       return input === "transient" ||
         (context.hasExactlyOnce() && (isRebased || input === "rereadable"));
     };
     const { isLocal = false } = kind;
     // A job does not wait for a file as it does for a server.
     const failsForGood = (error: unknown) =>
-      stepAccess.endsWithInput === true &&
+      endsWithInput(stepAccess.mode) &&
       (error instanceof PermanentError || (isLocal && !(error instanceof ConveyorError)));
     this.#options = {
       ...options,

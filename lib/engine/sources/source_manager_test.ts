@@ -5,7 +5,7 @@ import { seededRng } from "../../base/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
 import { FEATURE_VERSION } from "../../cluster/state/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
-import { AllowedFiles } from "../../steps/mod.ts";
+import { AllowedFiles, ON_NODE } from "../../steps/mod.ts";
 import { TestNode } from "../fixtures_test.ts";
 import { SourceManager } from "./source_manager.ts";
 
@@ -24,6 +24,7 @@ async function withSources(test: (node: TestNode, dir: string) => Promise<void>)
   const { router: records, plane, clock, timers } = node;
   const stepAccess = {
     files: new AllowedFiles({ folders: ["/"], dataDir: "/nonexistent" }),
+    mode: ON_NODE,
     http: { add: () => () => {} },
     env: () => undefined,
   };

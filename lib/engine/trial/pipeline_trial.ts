@@ -3,7 +3,7 @@ import { systemClock, systemRng, systemTimers } from "../../base/system.ts";
 import type { CallOutcome } from "../dispatch/core/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import { RecordList, sourceErrorOf, StepRecord } from "../../model/record/mod.ts";
-import { AllowedFiles, Slices, type StepResult } from "../../steps/mod.ts";
+import { AllowedFiles, IN_TRIAL, Slices, type StepResult } from "../../steps/mod.ts";
 import { recordChecker, targetFinder } from "../catalog/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
 import { PipelineDriver, type TakenBatch } from "../dispatch/pipeline_driver.ts";
@@ -55,6 +55,7 @@ export const TRIAL_ACCESS = {
   files: new AllowedFiles({ folders: ["/"], dataDir: "/nonexistent" }),
   http: { add: () => () => {} },
   env: (name: string) => Deno.env.get(name),
+  mode: IN_TRIAL,
 };
 
 const CONTEXT = {
@@ -229,7 +230,7 @@ export class PipelineTrial {
         nextProbes: new Map(),
         ...this.#context,
         pipelineId: this.spec.id,
-        access: { ...access, env: (name) => env?.get(name) ?? access.env(name) },
+        access: { ...access, mode: IN_TRIAL, env: (name) => env?.get(name) ?? access.env(name) },
       });
     }
     if (endpoint === undefined || skipsServices) return undefined;

@@ -37,7 +37,7 @@ export async function readSample(
     ...TRIAL_ACCESS,
     ...{ pipelineId, stageId: source.id },
     ...{ clock: systemClock, timers: systemTimers, rng: systemRng, logger: silentLogger() },
-    ...{ status, endsWithInput: true },
+    status,
   });
   const encode = sampleEncoder(source, fixed?.nowMs ?? systemClock.wall());
   // The step replaces errors, so that they contain no secrets.

@@ -65,7 +65,7 @@ class ObjectSink implements JobOutput {
   constructor(private options: ObjectSinkOptions, private readonly context: StepContext) {
     if (options.stage === undefined) return;
     this.#ofJob = new OpenObjects(context.spoolDir);
-    context.job?.addOutput?.(context.pipelineId, context.stageId, this);
+    context.mode.job?.addOutput?.(context.pipelineId, context.stageId, this);
   }
 
   update(options: ObjectSinkOptions): this {

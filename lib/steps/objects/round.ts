@@ -96,7 +96,7 @@ export class Round implements Hold {
   }
 
   #warnOfRepeats(count: number): void {
-    const { status, job, pipelineId, stageId } = this.options.context;
+    const { status, mode: { job }, pipelineId, stageId } = this.options.context;
     const warning =
       `the records of ${count} ${count === 1 ? "object" : "objects"} are written a second ` +
       "time: a stop or an edit came while the sink could not write the others of the same interval";
@@ -107,7 +107,7 @@ export class Round implements Hold {
 
   async #retry(attempt: () => Promise<void>, maxPauseMs: Millis): Promise<void> {
     const { context, onFailure } = this.options;
-    const { status, timers, job, pipelineId, stageId, redact = String } = context;
+    const { status, timers, mode, pipelineId, stageId, redact = String } = context;
     const { signal } = this.#abort;
     for (let attempts = 1;; attempts++) {
       const pauseMs = backoffPause({ initial: MIN_RETRY_MS, max: maxPauseMs }, attempts);
@@ -126,7 +126,7 @@ export class Round implements Hold {
         [this.state, this.error] = ["failing", error];
         status.setWait(this.#notice, error.message);
         if (error instanceof PermanentError) {
-          job?.onPermanentError?.(pipelineId, stageId, redact(error.message));
+          mode.job?.onPermanentError?.(pipelineId, stageId, redact(error.message));
         }
         onFailure();
       }

@@ -36,9 +36,9 @@ export function checkWhole(
 }
 
 /** Whether one of the options is set. Throws PermanentError if the step runs on a node. */
-export function isWhole({ replace, requireEmpty }: WholeOptions, { job }: StepContext): boolean {
+export function isWhole({ replace, requireEmpty }: WholeOptions, { mode }: StepContext): boolean {
   if (!replace && !requireEmpty) return false;
-  if (job !== undefined) return true;
+  if (mode.job !== undefined) return true;
   throw new PermanentError(whyWholeNeedsJob({ replace, requireEmpty }));
 }
 

@@ -33,7 +33,7 @@ export function referenceError(reference: Reference): string | undefined {
 /** Throws StepUnavailableError if the value cannot be read now. */
 export async function resolveReference(
   reference: Reference,
-  { env, files, job }: Pick<StepContext, "env" | "files" | "job">,
+  { env, files, mode }: Pick<StepContext, "env" | "files" | "mode">,
   use: FileUse = "reference",
 ): Promise<string> {
   const error = referenceError(reference);
@@ -41,7 +41,7 @@ export async function resolveReference(
   if ("file" in reference) return await readSecretFile(reference.file, files, use);
   const value = env(reference.env);
   if (value !== undefined) return value;
-  const remedy = job
+  const remedy = mode.job
     ? "export it, or set it in the crontab"
     : "set it where the node runs and restart it";
   throw new PermanentError(`the environment variable ${reference.env} is not set; ${remedy}`);

@@ -83,13 +83,13 @@ class Dedupe {
   #hasRecords = false;
 
   constructor(private readonly options: Options, private readonly context: StepContext) {
-    const { clock, rng, job, pipelineId, stageId } = context;
+    const { clock, rng, mode, pipelineId, stageId } = context;
     this.#seen = new SeenKeys(options.within, options.maxKeys, rng.next() * 2 ** 32 | 0);
     this.#seen.capacity = Math.min(options.maxKeys, STEP_LIMITS.dedupeKeysMin);
     this.#originals = new Originals(context.backlog);
     this.#rewindCount = context.backlog?.rewindCount();
-    this.#kept = job?.keptKeys?.(pipelineId, stageId);
-    this.#unknown = job
+    this.#kept = mode.job?.keptKeys?.(pipelineId, stageId);
+    this.#unknown = mode.job
       ? undefined
       : context.backlog && new UnknownKeys(context.backlog, options.within);
     this.#wallOffsetMs = clock.wall() - clock.monotonic();

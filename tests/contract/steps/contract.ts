@@ -12,6 +12,7 @@ import {
 } from "../../../lib/steps/fixtures_test.ts";
 import { findStep, openSource, openStep } from "../../../lib/engine/catalog/mod.ts";
 import {
+  ON_NODE,
   type ResumePoint,
   StageNotices,
   type Step,
@@ -87,7 +88,7 @@ function partsOf<T extends System>(name: string, open: Open<T>, register: Regist
     register(`${name}: ${what}`, () =>
       withFolder(async (folder) => {
         const [status, timers] = [new TestNotices(systemClock), new TestTimers()];
-        const context = testContext({ folder, status, timers, endsWithInput: false });
+        const context = testContext({ folder, status, timers, mode: ON_NODE });
         const system = await open(folder, context);
         try {
           await body({ system, context, status, timers });

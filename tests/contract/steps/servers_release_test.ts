@@ -11,6 +11,7 @@ import { TestPostgres } from "../../support/postgres/start.ts";
 import { until } from "../../support/until.ts";
 import { AMOUNT, type Fault, payloadOf, testSink, testSource, TEXT } from "./contract.ts";
 import { createTopics } from "../../support/kafka/topics.ts";
+import { ON_NODE } from "../../../lib/steps/mod.ts";
 
 const TOO_LARGE = "x".repeat(9 << 20);
 
@@ -114,7 +115,7 @@ Deno.test("the contract of the kafka steps", async (t) => {
     const source = openSource(
       findStep("source", "kafka")!,
       { brokers: [kafka.address], topic },
-      testContext({ endsWithInput: false }),
+      testContext({ mode: ON_NODE }),
     );
     const run = new SourceRun(source);
     await run.waitFor(count);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { SourceRun, testContext } from "../../../lib/steps/fixtures_test.ts";
 import { findStep, openSource } from "../../../lib/engine/catalog/mod.ts";
-import type { ResumePoint } from "../../../lib/steps/mod.ts";
+import { ON_NODE, type ResumePoint } from "../../../lib/steps/mod.ts";
 import { quoteText } from "../../../lib/connectors/mysql/connection/quote.ts";
 import { freeAddress } from "../../../scripts/ports.ts";
 import {
@@ -61,7 +61,7 @@ export async function testContract(t: Deno.TestContext, server: TestMysql): Prom
     return { ...system, options: { url, table } };
   }, register);
   const readChanges = async (options: unknown, count: number, from?: ResumePoint) => {
-    const context = testContext({ endsWithInput: false });
+    const context = testContext({ mode: ON_NODE });
     const source = openSource(findStep("source", "mysql_changes")!, options, context);
     let position: Uint8Array | undefined;
     const progress = {

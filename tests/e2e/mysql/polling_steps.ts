@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { systemClock } from "../../../lib/base/system.ts";
 import { readAll, SourceRun, testContext } from "../../../lib/steps/fixtures_test.ts";
 import { openSource } from "../../../lib/engine/catalog/mod.ts";
-import { type ResumePoint, StageNotices } from "../../../lib/steps/mod.ts";
+import { ON_NODE, type ResumePoint, StageNotices } from "../../../lib/steps/mod.ts";
 import { MYSQL_SOURCE } from "../../../lib/connectors/mysql/source.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
 import { until } from "../../support/until.ts";
@@ -15,7 +15,7 @@ export async function testPolling(t: Deno.TestContext, server: TestMysql): Promi
   const status = new StageNotices(systemClock);
   const warnings: string[] = [];
   status.setWarning = (_, text) => void (text && warnings.push(text));
-  const context = testContext({ status, endsWithInput: false });
+  const context = testContext({ status, mode: ON_NODE });
   const open = (options: object, from?: ResumePoint) =>
     new SourceRun(openSource(MYSQL_SOURCE, { url, intervalMs: 100, ...options }, context), {
       from,

@@ -9,6 +9,7 @@ import { VirtualTime } from "../../support/virtual_time.ts";
 import { SimulatedDatabase } from "./database.ts";
 import { FORMAT, openLog, type Position, type Table } from "./log.ts";
 import { SimulatedPipeline } from "./pipeline.ts";
+import { ON_NODE } from "../../../lib/steps/mod.ts";
 
 const OPTIONS = { snapshot: true, oldValues: false };
 const ROUNDS = 3;
@@ -71,7 +72,7 @@ class Mirror {
       timers: time,
       status,
       mirrors: pipeline.mirrors,
-      endsWithInput: false,
+      mode: ON_NODE,
     });
     const run = {
       context,

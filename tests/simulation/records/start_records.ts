@@ -15,6 +15,7 @@ import type { NodeProcess } from "../machine.ts";
 import type { World } from "../world.ts";
 import type { RecordEnvironment } from "./record_environment.ts";
 import type { WriteScheduler } from "../../support/storage/memory/write_scheduler.ts";
+import { ON_NODE } from "../../../lib/steps/mod.ts";
 
 /** So small that sources have to wait sometimes. */
 const BUFFER = { maxTotalRecords: 60, maxPerStage: 30, backpressureThreshold: 0.8 };
@@ -69,6 +70,7 @@ export async function startRecords(
   if (!process.isAlive) return;
   const stepAccess = {
     files: { resolve: (path: string) => Promise.resolve(path) },
+    mode: ON_NODE,
     http: { add: () => () => {} },
     env: () => undefined,
   };

@@ -59,8 +59,8 @@ export class Job {
           : systemTimers.after(0, () => (this.nowMs += ms, callback())),
     };
     const clock = { wall: systemClock.wall, monotonic: () => this.nowMs };
-    const job = { keepsPositions: true };
-    const context = testContext({ status, timers, clock, job, ...this.context });
+    const mode = { kind: "continuing_job", job: {} } as const;
+    const context = testContext({ status, timers, clock, mode, ...this.context });
     let mark: { position: Uint8Array; count: number } | undefined;
     const source = openSource(POLL, fromStageConfig(toStageConfig(this.options)), context);
     const run: SourceRun = new SourceRun(source, {

@@ -1,7 +1,12 @@
 /** Reads pages at the rate that the API allows, and retries what can succeed later. */
 import { backoffPause, type Millis } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
-import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
+import {
+  endsWithInput,
+  PermanentError,
+  type StepContext,
+  StepUnavailableError,
+} from "../../../steps/step.ts";
 import { warnOfSkipped } from "../../../steps/formats/read_options.ts";
 import { AccessTokens } from "../access_tokens.ts";
 import { GrantRefusedError } from "../oauth2.ts";
@@ -64,7 +69,7 @@ export class PageReader {
 
   /** `canRestart`: whether a new run recovers from a cursor that has expired. */
   async #retry<T>(place: PageCursor, canRestart: boolean, attempt: () => Promise<T>): Promise<T> {
-    const { clock, status, endsWithInput } = this.context;
+    const { clock, status, mode } = this.context;
     let doubtfulCount = 0;
     this.tryCount = 0;
     for (let attempts = 1;; attempts++) {
@@ -76,7 +81,7 @@ export class PageReader {
         const message = error.message + this.#hintFor(error, place, canRestart);
         const prospect = error instanceof PageError ? error.prospect : "likely";
         if (prospect === "doubtful") doubtfulCount++;
-        if (endsWithInput && (prospect === "none" || doubtfulCount >= DOUBTFUL_TRIES)) {
+        if (endsWithInput(mode) && (prospect === "none" || doubtfulCount >= DOUBTFUL_TRIES)) {
           throw new PermanentError(message);
         }
         const retryMs = backoffPause({ initial: MIN_RETRY_MS, max: MAX_RETRY_MS }, attempts);
@@ -120,13 +125,13 @@ export class PageReader {
     if (this.options.page ?? this.options.offset) {
       return "; if that is its answer past the last page, set total or more";
     }
-    const { pipelineId, stageId, job } = this.context;
-    if (job?.keepsPositions === false) return "";
+    const { pipelineId, stageId, mode } = this.context;
+    if (mode.kind === "whole_job") return "";
     if (canRestart) {
-      const action = job ? "run the job again" : "disable and enable the pipeline";
+      const action = mode.job ? "run the job again" : "disable and enable the pipeline";
       return `; if the page has expired, ${action}, and the poll starts again`;
     }
-    const command = job ? "once --from-start" : `offsets delete ${pipelineId}/${stageId}`;
+    const command = mode.job ? "once --from-start" : `offsets delete ${pipelineId}/${stageId}`;
     return `; if the page has expired, start from the first with "${command}"`;
   }
 }

@@ -1,7 +1,12 @@
 /** Goes through the pages of an API, again and again. */
 import { sleep } from "../../../base/wait.ts";
 import { JsonObject } from "../../../model/record/mod.ts";
-import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
+import {
+  endsWithInput,
+  PermanentError,
+  type StepContext,
+  StepUnavailableError,
+} from "../../../steps/step.ts";
 import { type Content, describeFields, type Item, readContent } from "./page_content.ts";
 import { PageError, type PageResponse } from "./page_fetch.ts";
 import { PageReader } from "./page_reader.ts";
@@ -52,7 +57,7 @@ export class Poller {
 
   async keepPolling(): Promise<void> {
     const { options: { intervalMs, resume }, context, run, signal } = this;
-    const { status, timers, clock, endsWithInput } = context;
+    const { status, timers, clock, mode } = context;
     try {
       for (;;) {
         if (run.dueAt > 0) {
@@ -63,8 +68,8 @@ export class Poller {
         // The rest of an interrupted poll does not have what is new since its start.
         const isInterrupted = run.state.scan?.startedAt !== undefined;
         const problem = await this.#poll() ?? (isInterrupted ? await this.#poll() : undefined);
-        if (endsWithInput && problem !== undefined) throw new PermanentError(problem);
-        if (endsWithInput) return;
+        if (endsWithInput(mode) && problem !== undefined) throw new PermanentError(problem);
+        if (endsWithInput(mode)) return;
         status.setWait("pages", problem);
         run.dueAt = clock.monotonic() + intervalMs;
       }

@@ -9,6 +9,7 @@ import { openSource } from "../../../engine/catalog/mod.ts";
 import { Job, rows, serve } from "./fixtures_test.ts";
 import { POLL } from "./source.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
+import { ON_NODE } from "../../../steps/step.ts";
 
 const ids = (from: number, to: number) => rows(from, to).map(({ id }) => id);
 const PAGE = { page: { parameter: "p", start: 0 } };
@@ -227,7 +228,7 @@ Deno.test("a running poll takes a new token, and neither repeats items nor polls
         return () => {};
       },
     };
-    const context = testContext({ folder, timers, clock: systemClock, endsWithInput: false });
+    const context = testContext({ folder, timers, clock: systemClock, mode: ON_NODE });
     const options = { url: api.url, headers: { Authorization: { file } }, intervalMs: 3_600_000 };
     const run = new SourceRun(openSource(POLL, options, context));
     await until("the first pause", () => opens === 1 || undefined);

@@ -9,6 +9,7 @@ import { type ResumePoint, StageNotices, type StepContext } from "../../../steps
 import { serve } from "./fixtures_test.ts";
 import { POLL } from "./source.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
+import { ON_NODE } from "../../../steps/step.ts";
 
 /** One poll, as with `once`. */
 async function poll(
@@ -26,7 +27,7 @@ async function poll(
 async function blocked(options: object): Promise<string> {
   const status = new StageNotices(systemClock);
   const run = new SourceRun(
-    openSource(POLL, options, testContext({ status, endsWithInput: false })),
+    openSource(POLL, options, testContext({ status, mode: ON_NODE })),
   );
   const { reason } = await until("a reason", () => status.wait);
   return `${(await run.stop()).length}: ${reason}`;
@@ -74,7 +75,7 @@ Deno.test("of one page, only new and changed items are delivered, also after a r
   let items: unknown[] = ["b", "a", "a"];
   await using api = serve(() => items);
   const options = { url: api.url, intervalMs: 10 };
-  const run = new SourceRun(openSource(POLL, options, testContext({ endsWithInput: false })));
+  const run = new SourceRun(openSource(POLL, options, testContext({ mode: ON_NODE })));
   await run.waitFor(3);
   items = ["c", "b", "a"];
   await run.waitFor(4);

@@ -5,12 +5,14 @@ import { testContext } from "../../../steps/fixtures_test.ts";
 import { openSource } from "../../../engine/catalog/open_step.ts";
 import { POSTGRES_CHANGES } from "../changes_source.ts";
 import { StageNotices } from "../../../steps/stage_notices.ts";
-import type {
-  Progress,
-  ResumePoint,
-  SourceKind,
-  SourceRecord,
-  SourceStep,
+import {
+  IN_TRIAL,
+  ON_NODE,
+  type Progress,
+  type ResumePoint,
+  type SourceKind,
+  type SourceRecord,
+  type SourceStep,
 } from "../../../steps/step.ts";
 
 /** A source of changes in a pipeline that finishes each record at once, unless `isHeld`. */
@@ -32,7 +34,7 @@ export class TestChanges implements AsyncDisposable {
 
   open(endsWithInput: boolean): SourceStep {
     const { pipelineId, status } = this;
-    const context = testContext({ pipelineId, status, endsWithInput });
+    const context = testContext({ pipelineId, status, mode: endsWithInput ? IN_TRIAL : ON_NODE });
     return openSource(this.kind, this.options, context);
   }
 

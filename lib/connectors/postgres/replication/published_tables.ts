@@ -49,7 +49,7 @@ export class PublishedTables extends MirroredTables<Table, Catalog> {
   protected readCatalog(): Promise<Catalog> {
     const { query, names, options, run } = this;
     const read = new Set(this.read());
-    const changes = run.context.job?.keepsPositions !== false;
+    const changes = run.context.mode.kind !== "whole_job";
     const rows = ({ oid }: Table): boolean => options.snapshot && !read.has(oid);
     return readCatalog(query, names, options, { changes, rows });
   }

@@ -232,7 +232,7 @@ export async function compareLines(
 /** The records of a whole read, as delivery gives them to a sink. */
 export async function readLines(url: string, table: string): Promise<RecordList> {
   const lists: RecordList[] = [];
-  const context = testContext({ job: { keepsPositions: false } });
+  const context = testContext({ mode: { kind: "whole_job", job: {} } });
   await openSource(POSTGRES_SOURCE, { url, table }, context).run(0, undefined, (pushed) => {
     const records = toSourceBatch(pushed);
     const batch = new ReadBatch(records, { sourceId: "", partition: 0, wallMs: 0 });

@@ -9,7 +9,7 @@
 import { crc32 } from "node:zlib";
 import { sleep } from "../../../base/wait.ts";
 import { baseNumber } from "../../numbering.ts";
-import { PermanentError, type ResumePoint } from "../../step.ts";
+import { endsWithInput, PermanentError, type ResumePoint } from "../../step.ts";
 import type { ChangeLog, LogCursor } from "./change_log.ts";
 import { ChangeEmitter, type EmitterPorts } from "./emitter.ts";
 import { type FirstRead, inspectCopies, NOT_STARTED, readFirst } from "./first_read.ts";
@@ -56,7 +56,7 @@ export type OpenLog<T extends LoggedTable, P extends LogPosition> = (
   cursor: () => LogCursor<P>,
 ) => ChangeLog<T, P>;
 
-/** Ends with `run.signal`, or at the end of the log if the context `endsWithInput`. */
+/** Ends with `run.signal`, or at the end of the log in a job. */
 export async function readChanges<T extends LoggedTable, P extends LogPosition>(
   openLog: OpenLog<T, P>,
   options: ReaderOptions,
@@ -66,7 +66,7 @@ export async function readChanges<T extends LoggedTable, P extends LogPosition>(
   const ended = new AbortController();
   const run = { ...given, signal: AbortSignal.any([given.signal, ended.signal]) };
   const log: ChangeLog<T, P> = openLog(run, () => batcher);
-  const needsLog = run.context.job?.keepsPositions !== false;
+  const needsLog = run.context.mode.kind !== "whole_job";
   const opened = await (needsLog ? log.open(from?.position) : log.openWithoutLog());
   const { micros } = opened;
   // A job without a log has a position after it has lost its connection.
@@ -267,7 +267,9 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
 
   async #follow(): Promise<Phase<T>> {
     const { log, batcher, rereads, run: { context } } = this.#ports;
-    if (context.endsWithInput) this.#untilLsn ??= (await log.measure(batcher.position.lsn)).end;
+    if (endsWithInput(context.mode)) {
+      this.#untilLsn ??= (await log.measure(batcher.position.lsn)).end;
+    }
     const stream = log.openStream();
     const emitter = new ChangeEmitter(this.#ports, stream);
     let markedAt = context.clock.monotonic();

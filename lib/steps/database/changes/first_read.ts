@@ -134,9 +134,9 @@ export class ReadProgress implements Disposable {
   }
 
   show(text: string): void {
-    const { status, clock, job } = this.run.context;
+    const { status, clock, mode } = this.run.context;
     // A job prints each warning, and has its own line of progress.
-    if (job !== undefined || clock.monotonic() < this.shownFromMs) return;
+    if (mode.job !== undefined || clock.monotonic() < this.shownFromMs) return;
     status.setWarning("reading", `table ${this.table.sqlName} is being read: ${text}`);
   }
 

@@ -3,7 +3,7 @@ import type { SourceTable } from "../../../model/record/mod.ts";
 import { rereadCommand } from "../mirror/keys.ts";
 import type { ChangeSinks, MirroredTable, TargetTable, TargetTables } from "../mirror/ports.ts";
 import { reportReadAgain } from "../../read_again.ts";
-import { PermanentError } from "../../step.ts";
+import { endsWithInput, PermanentError } from "../../step.ts";
 import { CatalogChanged, hasKey, type LoggedTable, type Run } from "./ports.ts";
 import type { RowFormat } from "./row_format.ts";
 import { listNames, type SkippedTable } from "./selection.ts";
@@ -111,7 +111,8 @@ export abstract class MirroredTables<
 
   /** Only a mirror makes up for the changes that it has left out, so others wait for a table that they name. */
   #checkSkipped({ tables, skipped }: C, { hasReplica, hasLog }: ChangeSinks): void {
-    const catchesUp = this.snapshot && (hasReplica || hasLog) && !this.run.context.endsWithInput;
+    const catchesUp = this.snapshot && (hasReplica || hasLog) &&
+      !endsWithInput(this.run.context.mode);
     const needed = skipped.find(({ isNamed }) => tables.length === 0 || (isNamed && !catchesUp));
     if (needed !== undefined) throw new PermanentError(needed.problem);
   }
@@ -127,7 +128,7 @@ export abstract class MirroredTables<
     const keyless = listNames(tables.filter(({ key }) => key.length === 0));
     const twice = `no primary key in ${keyless}: after a crash, a sink can have rows twice; ` +
       `then run \`reread ${pipelineId} TABLE\``;
-    const hasChanges = this.run.context.job?.keepsPositions !== false;
+    const hasChanges = this.run.context.mode.kind !== "whole_job";
     status.setWarning("keys", keyless !== "" && hasChanges ? twice : undefined);
     const empty = "there are no tables that the source may read";
     status.setWarning("empty", tables.length === 0 ? empty : undefined);
@@ -181,8 +182,8 @@ export abstract class MirroredTables<
 
   /** Says that the copies of a table can differ, until it has been read again. */
   warn({ oid, sqlName }: T, problem: string | undefined): void {
-    const { status, pipelineId, job } = this.run.context;
-    const remedy = job?.keepsPositions === false
+    const { status, pipelineId, mode } = this.run.context;
+    const remedy = mode.kind === "whole_job"
       ? "empty it before each run, or use --data-dir, with which later runs apply deletes"
       : `run ${rereadCommand(pipelineId, sqlName)}`;
     status.setWarning(`differs ${oid}`, problem && `table ${sqlName} ${problem}; ${remedy}`);

@@ -10,7 +10,7 @@ import { sleep } from "../../../base/wait.ts";
 import { fromRecordKey, toRecordKey } from "../mirror/keys.ts";
 import type { Key, ReadRequest } from "../mirror/ports.ts";
 import { canSweep, hasRows, sweep } from "../mirror/sweep.ts";
-import { PermanentError } from "../../step.ts";
+import { endsWithInput, PermanentError } from "../../step.ts";
 import { copyIdOf, copyTable, INTERRUPTED } from "./copy_table.ts";
 import { ReadProgress } from "./first_read.ts";
 import { ChangeMetadata } from "./metadata.ts";
@@ -152,7 +152,9 @@ export class Rereads<T extends LoggedTable> {
       const waiting = listNames(pending.filter((it) => it !== table));
       context.status.setWarning(
         "pending",
-        waiting && context.job === undefined ? `tables wait to be read: ${waiting}` : undefined,
+        waiting && context.mode.job === undefined
+          ? `tables wait to be read: ${waiting}`
+          : undefined,
       );
       if (table === undefined) [failures] = [0, context.status.setWait("reading", undefined)];
       if (table === undefined || tables.isOutdated) {
@@ -172,7 +174,7 @@ export class Rereads<T extends LoggedTable> {
           continue;
         }
         const error = database.toError(thrown);
-        if (context.endsWithInput && error instanceof PermanentError) throw error;
+        if (endsWithInput(context.mode) && error instanceof PermanentError) throw error;
         context.status.setWait("reading", `cannot read table ${table.sqlName}: ${error.message}`);
         failures++;
         await sleep(context.timers, RETRY_MS, signal);
@@ -239,7 +241,7 @@ export class Rereads<T extends LoggedTable> {
       const wasRequested = this.#requested.delete(table.oid);
       if (wasRequested) run.context.status.setWarning(`deleted ${table.oid}`, undefined);
       // The warning stays for a job to print, and where a sink keeps repeats that were not asked for.
-      if (run.context.job === undefined && (wasRequested || tables.hasCopies)) {
+      if (run.context.mode.job === undefined && (wasRequested || tables.hasCopies)) {
         tables.reportReadAgain(table, undefined);
       }
       batcher.markRead(table.oid, database.markOf(table), undefined);

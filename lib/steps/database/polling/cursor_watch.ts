@@ -28,7 +28,7 @@ export class CursorWatch {
     from: Position | undefined,
   ) {
     this.#origin = from?.origin;
-    this.#readAgain = readAgainRemedy(context.job !== undefined);
+    this.#readAgain = readAgainRemedy(context.mode.job !== undefined);
     this.#isResumed = from !== undefined;
     if (from === undefined) this.#warn({ origin: undefined });
   }

@@ -2,6 +2,7 @@ import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { Shape } from "../../../model/record/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import {
+  endsWithInput,
   PermanentError,
   type Progress,
   type Push,
@@ -41,7 +42,12 @@ export class Reader {
   ) {
     const [{ from }, { relation }] = [run, polled];
     const stored = from &&
-      decodePosition(from.position, relation.columns, relation.included, context.job !== undefined);
+      decodePosition(
+        from.position,
+        relation.columns,
+        relation.included,
+        context.mode.job !== undefined,
+      );
     this.#watch = new CursorWatch(options, polled, context, stored);
     this.#last = stored?.cursor;
     this.#position = from?.position;
@@ -53,8 +59,8 @@ export class Reader {
     const { options: { follow, intervalMs }, context } = this;
     for (;;) {
       await this.#readNew();
-      if (context.job !== undefined) this.#watch.throwIfSkipped();
-      if (!follow || context.endsWithInput) return;
+      if (context.mode.job !== undefined) this.#watch.throwIfSkipped();
+      if (!follow || endsWithInput(context.mode)) return;
       await sleep(context.timers, intervalMs, this.run.signal);
     }
   }

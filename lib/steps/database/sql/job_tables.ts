@@ -210,12 +210,12 @@ export function openJob<C extends Column>(
   options: SqlOptions,
   context: StepContext,
 ): JobTables<C> | undefined {
-  const { job, pipelineId, stageId } = context;
+  const { mode, pipelineId, stageId } = context;
   // A source of changes opens the sink too, only to read.
-  const isInJob = isWhole(options, context) || job !== undefined;
+  const isInJob = isWhole(options, context) || mode.job !== undefined;
   if (!isInJob || context.stage === undefined) return undefined;
   const tables = new JobTables(dialect, connect(), options, context.status);
-  job?.addOutput?.(pipelineId, stageId, tables);
+  mode.job?.addOutput?.(pipelineId, stageId, tables);
   return tables;
 }
 

@@ -44,7 +44,7 @@ export function findRefusal(error: unknown): Refusal | undefined {
 export function explainRefusal<C extends Column>(
   refused: Refused<C>,
   dialect: Dialect<C>,
-  { status, pipelineId, job }: StepContext,
+  { status, pipelineId, mode }: StepContext,
 ): Error {
   const { row, table, thrown, error } = refused;
   if (error.cause === "load" || error.cause === "transient") return error;
@@ -76,7 +76,7 @@ export function explainRefusal<C extends Column>(
   }
   if (!row.isChange && isOfTable(refused, dialect)) {
     // The input of a job ends, so its last rows cannot wait for a later one.
-    return new WriteError(error.message, job === undefined ? "target" : "unknown");
+    return new WriteError(error.message, mode.job === undefined ? "target" : "unknown");
   }
   if (hasField) return error;
   const remedy = cell.values.dateOrder === undefined ? "" : "; a `parse` step reads other formats";

@@ -54,10 +54,10 @@ export class SourceAccess {
     takes: (corrected: Row) => Promise<boolean>,
     signal: AbortSignal,
   ): Promise<boolean> {
-    const { mirrors, job, clock } = this.context;
+    const { mirrors, mode, clock } = this.context;
     const { row, names } = refusal;
     // Such a job reads no request.
-    if (job?.keepsPositions === false || row.record.key.length === 0) return false;
+    if (mode.kind === "whole_job" || row.record.key.length === 0) return false;
     const refused = valuesIn(row, names);
     const alike = found.rows.filter((it): it is Row =>
       it?.op === "upsert" && it.shape?.table === row.shape?.table &&

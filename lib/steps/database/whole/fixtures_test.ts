@@ -29,7 +29,11 @@ export async function readInJob(
   const status = new StageNotices(systemClock);
   const declareTables = (_pipeline: string, _stage: string, tables: readonly InputTable[]) =>
     Promise.resolve(void declared.push(...tables));
-  const context = testContext({ ...rest, status, job: { keepsPositions: false, declareTables } });
+  const context = testContext({
+    ...rest,
+    status,
+    mode: { kind: "whole_job", job: { declareTables } },
+  });
   let waited: Promise<unknown> | undefined;
   const onPush = async (): Promise<void> => void await (waited ??= meanwhile?.());
   const run = new SourceRun(openSource(kind, options, context), { onPush });

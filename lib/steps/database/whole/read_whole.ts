@@ -2,7 +2,7 @@
 import { NO_BYTES } from "../../../base/mod.ts";
 import type { SourceRecords } from "../../../model/record/mod.ts";
 import { baseNumber } from "../../numbering.ts";
-import { PermanentError, type ResumePoint, type StepContext } from "../../step.ts";
+import { PermanentError, type ResumePoint } from "../../step.ts";
 import { linesOf, RecentPages, toLineBatch } from "../changes/line_batch.ts";
 import { CatalogChanged, type Run, type ScannedRows } from "../changes/ports.ts";
 import type { RowFormat } from "../changes/row_format.ts";
@@ -24,10 +24,6 @@ export type WholeDatabase = {
   toError(error: unknown): Error;
 };
 
-export function readsWhole({ job }: StepContext): boolean {
-  return job?.keepsPositions === false;
-}
-
 /** The run is repeated after a failure of `open`. Later failures are permanent. */
 export async function readWhole(
   database: WholeDatabase,
@@ -42,7 +38,7 @@ export async function readWhole(
     throw signal.aborted ? error : database.toError(error);
   });
   const declared = tables.map((it) => ({ metadata: metadataOf(it), shape: it.format.shape }));
-  await context.job?.declareTables?.(context.pipelineId, context.stageId, declared);
+  await context.mode.job?.declareTables?.(context.pipelineId, context.stageId, declared);
   let sequence = baseNumber("records", context.clock.wall());
   for (const table of tables) {
     const start = sequence;

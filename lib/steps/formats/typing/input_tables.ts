@@ -1,6 +1,6 @@
 /** The tables in the files of a source: finds their types in a first pass, and announces them. */
 import { Semaphore } from "../../../base/concurrency.ts";
-import { PermanentError, type StepContext } from "../../step.ts";
+import { endsWithInput, PermanentError, type StepContext } from "../../step.ts";
 import { FileError, quote } from "../file_text.ts";
 import type { ReadableFile } from "../input.ts";
 import { openReader, type ReadOptions } from "../record_reader.ts";
@@ -102,7 +102,7 @@ export class InputTables {
       if (isFirst && error instanceof PermanentError) this.#refusal = { listing, error };
       throw error;
     }
-    if (this.context.endsWithInput) await this.#declare();
+    if (endsWithInput(this.context.mode)) await this.#declare();
     this.#fresh.clear();
     this.#refusal = undefined;
   }
@@ -129,7 +129,7 @@ export class InputTables {
       });
     } catch (error) {
       // On a node, the reader of the file reports it, and the other files are read.
-      if (error instanceof FileError && this.context.endsWithInput) {
+      if (error instanceof FileError && endsWithInput(this.context.mode)) {
         throw new PermanentError(error.about(name));
       }
       if (!(error instanceof FileError || error instanceof FileChangedError)) throw error;
@@ -197,18 +197,18 @@ export class InputTables {
   }
 
   async #declare(): Promise<void> {
-    const { job, pipelineId, stageId } = this.context;
+    const { mode, pipelineId, stageId } = this.context;
     const tables = [...this.#tables.values()].flatMap(({ typed }) => {
       if (typed?.shape === undefined) return [];
       const metadata = new Map(typed.name === undefined ? [] : [["table", typed.name]]);
       return { metadata, shape: typed.shape, ambiguities: typed.ambiguities };
     });
-    await job?.declareTables?.(pipelineId, stageId, tables);
+    await mode.job?.declareTables?.(pipelineId, stageId, tables);
     this.#isDeclared = true;
   }
 
   #note(text: string): void {
-    const { job, logger, redact } = this.context;
+    const { mode: { job }, logger, redact } = this.context;
     if (job?.note === undefined) logger.info(text);
     else job.note(redact?.(text) ?? text);
   }
