@@ -24,6 +24,7 @@ import {
   type StepResult,
   type TransformKind,
 } from "./step.ts";
+import { keepState } from "./keep_state.ts";
 
 /** Runs `body` with a new folder, which steps may use. */
 export async function withFolder(body: (folder: string) => Promise<void>): Promise<void> {
@@ -52,6 +53,7 @@ export function testContext(
     http: new TestRoutes(),
     env: (name) => env[name],
     mode: IN_TRIAL,
+    keep: keepState(),
     status: new StageNotices(systemClock),
     ...rest,
   };

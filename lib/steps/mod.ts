@@ -32,6 +32,7 @@ export { isStandardInput, StandardInput } from "./files/standard_input.ts";
 export { wouldRead } from "./files/would_read.ts";
 export { type Hold, holdOf } from "./hold.ts";
 export { Slices } from "./in_slices.ts";
+export { keepState } from "./keep_state.ts";
 export { KEY_BYTES, restartRemedy } from "./job.ts";
 export {
   annotatedSchema,

@@ -133,6 +133,11 @@ export type StepContext = {
   readonly http: HttpRoutes;
   readonly env: (name: string) => string | undefined;
   readonly status: StepStatus;
+  /**
+   * Returns the stage's state with this key, and calls `create` if there is none. Every failure and every new
+   * secret replaces a step, but not this state. It ends when the stage's options change or its pipeline is deleted.
+   */
+  readonly keep: <State>(key: string, create: () => State) => State;
   /** Removes the values of the step's references. Its errors, notices and logs are redacted anyway. */
   readonly redact?: (text: string) => string;
   /** Redacts a secret that another system has issued, such as an access token. */
@@ -168,6 +173,9 @@ export type StepContext = {
   /** For `once`. */
   readonly standardInput?: StandardInput;
 };
+
+/** What the engine provides to open a step. */
+export type HostContext = Omit<StepContext, "keep">;
 
 /** What tells the requests of a sink from others with the same record ids. An edit of other stages does not change it. */
 export type RequestScope = {
@@ -385,15 +393,8 @@ type Kind<Role, Created, Options> = {
   readonly isLocal?: boolean;
   /** The path or pattern of the files that it reads. That of a source is part of its delivery ids. */
   readonly inputPath?: (config: Stage["config"]) => string | undefined;
-  /**
-   * `previous`: the instance that this one replaces after a failure, or for a new secret. A large step imports
-   * its code here, since every command loads all declarations.
-   */
-  create(
-    options: Options,
-    context: StepContext,
-    previous: Created | undefined,
-  ): Created | Promise<Created>;
+  /** A large step imports its code here, since every command loads all declarations. */
+  create(options: Options, context: StepContext): Created | Promise<Created>;
 };
 
 /**

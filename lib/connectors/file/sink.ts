@@ -55,6 +55,7 @@ import { toLine, toLines } from "../../steps/lines.ts";
 import { samplePath } from "./sample_path.ts";
 import { checkFormat, checkStream, formatOf } from "./sink_checks.ts";
 import { FILE_LIMITS } from "./limits.ts";
+import { OutputNotices } from "../../steps/changed_values.ts";
 
 const PERIODS = { hour: 3_600_000, day: 86_400_000 } as const satisfies Record<string, Millis>;
 
@@ -167,7 +168,7 @@ ${TEMPLATE_DETAILS} For folders such as \`country=DE/\`, use [\`partitionBy\`](.
   create: createSink,
 });
 
-function createSink(given: Options, context: StepContext, previous: Step | undefined): Step {
+function createSink(given: Options, context: StepContext): Step {
   const {
     path,
     replace,
@@ -190,24 +191,20 @@ function createSink(given: Options, context: StepContext, previous: Step | undef
   });
   const isOfJob = isWhole(given, context);
   if (!isOfJob && !output.isBinary && !outerCompression(options)) {
-    return new FileSink(options, layout, context, previous);
+    return new FileSink(options, layout, context);
   }
   const store = new FileStore(
     { resolve: (name) => resolveTarget(layout, name, context), keep, replace, requireEmpty },
     context,
   );
-  return objectStep(
-    {
-      layout,
-      store,
-      maxBytes,
-      everyMs: Math.min(every, PERIODS.day),
-      encoders: new Encoders(output, options, toLine),
-      stage: isOfJob ? (name, content) => store.stage(name, content) : undefined,
-    },
-    context,
-    previous,
-  );
+  return objectStep({
+    layout,
+    store,
+    maxBytes,
+    everyMs: Math.min(every, PERIODS.day),
+    encoders: new Encoders(output, options, toLine),
+    stage: isOfJob ? (name, content) => store.stage(name, content) : undefined,
+  }, context);
 }
 
 /** `added` is set if the file lacks columns. */
@@ -228,9 +225,8 @@ class FileSink implements Step {
     private readonly options: Options,
     private readonly layout: FileLayout,
     private readonly context: StepContext,
-    previous: Step | undefined,
   ) {
-    const missing = previous instanceof FileSink ? previous.#csv?.missing : undefined;
+    const missing = context.keep("CSV notices", () => new OutputNotices());
     this.#csv = options.format === "csv" ? new CsvOutput(options, missing) : undefined;
     this.#files = new OpenTargets(
       (path) => joinWriters(path, context.pipelineId),

@@ -144,7 +144,7 @@ that is created again counts as a removal.`,
   // The errors of records that 0.2.0 has stored have no checksum.
   needsJsonCorrection: true,
   sampleOptions: (path) => ({ path, follow: false }),
-  create: (options, context, previous) => new FileSource(options, context, previous),
+  create: (options, context) => new FileSource(options, context),
 });
 
 function describeEdit({ changed, hasDeadLetters, hasExactlyOnce }: SourceEdit): string | undefined {
@@ -193,16 +193,12 @@ class FileSource implements SourceStep {
   /** Undefined if they have changed. */
   #partitions: readonly number[] | undefined;
 
-  constructor(
-    private readonly options: Options,
-    private readonly context: StepContext,
-    previous: SourceStep | undefined,
-  ) {
+  constructor(private readonly options: Options, private readonly context: StepContext) {
     const { path } = options;
     this.#pathColumns = new PathColumns(options.partitions, context.status);
     this.#tables = new TableWarnings(context);
     this.#inputs = hasTyping(options) ? new InputTables(options, context) : undefined;
-    this.#shared = previous instanceof FileSource ? previous.#shared : {
+    this.#shared = context.keep("runs", () => ({
       slots: new Semaphore(FILE_LIMITS.filesAtOnce),
       watcher: new FileWatcher(context.timers),
       folders: new FolderNames(context.clock),
@@ -210,7 +206,7 @@ class FileSource implements SourceStep {
       left: new Map(),
       hasFewerRuns: false,
       matchedPattern: undefined,
-    };
+    }));
     if (isPattern(path)) {
       const checkFolder = (folder: string) => context.files.resolve(folder, "list");
       this.#pattern = new FilePattern(path, context.clock, checkFolder);

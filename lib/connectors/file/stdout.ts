@@ -50,12 +50,12 @@ a dead letter. Parquet and compression are for [\`once\`](../once.md); Parquet i
   options: OPTIONS,
   check: (written) => checkOutput(written, written.format ?? "jsonl"),
   writesStandardOutput: true,
-  create(options, context, previous) {
+  create(options, context) {
     const output = outputOf(options.format);
     if (context.mode.job === undefined && (output.isBinary || outerCompression(options))) {
       throw new PermanentError("the log of a node would damage binary output; use once, or a file");
     }
-    if (!output.isBinary) return previous ?? new Printer(options, context);
+    if (!output.isBinary) return context.keep("printer", () => new Printer(options, context));
     const done = () => Promise.resolve();
     const stage: Stage = async (_, content) => {
       for await (const bytes of content.read()) {
@@ -63,16 +63,12 @@ a dead letter. Parquet and compression are for [\`once\`](../once.md); Parquet i
       }
       return { commit: done, discard: done };
     };
-    return objectStep(
-      {
-        layout: new FileLayout({ target: parseTemplate(""), kind: "prefix", hasColumns: true }),
-        stage,
-        ...{ encoders: new Encoders(output, options, toLine), store: { check: done, put: done } },
-        ...{ maxBytes: Infinity, everyMs: Infinity },
-      },
-      context,
-      previous,
-    );
+    return objectStep({
+      layout: new FileLayout({ target: parseTemplate(""), kind: "prefix", hasColumns: true }),
+      stage,
+      ...{ encoders: new Encoders(output, options, toLine), store: { check: done, put: done } },
+      ...{ maxBytes: Infinity, everyMs: Infinity },
+    }, context);
   },
 });
 

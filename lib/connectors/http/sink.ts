@@ -74,5 +74,5 @@ waits for up to ${HTTP_STEP_LIMITS.inProgressMs / 1_000} s.`,
   newerValues: ({ batch }) => isFile(batch) ? [{ name: `batch: ${batch}`, since: 4 }] : [],
   targetRules: { value: URL_SEGMENT },
   identifiesRequests: true,
-  create: (options, context, previous) => new HttpSink(options, context, previous),
+  create: (options, context) => new HttpSink(options, context),
 });

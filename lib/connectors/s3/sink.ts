@@ -116,7 +116,7 @@ control character or a leading dot. Slashes that are written in the expression m
   whyJobOnly: whyWholeNeedsJob,
   replacedTarget: replacedTarget("key", "object"),
   logsChanges: (config) => logsChanges(config, config.get("format")),
-  create(options, context, previous) {
+  create(options, context) {
     const { key, prefix = parseTemplate(""), format, maxBytes, every: everyMs } = options;
     const target = key ?? prefix;
     const output = outputOf(format);
@@ -135,11 +135,7 @@ control character or a leading dot. Slashes that are written in the expression m
       hasColumns,
     });
     const stage = isWhole(options, context) ? store.stage.bind(store) : undefined;
-    return objectStep(
-      { layout, encoders, store, maxBytes, everyMs, stage },
-      context,
-      previous,
-    );
+    return objectStep({ layout, encoders, store, maxBytes, everyMs, stage }, context);
   },
 });
 

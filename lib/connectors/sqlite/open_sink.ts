@@ -5,12 +5,6 @@ import type { SqlOptions } from "../../steps/database/sql/options.ts";
 
 type Options = SqlOptions & { readonly path: string };
 
-export function openSink(options: Options, context: StepContext, previous: Step | undefined): Step {
-  return new SqlSink(
-    SQLITE,
-    () => new SqliteConnection(options, context),
-    options,
-    context,
-    previous,
-  );
+export function openSink(options: Options, context: StepContext): Step {
+  return new SqlSink(SQLITE, () => new SqliteConnection(options, context), options, context);
 }

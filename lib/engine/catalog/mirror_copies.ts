@@ -4,10 +4,10 @@ import type { Shape } from "../../model/record/mod.ts";
 import { openStep } from "./open_step.ts";
 import {
   fromStageConfig,
+  type HostContext,
   type MirroredTable,
   type OtherSink,
   sharesTarget,
-  type StepContext,
   type TargetTable,
   type TargetTables,
 } from "../../steps/mod.ts";
@@ -38,7 +38,7 @@ export class PipelineTargetTables implements TargetTables {
   constructor(
     private readonly spec: PipelineSpec,
     private readonly others: () => Iterable<PipelineSpec>,
-    private readonly contextOf: (stage: Stage) => StepContext,
+    private readonly contextOf: (stage: Stage) => HostContext,
     private readonly signal: AbortSignal,
   ) {}
 

@@ -6,6 +6,7 @@ import type { StepRecord } from "../../model/record/mod.ts";
 import { openSource } from "./open_step.ts";
 import {
   fromStageConfig,
+  type HostContext,
   listNames,
   type MirrorAccess,
   type MirroredTable,
@@ -15,7 +16,6 @@ import {
   sendRequests,
   type SourceKind,
   StageNotices,
-  type StepContext,
   StepUnavailableError,
   type TargetTable,
   type TargetTables,
@@ -41,7 +41,7 @@ export type MirrorsOptions = {
     readonly offsets: { get(sourceId: string): ReadonlyMap<number, Committed> | undefined };
   };
   readonly nodeId: number;
-  readonly context: Omit<StepContext, "pipelineId" | "stageId" | "status">;
+  readonly context: Omit<HostContext, "pipelineId" | "stageId" | "status">;
 };
 
 export type TableVerdict = Readonly<Verdict> & { readonly table: string; readonly stageId: string };
@@ -51,7 +51,7 @@ export type OpenMirror = {
   readonly spec: PipelineSpec;
   readonly mirrorSource: MirrorSource;
   readonly copies: TargetTables;
-  readonly contextOf: (stage: Stage) => StepContext;
+  readonly contextOf: (stage: Stage) => HostContext;
   /** The committed one of the source. */
   readonly offset: () => bigint | undefined;
   /** Waits for all changes so far, and all rows of the table. False if the mirror stalls. */
@@ -236,7 +236,7 @@ export class Mirrors implements MirrorAccess {
     return source.withMirrorSource?.(signal, task) as Promise<T>;
   }
 
-  #contextOf({ id: pipelineId }: PipelineSpec, { id: stageId }: Stage): StepContext {
+  #contextOf({ id: pipelineId }: PipelineSpec, { id: stageId }: Stage): HostContext {
     const { context } = this.options;
     return { ...context, pipelineId, stageId, status: new StageNotices(context.clock) };
   }

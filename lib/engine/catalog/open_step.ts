@@ -12,6 +12,8 @@ import {
 import { sleep } from "../../base/wait.ts";
 import { SourceBatch } from "../../model/record/mod.ts";
 import {
+  type HostContext,
+  keepState,
   OptionsError,
   PermanentError,
   type Progress,
@@ -35,7 +37,7 @@ import {
 export function openStep(
   kind: TransformKind | SinkKind,
   options: unknown,
-  context: StepContext,
+  context: HostContext,
 ): Required<Omit<Step, "retire">> {
   const opener = new Opener(kind, options, context, (it: Step) => it.close());
   return {
@@ -73,7 +75,7 @@ export function openStep(
 export function openSource(
   kind: SourceKind,
   options: unknown,
-  context: StepContext,
+  context: HostContext,
 ): SourceStep {
   const opener = new Opener(kind, options, context, (_: SourceStep) => Promise.resolve());
   return {
@@ -142,26 +144,24 @@ class Opener<T> {
   readonly #redactor = new Redactor();
   readonly #context: StepContext;
   #current: Instance<T> | undefined;
-  #previous: T | undefined;
+  /** The newest step that was created. */
+  last: T | undefined;
 
   constructor(
     private readonly kind: StepKind,
     private readonly options: unknown,
-    context: StepContext,
+    context: HostContext,
     private readonly closeStep: (step: T) => Promise<void>,
   ) {
     this.#context = {
       ...context,
+      keep: keepState(),
       logger: this.#redactor.wrap(context.logger),
       status: this.#redactor.wrapStatus(context.status),
       redact: (text) => this.#redactor.redact(text),
       addSecret: (value) => this.#redactor.addIssued(value),
       refresh: () => this.use(() => Promise.resolve()),
     };
-  }
-
-  get last(): T | undefined {
-    return this.#previous;
   }
 
   async use<R>(task: (step: T) => Promise<R>): Promise<R> {
@@ -278,8 +278,8 @@ class Opener<T> {
       return text;
     }).then(async (options) => {
       // The schema of the kind has validated the options.
-      const step = await this.kind.create(options as never, this.#context, this.#previous as never);
-      return this.#previous = step as T;
+      const step = await this.kind.create(options as never, this.#context);
+      return this.last = step as T;
     });
     return { step, values, replaced: new AbortController(), openUses: 0 };
   }

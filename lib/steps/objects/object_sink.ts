@@ -69,6 +69,7 @@ class ObjectSink implements JobOutput {
   }
 
   update(options: ObjectSinkOptions): this {
+    if (options === this.options) return this;
     this.options.store.close?.();
     this.options = { ...options, encoders: this.options.encoders };
     return this;
@@ -254,22 +255,12 @@ class ObjectSink implements JobOutput {
   }
 }
 
-const SINKS = new WeakMap<Step, ObjectSink>();
-
-/** `previous`: as for `create` of a step. */
-export function objectStep(
-  options: ObjectSinkOptions,
-  context: StepContext,
-  previous: Step | undefined,
-): Step {
-  const sink = (previous && SINKS.get(previous))?.update(options) ??
-    new ObjectSink(options, context);
-  const step: Step = {
+export function objectStep(options: ObjectSinkOptions, context: StepContext): Step {
+  const sink = context.keep("objects", () => new ObjectSink(options, context)).update(options);
+  return {
     call: (records, signal) => sink.call(records, signal),
     expect: (tables, signal) => sink.expect(tables, signal),
     close: () => Promise.resolve(),
     retire: () => sink.retire(),
   };
-  SINKS.set(step, sink);
-  return step;
 }

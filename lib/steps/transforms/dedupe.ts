@@ -93,7 +93,7 @@ class Dedupe {
       ? undefined
       : context.backlog && new UnknownKeys(context.backlog, options.within);
     this.#wallOffsetMs = clock.wall() - clock.monotonic();
-    this.step = transformEach(context, undefined, (record, _, values) => {
+    this.step = transformEach(context, (record, _, values) => {
       const json = options.key.evaluate(values);
       this.#hasRecords = true;
       if (EMPTY_KEY.test(json)) return [record];

@@ -34,8 +34,8 @@ table behind a filter.`,
   keepsTables: (config) => !/metadata/.test([...config.values()].join()),
   filtersByPayload: (config) =>
     config.get("deletes") !== "true" && /record\.json/.test([...config.values()].join()),
-  create: ({ where, deletes }, context, previous) =>
+  create: ({ where, deletes }, context) =>
     deletes
-      ? filterChanges(where, context, previous)
-      : transformEach(context, previous, (record, _, values) => where(values) ? [record] : []),
+      ? filterChanges(where, context)
+      : transformEach(context, (record, _, values) => where(values) ? [record] : []),
 });

@@ -8,10 +8,10 @@ import { transformEach } from "./transform_each.ts";
 
 type Condition = (values: EvaluationContext) => boolean;
 
-export function filterChanges(where: Condition, context: StepContext, previous?: Step): Step {
+export function filterChanges(where: Condition, context: StepContext): Step {
   /** Updates that lack values. Neither can the condition judge them, nor the sink insert them. */
   const partial: StepRecord[] = [];
-  return transformEach(context, previous, (record, _, values) => {
+  return transformEach(context, (record, _, values) => {
     const { metadata, key, shape } = record;
     const op = metadata.get("op");
     // Without a key, a delete has the whole row, and the sink has that only if it passes.

@@ -24,10 +24,9 @@ export const FLATTEN = transform({
   options: z.strictObject({
     separator: z.string().min(1).default("_").meta({ description: "String between the names" }),
   }),
-  create: ({ separator }, context, previous) =>
+  create: ({ separator }, context) =>
     transformEach(
       context,
-      previous,
       reshaping(withoutObjects, (record) => {
         const { fields } = record.object;
         if (!fields.some(isObject)) return [record];

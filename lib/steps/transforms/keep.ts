@@ -25,13 +25,12 @@ export const KEEP = transform({
   options: z.strictObject({ fields: fields().meta({ description: "Fields to keep" }) }),
   check: checkFields,
   reshape: (shape, { fields }) => withOnlyFields(shape, fields.map(fieldPath)),
-  create: ({ fields }, context, previous) => {
+  create: ({ fields }, context) => {
     const paths = fields.map(fieldPath);
     const selection = new Selection(paths.map((path) => [path, path]));
     const found = new Set<string>();
     return transformEach(
       context,
-      previous,
       reshaping((shape) => withOnlyFields(shape, paths), (record, missing) => {
         const text = keepFields(record.object.fields, selection, found);
         for (const path of paths) missing.note(path, found.has(path), record);

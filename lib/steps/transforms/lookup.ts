@@ -21,7 +21,6 @@ import {
   type Feature,
   type Finding,
   PermanentError,
-  type Step,
   type StepContext,
   StepUnavailableError,
 } from "../step.ts";
@@ -77,14 +76,13 @@ pipeline needs the file.`,
     ...checkCsvOptions(written),
   ],
   inputPath: (config) => config.get("file"),
-  create: (options, context, previous) => {
+  create: (options, context) => {
     const { file, column: columns, key: { evaluate, itemCount }, missing } = options;
-    const table = new CurrentTable(options, context, previous && TABLES.get(previous));
+    const table = new CurrentTable(options, context);
     const into = fieldPath(options.into);
     const isList = columns.length > 1 || itemCount === 1;
     const step = transformEach(
       context,
-      previous,
       reshaping((shape) => withoutFields(shape, [into]), (record, _, values) => {
         const json = evaluate(values);
         const parts = isList ? scan.itemsOf(json)?.map(({ text }) => text) : [json];
@@ -107,17 +105,13 @@ pipeline needs the file.`,
       }),
       (_, signal, pass) => table.use(signal, pass),
     );
-    const lookup: Step = {
+    return {
       ...step,
       probe: (signal) => table.use(signal, () => Promise.resolve()),
       close: () => table.close(),
     };
-    TABLES.set(lookup, table);
-    return lookup;
   },
 });
-
-const TABLES = new WeakMap<Step, CurrentTable>();
 
 /** Undefined unless `column` is a list of names. */
 function namesOf(column: unknown): readonly string[] | undefined {
@@ -153,15 +147,11 @@ class CurrentTable {
   #state: FileState | undefined;
   #isClosed = false;
   /** What an earlier table had. The process may not have returned it to the system. */
-  #grantedBytes: number;
+  readonly #granted: { bytes: number };
   readonly #turn = new Semaphore(1);
 
-  constructor(
-    private readonly options: Options,
-    private readonly context: StepContext,
-    previous: CurrentTable | undefined,
-  ) {
-    this.#grantedBytes = previous ? previous.#grantedBytes : STEP_LIMITS.lookupBytesMin;
+  constructor(private readonly options: Options, private readonly context: StepContext) {
+    this.#granted = context.keep("granted memory", () => ({ bytes: STEP_LIMITS.lookupBytesMin }));
   }
 
   /** Runs `task` with the table that the file has now. Throws StepUnavailableError. */
@@ -216,10 +206,10 @@ class CurrentTable {
         format: isTsv ? "tsv" : format,
         keyColumns,
         freeMemoryBytes,
-        grantedBytes: this.#grantedBytes,
+        grantedBytes: this.#granted.bytes,
         warn: warnOfSkipped(status, name),
       });
-      this.#grantedBytes = Math.max(this.#grantedBytes, table.takenBytes);
+      this.#granted.bytes = Math.max(this.#granted.bytes, table.takenBytes);
       [this.current, this.#state] = [table, state];
       status.setWarning(name, table.warning && `${name}: ${table.warning}`);
       status.setWait(name, undefined);

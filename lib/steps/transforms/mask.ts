@@ -40,12 +40,11 @@ fields that a record does not have are ignored. Numbers, lists and maps are mask
   }),
   check: checkFields,
   reshape: (shape, { fields }) => withoutFields(shape, fields.map(fieldPath)),
-  create: ({ fields, with: kind, keep, secret }, context, previous) => {
+  create: ({ fields, with: kind, keep, secret }, context) => {
     const paths = fields.map(fieldPath);
     const mask: Mask = kind === "stars" ? starsMask(keep) : hashMask(secret);
     return transformEach(
       context,
-      previous,
       reshaping((shape) => withoutFields(shape, paths), (record, missing) => {
         const { object } = record;
         for (const path of paths) {

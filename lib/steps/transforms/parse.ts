@@ -209,36 +209,32 @@ and in a registered schema. A field within an object has none.`,
     })),
   check: (formats) => Object.entries(formats).flatMap(([key, one]) => checkFormat(key, one)),
   reshape: (shape, members) => parsedIn(shape, members),
-  create: (members, context, previous) => {
+  create: (members, context) => {
     const { [PAYLOAD]: parsePayload, ...rest } = members;
     const parsers = Object.entries(rest).map(([key, parse]) => [fieldPath(key), parse] as const);
     const hasTimes = Object.values(members).some(isTime);
     const hasRegex = Object.values(members).some(({ isRegex }) => isRegex);
     const shapes = new ParsedShapes(parsers.map(([path, { type }]) => [path, type]));
-    return transformEach(
-      context,
-      previous,
-      (record, missing, values) => {
-        if (hasRegex) values.consumeSteps(record.size / 2);
-        const nowMs = hasTimes ? context.clock.wall() : 0;
-        const parsed = parsePayload === undefined ? record : record.withPayload(
-          isNull(record.text, parsePayload) ? "null" : parsePayload(record.text, nowMs, values),
-        );
-        if (parsers.length === 0) return [parsed];
-        const { object } = parsed;
-        for (const [path, parse] of parsers) {
-          const isFound = object.edit(path, (value) => {
-            // Before the value can fail.
-            missing.note(path, true, parsed);
-            return parseMember(path, value, parse, nowMs, values);
-          });
-          if (!isFound) missing.note(path, false, parsed);
-        }
-        const output = parsed.withPayload(object);
-        output.adoptShape(shapes.of(parsed.shape, object));
-        return [output];
-      },
-    );
+    return transformEach(context, (record, missing, values) => {
+      if (hasRegex) values.consumeSteps(record.size / 2);
+      const nowMs = hasTimes ? context.clock.wall() : 0;
+      const parsed = parsePayload === undefined ? record : record.withPayload(
+        isNull(record.text, parsePayload) ? "null" : parsePayload(record.text, nowMs, values),
+      );
+      if (parsers.length === 0) return [parsed];
+      const { object } = parsed;
+      for (const [path, parse] of parsers) {
+        const isFound = object.edit(path, (value) => {
+          // Before the value can fail.
+          missing.note(path, true, parsed);
+          return parseMember(path, value, parse, nowMs, values);
+        });
+        if (!isFound) missing.note(path, false, parsed);
+      }
+      const output = parsed.withPayload(object);
+      output.adoptShape(shapes.of(parsed.shape, object));
+      return [output];
+    });
   },
 });
 

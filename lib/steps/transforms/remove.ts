@@ -17,11 +17,10 @@ export const REMOVE = transform({
   options: z.strictObject({ fields: fields().meta({ description: "Fields to remove" }) }),
   check: checkFields,
   reshape: (shape, { fields }) => withoutFields(shape, fields.map(fieldPath)),
-  create: ({ fields }, context, previous) => {
+  create: ({ fields }, context) => {
     const paths = fields.map(fieldPath);
     return transformEach(
       context,
-      previous,
       reshaping((shape) => withoutFields(shape, paths), (record, missing) => {
         const { object } = record;
         for (const path of paths) missing.note(path, object.edit(path, () => undefined), record);

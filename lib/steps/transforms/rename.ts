@@ -19,11 +19,10 @@ such as \`items.sku: id\` renames the field where it is; to move a field, use [s
   options: nonEmptyMap(field(), "must be a map from old to new names, such as { mail: email }"),
   check: (names) => Object.entries(names).flatMap(([key, name]) => checkRename(key, name)),
   reshape: renameIn,
-  create: (names, context, previous) => {
+  create: (names, context) => {
     const renames = Object.entries(names).map(([key, name]) => [fieldPath(key), name] as const);
     return transformEach(
       context,
-      previous,
       reshaping((shape) => renameIn(shape, names), (record, missing) => {
         const { object } = record;
         for (const [path, name] of renames) {

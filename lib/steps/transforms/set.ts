@@ -33,12 +33,11 @@ such as \`total: record.json.order.sum\`, keeps its [type](../types.md) too. In 
   ),
   check: (written) => checkAssignments(written),
   reshape: (shape, members) => setIn(shape, members),
-  create: (members, context, previous) => {
+  create: (members, context) => {
     const assignments = toAssignments(members);
     const { payload, fields } = assignments;
     return transformEach(
       context,
-      previous,
       reshaping((shape) => assignedShape(assignments, shape), (record, _, values) => {
         const target = payload?.(values) ?? record.object;
         const changed = setFields(target, fields, fields.map((it) => it.evaluate(values)));

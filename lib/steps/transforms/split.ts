@@ -36,14 +36,14 @@ Items and copied fields keep their digits and [types](../types.md).`,
     ...checkAssignments(set as object, "set."),
   ],
   splitsRecords: true,
-  create: ({ field, set }, context, previous) => {
+  create: ({ field, set }, context) => {
     const path = fieldPath(field);
     const assignments = toAssignments(set);
     const { payload, fields } = assignments;
     const shapeOf = cachedByShape((shape) =>
       assignedShape(assignments, shape, itemFields(path, shape))
     );
-    return transformEach(context, previous, (record, missing, ofRecord) => {
+    return transformEach(context, (record, missing, ofRecord) => {
       const items = itemsAt(record, path, missing);
       if (items.length === 0) return [];
       const replacement = payload?.(ofRecord);

@@ -26,17 +26,13 @@ type Transform = (
 /** Prepares the step for `count` records, and then runs `pass`. */
 type Around = <T>(count: number, signal: AbortSignal, pass: () => Promise<T>) => Promise<T>;
 
-/** They outlive a step that is replaced. */
-const MISSING_FIELDS = new WeakMap<Step, MissingFields>();
-
 /** A transform that handles each record by itself. */
 export function transformEach(
-  { clock, timers, status }: StepContext,
-  previous: Step | undefined,
+  { clock, timers, status, keep }: StepContext,
   transform: Transform,
   around: Around = (_count, _signal, pass) => pass(),
 ): Step & { readonly join: JoinPass } {
-  const missing = (previous && MISSING_FIELDS.get(previous)) ?? new MissingFields();
+  const missing = keep("missing fields", () => new MissingFields());
   const warnings = new Set<string>();
   const eachAt = (nowMs: number): EachRecord => (record, work) => {
     const context = new EvaluationContext(record, nowMs);
@@ -59,7 +55,7 @@ export function transformEach(
     matcher: new LayoutMatcher(),
     isTraced: false,
   } as const;
-  const step = {
+  return {
     join,
     async call(records: RecordList, signal: AbortSignal) {
       const outcome = await runPass([{ id: "", join }], records, { ...options, signal });
@@ -68,8 +64,6 @@ export function transformEach(
     },
     close: () => Promise.resolve(),
   };
-  MISSING_FIELDS.set(step, missing);
-  return step;
 }
 
 /** Without this, a record with a new payload has no shape. */

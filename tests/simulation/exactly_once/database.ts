@@ -29,9 +29,9 @@ export class Database implements Disposable {
         create trigger refuse_${table} before insert on ${table} when (new.n + new.part) % 11 = 0
         begin select raise(abort, 'refused'); end`);
     }
-    this.#undo = patch(SQLITE_SINK, "create", () => (given, context, previous) => {
+    this.#undo = patch(SQLITE_SINK, "create", () => (given, context) => {
       const options = given as SqlOptions;
-      return new SqlSink(SQLITE, () => this.#connect(options, context), options, context, previous);
+      return new SqlSink(SQLITE, () => this.#connect(options, context), options, context);
     });
   }
 

@@ -57,19 +57,15 @@ export const POLL = source({
     }`;
     return { items: [json], warning };
   },
-  create: (options, context, previous) => new PollSource(options, context, previous),
+  create: (options, context) => new PollSource(options, context),
 });
 
 class PollSource implements SourceStep {
   /** Shared with the instances that this one replaces. */
   readonly #latest: { run?: PollRun };
 
-  constructor(
-    private readonly options: PollOptions,
-    private readonly context: StepContext,
-    previous: SourceStep | undefined,
-  ) {
-    this.#latest = previous instanceof PollSource ? previous.#latest : {};
+  constructor(private readonly options: PollOptions, private readonly context: StepContext) {
+    this.#latest = context.keep("latest run", () => ({}));
   }
 
   partitions(): Promise<readonly number[]> {

@@ -67,23 +67,18 @@ export class HttpSink implements Step {
   /** Requests of one call at the same time. */
   readonly #concurrency: number;
 
-  constructor(
-    private readonly options: Options,
-    private readonly context: StepContext,
-    previous: Step | undefined,
-  ) {
-    const before = previous instanceof HttpSink ? previous : undefined;
+  constructor(private readonly options: Options, private readonly context: StepContext) {
     const { ordering, parallelism } = context.stage ?? {};
     this.#isOrdered = ordering !== "none";
     this.#concurrency = this.#isOrdered ? 1 : parallelism || HTTP_STEP_LIMITS.requestsAtOnce;
-    this.#service = new WebService(options, context, before && before.#service);
-    this.#bodies = new RequestBodies(options, context, before && before.#bodies);
-    this.#history = before ? before.#history : {
+    this.#service = new WebService(options, context);
+    this.#bodies = new RequestBodies(options, context);
+    this.#history = context.keep("history", () => ({
       unanswered: new Unanswered(context.clock),
       errors: new StatusErrors(context.clock, options.url.fixed === undefined),
       warnings: new SinkWarnings(context.status),
       turns: new Semaphore(this.#isOrdered ? Infinity : this.#concurrency),
-    };
+    }));
   }
 
   async call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {

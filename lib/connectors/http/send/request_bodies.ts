@@ -42,11 +42,7 @@ export class RequestBodies {
   /** Set if the bodies are files. */
   readonly #encoders: Encoders | undefined;
 
-  constructor(
-    private readonly options: Options,
-    private readonly context: StepContext,
-    previous: RequestBodies | undefined,
-  ) {
+  constructor(private readonly options: Options, private readonly context: StepContext) {
     const { batch } = options;
     const format = isFile(batch) ? batch : batch === "lines" ? "jsonl" : undefined;
     const output = format && outputOf(format);
@@ -56,8 +52,9 @@ export class RequestBodies {
       ...compression && { "content-encoding": compression },
     };
     this.#frame = frameOf(options);
-    this.#encoders = (previous && previous.#encoders) ??
-      (isFile(batch) ? new Encoders(outputOf(batch), options, toLine) : undefined);
+    this.#encoders = isFile(batch)
+      ? context.keep("encoders", () => new Encoders(outputOf(batch), options, toLine))
+      : undefined;
   }
 
   /** Call before `toParts`. */

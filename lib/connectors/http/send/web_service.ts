@@ -26,16 +26,13 @@ export class WebService {
   /** From `Retry-After`, on the monotonic clock. All instances of a sink share it. */
   readonly #pause: { until: Millis; reason: string };
 
-  constructor(
-    private readonly options: Options,
-    private readonly context: StepContext,
-    previous: WebService | undefined,
-  ) {
-    const tokens = previous && previous.#tokens;
-    this.#tokens = isDeepStrictEqual(tokens?.options, options.oauth2)
-      ? tokens
-      : options.oauth2 && new AccessTokens(options.oauth2, context);
-    this.#pause = previous ? previous.#pause : { until: -Infinity, reason: "" };
+  constructor(private readonly options: Options, private readonly context: StepContext) {
+    const kept = context.keep<{ tokens?: AccessTokens | undefined }>("tokens", () => ({}));
+    if (!isDeepStrictEqual(kept.tokens?.options, options.oauth2)) {
+      kept.tokens = options.oauth2 && new AccessTokens(options.oauth2, context);
+    }
+    this.#tokens = kept.tokens;
+    this.#pause = context.keep("pause", () => ({ until: -Infinity, reason: "" }));
   }
 
   /**

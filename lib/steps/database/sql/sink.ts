@@ -73,23 +73,18 @@ export class SqlSink<C extends Column> implements Step {
     connect: () => Connection<C>,
     private readonly options: SqlOptions,
     private readonly context: StepContext,
-    previous: Step | undefined,
   ) {
-    const before = previous instanceof SqlSink ? previous : undefined;
-    this.#job = before ? before.#job : openJob(dialect, connect, options, context);
+    const { keep, memory } = context;
+    this.#job = keep("job tables", () => openJob(dialect, connect, options, context));
     this.#connection = connect();
     this.#writer = this.#job?.replacement ?? this.#connection;
-    this.#tables = before ? before.#tables : new Tables(dialect, options, context);
-    this.#source = new SourceAccess(context, before && before.#source);
-    this.#ignoredDeletes = options.deletes
-      ? undefined
-      : (before && before.#ignoredDeletes) ?? new IgnoredDeletes();
-    this.#skippedRows = before ? before.#skippedRows : new SkippedRows();
+    this.#tables = keep("tables", () => new Tables(dialect, options, context));
+    this.#source = keep("source access", () => new SourceAccess(context));
+    this.#skippedRows = keep("skipped rows", () => new SkippedRows());
+    if (!options.deletes) this.#ignoredDeletes = keep("deletes", () => new IgnoredDeletes());
     // A replica only reads.
-    if (!options.exactlyOnce || context.memory === undefined) return;
-    this.#progress = previous instanceof SqlSink
-      ? previous.#progress
-      : new Progress(dialect, options, context, context.memory);
+    if (!options.exactlyOnce || memory === undefined) return;
+    this.#progress = keep("progress", () => new Progress(dialect, options, context, memory));
   }
 
   call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {

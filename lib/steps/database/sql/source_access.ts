@@ -16,11 +16,9 @@ const ASKED_ROWS = 10_000;
 
 export class SourceAccess {
   /** By table and key. */
-  readonly #asked: Map<string, Asked>;
+  readonly #asked = new Map<string, Asked>();
 
-  constructor(private readonly context: StepContext, previous: SourceAccess | undefined) {
-    this.#asked = previous === undefined ? new Map() : previous.#asked;
-  }
+  constructor(private readonly context: StepContext) {}
 
   /** Leaves out the changes whose rows the source delivers again. */
   async skipReread({ rows, results }: Rows, signal: AbortSignal): Promise<void> {
