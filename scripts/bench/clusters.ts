@@ -4,6 +4,7 @@ import { type ClusterNode, type ClusterOptions, TestCluster } from "../../tests/
 import { NodeClient } from "../../tests/support/node_client.ts";
 import { until } from "../../tests/support/until.ts";
 import { freeAddress } from "../ports.ts";
+import { PROGRAM, type Program } from "../program.ts";
 import { requireTools } from "./tools.ts";
 
 /** One process of a cluster. */
@@ -25,9 +26,10 @@ export const STABLE_LEADER = { CONVEYOR_CLUSTER__ELECTION_TIMEOUT_MS: "5000" };
 export async function startNodes(
   size: number,
   env: ClusterOptions["env"] = {},
+  program: Program = PROGRAM,
 ): Promise<TestCluster> {
   const cluster = await TestCluster.prepare({ size, env });
-  await cluster.start();
+  await Promise.all(cluster.nodes.map((node) => node.start({ program })));
   await cluster.leader();
   return cluster;
 }

@@ -3,11 +3,14 @@ import { PROTOS } from "../../tests/support/nodes.ts";
 import { until } from "../../tests/support/until.ts";
 import { createPipeline } from "../../tests/support/user_pipelines.ts";
 import { type Processor, UserService } from "../../tests/support/user_services.ts";
+import { PROGRAM, type Program } from "../program.ts";
+import { compareWithBaseline } from "./baseline.ts";
 import type { Bench } from "./bench.ts";
 import { startNodes } from "./clusters.ts";
 import { startRawSink, startRawTransform } from "./raw_services.ts";
 import { encodeBatches, pushBatches, type RecordLoad, scaleLoad, SOURCE } from "./record_source.ts";
-import { measure } from "./records.ts";
+import { formatRun, measure, type RecordRun } from "./records.ts";
+import { findBaseline } from "./versions.ts";
 
 const LOADS: readonly RecordLoad[] = [
   { payloadBytes: 200, batchSize: 500, recordCount: 200_000 },
@@ -36,20 +39,29 @@ const SERVICES: Readonly<Record<string, Services>> = {
 export const delivery: Bench = {
   name: "delivery",
   title: "records through a transform and a sink, until their offsets are committed",
-  async run({ scale }) {
-    const rows = [["load", "services", "records/s", "CPU µs/record", "resident MB"]];
-    for (const load of LOADS) {
-      const scaled = scaleLoad(load, scale);
-      for (const [name, services] of Object.entries(SERVICES)) {
-        rows.push([`${load.payloadBytes} bytes`, name, ...await measureNode(scaled, services)]);
-      }
+  async run({ scale, rounds }) {
+    const works = LOADS.flatMap((load) =>
+      Object.entries(SERVICES).map(([kind, services]) => ({
+        name: `${load.payloadBytes} bytes, ${kind} services`,
+        run: (program: Program) => measureNode(scaleLoad(load, scale), services, program),
+      }))
+    );
+    const baseline = findBaseline();
+    if (baseline !== undefined) {
+      return await compareWithBaseline(baseline, rounds, (it) => it, works);
     }
+    const rows = [["load", "records/s", "CPU µs/record", "resident MB"]];
+    for (const { name, run } of works) rows.push([name, ...formatRun(await run(PROGRAM))]);
     return rows;
   },
 };
 
-async function measureNode(load: RecordLoad, services: Services): Promise<string[]> {
-  const cluster = await startNodes(1);
+async function measureNode(
+  load: RecordLoad,
+  services: Services,
+  program: Program,
+): Promise<RecordRun> {
+  const cluster = await startNodes(1, {}, program);
   const node = cluster.node(1);
   using client = new GrpcClient(node.addresses.grpc);
   using map = await services.startTransform();

@@ -1,6 +1,7 @@
 import type { TestCluster } from "../../tests/support/cluster.ts";
 import { GrpcClient } from "../../tests/support/grpc_client.ts";
 import { createPipeline } from "../../tests/support/user_pipelines.ts";
+import type { Sample } from "./baseline.ts";
 import { type Bench, format } from "./bench.ts";
 import { startNodes } from "./clusters.ts";
 import { JetStream } from "./jetstream.ts";
@@ -44,7 +45,7 @@ async function measureNode(load: RecordLoad): Promise<string[]> {
   try {
     await createPipeline(client, { id: "bench", edges: [[SOURCE, "sink"]], services: {} });
     const batches = encodeBatches(load);
-    return await measure(pidOf(cluster), load, () => pushBatches(client, batches, load));
+    return formatRun(await measure(pidOf(cluster), load, () => pushBatches(client, batches, load)));
   } finally {
     await cluster.dispose();
   }
@@ -54,7 +55,7 @@ async function measureJetStream(load: RecordLoad): Promise<string[]> {
   const server = await startOptional(() => JetStream.start());
   if (server === undefined) return COLUMNS.map(() => "-");
   try {
-    return await measure(server.pid, load, () => server.publish(load));
+    return formatRun(await measure(server.pid, load, () => server.publish(load)));
   } finally {
     await server.dispose();
   }
@@ -65,15 +66,19 @@ export async function measure(
   pid: number,
   { recordCount }: RecordLoad,
   work: () => Promise<void>,
-): Promise<string[]> {
+): Promise<RecordRun> {
   const before = usageOf(pid).cpuSeconds;
   const seconds = await secondsOf(work);
   const { cpuSeconds, residentBytes } = usageOf(pid);
-  return [
-    format(recordCount / seconds),
-    format((cpuSeconds - before) * 1e6 / recordCount, 1),
-    format(residentBytes / 1e6),
-  ];
+  const serverMicros = (cpuSeconds - before) * 1e6 / recordCount;
+  return { value: recordCount / seconds, serverMicros, residentBytes };
+}
+
+/** `value`: records per second. */
+export type RecordRun = Sample & { readonly residentBytes: number };
+
+export function formatRun({ value, serverMicros, residentBytes }: RecordRun): string[] {
+  return [format(value), format(serverMicros, 1), format(residentBytes / 1e6)];
 }
 
 function pidOf(cluster: TestCluster): number {

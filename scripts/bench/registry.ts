@@ -1,5 +1,6 @@
+import { compareWithBaseline } from "./baseline.ts";
 import { type Bench, type BenchOptions, format, percentile, type Rows } from "./bench.ts";
-import { type Cluster, STABLE_LEADER } from "./clusters.ts";
+import { type Cluster, STABLE_LEADER, startNodes } from "./clusters.ts";
 import {
   DISCOVERY_CALLERS,
   ENDPOINTS,
@@ -14,6 +15,7 @@ import type { Run, Target } from "./registry/measure.ts";
 import { LONG_TTL_SECONDS, type Protocol, registerEach } from "./registry/protocol.ts";
 import { measureWatchers } from "./registry/watchers.ts";
 import { startOptional } from "./tools.ts";
+import { findBaseline } from "./versions.ts";
 
 const SIZE = 3;
 const SERVICES = 10_000;
@@ -33,6 +35,14 @@ export const registry: Bench = {
   name: "registry",
   title: `the service registry of ${SIZE} nodes, through the leader; medians of alternating runs`,
   async run(options) {
+    const baseline = findBaseline();
+    if (baseline !== undefined) {
+      return await compareWithBaseline(baseline, options.rounds, async (program, stack) => {
+        const cluster = await startNodes(SIZE, STABLE_LEADER, program);
+        stack.defer(() => cluster.dispose());
+        return await fill(CONVEYOR, cluster, Math.ceil(SERVICES * options.scale));
+      }, listWorks(options.scale));
+    }
     return [
       ["work", "conveyor", "etcd", "ratio", "CPU µs/op", "etcd", "generator % of a core", "etcd"],
       ...await compareWorks(options),

@@ -1,14 +1,20 @@
 import { join, resolve } from "@std/path";
 import { PROGRAM, type Program } from "../program.ts";
 
-/** The program under test, and the version whose bundle `BASELINE_BUNDLE` names. */
-export function findVersions(): ReadonlyMap<string, Program> {
-  const versions = new Map([["conveyor", PROGRAM]]);
+/** The version whose bundle `BASELINE_BUNDLE` names. It runs in its own folder, since it may refuse newer settings. */
+export function findBaseline(): Program | undefined {
   const bundle = Deno.env.get("BASELINE_BUNDLE");
-  if (bundle === undefined) return versions;
+  if (bundle === undefined) return undefined;
   const flags = JSON.parse(Deno.readTextFileSync(join(bundle, "deno_flags.json"))) as string[];
   const command = [Deno.execPath(), "run", ...flags, resolve(bundle, "main.js")];
-  return versions.set("baseline", { command, cwd: PROGRAM.cwd });
+  return { command, cwd: resolve(bundle) };
+}
+
+/** The program under test, and the baseline if it is set. */
+export function findVersions(): ReadonlyMap<string, Program> {
+  const versions = new Map([["conveyor", PROGRAM]]);
+  const baseline = findBaseline();
+  return baseline === undefined ? versions : versions.set("baseline", baseline);
 }
 
 /** Returns an entry of `runs` for the program under test, and one for the baseline if it is set. */

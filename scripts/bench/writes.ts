@@ -1,10 +1,12 @@
 import { PROTOS } from "../../tests/support/nodes.ts";
+import { compareWithBaseline, type Work } from "./baseline.ts";
 import { type Bench, type BenchOptions, format, type Rows } from "./bench.ts";
 import { type Cluster, type Member, STABLE_LEADER, startEtcd, startNodes } from "./clusters.ts";
 import { runH2load } from "./h2load.ts";
 import { ETCD_PUT, etcdPut, registration } from "./requests.ts";
 import { requireTools, startOptional } from "./tools.ts";
 import { usageOf } from "./usage.ts";
+import { findBaseline } from "./versions.ts";
 
 const SIZE = 3;
 const LOADS = [{ concurrency: 1, callCount: 500 }, {
@@ -42,6 +44,31 @@ const WRITES: readonly Write[] = [
   },
 ];
 
+type Case = {
+  readonly name: string;
+  readonly write: Write;
+  readonly role: "leader" | "follower";
+  readonly load: (typeof LOADS)[number];
+};
+
+const CASES: readonly Case[] = WRITES.flatMap((write) =>
+  (["leader", "follower"] as const).flatMap((role) =>
+    LOADS.map((load) => ({
+      name: `${write.name}, ${role}, ${load.concurrency} at once`,
+      write,
+      role,
+      load,
+    }))
+  )
+);
+
+type Result = {
+  readonly value: number;
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+  readonly serverMicros: number;
+};
+
 const COLUMNS = ["calls/s", "p50 ms", "p99 ms", "CPU µs/call"];
 
 export const writes: Bench = {
@@ -49,6 +76,15 @@ export const writes: Bench = {
   title: "acknowledged writes to three nodes, through the leader and a follower",
   async run(options) {
     requireTools("h2load");
+    const baseline = findBaseline();
+    if (baseline !== undefined) {
+      return await compareWithBaseline(baseline, options.rounds, async (program, stack) => {
+        const cluster = await startNodes(SIZE, STABLE_LEADER, program);
+        stack.defer(() => cluster.dispose());
+        await warmUp(cluster, options);
+        return cluster;
+      }, CASES.map((one) => toWork(one, options)));
+    }
     const nodes = await startNodes(SIZE, STABLE_LEADER);
     const etcd = await startOptional(() => startEtcd(SIZE));
     try {
@@ -64,19 +100,27 @@ async function measureAll(
   etcd: Cluster | undefined,
   options: BenchOptions,
 ): Promise<Rows> {
-  // The first seconds measure V8's compiler.
-  for (const { node } of WRITES) await measure(nodes, "leader", node, WARM_UP, options);
+  await warmUp(nodes, options);
   const rows = [["write", ...COLUMNS, ...(etcd ? COLUMNS.map((name) => `etcd ${name}`) : [])]];
-  for (const { name, node: nodeRequest, etcd: etcdRequest } of WRITES) {
-    for (const role of ["leader", "follower"] as const) {
-      for (const load of LOADS) {
-        const ours = await measure(nodes, role, nodeRequest, load, options);
-        const theirs = etcd && await measure(etcd, role, etcdRequest, load, options);
-        rows.push([`${name}, ${role}, ${load.concurrency} at once`, ...ours, ...theirs ?? []]);
-      }
-    }
+  for (const { name, write, role, load } of CASES) {
+    const ours = await measure(nodes, role, write.node, load, options);
+    const theirs = etcd && await measure(etcd, role, write.etcd, load, options);
+    rows.push([name, ...formatResult(ours), ...theirs ? formatResult(theirs) : []]);
   }
   return rows;
+}
+
+/** The first seconds measure V8's compiler. */
+async function warmUp(nodes: Cluster, options: BenchOptions): Promise<void> {
+  for (const { node } of WRITES) await measure(nodes, "leader", node, WARM_UP, options);
+}
+
+function toWork({ name, write, role, load }: Case, options: BenchOptions): Work<Cluster> {
+  return { name, run: (cluster) => measure(cluster, role, write.node, load, options) };
+}
+
+function formatResult({ value, p50Ms, p99Ms, serverMicros }: Result): string[] {
+  return [format(value), format(p50Ms, 2), format(p99Ms, 2), format(serverMicros)];
 }
 
 async function measure(
@@ -85,7 +129,7 @@ async function measure(
   request: Request,
   load: (typeof LOADS)[number],
   { scale }: BenchOptions,
-): Promise<string[]> {
+): Promise<Result> {
   const { address } = (await memberOf(cluster, role)).client;
   const { concurrency } = load;
   const callCount = Math.max(concurrency, Math.ceil(load.callCount * scale));
@@ -93,12 +137,8 @@ async function measure(
   const before = usageOf(...pids).cpuSeconds;
   const result = await runH2load({ address, ...request, concurrency, callCount });
   const cpuSeconds = usageOf(...pids).cpuSeconds - before;
-  return [
-    format(result.callsPerSecond),
-    format(result.p50Ms, 2),
-    format(result.p99Ms, 2),
-    format(cpuSeconds * 1e6 / callCount),
-  ];
+  const { callsPerSecond, p50Ms, p99Ms } = result;
+  return { value: callsPerSecond, p50Ms, p99Ms, serverMicros: cpuSeconds * 1e6 / callCount };
 }
 
 async function memberOf(cluster: Cluster, role: "leader" | "follower"): Promise<Member> {
