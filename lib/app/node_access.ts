@@ -97,6 +97,7 @@ export function openNodeAccess(
         requiresCertificate: true,
       }),
       warnings,
+      isInsecure: security.openAddresses.length > 0,
     },
     http: {
       authenticator,

@@ -52,6 +52,9 @@ export class FatalError extends Error {
   override readonly name = "FatalError";
 }
 
+/** Stored data is damaged or lost, or cannot be read. */
+export class DamagedDataError extends FatalError {}
+
 /** The message of anything that was thrown. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);

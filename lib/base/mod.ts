@@ -8,6 +8,7 @@ export * from "./backoff.ts";
 export * from "./bytes.ts";
 export * from "./endpoint.ts";
 export * from "./errors.ts";
+export * from "./message.ts";
 export * from "./ids.ts";
 export { assertInvariant } from "./invariant.ts";
 export { toLeaseTtl } from "./lease_ttl.ts";

@@ -1,24 +1,26 @@
 /** Values that a sink has changed, as its target demands. None is changed without a warning. */
+import type { Message } from "../base/mod.ts";
 import { cachedByShape, type Field, type Shape } from "../model/record/mod.ts";
 import { MissingFields } from "./missing_fields.ts";
 import type { StepStatus } from "./step.ts";
 
 const SHOWN_CHARS = 60;
-const COUNT = /^\d+ (?:value|delete|record)s? (?:was|were) /;
 
 export class ChangedValues {
-  readonly #counts = new Map<string, { count: number; readonly change: string }>();
+  readonly #counts = new Map<string, Message & { count: number }>();
 
   /** `describe` is called for the first value of a key. Its result follows "3 values were". */
-  note(key: string, describe: () => string): void {
+  note(key: string, describe: () => string, options?: Message["options"]): void {
     const known = this.#counts.get(key);
-    if (known === undefined) this.#counts.set(key, { count: 1, change: describe() });
+    if (known === undefined) this.#counts.set(key, { count: 1, text: describe(), options });
     else known.count++;
   }
 
   /** Call it once the values are written. */
   report(status: StepStatus): void {
-    for (const [key, { count, change }] of this.#counts) status.addChanged(key, count, change);
+    for (const [key, change] of this.#counts) {
+      status.report({ kind: "count", key, unit: "value", ...change });
+    }
     this.#counts.clear();
   }
 }
@@ -65,15 +67,6 @@ export function lossOf({ name, type, literal }: Field): Loss | undefined {
 }
 
 const lossesIn = cachedByShape(({ fields }) => fields.flatMap((field) => lossOf(field) ?? []));
-
-export function changeWarning(count: number, change: string): string {
-  return `${count} ${count === 1 ? "value was" : "values were"} ${change}`;
-}
-
-/** What stays the same while the count of such a warning rises. Undefined for other warnings. */
-export function changeIn(warning: string): string | undefined {
-  return COUNT.test(warning) ? warning.replace(COUNT, "") : undefined;
-}
 
 /** For a message. */
 export function shortValue(json: string): string {

@@ -30,11 +30,15 @@ export class MissingFields {
       const key = `field ${path}`;
       if (this.#seen.has(path)) {
         this.#missing.delete(path);
-        status.setWarning(key, undefined);
+        status.report({ kind: "warning", key, text: undefined });
       } else if (!missing.isReported) {
         missing.isReported = true;
         const hint = didYouMean(missing.hint) || "; check its name";
-        status.setWarning(key, `the field ${path} was in no record so far${hint}`);
+        status.report({
+          kind: "warning",
+          key,
+          text: `the field ${path} was in no record so far${hint}`,
+        });
       }
     }
   }

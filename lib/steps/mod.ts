@@ -17,7 +17,7 @@ export type {
   TargetTable,
   TargetTables,
 } from "./database/mirror/ports.ts";
-export { changeIn } from "./changed_values.ts";
+
 export { listNames } from "./database/changes/selection.ts";
 export { CutoverRefused } from "./database/cutover/apply.ts";
 export { cutOver, prepare, readPlan } from "./database/cutover/cutover.ts";

@@ -18,10 +18,12 @@ export function reportReadAgain(
   decision: ReadAgain | undefined,
 ): void {
   // Only a new warning is logged.
-  status.setWarning(`again ${key}`, undefined);
+  status.report({ kind: "warning", key: `again ${key}`, text: undefined });
   if (decision === undefined) return;
-  status.setWarning(
-    `again ${key}`,
-    `${decision.input} is read from its start, since ${decision.reason}; records can arrive again`,
-  );
+  status.report({
+    kind: "warning",
+    key: `again ${key}`,
+    text:
+      `${decision.input} is read from its start, since ${decision.reason}; records can arrive again`,
+  });
 }

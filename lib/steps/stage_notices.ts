@@ -1,13 +1,29 @@
 import type { Clock, Millis } from "../base/mod.ts";
-import { changeIn, changeWarning } from "./changed_values.ts";
-import type { LogDistance, NoticeKey, PartitionLag, StepContext, StepStatus } from "./step.ts";
+import type {
+  LogDistance,
+  Notice,
+  NoticeKey,
+  PartitionLag,
+  StepContext,
+  StepStatus,
+} from "./step.ts";
 
 export type Wait = { readonly reason: string; readonly since: Millis };
 
 export type InputProgress = { readonly readBytes: number; readonly totalBytes: number | undefined };
 
-/** Resolves with false if the cluster cannot store notices yet. */
+/** Stores a notice of vanished input. Resolves with false if the cluster cannot store notices yet. */
 export type StoreNotice = (key: string, message: string) => Promise<boolean>;
+
+export type NoticeListener = {
+  /** Called for each new warning. */
+  readonly onWarning?: (text: string) => void;
+  /** Called for every notice. */
+  readonly onNotice?: ((notice: Notice) => void) | undefined;
+  readonly store?: StoreNotice;
+};
+
+type CountNotice = Notice & { readonly kind: "count" };
 
 const NOTICES_SINCE = 5;
 
@@ -18,9 +34,9 @@ export function keepsNotices({ featureVersion }: Pick<StepContext, "featureVersi
 
 /** Warnings of one stage that are shown; the others are counted. */
 const SHOWN_WARNINGS = 10;
-/** Each names a column, so more of them are shown. */
-const SHOWN_CHANGES = 200;
-const COUNTED_CHANGES = 1_000;
+/** A warning with a count names a column, so more of them are shown. */
+const SHOWN_COUNTS = 200;
+const KEPT_COUNTS = 1_000;
 
 /** What the built-in step of one stage has reported on this node. */
 export class StageNotices implements StepStatus {
@@ -30,7 +46,7 @@ export class StageNotices implements StepStatus {
     NoticeKey,
     { readonly count: number; readonly reason: string | undefined }
   >();
-  readonly #changed = new Map<string, { readonly count: number; readonly change: string }>();
+  readonly #counts = new Map<string, CountNotice>();
   readonly #finished = new Set<number>();
   readonly #progress = new Map<number, InputProgress>();
   readonly #lags = new Map<number, PartitionLag>();
@@ -39,40 +55,56 @@ export class StageNotices implements StepStatus {
   /** All partitions of a source, also those that other nodes read. */
   partitions: readonly number[] = [];
 
-  /** `onWarning` is called for each new warning. */
-  constructor(
-    private readonly clock: Clock,
-    private readonly onWarning: (message: string) => void = () => {},
-    private readonly storeNotice: StoreNotice = () => Promise.resolve(false),
-  ) {}
+  constructor(private readonly clock: Clock, private readonly listener: NoticeListener = {}) {}
 
-  setWait(key: NoticeKey, reason: string | undefined): void {
+  report(notice: Notice): Promise<void> | void {
+    this.listener.onNotice?.(notice);
+    switch (notice.kind) {
+      case "wait":
+        return this.#setWait(notice.key, notice.text);
+      case "warning":
+        return this.#setWarning(notice.key, notice.text);
+      case "skipped":
+        return this.#setSkipped(notice.key, notice.count, notice.text);
+      case "count":
+        return this.#addCount(notice);
+      case "vanished":
+        return this.#store(notice.key, notice.text);
+      case "note":
+      case "error":
+        return;
+    }
+  }
+
+  #setWait(key: NoticeKey, reason: string | undefined): void {
     if (reason === undefined) return void this.#waits.delete(key);
     this.#waits.set(key, { reason, since: this.#waits.get(key)?.since ?? this.clock.wall() });
   }
 
-  setWarning(key: NoticeKey, message: string | undefined): void {
-    if (message === undefined) return void this.#warnings.delete(key);
-    if (!this.#warnings.has(key)) this.onWarning(message);
-    this.#warnings.set(key, message);
+  #setWarning(key: NoticeKey, text: string | undefined): void {
+    if (text === undefined) return void this.#warnings.delete(key);
+    if (!this.#warnings.has(key)) this.listener.onWarning?.(text);
+    this.#warnings.set(key, text);
   }
 
-  addChanged(key: string, added: number, described: string): void {
-    const { count = 0, change = described } = this.#changed.get(key) ?? {};
-    // Records can have any number of fields.
-    if (count === 0 && this.#changed.size >= COUNTED_CHANGES) return;
-    this.#changed.set(key, { count: count + added, change });
-    this.setWarning(`changed ${key}`, changeWarning(count + added, change));
-  }
-
-  setSkipped(key: NoticeKey, count: number, reason: string | undefined): void {
+  #setSkipped(key: NoticeKey, count: number, reason: string | undefined): void {
     if (count === 0) return void this.#skipped.delete(key);
-    if (reason !== undefined && count !== this.#skipped.get(key)?.count) this.onWarning(reason);
+    const isNew = count !== this.#skipped.get(key)?.count;
+    if (reason !== undefined && isNew) this.listener.onWarning?.(reason);
     this.#skipped.set(key, { count, reason });
   }
 
-  async reportVanished(key: string, message: string): Promise<void> {
-    if (!await this.storeNotice(key, message)) this.setWarning(`vanished ${key}`, message);
+  #addCount(notice: CountNotice): void {
+    const before = this.#counts.get(notice.key);
+    // Records can have any number of fields.
+    if (notice.count === 0 || (before === undefined && this.#counts.size >= KEPT_COUNTS)) return;
+    if (before === undefined) this.listener.onWarning?.(formatTotal(notice));
+    const kept = notice.isLatest ? notice : before ?? notice;
+    this.#counts.set(notice.key, { ...kept, count: notice.count + (before?.count ?? 0) });
+  }
+
+  async #store(key: string, text: string): Promise<void> {
+    if (!await this.listener.store?.(key, text)) this.#setWarning(`vanished ${key}`, text);
   }
 
   setFinished(partition: number, isFinished: boolean): void {
@@ -127,16 +159,24 @@ export class StageNotices implements StepStatus {
     return this.#skipped.values().reduce((sum, { count }) => sum + count, 0);
   }
 
-  /** With the reasons why records were skipped. */
+  /** The warnings whose counts can still rise. */
+  get totals(): string[] {
+    return [...new Set(this.#counts.values().map(formatTotal))];
+  }
+
+  /** All warnings: the reasons why records were skipped, the plain ones, and `totals`. */
   get warnings(): string[] {
     const reasons = this.#skipped.values().flatMap(({ reason }) =>
       reason === undefined ? [] : [reason]
     );
-    const all = [...new Set([...reasons, ...this.#warnings.values()])];
-    const counts = all.filter(changeIn);
-    const others = all.filter((it) => !counts.includes(it));
-    const shown = [...others.slice(0, SHOWN_WARNINGS), ...counts.slice(0, SHOWN_CHANGES)];
-    const hiddenCount = all.length - shown.length;
+    const plain = [...new Set([...reasons, ...this.#warnings.values()])];
+    const { totals } = this;
+    const shown = [...plain.slice(0, SHOWN_WARNINGS), ...totals.slice(0, SHOWN_COUNTS)];
+    const hiddenCount = plain.length + totals.length - shown.length;
     return hiddenCount === 0 ? shown : [...shown, `and ${hiddenCount} more warnings`];
   }
+}
+
+function formatTotal({ count, unit, text }: CountNotice): string {
+  return `${count} ${count === 1 ? `${unit} was` : `${unit}s were`} ${text}`;
 }

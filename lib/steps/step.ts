@@ -1,6 +1,7 @@
 /** The interface of built-in steps. The engine calls them in the same way as gRPC services. */
 import type { z } from "zod";
-import type { Clock, FieldError, Millis, Rng, Timers } from "../base/mod.ts";
+import type { Notice } from "./notice.ts";
+import type { Clock, FieldError, Message, Millis, Rng, Timers } from "../base/mod.ts";
 import type { Stage } from "../model/pipeline/mod.ts";
 import type { Logger } from "../base/telemetry/mod.ts";
 import type { Destination, Origin } from "./database/cutover/ports.ts";
@@ -19,6 +20,7 @@ import type { TargetRules } from "./options/value_rule.ts";
 import type { StepStatus } from "./step_status.ts";
 
 export { DONE, rejected, type SourceRecord, type StepResult } from "../model/record/mod.ts";
+export * from "./notice.ts";
 export * from "./step_errors.ts";
 export type * from "./step_status.ts";
 
@@ -265,8 +267,8 @@ export type JobContext = {
     stageId: string,
     tables: readonly InputTable[],
   ) => Promise<void>;
-  /** Prints a result that is no warning, such as detected types. */
-  readonly note?: (text: string) => void;
+  /** Gets the notes and the messages with a code or options that a stage reports. */
+  readonly onNotice?: (pipelineId: string, stageId: string, notice: Notice) => void;
   /** A transform or sink has thrown PermanentError. */
   readonly onPermanentError?: (pipelineId: string, stageId: string, message: string) => void;
 };
@@ -277,7 +279,7 @@ export type InputTable = {
   readonly metadata: ReadonlyMap<string, string>;
   readonly shape: Shape;
   /** By field: why its strings can be read in two ways, and the option that decides. */
-  readonly ambiguities?: ReadonlyMap<string, string>;
+  readonly ambiguities?: ReadonlyMap<string, Message>;
   /** A transform can have added fields that the shape lacks. */
   readonly isTransformed?: boolean;
 };

@@ -1,11 +1,12 @@
 /** The errors with which a step fails as a whole. */
+import { type Message, MessageError } from "../base/mod.ts";
 import type { StepResult, UnansweredRequest } from "../model/record/mod.ts";
 
 /**
  * The system behind a step cannot be reached, or refuses to serve. No record is at fault: the stage
  * blocks and is probed.
  */
-export class StepUnavailableError extends Error {
+export class StepUnavailableError extends MessageError {
   override readonly name = "StepUnavailableError";
   /** The requests of the call that the system may have applied. */
   unanswered: readonly UnansweredRequest[] = [];
@@ -15,7 +16,7 @@ export class StepUnavailableError extends Error {
    * step can connect to it; the stages that wait for it share their probes.
    */
   constructor(
-    message?: string,
+    message?: string | Message,
     readonly results: readonly (StepResult | undefined)[] = [],
     readonly address: string | undefined = undefined,
   ) {

@@ -1,24 +1,9 @@
 /** What a running step reports about itself. */
+import type { Reporter } from "./notice.ts";
 import type { Millis } from "../base/mod.ts";
 
-/** Identifies a notice within its stage. A number is the partition of a source. */
-export type NoticeKey = string | number | symbol;
-
-/** What `describe`, the web page and the metrics show of a step. `undefined` withdraws a notice. */
-export interface StepStatus {
-  /** The stage is blocked for this reason. */
-  setWait(key: NoticeKey, reason: string | undefined): void;
-  /** The stage works, but its results may not be what the user expects. */
-  setWarning(key: NoticeKey, message: string | undefined): void;
-  /** A sink has changed more values. The warning has their total, and the first `change` of `key`. */
-  addChanged(key: string, count: number, change: string): void;
-  /** Records that a source cannot read any more. `count` is the total for `key`. */
-  setSkipped(key: NoticeKey, count: number, reason: string | undefined): void;
-  /**
-   * Input of a source has vanished before it was read. Await it before the position passes the loss. The
-   * notice stays until it is dismissed; `key` must be the same when a restart finds the loss again.
-   */
-  reportVanished(key: string, message: string): Promise<void>;
+/** A step reports notices. A source also reports figures for `describe` and the metrics. */
+export interface StepStatus extends Reporter {
   /** A source has pushed all records of a partition whose input is not expected to grow. */
   setFinished(partition: number, isFinished: boolean): void;
   /** Bytes of a partition that this run of a source has read, and is going to read in all. */

@@ -1,11 +1,11 @@
 import { type Millis, STEP_LIMITS } from "../base/mod.ts";
-import { type StepContext, StepUnavailableError } from "./step.ts";
+import { type Reporter, type StepContext, StepUnavailableError } from "./step.ts";
 
 /** An outside system has not answered in time. The outcome of the call is unknown. */
 export class TimeLimitError extends StepUnavailableError {}
 
 export type WaitContext = Pick<StepContext, "timers"> & {
-  readonly status: Pick<StepContext["status"], "setWait">;
+  readonly status: Reporter;
 };
 
 export type TimeLimit = {
@@ -38,7 +38,7 @@ export async function withTimeLimit<T>(
   const key = Symbol();
   const cancelNotice = timers.after(
     slowMs ?? STEP_LIMITS.slowCallMs,
-    () => status.setWait(key, `waiting for ${waitsFor}`),
+    () => status.report({ kind: "wait", key, text: `waiting for ${waitsFor}` }),
   );
   const cancelLimit = limitMs === Infinity ? () => {} : timers.after(limitMs, () => {
     abort(new TimeLimitError(`no answer from ${waitsFor} within ${limitMs / 1_000} s`));
@@ -50,6 +50,6 @@ export async function withTimeLimit<T>(
     signal.removeEventListener("abort", onAbort);
     cancelNotice();
     cancelLimit();
-    status.setWait(key, undefined);
+    status.report({ kind: "wait", key, text: undefined });
   }
 }

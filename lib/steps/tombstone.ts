@@ -22,8 +22,9 @@ export const NO_ROW = `a Kafka tombstone has a key and no value, so it cannot be
 /** For a record that is written as a line. */
 export function warnOfTombstone(record: StepRecord, status: StepStatus): void {
   if (!isTombstone(record)) return;
-  status.setWarning(
-    "tombstones",
-    `a Kafka tombstone was written as an empty line, without its key; ${REMEDY}`,
-  );
+  status.report({
+    kind: "warning",
+    key: "tombstones",
+    text: `a Kafka tombstone was written as an empty line, without its key; ${REMEDY}`,
+  });
 }

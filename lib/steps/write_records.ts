@@ -3,7 +3,7 @@
  * succeed is a dead letter; what every record gets blocks the stage.
  */
 import { forEachAtOnce } from "../base/concurrency.ts";
-import { STEP_LIMITS } from "../base/mod.ts";
+import { type Message, MessageError, STEP_LIMITS } from "../base/mod.ts";
 import { FaultSearch } from "../model/record/mod.ts";
 import { DONE, PermanentError, rejected, type StepResult, StepUnavailableError } from "./step.ts";
 
@@ -21,12 +21,12 @@ export type ErrorCause =
   | "load";
 
 /** The system has answered a write with an error. */
-export class WriteError extends Error {
+export class WriteError extends MessageError {
   override readonly name = "WriteError";
 
   /** `written`: the items that were stored nevertheless. */
   constructor(
-    message: string,
+    message: string | Message,
     override readonly cause: ErrorCause,
     readonly written: ReadonlySet<Item> = new Set(),
   ) {
@@ -46,7 +46,7 @@ export class TargetError extends PermanentError {
    * `refuses`: `some` if the target may take other records. `missing` if it does not exist in the form that the
    * sink needs; no outage looks like that, so an earlier success in the same call counts too.
    */
-  constructor(message: string, readonly refuses: "all" | "some" | "missing" = "all") {
+  constructor(message: string | Message, readonly refuses: "all" | "some" | "missing" = "all") {
     super(message);
   }
 }

@@ -19,9 +19,11 @@ export class StoppingSource {
   /** Reads to the end, or until `room` pushes of each partition are accepted. Returns the reports of vanished input. */
   async run(room = Infinity): Promise<string[]> {
     const reports: string[] = [];
-    const status = new StageNotices(systemClock, undefined, (_key, message) => {
-      reports.push(message);
-      return Promise.resolve(true);
+    const status = new StageNotices(systemClock, {
+      store(_key, message) {
+        reports.push(message);
+        return Promise.resolve(true);
+      },
     });
     const points = this.#points;
     const positions = () => new Map(points.entries().map(([number, it]) => [number, it.position]));

@@ -63,8 +63,7 @@ export function registerServices(
   const methods = new MethodRegistrar(calls, context, streams);
   addServiceRegistry(methods, protos.registry, context, intake);
   addCheckpointService(methods, protos.checkpoint, context, dependencies);
-  const warnings = access?.warnings ?? (() => []);
-  addClusterStatus(methods, protos.admin, context, dependencies.version, warnings);
+  addClusterStatus(methods, protos.admin, context, dependencies.version, access);
   addMembers(methods, protos.admin, context, dependencies.removeNode);
   addPipelineAdmin(methods, protos.admin, context, dependencies.offsets);
   addPipelineSummaries(methods, protos.admin, context);

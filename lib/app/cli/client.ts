@@ -147,9 +147,8 @@ export class ClusterClient {
 
   /** Adds what probably helps to the details of a failed connection. */
   #describe(details: string): string {
-    const reason = connectionFailure(details);
-    if (reason === undefined) return details;
-    if (reason.startsWith("the proxy ")) return reason;
+    const { reason, isOfProxy } = connectionFailure(details) ?? {};
+    if (reason === undefined || isOfProxy) return reason ?? details;
     const { tls } = this.connection;
     if (tls === undefined) {
       // A server with TLS accepts the connection and closes it. The error depends on the timing.

@@ -4,7 +4,7 @@
  */
 import { Buffer } from "node:buffer";
 import { existsSync } from "node:fs";
-import { concatBytes, FatalError } from "../../base/mod.ts";
+import { concatBytes, DamagedDataError, FatalError } from "../../base/mod.ts";
 import { decodeRecordId } from "../../engine/mod.ts";
 import type { DeadLetterKey, NoteChange, RecordStore } from "../../cluster/storage/mod.ts";
 
@@ -88,7 +88,9 @@ export async function readOldContent(store: RecordStore): Promise<OldContent> {
   const stagesOf = (state: number) => {
     const parts = definitions.get(state);
     if (parts === undefined) {
-      throw new FatalError(`the records database is damaged: state ${state} has no definition`);
+      throw new DamagedDataError(
+        `the records database is damaged: state ${state} has no definition`,
+      );
     }
     if (!stageSets.has(state)) stageSets.set(state, parseJson(concatBytes(parts)));
     return stageSets.get(state) ?? [];

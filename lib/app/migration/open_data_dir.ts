@@ -1,6 +1,12 @@
 import { existsSync, rmSync } from "node:fs";
 import { join } from "@std/path";
-import { FatalError, type Incarnation, NODE_LIMITS, type NodeId } from "../../base/mod.ts";
+import {
+  DamagedDataError,
+  FatalError,
+  type Incarnation,
+  NODE_LIMITS,
+  type NodeId,
+} from "../../base/mod.ts";
 import { applyUncommitted, recoverNode } from "../../cluster/node/mod.ts";
 import {
   type DataDir,
@@ -61,7 +67,7 @@ async function migrateRecords(path: string, findOffset: FindOffset): Promise<voi
   } catch (error) {
     removeCopy(path);
     // Damaged data is the only reason for this error that is not about the copy.
-    if (error instanceof FatalError && /damaged|has lost/.test(error.message)) throw error;
+    if (error instanceof DamagedDataError) throw error;
     const megabytes = Math.ceil((await Deno.stat(records)).size / 2 ** 20);
     throw new FatalError(
       `cannot convert the records of version 0.1.0 in ${path}: ${

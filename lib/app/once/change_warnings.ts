@@ -10,9 +10,8 @@ export function findChangeWarnings({ specs, earlierSpecs, records }: JobNode): s
       return waitingCount === 0 ? [] : `${id} is not part of this job, so its waiting records ` +
         `(${waitingCount}) stay; run it to deliver them`;
     }
-    return findEditEffects(before, after, { waitingCount, deadCounts: new Map() })
+    return findEditEffects(before, after, { waitingCount, deadCounts: new Map(), isOfJob: true })
       .filter(({ severity }) => severity === "warning")
-      // A job has no command for offsets; its other messages speak of positions.
-      .map(({ message }) => `${id}: ${message.replaceAll("its offsets", "its positions")}`);
+      .map(({ message }) => `${id}: ${message}`);
   });
 }

@@ -1,7 +1,8 @@
-import type { Clock, Millis, Timers } from "../../base/mod.ts";
+import type { StageStats } from "../../engine/mod.ts";
+import type { Clock, Message, Millis, Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { PipelineNotices } from "../../cluster/state/mod.ts";
-import { changeIn, type JobContext, type Mode } from "../../steps/mod.ts";
+import type { JobContext, Mode } from "../../steps/mod.ts";
 import { StepRecord } from "../../model/record/mod.ts";
 import { migrateJobReceipts } from "../migration/mod.ts";
 import { findChangeWarnings } from "./change_warnings.ts";
@@ -30,6 +31,8 @@ export interface JobListener {
   onNotice(text: string): void;
   /** A result that is no warning. */
   onNote(text: string): void;
+  /** Gets each message with a code or options, before its text is printed. */
+  onMessage?: ((stageId: string, message: Message) => void) | undefined;
   /** They are deleted when it resolves. */
   onDeadLetters(letters: readonly JobDeadLetter[]): Promise<void>;
 }
@@ -144,8 +147,8 @@ class Job {
   readonly #before: ReadonlyMap<string, Ledger>;
   /** Of transforms and sinks, by `PIPELINE/STAGE`. */
   readonly #permanentErrors = new Map<string, string>();
-  /** Warnings that count values. They are printed at the end, with their totals. */
-  readonly #changes = new Map<string, string>();
+  /** Warnings with a count, by `PIPELINE/STAGE`. They are printed at the end, with their totals. */
+  readonly #totals = new Map<string, readonly string[]>();
 
   constructor(private readonly node: JobNode, private readonly parts: JobParts) {
     const { buffer } = node.records;
@@ -168,7 +171,7 @@ class Job {
       outputs.stop();
       return node.finish();
     });
-    this.#changes.forEach((warning) => notify(warning));
+    for (const [stage, totals] of this.#totals) for (const it of totals) notify(`${stage}: ${it}`);
     const { progressError } = node.records;
     if (progressError !== undefined && this.parts.keepsPositions) notify(progressError);
     await this.#storeResults(true);
@@ -198,9 +201,7 @@ class Job {
       const inputs = [...node.records.sourceNotices.values()].map(({ progress }) => progress);
       listener.onProgress(progressOf([...this.#readLedgers().values()], inputs));
       for (const { pipelineId, stages } of stats) {
-        for (const { stageId, warnings } of stages) {
-          for (const warning of warnings) this.#warn(`${pipelineId}/${stageId}`, warning);
-        }
+        for (const stage of stages) this.#warn(`${pipelineId}/${stage.stageId}`, stage);
       }
       const running = [...delivery.sources?.running.values() ?? []];
       const hasRead = (id: string) =>
@@ -244,10 +245,10 @@ class Job {
     }
   }
 
-  #warn(stage: string, warning: string): void {
-    const change = changeIn(warning);
-    if (change === undefined) this.parts.notify(`${stage}: ${warning}`);
-    else this.#changes.set(`${stage}: ${change}`, `${stage}: ${warning}`);
+  #warn(stage: string, { warnings, totals }: StageStats): void {
+    const plain = new Set(warnings).difference(new Set(totals));
+    for (const warning of plain) this.parts.notify(`${stage}: ${warning}`);
+    this.#totals.set(stage, warnings.filter((it) => !plain.has(it)));
   }
 
   #context(outputs: JobOutputs): JobContext {
@@ -258,7 +259,11 @@ class Job {
       addSink: (...it) => outputs.addSink(...it),
       addOutput: (...it) => outputs.add(...it),
       declareTables: (...it) => outputs.declare(...it),
-      note: (text) => listener.onNote(text),
+      onNotice: (_, stageId, { kind, text, ...data }) => {
+        if (text === undefined) return;
+        if (data.code ?? data.options) listener.onMessage?.(stageId, { ...data, text });
+        if (kind === "note") listener.onNote(text);
+      },
       onCall: (name, records) => {
         if (!sinkNames.has(name)) return;
         for (const it of records) if (it.metadata.has("conveyor.error")) keys?.onDeadLetter(it);

@@ -2,6 +2,8 @@
 import type { z } from "zod";
 import { formatValue } from "./config_error.ts";
 
+const GOT = ", got ";
+
 /** `value` is the invalid value. */
 export function issueMessage(issue: z.core.$ZodIssue, value: unknown): string {
   if (issue.code === "custom") return issue.message;
@@ -19,7 +21,12 @@ export function issueMessage(issue: z.core.$ZodIssue, value: unknown): string {
 
 /** For example `must be a string, got 5`. */
 export function expectation(rule: string, value: unknown): string {
-  return value === undefined ? `is missing; ${rule}` : `${rule}, got ${formatValue(value)}`;
+  return value === undefined ? `is missing; ${rule}` : `${rule}${GOT}${formatValue(value)}`;
+}
+
+/** Cuts the value off an `expectation`, for a secret. */
+export function withoutValue(message: string): string {
+  return message.split(GOT, 1)[0] ?? "";
 }
 
 const TYPES: Readonly<Record<string, string>> = {

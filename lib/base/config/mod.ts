@@ -19,6 +19,6 @@ export { DEFAULT_CONFIG_FILE, type Flag, FLAGS } from "./flags.ts";
 export { flagsHelp, formatColumns } from "./help.ts";
 export { type FlagSyntax, formatFlag, parseFlags } from "./parse_flags.ts";
 export { type Resolution, resolveConfig } from "./resolve.ts";
-export { expectation, formatPath, issueMessage, valueAt } from "./issue_message.ts";
+export { expectation, formatPath, issueMessage, valueAt, withoutValue } from "./issue_message.ts";
 export { DEFAULT_HTTP_ADDR } from "./schema.ts";
 export { SECTIONS, type Setting, SETTINGS } from "./settings.ts";

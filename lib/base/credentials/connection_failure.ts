@@ -2,9 +2,13 @@ import { env } from "node:process";
 import { describeProxyFailure } from "./proxy.ts";
 
 /** The reason in grpc-js's description of a failed connection, such as `connect ECONNREFUSED …`. */
-export function connectionFailure(details: string): string | undefined {
-  const [, reason] =
+export function connectionFailure(
+  details: string,
+): { readonly reason: string; readonly isOfProxy: boolean } | undefined {
+  const [, given] =
     /Last error: (?:\w*Error(?: \[\w+\])?: )?(.*?)\.? Resolution note/.exec(details) ??
       [];
-  return reason === "undefined" ? describeProxyFailure(env) : reason;
+  const isOfProxy = given === "undefined";
+  const reason = isOfProxy ? describeProxyFailure(env) : given;
+  return reason === undefined ? undefined : { reason, isOfProxy };
 }

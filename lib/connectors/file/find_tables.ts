@@ -34,7 +34,11 @@ export class TableWarnings {
     for await (const { name } of Deno.readDir(await files.resolve(root + folder, "list"))) {
       const table = findTable(`${folder}/${name}`);
       if (table === undefined) continue;
-      return status.setWarning(`table ${root}`, describeTable(root || "./", table.format));
+      return status.report({
+        kind: "warning",
+        key: `table ${root}`,
+        text: describeTable(root || "./", table.format),
+      });
     }
   }
 }

@@ -43,7 +43,6 @@ export async function readFiles(
       await Deno.writeFile(`${folder}/${name}`, Buffer.from(content));
     }
     const job: JobContext = {
-      note: (text) => result.notes.push(short(text)),
       declareTables(_pipelineId, _stageId, tables) {
         for (const { metadata, shape } of tables) {
           const table = metadata.get("table");
@@ -52,7 +51,9 @@ export async function readFiles(
         return Promise.resolve();
       },
     };
-    const status = new StageNotices(systemClock);
+    const status = new StageNotices(systemClock, {
+      onNotice: ({ kind, text = "" }) => kind === "note" && result.notes.push(short(text)),
+    });
     const given = { path: `${folder}/*`, detectTypes: true, ...options };
     const context = testContext({ folder, status, mode: { kind: "whole_job", job } });
     const source = openSource(FILE_SOURCE, given, context);

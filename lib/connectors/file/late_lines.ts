@@ -39,7 +39,11 @@ export class LateLines {
     const warning =
       `${this.name} is not read yet, since its rotated file is still being written; ` +
       "have all programs open the new file";
-    this.context.status.setWarning(`rotated ${this.name}`, isHeldUp ? warning : undefined);
+    this.context.status.report({
+      kind: "warning",
+      key: `rotated ${this.name}`,
+      text: isHeldUp ? warning : undefined,
+    });
   }
 
   /** Whether `check` has a file to look at. */
@@ -57,13 +61,15 @@ export class LateLines {
     const now = await readState(left.path).catch(() => undefined);
     if (now?.inode === left.inode && now.size === left.size) return;
     if (now?.inode === left.inode && now.size > left.size) {
-      await this.context.status.reportVanished(
-        `late ${left.inode} ${left.size} ${left.modifiedMs}`,
-        `${left.path} has grown after its rotation and a pause of ${
-          FILE_LIMITS.restMs / 1_000
-        } s; ` +
+      await this.context.status.report({
+        kind: "vanished",
+        key: `late ${left.inode} ${left.size} ${left.modifiedMs}`,
+        text:
+          `${left.path} has grown after its rotation and a pause of ${
+            FILE_LIMITS.restMs / 1_000
+          } s; ` +
           `what follows byte ${left.size} is not read; append it to ${this.name}`,
-      );
+      });
     }
     this.#left = undefined;
   }

@@ -20,7 +20,7 @@ import {
   TRAILING_BYTES,
 } from "./file_position.ts";
 import { FileReading, type ReadingOptions } from "./file_reading.ts";
-import { FileError } from "../../steps/formats/file_text.ts";
+import { ContentError, FileError } from "../../steps/formats/file_text.ts";
 import type { FileWatcher } from "./file_watcher.ts";
 import { isWrittenBy } from "../../steps/files/line_file.ts";
 import { type FileState, isSameState, OpenFile, readState } from "../../steps/files/open_file.ts";
@@ -143,7 +143,7 @@ export class PathReader {
       this.#report(undefined);
       this.#setFinished(false);
       if (!endsWithInput(mode)) {
-        status.setWarning(partition, undefined);
+        status.report({ kind: "warning", key: partition, text: undefined });
         this.#lateLines.warnIf(false);
         if (this.signal.aborted) reportReadAgain(status, partition, undefined);
       }
@@ -201,7 +201,7 @@ export class PathReader {
       const message = error.about(name);
       if (endsWithInput(this.context.mode)) throw new StepUnavailableError(message);
       // A file that is still being copied is no problem.
-      this.#report(untilRestMs > 0 ? undefined : message);
+      this.#report(untilRestMs > 0 ? undefined : message.text);
       return { seen, waitMs: untilRestMs || Infinity };
     }
   }
@@ -272,7 +272,7 @@ export class PathReader {
     const { waitsFor, mark } = reading.reader;
     const isWaiting = waitsFor !== "";
     if (isWaiting && !follow && endsWithInput(this.context.mode)) {
-      throw new FileError(`line ${mark.lineBreaks + 1} lacks ${waitsFor}`);
+      throw new ContentError(`line ${mark.lineBreaks + 1} lacks ${waitsFor}`);
     }
     if (!isMoved && !(mayStayOpen() && (follow || isWaiting))) reading.file.release();
     const untilRestMs = isAtRest || (!isWaiting && reading.reader.detected !== undefined)
@@ -544,11 +544,15 @@ export class PathReader {
     const { name, partition } = this.options;
     const message = `${name}:${mark.lineBreaks + 1}: waiting for ${waitsFor}`;
     this.#report(undefined);
-    this.context.status.setWarning(partition, isAtRest && waitsFor !== "" ? message : undefined);
+    this.context.status.report({
+      kind: "warning",
+      key: partition,
+      text: isAtRest && waitsFor !== "" ? message : undefined,
+    });
   }
 
   #report(problem: string | undefined): void {
-    this.context.status.setWait(this.options.partition, problem);
+    this.context.status.report({ kind: "wait", key: this.options.partition, text: problem });
   }
 }
 

@@ -1,8 +1,8 @@
 import { NO_BYTES } from "../../base/mod.ts";
 import { PermanentError, type Push, type ResumePoint, type StepContext } from "../../steps/step.ts";
-import { FileError } from "../../steps/formats/file_text.ts";
+import { ContentError, FileError } from "../../steps/formats/file_text.ts";
 import type { RecordReader } from "../../steps/formats/input.ts";
-import { warnOfSkipped } from "../../steps/formats/read_options.ts";
+import { noticesFor } from "../../steps/formats/read_options.ts";
 import { openReader, type ReadOptions } from "../../steps/formats/record_reader.ts";
 import type { StandardInput } from "../../steps/files/standard_input.ts";
 import { baseNumber } from "../../steps/numbering.ts";
@@ -30,7 +30,7 @@ export async function readStandardInput(
       const { state } = input;
       size = input.size;
       if (reader?.detected === undefined) {
-        reader = await openReader(input, { ...options, warn: warnOfSkipped(context.status, NAME) });
+        reader = await openReader(input, { ...options, notices: noticesFor(context.status, NAME) });
       }
       const ending = state === "ended" ? "final" : "growing";
       for (let records; (records = await reader.read(ending)).length > 0;) {
@@ -43,7 +43,7 @@ export async function readStandardInput(
       }
       if (state === "open") continue;
       if (reader.waitsFor === "") return;
-      throw new FileError(`line ${reader.mark.lineBreaks + 1} lacks ${reader.waitsFor}`);
+      throw new ContentError(`line ${reader.mark.lineBreaks + 1} lacks ${reader.waitsFor}`);
     }
   } catch (error) {
     throw error instanceof FileError ? new PermanentError(error.about(NAME)) : error;
@@ -70,5 +70,5 @@ async function readTwice(
     if (isPlain) context.status.setProgress(0, mark.offset, input.size);
   }
   if (reader.waitsFor === "") return;
-  throw new FileError(`line ${reader.mark.lineBreaks + 1} lacks ${reader.waitsFor}`);
+  throw new ContentError(`line ${reader.mark.lineBreaks + 1} lacks ${reader.waitsFor}`);
 }

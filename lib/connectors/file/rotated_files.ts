@@ -88,11 +88,13 @@ export class RotatedFiles {
   #warnOfPrefix({ path }: Sibling, length: number): void {
     if (length === 0 || length > FILE_LIMITS.bannerBytes) return;
     const { name } = this.options;
-    this.context.status.setWarning(
-      `copy ${path}`,
-      `${path} equals the first ${length} bytes of ${name}, which are delivered once; if ${name} ` +
+    this.context.status.report({
+      kind: "warning",
+      key: `copy ${path}`,
+      text:
+        `${path} equals the first ${length} bytes of ${name}, which are delivered once; if ${name} ` +
         "was truncated and these lines were written again, append the copy to it",
-    );
+    });
   }
 
   #reportPackedCopy(copy: Sibling): Promise<void> {
@@ -104,9 +106,9 @@ export class RotatedFiles {
     );
   }
 
-  #report({ path, inode, modifiedMs }: Sibling, message: string): Promise<void> {
+  async #report({ path, inode, modifiedMs }: Sibling, message: string): Promise<void> {
     const key = `doubtful ${inode} ${modifiedMs}`;
-    return this.context.status.reportVanished(key, `${path} ${message}`);
+    await this.context.status.report({ kind: "vanished", key, text: `${path} ${message}` });
   }
 
   /** The length of `sibling` if the file at `path` starts with all of it. */

@@ -48,9 +48,12 @@ class Logs {
   async start(endsWithInput: boolean): Promise<SourceRun[]> {
     const points = this.#points;
     const warn = (message: string) => this.warnings.add(message.replaceAll(`${this.folder}/`, ""));
-    const status = new StageNotices(systemClock, warn, (_key, message) => {
-      this.notices.add(message.replaceAll(`${this.folder}/`, ""));
-      return Promise.resolve(true);
+    const status = new StageNotices(systemClock, {
+      onWarning: warn,
+      store: (_key, message) => {
+        this.notices.add(message.replaceAll(`${this.folder}/`, ""));
+        return Promise.resolve(true);
+      },
     });
     const context = testContext({
       folder: this.folder,

@@ -324,7 +324,11 @@ class FileSink implements Step {
           (size) => csv ? findLastRow(file, csv) : findLastLine(file, size),
         ) ?? (csv && await repairOpenQuote(file, () => findLastRow(file, csv)));
         if (repair !== undefined) {
-          this.context.status.setWarning(`end ${path}`, `${path} ${repair}`);
+          this.context.status.report({
+            kind: "warning",
+            key: `end ${path}`,
+            text: `${path} ${repair}`,
+          });
         }
         stat = await file.stat();
       }
@@ -344,13 +348,16 @@ class FileSink implements Step {
           return results;
         }
         columns = added.columns;
-        this.context.status.setWarning(
-          "columns",
-          `${path} is too large to get the column ${
-            formatValue(columns[added.oldCount])
-          }, so it was renamed with the ` +
+        this.context.status.report({
+          kind: "warning",
+          key: "columns",
+          text:
+            `${path} is too large to get the column ${
+              formatValue(columns[added.oldCount])
+            }, so it was renamed with the ` +
             "time, and a new file was started; set columns to keep one file",
-        );
+          options: [["columns"]],
+        });
       }
     }
     // A new column must not cost an earlier file.

@@ -22,7 +22,7 @@ import {
   PARTITIONS,
 } from "../../steps/options/format_options.ts";
 import { checkTyping, TYPING } from "../../steps/options/typing_options.ts";
-import { warnOfSkipped } from "../../steps/formats/read_options.ts";
+import { noticesFor } from "../../steps/formats/read_options.ts";
 import { InputTables } from "../../steps/formats/typing/input_tables.ts";
 import { hasTyping } from "../../steps/formats/typing/typing.ts";
 import { findInputFiles } from "./input_files.ts";
@@ -303,13 +303,16 @@ class FileSource implements SourceStep {
         sinceMs: follow ? this.#findSinceMs() : undefined,
         skipsHole: follow,
         pathColumns: this.#pathColumns,
-        warn: warnOfSkipped(context.status, name),
+        notices: noticesFor(context.status, name),
         onContinuedLine: () =>
-          context.status.setWarning(
-            "continued line",
-            `${shownName}: a last line was continued after it was read, so its first part can have ` +
+          context.status.report({
+            kind: "warning",
+            key: "continued line",
+            text:
+              `${shownName}: a last line was continued after it was read, so its first part can have ` +
               "arrived as a record too; set follow: true to wait for line breaks",
-          ),
+            options: [["follow", "true"]],
+          }),
         findTyping: async () => {
           await this.#survey([name], signal);
           return this.#inputs?.typingOf(name);
@@ -387,7 +390,7 @@ class FileSource implements SourceStep {
           `${FILE_LIMITS.files}; move away those that were read`;
       }
     }
-    this.context.status.setWait("pattern", problem);
+    this.context.status.report({ kind: "wait", key: "pattern", text: problem });
     return paths;
   }
 }

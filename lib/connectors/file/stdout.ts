@@ -143,6 +143,7 @@ class Printer implements Step {
         : undefined;
       return name === undefined ? results[i] as StepResult : rejected(
         `the field ${formatValue(name)} is not in the header that was printed; set columns`,
+        [["columns"]],
       );
     });
     const fitting = records.pick([...checked.keys()].filter((i) => checked[i]?.kind === "done"));

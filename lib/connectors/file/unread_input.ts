@@ -79,7 +79,11 @@ export class UnreadInput {
 
   /** The position keeps its place, so a file that comes back is resumed. */
   async reportVanished(message: string): Promise<void> {
-    await this.context.status.reportVanished(`${this.partition} ${this.file.key}`, message);
+    await this.context.status.report({
+      kind: "vanished",
+      key: `${this.partition} ${this.file.key}`,
+      text: message,
+    });
     this.#position = withoutUnread(this.#position, keepsNotices(this.context));
     // A mere warning has to be found again after a restart.
     if (keepsNotices(this.context)) this.#mark(this.#position);

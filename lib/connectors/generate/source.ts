@@ -2,12 +2,12 @@ import * as z from "zod";
 import { type Clock, NO_BYTES, STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { formatName } from "../../base/config/mod.ts";
-import { type ConditionRecord, EvaluationContext } from "../../model/expressions/mod.ts";
+import { type ConditionRecord, EvaluationContext, type Warn } from "../../model/expressions/mod.ts";
 import { source } from "../../steps/define_step.ts";
 import { JsonObject } from "../../model/record/mod.ts";
 import { checkExpression } from "../../steps/options/check_expression.ts";
 import { integer, jsonExpression } from "../../steps/options/schema.ts";
-import { PermanentError, type SourceRecord, type StepContext } from "../../steps/step.ts";
+import { PermanentError, type SourceRecord, type StepContext, warnOnce } from "../../steps/step.ts";
 import { checkPosition } from "./check_position.ts";
 
 /** Pause between the records of high rates. */
@@ -55,6 +55,7 @@ with the next number.`,
       checkPosition(from, NO_BYTES, context);
       const { rate, count = Infinity } = options;
       const first = Number(from?.sequence ?? 0n) + 1;
+      const warn = warnOnce(context.status);
       const startMs = context.clock.monotonic();
       for (let next = first; next <= count && !signal.aborted;) {
         const elapsedMs = context.clock.monotonic() - startMs;
@@ -62,7 +63,7 @@ with the next number.`,
         const end = Math.min(due + 1, next + STEP_LIMITS.pushRecords);
         if (next < end) {
           const numbers = Array.from({ length: end - next }, (_, i) => next + i);
-          await push(numbers.map((number) => generate(number, options, context)));
+          await push(numbers.map((number) => generate(number, options, context, warn)));
           next = end;
         }
         // Slower than asked for: the next records are due already.
@@ -76,12 +77,14 @@ function generate(
   number: number,
   { template }: Options,
   { clock, pipelineId, stageId }: StepContext,
+  warn: Warn,
 ): SourceRecord {
   const sequence = BigInt(number);
   const eventTimeMs = clock.wall();
   const context = new EvaluationContext(
     emptyRecord(`${pipelineId}/${stageId}`, sequence, eventTimeMs),
     eventTimeMs,
+    warn,
   );
   const object = JsonObject.parse("{}");
   for (const [path, evaluate] of Object.entries(template)) {

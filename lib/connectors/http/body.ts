@@ -40,7 +40,9 @@ export async function* decompress(body: Uint8Array, header: string): AsyncGenera
     try {
       return yield* unpackBytes("zstd", Buffer.from(body.buffer, body.byteOffset, body.length));
     } catch (error) {
-      throw error instanceof FileError ? new RequestError(400, error.about("the body")) : error;
+      throw error instanceof FileError
+        ? new RequestError(400, error.about("the body").text)
+        : error;
     }
   }
   const stream = DECOMPRESSORS.get(encoding)?.();
@@ -69,7 +71,8 @@ export async function readAsFile(
   const records = await readBodyRecords(bytes, options, HTTP_STEP_LIMITS.sourceRequestBytes)
     .catch((error: unknown) => {
       if (!(error instanceof FileError)) throw error;
-      throw new RequestError(/^unpacks/.test(error.message) ? 413 : 400, error.about("the body"));
+      const { code, text } = error.about("the body");
+      throw new RequestError(code === "unpacked_too_large" ? 413 : 400, text);
     });
   const bad = records.find(({ error }) => error !== undefined);
   if (bad !== undefined) throw new RequestError(400, `line ${bad.line} of the body: ${bad.error}`);

@@ -15,10 +15,13 @@ export class Refusals {
     const { context } = this;
     const at = new Date(context.clock.wall()).toISOString().replace(/\.\d+/, "");
     const count = ++this.#count === 1 ? "1 request was" : `${this.#count} requests were`;
-    context.status.setWarning(
-      "refused",
-      `${count} refused, the last at ${at} with status ${status}: ${reason.slice(0, REASON_CHARS)}`,
-    );
+    context.status.report({
+      kind: "warning",
+      key: "refused",
+      text: `${count} refused, the last at ${at} with status ${status}: ${
+        reason.slice(0, REASON_CHARS)
+      }`,
+    });
     this.#cancelExpiry?.();
     this.#cancelExpiry = context.timers.after(HTTP_STEP_LIMITS.refusalShownMs, () => this.clear());
   }
@@ -26,6 +29,6 @@ export class Refusals {
   clear(): void {
     this.#cancelExpiry?.();
     this.#count = 0;
-    this.context.status.setWarning("refused", undefined);
+    this.context.status.report({ kind: "warning", key: "refused", text: undefined });
   }
 }

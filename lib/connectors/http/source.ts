@@ -3,7 +3,7 @@ import { createHash, hash, randomUUID, timingSafeEqual } from "node:crypto";
 import * as z from "zod";
 import { type Clock, concatBytes, ConveyorError, NO_BYTES, RECORD_LIMITS } from "../../base/mod.ts";
 import { source } from "../../steps/define_step.ts";
-import { warnOfSkipped } from "../../steps/formats/read_options.ts";
+import { type FormatOptions, noticesFor } from "../../steps/formats/read_options.ts";
 import type { Finding, HttpRequest, HttpResponse, Push, SourceRecord } from "../../steps/step.ts";
 import { decompress, isCompressed, readAsFile, RequestError, splitBody } from "./body.ts";
 import { headerName } from "./headers.ts";
@@ -121,8 +121,8 @@ A request waits until there is room for all its records. Only one that could nev
     async run(_partition, _from, push, signal) {
       const { http, pipelineId, clock } = context;
       const refusals = new Refusals(context);
-      const warn = warnOfSkipped(context.status, "a request");
-      const receiver = new Receiver({ ...options, warn }, push, clock, refusals);
+      const notices = noticesFor(context.status, "a request");
+      const receiver = new Receiver({ ...options, notices }, push, clock, refusals);
       const path = pushPath(options.path ?? pipelineId);
       const sourceId = (options.token ?? options.signature) === undefined ? pipelineId : undefined;
       const remove = http.add(
@@ -170,7 +170,7 @@ class Receiver {
   #bytesInFlight = 0;
 
   constructor(
-    private readonly options: Options & { readonly warn: (text: string) => void },
+    private readonly options: Options & Pick<FormatOptions, "notices">,
     private readonly push: Push,
     private readonly clock: Clock,
     private readonly refusals: Refusals,

@@ -1,4 +1,5 @@
 /** Messages for the errors of the Kafka client. */
+import type { Message } from "../../base/mod.ts";
 import { PermanentError, StepUnavailableError } from "../../steps/step.ts";
 import { TargetError } from "../../steps/write_records.ts";
 import type { Connection } from "./options.ts";
@@ -36,46 +37,57 @@ export function hasErrorId(error: unknown, id: string): boolean {
 
 export function unavailable(error: unknown, connection: Connection): StepUnavailableError {
   if (error instanceof StepUnavailableError) return error;
-  const reason = describe(error, connection);
-  return new (LASTING.test(reason) ? PermanentError : StepUnavailableError)(`Kafka: ${reason}`);
+  const { text, code, isLasting } = diagnose(error, connection);
+  return new (isLasting ? PermanentError : StepUnavailableError)({ text: `Kafka: ${text}`, code });
 }
-
-/** What `describe` says of a missing topic, a refused login or permission, and wrong TLS settings. */
-const LASTING =
-  /^Unknown topic|requires TLS|is not trusted|_AUTHORIZATION_FAILED|refuses the login: (?!Connection|.*(timed out|ECONN|EPIPE))/;
 
 /** As `unavailable`, for a request about one topic. */
 export function topicError(error: unknown, connection: Connection): StepUnavailableError {
   const outage = unavailable(error, connection);
-  if (/^Kafka: Unknown topic/.test(outage.message)) {
-    return new TargetError(outage.message, "missing");
-  }
+  if (outage.data.code === "not_found") return new TargetError(outage.data, "missing");
   const isOfTopic = hasErrorId(error, "TOPIC_AUTHORIZATION_FAILED") ||
     hasErrorId(error, "INVALID_TOPIC_EXCEPTION");
   return isOfTopic ? new TargetError(outage.message) : outage;
 }
 
-function describe(error: unknown, connection: Connection): string {
+/** A missing topic, a refused login or permission, and wrong TLS settings are lasting. The patterns match the client's errors. */
+function diagnose(
+  error: unknown,
+  connection: Connection,
+): Message & { readonly isLasting?: boolean } {
   const { topic, brokers } = connection;
   const [root = new Error(String(error))] = rootErrors(error);
   const messages = errorsIn(error).map(({ message }) => message).join("\n");
   // It can be an address that the brokers advertise.
   const broker = /^Connection to (\S+) /m.exec(messages)?.[1] ?? brokers.join(", ");
   const reason = withoutStop((isBrokerError(root) && root.serverErrorMessage) || root.message);
-  if (/^Unknown topic/.test(reason)) return `${reason} at ${broker}; create it, or correct topic`;
-  if (/SASL/.test(messages)) return `${broker} refuses the login: ${reason}; check sasl`;
-  if (isBrokerError(root)) return `${reason} (${root.apiId}, topic ${topic} at ${broker})`;
-  if (/requires TLS/.test(messages)) return `${broker} requires TLS; set tls`;
+  const isDenied = /_AUTHORIZATION_FAILED/.test(isBrokerError(root) ? root.apiId : reason);
+  if (/^Unknown topic/.test(reason)) {
+    const text = `${reason} at ${broker}; create it, or correct topic`;
+    return { text, code: "not_found", isLasting: true };
+  }
+  if (/SASL/.test(messages)) {
+    const isLasting = !/^Connection|timed out|ECONN|EPIPE/.test(reason);
+    return { text: `${broker} refuses the login: ${reason}; check sasl`, isLasting };
+  }
+  if (isBrokerError(root)) {
+    return { text: `${reason} (${root.apiId}, topic ${topic} at ${broker})`, isLasting: isDenied };
+  }
+  if (/requires TLS/.test(messages)) {
+    return { text: `${broker} requires TLS; set tls`, isLasting: true };
+  }
   if (/TLS handshake failed/.test(messages)) {
-    return `${broker} closed the connection in the TLS handshake; if it does not use TLS, remove tls`;
+    const remedy = "if it does not use TLS, remove tls";
+    return { text: `${broker} closed the connection in the TLS handshake; ${remedy}` };
   }
   if (/verify|self.signed|UnknownIssuer/i.test(reason)) {
-    return `the certificate of ${broker} is not trusted: ${reason}; set tls.ca`;
+    const text = `the certificate of ${broker} is not trusted: ${reason}; set tls.ca`;
+    return { text, isLasting: true };
   }
   if (/^Connection closed|ECONNRESET|EPIPE|alert/i.test(reason)) {
-    return `${broker} closed the connection${credentialsHint(connection)}`;
+    return { text: `${broker} closed the connection${credentialsHint(connection)}` };
   }
-  return reason.includes(broker) ? reason : `${broker}: ${reason}`;
+  return { text: reason.includes(broker) ? reason : `${broker}: ${reason}`, isLasting: isDenied };
 }
 
 /** A broker closes the connection of a client that does not authenticate, and gives no reason. */

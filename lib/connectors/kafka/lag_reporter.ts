@@ -57,7 +57,7 @@ export class LagReporter {
       await this.#commit(signal);
     }
     status.setLag(number, undefined);
-    status.setWarning(`group ${number}`, undefined);
+    status.report({ kind: "warning", key: `group ${number}`, text: undefined });
   }
 
   /** For a source that ends: reports the last message when it is finished. */
@@ -84,21 +84,22 @@ export class LagReporter {
     // How a client commits that is not a member.
     [consumer.generationId, consumer.memberId] = [-1, ""];
     const offsets = [{ topic: connection.topic, partition, offset, leaderEpoch: -1 }];
-    const quiet = { ...context, status: { setWait() {} } };
+    const quiet = { ...context, status: { report() {} } };
     try {
       await callBrokers(connection, quiet, signal, () => consumer.commit({ offsets }));
       this.#reported = { offset, atMs };
-      context.status.setWarning(`group ${number}`, undefined);
+      context.status.report({ kind: "warning", key: `group ${number}`, text: undefined });
     } catch (error) {
       // The first commit in a cluster creates the topic of all offsets.
       if (signal.aborted || hasErrorId(error, "COORDINATOR_NOT_AVAILABLE")) return;
       const reason = error instanceof GroupInUseError
         ? "it has members; set group to a name that no consumer uses"
         : unavailable(error, connection).message;
-      context.status.setWarning(
-        `group ${number}`,
-        `cannot report offsets to group ${group}: ${reason}`,
-      );
+      context.status.report({
+        kind: "warning",
+        key: `group ${number}`,
+        text: `cannot report offsets to group ${group}: ${reason}`,
+      });
     }
   }
 }

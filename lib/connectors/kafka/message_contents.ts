@@ -85,19 +85,23 @@ export class MessageContents {
 
   /** A changed key is a delete and an insert, so no row is left that has the value. */
   #warnOfInsert(column: string): void {
-    this.context.status.setWarning(
-      `inserts ${this.topic}`,
-      `${this.topic} has a row whose key changed, without its large value of ${column}, which a ` +
+    this.context.status.report({
+      kind: "warning",
+      key: `inserts ${this.topic}`,
+      text:
+        `${this.topic} has a row whose key changed, without its large value of ${column}, which a ` +
         "copy then lacks; give the table replica identity full, and take a snapshot of the row",
-    );
+    });
   }
 
   #warnOfUpdate(): void {
-    this.context.status.setWarning(
-      `updates ${this.topic}`,
-      `${this.topic} has updates without a key, so a sink cannot find the old rows; give the table ` +
+    this.context.status.report({
+      kind: "warning",
+      key: `updates ${this.topic}`,
+      text:
+        `${this.topic} has updates without a key, so a sink cannot find the old rows; give the table ` +
         "a primary key, or set message.key.columns in Debezium",
-    );
+    });
   }
 }
 

@@ -200,7 +200,7 @@ export class PartitionReader {
     if (count <= 0) return;
     if (keepsNotices(context)) {
       const key = `${topicId ?? topic} ${partition} ${earliest}`;
-      await context.status.reportVanished(key, this.#describeLoss(count));
+      await context.status.report({ kind: "vanished", key, text: this.#describeLoss(count) });
     }
     this.#position = { ...this.#position, lostCount: lostCount + count };
     this.#markNext(earliest);
@@ -210,7 +210,7 @@ export class PartitionReader {
     const { context, number } = this.options;
     const { lostCount } = this.#position;
     const warning = keepsNotices(context) ? undefined : this.#describeLoss(lostCount);
-    context.status.setSkipped(number, lostCount, warning);
+    context.status.report({ kind: "skipped", key: number, count: lostCount, text: warning });
   }
 
   /** "Up to": an offset can also belong to a transaction marker or a compacted message. */

@@ -250,7 +250,7 @@ Deno.test("no placeholder of Debezium is taken for a value", () => {
   const schema = { type: "struct", fields: [{ field: "after", type: "struct", fields }] };
   const warnings: unknown[] = [];
   const context = testContext();
-  context.status.setWarning = (_, message) => void warnings.push(message);
+  context.status.report = ({ text }) => void warnings.push(text);
   const contents = new MessageContents({ unwrap: "debezium" }, "t", context);
   const read = (event: object) =>
     `${

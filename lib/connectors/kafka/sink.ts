@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import type { Producer } from "@platformatic/kafka";
 import * as z from "zod";
-import { EvaluationContext, EvaluationError } from "../../model/expressions/mod.ts";
+import { EvaluationContext, EvaluationError, type Warn } from "../../model/expressions/mod.ts";
 import { formatValue } from "../../base/config/mod.ts";
 import { sink } from "../../steps/define_step.ts";
 import { inSlices, type Work } from "../../steps/in_slices.ts";
@@ -25,7 +25,14 @@ import type { ValueRule } from "../../steps/options/value_rule.ts";
 import { MessageEncoder, type Unencoded } from "./registry/message_encoder.ts";
 import { REGISTRY_META, WRITING } from "./registry/options.ts";
 import { RecordError, type RecordList, type StepRecord } from "../../model/record/mod.ts";
-import { DONE, rejected, type Step, type StepContext, type StepResult } from "../../steps/step.ts";
+import {
+  DONE,
+  rejected,
+  type Step,
+  type StepContext,
+  type StepResult,
+  warnOnce,
+} from "../../steps/step.ts";
 import { TargetError, WriteError, writeRecords } from "../../steps/write_records.ts";
 
 /** For each request: the client ignores the `acks` of its own options. */
@@ -105,6 +112,7 @@ ${TEMPLATE_DETAILS}`,
 });
 
 class KafkaSink implements Step {
+  #warn: Warn | undefined;
   #producer: Promise<Producer> | undefined;
   readonly #calls = new Set<Promise<unknown>>();
   #keylessCount = 0;
@@ -135,7 +143,7 @@ class KafkaSink implements Step {
   async #write(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
     const [{ topic }, { context }] = [this.options, this];
     const kafka = await loadKafka();
-    const found = await inSlices(context, findTargets(records, topic, PART_OF_NAME, context.clock));
+    const found = await inSlices(context, findTargets(records, topic, PART_OF_NAME, context));
     const { targetAt, results } = found;
     const call: Call = { ...found, messages: new EncodedMessages(records.bytes), keyHashes: [] };
     const add = (message: Message): void => {
@@ -248,7 +256,9 @@ class KafkaSink implements Step {
 
   #toMessage(record: StepRecord, position: number, topic: string, nowMs: number): Message {
     const { key: ownKey, value: payload, headers } = toMessageParts(record);
-    const keyJson = this.options.key?.(new EvaluationContext(record, nowMs));
+    const keyJson = this.options.key?.(
+      new EvaluationContext(record, nowMs, this.#warn ??= warnOnce(this.context.status)),
+    );
     const key = keyJson === undefined ? ownKey : toKey(keyJson);
     const isTombstone = this.options.tombstones && record.metadata.get("op") === "delete";
     if (isTombstone && !key) {

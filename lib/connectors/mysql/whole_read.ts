@@ -44,22 +44,27 @@ export async function openWhole(
   // `table` takes no pattern.
   const isMissing = table?.includes("*")
     ? !catalog.tables.some(({ name }) => name.includes("*"))
-    : catalog.skipped[0]?.problem.startsWith("there is no table");
+    : catalog.skipped[0]?.isMissing;
   if (table !== undefined && isMissing) {
     throw new PermanentError(`there is no table ${table}`);
   }
   refuseSkipped(catalog.skipped);
   if (catalog.tables.length === 0) throw new PermanentError("exclude leaves no table; correct it");
   for (const grant of catalog.missingGrants) {
-    status.setWarning(
-      grant,
-      `tables without a privilege are hidden, and not read; run \`${grant}\``,
-    );
+    status.report({
+      kind: "warning",
+      key: grant,
+      text: `tables without a privilege are hidden, and not read; run \`${grant}\``,
+    });
   }
   const unversioned = catalog.tables.filter((it) => it.lacksSnapshots);
   if (unversioned.length > 0 && catalog.tables.length > 1) {
     const names = listNames(unversioned);
-    status.setWarning("engine", `no transactions in ${names}: rows can be newer than the snapshot`);
+    status.report({
+      kind: "warning",
+      key: "engine",
+      text: `no transactions in ${names}: rows can be newer than the snapshot`,
+    });
   }
   const scanner = new MysqlScanner(client, database);
   for (const it of catalog.tables) await scanner.lock(it);

@@ -137,10 +137,12 @@ async function warnOfPolicies(link: Link, subject: string, from: string, run: Ru
   if (!isHidden) return;
   // A missing privilege has the same state.
   await link.query(probe);
-  run.context.status.setWarning(
-    `policy ${subject}`,
-    `row level security applies to ${subject}, so it gives only the rows that the role may see`,
-  );
+  run.context.status.report({
+    kind: "warning",
+    key: `policy ${subject}`,
+    text:
+      `row level security applies to ${subject}, so it gives only the rows that the role may see`,
+  });
 }
 
 function whyUnreadable(table: Table, isListed: boolean): string | undefined {

@@ -1,4 +1,5 @@
 /** What the errors of the SDK mean for a stage. */
+import type { Message } from "../../base/mod.ts";
 import { PermanentError, StepUnavailableError } from "../../steps/step.ts";
 import type { BucketOptions, EncryptionOptions } from "./options.ts";
 
@@ -25,11 +26,14 @@ const REMEDIES: Readonly<Record<string, string>> = {
   InvalidToken: CREDENTIALS,
   NoSuchBucket: "create the bucket, or correct bucket and endpoint",
   InvalidBucketName: "correct bucket",
-  PermanentRedirect: "set region",
-  AuthorizationHeaderMalformed: "set region",
-  IllegalLocationConstraintException: "set region",
-  InvalidRegion: "set region",
 };
+
+const WRONG_REGION: readonly string[] = [
+  "PermanentRedirect",
+  "AuthorizationHeaderMalformed",
+  "IllegalLocationConstraintException",
+  "InvalidRegion",
+];
 
 type SdkError = Error & {
   readonly $metadata?: { readonly httpStatusCode?: number };
@@ -64,38 +68,50 @@ export function explain(
     return new ObjectError("is archived; restore it, and copy it to a new key", "unreadable");
   }
   if (name === "CredentialsProviderError") {
-    return new StepUnavailableError(
-      `${what}: no credentials (${text}); set the option credentials, or AWS_ACCESS_KEY_ID and ` +
+    return new StepUnavailableError({
+      text:
+        `${what}: no credentials (${text}); set the option credentials, or AWS_ACCESS_KEY_ID and ` +
         "AWS_SECRET_ACCESS_KEY where the node runs, or anonymous: true for a public bucket",
-    );
+      options: [["anonymous", "true"]],
+    });
   }
   const message = `${what}: ${text}${status === undefined ? "" : ` (${status} ${name})`}`;
   if (name === "AccessDenied") {
-    return new DeniedError(`${message}; ${remediesForDenial(action, options).join(", or ")}`);
+    const remedies = remediesForDenial(action, options);
+    return new DeniedError({
+      text: `${message}; ${remedies.map(({ text }) => text).join(", or ")}`,
+      options: remedies.flatMap(({ options = [] }) => options),
+    });
   }
   if (EXPIRED.includes(name)) return new StepUnavailableError(`${message}; renew the credentials`);
   // KMS also throttles, so this is no permanent error.
   if (action.startsWith("write") && /kms|encryption/i.test(`${name} ${text}`)) {
     return new StepUnavailableError(`${message}; check the options encryption and kmsKeyId`);
   }
+  if (WRONG_REGION.includes(name)) {
+    const region = error.Region ?? error.$response?.headers?.["x-amz-bucket-region"];
+    return new PermanentError(
+      region
+        ? { text: `${message}; set region: ${region}`, options: [["region", region]] }
+        : { text: `${message}; set region`, options: [["region"]] },
+    );
+  }
   if (!Object.hasOwn(REMEDIES, name)) return new StepUnavailableError(message);
-  const region = error.Region ?? error.$response?.headers?.["x-amz-bucket-region"];
-  const remedy = REMEDIES[name] === "set region" && region
-    ? `set region: ${region}`
-    : REMEDIES[name];
-  return new PermanentError(`${message}; ${remedy}`);
+  return new PermanentError(`${message}; ${REMEDIES[name]}`);
 }
 
 /** S3 does not say which condition of a policy a request has failed. */
-function remediesForDenial(action: Action, options: BucketOptions & EncryptionOptions): string[] {
-  const encryption = options.encryption === undefined
-    ? "set encryption if the bucket's policy demands it"
-    : "check encryption and kmsKeyId against the policies of bucket and key";
+function remediesForDenial(action: Action, options: BucketOptions & EncryptionOptions): Message[] {
+  const encryption: Message = options.encryption === undefined
+    ? { text: "set encryption if the bucket's policy demands it", options: [["encryption"]] }
+    : { text: "check encryption and kmsKeyId against the policies of bucket and key" };
+  const payment: Message = {
+    text: "set requesterPays: true for a requester-pays bucket",
+    options: [["requesterPays", "true"]],
+  };
   return [
-    options.anonymous ? "remove anonymous" : "grant the permission",
+    { text: options.anonymous ? "remove anonymous" : "grant the permission" },
     ...action.startsWith("write") ? [encryption] : [],
-    ...options.requesterPays || options.anonymous
-      ? []
-      : ["set requesterPays: true for a requester-pays bucket"],
+    ...options.requesterPays || options.anonymous ? [] : [payment],
   ];
 }

@@ -43,7 +43,11 @@ export class TableWarnings {
   report(): void {
     for (const [root, warning] of this.#tables) {
       const isRead = this.#folders.values().some((folder) => folder.startsWith(root));
-      this.status.setWarning(`table ${root}`, isRead ? warning : undefined);
+      this.status.report({
+        kind: "warning",
+        key: `table ${root}`,
+        text: isRead ? warning : undefined,
+      });
     }
     this.#folders.clear();
   }

@@ -3,10 +3,10 @@ import { Buffer } from "node:buffer";
 import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { SourceRecord, SourceRecords } from "../../model/record/mod.ts";
-import { FileError } from "../../steps/formats/file_text.ts";
+import { ContentError, FileError } from "../../steps/formats/file_text.ts";
 import type { FileOrigin } from "../../steps/formats/input.ts";
 import { openReader, type ReadOptions } from "../../steps/formats/record_reader.ts";
-import { warnOfSkipped } from "../../steps/formats/read_options.ts";
+import { noticesFor } from "../../steps/formats/read_options.ts";
 import { PathColumns } from "../../steps/formats/path_columns.ts";
 import { type InputFile, InputTables } from "../../steps/formats/typing/input_tables.ts";
 import { hasTyping } from "../../steps/formats/typing/typing.ts";
@@ -101,7 +101,11 @@ export class PrefixReader {
       if (intervalMs === undefined) endMs = Math.min(endMs, nowMs + 2_000);
       this.#reportMissed(missedCount);
       const isEmpty = count === 0 && from === undefined && intervalMs === undefined;
-      status.setWarning("empty", isEmpty ? `s3://${bucket}/${prefix} has no objects` : undefined);
+      status.report({
+        kind: "warning",
+        key: "empty",
+        text: isEmpty ? `s3://${bucket}/${prefix} has no objects` : undefined,
+      });
       this.#bytes.total = this.#bytes.read + survey.dueBytes;
       const isDue = survey.dueCount > 0 || pass.late.size > 0;
       const objects = pass.late.size > 0 ? undefined : survey.due;
@@ -183,11 +187,13 @@ export class PrefixReader {
       [pageCount, count] = [pageCount + 1, count + wanted.length];
     }
     this.#tables.report();
-    context.status.setWarning(
-      "hidden",
-      skipped &&
+    context.status.report({
+      kind: "warning",
+      key: "hidden",
+      text: skipped &&
         `objects such as ${skipped} are not read, since a folder starts with _ or a dot; set match to choose them`,
-    );
+      options: [["match"]],
+    });
     return { survey: survey as Survey, nowMs, pageCount, count };
   }
 
@@ -232,8 +238,8 @@ export class PrefixReader {
     let failure: string | undefined;
     try {
       const typing = this.#inputs?.typingOf(name);
-      const warn = warnOfSkipped(status, name);
-      const options = { ...this.options, follow: false, name: object.key, typing, warn };
+      const notices = noticesFor(status, name);
+      const options = { ...this.options, follow: false, name: object.key, typing, notices };
       const reader = await openReader(file, options, from?.detected || undefined);
       const extend = this.#pathColumns.open(object.key, reader.pathTypes);
       await reader.skipTo(from?.offset ?? 0);
@@ -248,17 +254,23 @@ export class PrefixReader {
         else await this.#push(read);
         this.#reportProgress(file.readUpTo);
       }
-      if (reader.waitsFor !== "") throw new FileError(`ends before ${reader.waitsFor}`);
+      if (reader.waitsFor !== "") throw new ContentError(`ends before ${reader.waitsFor}`);
     } catch (error) {
-      if (error instanceof FileError) failure = error.about(name);
-      else if (!(error instanceof ObjectError)) throw error;
+      if (error instanceof FileError) {
+        failure = error.about(name).text;
+        status.report({ kind: "error", ...error.data });
+      } else if (!(error instanceof ObjectError)) throw error;
       else if (error.kind === "unreadable") failure = `${name} ${error.message}`;
       else {
         const when = isStarted ? "while it was read; its rest is missing" : "before it was read";
         const message = `${name} ${error.message} ${when}`;
         // Without notices, only a dead letter outlives a restart.
         if (isStarted && !keepsNotices(this.run.context)) failure = message;
-        else await status.reportVanished(`${scope} ${digestOf(object)}`, message);
+        else {await status.report({
+            kind: "vanished",
+            key: `${scope} ${digestOf(object)}`,
+            text: message,
+          });}
       }
     }
     if (object.timeMs > pass.upToMs) pass.known.add(digestOf(object));
@@ -325,11 +337,13 @@ export class PrefixReader {
   #reportMissed(count: number): void {
     if (count === 0) return;
     const { bucket, prefix } = this.options;
-    this.run.context.status.setWarning(
-      `late ${this.#missedCount += count}`,
-      `${count} objects below s3://${bucket}/${prefix} are not read: they have appeared long after ` +
+    this.run.context.status.report({
+      kind: "warning",
+      key: `late ${this.#missedCount += count}`,
+      text:
+        `${count} objects below s3://${bucket}/${prefix} are not read: they have appeared long after ` +
         "their time of modification, or now fit match; copy them to new keys",
-    );
+    });
   }
 }
 

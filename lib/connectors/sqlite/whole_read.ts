@@ -83,10 +83,14 @@ async function begin(database: DatabaseSync, { context, signal }: Run): Promise<
   for (;;) {
     try {
       database.prepare("select count(*) from sqlite_schema").get();
-      return context.status.setWait("lock", undefined);
+      return context.status.report({ kind: "wait", key: "lock", text: undefined });
     } catch (error) {
       if (!isBusy(error)) throw error;
-      context.status.setWait("lock", "another connection locks the database");
+      context.status.report({
+        kind: "wait",
+        key: "lock",
+        text: "another connection locks the database",
+      });
       await sleep(context.timers, BUSY_PAUSE_MS, signal);
     }
   }
@@ -147,7 +151,7 @@ function toWholeTable(
   });
   for (const { name, type, mixture } of columns.filter((it) => it.mixture !== undefined)) {
     const warning = `column "${name}" of ${subject} has ${mixture}, so its type is ${type.kind}`;
-    status.setWarning(`${subject} ${name}`, warning);
+    status.report({ kind: "warning", key: `${subject} ${name}`, text: warning });
   }
   // SQLite allows null in a primary key, and tells 1 from '1'.
   const keyColumns = columns.filter(({ name }) => table.key.includes(name));
@@ -155,7 +159,7 @@ function toWholeTable(
   const key = isUnique ? table.key : [];
   if (!isUnique) {
     const warning = `the primary key of ${subject} has null or mixed values, so its copy has none`;
-    status.setWarning(`key of ${subject}`, warning);
+    status.report({ kind: "warning", key: `key of ${subject}`, text: warning });
   }
   const fields = columns.map(({ name, type, declared, mixture, isNotNull, sample }): Field => ({
     name,

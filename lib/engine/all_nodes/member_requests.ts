@@ -138,7 +138,9 @@ export class MemberRequestHandler {
       onOneDisk,
       manifestFile: this.options.manifestFileOf?.(pipelineId),
       ...this.#readCopies()(pipelineId),
-      stages: Object.fromEntries(stages.map(({ stageId, ...progress }) => [stageId, progress])),
+      stages: Object.fromEntries(
+        stages.map(({ stageId, totals: _, isPaused: __, ...progress }) => [stageId, progress]),
+      ),
     };
   }
 }

@@ -19,9 +19,10 @@ import {
 export const EMPTY_SUMMARY: PipelineSummary = { ledger: EMPTY_LEDGER, oldestWaiting: 0, dead: 0 };
 
 export function summarize({ ledger, onOneDisk, stages }: PipelineStats): PipelineSummary {
-  const blocked = stages.flatMap(({ stageId, blockedBy: message, blockedSince: at = 0 }) =>
-    message === undefined || isPause(message) ? [] : { stageId, message, at }
-  );
+  // Operators know of their pauses; the replicated state has them.
+  const blocked = stages.flatMap((
+    { stageId, blockedBy: message, blockedSince: at = 0, isPaused },
+  ) => message === undefined || isPaused ? [] : { stageId, message, at });
   const errors = stages.flatMap(({ stageId, lastError: message, lastErrorAt: at = 0 }) =>
     message === undefined ? [] : { stageId, message, at }
   );
@@ -47,11 +48,6 @@ export function addSummaries(a: PipelineSummary, b: PipelineSummary): PipelineSu
     lastError: b.lastError === undefined ? a.lastError : later(a.lastError, b.lastError),
     finishedSources: [...a.finishedSources ?? [], ...b.finishedSources ?? []],
   };
-}
-
-/** Operators know of their pauses; the replicated state has them. */
-function isPause(reason: string): boolean {
-  return reason === "paused" || reason.startsWith("paused:");
 }
 
 function earlier(a: StageProblem | undefined, b: StageProblem): StageProblem {

@@ -1,6 +1,11 @@
 /** What a sink evaluates for each record, without opening it. */
 import { PIPELINE_LIMITS } from "../../base/mod.ts";
-import { compileJson, EvaluationContext, EvaluationError } from "../../model/expressions/mod.ts";
+import {
+  compileJson,
+  EvaluationContext,
+  EvaluationError,
+  type Warn,
+} from "../../model/expressions/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
 import {
   annotatedSchema,
@@ -27,6 +32,7 @@ type Check = (context: EvaluationContext) => unknown;
  */
 export function recordChecker(
   { stageType, builtin, config }: Stage,
+  warn?: Warn,
 ): (record: StepRecord, nowMs: number) => StepResult {
   const kind = findStep(stageType, builtin);
   if (kind === undefined) return () => DONE;
@@ -40,7 +46,7 @@ export function recordChecker(
     });
   return (record, nowMs) => {
     try {
-      for (const check of checks) check(new EvaluationContext(record, nowMs));
+      for (const check of checks) check(new EvaluationContext(record, nowMs, warn));
       return DONE;
     } catch (error) {
       if (!(error instanceof EvaluationError)) throw error;

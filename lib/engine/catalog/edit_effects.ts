@@ -22,6 +22,8 @@ export type Backlog = {
   readonly waitingCount: number;
   /** By stage id. */
   readonly deadCounts: ReadonlyMap<string, number>;
+  /** A job has no command for offsets, and its messages call them positions. */
+  readonly isOfJob?: boolean;
 };
 
 /** Without `backlog`, only the effects of new targets, and those on offsets and mirrors. */
@@ -78,19 +80,20 @@ function effectOnOffsets(
     : undefined;
   const effect = ofOptions === undefined ? undefined : warning(`source ${id} ${ofOptions}`);
   if (own !== undefined && targetOf(own) === targetOf(source)) return effect;
+  const offsets = backlog?.isOfJob ? "positions" : "offsets";
   const isSame = (stage: Stage) => targetOf(stage) === targetOf(source);
   const former = sources.find((it) =>
     isSame(it) && !after.stages.some((stage) => stage.id === it.id && isSame(stage))
   );
   if (former !== undefined) {
     return warning(
-      `source ${id} reads its input again, since its offsets are stored under the id ${former.id}; ` +
+      `source ${id} reads its input again, since its ${offsets} are stored under the id ${former.id}; ` +
         `set id: ${former.id} to keep them`,
     );
   }
   if (effect !== undefined) return effect;
   return own === undefined ? note(`source ${id} is new, and starts without offsets`) : warning(
-    `source ${id} has another input, but keeps its offsets; give it a new id to start without them`,
+    `source ${id} has another input, but keeps its ${offsets}; give it a new id to start without them`,
   );
 }
 

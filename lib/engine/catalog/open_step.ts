@@ -5,6 +5,7 @@
 import {
   assertInvariant,
   ConveyorError,
+  findMessage,
   messageOf,
   NO_BYTES,
   STEP_LIMITS,
@@ -194,7 +195,9 @@ class Opener<T> {
 
   redactResult(result: StepResult): StepResult {
     if (result.kind !== "failed") return result;
-    return { ...result, error: this.#redactor.redact(result.error) };
+    const { error: text, options } = result;
+    if (options !== undefined) this.#context.status.report({ kind: "error", text, options });
+    return { ...result, error: this.#redactor.redact(text) };
   }
 
   redactRecord(record: SourceRecord): SourceRecord {
@@ -290,6 +293,8 @@ class Opener<T> {
   }
 
   #redactError(error: unknown): Error {
+    const data = findMessage(error);
+    if (data !== undefined) this.#context.status.report({ kind: "error", ...data });
     const message = this.#redactor.redact(messageOf(error));
     if (error instanceof StepUnavailableError) {
       const redacted =

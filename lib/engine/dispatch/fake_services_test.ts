@@ -1,4 +1,5 @@
 import { status as Code } from "@grpc/grpc-js";
+import { ConditionWarnings } from "../routing/condition_warnings.ts";
 import { DELIVERY_LIMITS, type DeliveryLimits, type Millis, seededRng } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { Deferral, StageResult } from "./core/mod.ts";
@@ -218,7 +219,11 @@ export class TestDriver {
     const plans = plan.stages.map((it) => ({ ...it, isBuiltInSink: it.isSink && hasBuiltInSinks }));
     return {
       plan: { ...plan, stages: plans },
-      router: new BatchRouter(routes, this.sentCounts, { budget, taps }),
+      router: new BatchRouter(routes, this.sentCounts, {
+        budget,
+        taps,
+        warnings: new ConditionWarnings(),
+      }),
     };
   }
 }

@@ -1,3 +1,4 @@
+import { ConditionWarnings } from "../routing/condition_warnings.ts";
 import type { Millis, NodeId } from "../../base/mod.ts";
 import type { Partition, PipelineBacklog } from "../buffer/mod.ts";
 import {
@@ -70,6 +71,9 @@ const SUSPENDED =
 export class PipelineRunner implements PipelinePorts {
   readonly driver: PipelineDriver;
   readonly sentCounts: SentCounts = new Map();
+  readonly conditionWarnings: ConditionWarnings = new ConditionWarnings((stage, text) =>
+    this.options.logger.warn(text, { pipeline: this.routes.spec.id, stage })
+  );
   #pools = new Map<string, ServicePool>();
   #passes: ReadonlyMap<string, TransformPass> = new Map();
   /** Reasons of pauses that the replicated state does not have yet, by stage. */
@@ -197,6 +201,7 @@ export class PipelineRunner implements PipelinePorts {
     this.routes = records.pipelines.get(this.backlog.pipelineId) ?? before;
     // The waiting records are sent again, along other edges.
     if (graphOf(before) !== graphOf(this.routes)) this.sentCounts.clear();
+    if (before.spec !== this.routes.spec) this.conditionWarnings.clear();
     return this.#makeVersion();
   }
 
@@ -388,7 +393,8 @@ export class PipelineRunner implements PipelinePorts {
         (stored?.pauses.get("") ?? stored?.pauses.get(id))?.reason;
       return reason === undefined ? undefined : reason === "" ? "paused" : `paused: ${reason}`;
     });
-    return { plan, router: new BatchRouter(routes, this.sentCounts, options) };
+    const routing = { ...options, warnings: this.conditionWarnings };
+    return { plan, router: new BatchRouter(routes, this.sentCounts, routing) };
   }
 
   #lendBacklog(): Backlog | undefined {

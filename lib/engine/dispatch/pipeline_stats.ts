@@ -17,6 +17,10 @@ export type StageStats = StageProgress & {
   /** Records that became dead letters since the start of the node. */
   readonly deadLettered: number;
   readonly warnings: readonly string[];
+  /** The warnings whose counts can still rise. A job prints them at its end. */
+  readonly totals: readonly string[];
+  /** Whether `blockedBy` names a pause. */
+  readonly isPaused: boolean;
 };
 
 export type PipelineStats = {
@@ -106,8 +110,9 @@ export class PipelineStatsReader {
         ...(unread > 0 && runner && heldBackWarning(stats, runner)),
         ...holderProblem(pipelineId, stage, heldSources),
         ...notices,
+        ...(notices.warnings && { warnings: [...notices.warnings, ...stats.warnings] }),
         ...(notices.isFinished && { isFinished: unacceptedCount === 0 }),
-        ...(own.length > 0 && { warnings: [...own, ...notices.warnings ?? []] }),
+        ...(own.length > 0 && { warnings: [...own, ...notices.warnings ?? [], ...stats.warnings] }),
         ...(misrouted.length > 0 && { warnings: [...misrouted, ...stats.warnings] }),
         ...(stage?.stageType === "source" && this.#diskProblem(uncopied.has(pipelineId))),
         buffered,
@@ -235,6 +240,8 @@ function statsOf(stageId: string, runner: PipelineRunner | undefined): StageStat
   const repeatWarnings = runner?.repeatWarningsOf(stageId) ?? [];
   const { health, blockage = notices?.wait } = status ?? {};
   const ofDeadLetters = health?.deadLetterCount ? runner?.noticesOf(DEAD_LETTER_STAGE) : undefined;
+  const ofDlq = (texts: readonly string[] = []) => texts.map((it) => `${it} (dlq)`);
+  const ofEngine = repeatWarnings.map(({ text }) => text);
   return {
     stageId,
     processed: health?.processedCount ?? 0,
@@ -252,9 +259,16 @@ function statsOf(stageId: string, runner: PipelineRunner | undefined): StageStat
     blockedSince: blockage?.since,
     warnings: (notices?.warnings ?? []).concat(
       health?.warning ?? [],
-      ofDeadLetters?.warnings.map((it) => `${it} (dlq)`) ?? [],
-      repeatWarnings.map(({ text }) => text),
+      ofDlq(ofDeadLetters?.warnings),
+      ofEngine,
+      runner?.conditionWarnings.of(stageId) ?? [],
     ),
+    totals: (notices?.totals ?? []).concat(
+      health?.warning ?? [],
+      ofDlq(ofDeadLetters?.totals),
+      ofEngine,
+    ),
+    isPaused: status?.blockage?.kind === "paused",
     skipped: 0,
     recordsSent: Object.fromEntries(runner?.sentCounts.get(stageId) ?? []),
   };

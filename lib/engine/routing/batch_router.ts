@@ -1,3 +1,4 @@
+import type { ConditionWarnings } from "./condition_warnings.ts";
 import { messageOf, TAP_LIMITS } from "../../base/mod.ts";
 import type { DeadLetter, Routed, StageResult } from "../dispatch/core/mod.ts";
 import {
@@ -29,6 +30,7 @@ export type SentCounts = Map<string, Map<string, number>>;
 
 export type BatchRouterOptions = {
   readonly budget: EvaluationBudget;
+  readonly warnings: ConditionWarnings;
   /** `batch` identifies the batch of the records in all stages. */
   readonly taps: { readonly isOpen: boolean; add(batch: object, call: TappedCall): void };
 };
@@ -182,12 +184,13 @@ export class BatchRouter {
     }
     const chosen = new Map<string, { positions: number[]; parts: string[] }>();
     let end = 0;
+    const warn = (text: string) => this.options.warnings.add(stageId, text);
     inputs: for (let i = 0; i < inputs.length; i++) {
       const first = end;
       end += countAt(i);
       const found: (readonly string[])[] = [];
       for (let position = first; position < end; position++) {
-        const context = budget.contextOf(outputs.at(position));
+        const context = budget.contextOf(outputs.at(position), warn);
         try {
           found.push(routes.next(stageId, context));
         } catch (error) {

@@ -1,6 +1,6 @@
 import { type Clock, PIPELINE_LIMITS, type Timers } from "../../base/mod.ts";
 import { yieldToIo } from "../../base/wait.ts";
-import { type ConditionRecord, EvaluationContext } from "../../model/expressions/mod.ts";
+import { type ConditionRecord, EvaluationContext, type Warn } from "../../model/expressions/mod.ts";
 
 /** Keeps conditions on many records from blocking the event loop. */
 export class EvaluationBudget {
@@ -9,8 +9,8 @@ export class EvaluationBudget {
   constructor(private readonly timers: Timers, private readonly clock: Clock) {}
 
   /** For the conditions on a record. */
-  contextOf(record: ConditionRecord): EvaluationContext {
-    return new EvaluationContext(record, this.clock.wall());
+  contextOf(record: ConditionRecord, warn?: Warn): EvaluationContext {
+    return new EvaluationContext(record, this.clock.wall(), warn);
   }
 
   /** Adds the cost of the conditions on a record. Returns true if the caller must `yield` now. */

@@ -142,7 +142,7 @@ function toCallError(error: unknown): ServiceCallError {
   if (error instanceof ServiceCallError) return error;
   if (error instanceof Error && "code" in error && typeof error.code === "number") {
     const details = "details" in error ? String(error.details) : error.message;
-    return new ServiceCallError(error.code as Code, connectionFailure(details) ?? details);
+    return new ServiceCallError(error.code as Code, connectionFailure(details)?.reason ?? details);
   }
   return new ServiceCallError(
     Code.INTERNAL,

@@ -62,8 +62,9 @@ export class StepService implements StageService {
       : undefined;
     this.#backoff = new SharedBackoff(options);
     const kind = findStep(stage.stageType === "sink" ? "sink" : "transform", stage.builtin);
-    const status = this.notices = new StageNotices(clock, (warning) => {
-      logger.warn(warning, { pipeline: pipelineId, stage: stage.id });
+    const status = this.notices = new StageNotices(clock, {
+      onWarning: (text) => logger.warn(text, { pipeline: pipelineId, stage: stage.id }),
+      onNotice: (notice) => access.mode.job?.onNotice?.(pipelineId, stage.id, notice),
     });
     const context = {
       ...access,

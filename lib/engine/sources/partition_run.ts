@@ -79,7 +79,7 @@ export class PartitionRun {
   stop(): void {
     // The partition may go on at another node.
     this.#report(undefined);
-    this.options.status.setWait(this.number, undefined);
+    this.options.status.report({ kind: "wait", key: this.number, text: undefined });
     this.options.status.setLag(this.number, undefined);
     this.options.status.setRetainedBytes(undefined);
     this.#abort.abort();
@@ -115,7 +115,7 @@ export class PartitionRun {
 
   #report(problem: string | undefined): void {
     if (this.#abort.signal.aborted) return;
-    this.options.status.setWait(`run ${this.number}`, problem);
+    this.options.status.report({ kind: "wait", key: `run ${this.number}`, text: problem });
   }
 
   async #read(onProgress: () => void): Promise<void> {
@@ -187,7 +187,12 @@ export class PartitionRun {
       if (!await this.#isTaken()) throw new ConveyorError("unavailable", result.reason);
       this.#skippedCount += count;
       const reason = `partition ${number}: invalid records were skipped: ${result.reason}`;
-      status.setSkipped(`run ${number}`, this.#skippedCount, reason);
+      status.report({
+        kind: "skipped",
+        key: `run ${number}`,
+        count: this.#skippedCount,
+        text: reason,
+      });
     }
     return duplicateCount;
   }

@@ -101,9 +101,15 @@ export class RunningSource {
       isJob: stepAccess.mode.job !== undefined,
       signal: this.#abort.signal,
     };
-    const status = new StageNotices(clock, (warning) => {
-      options.logger.warn(warning, { source: sourceId });
-    }, (key, message) => storeNotice(origin, key, message));
+    const status = new StageNotices(clock, {
+      onWarning: (text) => options.logger.warn(text, { source: sourceId }),
+      onNotice: (notice) => {
+        if (stepAccess.mode.job !== undefined) {
+          stepAccess.mode.job.onNotice?.(pipelineId, stage.id, notice);
+        } else if (notice.kind === "note") logger.info(notice.text);
+      },
+      store: (key, text) => storeNotice(origin, key, text),
+    });
     options.records.sourceNotices.set(sourceId, status);
     const context = {
       ...stepAccess,
@@ -171,7 +177,7 @@ export class RunningSource {
       if (this.#abort.signal.aborted) return;
       const { sourceId, logger, status, failsForGood } = this.#options;
       const message = messageOf(error);
-      status.setWait(LISTING, message);
+      status.report({ kind: "wait", key: LISTING, text: message });
       if (failsForGood(error)) this.#listingFailure = message;
       logger.warn("cannot find the partitions of the source; retrying", {
         source: sourceId,
@@ -213,7 +219,7 @@ export class RunningSource {
     await this.#retire();
     const numbers = this.#isElsewhere() ? [] : await this.#source.partitions(this.#abort.signal);
     this.#warnOfInheritedOffsets();
-    status.setWait(LISTING, undefined);
+    status.report({ kind: "wait", key: LISTING, text: undefined });
     [status.partitions, this.#listingFailure] = [numbers, undefined];
     if (this.kind.runsEverywhere) return this.#start(new Map(numbers.map((it) => [it, undefined])));
     if (this.#isUpToDate(numbers)) return;
@@ -257,7 +263,7 @@ export class RunningSource {
       );
     const warning = "continues at the offsets of a deleted pipeline with this name; to start " +
       `from the beginning, disable the pipeline, and run offsets delete ${sourceId}`;
-    status.setWarning(INHERITED, isInherited ? warning : undefined);
+    status.report({ kind: "warning", key: INHERITED, text: isInherited ? warning : undefined });
   }
 
   /** A failure does not hold up the reading. */

@@ -1,3 +1,4 @@
+import { ConditionWarnings } from "../routing/condition_warnings.ts";
 import { DELIVERY_LIMITS } from "../../base/mod.ts";
 import { systemClock, systemRng, systemTimers } from "../../base/system.ts";
 import type { CallOutcome } from "../dispatch/core/mod.ts";
@@ -78,6 +79,8 @@ export class PipelineTrial {
   readonly #passes: ReadonlyMap<string, TransformPass>;
   readonly #targets: ReadonlyMap<string, ReturnType<typeof targetFinder>>;
   readonly #context: typeof CONTEXT;
+  /** The warnings of conditions, and of the expressions of sinks. */
+  readonly #warnings = new ConditionWarnings();
 
   constructor(private readonly spec: PipelineSpec, private readonly options: TrialOptions = {}) {
     const { nowMs, answers } = options;
@@ -91,7 +94,12 @@ export class PipelineTrial {
     }));
     this.#routes = new PipelineRoutes({ ...spec, stages, deadLetter: undefined });
     const sinks = spec.stages.filter(({ stageType }) => stageType === "sink");
-    this.#sinks = new Map(sinks.map((stage) => [stage.id, recordChecker(stage)]));
+    this.#sinks = new Map(
+      sinks.map((stage) => [
+        stage.id,
+        recordChecker(stage, (text) => this.#warnings.add(stage.id, text)),
+      ]),
+    );
     this.#fields = new Map(sinks.map((stage) => [stage.id, new SinkFields(stage)]));
     this.#targets = new Map(sinks.map((stage) => [stage.id, targetFinder(stage)]));
     this.#services = new Map(
@@ -121,7 +129,10 @@ export class PipelineTrial {
     );
     const ofSinks = [...this.#fields]
       .flatMap(([id, { warnings }]) => warnings.map((it) => `${id}: ${it}`));
-    return [...ofTransforms, ...ofSinks];
+    const ofExpressions = this.spec.stages.flatMap(({ id }) =>
+      this.#warnings.of(id).map((it) => `${id}: ${it}`)
+    );
+    return [...ofTransforms, ...ofSinks, ...ofExpressions];
   }
 
   /** `encoded` enter behind the source stage. Throws TrialError. */
@@ -175,6 +186,7 @@ export class PipelineTrial {
     }];
     const router = new BatchRouter(this.#routes, new Map(), {
       budget: new EvaluationBudget(systemTimers, this.#context.clock),
+      warnings: this.#warnings,
       taps: { isOpen: true, add: (_, call) => onCall(call) },
     });
     const plan = planOf(this.#routes, CONTEXT.limits, () => undefined);

@@ -94,7 +94,7 @@ function itemsOfResponse(
   const json = new TextDecoder().decode(record.payload);
   const { items, warning } =
     findStep("source", builtin)?.itemsOfSample?.(json, fromStageConfig(config)) ?? {};
-  if (warning !== undefined) status.setWarning("items", warning);
+  if (warning !== undefined) status.report({ kind: "warning", key: "items", text: warning });
   return items?.map((item) => ({ ...record, payload: new TextEncoder().encode(item) })) ?? [record];
 }
 

@@ -81,7 +81,7 @@ function createEvaluator(
     METER.start(context, literals);
     try {
       const result = program(context);
-      if (METER.hasUsedText) context.warning = warning;
+      if (METER.hasUsedText) context.warn(warning);
       return result;
     } catch (error) {
       throw errorIn(context, error);

@@ -27,7 +27,7 @@ export function compileJson(
     const result = evaluate(context);
     try {
       if (typeof result !== "object") return jsonText(result);
-      return jsonText(result, false, () => context.warning = warning);
+      return jsonText(result, false, () => context.warn(warning));
     } catch (error) {
       throw evaluationError(expression, error, () => undefined);
     }

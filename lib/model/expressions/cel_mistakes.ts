@@ -1,5 +1,6 @@
 /** Arguments that make a call fail for every record. */
 import type { ASTNode } from "@marcbachmann/cel-js";
+import { ExpressionError } from "./evaluation_error.ts";
 import { messageOf, NO_BYTES, PIPELINE_LIMITS } from "../../base/mod.ts";
 import { compileValue, parseExpression } from "./cel.ts";
 import { constantOf, isOptionalItem, nodesIn } from "./cel_syntax.ts";
@@ -42,7 +43,7 @@ export function findMistake(expression: string): string | undefined {
       if (name === "format") tryFormat(node);
     } catch (error) {
       const message = messageOf(error);
-      return message.startsWith("cannot evaluate")
+      return error instanceof ExpressionError
         ? message
         : `${writtenName(node, name)}(): ${message}`;
     }

@@ -10,9 +10,20 @@ export class EvaluationError extends Error {
   override readonly name = "EvaluationError";
 }
 
+/** The EvaluationError of a whole expression. `cause` is the error of the part that has failed. */
+export class ExpressionError extends EvaluationError {
+  constructor(expression: string, readonly reason: string, cause?: unknown) {
+    super(`cannot evaluate ${expression}: ${reason}`, { cause });
+  }
+}
+
 /** A map lacks a key, which is the message. */
 export class MissingKeyError extends Error {
   override readonly name = "MissingKeyError";
+
+  explain(owner: string): string {
+    return `${owner} has no ${JSON.stringify(this.message)}; test optional fields with has()`;
+  }
 }
 
 /** An operator or function does not take values of these types. */
@@ -39,7 +50,7 @@ export function evaluationError(
   const shown = expression.length > SHOWN_CHARS
     ? `${expression.slice(0, SHOWN_CHARS)}…`
     : expression;
-  return new EvaluationError(`cannot evaluate ${shown}: ${reasonOf(error, whyNotJson)}`);
+  return new ExpressionError(shown, reasonOf(error, whyNotJson), error);
 }
 
 const TEXT_FOR_NUMBER =
@@ -48,8 +59,7 @@ const TEXT_FOR_NUMBER =
 function reasonOf(error: unknown, whyNotJson: () => string | undefined): string {
   const message = messageOf(error);
   if (error instanceof MissingKeyError) {
-    return whyNotJson() ??
-      `the record has no ${JSON.stringify(message)}; test optional fields with has()`;
+    return whyNotJson() ?? error.explain("the record");
   }
   if (error instanceof OverloadError && TEXT_FOR_NUMBER.test(message)) {
     return `${message}; if a number is meant, ${PARSE_HINT}`;

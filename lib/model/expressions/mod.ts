@@ -8,7 +8,7 @@ export { compileExpression, type Evaluator, featureVersionOf } from "./cel.ts";
 export type { Copy, PayloadPath, ReadText } from "./cel_copies.ts";
 export { compileJson, type JsonEvaluator } from "./cel_json.ts";
 export { findMistake } from "./cel_mistakes.ts";
-export { EvaluationError } from "./evaluation_error.ts";
+export { EvaluationError, ExpressionError, MissingKeyError } from "./evaluation_error.ts";
 export { explainPayload } from "./explain_payload.ts";
 export { EXAMPLE_PAYLOAD, FUNCTION_GROUPS } from "./functions/table.ts";
 export { parseJson } from "./json.ts";
@@ -24,5 +24,6 @@ export {
 } from "./regex.ts";
 export type { TimeParts } from "./time/directives.ts";
 export { readIso } from "./time/iso.ts";
-export { isTimeZone, toEpochMs, toPlainDate, type WarningHolder } from "./time/parts.ts";
+export { isTimeZone, toEpochMs, toPlainDate } from "./time/parts.ts";
+export type { Warn } from "./warn.ts";
 export { compilePattern, patternError } from "./time/pattern.ts";

@@ -1,4 +1,5 @@
 import { UnsignedInt } from "@marcbachmann/cel-js/evaluator";
+import type { Warn } from "./warn.ts";
 import { PIPELINE_LIMITS, type Timestamp } from "../../base/mod.ts";
 import { explainPayload } from "./explain_payload.ts";
 import { Time } from "./time/values.ts";
@@ -126,16 +127,21 @@ export class CelRecord {
   }
 }
 
+function ignore(): void {}
+
 /** Evaluation of conditions on one record. They share its parsed fields and its cost limit. */
 export class EvaluationContext {
   readonly record: ConditionRecord;
-  /** Why the result of an expression may not be what is meant. */
-  warning: string | undefined;
+
   #celRecord: CelRecord | undefined;
   #remainingSteps: number = PIPELINE_LIMITS.recordSteps;
 
-  /** `nowMs` is the wall time for `now()`. */
-  constructor(record: ConditionRecord, readonly nowMs: number | undefined = undefined) {
+  /** `nowMs` is the wall time for `now()`. `warn` gets the reasons why a result may not be what is meant. */
+  constructor(
+    record: ConditionRecord,
+    readonly nowMs: number | undefined = undefined,
+    readonly warn: Warn = ignore,
+  ) {
     this.record = record;
   }
 

@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { ConveyorError, RECORD_LIMITS, type Timestamp } from "../../base/mod.ts";
+import { ConveyorError, MessageError, RECORD_LIMITS, type Timestamp } from "../../base/mod.ts";
 import { type ConditionRecord, explainPayload, parseJson } from "../expressions/mod.ts";
 import { decodeString, ProtobufWriter } from "../../base/protobuf/mod.ts";
 import type { Delivery, DeliveryId } from "./delivery_id.ts";
@@ -24,7 +24,7 @@ const ERROR_METADATA = Buffer.from(ERROR);
 export const ENVELOPE_BYTES = 160;
 
 /** The record is at fault. */
-export class RecordError extends Error {
+export class RecordError extends MessageError {
   override readonly name = "RecordError";
 }
 

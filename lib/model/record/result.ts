@@ -1,3 +1,4 @@
+import type { Message } from "../../base/mod.ts";
 import type { StepRecord } from "./record.ts";
 
 /** What a step or a service says about one record. */
@@ -17,6 +18,8 @@ export type Result<R> =
     readonly kind: "failed";
     readonly error: string;
     readonly isRetryable: boolean;
+    /** The options that `error` names. They are not stored. */
+    readonly options?: Message["options"];
     /** The system broke on the record, and may break on any other as well. */
     readonly isInconclusive?: true;
     /** Its table, topic, URL or file refuses records. It waits, and no attempt is counted. */
@@ -36,8 +39,8 @@ export type StepResult = Result<StepRecord>;
 export const DONE: { readonly kind: "done" } = { kind: "done" };
 
 /** The record is at fault: it would fail again. */
-export function rejected(error: string): StepResult {
-  return { kind: "failed", error, isRetryable: false };
+export function rejected(error: string, options?: Message["options"]): StepResult {
+  return { kind: "failed", error, isRetryable: false, ...options && { options } };
 }
 
 /** A request with an idempotency key whose outcome is unknown. `positions`: of its records in the call. */

@@ -1,5 +1,7 @@
 /** Adds the same fields to all records of a file. A record that has one already keeps its value. */
 import { Buffer, isUtf8 } from "node:buffer";
+import type { Reporter } from "../step.ts";
+import type { Message } from "../../base/mod.ts";
 import {
   cachedByShape,
   type Field,
@@ -18,8 +20,15 @@ export type AddedField = { readonly field: Field; readonly json: string };
 type ExtendText = (text: string) => string | undefined;
 type ExtendShape = (shape: Shape | undefined) => Shape | undefined;
 
+const NO_OBJECT: Message = {
+  text:
+    "the record is not a JSON object, so it cannot get the columns in its path; set partitions: false",
+  options: [["partitions", "false"]],
+};
+
 export function addingFields(
   added: readonly AddedField[],
+  status: Reporter,
 ): (records: SourceRecords) => SourceRecords {
   const extendText = textExtender(added);
   const withFields = cachedByShape((shape): Shape => {
@@ -30,7 +39,7 @@ export function addingFields(
   const extendShape: ExtendShape = (shape) => shape && withFields(shape);
   return (records) =>
     (records instanceof SourceBatch && extendBatch(records, extendText, extendShape)) ||
-    Array.from(records, (record) => extendRecord(record, extendText, extendShape));
+    Array.from(records, (record) => extendRecord(record, extendText, extendShape, status));
 }
 
 /** Those of `names` that the payload does not have. */
@@ -90,18 +99,19 @@ function extendRecord(
   record: SourceRecord,
   extendText: ExtendText,
   extendShape: ExtendShape,
+  status: Reporter,
 ): SourceRecord {
   const { payload, sequence, metadata, shape, error } = record;
   if (error !== undefined) return record;
   const text = isUtf8(payload) ? extendText(Buffer.from(payload).toString()) : undefined;
+  if (text === undefined) status.report({ kind: "error", ...NO_OBJECT });
   return {
     sequence,
     metadata,
     payload: text === undefined ? payload : Buffer.from(text),
     shape: extendShape(shape),
     error: text === undefined
-      ? `${metadata?.get("file")}:${metadata?.get("line")}: the record is not a JSON object, so ` +
-        "it cannot get the columns in its path; set partitions: false"
+      ? `${metadata?.get("file")}:${metadata?.get("line")}: ${NO_OBJECT.text}`
       : undefined,
     // It costs a checksum of the text before it.
     get position() {

@@ -11,7 +11,7 @@ import { ByteReader, ByteWriter } from "./schemas/bytes.ts";
 import { type Decoder, SchemaError } from "./schemas/codec.ts";
 import type { Block, BlockFile } from "./block_reader.ts";
 import { BrokenCompressionError } from "./compression.ts";
-import { FileError } from "./file_text.ts";
+import { ContentError, FileError } from "./file_text.ts";
 import type { ReadableFile } from "./input.ts";
 
 const [MAGIC_BYTES, SYNC_BYTES] = [4, 16];
@@ -101,7 +101,7 @@ async function readHeader(file: ReadableFile): Promise<Header> {
       return parseHeader(bytes);
     } catch (error) {
       if (error instanceof SchemaError) {
-        throw new FileError(`its Avro schema cannot be used: ${error.message}`);
+        throw new ContentError(`its Avro schema cannot be used: ${error.message}`);
       }
       if (!(error instanceof RecordError)) throw error;
       if (bytes.length === size && size <= STEP_LIMITS.schemaBytes) continue;
@@ -124,7 +124,7 @@ function parseHeader(bytes: Buffer): Header {
   const codec = entries.get("avro.codec") ?? "null";
   const unpack = CODECS.get(codec);
   if (unpack === undefined) {
-    throw new FileError(`has the codec ${codec}; write it with deflate, snappy or zstandard`);
+    throw new ContentError(`has the codec ${codec}; write it with deflate, snappy or zstandard`);
   }
   const decoder = avroCodec([{ name: "", text: entries.get("avro.schema") ?? "" }]).open(input);
   return { decoder, unpack, sync, bytes: bytes.subarray(0, input.at) };

@@ -1,7 +1,7 @@
 /** The formats for bytes that are in memory, such as the body of a request. */
 import { Buffer } from "node:buffer";
 import { compressionOfBytes, unpackBytes } from "./compression.ts";
-import { FileError } from "./file_text.ts";
+import { ContentError, FileError } from "./file_text.ts";
 import { fileOf, type FileRecord } from "./input.ts";
 import { openReader, type ReadOptions } from "./record_reader.ts";
 
@@ -37,10 +37,13 @@ export async function readBodyRecords(
     }
     records = await reader.read("final");
   }
-  if (reader.waitsFor !== "") throw new FileError(`it ends before ${reader.waitsFor}`);
+  if (reader.waitsFor !== "") throw new ContentError(`it ends before ${reader.waitsFor}`);
   return all;
 }
 
 function tooLarge(maxBytes: number): FileError {
-  return new FileError(`unpacks to more than ${maxBytes} bytes, which is the limit`);
+  return new FileError({
+    text: `unpacks to more than ${maxBytes} bytes, which is the limit`,
+    code: "unpacked_too_large",
+  });
 }

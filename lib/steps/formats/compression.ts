@@ -97,9 +97,11 @@ export function unpack(name: Compression, read: Read): Read {
     unpackedBytes += bytes.length;
     const { gzipRatio, gzipFreeBytes } = STEP_LIMITS;
     if (unpackedBytes > Math.max(gzipFreeBytes, gzipRatio * packedBytes)) {
-      throw new FileError(
-        `unpacks to more than ${gzipRatio} times its size, which is the limit; unpack it yourself`,
-      );
+      throw new FileError({
+        text:
+          `unpacks to more than ${gzipRatio} times its size, which is the limit; unpack it yourself`,
+        code: "unpacked_too_large",
+      });
     }
     return bytes;
   };

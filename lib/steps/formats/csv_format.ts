@@ -12,6 +12,7 @@ import {
 } from "./csv_header.ts";
 import { readRow } from "./csv_row.ts";
 import {
+  ContentError,
   type Cut,
   cutAt,
   type DetectFormat,
@@ -69,10 +70,13 @@ class CsvFormat implements RecordFormat {
         .length;
     const hasHeader = header ?? (columns === undefined || sameCount === columns.length);
     if (columns === undefined && first?.error !== undefined) {
-      throw new FileError(`the header ${textOf(text, first)}: ${first.error}`);
+      throw new ContentError(`the header ${textOf(text, first)}: ${first.error}`);
     }
     if (columns === undefined && values.some((name) => name.includes("\0"))) {
-      throw new FileError("is not text; set encoding if it is UTF-16");
+      throw new FileError({
+        text: "is not text; set encoding if it is UTF-16",
+        options: [["encoding"]],
+      });
     }
     const names = columns ?? nameColumns(hasHeader ? values : values.map(() => ""));
     const data = rows.slice(hasHeader ? 1 : 0);
@@ -138,16 +142,20 @@ class CsvFormat implements RecordFormat {
   #check(values: readonly string[]): void {
     const prefixes = this.#prefixes;
     if (this.#doubtful !== undefined && values.join() === this.#doubtful) {
-      throw new RecordError("the row looks like a header; set header to true or false");
+      throw new RecordError({
+        text: "the row looks like a header; set header to true or false",
+        options: [["header"]],
+      });
     }
     // An empty value at the end can also come from a delimiter within another value.
     const isTrailing = this.#hasTrailingDelimiters && filledWidthOf({ values }) <= prefixes.length;
     if (values.length < this.#namedCount || (values.length > prefixes.length && !isTrailing)) {
       const count = `${values.length} ${values.length === 1 ? "value" : "values"}`;
       const columns = `${this.#namedCount} ${this.#namedCount === 1 ? "column" : "columns"}`;
-      throw new RecordError(
-        `the row has ${count} for ${this.#hint && "the "}${columns}${this.#hint}`,
-      );
+      throw new RecordError({
+        text: `the row has ${count} for ${this.#hint && "the "}${columns}${this.#hint}`,
+        options: this.#hint === "" ? undefined : [["skipRows"]],
+      });
     }
   }
 

@@ -1,6 +1,6 @@
 /** Finds the delimiter and the columns of a CSV file, and refuses to guess where that is ambiguous. */
 import { readRow, type Row } from "./csv_row.ts";
-import { FileError, type FileText, quote } from "./file_text.ts";
+import { ContentError, type FileText, quote } from "./file_text.ts";
 
 export type CsvOptions = {
   readonly delimiter?: string | undefined;
@@ -28,7 +28,7 @@ export function readCsvHead(
 ): CsvHead | undefined {
   const first = head.skipEmptyLines(0);
   const lineEnd = head.lineEnd(first);
-  if (lineEnd < 0 && head.ending === "more") throw new FileError("the first row is too long");
+  if (lineEnd < 0 && head.ending === "more") throw new ContentError("the first row is too long");
   if (lineEnd < 0) return undefined;
   const [, announced] = /^"?sep=(.)"?[,;\t]*$/i.exec(head.chars.slice(first, lineEnd)) ?? [];
   const start = announced === undefined ? first : head.nextLine(lineEnd);
@@ -83,10 +83,11 @@ function chooseDelimiter(
   if (second === undefined || best.delimiter === "\t") return best;
   if (second.delimiter === "|" && widthOf(best.rows[0]) > widthOf(second.rows[0])) return best;
   const [one, other] = [best, second].map(({ delimiter }) => JSON.stringify(delimiter));
-  throw new FileError(
-    `both ${one} and ${other} can separate the columns ${textOf(head, best.rows[0]!)}; set ` +
+  throw new ContentError({
+    text: `both ${one} and ${other} can separate the columns ${textOf(head, best.rows[0]!)}; set ` +
       `delimiter: ${other} or delimiter: ${one}`,
-  );
+    options: [["delimiter", other], ["delimiter", one]],
+  });
 }
 
 /** The delimiter whose table starts first. Decimal commas also look like a table, but without the header. */
@@ -110,13 +111,17 @@ function checkHeader(head: FileText, { rows }: CsvHead): void {
   const table = findTable(rows) ?? findBelowPaddedTitle(rows);
   if (header === undefined || table === undefined) return;
   const above = head.countLineBreaks(0, table.start);
-  throw new FileError(
-    `the first row, ${textOf(head, header)}, does not name the ${widthOf(table)} columns of the ` +
+  throw new ContentError({
+    text:
+      `the first row, ${textOf(head, header)}, does not name the ${
+        widthOf(table)
+      } columns of the ` +
       `rows below it; if it is a title, skip ${above} more ${
         above === 1 ? "line" : "lines"
       } with ` +
       "skipRows, else set header: true",
-  );
+    options: [["skipRows"], ["header", "true"]],
+  });
 }
 
 /** The first of the rows at the end that are all wider than the first row. */

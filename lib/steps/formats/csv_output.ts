@@ -1,5 +1,5 @@
 /** Records as rows of a CSV file. */
-import { STEP_LIMITS } from "../../base/mod.ts";
+import { findMessage, STEP_LIMITS } from "../../base/mod.ts";
 import { OutputNotices, shortValue } from "../changed_values.ts";
 import { parseCsvRow } from "../csv.ts";
 import type { Work } from "../in_slices.ts";
@@ -142,6 +142,7 @@ export class CsvOutput {
           JSON.stringify(column)
         }, where that also ` +
         `means ${first}; set quoteEmpty to true to keep them apart, or to false`,
+      [["quoteEmpty"]],
     );
   }
 
@@ -176,6 +177,7 @@ export class CsvOutput {
           `given a leading ' in column ${JSON.stringify(column)}, such as ${
             shortValue(JSON.stringify(text))
           }, which a spreadsheet would run as a formula; to write them unchanged, set escapeFormulas: false`,
+        [["escapeFormulas", "false"]],
       );
     }
     return this.#quote(`'${text}`);
@@ -196,9 +198,11 @@ function addFields(
   const added = new Set(names.filter((name) => !indexes.has(name)));
   const count = columns.length + added.size;
   if (count > STEP_LIMITS.csvColumns) {
-    throw new RecordError(
-      `the file would have ${count} columns; the limit is ${STEP_LIMITS.csvColumns}; set columns, or remove fields`,
-    );
+    throw new RecordError({
+      text:
+        `the file would have ${count} columns; the limit is ${STEP_LIMITS.csvColumns}; set columns, or remove fields`,
+      options: [["columns"]],
+    });
   }
   for (const key of added) indexes.set(key, columns.push(key) - 1);
 }
@@ -212,7 +216,7 @@ function attempt<T>(task: () => T): T | StepResult {
     return task();
   } catch (error) {
     if (error instanceof RecordError || error instanceof InvalidJsonError) {
-      return rejected(error.message);
+      return rejected(error.message, findMessage(error)?.options);
     }
     throw error;
   }

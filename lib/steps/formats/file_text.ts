@@ -1,5 +1,6 @@
 /** What the formats of files have in common. They are pure: they get a part of a file and cut it. */
 import { Buffer, isAscii, isUtf8 } from "node:buffer";
+import { type Message, MessageError } from "../../base/mod.ts";
 import { type LayoutMatcher, RecordError, type Row } from "../../model/record/mod.ts";
 import type { LinePattern } from "./typing/pattern_chain.ts";
 import type { TableLabel } from "./typing/typing.ts";
@@ -17,13 +18,20 @@ export type Ending =
   /** Nothing. */
   | "final";
 
-/** The file cannot be read with the options of its source. */
-export class FileError extends Error {
+/** The file cannot be read with the options of its source. The message follows its name: "is empty". */
+export class FileError extends MessageError {
   override readonly name = "FileError";
 
   /** The message with the name of the file. */
-  about(file: string): string {
-    return `${file}${/^(is|does|unpacks) /.test(this.message) ? "" : ":"} ${this.message}`;
+  about(file: string): Message {
+    return { ...this.data, text: `${file} ${this.message}` };
+  }
+}
+
+/** A FileError whose message follows the name of the file and a colon. */
+export class ContentError extends FileError {
+  override about(file: string): Message {
+    return super.about(`${file}:`);
   }
 }
 
@@ -33,6 +41,8 @@ export type Cut = {
   readonly end: number;
   readonly payload?: Uint8Array;
   readonly error?: string;
+  /** The source of `error`, if it was thrown. */
+  readonly cause?: RecordError;
   /** It could have gone on if the file had not ended. */
   readonly isOpenEnded?: boolean;
 };
@@ -169,10 +179,14 @@ export class FileText {
     } catch (error) {
       if (!(error instanceof TypeError)) throw error;
     }
-    throw new RecordError(
-      `is not valid ${this.decoder?.encoding ?? "UTF-8"}; set encoding to that of the file, such ` +
+    throw new RecordError({
+      text:
+        `is not valid ${
+          this.decoder?.encoding ?? "UTF-8"
+        }; set encoding to that of the file, such ` +
         "as windows-1252",
-    );
+      options: [["encoding"]],
+    });
   }
 
   #find(character: string, from: number): number {
@@ -193,7 +207,7 @@ export function cutAt(
     return payload === undefined ? { end } : { end, payload, isOpenEnded };
   } catch (error) {
     if (!(error instanceof RecordError)) throw error;
-    return { end, error: error.message, isOpenEnded };
+    return { end, error: error.message, cause: error, isOpenEnded };
   }
 }
 

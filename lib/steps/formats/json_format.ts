@@ -151,7 +151,10 @@ function toPayload(text: FileText, start: number, end: number): Uint8Array {
     JSON.parse(json);
   } catch (error) {
     if (!/^\s*(\{|\[\s*["[{])/.test(json)) {
-      throw new RecordError("is not JSON; set format to csv, text or raw for other files");
+      throw new RecordError({
+        text: "is not JSON; set format to csv, text or raw for other files",
+        options: [["format"]],
+      });
     }
     const cause = (error as Error).message.replace(/ in JSON at .*|, (\.\.\.)?".*/s, "");
     throw new RecordError(`is not valid JSON: ${cause[0]?.toLowerCase()}${cause.slice(1)}`);

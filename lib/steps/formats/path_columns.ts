@@ -63,10 +63,13 @@ export class PathColumns {
     const stored = new Map(
       Object.entries(STORED_TYPES.safeParse(parseJson(storedTypes)).data ?? {}),
     );
-    return addingFields(Array.from(columns, ([name, value]) => {
-      const type = stored.get(name) ?? this.#inferred.get(name) ?? STRING;
-      return toField({ name, type, isNullable: true }, value);
-    }));
+    return addingFields(
+      Array.from(columns, ([name, value]) => {
+        const type = stored.get(name) ?? this.#inferred.get(name) ?? STRING;
+        return toField({ name, type, isNullable: true }, value);
+      }),
+      this.status,
+    );
   }
 
   #warn(path: string, names: readonly string[], records: SourceRecords): SourceRecords {
@@ -74,12 +77,14 @@ export class PathColumns {
     const lacked = first === undefined || first.error ? [] : lackedBy(first.payload, names);
     if (lacked.length === 0) return records;
     this.#hasWarned = true;
-    this.status.setWarning(
-      "partitions",
-      `the records lack ${lacked.join(", ")}, which only the path has, as in ${
+    this.status.report({
+      kind: "warning",
+      key: "partitions",
+      text: `the records lack ${lacked.join(", ")}, which only the path has, as in ${
         path.slice(0, path.lastIndexOf("/") + 1)
       }; set partitions: true to read these columns, or false to ignore them`,
-    );
+      options: [["partitions", "true"]],
+    });
     return records;
   }
 }

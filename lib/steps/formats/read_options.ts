@@ -1,10 +1,22 @@
+import type { RecordError } from "../../model/record/mod.ts";
 import type { StepStatus } from "../step.ts";
 import type { CsvOptions } from "./csv_header.ts";
 import type { Typing, TypingOptions } from "./typing/typing.ts";
 
-/** For `FormatOptions.warn`. A warning names the last input of which the same was skipped. */
-export function warnOfSkipped(status: StepStatus, input: string): (text: string) => void {
-  return (text) => status.setWarning(`skipped ${text}`, `${input}: ${text}`);
+/** What the reader of one input reports. */
+export type ReadNotices = {
+  /** A part of the input is not read. The warning names the last input with the same text. */
+  onSkipped(text: string): void;
+  /** A record becomes a dead letter. */
+  onError(error: RecordError): void;
+};
+
+export function noticesFor(status: StepStatus, input: string): ReadNotices {
+  return {
+    onSkipped: (text) =>
+      status.report({ kind: "warning", key: `skipped ${text}`, text: `${input}: ${text}` }),
+    onError: ({ data }) => data.options && status.report({ kind: "error", ...data }),
+  };
 }
 
 /** What a format gets to read a file. */
@@ -18,8 +30,8 @@ export type FormatOptions = CsvOptions & TypingOptions & {
   readonly maxMemoryBytes?: number;
   /** Applies the options of `TypingOptions`. */
   readonly typing?: Typing | undefined;
-  /** Gets what was skipped, if there is no `typing` to note it. */
-  readonly warn?: ((text: string) => void) | undefined;
+  /** With a `typing`, that notes what was skipped instead. */
+  readonly notices?: ReadNotices | undefined;
   /** Ends a first pass, which can read for long without a record. */
   readonly signal?: AbortSignal | undefined;
 };

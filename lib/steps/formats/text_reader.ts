@@ -1,4 +1,5 @@
 import { Buffer } from "node:buffer";
+import type { FormatOptions } from "./read_options.ts";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { type Fit, type LayoutMatcher, MAX_MATCHED_CHARS } from "../../model/record/mod.ts";
 import { advance, FileRecords } from "./file_records.ts";
@@ -11,7 +12,7 @@ const READ_BYTES = STEP_LIMITS.pushBytes / 4;
 const EMPTY = Buffer.alloc(0);
 const START: Mark = { offset: 0, lineBreaks: 0, checksum: 0 };
 
-type TextOptions = {
+type TextOptions = Pick<FormatOptions, "notices"> & {
   readonly detectFormat: DetectFormat;
   readonly encoding?: string | undefined;
   readonly skipRows: number;
@@ -189,6 +190,7 @@ export class TextReader implements RecordReader {
       const line = lineBreaks + 1;
       const end = at = text.lineEnd(cut.end) === cut.end ? text.nextLine(cut.end) : cut.end;
       const count = lineBreaks += text.countLineBreaks(start, end);
+      if (cut.cause !== undefined) this.options.notices?.onError(cut.cause);
       const payload = cut.error === undefined ? cut.payload : bytes.subarray(start, cut.end);
       if (payload !== undefined) {
         const endsFile = cut.isOpenEnded && ending !== "more" && ending !== "limit";

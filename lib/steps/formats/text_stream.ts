@@ -1,5 +1,6 @@
 /** The text of a file: unpacked if it is compressed, and as UTF-8 if it is UTF-16. */
 import { Buffer } from "node:buffer";
+import type { NamedOption } from "../../base/mod.ts";
 import { compressionOfBytes, type Read, unpack } from "./compression.ts";
 import { FileError } from "./file_text.ts";
 import type { ReadableFile } from "./input.ts";
@@ -27,8 +28,11 @@ const EMPTY = Buffer.alloc(0);
 const OVERLAP_BYTES = KIB;
 
 /** Files that are not text, by their first bytes. */
-const BINARY_FORMATS: readonly (readonly [RegExp, string])[] = [
-  [/^504b0304/, "a zip archive or an Excel workbook; unpack it, or read it with format: xlsx"],
+const BINARY_FORMATS: readonly (readonly [RegExp, string, NamedOption[]?])[] = [
+  [/^504b0304/, "a zip archive or an Excel workbook; unpack it, or read it with format: xlsx", [[
+    "format",
+    "xlsx",
+  ]]],
   [
     /^d0cf11e0/,
     "an old or encrypted Excel workbook; save it as .xlsx without a password, or as CSV",
@@ -57,7 +61,7 @@ export async function openText(
   const head = await bytes(64 * KIB);
   const hex = head.subarray(0, 16).toHex();
   const binary = BINARY_FORMATS.find(([magic]) => magic.test(hex));
-  if (binary !== undefined) throw new FileError(`is ${binary[1]}`);
+  if (binary !== undefined) throw new FileError({ text: `is ${binary[1]}`, options: binary[2] });
   const name = encodingOf(hex, head, encoding);
   const read = prepend(head, bytes);
   const isUtf16 = name.startsWith("utf-16");

@@ -44,11 +44,13 @@ export class ChangeLog {
     const name = `${metadata.get("schema")}.${metadata.get("table")}`;
     const first = this.#tables.get(target).name ??= name;
     if (first === name) return;
-    status.setWarning(
-      "tables",
-      `tables ${first} and ${name} go to the same files, so no query gives either; write to ` +
+    status.report({
+      kind: "warning",
+      key: "tables",
+      text:
+        `tables ${first} and ${name} go to the same files, so no query gives either; write to ` +
         "${record.metadata.schema}/${record.metadata.table}/",
-    );
+    });
   }
 }
 
@@ -78,11 +80,16 @@ export function warnOfUnchanged(records: RecordList, status: StepStatus): void {
   for (const { metadata } of records) {
     const unchanged = metadata.get("unchanged");
     if (unchanged === undefined) continue;
-    return status.setWarning(
-      "unchanged",
-      `an update of table ${metadata.get("table")} lacks the large values of ${unchanged}, which ` +
+    return void status.report({
+      kind: "warning",
+      key: "unchanged",
+      text:
+        `an update of table ${
+          metadata.get("table")
+        } lacks the large values of ${unchanged}, which ` +
         "did not change and are written as null; set changes: true, or give the table replica " +
         "identity full",
-    );
+      options: [["changes", "true"]],
+    });
   }
 }

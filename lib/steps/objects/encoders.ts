@@ -105,20 +105,22 @@ export class Encoders {
     for (const [name, type] of types) {
       const old = before?.get(name) ?? type;
       if (old === type || type === "null") continue;
-      status.setWarning(
-        `type ${name}`,
-        `column ${name} is ${type} in ${
-          target || "the new files"
-        }, but ${old} in earlier files, to which a ` +
+      status.report({
+        kind: "warning",
+        key: `type ${name}`,
+        text:
+          `column ${name} is ${type} in ${
+            target || "the new files"
+          }, but ${old} in earlier files, to which a ` +
           "reader can round it; read them with union_by_name, and give the column its type in schema",
-      );
+      });
     }
   }
 
   /** After each call. */
   report(status: StepStatus): void {
     this.#notices.report(status);
-    status.setWarning("types", this.#conflict);
+    status.report({ kind: "warning", key: "types", text: this.#conflict });
   }
 
   /** The line that the encoder needs later, or why it refuses the record. */

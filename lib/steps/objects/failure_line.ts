@@ -18,11 +18,12 @@ export function withFailure(record: StepRecord): StepRecord {
 
 export function warnOfMissingReasons(records: RecordList, status: StepStatus): void {
   if (records.length === 0 || !records.at(0).metadata.has("conveyor.attempts")) return;
-  status.setWarning(
-    "reasons",
-    "dead letters are written without their reason, stage and id; set `reasons: true`, or " +
+  status.report({
+    kind: "warning",
+    key: "reasons",
+    text: "dead letters are written without their reason, stage and id; set `reasons: true`, or " +
       "`reasons: false` for the payload alone",
-  );
+  });
 }
 
 function payloadField(payload: Uint8Array): string {

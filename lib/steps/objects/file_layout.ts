@@ -63,7 +63,7 @@ export class FileLayout {
 
   *place(given: RecordList, { clock, status }: StepContext): Work<Placed> {
     const { target, kind, changes, hasColumns, reasons } = this.options;
-    const { targetAt, results } = yield* findTargets(given, target, FILE_NAME, clock);
+    const { targetAt, results } = yield* findTargets(given, target, FILE_NAME, { clock, status });
     if (changes === undefined && hasColumns) warnOfUnchanged(given, status);
     if (reasons === undefined && this.options.offersReasons) warnOfMissingReasons(given, status);
     if (this.#folders === undefined && this.#log === undefined && !reasons) {

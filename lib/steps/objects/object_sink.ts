@@ -87,7 +87,7 @@ class ObjectSink implements JobOutput {
         return found.results as StepResult[];
       } catch (error) {
         const Kind = error instanceof PermanentError ? PermanentError : StepUnavailableError;
-        throw new Kind((error as Error).message, found.results);
+        throw Object.assign(new Kind((error as Error).message, found.results), { cause: error });
       } finally {
         encoders.report(context.status);
       }
@@ -212,11 +212,13 @@ class ObjectSink implements JobOutput {
 
   #overflow(round: Round): void {
     round.flush();
-    this.context.status.setWarning(
-      "objects",
-      `records go to more than ${STEP_LIMITS.openObjects} places at a time, so the objects are ` +
+    this.context.status.report({
+      kind: "warning",
+      key: "objects",
+      text:
+        `records go to more than ${STEP_LIMITS.openObjects} places at a time, so the objects are ` +
         "small; if that is not meant, use a value with fewer variants",
-    );
+    });
   }
 
   get #openRound(): Round | undefined {

@@ -89,7 +89,7 @@ export class Round implements Hold {
       this.state = "lost";
       if (writtenCount > 0) this.#warnOfRepeats(writtenCount);
     }
-    context.status.setWait(this.#notice, undefined);
+    context.status.report({ kind: "wait", key: this.#notice, text: undefined });
     this.error = undefined;
     await objects.close().catch(() => {});
     objects.byKey.clear();
@@ -101,8 +101,8 @@ export class Round implements Hold {
       `the records of ${count} ${count === 1 ? "object" : "objects"} are written a second ` +
       "time: a stop or an edit came while the sink could not write the others of the same interval";
     // A job that stops no longer reads the status.
-    if (job === undefined) status.setWarning(Symbol(), warning);
-    else job.note?.(`${pipelineId}/${stageId}: ${warning}`);
+    if (job === undefined) status.report({ kind: "warning", key: Symbol(), text: warning });
+    else status.report({ kind: "note", text: `${pipelineId}/${stageId}: ${warning}` });
   }
 
   async #retry(attempt: () => Promise<void>, maxPauseMs: Millis): Promise<void> {
@@ -115,7 +115,7 @@ export class Round implements Hold {
         signal.throwIfAborted();
         await attempt();
         [this.state, this.error] = ["pending", undefined];
-        return status.setWait(this.#notice, undefined);
+        return status.report({ kind: "wait", key: this.#notice, text: undefined });
       } catch (thrown) {
         if (signal.aborted || this.#isRetired) throw thrown;
         const error = thrown as Error;
@@ -124,7 +124,7 @@ export class Round implements Hold {
           context.logger.warn("cannot write an object; retrying", fields);
         }
         [this.state, this.error] = ["failing", error];
-        status.setWait(this.#notice, error.message);
+        status.report({ kind: "wait", key: this.#notice, text: error.message });
         if (error instanceof PermanentError) {
           mode.job?.onPermanentError?.(pipelineId, stageId, redact(error.message));
         }

@@ -61,7 +61,8 @@ export function replacedTarget(
 }
 
 export function targetHasData(target: string): PermanentError {
-  return new PermanentError(`${target} has data, so nothing is written to it with requireEmpty`);
+  const text = `${target} has data, so nothing is written to it with requireEmpty`;
+  return new PermanentError({ text, code: "target_has_data", subject: target });
 }
 
 /** The target of the records with this metadata. Throws EvaluationError. */

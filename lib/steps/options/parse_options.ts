@@ -10,6 +10,7 @@ import {
   formatPath,
   issueMessage,
   valueAt,
+  withoutValue,
 } from "../../base/config/mod.ts";
 import type { z } from "zod";
 import type { Finding, StepKind } from "../step.ts";
@@ -158,8 +159,6 @@ function fieldErrors(
   }
   const message = issueMessage(issue, valueAt(value, issue.path));
   // An invalid URL can have a password anywhere.
-  const shown = isSecret || issue.path.at(-1) === "url"
-    ? message.replace(/, got .*$/s, "")
-    : message;
+  const shown = isSecret || issue.path.at(-1) === "url" ? withoutValue(message) : message;
   return [{ path: formatPath(issue.path), message: shown }];
 }

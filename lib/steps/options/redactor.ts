@@ -98,18 +98,16 @@ export class Redactor {
 
   wrapStatus(status: StepStatus): StepStatus {
     return {
-      setWait: (key, reason) => status.setWait(key, reason && this.redact(reason)),
-      setWarning: (key, message) => status.setWarning(key, message && this.redact(message)),
-      addChanged: (key, count, change) => status.addChanged(key, count, this.redact(change)),
+      report: (notice) =>
+        status.report(
+          notice.text === undefined ? notice : { ...notice, text: this.redact(notice.text) },
+        ),
       setFinished: (partition, isFinished) => status.setFinished(partition, isFinished),
       setProgress: (...progress) => status.setProgress(...progress),
       setLag: (partition, lag) =>
         status.setLag(partition, lag && { ...lag, name: this.redact(lag.name) }),
       setRetainedBytes: (bytes) => status.setRetainedBytes(bytes),
       setLogLag: (lag) => status.setLogLag(lag),
-      setSkipped: (key, count, reason) =>
-        status.setSkipped(key, count, reason && this.redact(reason)),
-      reportVanished: (key, message) => status.reportVanished(key, this.redact(message)),
     };
   }
 

@@ -28,7 +28,11 @@ export class ReferencedValues {
     if (!("file" in reference)) return text;
     this.#files.push({ file: reference.file, use, text });
     this.#checkedAt = this.context.clock.monotonic();
-    this.context.status.setWarning(`reference ${reference.file}`, undefined);
+    this.context.status.report({
+      kind: "warning",
+      key: `reference ${reference.file}`,
+      text: undefined,
+    });
     return text;
   }
 
@@ -47,7 +51,7 @@ export class ReferencedValues {
       const warning = result instanceof Error
         ? `${result.message}; the step keeps the previous value until the file has a new one`
         : undefined;
-      this.context.status.setWarning(`reference ${file}`, warning);
+      this.context.status.report({ kind: "warning", key: `reference ${file}`, text: warning });
     }
     return !isSame && second.every((it) => typeof it === "string");
   }

@@ -4,14 +4,14 @@
  * - Schema: `text.transform(parseTemplate)`, or `template()`. It accepts every string: one with an invalid
  *   `${…}` is fixed text, as in the releases without templates, so that a stored pipeline goes on running.
  * - `check` of the step: `checkTemplate("table", written.table)` refuses such a string in a new pipeline.
- * - Per call: `findTargets(records, template, rule, clock)`, or `template.render(context, rule)` for one
+ * - Per call: `findTargets(records, template, rule, context)`, or `template.render(context, rule)` for one
  *   record. `template.fixed` is the text if it has no expression.
  * - `rule` says what one value may be in this kind of target. It never sees the text around the values.
  * - `${"$"}{` is a literal `${`.
  * - `OpenTargets` (open_targets.ts) bounds what a sink keeps per target.
  */
 import * as z from "zod";
-import { type Clock, PIPELINE_LIMITS } from "../../base/mod.ts";
+import { PIPELINE_LIMITS } from "../../base/mod.ts";
 import {
   compileJson,
   EvaluationContext,
@@ -20,7 +20,7 @@ import {
 } from "../../model/expressions/mod.ts";
 import type { Work } from "../in_slices.ts";
 import type { RecordList } from "../../model/record/mod.ts";
-import { type Finding, rejected, type StepResult } from "../step.ts";
+import { type Finding, rejected, type StepContext, type StepResult, warnOnce } from "../step.ts";
 import { checkExpression } from "./check_expression.ts";
 import type { ValueRule } from "./value_rule.ts";
 
@@ -166,16 +166,17 @@ export function* findTargets(
   records: RecordList,
   template: Template,
   rule: ValueRule,
-  clock: Clock,
+  { clock, status }: Pick<StepContext, "clock" | "status">,
 ): Work<Targeted> {
   const results = new Array<StepResult | undefined>(records.length).fill(undefined);
   const [{ fixed }, nowMs] = [template, clock.wall()];
   if (fixed !== undefined) return { targetAt: () => fixed, results };
+  const warn = warnOnce(status);
   const targets = new Array<string>(records.length).fill("");
   for (let i = 0; i < records.length; i++) {
     yield;
     try {
-      targets[i] = template.render(new EvaluationContext(records.at(i), nowMs), rule);
+      targets[i] = template.render(new EvaluationContext(records.at(i), nowMs, warn), rule);
     } catch (error) {
       if (!(error instanceof EvaluationError)) throw error;
       results[i] = rejected(error.message);

@@ -1,16 +1,15 @@
 import assert from "node:assert/strict";
 import { RecordList } from "../../model/record/mod.ts";
-import { record } from "../fixtures_test.ts";
+import { record, testContext } from "../fixtures_test.ts";
 import { OpenTargets } from "./open_targets.ts";
 import { checkTemplate, findTargets, parseTemplate } from "./template.ts";
 import type { ValueRule } from "./value_rule.ts";
 
 const RULE: ValueRule = { refuse: (value) => value.includes("/") ? "contains a slash" : undefined };
-const CLOCK = { wall: () => 0, monotonic: () => 0 };
 
 function targetsOf(source: string, ...payloads: string[]) {
   const records = payloads.map((payload) => record(payload));
-  const work = findTargets(RecordList.of(records), parseTemplate(source), RULE, CLOCK);
+  const work = findTargets(RecordList.of(records), parseTemplate(source), RULE, testContext());
   let next = work.next();
   while (!next.done) next = work.next();
   const { targetAt, results } = next.value;

@@ -99,7 +99,7 @@ class Dedupe {
       if (EMPTY_KEY.test(json)) return [record];
       this.#hasKeys = true;
       const id = idOf(record);
-      if (id === undefined) values.warning = UNNUMBERED;
+      if (id === undefined) values.warn(UNNUMBERED);
       return id === undefined || this.#isFirst(json, id, record) ? [record] : [];
     }, (count, _, pass) => this.#around(count, pass));
   }
@@ -120,9 +120,15 @@ class Dedupe {
       throw new StepUnavailableError("a partition has moved, so the records are compared again");
     }
     const isIncomplete = this.#nowMs < this.#seen.isIncompleteUntil;
-    status.setWarning("maxKeys", isIncomplete ? this.#explainForgetting() : undefined);
-    status.setWarning("unknown", this.#unknown?.warningAt(this.#nowMs));
-    if (this.#hasRecords) status.setWarning("key", this.#hasKeys ? undefined : NO_KEY);
+    status.report({
+      kind: "warning",
+      key: "maxKeys",
+      text: isIncomplete ? this.#explainForgetting() : undefined,
+    });
+    status.report({ kind: "warning", key: "unknown", text: this.#unknown?.warningAt(this.#nowMs) });
+    if (this.#hasRecords) {
+      status.report({ kind: "warning", key: "key", text: this.#hasKeys ? undefined : NO_KEY });
+    }
     return outcome;
   }
 

@@ -5,7 +5,7 @@ import { sleep } from "../../base/wait.ts";
 import { formatValue } from "../../base/config/mod.ts";
 import { transform } from "../define_step.ts";
 import { extensionOf } from "../formats/formats.ts";
-import { warnOfSkipped } from "../formats/read_options.ts";
+import { noticesFor } from "../formats/read_options.ts";
 import { FileError } from "../formats/file_text.ts";
 import { toKey } from "./lookup/lookup_key.ts";
 import { LookupTable } from "./lookup/lookup_table.ts";
@@ -197,7 +197,11 @@ class CurrentTable {
       const restMs = STEP_LIMITS.lookupRestMs - Math.abs(clock.wall() - state.changedMs);
       if (restMs > 0) await sleep(timers, restMs, signal);
       if (!isSameState(state, await file.readState())) {
-        return status.setWait(name, `waiting until ${name} is written completely`);
+        return status.report({
+          kind: "wait",
+          key: name,
+          text: `waiting until ${name} is written completely`,
+        });
       }
       const isTsv = format === undefined && extensionOf(name) === "tsv";
       const table = await LookupTable.read(file, {
@@ -207,14 +211,18 @@ class CurrentTable {
         keyColumns,
         freeMemoryBytes,
         grantedBytes: this.#granted.bytes,
-        warn: warnOfSkipped(status, name),
+        notices: noticesFor(status, name),
       });
       this.#granted.bytes = Math.max(this.#granted.bytes, table.takenBytes);
       [this.current, this.#state] = [table, state];
-      status.setWarning(name, table.warning && `${name}: ${table.warning}`);
-      status.setWait(name, undefined);
+      status.report({
+        kind: "warning",
+        key: name,
+        text: table.warning && `${name}: ${table.warning}`,
+      });
+      status.report({ kind: "wait", key: name, text: undefined });
     } catch (error) {
-      status.setWait(name, undefined);
+      status.report({ kind: "wait", key: name, text: undefined });
       const isPermanent = error instanceof FileError || isLasting(error);
       const Failure = isPermanent ? PermanentError : StepUnavailableError;
       throw new Failure(`${name}: ${(error as Error).message}`);

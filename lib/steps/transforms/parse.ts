@@ -4,7 +4,7 @@ import {
   EvaluationError,
   isTimeZone,
   patternError,
-  type WarningHolder,
+  type Warn,
 } from "../../model/expressions/mod.ts";
 import { csvObject, parseCsvRow } from "../csv.ts";
 import { transform } from "../define_step.ts";
@@ -26,7 +26,7 @@ import { PARSED_TYPES, ParsedShapes } from "./parsed_shapes.ts";
 import { transformEach } from "./transform_each.ts";
 
 /** Returns JSON text. Throws RecordError for text that is not in the format. */
-type Parser = ((text: string, nowMs: number, holder?: WarningHolder) => string) & {
+type Parser = ((text: string, nowMs: number, warn?: Warn) => string) & {
   /** Of its results, if they have one. */
   readonly type?: FieldType;
   /** Its cost per character can be high. */
@@ -37,7 +37,7 @@ type Parser = ((text: string, nowMs: number, holder?: WarningHolder) => string) 
 
 /** A new function, which can take other properties. */
 function copyOf(parse: Parser): Parser {
-  return (text, nowMs, holder) => parse(text, nowMs, holder);
+  return (text, nowMs, warn) => parse(text, nowMs, warn);
 }
 
 function typed(name: keyof typeof PARSED_TYPES, parse: Parser): Parser {
@@ -219,7 +219,7 @@ and in a registered schema. A field within an object has none.`,
       if (hasRegex) values.consumeSteps(record.size / 2);
       const nowMs = hasTimes ? context.clock.wall() : 0;
       const parsed = parsePayload === undefined ? record : record.withPayload(
-        isNull(record.text, parsePayload) ? "null" : parsePayload(record.text, nowMs, values),
+        isNull(record.text, parsePayload) ? "null" : parsePayload(record.text, nowMs, values.warn),
       );
       if (parsers.length === 0) return [parsed];
       const { object } = parsed;
@@ -227,7 +227,7 @@ and in a registered schema. A field within an object has none.`,
         const isFound = object.edit(path, (value) => {
           // Before the value can fail.
           missing.note(path, true, parsed);
-          return parseMember(path, value, parse, nowMs, values);
+          return parseMember(path, value, parse, nowMs, values.warn);
         });
         if (!isFound) missing.note(path, false, parsed);
       }
@@ -263,7 +263,7 @@ function parseMember(
   value: string,
   parse: Parser,
   nowMs: number,
-  holder: WarningHolder,
+  warn: Warn,
 ): string {
   const isText = value.startsWith('"');
   const text = isText ? stringOf(value) : value;
@@ -271,7 +271,7 @@ function parseMember(
   if (!isText && !isTime(parse)) return value;
   if (text.trim() === "" || text === "null") return "null";
   try {
-    return parse(text, nowMs, holder);
+    return parse(text, nowMs, warn);
   } catch (error) {
     if (!(error instanceof RecordError || error instanceof EvaluationError)) throw error;
     throw new RecordError(`${path}: ${error.message}`);

@@ -5,7 +5,7 @@ import {
   type TimeParts,
   toEpochMs,
   toPlainDate,
-  type WarningHolder,
+  type Warn,
 } from "../../model/expressions/mod.ts";
 import { notA } from "./parse_values.ts";
 
@@ -29,14 +29,14 @@ const FORMAT_HINT = '; name its format, as in { timestamp: "%d/%m/%Y %H:%M", zon
 const DIGITS_HINT = '; name its format, such as { timestamp: "%Y%m%d%H%M" }, or "%s" for seconds ' +
   'and "%Q" for milliseconds since 1970';
 
-export type TimeParser = (text: string, nowMs: number, holder?: WarningHolder) => string;
+export type TimeParser = (text: string, nowMs: number, warn?: Warn) => string;
 
 /** For ISO 8601 and times since 1970. `zone` is that of times without an offset. */
 export function isoParser(zone?: string): TimeParser {
-  return (text, nowMs, holder) => {
+  return (text, nowMs, warn) => {
     const trimmed = text.trim();
     const parts = readIso(trimmed) ?? readEpoch(trimmed, nowMs);
-    const json = parts && toJson(parts, zone, nowMs, holder);
+    const json = parts && toJson(parts, zone, nowMs, warn);
     if (json === undefined) {
       throw notA(
         `a timestamp${parts ? "" : /^-?\d+$/.test(trimmed) ? DIGITS_HINT : FORMAT_HINT}`,
@@ -52,10 +52,10 @@ export function isoParser(zone?: string): TimeParser {
 /** `pattern` has the directives of strftime. */
 export function patternParser(pattern: string, zone?: string): TimeParser {
   const read = compilePattern(pattern);
-  return (text, nowMs, holder) => {
+  return (text, nowMs, warn) => {
     const trimmed = text.trim();
     const parts = trimmed.length > MAX_CHARACTERS ? undefined : read(trimmed);
-    const json = parts && toJson(parts, zone, nowMs, holder);
+    const json = parts && toJson(parts, zone, nowMs, warn);
     if (json === undefined) throw notA(`a timestamp like ${pattern}`, text);
     return json;
   };
@@ -95,11 +95,11 @@ function toJson(
   parts: TimeParts,
   zone: string | undefined,
   nowMs: number,
-  holder: WarningHolder | undefined,
+  warn: Warn | undefined,
 ): string | undefined {
   const { fraction = "" } = parts;
   const date = new Date(
-    toEpochMs(parts, zone, nowMs, holder) + Number(fraction.slice(0, 3).padEnd(3, "0")),
+    toEpochMs(parts, zone, nowMs, warn) + Number(fraction.slice(0, 3).padEnd(3, "0")),
   );
   if (Number.isNaN(date.getTime())) return undefined;
   return `"${date.toISOString().slice(0, -1)}${fraction.slice(3, 9).replace(/0+$/, "")}Z"`;

@@ -11,7 +11,7 @@ import {
   type StepRecord,
   type StepResult,
 } from "../../model/record/mod.ts";
-import type { EachRecord, JoinPass, Step, StepContext } from "../step.ts";
+import { type EachRecord, type JoinPass, type Step, type StepContext, warnOnce } from "../step.ts";
 import { Slices } from "../in_slices.ts";
 import { MissingFields } from "../missing_fields.ts";
 import { runPass } from "./pass.ts";
@@ -33,14 +33,10 @@ export function transformEach(
   around: Around = (_count, _signal, pass) => pass(),
 ): Step & { readonly join: JoinPass } {
   const missing = keep("missing fields", () => new MissingFields());
-  const warnings = new Set<string>();
+  const warn = warnOnce(status);
   const eachAt = (nowMs: number): EachRecord => (record, work) => {
-    const context = new EvaluationContext(record, nowMs);
+    const context = new EvaluationContext(record, nowMs, warn);
     const result = resultOf(transform, record, missing, context);
-    const { warning } = context;
-    if (warning !== undefined && warnings.size < warnings.add(warning).size) {
-      status.setWarning(warning, warning);
-    }
     work.steps += context.usedSteps;
     return result;
   };

@@ -116,7 +116,7 @@ export const APP: Layers = {
         purpose: "Runs a job, and shows its progress and dead letters",
         folders: ["output", "records", "dead_letters"],
       },
-      copy: { purpose: "The manifest for the arguments of `copy`", folders: [] },
+      copy: { purpose: "The manifest for the arguments of `copy`", folders: ["output"] },
       call: { purpose: "Methods and JSON messages of `call`", folders: [] },
       cases: { purpose: "Test cases with expected results", folders: ["output", "records"] },
       commands: {

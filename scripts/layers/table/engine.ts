@@ -37,7 +37,7 @@ export const ENGINE: Layers = {
       },
       "copies/nodes": {
         purpose: "Starts and health of nodes, the choice of holders, and their messages",
-        folders: ["wire", "store", "copies/ownership"],
+        folders: ["wire", "routing", "store", "intake", "copies/ownership"],
       },
       "copies/records": {
         purpose: "Copies of records: storage, comparison and recovery",
@@ -87,6 +87,8 @@ export const ENGINE: Layers = {
           "dead_letters",
           "dispatch",
           "copies/ownership",
+          "copies/nodes",
+          "copies/letters",
           "copies",
           "store",
           "search",

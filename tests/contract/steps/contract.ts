@@ -75,8 +75,9 @@ class TestTimers implements Timers {
 class TestNotices extends StageNotices {
   readonly shownWaits: string[] = [];
 
-  override setWait(...args: Parameters<StageNotices["setWait"]>): void {
-    super.setWait(...args);
+  override report(notice: Parameters<StageNotices["report"]>[0]): Promise<void> | void {
+    if (notice.kind !== "wait") return super.report(notice);
+    super.report(notice);
     if (this.wait !== undefined) this.shownWaits.push(this.wait.reason);
   }
 }

@@ -14,7 +14,9 @@ export async function testPolling(t: Deno.TestContext, server: TestMysql): Promi
   const url = server.urlOf("polling");
   const status = new StageNotices(systemClock);
   const warnings: string[] = [];
-  status.setWarning = (_, text) => void (text && warnings.push(text));
+  const report = status.report.bind(status);
+  status.report = (notice) =>
+    notice.kind === "warning" ? void (notice.text && warnings.push(notice.text)) : report(notice);
   const context = testContext({ status, mode: ON_NODE });
   const open = (options: object, from?: ResumePoint) =>
     new SourceRun(openSource(MYSQL_SOURCE, { url, intervalMs: 100, ...options }, context), {

@@ -12,4 +12,6 @@ export type GrpcAccess = {
   readonly tls: TlsServerOptions | undefined;
   /** What GetClusterStatus warns about. */
   readonly warnings: () => readonly string[];
+  /** A port is open to other machines without authentication. */
+  readonly isInsecure?: boolean;
 };

@@ -27,7 +27,7 @@ export function addClusterStatus(
   { GetClusterStatus }: RouterAdminDefinition,
   context: HandlerContext,
   version: string,
-  warnings: () => readonly string[],
+  node: { warnings(): readonly string[]; readonly isInsecure?: boolean } | undefined,
 ): void {
   const { plane, progress } = context;
   methods.unary(GetClusterStatus, async (_, { access }): Promise<GetClusterStatusResponse> => {
@@ -58,7 +58,8 @@ export function addClusterStatus(
       version,
       cluster_id: status.clusterId ?? "",
       feature_version: plane.localState.featureVersion,
-      warnings: [...warnings(), ...problems],
+      warnings: [...node?.warnings() ?? [], ...problems],
+      is_insecure: node?.isInsecure ?? false,
       held: held.slice(0, LISTED_HELD_PARTITIONS).map(toHeldPartition),
       next_node_id: Math.max(
         status.nodeId,

@@ -105,7 +105,7 @@ async function signOut(): Promise<void> {
 
 function OpenAccessNotice(): JSX.Element | null {
   const { data } = useLive("GET /api/cluster", {});
-  if (!data?.warnings.some((warning) => warning.endsWith("(--insecure)"))) return null;
+  if (!data?.is_insecure) return null;
   return (
     <Notice state="paused" title="This node runs with --insecure">
       Everyone who can reach it has full access.

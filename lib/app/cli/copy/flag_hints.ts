@@ -1,54 +1,81 @@
 /** The messages of steps name options. A user of `copy` needs the flags that set them. */
+import type { Message, NamedOption } from "../../../base/mod.ts";
 import { findStep } from "../../../engine/catalog/mod.ts";
 import { optionsSchema } from "../../../steps/mod.ts";
+import { escapeControlCharacters } from "../output/format.ts";
 import type { CopySteps } from "./manifest.ts";
 
-const READ_FLAGS = new Map([
-  ["sheet", "--sheet NAME"],
-  ["types", "--type COLUMN=TYPE"],
-  ["nulls", "--null WORD"],
-  ["snakeCase", "--snake-case"],
-  ["table", "--table NAME"],
-  ["tables", "--table PATTERN"],
-  ["exclude", "--exclude PATTERN"],
-  ["query", "--query SQL"],
-]);
-const WRITE_FLAGS = new Map([["key", "--key COLUMNS"], ["table", "--into NAME"]]);
+/** Options with a flag of their own. The others are set with `--read` or `--write`. */
+const OWN_FLAGS = {
+  source: new Map([
+    ["sheet", "--sheet NAME"],
+    ["types", "--type COLUMN=TYPE"],
+    ["nulls", "--null WORD"],
+    ["snakeCase", "--snake-case"],
+    ["table", "--table NAME"],
+    ["tables", "--table PATTERN"],
+    ["exclude", "--exclude PATTERN"],
+    ["query", "--query SQL"],
+  ]),
+  sink: new Map([["key", "--key COLUMNS"], ["table", "--into NAME"]]),
+} as const;
 
-const HAS_DATA = /, so nothing is written to it with requireEmpty$/m;
-const REPLAY = /run with --replay$/m;
-/** Such as `set dateOrder: dmy`, `with skipRows` or `or decimalMark: ","`. */
-const NAMED = /\b(set|with|or|to|in|by) `?([a-z]\w*)(?:: ("[^"]*"|[\w-]+))?/g;
+type Role = keyof typeof OWN_FLAGS;
 
-/** Returns a function that adds a line to a message for the options that it names. */
-export function flagHints({ source, sink }: CopySteps): (text: string) => string {
-  const sides = [
-    { flag: "--read", names: namesOf("source", source.name), own: READ_FLAGS },
-    { flag: "--write", names: namesOf("sink", sink.name), own: WRITE_FLAGS },
-  ];
-  const remedy = "createKey" in sink.options
-    ? "--append to keep it, --key COLUMNS to update it, or --replace"
-    : "--append to keep it, or --replace";
-  const shown = new Set<string>();
-  return (text) => {
-    if (HAS_DATA.test(text)) return text.replace(HAS_DATA, `; add ${remedy}`);
-    if (REPLAY.test(text) && sink.options.replace) return text.replace(REPLAY, "copy again");
-    if (REPLAY.test(text) && sink.options.requireEmpty) return text.replace(REPLAY, "$& --append");
-    // A sink can name an option of the source.
-    const order = text.includes("copy/to:") ? sides.toReversed() : sides;
-    const flags = Array.from(text.matchAll(NAMED)).flatMap(([, verb, name = "", value]) => {
-      // Most names are ordinary words too.
-      const isOption = verb === "set" || value !== undefined || /[A-Z]/.test(name);
-      const side = order.find(({ names }) => names.includes(name));
-      if (side === undefined || !isOption || !/copy\/(from|to):/.test(text)) return [];
-      return side.own.get(name) ?? `${side.flag} ${name}=${value ?? "VALUE"}`;
+/** Dead letters can have a message each. Only the first ones of a reason are printed. */
+const KEPT_MESSAGES = 100;
+
+/** Adds the flags to the output of a job, after the messages that name their options. */
+export class FlagHints {
+  /** The messages that a line of flags follows, by these flags. */
+  readonly #texts = new Map<string, Set<string>>();
+  readonly #replacements = new Map<string, string>();
+  readonly #shownLines = new Set<string>();
+
+  constructor(private readonly steps: CopySteps) {}
+
+  /** What to do after dead letters are corrected. */
+  get replayRemedy(): string {
+    const { replace, requireEmpty } = this.steps.sink.options;
+    return replace ? "copy again" : `run with --replay${requireEmpty ? " --append" : ""}`;
+  }
+
+  /** Call it before the message is printed. */
+  add(role: Role, { text, code, subject, options = [] }: Message): void {
+    const printed = escapeControlCharacters(text);
+    if (code === "target_has_data") {
+      const update = "createKey" in this.steps.sink.options ? " --key COLUMNS to update it," : "";
+      const remedy = `add --append to keep it,${update} or --replace`;
+      this.#replacements.set(printed, escapeControlCharacters(`${subject} has data; ${remedy}`));
+    }
+    for (const flag of options.flatMap((option) => this.#findFlag(role, option) ?? [])) {
+      const texts = this.#texts.get(flag) ?? new Set();
+      if (texts.size < KEPT_MESSAGES) this.#texts.set(flag, texts.add(printed));
+    }
+  }
+
+  /** Each line of flags is added once. */
+  apply(output: string): string {
+    for (const [text, replacement] of this.#replacements) {
+      if (output.includes(text)) return output.replace(text, () => replacement);
+    }
+    const flags = [...this.#texts].flatMap(([flag, texts]) =>
+      texts.values().some((text) => output.includes(text)) ? flag : []
+    );
+    const line = `  with copy: ${flags.join(" or ")}\n`;
+    if (flags.length === 0 || this.#shownLines.has(line)) return output;
+    this.#shownLines.add(line);
+    return output + line;
+  }
+
+  /** A sink can name an option of the source. */
+  #findFlag(namedBy: Role, [name, value = "VALUE"]: NamedOption): string | undefined {
+    const role = ([namedBy, "source", "sink"] as const).find((one) => {
+      const kind = findStep(one, this.steps[one].name);
+      return kind !== undefined && name in (optionsSchema(kind).properties ?? {});
     });
-    const line = `  with copy: ${[...new Set(flags)].join(" or ")}\n`;
-    return flags.length > 0 && shown.size < shown.add(line).size ? text + line : text;
-  };
-}
-
-function namesOf(role: "source" | "sink", name: string): string[] {
-  const kind = findStep(role, name);
-  return Object.keys(kind === undefined ? {} : optionsSchema(kind).properties ?? {});
+    if (role === undefined) return undefined;
+    return OWN_FLAGS[role].get(name) ??
+      `${role === "source" ? "--read" : "--write"} ${name}=${value}`;
+  }
 }

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import type { DeadRecord__Output } from "../../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
-import type { Millis } from "../../../base/mod.ts";
+import type { Message, Millis } from "../../../base/mod.ts";
 import type { JobDeadLetter, JobListener, JobProgress } from "../../once/mod.ts";
 import { formatRecordId } from "../../../api/operations/dead_letter_ids.ts";
 import { ProtobufWriter } from "../../../base/protobuf/mod.ts";
@@ -15,6 +15,12 @@ import type { RejectsFile } from "./rejects_file.ts";
 
 const PROGRESS_INTERVAL_MS: Millis = 500;
 
+/** What a command that makes its own manifest changes in the output of a job. */
+export type JobWording = Pick<JobListener, "onMessage"> & {
+  /** What to do after dead letters are corrected. */
+  readonly replayRemedy?: string;
+};
+
 /** Shows the progress of a job on standard error, and prints or saves its dead letters. */
 export class JobReport implements JobListener {
   deadLetterCount = 0;
@@ -28,7 +34,8 @@ export class JobReport implements JobListener {
   constructor(
     private readonly io: Io,
     private readonly rejects: RejectsFile | undefined,
-    private readonly repeats?: RepeatedReasons,
+    private readonly repeats: RepeatedReasons | undefined,
+    private readonly wording: JobWording = {},
   ) {
     this.#line = new ProgressLine(io);
     this.#startedAt = this.#shownAt = io.clock.monotonic();
@@ -43,6 +50,10 @@ export class JobReport implements JobListener {
 
   onNotice(text: string): void {
     this.#print(`warning: ${escapeControlCharacters(text)}\n`);
+  }
+
+  onMessage(stageId: string, message: Message): void {
+    this.wording.onMessage?.(stageId, message);
   }
 
   onNote(text: string): void {
@@ -72,7 +83,8 @@ export class JobReport implements JobListener {
     io.err(summary);
     const count = formatCount(deadLetterCount, "dead letter");
     if (rejects !== undefined) {
-      const remedy = rejects.isRegular ? "; after a correction, run with --replay" : "";
+      const { replayRemedy = "run with --replay" } = this.wording;
+      const remedy = rejects.isRegular ? `; after a correction, ${replayRemedy}` : "";
       io.err(`${count} added to ${rejects.path}${remedy}\n`);
     } else if (summary !== "") {
       io.err("to get all of them, run with --rejects FILE\n");

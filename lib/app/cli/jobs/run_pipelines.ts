@@ -20,7 +20,7 @@ import type { Invocation } from "../command.ts";
 import { CommandError, EXIT, UsageError } from "../errors.ts";
 import { escapeControlCharacters, formatCount } from "../output/format.ts";
 import type { Io } from "../io.ts";
-import { JobReport } from "./job_report.ts";
+import { JobReport, type JobWording } from "./job_report.ts";
 import { RejectsFile } from "./rejects_file.ts";
 import { RepeatedReasons } from "./repeated_reasons.ts";
 import { printResult } from "../output/output.ts";
@@ -39,7 +39,7 @@ export async function runPipelines(
   pipelines: readonly CompiledPipeline[],
   invocation: Invocation,
   io: Io,
-  { canContinue }: { readonly canContinue: boolean },
+  { canContinue, ...wording }: JobWording & { readonly canContinue: boolean },
 ): Promise<number> {
   const lastValue = (name: "timeout" | "rejects") => invocation.flagValues.get(name)?.at(-1);
   const timeoutMs = parseSeconds("timeout", lastValue("timeout") ?? DEFAULT_TIMEOUT) * 1_000;
@@ -67,6 +67,7 @@ export async function runPipelines(
     io,
     rejects,
     chosenPath === undefined ? new RepeatedReasons(isOnlyCopy) : undefined,
+    wording,
   );
   const input = inputOf(invocation, specs, rejects, report);
   const dataDir = invocation.dataDir ?? await Deno.makeTempDir({ prefix: "conveyor-once-" });

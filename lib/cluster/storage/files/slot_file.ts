@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import { FatalError } from "../../../base/mod.ts";
+import { DamagedDataError } from "../../../base/mod.ts";
 
 /** A slot contains a sequence number (8 bytes), the body, and a checksum (4 bytes). */
 const SEQUENCE_BYTES = 8;
@@ -63,7 +63,7 @@ export class SlotFile {
       newest = slot.subarray(SEQUENCE_BYTES, -CHECKSUM_BYTES);
     }
     if (newest === undefined && written.length === 2) {
-      throw new FatalError(`${path} is damaged: replace the node, or restore a backup`);
+      throw new DamagedDataError(`${path} is damaged: replace the node, or restore a backup`);
     }
     return newest;
   }

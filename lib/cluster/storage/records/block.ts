@@ -2,7 +2,7 @@
  * On-disk format of items: blocks with one value for all heads, and separate values for payloads.
  */
 import { crc32 } from "node:zlib";
-import { FatalError, STORAGE_LIMITS } from "../../../base/mod.ts";
+import { DamagedDataError, type FatalError, STORAGE_LIMITS } from "../../../base/mod.ts";
 import type { ItemPosition, ItemState } from "./record_store.ts";
 
 /** Maximum number of items per block. An item's position is block id * BLOCK_ITEMS + index. */
@@ -192,5 +192,5 @@ export const REFILL_ADVICE =
   "other nodes of its cluster";
 
 export function damagedError(what: string): FatalError {
-  return new FatalError(`the records database is damaged (${what}): ${REFILL_ADVICE}`);
+  return new DamagedDataError(`the records database is damaged (${what}): ${REFILL_ADVICE}`);
 }

@@ -1,4 +1,4 @@
-import { FatalError } from "../../../base/mod.ts";
+import { DamagedDataError } from "../../../base/mod.ts";
 import { SlotFile } from "../files/slot_file.ts";
 import { REFILL_ADVICE } from "./block.ts";
 
@@ -25,7 +25,7 @@ export class RecordMarkFile {
   /** Throws FatalError if the database, which contains `writes` writes, has lost some. */
   verify(writes: number): void {
     if (writes >= this.#writeCount) return;
-    throw new FatalError(
+    throw new DamagedDataError(
       `the records database has lost the last ${
         this.#writeCount - writes
       } of ${this.#writeCount} writes: ` +

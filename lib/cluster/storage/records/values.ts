@@ -1,5 +1,5 @@
 /** Reads and writes the values of the records database. */
-import { FatalError, STORAGE_LIMITS } from "../../../base/mod.ts";
+import { DamagedDataError, FatalError, STORAGE_LIMITS } from "../../../base/mod.ts";
 import type { KvBatch, KvMutation } from "../files/kv_batch.ts";
 import {
   addChecksum,
@@ -96,7 +96,7 @@ export async function* valuesUnder(
 
 export function throwUnreadable(error: unknown): never {
   if (error instanceof FatalError) throw error;
-  throw new FatalError(
+  throw new DamagedDataError(
     `cannot read the records database: ${error}; if it is damaged, ${REFILL_ADVICE}`,
   );
 }

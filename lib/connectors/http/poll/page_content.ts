@@ -6,7 +6,7 @@ import { readBodyRecords, unpackBody } from "../../../steps/formats/body.ts";
 import { blockFormatOf, formatOfContentType, FORMATS } from "../../../steps/formats/formats.ts";
 import { csvRows } from "../../../steps/formats/csv_format.ts";
 import type { CsvOptions } from "../../../steps/formats/csv_header.ts";
-import { FileError, FileText } from "../../../steps/formats/file_text.ts";
+import { ContentError, FileError, FileText } from "../../../steps/formats/file_text.ts";
 import type { FormatOptions } from "../../../steps/formats/read_options.ts";
 import { describeJsonError, isJson, itemsOf, membersOf } from "../../../model/record/mod.ts";
 import { PAYLOAD } from "../../../steps/options/field_paths.ts";
@@ -47,7 +47,7 @@ export type Content = {
 type Options =
   & Pick<PollOptions, "items" | "format" | "encoding" | "skipRows">
   & CsvOptions
-  & Pick<FormatOptions, "warn">;
+  & Pick<FormatOptions, "notices">;
 
 const EMPTY: Content = { rows: [], items: [], leaves: [] };
 
@@ -62,7 +62,7 @@ export async function unpackPage(response: PageResponse, options: Options): Prom
     return { ...response, records: await readBodyRecords(bytes, options, pollPageBytes) };
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
-    throw new PageError(error.about(`the response of ${response.url.host}`), "doubtful");
+    throw new PageError(error.about(`the response of ${response.url.host}`).text, "doubtful");
   }
 }
 
@@ -74,7 +74,7 @@ function decodeBody({ bytes, headers }: PageResponse): Buffer {
   try {
     return unpack(bytes, { maxOutputLength: HTTP_STEP_LIMITS.pollPageBytes });
   } catch (error) {
-    throw new FileError(`cannot be unpacked as ${encoding}: ${messageOf(error)}`);
+    throw new ContentError(`cannot be unpacked as ${encoding}: ${messageOf(error)}`);
   }
 }
 
@@ -259,7 +259,7 @@ function readCsv(whole: string, options: Options, host: string): Content {
     let at = text.skipEmptyLines(format?.start ?? 0);
     while (format && at < text.bytes.length) {
       const cut = format.cut(text, at);
-      if ("waitsFor" in cut) throw new FileError(`it ends before ${cut.waitsFor}`);
+      if ("waitsFor" in cut) throw new ContentError(`it ends before ${cut.waitsFor}`);
       if (cut.error !== undefined) {
         const error = `row ${items.length + 1} from ${host}: ${cut.error}`;
         items.push({ text: text.decode(at, cut.end), error });
@@ -268,7 +268,7 @@ function readCsv(whole: string, options: Options, host: string): Content {
     }
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
-    throw new PageError(error.about(`the response of ${host}`), "doubtful");
+    throw new PageError(error.about(`the response of ${host}`).text, "doubtful");
   }
   return { rows: items.map(({ text }) => text), items, leaves: [] };
 }

@@ -7,7 +7,7 @@ import {
   type StepContext,
   StepUnavailableError,
 } from "../../../steps/step.ts";
-import { warnOfSkipped } from "../../../steps/formats/read_options.ts";
+import { noticesFor } from "../../../steps/formats/read_options.ts";
 import { AccessTokens } from "../access_tokens.ts";
 import { GrantRefusedError } from "../oauth2.ts";
 import { unpackPage } from "./page_content.ts";
@@ -87,7 +87,7 @@ export class PageReader {
         const retryMs = backoffPause({ initial: MIN_RETRY_MS, max: MAX_RETRY_MS }, attempts);
         const ownMs = Math.min(retryMs, Math.max(this.options.intervalMs, 10 * MIN_RETRY_MS));
         this.#pausedUntil = Math.max(this.#pausedUntil, clock.monotonic() + ownMs);
-        status.setWait("request", message);
+        status.report({ kind: "wait", key: "request", text: message });
       }
     }
   }
@@ -98,11 +98,14 @@ export class PageReader {
     const { clock, timers, status } = context;
     const { host, origin } = new URL(url);
     for (let leftMs; (leftMs = this.#pausedUntil - clock.monotonic()) > 0;) {
-      status.setWait(
-        "pause",
-        `waiting ${Math.ceil(leftMs / 1_000)} s for the rate limit of ${host}`,
+      status.report({
+        kind: "wait",
+        key: "pause",
+        text: `waiting ${Math.ceil(leftMs / 1_000)} s for the rate limit of ${host}`,
+      });
+      await sleep(timers, leftMs, signal).finally(() =>
+        status.report({ kind: "wait", key: "pause", text: undefined })
       );
-      await sleep(timers, leftMs, signal).finally(() => status.setWait("pause", undefined));
     }
     const api = { origin, tokens: this.#tokens };
     const response = await fetchPage(request, api, context, { signal, limitMs: timeoutMs })
@@ -111,9 +114,9 @@ export class PageReader {
         throw error instanceof GrantRefusedError ? new PageError(error.message, "none") : error;
       });
     this.#pausedUntil = clock.monotonic() + response.pauseMs;
-    const warn = warnOfSkipped(status, `the response of ${response.url.host}`);
-    const page = parse(await unpackPage(response, { ...this.options, warn }));
-    status.setWait("request", undefined);
+    const notices = noticesFor(status, `the response of ${response.url.host}`);
+    const page = parse(await unpackPage(response, { ...this.options, notices }));
+    status.report({ kind: "wait", key: "request", text: undefined });
     this.#readAt = clock.monotonic();
     return page;
   }

@@ -124,10 +124,12 @@ export class PollRun {
   #checkStorable(place: PageCursor): string | undefined {
     const obstacle = this.#states.findObstacle(place);
     if (obstacle !== undefined && this.options.resume) {
-      this.context.status.setWarning(
-        "position",
-        `the URL or cursor of a page ${obstacle} and is not stored, so a restart reads earlier pages again`,
-      );
+      this.context.status.report({
+        kind: "warning",
+        key: "position",
+        text:
+          `the URL or cursor of a page ${obstacle} and is not stored, so a restart reads earlier pages again`,
+      });
     }
     return obstacle;
   }

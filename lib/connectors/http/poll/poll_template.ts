@@ -5,11 +5,16 @@ import {
   EvaluationContext,
   EvaluationError,
   parseJson,
+  type Warn,
 } from "../../../model/expressions/mod.ts";
 import { parseTemplateWith, Template } from "../../../steps/options/template.ts";
 import type { ValueRule } from "../../../steps/options/value_rule.ts";
 
-export type Variables = { readonly since: string | undefined; readonly nowMs: Millis };
+export type Variables = {
+  readonly since: string | undefined;
+  readonly nowMs: Millis;
+  readonly warn?: Warn;
+};
 
 const ANY_VALUE: ValueRule = { refuse: () => undefined };
 const BINDING = /cel\.bind\(since, record\.json\.since, (.*)\)(?=: )/s;
@@ -59,11 +64,15 @@ export function renderJson(template: Template, variables: Variables): string {
   return JSON.stringify(renderText(template, variables));
 }
 
-function contextOf({ since = "", nowMs }: Variables): EvaluationContext {
+function contextOf({ since = "", nowMs, warn }: Variables): EvaluationContext {
   const json = /^(0|[1-9]\d*)(\.\d+)?$/.test(since) ? since : JSON.stringify(since);
-  return new EvaluationContext({
-    ...{ sourceId: "", partition: 0, sequenceNumber: 0n, recordType: "", eventTime: undefined },
-    ...{ key: NO_BYTES, payload: NO_BYTES, payloadSize: 0, metadata: new Map() },
-    json: parseJson(`{"since":${json}}`),
-  }, nowMs);
+  return new EvaluationContext(
+    {
+      ...{ sourceId: "", partition: 0, sequenceNumber: 0n, recordType: "", eventTime: undefined },
+      ...{ key: NO_BYTES, payload: NO_BYTES, payloadSize: 0, metadata: new Map() },
+      json: parseJson(`{"since":${json}}`),
+    },
+    nowMs,
+    warn,
+  );
 }

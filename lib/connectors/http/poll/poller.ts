@@ -70,11 +70,11 @@ export class Poller {
         const problem = await this.#poll() ?? (isInterrupted ? await this.#poll() : undefined);
         if (endsWithInput(mode) && problem !== undefined) throw new PermanentError(problem);
         if (endsWithInput(mode)) return;
-        status.setWait("pages", problem);
+        status.report({ kind: "wait", key: "pages", text: problem });
         run.dueAt = clock.monotonic() + intervalMs;
       }
     } finally {
-      for (const key of ["pages", "request"]) status.setWait(key, undefined);
+      for (const key of ["pages", "request"]) status.report({ kind: "wait", key, text: undefined });
     }
   }
 
@@ -307,7 +307,8 @@ export class Poller {
   #requestFor(place: PageCursor): PageRequest {
     const { options, run: { state: { scan } } } = this;
     const since = options.since && formatLevel(scan?.since, options.since);
-    return requestFor(place, options, { since, nowMs: scan?.startedAt ?? 0 });
+    const warn = (text: string) => this.#warn(text, text);
+    return requestFor(place, options, { since, nowMs: scan?.startedAt ?? 0, warn });
   }
 
   #parse(response: PageResponse, place: PageCursor, before: Counts): Page {
@@ -350,7 +351,7 @@ export class Poller {
   }
 
   #warn(key: string, message: string | undefined, replaces = message !== undefined): void {
-    if (replaces) this.context.status.setWarning(key, message);
+    if (replaces) this.context.status.report({ kind: "warning", key, text: message });
   }
 }
 

@@ -80,7 +80,11 @@ class PollSource implements SourceStep {
       since: options.since,
       body: options.body,
     });
-    context.status.setWarning("template", mistake && `${mistake.path}: ${mistake.message}`);
+    context.status.report({
+      kind: "warning",
+      key: "template",
+      text: mistake && `${mistake.path}: ${mistake.message}`,
+    });
     const run = new PollRun(options, context, from, { push, progress }, this.#latest.run);
     this.#latest.run = run;
     await new Poller(options, context, run, signal).keepPolling();

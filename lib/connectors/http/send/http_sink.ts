@@ -21,7 +21,7 @@ import type { Options } from "./options.ts";
 import { findRefusal } from "./refusal_signs.ts";
 import { type Part, RequestBodies } from "./request_bodies.ts";
 import { judgeError, judgeSuccess, type Verdict } from "./response_rules.ts";
-import { SinkWarnings } from "./sink_warnings.ts";
+import { countRecords } from "./sink_warnings.ts";
 import { isSuccess, StatusErrors } from "./statuses.ts";
 import { Unanswered } from "./unanswered.ts";
 import { type Reply, WebService } from "./web_service.ts";
@@ -36,7 +36,6 @@ const GATEWAY_ERRORS: readonly number[] = [502, 504];
 type History = {
   readonly unanswered: Unanswered;
   readonly errors: StatusErrors;
-  readonly warnings: SinkWarnings;
   /** Bounds the requests of overlapping calls together. */
   readonly turns: Semaphore;
 };
@@ -76,14 +75,13 @@ export class HttpSink implements Step {
     this.#history = context.keep("history", () => ({
       unanswered: new Unanswered(context.clock),
       errors: new StatusErrors(context.clock, options.url.fixed === undefined),
-      warnings: new SinkWarnings(context.status),
       turns: new Semaphore(this.#isOrdered ? Infinity : this.#concurrency),
     }));
   }
 
   async call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
     const { options: { batch, url }, context } = this;
-    const found = await inSlices(context, findTargets(records, url, URL_SEGMENT, context.clock));
+    const found = await inSlices(context, findTargets(records, url, URL_SEGMENT, context));
     await this.#bodies.load();
     const parts = await inSlices(context, this.#bodies.toParts(records, found));
     const call: Call = {
@@ -128,7 +126,7 @@ export class HttpSink implements Step {
   }
 
   async #write(call: Call, positions: readonly number[]): Promise<void> {
-    const { unanswered, errors, warnings } = this.#history;
+    const { unanswered, errors } = this.#history;
     const parts = positions.map((i) => call.parts[i] as Part);
     const records = parts.map(({ record }) => record);
     const { url } = parts[0] as Part;
@@ -149,7 +147,12 @@ export class HttpSink implements Step {
       return void call.readings.push(reply.text.then((text = "") => {
         const sign = findRefusal(status, text);
         if (sign !== undefined) {
-          warnings.addRefused(parts.length, `${message}${sign && ": "}${sign}`);
+          countRecords(
+            this.context.status,
+            "refused",
+            parts.length,
+            `${message}${sign && ": "}${sign}`,
+          );
         }
       }));
     }
@@ -170,7 +173,7 @@ export class HttpSink implements Step {
     records: readonly StepRecord[],
   ): Promise<Sent> {
     const { options, context } = this;
-    const { unanswered, warnings } = this.#history;
+    const { unanswered } = this.#history;
     const { url } = parts[0] as Part;
     const { signal } = call;
     const isSuspect = unanswered.hasSuspect(records);
@@ -185,7 +188,7 @@ export class HttpSink implements Step {
       unanswered.add(records, isSilent, key);
       if (key !== undefined && options.batch !== "none") call.unanswered.push({ key, positions });
     };
-    warnings.addRekeyed(unanswered.countRekeyed(records, key));
+    countRecords(this.context.status, "rekeyed", unanswered.countRekeyed(records, key));
     try {
       const init = { method: options.method, headers, body };
       const reply = await this.#service.request(url, init, signal, (status) => {
@@ -237,7 +240,7 @@ export class HttpSink implements Step {
     if (halve === undefined && error.cause !== "unknown") {
       const added = positions.filter((i) => !call.halved.has(i));
       for (const position of added) call.halved.add(position);
-      this.#history.warnings.addHalved(added.length, error.message);
+      countRecords(this.context.status, "halved", added.length, error.message);
     }
     return error;
   }
@@ -262,7 +265,7 @@ export class HttpSink implements Step {
         retryCount++;
       } else results[position] = rejected(`${message}: ${verdict.reason}`);
     }
-    if (this.#isOrdered) this.#history.warnings.addOvertaken(overtakenCount);
+    if (this.#isOrdered) countRecords(this.context.status, "overtaken", overtakenCount);
     if (firstRetry !== undefined) throw new StepUnavailableError(`${message}: ${firstRetry}`);
   }
 }

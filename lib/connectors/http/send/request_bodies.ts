@@ -4,6 +4,7 @@ import {
   EvaluationContext,
   EvaluationError,
   explainPayload,
+  type Warn,
 } from "../../../model/expressions/mod.ts";
 import {
   isJson,
@@ -18,7 +19,7 @@ import type { Work } from "../../../steps/in_slices.ts";
 import { NO_LINE, toLine } from "../../../steps/lines.ts";
 import { Encoders } from "../../../steps/objects/encoders.ts";
 import type { Targeted } from "../../../steps/options/template.ts";
-import { rejected, type StepContext, type StepResult } from "../../../steps/step.ts";
+import { rejected, type StepContext, type StepResult, warnOnce } from "../../../steps/step.ts";
 import { isFile, ITEMS, type Options } from "./options.ts";
 
 /** A record, and its share of a body. */
@@ -36,6 +37,7 @@ const NEWLINE = Buffer.from("\n");
 
 /** Makes the bodies of requests. Values of a record are only ever written as JSON, so they cannot change the frame. */
 export class RequestBodies {
+  #warn: Warn | undefined;
   /** `Content-Type` and `Content-Encoding`. */
   readonly headers: Readonly<Record<string, string>>;
   readonly #frame: Frame;
@@ -102,11 +104,14 @@ export class RequestBodies {
     const { batch, body } = this.options;
     if (body === undefined) return fromPayload(record.payload, batch);
     try {
-      const context = new EvaluationContext(record, nowMs);
+      const context = new EvaluationContext(
+        record,
+        nowMs,
+        this.#warn ??= warnOnce(this.context.status),
+      );
       const item = body.item?.(context) ?? jsonLineOf(record);
       if (item === "null") throw new RecordError(explainNull(record));
       const action = batch === "lines" ? body.action?.(context) : undefined;
-      if (context.warning !== undefined) this.context.status.setWarning("body", context.warning);
       return Buffer.from(action === undefined ? item : `${action}\n${item}`);
     } catch (error) {
       if (!(error instanceof EvaluationError || error instanceof RecordError)) throw error;

@@ -6,8 +6,9 @@ import {
   compileExpression,
   compileJson,
   EvaluationContext,
-  EvaluationError,
   type Evaluator,
+  ExpressionError,
+  MissingKeyError,
   type PatternBudget,
 } from "../../../model/expressions/mod.ts";
 
@@ -68,14 +69,10 @@ function schemaOf<T>(
       try {
         return compiled.value(new EvaluationContext({ ...NO_RECORD, json: variables }));
       } catch (error) {
-        if (!(error instanceof EvaluationError)) throw error;
-        const cause = error.message.replace(bound, "").replace(
-          /^cannot evaluate (cel\.bind[^]*?…)?: /,
-          "",
-        );
-        throw new EvaluationError(
-          `cannot evaluate ${expression}: ${cause.replace("the record", "the response").trim()}`,
-        );
+        if (!(error instanceof ExpressionError)) throw error;
+        const { cause, reason } = error;
+        const why = cause instanceof MissingKeyError ? cause.explain("the response") : reason;
+        throw new ExpressionError(expression, why.replace(bound, "").trim());
       }
     };
   });

@@ -130,11 +130,11 @@ export class MessageDecoder {
         // A replica of the registry can be behind.
         this.#waitsUntil ??= clock.monotonic() + KAFKA_LIMITS.unknownSchemaMs;
         if (clock.monotonic() >= this.#waitsUntil) break;
-        status.setWait(key, problem);
+        status.report({ kind: "wait", key, text: problem });
         await sleep(timers, RETRY_MS, signal);
       }
     } finally {
-      status.setWait(key, undefined);
+      status.report({ kind: "wait", key, text: undefined });
     }
     const isRightRegistry = this.#codecs.values().some((codec) => codec !== null) ||
       await this.#hasSubject("value", signal);

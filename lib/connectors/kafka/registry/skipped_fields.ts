@@ -7,10 +7,12 @@ export class SkippedFields {
   report(topic: string, id: number, field: string, status: StepStatus): void {
     const count = (this.#counts.get(topic) ?? 0) + 1;
     this.#counts.set(topic, count);
-    status.setWarning(
-      `unknown fields ${topic}`,
-      `fields that their schema lacks were skipped in ${count} of the values and keys of ${topic}, last ` +
+    status.report({
+      kind: "warning",
+      key: `unknown fields ${topic}`,
+      text:
+        `fields that their schema lacks were skipped in ${count} of the values and keys of ${topic}, last ` +
         `${field} in schema ${id}; to keep them, have the producer register the schema that it uses`,
-    );
+    });
   }
 }

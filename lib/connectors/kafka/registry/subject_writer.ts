@@ -156,9 +156,10 @@ export class SubjectWriter {
   #accept({ encoded, rounded }: Attempt): Encoded[] {
     const { name } = this.subject;
     for (const [field, own] of Map.groupBy(rounded, nameOf)) {
-      const change = `rounded in ${field} by the schema of ${name}, such as ` +
+      const text = `rounded in ${field} by the schema of ${name}, such as ` +
         `${shortValue(own[0]?.json ?? "")}; give it a wider type there`;
-      this.context.status.addChanged(`rounded ${name} ${field}`, own.length, change);
+      const key = `rounded ${name} ${field}`;
+      this.context.status.report({ kind: "count", key, count: own.length, unit: "value", text });
     }
     return encoded;
   }

@@ -70,7 +70,8 @@ export async function readCatalog(
     // It was dropped just now.
     if (facts?.columns.length === 0 && !isNamed) continue;
     const problem = facts ? whyUnreadable(sqlName, facts, needs) : whyDenied(server, sqlName);
-    if (problem !== undefined) skipped.push({ sqlName, problem, isNamed });
+    const isMissing = facts?.columns.length === 0;
+    if (problem !== undefined) skipped.push({ sqlName, problem, isNamed, isMissing });
     else found.push({ ...name, facts: facts as MysqlTable });
   }
   const byHash = Map.groupBy(found, tableHash);

@@ -17,13 +17,14 @@ export function warnOfLostGtids(
   { status, featureVersion }: StepContext,
 ): void {
   const stored = POSITION_FORMAT.decode(POSITION_FORMAT.encode(position, featureVersion?.()));
-  status.setWarning(
-    "gtids",
-    hasGtids && stored?.gtids === undefined
+  status.report({
+    kind: "warning",
+    key: "gtids",
+    text: hasGtids && stored?.gtids === undefined
       ? "the offset has no GTIDs, since the server has some with a tag or of too many servers; the source " +
         "follows the files of this server's binary log, and has to read all rows again after a failover"
       : undefined,
-  );
+  });
 }
 
 export function explainHidden(
@@ -57,18 +58,19 @@ export function checkCatalog(
     );
   }
   if (hidesReplicated === "all") throw new Unlogged(REPLICA);
-  status.setWarning("replica", hidesReplicated && REPLICA);
-  status.setWarning(
-    "filter",
-    isFiltered
+  status.report({ kind: "warning", key: "replica", text: hidesReplicated && REPLICA });
+  status.report({
+    kind: "warning",
+    key: "filter",
+    text: isFiltered
       ? "the binary log lacks `truncate`, `alter table` and the like from a session whose current database it " +
         "leaves out; remove binlog_do_db and binlog_ignore_db from the server's configuration, or run " +
         `\`reread ${pipelineId} TABLE\` after such a statement`
       : undefined,
-  );
+  });
   const warn = (key: string, has: (table: Table) => boolean, text: (names: string) => string) => {
     const names = listNames(tables.filter(has));
-    status.setWarning(key, names === "" ? undefined : text(names));
+    status.report({ kind: "warning", key, text: names === "" ? undefined : text(names) });
   };
   warn(
     "cascades",
@@ -77,7 +79,7 @@ export function checkCatalog(
       `foreign keys of ${names} delete or change rows that the binary log does not show; run ` +
       `\`verify ${pipelineId} --repair\` after such changes, or use MySQL 9.6 without innodb_native_foreign_keys`,
   );
-  status.setWarning("unseen", explainHidden({ missingGrants }));
+  status.report({ kind: "warning", key: "unseen", text: explainHidden({ missingGrants }) });
   const virtual = tables.flatMap(({ sqlName, facts }) =>
     facts.columns.filter((it) => it.isVirtual).map(({ name }) => ({
       sqlName: `${sqlName}.${name}`,
@@ -86,9 +88,13 @@ export function checkCatalog(
   const absent = `records lack the virtual columns ${
     listNames(virtual)
   }; make them stored to copy them`;
-  status.setWarning("virtual", virtual.length > 0 ? absent : undefined);
+  status.report({ kind: "warning", key: "virtual", text: virtual.length > 0 ? absent : undefined });
   const unread = `the sequences ${
     listNames(sequences)
   } are not read; add them to exclude to hide this`;
-  status.setWarning("sequences", sequences.length > 0 ? unread : undefined);
+  status.report({
+    kind: "warning",
+    key: "sequences",
+    text: sequences.length > 0 ? unread : undefined,
+  });
 }

@@ -28,14 +28,16 @@ export async function waitForTransactions(client: Client, context: StepContext):
       context,
       client.wait.signal,
     );
-    status.setWarning("process", undefined);
+    status.report({ kind: "warning", key: "process", text: undefined });
   } catch (error) {
     if (!DENIED.includes(errorNumber(error))) throw error;
-    status.setWarning(
-      "process",
-      "the user may not see open transactions, so rows that are committed out of order are not read; " +
+    status.report({
+      kind: "warning",
+      key: "process",
+      text:
+        "the user may not see open transactions, so rows that are committed out of order are not read; " +
         `run \`grant process on *.* to ${client.server.account}\``,
-    );
+    });
   }
 }
 

@@ -1,6 +1,9 @@
-import type { Alteration, NewColumn } from "../../../steps/database/sql/dialect.ts";
+import {
+  type Alteration,
+  cannotAlter,
+  type NewColumn,
+} from "../../../steps/database/sql/dialect.ts";
 import type { Table } from "../../../steps/database/sql/table_shape.ts";
-import { PermanentError } from "../../../steps/step.ts";
 import { WriteError } from "../../../steps/write_records.ts";
 import type { Client } from "../connection/database.ts";
 import { errorNumber, isLasting, messageOf, MISFITS } from "../connection/errors.ts";
@@ -129,11 +132,6 @@ export async function alter(
     ];
     if (isNew && TOO_WIDE.includes(number)) throw new WriteError(messageOf(error), "record");
     if (isNew || !(isLasting(error) || DOES_NOT_FIT.includes(number))) throw error;
-    throw new PermanentError(
-      `table ${name} cannot follow its source: \`${
-        statementOf(name, table, alteration)
-      }\` fails with ` +
-        `${messageOf(error)}; change the rows or objects of the sink that are in its way`,
-    );
+    throw cannotAlter(name, statementOf(name, table, alteration), error);
   }
 }

@@ -185,7 +185,9 @@ class MysqlSession implements Session<MysqlColumn> {
     const warning =
       `triggers of table ${name} fire again, and can change rows; drop them, then disable and ` +
       `enable the pipeline and run \`verify ${this.context.pipelineId} --repair\``;
-    if (mayMute && table.hasTriggers) this.context.status.setWarning(`triggers ${name}`, warning);
+    if (mayMute && table.hasTriggers) {
+      this.context.status.report({ kind: "warning", key: `triggers ${name}`, text: warning });
+    }
     return table;
   }
 

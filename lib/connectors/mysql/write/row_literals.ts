@@ -47,7 +47,7 @@ export function literalOf(
   try {
     return toLiteral(toText(json, column, cell?.field?.type), column);
   } catch (error) {
-    throw error instanceof WriteError ? new Misfit(error.message, "record") : error;
+    throw error instanceof WriteError ? new Misfit(error.data, "record") : error;
   }
 }
 

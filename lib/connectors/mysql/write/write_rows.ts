@@ -228,11 +228,12 @@ function whereOf(
 
 function checkKey(name: string, table: MysqlTable, key: readonly MysqlColumn[]): void {
   if (key.length === 0 && !table.hasTransactions) {
-    throw new TargetError(
-      `table ${name} has no transactions, so a refused batch would leave rows behind; set key, or run ` +
+    throw new TargetError({
+      text:
+        `table ${name} has no transactions, so a refused batch would leave rows behind; set key, or run ` +
         `\`alter table ${quoteTable(name)} engine = InnoDB\``,
-      "some",
-    );
+      options: [["key"]],
+    }, "some");
   }
   const isIndexed = table.indexes.some(({ isUnique, columns }) =>
     isUnique && columns.every((name) => key.some((it) => it.name === name))

@@ -128,7 +128,11 @@ export function warnOfStandbyNames({ standbyNames }: Slot, { status }: StepConte
   const warning =
     "synchronous_standby_names matches every name, so commits can wait for this source, " +
     "about a second each; list the standbys by their names";
-  status.setWarning("standby", standbyNames.includes("*") ? warning : undefined);
+  status.report({
+    kind: "warning",
+    key: "standby",
+    text: standbyNames.includes("*") ? warning : undefined,
+  });
 }
 
 function hasFailover({ version }: Server): boolean {

@@ -16,7 +16,7 @@ export function warnOfCatalog(
 ): void {
   const warn = (key: string, has: (table: Table) => unknown, text: (names: string) => string) => {
     const names = listNames(tables.filter(has));
-    status.setWarning(key, names === "" ? undefined : text(names));
+    status.report({ kind: "warning", key, text: names === "" ? undefined : text(names) });
   };
   warn(
     "old values",
@@ -41,23 +41,31 @@ export function warnOfCatalog(
   const absent = `records lack the generated columns ${
     listNames(generated)
   }, which are not published`;
-  status.setWarning("generated", generated.length > 0 ? absent : undefined);
+  status.report({
+    kind: "warning",
+    key: "generated",
+    text: generated.length > 0 ? absent : undefined,
+  });
   const foreign =
     `the role does not own publication ${publication}, so the source cannot remove a ` +
     "table that loses its key, whose updates then fail; as a superuser, run " +
     `\`alter publication ${publication} owner to ${tables[0]?.role ?? "ROLE"}\``;
-  status.setWarning("owner", ownsPublication && isOwned === false ? foreign : undefined);
+  status.report({
+    kind: "warning",
+    key: "owner",
+    text: ownsPublication && isOwned === false ? foreign : undefined,
+  });
   const isRefusing = ["update", "delete"].some((it) => !omitted.includes(it));
   const unnamed = tables.find((it) => it.membership !== "" && whyWritesFail(it));
   const refuses = unnamed && `${whyWritesFail(unnamed)}, or remove it from the publication`;
-  status.setWarning("identity", isRefusing ? refuses : undefined);
+  status.report({ kind: "warning", key: "identity", text: isRefusing ? refuses : undefined });
   const omits = `publication ${publication} leaves out ${omitted.join(", ")}`;
-  status.setWarning("omitted", omitted.length > 0 ? omits : undefined);
+  status.report({ kind: "warning", key: "omitted", text: omitted.length > 0 ? omits : undefined });
   const unmarked =
     `with ${tables.length} tables, a migration is missed if it runs while the source ` +
     `is stopped; then run \`verify ${pipelineId} --repair\`, or divide them among several pipelines`;
   const markBytes = markBytesOf([...oids], positionLimit(featureVersion?.()));
-  status.setWarning("marks", markBytes === 0 ? unmarked : undefined);
+  status.report({ kind: "warning", key: "marks", text: markBytes === 0 ? unmarked : undefined });
 }
 
 export function checkTableCount({ tables }: Catalog, { featureVersion }: StepContext): void {

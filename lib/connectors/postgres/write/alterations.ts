@@ -1,9 +1,12 @@
 import { quoteName, quoteTable } from "../../../steps/database/sql/column_types.ts";
-import type { Alteration, NewColumn } from "../../../steps/database/sql/dialect.ts";
+import {
+  type Alteration,
+  cannotAlter,
+  type NewColumn,
+} from "../../../steps/database/sql/dialect.ts";
 import type { Table } from "../../../steps/database/sql/table_shape.ts";
-import { PermanentError } from "../../../steps/step.ts";
 import { type Query, quoteText, ROLL_BACK_ATTEMPT } from "../connection/database.ts";
-import { messageOf, sqlState } from "../connection/errors.ts";
+import { sqlState } from "../connection/errors.ts";
 import { CREATED_FOR, type PostgresColumn, type PostgresTable } from "./table.ts";
 
 /** A value or row does not fit. */
@@ -94,10 +97,7 @@ export async function alter(
     }
   } catch (error) {
     if (!/^(2[23B]|42|0A)/.test(sqlState(error) ?? "")) throw error;
-    throw new PermanentError(
-      `table ${name} cannot follow its source: \`${statement}\` fails with ${messageOf(error)}; ` +
-        "change the rows or objects of the sink that are in its way",
-    );
+    throw cannotAlter(name, statement, error);
   }
 }
 

@@ -130,9 +130,8 @@ export class PostgresConnection implements Connection<PostgresColumn> {
     const advance = (query: Query) => advanceSequences(query, table);
     await this.#database.transaction(signal, advance, POSTGRES_LIMITS.readMs).catch((error) => {
       const { message } = unavailable(error);
-      this.context.mode.job?.note?.(
-        `warning: a sequence of table ${table} can be behind its rows: ${message}`,
-      );
+      const text = `warning: a sequence of table ${table} can be behind its rows: ${message}`;
+      this.context.status.report({ kind: "note", text });
     });
   }
 

@@ -67,12 +67,14 @@ export class PostgresSession implements Session<PostgresColumn> {
     const isMuted = mayMute && await this.#mute();
     const table = await readTable(this.query, name, known as PostgresTable | undefined, isMuted);
     if (mayMute && !isMuted && table.hasTriggers) {
-      this.parts.context.status.setWarning(
-        `triggers ${name}`,
-        `triggers or foreign keys of table ${name} fire again, and can change or delete rows; drop ` +
+      this.parts.context.status.report({
+        kind: "warning",
+        key: `triggers ${name}`,
+        text:
+          `triggers or foreign keys of table ${name} fire again, and can change or delete rows; drop ` +
           `them, or run \`grant set on parameter session_replication_role to ${table.role}\`, ` +
           `then disable and enable the pipeline and run \`verify ${this.parts.context.pipelineId} --repair\``,
-      );
+      });
     }
     return table;
   }

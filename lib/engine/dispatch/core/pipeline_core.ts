@@ -51,7 +51,7 @@ export type StageStatus = {
       | "rekeyedCount"
     >
   >;
-  readonly blockage: Blockage | undefined;
+  readonly blockage: Blockage & { readonly kind?: string } | undefined;
   readonly recordCount: number;
   readonly bytes: number;
   readonly recordsInFlight: number;

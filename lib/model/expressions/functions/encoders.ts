@@ -8,8 +8,9 @@ import { fromUtf8 } from "./conversions.ts";
 const HASH_STEPS = 10;
 
 function warnOfCutTime(): void {
-  METER.context.warning =
-    "times in toJson are cut to milliseconds; write string() around a time to keep its digits";
+  METER.context.warn(
+    "times in toJson are cut to milliseconds; write string() around a time to keep its digits",
+  );
 }
 
 export const ENCODERS: FunctionGroup = {

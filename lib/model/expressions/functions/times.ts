@@ -42,9 +42,9 @@ const formatOf = cached((pattern) => {
 });
 
 const readerOf = cached((pattern) => {
-  const error = patternError(pattern);
+  const error = patternError(pattern, "the pattern ");
   if (error === undefined) return compilePattern(pattern);
-  throw new RangeError(error.startsWith("has ") ? `the pattern ${error}` : error);
+  throw new RangeError(error);
 });
 
 /** The UTC fields of `local` are those of the clocks in the zone. */
@@ -220,7 +220,7 @@ function nowFor({ year, epochMs }: TimeParts): number {
 function fromParts(parts: TimeParts | undefined, zone?: string): Time | undefined {
   if (parts === undefined) return undefined;
   const digits = (parts.fraction ?? "").padEnd(9, "0");
-  const ms = toEpochMs(parts, zone, nowFor(parts), METER.context) + Number(digits.slice(0, 3));
+  const ms = toEpochMs(parts, zone, nowFor(parts), METER.context.warn) + Number(digits.slice(0, 3));
   return isInTimeRange(ms) ? new Time(ms, Number(digits.slice(3, 9))) : undefined;
 }
 

@@ -1,4 +1,5 @@
 /** Makes an instant of the parts of a time. */
+import type { Warn } from "../warn.ts";
 import { EvaluationError } from "../evaluation_error.ts";
 import type { TimeParts } from "./directives.ts";
 import { isInTimeRange } from "./values.ts";
@@ -11,15 +12,12 @@ const MAX_AHEAD_MS = 3 * DAY_MS;
 const REPEATED_TIME = "some local times occur twice, as the clocks go back, and are read as the " +
   "first; only an offset in the input tells them apart";
 
-/** Says why a result may not be what is meant. */
-export type WarningHolder = { warning: string | undefined };
-
 /** Milliseconds since 1970, without the fraction; NaN if there is no such day or time. */
 export function toEpochMs(
   parts: TimeParts,
   zone: string | undefined,
   nowMs: number,
-  holder?: WarningHolder,
+  warn?: Warn,
 ): number {
   if (parts.epochMs !== undefined) return parts.epochMs;
   const { hour = 0, minute = 0, second = 0, halfDay, offset } = parts;
@@ -28,7 +26,7 @@ export function toEpochMs(
   const localMs = dayOf(parts, nowMs) + ((hours * 60 + minute) * 60 + second) * 1_000;
   if (Number.isNaN(localMs)) return NaN;
   if (offset !== undefined) return localMs - offsetMs(offset.toUpperCase(), zone, localMs);
-  return zone === undefined ? localMs : inZone(localMs, zone, holder);
+  return zone === undefined ? localMs : inZone(localMs, zone, warn);
 }
 
 /**
@@ -106,15 +104,15 @@ function offsetMs(offset: string, zone: string | undefined, localMs: number): nu
 }
 
 /** Of a time that the clocks show twice, the first. */
-function inZone(localMs: number, zone: string, holder: WarningHolder | undefined): number {
+function inZone(localMs: number, zone: string, warn: Warn | undefined): number {
   const local = Temporal.PlainDateTime.from(new Date(localMs).toISOString().slice(0, -1));
   const zoned = local.toZonedDateTime(zone);
   if (zoned.epochMilliseconds + zoned.offsetNanoseconds / 1e6 !== localMs) {
     throw new EvaluationError(`${local} does not exist in ${zone}: the clocks skip it; check zone`);
   }
   const later = local.toZonedDateTime(zone, { disambiguation: "later" });
-  if (holder !== undefined && later.epochMilliseconds !== zoned.epochMilliseconds) {
-    holder.warning = REPEATED_TIME;
+  if (warn !== undefined && later.epochMilliseconds !== zoned.epochMilliseconds) {
+    warn(REPEATED_TIME);
   }
   return zoned.epochMilliseconds;
 }

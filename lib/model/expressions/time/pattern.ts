@@ -54,10 +54,10 @@ export function compilePattern(pattern: string): (text: string) => TimeParts | u
   };
 }
 
-/** Why the pattern cannot give the times that are meant; undefined if it can. */
-export function patternError(pattern: string): string | undefined {
+/** Why the pattern cannot give the times that are meant; undefined if it can. `subject` precedes "has". */
+export function patternError(pattern: string, subject = ""): string | undefined {
   if (pattern.length > MAX_CHARS) {
-    return `has ${pattern.length} characters; the limit is ${MAX_CHARS}`;
+    return `${subject}has ${pattern.length} characters; the limit is ${MAX_CHARS}`;
   }
   if (!pattern.includes("%")) return notationError(pattern, ", or none for ISO 8601");
   const tokens = tokensOf(pattern);
@@ -70,19 +70,25 @@ export function patternError(pattern: string): string | undefined {
     tokens.filter(({ directive }) => directive && parts.includes(directive.part)).length;
   const uses = (letter: string) => tokens.some((it) => it.directive === DIRECTIVES.get(letter));
   const hint = "%m is the month and %M the minute";
-  if (count("minute") > 0 && count("hour") === 0) return `has a minute but no hour; ${hint}`;
-  if (count("minute") > 1) return `has the minute twice; ${hint}`;
+  if (count("minute") > 0 && count("hour") === 0) {
+    return `${subject}has a minute but no hour; ${hint}`;
+  }
+  if (count("minute") > 1) return `${subject}has the minute twice; ${hint}`;
   if (count("hour") > 0 && count("month") > 1 && count("minute") === 0) {
-    return `has the month twice; ${hint}`;
+    return `${subject}has the month twice; ${hint}`;
   }
   if (count("epochMs") > 0) {
     return count("year", "hour") > 0
       ? "%s and %Q are times since 1970; %S is the second"
       : undefined;
   }
-  if (count("day") > 0 && count("month") === 0) return `has a day but no month; ${hint}`;
-  if (count("year", "month") === 0) return "has no date; join date and time with set first";
-  if (uses("I") && !uses("p")) return "has a 12-hour clock without %p; %H is the hour from 0 to 23";
+  if (count("day") > 0 && count("month") === 0) return `${subject}has a day but no month; ${hint}`;
+  if (count("year", "month") === 0) {
+    return `${subject}has no date; join date and time with set first`;
+  }
+  if (uses("I") && !uses("p")) {
+    return `${subject}has a 12-hour clock without %p; %H is the hour from 0 to 23`;
+  }
   return undefined;
 }
 

@@ -145,12 +145,14 @@ export class ChangeBatcher<P extends LogPosition = LogPosition> {
     if (this.#open !== undefined) this.#hold(this.#open, record);
     if (record.payload.length <= STEP_LIMITS.sourceRecordBytes) return;
     const [{ status, pipelineId }, table] = [this.run.context, change.metadata.get("table")];
-    status.setWarning(
-      `large ${table}`,
-      `a row of table ${table} exceeds ${STEP_LIMITS.sourceRecordBytes} bytes as JSON, where binary ` +
+    status.report({
+      kind: "warning",
+      key: `large ${table}`,
+      text:
+        `a row of table ${table} exceeds ${STEP_LIMITS.sourceRecordBytes} bytes as JSON, where binary ` +
         `values take twice their size, and is a dead letter; shorten it or leave its column out, ` +
         `then run \`verify ${pipelineId} --repair\``,
-    );
+    });
   }
 
   #hold(open: Open<P>, { payload }: ChangeRecord): void {
@@ -159,11 +161,12 @@ export class ChangeBatcher<P extends LogPosition = LogPosition> {
     open.bytes += payload.length;
     if (open.count <= transactionRecords && open.bytes <= transactionBytes) return;
     this.#open = undefined;
-    this.run.context.status.setWarning(
-      "large transaction",
-      `a transaction after ${this.lsn} has more than ${transactionRecords} changes or ` +
+    this.run.context.status.report({
+      kind: "warning",
+      key: "large transaction",
+      text: `a transaction after ${this.lsn} has more than ${transactionRecords} changes or ` +
         `${transactionBytes} bytes, so readers of the sink could see it in parts`,
-    );
+    });
   }
 
   /** Emits a synthetic truncate. */

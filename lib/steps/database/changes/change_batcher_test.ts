@@ -25,7 +25,7 @@ function transactions() {
   const warnings: string[] = [];
   const run = {
     push: (records: SourceRecord[]) => pushes.push(records),
-    context: { status: { setWarning: (_: string, text: string) => warnings.push(text) } },
+    context: { status: { report: ({ text }: { text: string }) => warnings.push(text) } },
   };
   const batcher = new ChangeBatcher(
     run as never,

@@ -129,7 +129,7 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
   async readRows(isNew: boolean): Promise<void> {
     const warning = "the read was interrupted, and continues in a newer snapshot; " +
       "if the tables were written meanwhile, run the job again";
-    if (!isNew) this.run.context.status.setWarning("snapshot", warning);
+    if (!isNew) this.run.context.status.report({ kind: "warning", key: "snapshot", text: warning });
     this.#isNew = isNew;
     await this.log.tables.refresh();
     using scanner = await this.log.openSnapshot();
@@ -236,11 +236,13 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
   async #readFirst(exact: Scanner<T> | undefined): Promise<Phase<T>> {
     using scanner = exact ?? await this.#openNewerSnapshot();
     if (exact === undefined && !this.log.tables.hasCopies) {
-      this.run.context.status.setWarning(
-        "snapshot",
-        "the first read uses a snapshot that is newer than the start of the changes, so a row can " +
+      this.run.context.status.report({
+        kind: "warning",
+        key: "snapshot",
+        text:
+          "the first read uses a snapshot that is newer than the start of the changes, so a row can " +
           "arrive both as read and as a change; a sink with a key absorbs that",
-      );
+      });
     }
     await this.#readTables(scanner, exact === undefined ? "newer" : "exact");
     return { name: "aligning" };
@@ -251,7 +253,7 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
     for (const table of rereads.pending) {
       await log.database.waitForWriters(table, (names) => {
         const text = `table ${table.sqlName} waits for ${names} to commit`;
-        run.context.status.setWarning("reading", text);
+        run.context.status.report({ kind: "warning", key: "reading", text });
       });
     }
     await log.database.waitUntilVisible();

@@ -137,10 +137,14 @@ export class ReadProgress implements Disposable {
     const { status, clock, mode } = this.run.context;
     // A job prints each warning, and has its own line of progress.
     if (mode.job !== undefined || clock.monotonic() < this.shownFromMs) return;
-    status.setWarning("reading", `table ${this.table.sqlName} is being read: ${text}`);
+    status.report({
+      kind: "warning",
+      key: "reading",
+      text: `table ${this.table.sqlName} is being read: ${text}`,
+    });
   }
 
   [Symbol.dispose](): void {
-    this.run.context.status.setWarning("reading", undefined);
+    this.run.context.status.report({ kind: "warning", key: "reading", text: undefined });
   }
 }

@@ -121,17 +121,27 @@ export abstract class MirroredTables<
     const { status, pipelineId } = this.run.context;
     const { tables, skipped } = this.catalog;
     const gone = before.skipped.filter((old) => !skipped.some((it) => it.sqlName === old.sqlName));
-    for (const { sqlName } of gone) status.setWarning(`skipped ${sqlName}`, undefined);
+    for (const { sqlName } of gone) {
+      status.report({ kind: "warning", key: `skipped ${sqlName}`, text: undefined });
+    }
     for (const { sqlName, problem } of skipped) {
-      status.setWarning(`skipped ${sqlName}`, `${sqlName} is left out: ${problem}`);
+      status.report({
+        kind: "warning",
+        key: `skipped ${sqlName}`,
+        text: `${sqlName} is left out: ${problem}`,
+      });
     }
     const keyless = listNames(tables.filter(({ key }) => key.length === 0));
     const twice = `no primary key in ${keyless}: after a crash, a sink can have rows twice; ` +
       `then run \`reread ${pipelineId} TABLE\``;
     const hasChanges = this.run.context.mode.kind !== "whole_job";
-    status.setWarning("keys", keyless !== "" && hasChanges ? twice : undefined);
+    status.report({
+      kind: "warning",
+      key: "keys",
+      text: keyless !== "" && hasChanges ? twice : undefined,
+    });
     const empty = "there are no tables that the source may read";
-    status.setWarning("empty", tables.length === 0 ? empty : undefined);
+    status.report({ kind: "warning", key: "empty", text: tables.length === 0 ? empty : undefined });
   }
 
   async formatOf(table: T): Promise<RowFormat> {
@@ -186,7 +196,11 @@ export abstract class MirroredTables<
     const remedy = mode.kind === "whole_job"
       ? "empty it before each run, or use --data-dir, with which later runs apply deletes"
       : `run ${rereadCommand(pipelineId, sqlName)}`;
-    status.setWarning(`differs ${oid}`, problem && `table ${sqlName} ${problem}; ${remedy}`);
+    status.report({
+      kind: "warning",
+      key: `differs ${oid}`,
+      text: problem && `table ${sqlName} ${problem}; ${remedy}`,
+    });
   }
 
   /** Says why a table is read from its start. `undefined` withdraws that. */
@@ -208,7 +222,11 @@ export abstract class MirroredTables<
     const warning = "a sink with changes cannot tell when a table is read again, since the " +
       "pipeline also has a sink with deletes; give each its own pipeline";
     const isMixed = this.#sinks.hasLog && this.#sinks.hasReplica;
-    this.run.context.status.setWarning("sinks", isMixed ? warning : undefined);
+    this.run.context.status.report({
+      kind: "warning",
+      key: "sinks",
+      text: isMixed ? warning : undefined,
+    });
   }
 
   /** A sink may then skip changes, and delete rows that do not fit a new definition. */

@@ -77,7 +77,11 @@ export class Rereads<T extends LoggedTable> {
       const warning =
         `table ${sqlName} can differ from its copy, and is not read again: it has no ` +
         "key, and other tables write to the same one; add a primary key";
-      return run.context.status.setWarning(`stays ${oid}`, warning);
+      return void run.context.status.report({
+        kind: "warning",
+        key: `stays ${oid}`,
+        text: warning,
+      });
     }
     const { tables, copy } = batcher.position;
     if (this.#job?.table.oid === oid) this.#job.isCancelled = true;
@@ -150,20 +154,23 @@ export class Rereads<T extends LoggedTable> {
       const begun = failures === 0 && pending.find((it) => copy?.table === this.#idOf(it));
       const table = begun || pending[failures % pending.length];
       const waiting = listNames(pending.filter((it) => it !== table));
-      context.status.setWarning(
-        "pending",
-        waiting && context.mode.job === undefined
+      context.status.report({
+        kind: "warning",
+        key: "pending",
+        text: waiting && context.mode.job === undefined
           ? `tables wait to be read: ${waiting}`
           : undefined,
-      );
-      if (table === undefined) [failures] = [0, context.status.setWait("reading", undefined)];
+      });
+      if (table === undefined) {
+        [failures] = [0, context.status.report({ kind: "wait", key: "reading", text: undefined })];
+      }
       if (table === undefined || tables.isOutdated) {
         await sleep(context.timers, POLL_MS, signal);
         continue;
       }
       try {
         await this.#read(this.#job = { table, isCancelled: false });
-        context.status.setWait("reading", undefined);
+        context.status.report({ kind: "wait", key: "reading", text: undefined });
         failures = 0;
       } catch (thrown) {
         this.#job = undefined;
@@ -175,7 +182,11 @@ export class Rereads<T extends LoggedTable> {
         }
         const error = database.toError(thrown);
         if (endsWithInput(context.mode) && error instanceof PermanentError) throw error;
-        context.status.setWait("reading", `cannot read table ${table.sqlName}: ${error.message}`);
+        context.status.report({
+          kind: "wait",
+          key: "reading",
+          text: `cannot read table ${table.sqlName}: ${error.message}`,
+        });
         failures++;
         await sleep(context.timers, RETRY_MS, signal);
       } finally {
@@ -237,9 +248,19 @@ export class Rereads<T extends LoggedTable> {
       const warning =
         `rows that table ${table.sqlName} has lost can remain in the sink, since ${cause}; ` +
         "delete them there";
-      run.context.status.setWarning(`stays ${table.oid}`, stays > 0 ? warning : undefined);
+      run.context.status.report({
+        kind: "warning",
+        key: `stays ${table.oid}`,
+        text: stays > 0 ? warning : undefined,
+      });
       const wasRequested = this.#requested.delete(table.oid);
-      if (wasRequested) run.context.status.setWarning(`deleted ${table.oid}`, undefined);
+      if (wasRequested) {
+        run.context.status.report({
+          kind: "warning",
+          key: `deleted ${table.oid}`,
+          text: undefined,
+        });
+      }
       // The warning stays for a job to print, and where a sink keeps repeats that were not asked for.
       if (run.context.mode.job === undefined && (wasRequested || tables.hasCopies)) {
         tables.reportReadAgain(table, undefined);
@@ -252,11 +273,13 @@ export class Rereads<T extends LoggedTable> {
   /** The source cannot tell the rows of another writer from those whose deletes it has missed. */
   #warnOfDeletion({ oid, sqlName }: T, rows: string): void {
     if (this.#requested.has(oid)) return;
-    this.ports.run.context.status.setWarning(
-      `deleted ${oid}`,
-      `table ${sqlName} was read again, which deleted ${rows} in the sink; if another program ` +
+    this.ports.run.context.status.report({
+      kind: "warning",
+      key: `deleted ${oid}`,
+      text:
+        `table ${sqlName} was read again, which deleted ${rows} in the sink; if another program ` +
         "writes to that table, restore its rows and give it a table of its own",
-    );
+    });
   }
 
   async #readRows(job: Job<T>, progress: ReadProgress, replaces: boolean): Promise<void> {

@@ -55,10 +55,11 @@ export class Review<T extends LoggedTable, P extends LogPosition> {
       );
     }
     for (const table of tables) rereads.schedule(table, "the log lacks some of its changes");
-    run.context.status.setWarning(
-      `gap ${cause}`,
-      `${cause}, so ${names} had to be read again${remedy && "; "}${remedy}`,
-    );
+    run.context.status.report({
+      kind: "warning",
+      key: `gap ${cause}`,
+      text: `${cause}, so ${names} had to be read again${remedy && "; "}${remedy}`,
+    });
   }
 
   #compareAll(before: readonly T[]): void {

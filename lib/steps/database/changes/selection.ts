@@ -16,6 +16,7 @@ export type SkippedTable = {
   readonly sqlName: string;
   /** With the remedy. */
   readonly problem: string;
+  readonly isMissing?: boolean;
   /** The option `tables` has its name. */
   readonly isNamed: boolean;
 };

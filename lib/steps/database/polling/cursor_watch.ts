@@ -74,7 +74,12 @@ export class CursorWatch {
     this.#inspectAtMs = startMs + INSPECTION_PAUSE * (clock.monotonic() - startMs);
     this.#warn(warnByRows(options, relation, found, this.#readAgain));
     this.#nullCount = found.nullCount;
-    status.setSkipped("null cursor", found.nullCount, `${this.#nullRows}; give them a value`);
+    status.report({
+      kind: "skipped",
+      key: "null cursor",
+      count: found.nullCount,
+      text: `${this.#nullRows}; give them a value`,
+    });
   }
 
   /** For the end of a job, which has not read all rows. */
@@ -92,6 +97,8 @@ export class CursorWatch {
   }
 
   #warn(warnings: Warnings): void {
-    for (const [key, text] of Object.entries(warnings)) this.context.status.setWarning(key, text);
+    for (const [key, text] of Object.entries(warnings)) {
+      this.context.status.report({ kind: "warning", key, text });
+    }
   }
 }

@@ -28,7 +28,7 @@ export async function waitUntilEnded(
     const reason =
       `new rows wait for open transactions in ${system.product}, which may add rows before ` +
       `them; commit or end ${open.map(({ name }) => name).join(", ")}`;
-    status.setWait("transactions", reason);
+    status.report({ kind: "wait", key: "transactions", text: reason });
     if (hasWarned || waitedMs < WARN_AFTER_MS) return;
     hasWarned = true;
     logger.warn(
@@ -47,6 +47,6 @@ export async function waitUntilEnded(
       }
     }
   } finally {
-    status.setWait("transactions", undefined);
+    status.report({ kind: "wait", key: "transactions", text: undefined });
   }
 }

@@ -111,11 +111,13 @@ export class Reader {
   #advance(position: Uint8Array | undefined): Uint8Array {
     if (position !== undefined) return this.#position = position;
     if (this.#position !== undefined) {
-      this.context.status.setWarning(
-        "long cursor",
-        `the cursor columns of a row exceed the limit of ${STEP_LIMITS.positionBytes} bytes, so a ` +
+      this.context.status.report({
+        kind: "warning",
+        key: "long cursor",
+        text:
+          `the cursor columns of a row exceed the limit of ${STEP_LIMITS.positionBytes} bytes, so a ` +
           "restart can read it again; use a query with shorter cursor columns",
-      );
+      });
       return this.#position;
     }
     throw new PermanentError(

@@ -1,7 +1,8 @@
 /** What a database gives the SQL sink. `C` is its description of a column. */
+import { messageOf } from "../../../base/mod.ts";
 import type { Field, FieldType } from "../../../model/record/mod.ts";
 import type { RowReader } from "../mirror/ports.ts";
-import type { StepUnavailableError } from "../../step.ts";
+import { PermanentError, type StepUnavailableError } from "../../step.ts";
 import type { WriteError } from "../../write_records.ts";
 import type { BulkLines } from "./bulk_lines.ts";
 import type { ValueType } from "./column_types.ts";
@@ -213,3 +214,10 @@ export interface Session<C extends Column> {
 
 export const NOTES_TABLE = "conveyor_tables";
 export const PROGRESS_TABLE = "conveyor_progress";
+
+/** The database has refused a statement that changes a table, with `cause`. */
+export function cannotAlter(table: string, statement: string, cause: unknown): PermanentError {
+  const text = `table ${table} cannot follow its source: \`${statement}\` fails with ` +
+    `${messageOf(cause)}; change the rows or objects of the sink that are in its way`;
+  return Object.assign(new PermanentError(text), { cause });
+}

@@ -81,11 +81,13 @@ export class JobTables<C extends Column> implements JobOutput {
       const canRepeat = isSent && key.length === 0 && !deletes && !exactlyOnce;
       const known = canRepeat ? this.dialect.toWriteError(error) : undefined;
       if (known instanceof StepUnavailableError && !(known instanceof PermanentError)) {
-        this.status.setWarning(
-          Symbol(),
-          `a commit got no answer, so ${count} rows can be written twice; to rule that out, run ` +
+        this.status.report({
+          kind: "warning",
+          key: Symbol(),
+          text:
+            `a commit got no answer, so ${count} rows can be written twice; to rule that out, run ` +
             "the job again with replace or key",
-        );
+        });
       }
       throw error;
     }
@@ -132,11 +134,13 @@ export class JobTables<C extends Column> implements JobOutput {
 
   #warnOfTriggers(triggered: readonly string[], names: readonly string[]): void {
     for (const name of names.length > 1 ? triggered : []) {
-      const warning = this.replacement?.mutesTriggers?.()
+      const areMuted = this.replacement?.mutesTriggers?.();
+      const text = areMuted
         ? `triggers of table ${name} do not fire, since several tables are replaced; to let them fire, set triggers: true`
         : `triggers of table ${name} fire, and can add to the rows that are copied; ` +
           "if the source has the same triggers, disable them in the target and run the job again";
-      this.status.setWarning(`triggers ${name}`, warning);
+      const options = areMuted ? [["triggers", "true"] as const] : [];
+      this.status.report({ kind: "warning", key: `triggers ${name}`, text, options });
     }
   }
 
@@ -169,7 +173,8 @@ export class JobTables<C extends Column> implements JobOutput {
       const place = `column "${column.name}" of table ${name}`;
       const doubt = input.ambiguities?.get(field.name);
       if (doubt !== undefined && !hasEmptyString) {
-        throw new PermanentError(`${place} is not text, and in the input ${doubt}`);
+        const text = `${place} is not text, and in the input ${doubt.text}`;
+        throw new PermanentError({ ...doubt, text });
       }
       if (type?.kind !== "timestamp" || field.type.kind !== "timestamp") continue;
       const [own] = await session.typesOf([{
@@ -181,7 +186,7 @@ export class JobTables<C extends Column> implements JobOutput {
       const change = type.hasZone
         ? "has a time zone, so times without one are taken for UTC"
         : "has no time zone, so times with one are converted to UTC";
-      status.setWarning(`zone of ${place}`, `${place} ${change}`);
+      status.report({ kind: "warning", key: `zone of ${place}`, text: `${place} ${change}` });
     }
   }
 

@@ -57,7 +57,7 @@ export class RefusalSearch implements Disposable {
   [Symbol.dispose](): void {
     if (this.#cancelNotice === undefined) return;
     this.#cancelNotice();
-    this.context.status.setWarning(this.#noticeKey, undefined);
+    this.context.status.report({ kind: "warning", key: this.#noticeKey, text: undefined });
   }
 
   async #writeAround(rows: readonly Row[], error: WriteError): Promise<void> {
@@ -78,7 +78,7 @@ export class RefusalSearch implements Disposable {
     for (const [row, explain] of refused) {
       const own = explain();
       const isPassed = own instanceof WriteError && row.index < lastWritten;
-      this.#errors.set(row, isPassed ? new WriteError(own.message, "record") : own);
+      this.#errors.set(row, isPassed ? new WriteError(own.data, "record") : own);
     }
     throw new WriteError(error.message, error.cause, new Set(others.map(({ index }) => index)));
   }
@@ -103,7 +103,7 @@ export class RefusalSearch implements Disposable {
     const notice = `searching a batch for the rows that the database refuses: ${message}`;
     this.#cancelNotice ??= timers.after(
       NOTICE_MS,
-      () => status.setWarning(this.#noticeKey, notice),
+      () => status.report({ kind: "warning", key: this.#noticeKey, text: notice }),
     );
   }
 }

@@ -49,7 +49,7 @@ export function explainRefusal<C extends Column>(
   const { row, table, thrown, error } = refused;
   if (error.cause === "load" || error.cause === "transient") return error;
   const cell = table && error.cause === "record" ? findCell(error, row, table, dialect) : undefined;
-  const hasField = cell === undefined || error.message.startsWith('field "');
+  const hasField = cell === undefined || error.data.subject !== undefined;
   const problem = hasField
     ? error.message
     : `${error.message}; field "${cell.name}" is ${shortValue(cell.json)}`;
@@ -68,11 +68,13 @@ export function explainRefusal<C extends Column>(
     );
   }
   if (row.isChange) {
-    status.setWarning(
-      `refused ${row.table}`,
-      `table ${row.table} has refused changes, and can differ from its source; correct the cause ` +
+    status.report({
+      kind: "warning",
+      key: `refused ${row.table}`,
+      text:
+        `table ${row.table} has refused changes, and can differ from its source; correct the cause ` +
         `that \`dead list ${pipelineId}\` shows, then run \`verify ${pipelineId} --repair\``,
-    );
+    });
   }
   if (!row.isChange && isOfTable(refused, dialect)) {
     // The input of a job ends, so its last rows cannot wait for a later one.
@@ -145,7 +147,7 @@ export function findCell<C extends Column>(
     (/^[[{]/.test(json) && quoted !== undefined && json.includes(quoted));
   const hasType = ({ column }: { readonly column: C }) =>
     column.type !== "" && message.includes(` ${column.type}`);
-  return cells.find(({ name }) => message.startsWith(`field "${name}"`)) ??
+  return cells.find(({ name }) => name === error.data.subject) ??
     cells.find(({ column }) => isNamed(column.name)) ??
     typed.filter(hasValue).find(hasType) ?? typed.find(hasValue) ??
     cells.find(({ json, values }) => fitOfColumn(values)?.(json) === "tooLarge") ??

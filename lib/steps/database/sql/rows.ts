@@ -1,5 +1,5 @@
-import { type Clock, STEP_LIMITS } from "../../../base/mod.ts";
-import { EvaluationContext, EvaluationError } from "../../../model/expressions/mod.ts";
+import { STEP_LIMITS } from "../../../base/mod.ts";
+import { EvaluationContext, EvaluationError, type Warn } from "../../../model/expressions/mod.ts";
 import type { Work } from "../../in_slices.ts";
 import {
   InvalidJsonError,
@@ -16,7 +16,13 @@ import { isPartOfSourceName } from "../../options/job_target.ts";
 import type { OpenTargets } from "../../options/open_targets.ts";
 import type { Template } from "../../options/template.ts";
 import type { ValueRule } from "../../options/value_rule.ts";
-import { PermanentError, rejected, type StepResult } from "../../step.ts";
+import {
+  PermanentError,
+  rejected,
+  type StepContext,
+  type StepResult,
+  warnOnce,
+} from "../../step.ts";
 import { type Targets, WriteError } from "../../write_records.ts";
 import { Payloads, Row, type RowKind } from "./row.ts";
 
@@ -52,14 +58,14 @@ export function* toRows(
   records: RecordList,
   { table: template, key, deletes }: SinkOptions,
   rules: NameRules,
-  clock: Clock,
+  { clock, status }: Pick<StepContext, "clock" | "status">,
   matchers: OpenTargets<LayoutMatcher>,
 ): Work<Rows> {
   const results = new Array<StepResult | undefined>(records.length).fill(undefined);
   const rows = new Array<Row | undefined>(records.length).fill(undefined);
   const transactions = new Array<string | undefined>(deletes ? records.length : 0).fill(undefined);
   const rule = valueRuleOf(template, rules);
-  const tableOf = tableFinder(template, rule, clock.wall());
+  const tableOf = tableFinder(template, rule, clock.wall(), warnOnce(status));
   const isMirrored = rule === rules.mirrored;
   const isNamedBySource = template.expressions.every(isPartOfSourceName);
   const payloads = new Payloads(records);
@@ -154,10 +160,11 @@ function tableFinder(
   template: Template,
   rule: ValueRule,
   nowMs: number,
+  warn: Warn,
 ): (record: StepRecord) => string {
   const { fixed, expressions } = template;
   const render = (record: StepRecord) =>
-    fixed ?? template.render(new EvaluationContext(record, nowMs), rule);
+    fixed ?? template.render(new EvaluationContext(record, nowMs, warn), rule);
   const [, name] = /^record\.metadata\.(\w+)$/.exec(expressions.join()) ?? [];
   if (name === undefined) return render;
   const tables = new Map<string | undefined, string>();
@@ -242,7 +249,8 @@ export function parseString(json: string, field: string): string {
 }
 
 export function invalidValue(field: string, json: string, problem: string): WriteError {
-  return new WriteError(`field "${field}": ${shortValue(json)} ${problem}`, "record");
+  const text = `field "${field}": ${shortValue(json)} ${problem}`;
+  return new WriteError({ text, subject: field }, "record");
 }
 
 export function isSame<T>(a: readonly T[], b: readonly T[]): boolean {

@@ -1,4 +1,5 @@
 /** The sink for every SQL database. */
+import { countIgnoredDeletes, countSkippedRows } from "./unapplied_changes.ts";
 import { EvaluationError } from "../../../model/expressions/mod.ts";
 import { LayoutMatcher, RecordError, type RecordList } from "../../../model/record/mod.ts";
 import { inSlices } from "../../in_slices.ts";
@@ -20,7 +21,6 @@ import { CheckedCells } from "./cells.ts";
 import { type Connection, type Dialect, RepeatWrite, type Session } from "./dialect.ts";
 import { type Admitted, Progress } from "./exactly_once/progress.ts";
 import { warnOfTimes } from "./guessed_times.ts";
-import { IgnoredDeletes } from "./ignored_deletes.ts";
 import { type JobTables, openJob } from "./job_tables.ts";
 import type { SqlOptions } from "./options.ts";
 import { RefusalSearch, type TryRows } from "./refusal_search.ts";
@@ -34,7 +34,6 @@ import {
   toRows,
   valueRuleOf,
 } from "./rows.ts";
-import { SkippedRows } from "./skipped_rows.ts";
 import { type Refusal, SourceAccess } from "./source_access.ts";
 import type { Column, TableShape } from "./table_shape.ts";
 import { type IsInSource, type Known, ownerOf, Tables } from "./tables.ts";
@@ -57,8 +56,7 @@ export class SqlSink<C extends Column> implements Step {
   readonly #tables: Tables<C>;
   readonly #progress: Progress<C> | undefined;
   readonly #source: SourceAccess;
-  readonly #ignoredDeletes: IgnoredDeletes | undefined;
-  readonly #skippedRows: SkippedRows;
+
   readonly #job: JobTables<C> | undefined;
   readonly #connection: Connection<C>;
   /** All writes go through it. */
@@ -80,8 +78,6 @@ export class SqlSink<C extends Column> implements Step {
     this.#writer = this.#job?.replacement ?? this.#connection;
     this.#tables = keep("tables", () => new Tables(dialect, options, context));
     this.#source = keep("source access", () => new SourceAccess(context));
-    this.#skippedRows = keep("skipped rows", () => new SkippedRows());
-    if (!options.deletes) this.#ignoredDeletes = keep("deletes", () => new IgnoredDeletes());
     // A replica only reads.
     if (!options.exactlyOnce || memory === undefined) return;
     this.#progress = keep("progress", () => new Progress(dialect, options, context, memory));
@@ -96,7 +92,7 @@ export class SqlSink<C extends Column> implements Step {
       }
       await this.#progress?.prepare(connection, signal);
       if (await this.#writeLines(records, signal)) return records.indexes.map(() => DONE);
-      const work = toRows(records, options, dialect.names, context.clock, this.#matchers);
+      const work = toRows(records, options, dialect.names, context, this.#matchers);
       const found = await inSlices(context, work);
       await this.#job?.admit(tablesOf(found), signal);
       if (options.deletes) await this.#source.skipReread(found, signal);
@@ -104,7 +100,7 @@ export class SqlSink<C extends Column> implements Step {
       try {
         return await this.#writeAll(found, signal);
       } finally {
-        this.#ignoredDeletes?.add(found, context.status);
+        if (!options.deletes) countIgnoredDeletes(found, context.status);
       }
     });
   }
@@ -148,7 +144,7 @@ export class SqlSink<C extends Column> implements Step {
     const { dialect, options, context } = this;
     const connection = this.#connection;
     if (connection.takesLines === undefined || records.length > this.#maxRows) return false;
-    const bulk = findBulkLines(records, options, dialect.names, context.clock, this.#matchers);
+    const bulk = findBulkLines(records, options, dialect.names, context, this.#matchers);
     const table = bulk && this.#tables.known.get(bulk.first.table).value?.shape;
     if (!bulk || !table || !connection.takesLines(table, bulk)) return false;
     const transact = this.#transact(bulk.count, signal);
@@ -276,10 +272,11 @@ export class SqlSink<C extends Column> implements Step {
       const error = this.dialect.toWriteError(thrown);
       if (error.cause !== "record") throw withResults(this.dialect.toTableError(thrown), []);
       // A deferred constraint refuses only the commit, which names no change.
-      this.context.status.setWarning(
-        "parts",
-        `a transaction was applied in parts, since its commit failed: ${error.message}`,
-      );
+      this.context.status.report({
+        kind: "warning",
+        key: "parts",
+        text: `a transaction was applied in parts, since its commit failed: ${error.message}`,
+      });
       return search().catch((error: unknown) => {
         if (error instanceof StepUnavailableError) adopt(error.results);
         throw error;
@@ -322,7 +319,7 @@ export class SqlSink<C extends Column> implements Step {
   /** Call once the write is committed. */
   #report({ changed, skipped }: CheckedCells<C>): void {
     changed.report(this.context.status);
-    this.#skippedRows.add(skipped, this.context.status);
+    countSkippedRows(skipped, this.context.status);
   }
 
   /** One transaction, so that a record that fails leaves no column behind either. */
@@ -355,7 +352,7 @@ export class SqlSink<C extends Column> implements Step {
           const warning = `table ${
             lost[0]?.table
           } was created again and lacks rows: ${error.message}`;
-          this.context.status.setWarning("created", warning);
+          this.context.status.report({ kind: "warning", key: "created", text: warning });
         });
         return { admitted, cells };
       });

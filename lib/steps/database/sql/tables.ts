@@ -222,11 +222,13 @@ class Preparation<C extends Column> {
 
   #warnOfReuse(column: string): void {
     const { name, status } = this.target;
-    status.setWarning(
-      `reused ${name} ${column}`,
-      `column "${column}" of table ${name} had the values of a dropped column, and gets those of ` +
+    status.report({
+      kind: "warning",
+      key: `reused ${name} ${column}`,
+      text:
+        `column "${column}" of table ${name} had the values of a dropped column, and gets those of ` +
         "the new one with its name; to keep such values, rename their column in the sink beforehand",
-    );
+    });
   }
 
   get #isNamedBySource(): boolean {

@@ -1,4 +1,5 @@
 /** Gives a column that `create` has made a wider type, when a value does not fit it. */
+import { messageOf } from "../../../base/mod.ts";
 import type { Field, FieldType } from "../../../model/record/mod.ts";
 import { fitOf, isSameType, splitDateTime, typeName, widen } from "../../../model/values/mod.ts";
 import { PermanentError, type StepContext } from "../../step.ts";
@@ -69,11 +70,13 @@ export class Widening<C extends Column> {
       this.context.logger.info("widening a column", fields);
       const { type: old, rounds } = this.dialect.valuesOf(column);
       if (old?.kind === "float" && !rounds) {
-        this.context.status.setWarning(
-          `widened ${idOf(demand)}`,
-          `column "${column.name}" of table ${name} was widened to ${type}, where an earlier 0.1 ` +
+        this.context.status.report({
+          kind: "warning",
+          key: `widened ${idOf(demand)}`,
+          text:
+            `column "${column.name}" of table ${name} was widened to ${type}, where an earlier 0.1 ` +
             "shows as 0.10000000149011612; to correct such rows, load them again",
-        );
+        });
       }
       shape = await read();
     }
@@ -83,12 +86,13 @@ export class Widening<C extends Column> {
     if (!(error instanceof PermanentError)) throw error;
     this.#demands.delete(idOf(demand));
     this.impossible.add(idOf(demand));
-    const [, reason = error.message] = / fails with (.*);/s.exec(error.message) ?? [];
-    this.context.status.setWarning(
-      `narrow ${idOf(demand)}`,
-      `column "${demand.column}" of table ${demand.table} cannot be widened to ` +
+    const reason = messageOf(error.cause ?? error);
+    this.context.status.report({
+      kind: "warning",
+      key: `narrow ${idOf(demand)}`,
+      text: `column "${demand.column}" of table ${demand.table} cannot be widened to ` +
         `${type || "no type"}: ${reason}; alter it`,
-    );
+    });
     throw new NarrowColumn();
   }
 }

@@ -10,7 +10,15 @@ import {
 } from "../../../model/record/mod.ts";
 import { type DeclaredTypes, typeName } from "../../../model/values/mod.ts";
 import { type ChangedValues, shortValue } from "../../changed_values.ts";
-import { changeOf, type Leaf, leafOf, ONLY_NULL, withType, withValue } from "./leaves.ts";
+import {
+  type Change,
+  changeOf,
+  type Leaf,
+  leafOf,
+  ONLY_NULL,
+  withType,
+  withValue,
+} from "./leaves.ts";
 import { NO_DOUBLES, NO_NUMBERS, typeOfNumbers, withNumber } from "./numbers.ts";
 
 export type Struct = { readonly kind: "object"; readonly fields: ReadonlyMap<string, Column> };
@@ -45,7 +53,7 @@ export class Columns {
   /** Of the last record that was added. */
   #source: Source;
   /** Of the record that is being added. */
-  #changes: { readonly path: string; readonly change: string }[] = [];
+  #changes: Change[] = [];
   #earlier: ReadonlyMap<string, string> | undefined;
 
   constructor(private readonly options: ColumnOptions, shape: Shape | undefined) {
@@ -72,9 +80,7 @@ export class Columns {
     if (root !== this.root || root.fields.size === 0) this.#check(root);
     this.root = root;
     this.#source = source;
-    for (const { path, change } of this.#changes) {
-      this.options.changed.note(`${change.split(" ")[0]} ${path}`, () => change);
-    }
+    for (const { key, text } of this.#changes) this.options.changed.note(key, () => text);
   }
 
   /** Numbers stay doubles where an earlier file has them, also if all new ones are whole. */
@@ -188,7 +194,7 @@ export class Columns {
     if (column.kind === "typed") {
       const leaf = withValue(column, json, this.options.isForSpark) ?? misfit(path, json, column);
       const change = leaf.origin === "schema" ? changeOf(leaf, json, path) : undefined;
-      if (change !== undefined) this.#changes.push({ path, change });
+      if (change !== undefined) this.#changes.push(change);
       return leaf;
     }
     if (depth >= STEP_LIMITS.parquetDepth) {

@@ -75,16 +75,20 @@ export function withValue(leaf: Typed, json: string, isForSpark: boolean): Typed
   return next?.convert(json) === undefined ? undefined : next;
 }
 
-/** What a type of `schema` does to a value that it takes, to follow "3 values were"; undefined for nothing. */
-export function changeOf(leaf: Typed, json: string, path: string): string | undefined {
+/** `text` follows "3 values were". */
+export type Change = { readonly key: string; readonly text: string };
+
+/** What a type of `schema` does to a value that it takes; undefined for nothing. */
+export function changeOf(leaf: Typed, json: string, path: string): Change | undefined {
   const { kind } = leaf.type;
   if (kind !== "integer" && kind !== "decimal" && kind !== "float") return undefined;
   const isRounded = rounds(leaf, json);
   if (!isRounded && !isCode(json)) return undefined;
   const at = `in column ${path}, which is a ${typeName(leaf.type)}, such as ${shortValue(json)}`;
-  return isRounded
+  const text = isRounded
     ? `rounded ${at}; to keep all digits, give it a decimal type in schema`
     : `stored without a leading 0 or + ${at}; if they are codes, make it a string in schema`;
+  return { key: `${isRounded ? "rounded" : "code"} ${path}`, text };
 }
 
 function rounds({ type }: Typed, json: string): boolean {

@@ -7,7 +7,7 @@ import { systemTimers } from "../../../base/system.ts";
 import { yieldToIo } from "../../../base/wait.ts";
 import type { Shape } from "../../../model/record/mod.ts";
 import type { Block, BlockFile } from "../block_reader.ts";
-import { FileError } from "../file_text.ts";
+import { ContentError, FileError } from "../file_text.ts";
 import { PATH_TYPES_KEY } from "../hive_paths.ts";
 import type { ReadableFile } from "../input.ts";
 import { type Footer, parseFooter, type RowGroup } from "./footer.ts";
@@ -35,7 +35,7 @@ export async function openParquet(file: ReadableFile): Promise<BlockFile> {
   const { metadata, groups, reader } = openFooter(footer);
   const variant = metadata.schema.find((it) => it.logical_type?.type === "VARIANT");
   if (variant !== undefined) {
-    throw new FileError(
+    throw new ContentError(
       `its column ${variant.name} has the type VARIANT, which is not supported; write it as JSON`,
     );
   }
@@ -175,7 +175,7 @@ async function readFooter(file: ReadableFile, size: number): Promise<Buffer> {
   }
   const { parquetFooterBytes: limit } = STEP_LIMITS;
   if (length <= limit) return await file.read(size - 8 - length, length + 8);
-  throw new FileError(`its footer is ${length} bytes; the limit is ${limit}; split the file`);
+  throw new ContentError(`its footer is ${length} bytes; the limit is ${limit}; split the file`);
 }
 
 function openFooter(footer: Buffer): Footer & { readonly reader: RowReader } {
@@ -189,7 +189,7 @@ function openFooter(footer: Buffer): Footer & { readonly reader: RowReader } {
     if (Number.isSafeInteger(total) && groups.every(isValid)) return { metadata, groups, reader };
     throw new Error("its row groups do not fit its schema");
   } catch (error) {
-    throw new FileError(
+    throw new ContentError(
       `its Parquet footer is damaged (${(error as Error).message}); copy it again`,
     );
   }

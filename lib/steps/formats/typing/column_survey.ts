@@ -1,4 +1,5 @@
-/** Finds the type of a column: each value rules out the readings that it does not fit. */
+/**  Finds the type of a column: each value rules out the readings that it does not fit. */
+import type { Message } from "../../../base/mod.ts";
 import { type FieldType, valuePattern } from "../../../model/record/mod.ts";
 import { quote } from "../file_text.ts";
 import { NumberReading } from "./number_reading.ts";
@@ -6,6 +7,12 @@ import { BooleanReading, NO_MATCH, type Reading, withWords } from "./reading.ts"
 import { StrayValues } from "./stray_values.ts";
 import { TimeReading } from "./time_reading.ts";
 import type { Cell, KnownCell, TypingOptions } from "./typing.ts";
+
+export const SET_MARK: Message = {
+  text: 'set decimalMark to "." or ","',
+  options: [["decimalMark"]],
+};
+export const SET_ORDER: Message = { text: "set dateOrder to dmy or mdy", options: [["dateOrder"]] };
 
 export const STRING: FieldType = { kind: "string" };
 
@@ -19,7 +26,7 @@ export type Verdict = {
   /** The only one that fits the values, even if a stray one such as NA keeps the column a string. */
   readonly reading?: Reading;
   /** Why the column is a string, and the option that changes this. */
-  readonly doubt?: string | undefined;
+  readonly doubt?: Message | undefined;
   /** Its values can be read in two ways. */
   readonly isAmbiguous?: boolean;
   /** Whether the point of `1.234` can separate thousands in this table. */
@@ -113,15 +120,16 @@ export class ColumnSurvey {
     const value = other && this.#ambiguous;
     const isNumber = reading instanceof NumberReading;
     if (value !== undefined && (!isNumber || reading.hasSeparators || doubtsPoint)) {
-      const doubt = isNumber
-        ? `${quote(value)} can be read in two ways; set decimalMark to "." or ","`
-        : `day and month of ${quote(value)} can be read in two ways; set dateOrder to dmy or mdy`;
-      return { type: STRING, doubt, isAmbiguous: true };
+      const [what, remedy] = isNumber
+        ? [quote(value), SET_MARK]
+        : [`day and month of ${quote(value)}`, SET_ORDER];
+      const text = `${what} can be read in two ways; ${remedy.text}`;
+      return { type: STRING, doubt: { ...remedy, text }, isAmbiguous: true };
     }
     if (isNumber && reading.hasSeparators && hasDialects && !this.options.decimalMark) {
-      const doubt = "its files have different delimiters, so a point or comma can be read in two " +
-        'ways; set decimalMark to "." or ",", or read them one by one';
-      return { type: STRING, doubt, isAmbiguous: true };
+      const text = "its files have different delimiters, so a point or comma can be read in two " +
+        `ways; ${SET_MARK.text}, or read them one by one`;
+      return { type: STRING, doubt: { ...SET_MARK, text }, isAmbiguous: true };
     }
     if (this.#strays.all.length === 0) return { type, reading };
     const doubt = this.#strays.explainAmong(reading.family, this.#readCount);

@@ -163,7 +163,7 @@ export class InputTables {
     try {
       if (names.length > 0) checkDeclared(options, [...new Set(names)]);
     } catch (error) {
-      throw error instanceof FileError ? new PermanentError(error.message) : error;
+      throw error instanceof FileError ? new PermanentError(error.data) : error;
     }
     for (const result of typed) {
       const table = this.#tables.get(result.name ?? ALL) as Table;
@@ -171,8 +171,8 @@ export class InputTables {
       table.typed = result;
       for (const column of result.columnNames) {
         const doubt = result.doubts.get(column);
-        const warning = doubt && `column ${column}${within} stays a string: ${doubt}`;
-        status.setWarning(`type of ${column}${within}`, warning);
+        const text = doubt && `column ${column}${within} stays a string: ${doubt.text}`;
+        status.report({ ...doubt, kind: "warning", key: `type of ${column}${within}`, text });
       }
       this.#checkHeader(table, within);
       const described = result.describe();
@@ -185,15 +185,17 @@ export class InputTables {
   #checkHeader({ survey, origin }: Table, within: string): void {
     const { detectTypes, header, columns } = this.options;
     const value = detectTypes && header === undefined && !columns && survey.findValueInHeader();
-    this.context.status.setWarning(
-      `header${within}`,
-      value
+    this.context.status.report({
+      kind: "warning",
+      key: `header${within}`,
+      text: value
         ? `the first row of ${origin} is read as names, but has values such as ${
           quote(value)
         }; set ` +
           "header to false if it is data, else to true"
         : undefined,
-    );
+      options: [["header"]],
+    });
   }
 
   async #declare(): Promise<void> {
@@ -208,8 +210,6 @@ export class InputTables {
   }
 
   #note(text: string): void {
-    const { mode: { job }, logger, redact } = this.context;
-    if (job?.note === undefined) logger.info(text);
-    else job.note(redact?.(text) ?? text);
+    this.context.status.report({ kind: "note", text });
   }
 }

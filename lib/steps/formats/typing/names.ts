@@ -1,6 +1,6 @@
 /** The names of columns and tables. */
 import { withoutCompression } from "../compression.ts";
-import { FileError, quote } from "../file_text.ts";
+import { ContentError, quote } from "../file_text.ts";
 import type { TypingOptions } from "./typing.ts";
 
 /** `Order ID` and `orderID` become `order_id`. Letters of any script stay; so does a name without any. */
@@ -31,7 +31,7 @@ export class ColumnNames {
     const name = toSnakeCase(original);
     const other = this.#originals.get(name);
     if (other !== undefined) {
-      throw new FileError(
+      throw new ContentError(
         `the columns ${quote(other)} and ${quote(original)} both become ${name}; rename one, ` +
           "name them with columns, or remove snakeCase",
       );

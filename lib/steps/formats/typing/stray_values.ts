@@ -1,4 +1,5 @@
 /** The few values that keep a column a string, so that a warning can name them. */
+import type { Message } from "../../../base/mod.ts";
 import { quote } from "../file_text.ts";
 import type { Family } from "./reading.ts";
 
@@ -34,28 +35,31 @@ export class StrayValues {
   }
 
   /** For a column with `count` other values, all of this family. Undefined if there is nothing to remark. */
-  explainAmong(family: Family, count: number): string | undefined {
+  explainAmong(family: Family, count: number): Message | undefined {
     const [other] = this.#others;
     if (other === undefined) {
       const words = [...this.#words].map((word) => JSON.stringify(word)).join(", ");
-      return `it has ${words} among ${family}s; if that means null, set nulls: [${words}]`;
+      const text = `it has ${words} among ${family}s; if that means null, set nulls: [${words}]`;
+      return { text, options: [["nulls"]] };
     }
     if (count <= this.#others.size) return this.explainText();
-    return `it has ${quote(other)} among ${family}s; correct that value or its row, list it in ` +
+    const text =
+      `it has ${quote(other)} among ${family}s; correct that value or its row, list it in ` +
       "nulls, or set types";
+    return { text, options: [["types"]] };
   }
 
   /** For a column of text. Undefined unless its first values look like something else. */
-  explainText(): string | undefined {
+  explainText(): Message | undefined {
     const others = [...this.#others];
     const [first] = others;
     if (first === undefined) return undefined;
     if (others.every((text) => FORMATTED.test(text))) {
-      return `it has formatted numbers such as ${quote(first)}; export plain numbers, or convert ` +
-        "them in a step";
+      const remedy = "export plain numbers, or convert them in a step";
+      return { text: `it has formatted numbers such as ${quote(first)}; ${remedy}` };
     }
-    return this.#areTextCells && others.every((text) => NUMBER_OR_DATE.test(text))
-      ? `it has text cells such as ${quote(first)}; set types to convert them`
-      : undefined;
+    if (!this.#areTextCells || !others.every((text) => NUMBER_OR_DATE.test(text))) return undefined;
+    const text = `it has text cells such as ${quote(first)}; set types to convert them`;
+    return { text, options: [["types"]] };
   }
 }

@@ -10,7 +10,7 @@ import {
 } from "../../../model/record/mod.ts";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import { widen } from "../../../model/values/mod.ts";
-import { FileError } from "../file_text.ts";
+import { ContentError, FileError } from "../file_text.ts";
 import { ColumnSurvey, STRING, type Verdict } from "./column_survey.ts";
 import { ColumnNames } from "./names.ts";
 import { PatternChain } from "./pattern_chain.ts";
@@ -154,7 +154,7 @@ export class TableSurvey {
     let column = this.#columns.get(name);
     if (column !== undefined) return column;
     if (this.#columns.size >= STEP_LIMITS.typedColumns) {
-      throw new FileError(
+      throw new ContentError(
         `its table has more than ${STEP_LIMITS.typedColumns} columns, which is the limit; read ` +
           "it without detectTypes, types and snakeCase",
       );

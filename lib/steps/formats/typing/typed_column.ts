@@ -1,4 +1,5 @@
 /** Converts the values of a column to the JSON of its type. */
+import type { Message } from "../../../base/mod.ts";
 import {
   type FieldType,
   isJson,
@@ -15,7 +16,7 @@ import {
   writtenScaleOf,
 } from "../../../model/values/mod.ts";
 import { quote } from "../file_text.ts";
-import { isNullWord, type Verdict } from "./column_survey.ts";
+import { isNullWord, SET_MARK, SET_ORDER, type Verdict } from "./column_survey.ts";
 import { NumberReading } from "./number_reading.ts";
 import { BooleanReading, NO_MATCH, type Reading, withWords } from "./reading.ts";
 import { TimeReading } from "./time_reading.ts";
@@ -58,10 +59,9 @@ export class TypedColumn {
     if (text === "") return "null";
     const json = this.#convert(text, typeof cell === "string" ? undefined : cell.kind);
     if (json !== undefined && this.#fits(json)) return json;
-    throw new RecordError(
-      `column ${this.name}: ${quote(given)} does not fit the type ${typeName(type)}; ` +
-        this.#remedyFor(text),
-    );
+    const problem = `column ${this.name}: ${quote(given)} does not fit the type ${typeName(type)}`;
+    const remedy = this.#remedyFor(text);
+    throw new RecordError({ ...remedy, text: `${problem}; ${remedy.text}` });
   }
 
   #convert(text: string, kind: KnownCell["kind"] | undefined): string | undefined {
@@ -118,15 +118,17 @@ export class TypedColumn {
       : /^[-+]?[\d,]+,\d+$/.test(text);
   }
 
-  #remedyFor(text: string): string {
+  #remedyFor(text: string): Message {
     const { declared, options, type: { kind } } = this;
-    if (declared === undefined) return "the file has changed since its types were detected";
+    if (declared === undefined) {
+      return { text: "the file has changed since its types were detected" };
+    }
     const isDate = (kind === "date" || kind === "timestamp") && /^\d\d?[-/.]\d/.test(text);
-    if (isDate && options.dateOrder === undefined) return "set dateOrder to dmy or mdy";
+    if (isDate && options.dateOrder === undefined) return SET_ORDER;
     const isOpen = this.#reading === POINT_NUMBERS &&
       (this.#isAmbiguous(text) || /\d,\d/.test(text));
-    if (isOpen) return 'set decimalMark to "." or ","';
-    return "correct the value, list it in nulls, or change types";
+    if (isOpen) return SET_MARK;
+    return { text: "correct the value, list it in nulls, or change types" };
   }
 
   #toPlain(found: Reading | undefined): PlainColumn {

@@ -1,4 +1,5 @@
 /** The second pass: gives the records of one table their names and types. */
+import type { Message } from "../../../base/mod.ts";
 import { closestMatch, didYouMean } from "../../../base/config/mod.ts";
 import {
   type Field,
@@ -11,7 +12,7 @@ import {
   type Shape,
 } from "../../../model/record/mod.ts";
 import { parseType, typeName } from "../../../model/values/mod.ts";
-import { FileError } from "../file_text.ts";
+import { ContentError, FileError } from "../file_text.ts";
 import { isNullWord, STRING, type Verdict } from "./column_survey.ts";
 import { ColumnNames, toSnakeCase } from "./names.ts";
 import { cellOf, type TableSurvey } from "./table_survey.ts";
@@ -22,9 +23,9 @@ export class TypedTable {
   /** Undefined if the columns are not known. */
   readonly shape: Shape | undefined;
   /** By column: why it is a string. */
-  readonly doubts = new Map<string, string>();
+  readonly doubts = new Map<string, Message>();
   /** Those of `doubts` whose values can be read in two ways. */
-  readonly ambiguities = new Map<string, string>();
+  readonly ambiguities = new Map<string, Message>();
   readonly #declared: ReadonlyMap<string, FieldType>;
   readonly #columns = new Map<string, TypedColumn>();
   readonly #isSurveyed: boolean;
@@ -153,7 +154,7 @@ export function checkDeclared(options: TypingOptions, names: readonly string[]):
   if (unknown === undefined) return;
   const hint = didYouMean(closestMatch(unknown, names)) ||
     `; the columns are ${names.slice(0, 20).join(", ")}`;
-  throw new FileError(`types names the column ${unknown}, which does not exist${hint}`);
+  throw new ContentError(`types names the column ${unknown}, which does not exist${hint}`);
 }
 
 /** With `snakeCase`, a column can be named as in the file, or as in its records. */
@@ -174,6 +175,6 @@ function renamedOrRefused(names: ColumnNames, key: string): string {
   try {
     return names.of(key);
   } catch (error) {
-    throw error instanceof FileError ? new RecordError(error.message) : error;
+    throw error instanceof FileError ? new RecordError(error.data) : error;
   }
 }

@@ -90,9 +90,11 @@ function checkEntry(part: string, entry: Entry, maxBytes: number): void {
   const { gzipRatio, workbookFreeBytes } = STEP_LIMITS;
   const limit = Math.min(maxBytes, Math.max(workbookFreeBytes, gzipRatio * compressedSize));
   if (uncompressedSize <= limit) return;
-  throw new FileError(
-    `unpacks to ${uncompressedSize} bytes in ${part}; the limit is ${limit}; split it, or save it as CSV`,
-  );
+  throw new FileError({
+    text:
+      `unpacks to ${uncompressedSize} bytes in ${part}; the limit is ${limit}; split it, or save it as CSV`,
+    code: "unpacked_too_large",
+  });
 }
 
 /** A stream would read ahead, also after the transport has released the file. */

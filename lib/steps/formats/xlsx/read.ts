@@ -3,7 +3,7 @@ import { crc32 } from "node:zlib";
 import { closestMatch, didYouMean } from "../../../base/config/mod.ts";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { Block, BlockFile } from "../block_reader.ts";
-import { FileError, quote } from "../file_text.ts";
+import { ContentError, FileError, quote } from "../file_text.ts";
 import type { ReadableFile } from "../input.ts";
 import type { FormatOptions } from "../read_options.ts";
 import { findHeader } from "./sheet_header.ts";
@@ -53,19 +53,22 @@ async function chooseSheets(workbook: Workbook, options: FormatOptions): Promise
   const visible = await sampleAll(sheets.filter((it) => !it.isHidden));
   const hidden = sheets.filter((it) => it.isHidden);
   if (visible.length > 1 && !tables) {
-    throw new FileError(
-      `it has the sheets ${listOf(visible.map((it) => it.sheet))}; choose one with sheet, or set ` +
+    throw new ContentError({
+      text: `it has the sheets ${
+        listOf(visible.map((it) => it.sheet))
+      }; choose one with sheet, or set ` +
         "tables: true on a file or s3 source to read each as a table",
-    );
+      options: [["tables", "true"]],
+    });
   }
   if (hidden.length === 0) return visible;
   if (visible.length === 0) {
-    throw new FileError(
+    throw new ContentError(
       `only its hidden sheets can have data: ${listOf(hidden)}; choose one with sheet`,
     );
   }
   const note = `skipped what is hidden: sheet ${listOf(hidden)}; the option sheet reads one`;
-  if (typing === undefined) options.warn?.(note);
+  if (typing === undefined) options.notices?.onSkipped(note);
   else typing.note(note);
   return visible;
 }

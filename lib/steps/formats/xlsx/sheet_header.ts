@@ -1,6 +1,6 @@
 /** Finds the columns of a sheet from its first rows. */
 import { nameColumns } from "../csv_header.ts";
-import { FileError, quote } from "../file_text.ts";
+import { ContentError, quote } from "../file_text.ts";
 import type { FormatOptions } from "../read_options.ts";
 import type { SheetCell, SheetRow } from "./sheet_rows.ts";
 
@@ -33,12 +33,14 @@ export function findHeader(
   if (
     title !== undefined && (!detectTypes || filledOf(first).some(({ kind }) => kind !== "text"))
   ) {
-    throw new FileError(
-      `the first row of sheet ${
-        quote(sheet)
-      }, ${title}, does not name the ${width} columns below ` +
+    throw new ContentError({
+      text:
+        `the first row of sheet ${
+          quote(sheet)
+        }, ${title}, does not name the ${width} columns below ` +
         `it; if it is a title, set skipRows: ${first.number - 1}, else set header: true`,
-    );
+      options: [["skipRows", String(first.number - 1)], ["header", "true"]],
+    });
   }
   const firstColumn = Math.min(...rows.map(({ cells }) => cells.findIndex(Boolean)));
   const texts = Array.from(first.cells.slice(firstColumn), (cell) => cell?.text ?? "");
@@ -47,11 +49,12 @@ export function findHeader(
       .length;
   const hasHeader = header ?? (columns === undefined || sameCount === columns.length);
   if (header === undefined && !hasHeader && sameCount > 0) {
-    throw new FileError(
-      `row ${first.number} of sheet ${
+    throw new ContentError({
+      text: `row ${first.number} of sheet ${
         quote(sheet)
       } looks like a header; set header to true or false`,
-    );
+      options: [["header"]],
+    });
   }
   const count = Math.max(...rows.map(({ cells }) => cells.length)) - firstColumn;
   return {

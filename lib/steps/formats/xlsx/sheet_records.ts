@@ -57,7 +57,8 @@ export class SheetRecords {
       if (error === undefined) return { json };
     } catch (failure) {
       if (!(failure instanceof RecordError)) throw failure;
-      error ??= `sheet ${quote(this.sheet)}, ${failure.message}`;
+      this.options.notices?.onError(failure);
+      error ??= `sheet ${quote(this.sheet)},  ${failure.message}`;
     }
     return { json: this.#toUntyped(row), error };
   }

@@ -1,6 +1,6 @@
 /** Streams the rows of a sheet that have a value. Its `dimension` can be wrong, and is not used. */
 import { STEP_LIMITS } from "../../../base/mod.ts";
-import { FileError } from "../file_text.ts";
+import { ContentError } from "../file_text.ts";
 import type { KnownCell } from "../typing/typing.ts";
 import { damaged } from "./archive.ts";
 import { isoCell, NUMBER, numberCell } from "./cell_values.ts";
@@ -156,7 +156,7 @@ class RowCollector implements XmlHandler {
   #count(text: string): void {
     const { sourceRecordBytes: limit } = STEP_LIMITS;
     if ((this.#rowChars += text.length) <= limit) return;
-    throw new FileError(
+    throw new ContentError(
       `row ${this.#number} has more than ${limit} characters, which is the limit`,
     );
   }

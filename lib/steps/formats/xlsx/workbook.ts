@@ -66,7 +66,10 @@ async function checkContainer(file: ReadableFile): Promise<void> {
   if (magic.startsWith("504b")) return;
   if (magic === "") throw damaged("it is empty");
   if (magic !== "d0cf11e0") {
-    throw new FileError("is not an Excel workbook; if it is text, set format, such as csv");
+    throw new FileError({
+      text: "is not an Excel workbook; if it is text, set format, such as csv",
+      options: [["format"]],
+    });
   }
   // The directory of a compound file has its names in UTF-16. The header has its first sector.
   const header = await file.read(0, 512);

@@ -2,7 +2,7 @@
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import { closestMatch, didYouMean } from "../../../base/config/mod.ts";
 import { JsonObject } from "../../../model/record/mod.ts";
-import { FileError } from "../../formats/file_text.ts";
+import { ContentError, FileError } from "../../formats/file_text.ts";
 import { compareKeys, hashOf, type Key, toKey } from "./lookup_key.ts";
 import type { OpenFile } from "../../files/open_file.ts";
 import { PackedRows } from "./packed_rows.ts";
@@ -68,7 +68,7 @@ export class LookupTable {
     for (let records; (records = await reader.read("final")).length > 0;) {
       for (const { payload, error, line } of records) {
         const row = error === undefined ? JsonObject.parse(DECODER.decode(payload)) : undefined;
-        if (row === undefined) throw new FileError(`line ${line}: ${error ?? NO_OBJECT}`);
+        if (row === undefined) throw new ContentError(`line ${line}: ${error ?? NO_OBJECT}`);
         checkSize(count, bytes += payload.length);
         names ??= row.names;
         const values = this.#keyValuesOf(row);
@@ -88,7 +88,7 @@ export class LookupTable {
     if (column === undefined || names === undefined) return;
     const hint = didYouMean(closestMatch(column, names)) ||
       `; it has ${names.slice(0, 20).join(", ")}`;
-    throw new FileError(`has no column ${column}${hint}`);
+    throw new ContentError(`has no column ${column}${hint}`);
   }
 
   #keyValuesOf(row: JsonObject): (string | undefined)[] {

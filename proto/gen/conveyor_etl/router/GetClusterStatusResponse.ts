@@ -50,6 +50,10 @@ export interface GetClusterStatusResponse {
    * An id for a new node: above those of all members and removed nodes.
    */
   "next_node_id"?: number | string | Long;
+  /**
+   * Everyone who can reach a port of the called node has full access (--insecure).
+   */
+  "is_insecure"?: boolean;
 }
 
 export interface GetClusterStatusResponse__Output {
@@ -88,4 +92,8 @@ export interface GetClusterStatusResponse__Output {
    * An id for a new node: above those of all members and removed nodes.
    */
   "next_node_id": string;
+  /**
+   * Everyone who can reach a port of the called node has full access (--insecure).
+   */
+  "is_insecure": boolean;
 }

@@ -17,6 +17,7 @@ export const CLUSTER_HANDLERS: Handlers<"GET /api/cluster"> = {
       revision: Number(status.revision),
       health: toEnum(status.health, "CLUSTER_HEALTH_"),
       warnings: status.warnings,
+      is_insecure: status.is_insecure,
       nodes: status.nodes.map(toNode),
       held: status.held.map(toHeldPartition),
     };

@@ -28,6 +28,7 @@ export const cluster = z.object({
   revision: count,
   health: z.enum(["healthy", "degraded", "unhealthy", "unspecified"]),
   warnings: z.array(z.string()),
+  is_insecure: z.boolean().describe("Everyone who can reach the node has full access"),
   nodes: z.array(node),
   held: z.array(heldPartition).describe("Partitions with records that wait for an absent node"),
 });

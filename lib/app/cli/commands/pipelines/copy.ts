@@ -2,7 +2,7 @@ import { formatYaml } from "../../../../api/operations/format_yaml.ts";
 import { loadPipelines } from "../../../../api/operations/load_pipelines.ts";
 import type { CompiledPipeline, ManifestError } from "../../../../model/manifest/mod.ts";
 import type { Invocation } from "../../command.ts";
-import { flagHints } from "../../copy/flag_hints.ts";
+import { FlagHints } from "../../copy/flag_hints.ts";
 import { locateOrigin, locateTarget } from "../../copy/locations.ts";
 import { manifestOf, planCopy } from "../../copy/manifest.ts";
 import { DATABASE_FLAGS, FILE_FLAGS, parseRequest } from "../../copy/request.ts";
@@ -34,9 +34,13 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
     return EXIT.ok;
   }
   for (const [name, value] of secrets) Deno.env.set(name, value);
-  const addHints = flagHints(steps);
-  const hinting = { ...io, err: (text: string) => io.err(addHints(text)) };
-  return await runPipelines(pipelines, invocation, hinting, { canContinue: false });
+  const hints = new FlagHints(steps);
+  const hinting = { ...io, err: (text: string) => io.err(hints.apply(text)) };
+  return await runPipelines(pipelines, invocation, hinting, {
+    canContinue: false,
+    replayRemedy: hints.replayRemedy,
+    onMessage: (stageId, message) => hints.add(stageId === "from" ? "source" : "sink", message),
+  });
 }
 
 async function compile(content: string, io: Io): Promise<readonly CompiledPipeline[]> {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { parse } from "@std/yaml";
 import { systemClock, systemTimers } from "../../../../base/system.ts";
-import { flagHints } from "../../copy/flag_hints.ts";
+import { FlagHints } from "../../copy/flag_hints.ts";
 import { JOB_COMMANDS } from "../../declarations/job_commands.ts";
 import { runCommand } from "../../run.ts";
 
@@ -128,12 +128,39 @@ Deno.test("copy prints no password", async () => {
   }
 });
 
-Deno.test("a message that names options gets their flags, once", () => {
-  const hint = flagHints({
+function hintsFor(sinkOptions = {}) {
+  return new FlagHints({
     source: { name: "file", options: {} },
-    sink: { name: "stdout", options: {} },
+    sink: { name: "postgres", options: sinkOptions },
   });
-  const text = "warning: copy/from: day stays text; set dateOrder: dmy or dateOrder: mdy\n";
-  assert.equal(hint(text), `${text}  with copy: --read dateOrder=dmy or --read dateOrder=mdy\n`);
-  assert.equal(hint(text), text);
+}
+
+Deno.test("a message that names options gets their flags once, whatever its words are", () => {
+  const hints = hintsFor();
+  hints.add("source", { text: "any words", options: [["dateOrder", "dmy"], ["types"]] });
+  const output = "warning: copy/from: any words\n";
+  const line = "  with copy: --read dateOrder=dmy or --type COLUMN=TYPE\n";
+  assert.equal(hints.apply("copy/from: other words\n"), "copy/from: other words\n");
+  assert.equal(hints.apply(output), output + line);
+  assert.equal(hints.apply(output), output);
+});
+
+Deno.test("a sink can name an option of the source, and prefers its own", () => {
+  const hints = hintsFor();
+  hints.add("sink", { text: "refused", options: [["decimalMark"], ["key"], ["unknown"]] });
+  assert.match(hints.apply("refused\n"), /with copy: --read decimalMark=VALUE or --key COLUMNS\n$/);
+});
+
+Deno.test("a user's value that reads like a remedy gets no flags", () => {
+  const output = 'copy/from: "set encoding or set header: true" does not fit\n';
+  assert.equal(hintsFor().apply(output), output);
+});
+
+Deno.test("the code of a refused target decides its remedy", () => {
+  const hints = hintsFor({ createKey: true });
+  hints.add("sink", { text: "any words", code: "target_has_data", subject: "table $&" });
+  assert.equal(
+    hints.apply("copy/to: any words\n"),
+    "copy/to: table $& has data; add --append to keep it, --key COLUMNS to update it, or --replace\n",
+  );
 });

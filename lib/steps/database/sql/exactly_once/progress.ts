@@ -158,7 +158,11 @@ export class Progress<C extends Column> {
     this.#checkWriter(before, group);
     const isSame = head.generation === before.generation;
     if (!isSame && before.generation === generationOf({ numbering, cluster: before.cluster })) {
-      this.context.status.setWarning("restored cluster", CLUSTER_IS_RESTORED);
+      this.context.status.report({
+        kind: "warning",
+        key: "restored cluster",
+        text: CLUSTER_IS_RESTORED,
+      });
     }
     const finished = owner !== undefined && isSame ? BigInt(before.offset) : -1n;
     const fresh = ids.filter((id, i) => {

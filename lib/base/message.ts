@@ -1,0 +1,39 @@
+/** Messages as data. Code decides by a message's code and options; its text is only for people. */
+
+/** An option of a step that a message names as a remedy, with the value that it proposes. */
+export type NamedOption = readonly [name: string, value?: string | undefined];
+
+/** The causes that some caller handles in its own way. */
+export type MessageCode =
+  /** `requireEmpty` refuses the target. */
+  | "target_has_data"
+  /** The content is above a limit once it is unpacked. */
+  | "unpacked_too_large"
+  /** A topic or table does not exist. */
+  | "not_found";
+
+export type Message = {
+  readonly text: string;
+  readonly code?: MessageCode | undefined;
+  /** The table, file or field that the message is about. */
+  readonly subject?: string | undefined;
+  readonly options?: readonly NamedOption[] | undefined;
+};
+
+/** An error that keeps the data of its message. */
+export class MessageError extends Error {
+  readonly data: Message;
+
+  constructor(message: string | Message = "") {
+    const data = typeof message === "string" ? { text: message } : message;
+    super(data.text);
+    this.data = data;
+  }
+}
+
+/** Returns the first message with a code or options in an error and its causes. */
+export function findMessage(error: unknown): Message | undefined {
+  if (!(error instanceof Error)) return undefined;
+  const data = error instanceof MessageError ? error.data : undefined;
+  return data?.code ?? data?.options ? data : findMessage(error.cause);
+}

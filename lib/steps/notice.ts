@@ -1,0 +1,52 @@
+/** What a running step reports to the user. `describe`, the web page, the log and a job show it. */
+import type { Message } from "../base/mod.ts";
+
+/** Identifies a notice among those of its kind and stage. A number is the partition of a source. */
+export type NoticeKey = string | number | symbol;
+
+/** A notice that stays until the step withdraws it, by reporting its key without a text. */
+type Standing = Omit<Message, "text"> & {
+  readonly key: NoticeKey;
+  readonly text: string | undefined;
+};
+
+export type Notice =
+  /** The stage is blocked for this reason. */
+  | Standing & { readonly kind: "wait" }
+  /** The stage works, but its results may not be what the user expects. */
+  | Standing & { readonly kind: "warning" }
+  /** A source cannot read `count` records any more. The count is the total for the key. */
+  | Standing & { readonly kind: "skipped"; readonly count: number }
+  /** A warning with a running total, to which `count` is added. The text follows "3 values were". */
+  | Message & {
+    readonly kind: "count";
+    readonly key: string;
+    readonly count: number;
+    readonly unit: "value" | "record" | "delete";
+    /** Replaces the text of the key. By default the first text stays, with its example. */
+    readonly isLatest?: true;
+  }
+  /**
+   * Input has vanished before the source read it. Await the report before the position passes the loss. The
+   * notice stays until the user dismisses it, so a restart must find the same key for the same loss.
+   */
+  | Message & { readonly kind: "vanished"; readonly key: string }
+  /** A result that is no warning, such as detected types. A job prints it, and a node logs it. */
+  | Message & { readonly kind: "note" }
+  /** The code and options of an error. The error itself travels as text, in a dead letter or a status. */
+  | Message & { readonly kind: "error" };
+
+export interface Reporter {
+  /** Only a `vanished` notice returns a promise. */
+  report(notice: Notice): Promise<void> | void;
+}
+
+/** Returns a function for the warnings of expressions, which can occur for every record. */
+export function warnOnce(status: Reporter): (text: string) => void {
+  const reported = new Set<string>();
+  return (text) => {
+    if (reported.has(text)) return;
+    reported.add(text);
+    status.report({ kind: "warning", key: text, text });
+  };
+}

@@ -1,0 +1,18 @@
+import assert from "node:assert/strict";
+import { copy, jobFolder } from "../../support/jobs.ts";
+
+/** What reports the message, the input, further arguments, and the flags that follow it. */
+const CASES = [
+  ["a warning", "day\n01/02/2026\n", [], "--read dateOrder=VALUE"],
+  ["a count", "name\n=1+1\n", [], "--write escapeFormulas=false"],
+  ["an error", "a,b;c\n1,2;3\n", [], '--read delimiter=";" or --read delimiter=","'],
+  ["a dead letter", "day\n01/02/2026\n", ["--type", "day=date"], "--read dateOrder=VALUE"],
+] as const;
+
+for (const [kind, input, flags, hint] of CASES) {
+  Deno.test(`copy shows the flags for the options of ${kind}`, async () => {
+    await using folder = await jobFolder({ "in.csv": input });
+    const { err } = await copy(folder.path, ["in.csv", "out.csv", ...flags]);
+    assert.deepEqual(err.match(/^ {2}with copy: .*$/gm), [`  with copy: ${hint}`], err);
+  });
+}
