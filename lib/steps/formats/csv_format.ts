@@ -70,7 +70,11 @@ class CsvFormat implements RecordFormat {
         .length;
     const hasHeader = header ?? (columns === undefined || sameCount === columns.length);
     if (columns === undefined && first?.error !== undefined) {
-      throw new ContentError(`the header ${textOf(text, first)}: ${first.error}`);
+      const { error } = first;
+      throw new ContentError({
+        ...error,
+        text: `the header ${textOf(text, first)}: ${error.text}`,
+      });
     }
     if (columns === undefined && values.some((name) => name.includes("\0"))) {
       throw new FileError({

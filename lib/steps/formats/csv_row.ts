@@ -1,14 +1,17 @@
 /** Finds the rows of a CSV file (RFC 4180), also where quotes are wrong. */
+import type { Message } from "../../base/mod.ts";
 import { parseCsvRow } from "../csv.ts";
 import { RecordError } from "../../model/record/mod.ts";
 import { type FileText, type Incomplete, NO_LINE_END } from "./file_text.ts";
 
 export type Row =
   | { readonly end: number; readonly values: readonly string[]; readonly error?: never }
-  | { readonly end: number; readonly values?: never; readonly error: string };
+  | { readonly end: number; readonly values?: never; readonly error: Message };
 
 const NO_CLOSING_QUOTE: Incomplete = { waitsFor: "the closing quote of a value" };
-const STRAY_QUOTE = "a quote is not closed; close it, and write a quote within a value as two";
+const STRAY_QUOTE: Message = {
+  text: "a quote is not closed; close it, and write a quote within a value as two",
+};
 
 /** `columnCount` helps to tell a stray quote from a value that is still being written. */
 export function readRow(
@@ -29,7 +32,7 @@ export function readRow(
     if (!(error instanceof RecordError)) throw error;
     // The quote that seems to close it opens a value of a later row.
     const isStray = end > lineEnd && !isWellQuoted(text.chars.slice(start, end), delimiter);
-    return isStray ? { end: lineEnd, error: STRAY_QUOTE } : { end, error: error.message };
+    return isStray ? { end: lineEnd, error: STRAY_QUOTE } : { end, error: error.data };
   }
 }
 

@@ -90,9 +90,9 @@ export const FORMATS: Readonly<Record<FormatName, Format>> = {
     ...{ kind: "blocks", extensions: ["parquet"], contentType: /parquet/i, since: 4 },
     record: "each row, as an object with [exact values](../formats.md#parquet)",
     magic: /^50415231(15|$)/,
-    async open(file, { typing }) {
+    async open(file, { typing, notices }) {
       const blocks = await (await import("./parquet/read.ts")).openParquet(file);
-      return typing ? typedBlocks(blocks, typing) : blocks;
+      return typing ? typedBlocks(blocks, typing, notices) : blocks;
     },
     output: {
       ...{ extension: ".parquet", contentType: "application/vnd.apache.parquet", isBinary: true },
@@ -106,9 +106,9 @@ export const FORMATS: Readonly<Record<FormatName, Format>> = {
     ...{ kind: "blocks", extensions: ["avro"], contentType: /avro/i, since: 4 },
     record: "each value of a container file, as [JSON](../kafka.md#reading)",
     magic: /^4f626a01/,
-    async open(file, { typing }) {
+    async open(file, { typing, notices }) {
       const blocks = await (await import("./avro_file.ts")).openAvro(file);
-      return typing ? typedBlocks(blocks, typing) : blocks;
+      return typing ? typedBlocks(blocks, typing, notices) : blocks;
     },
   },
   xlsx: {

@@ -1,4 +1,4 @@
-/**  Finds the type of a column: each value rules out the readings that it does not fit. */
+/** Finds the type of a column: each value rules out the readings that it does not fit. */
 import type { Message } from "../../../base/mod.ts";
 import { type FieldType, valuePattern } from "../../../model/record/mod.ts";
 import { quote } from "../file_text.ts";

@@ -1,4 +1,5 @@
 /** Applies a `Typing` to the formats whose records are JSON already. */
+import type { ReadNotices } from "../read_options.ts";
 import { Buffer } from "node:buffer";
 import { RecordError } from "../../../model/record/mod.ts";
 import type { Block, BlockFile } from "../block_reader.ts";
@@ -40,7 +41,7 @@ function withTyping(
   };
 }
 
-export function typedBlocks(file: BlockFile, typing: Typing): BlockFile {
+export function typedBlocks(file: BlockFile, typing: Typing, notices?: ReadNotices): BlockFile {
   const { label: { name, shape }, convert } = typing.objects(file.shape);
   const convertBlock = (block: Block): Block => {
     if (!("rows" in block)) return block;
@@ -51,6 +52,7 @@ export function typedBlocks(file: BlockFile, typing: Typing): BlockFile {
         return errors.has(i) ? row : convert(row) ?? row;
       } catch (error) {
         if (!(error instanceof RecordError)) throw error;
+        notices?.onError(error);
         errors.set(i, error.message);
         return row;
       }

@@ -58,7 +58,7 @@ export class SheetRecords {
     } catch (failure) {
       if (!(failure instanceof RecordError)) throw failure;
       this.options.notices?.onError(failure);
-      error ??= `sheet ${quote(this.sheet)},  ${failure.message}`;
+      error ??= `sheet ${quote(this.sheet)}, ${failure.message}`;
     }
     return { json: this.#toUntyped(row), error };
   }
