@@ -6,11 +6,12 @@ import { systemClock, systemTimers } from "../base/system.ts";
 import { until } from "../../tests/support/until.ts";
 import { AllowedFiles } from "./files/allowed_files.ts";
 import { holdOf } from "./hold.ts";
-import { openSource, openStep } from "../engine/catalog/open_step.ts";
+import { openSource, type OpenStep, openStep } from "../engine/catalog/open_step.ts";
 import { type FieldType, RecordList, StepRecord, writeTimestamp } from "../model/record/mod.ts";
 import { parseType } from "../model/values/mod.ts";
 import { StageNotices } from "./stage_notices.ts";
 import {
+  type FullContext,
   type HttpHandler,
   IN_TRIAL,
   type Progress,
@@ -19,8 +20,6 @@ import {
   type SourceKind,
   type SourceRecord,
   type SourceStep,
-  type Step,
-  type StepContext,
   type StepResult,
   type TransformKind,
 } from "./step.ts";
@@ -37,11 +36,11 @@ export async function withFolder(body: (folder: string) => Promise<void>): Promi
 }
 
 export function testContext(
-  { folder = "/nonexistent", env = {}, ...rest }: Partial<Omit<StepContext, "env">> & {
+  { folder = "/nonexistent", env = {}, ...rest }: Partial<Omit<FullContext, "env">> & {
     readonly folder?: string;
     readonly env?: Readonly<Record<string, string>>;
   } = {},
-): StepContext {
+): FullContext {
   return {
     pipelineId: "orders",
     stageId: "stage",
@@ -133,7 +132,7 @@ const NEVER = new AbortController().signal;
 
 /** Waits until the records that the sink holds are written. Fails as a call does while they cannot be. */
 export async function callAndFlush(
-  sink: Step,
+  sink: OpenStep,
   records: readonly StepRecord[],
   signal: AbortSignal = NEVER,
 ): Promise<readonly StepResult[]> {
@@ -150,7 +149,7 @@ export async function callAndFlush(
 }
 
 /** Results as short texts: the payloads of outputs, `done`, or the error. */
-export async function call(step: Step, records: readonly StepRecord[]): Promise<string[]> {
+export async function call(step: OpenStep, records: readonly StepRecord[]): Promise<string[]> {
   const results = await callAndFlush(step, records);
   return results.map((result) => {
     switch (result.kind) {
@@ -178,8 +177,8 @@ export async function transform(
 export async function withSink(
   kind: SinkKind,
   options: unknown,
-  context: StepContext,
-  body: (sink: Step) => Promise<void>,
+  context: FullContext,
+  body: (sink: OpenStep) => Promise<void>,
 ): Promise<void> {
   const sink = openStep(kind, options, context);
   try {
@@ -241,7 +240,7 @@ export class SourceRun {
 export async function readAll(
   kind: SourceKind,
   options: unknown,
-  context: StepContext,
+  context: FullContext,
   from?: ResumePoint,
 ): Promise<string[]> {
   const run = new SourceRun(openSource(kind, options, context), { from });
@@ -263,7 +262,7 @@ export function encode({ payload, sequence }: SourceRecord): StepRecord {
 
 /** Sends records through all steps. Returns how many the last one has taken. */
 export async function deliver(
-  steps: readonly Step[],
+  steps: readonly OpenStep[],
   records: readonly StepRecord[],
 ): Promise<number> {
   const [step, ...rest] = steps;

@@ -14,6 +14,7 @@ export type {
   MirroredTable,
   MirrorSource,
   ReadRequest,
+  Replica,
   TargetTable,
   TargetTables,
 } from "./database/mirror/ports.ts";

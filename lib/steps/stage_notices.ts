@@ -4,7 +4,7 @@ import type {
   Notice,
   NoticeKey,
   PartitionLag,
-  StepContext,
+  SourceContext,
   StepStatus,
 } from "./step.ts";
 
@@ -28,7 +28,7 @@ type CountNotice = Notice & { readonly kind: "count" };
 const NOTICES_SINCE = 5;
 
 /** Whether reports of vanished input last, and positions may have the fields that serve them. */
-export function keepsNotices({ featureVersion }: Pick<StepContext, "featureVersion">): boolean {
+export function keepsNotices({ featureVersion }: Pick<SourceContext, "featureVersion">): boolean {
   return (featureVersion?.() ?? Infinity) >= NOTICES_SINCE;
 }
 

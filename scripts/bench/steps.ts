@@ -1,7 +1,6 @@
 import { RecordList } from "../../lib/model/record/mod.ts";
 import { record, testContext, withFolder } from "../../lib/steps/fixtures_test.ts";
-import { findStep, openStep } from "../../lib/engine/catalog/mod.ts";
-import type { Step } from "../../lib/steps/mod.ts";
+import { findStep, type OpenStep, openStep } from "../../lib/engine/catalog/mod.ts";
 import { type Bench, format, percentile } from "./bench.ts";
 
 const [ROUNDS, BATCH] = [2_000, 100];
@@ -75,7 +74,7 @@ export const steps: Bench = {
 };
 
 /** Microseconds per record of each round. */
-async function measure(step: Step, payload: object, rounds: number): Promise<number[]> {
+async function measure(step: OpenStep, payload: object, rounds: number): Promise<number[]> {
   const { signal } = new AbortController();
   const times: number[] = [];
   for (let round = 0; round < rounds; round++) {

@@ -35,12 +35,12 @@ const INTRODUCTION = `# Built-in steps
 A node runs these steps itself: a pipeline needs no service for them. [Expressions](../expressions.md) are written in
 CEL: \`record.json\` is the payload, \`record.metadata\` its metadata.`;
 
-const LOCAL_STEPS = listNames(STEPS.filter(({ isLocal }) => isLocal), "disjunction");
+const LOCAL_STEPS = listNames(STEPS.filter(({ files }) => files?.isLocal), "disjunction");
 
 /** Servers first. */
 const SQL_SINKS = listNames(
-  STEPS.filter((step) => step.role === "sink" && step.appliesDeletes)
-    .toSorted((a, b) => Number(a.isLocal ?? false) - Number(b.isLocal ?? false)),
+  STEPS.filter((step) => step.role === "sink" && step.replica)
+    .toSorted((a, b) => Number(a.files?.isLocal ?? false) - Number(b.files?.isLocal ?? false)),
   "conjunction",
 );
 

@@ -30,11 +30,11 @@ function findStageNeed({ stageType, builtin, endpoint }: Stage): string | undefi
   if (stageType !== "source") {
     return builtin === "" && endpoint === undefined ? NEEDS_ENDPOINT : undefined;
   }
-  const isPushed = builtin === "" || findStep("source", builtin)?.runsEverywhere === true;
+  const isPushed = builtin === "" || findStep("source", builtin)?.push !== undefined;
   return isPushed ? "receives pushed records, which needs a node; apply it to one" : undefined;
 }
 
 function isReader({ stageType, builtin, config }: Stage): boolean {
   if (stageType !== "source") return false;
-  return isStandardInput(findStep("source", builtin)?.inputPath?.(config));
+  return isStandardInput(findStep("source", builtin)?.files?.inputPath?.(config));
 }

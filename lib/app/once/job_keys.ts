@@ -121,15 +121,16 @@ export class JobKeys {
   }
 
   async #open(folder: string, { id: pipelineId, stages }: PipelineSpec): Promise<void> {
-    const dedupes = stages.filter(({ builtin }) => findStep("transform", builtin)?.keepsKeys);
+    const dedupes = stages.flatMap(({ id, builtin, config }) => {
+      const keys = findStep("transform", builtin)?.keys;
+      return keys === undefined ? [] : { id, key: keys.expression(config) };
+    });
     const unused = new Set(await listKeyFiles(folder));
     if (dedupes.length > 0) await this.#mark(folder, pipelineId);
-    for (const { id, config } of dedupes) {
+    for (const { id, key } of dedupes) {
       // An id can change with the position of the stage, so it counts only where it is needed.
-      const isUnique = dedupes.filter((it) =>
-        it.config.get("key") === config.get("key")
-      ).length < 2;
-      const name = digest(JSON.stringify([config.get("key"), isUnique || id])) + SUFFIX;
+      const isUnique = dedupes.filter((it) => it.key === key).length < 2;
+      const name = digest(JSON.stringify([key, isUnique || id])) + SUFFIX;
       unused.delete(name);
       this.#stages.set(`${pipelineId}/${id}`, {
         file: new KeyFile(join(folder, name)),

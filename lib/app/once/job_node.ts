@@ -100,7 +100,6 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
         env: (name: string) => Deno.env.get(name),
         freeMemoryBytes: () => freeMemoryForSteps(config.limits.memoryThreshold),
         mode,
-        standardInput,
         spoolDir: dataDir,
       };
       const mirrors = new Mirrors({

@@ -4,7 +4,7 @@ import { type Clock, messageOf, type Millis, type Timers } from "../../base/mod.
 import { sleep } from "../../base/wait.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import { filesOf, findStep, traceTables } from "../../engine/catalog/mod.ts";
-import { type InputTable, type JobOutput, PermanentError, type Step } from "../../steps/mod.ts";
+import { type InputTable, type JobOutput, type JobSink, PermanentError } from "../../steps/mod.ts";
 import type { Blockage, Ledger } from "./job_state.ts";
 
 const RETRY_MS: Millis = 500;
@@ -18,7 +18,7 @@ const CAUSES = {
 } as const;
 
 function replacedBy({ builtin, config }: Pick<Stage, "builtin" | "config">): string | undefined {
-  return findStep("sink", builtin)?.replacedTarget?.(config);
+  return findStep("sink", builtin)?.target?.replaced?.(config);
 }
 
 /** Why the job cannot replace its targets; undefined if it can, or has none. */
@@ -29,7 +29,7 @@ export function findReplaceConflict(
   const written = specs.flatMap((spec) => filesOf(spec).written).map((path) => resolve(path));
   for (const { id, stages, deadLetter } of specs) {
     for (const { builtin, config } of stages.filter(replacedBy)) {
-      const path = findStep("sink", builtin)?.outputPath?.(config);
+      const path = findStep("sink", builtin)?.files?.outputPath?.(config);
       if (path === undefined || written.filter((it) => it === resolve(path)).length < 2) continue;
       return `pipeline ${id}: replacing ${path} would lose what another sink writes to it; ` +
         "give each sink its own file";
@@ -38,9 +38,7 @@ export function findReplaceConflict(
       return `pipeline ${id}: its dlq cannot have replace, since a job with dead letters replaces nothing`;
     }
     if (readsAll) continue;
-    if (
-      stages.some(({ builtin, config }) => builtin !== "" && config.get("requireEmpty") === "true")
-    ) {
+    if (stages.some((it) => findStep("sink", it.builtin)?.target?.mustBeEmpty?.(it.config))) {
       return `pipeline ${id}: --data-dir and --replay continue an earlier run, whose data requireEmpty ` +
         "would refuse; remove that option";
     }
@@ -55,7 +53,7 @@ export function findReplaceConflict(
 export class JobOutputs {
   /** By `PIPELINE/STAGE`. */
   readonly #outputs = new Map<string, JobOutput>();
-  readonly #sinks = new Map<string, PromiseWithResolvers<Step>>();
+  readonly #sinks = new Map<string, PromiseWithResolvers<JobSink>>();
   /** Pipelines that replace something, and whose source has found no table. */
   readonly #withoutTables = new Set<string>();
   readonly #blockages = new Map<string, Blockage>();
@@ -73,7 +71,7 @@ export class JobOutputs {
     this.#outputs.set(`${pipelineId}/${stageId}`, output);
   }
 
-  addSink(pipelineId: string, stageId: string, sink: Step): void {
+  addSink(pipelineId: string, stageId: string, sink: JobSink): void {
     this.#sinkOf(`${pipelineId}/${stageId}`).resolve(sink);
   }
 
@@ -146,7 +144,7 @@ export class JobOutputs {
     const sink = await this.#sinkOf(stage).promise;
     for (;; await sleep(this.time.timers, RETRY_MS, signal)) {
       try {
-        await sink.expect?.(tables, signal);
+        await sink.expect(tables, signal);
         return void this.#blockages.delete(stage);
       } catch (error) {
         if (error instanceof PermanentError) {
@@ -162,10 +160,10 @@ export class JobOutputs {
   /** A sink that has got no record empties its target. */
   async #open(stage: string): Promise<void> {
     const sink = await this.#sinkOf(stage).promise;
-    await sink.expect?.([], new AbortController().signal).finally(sink.close);
+    await sink.expect([], new AbortController().signal).finally(sink.close);
   }
 
-  #sinkOf(stage: string): PromiseWithResolvers<Step> {
+  #sinkOf(stage: string): PromiseWithResolvers<JobSink> {
     const sink = this.#sinks.get(stage) ?? Promise.withResolvers();
     this.#sinks.set(stage, sink);
     return sink;

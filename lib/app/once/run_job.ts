@@ -255,6 +255,7 @@ class Job {
     const { keys, listener } = this.parts;
     const sinkNames = new Set(this.node.specs.map(({ deadLetter }) => deadLetter?.serviceName));
     return {
+      standardInput: this.node.standardInput,
       keptKeys: (pipelineId, stageId) => keys?.of(pipelineId, stageId),
       addSink: (...it) => outputs.addSink(...it),
       addOutput: (...it) => outputs.add(...it),

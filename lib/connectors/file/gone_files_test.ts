@@ -52,12 +52,12 @@ Deno.test("a removed file leaves the partitions, also if the source was opened a
     const options = FILE_SOURCE.options.parse({ path: join(folder, "*.jsonl") });
     await Deno.writeTextFile(join(folder, "a.jsonl"), "1\n");
     const first = await FILE_SOURCE.create(options, context);
-    const [partition = 0] = await first.partitions(signal);
+    const [partition = 0] = await first.partitions?.(signal) ?? [];
     const run = new SourceRun(first, { partition });
     await run.waitFor(1);
     await Deno.remove(join(folder, "a.jsonl"));
     const second = await FILE_SOURCE.create(options, context);
-    await second.partitions(signal);
+    await second.partitions?.(signal);
     await assert.rejects(run.stop(), { code: "cancelled" });
-    assert.deepEqual(await second.partitions(signal), []);
+    assert.deepEqual(await second.partitions?.(signal), []);
   }));

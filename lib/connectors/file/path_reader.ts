@@ -7,7 +7,7 @@ import {
   type Progress,
   type Push,
   type ResumePoint,
-  type StepContext,
+  type SourceContext,
   StepUnavailableError,
 } from "../../steps/step.ts";
 import {
@@ -97,7 +97,7 @@ export class PathReader {
 
   constructor(
     private readonly options: PathOptions,
-    private readonly context: StepContext,
+    private readonly context: SourceContext<"exactlyOnce">,
     private readonly push: Push,
     private readonly signal: AbortSignal,
   ) {

@@ -29,8 +29,8 @@ import { inSlices } from "../../steps/in_slices.ts";
 import {
   checkWhole,
   isWhole,
-  replacedTarget,
   wholeOptions,
+  wholeTarget,
   whyWholeNeedsJob,
 } from "../../steps/options/job_target.ts";
 import { OpenTargets } from "../../steps/options/open_targets.ts";
@@ -45,8 +45,8 @@ import type { RecordList } from "../../model/record/mod.ts";
 import { withTimeLimit } from "../../steps/time_limit.ts";
 import {
   type InputTable,
+  type SinkContext,
   type Step,
-  type StepContext,
   type StepResult,
   StepUnavailableError,
 } from "../../steps/step.ts";
@@ -137,7 +137,6 @@ Beyond ${STEP_LIMITS.openTargets} files the sink continues and warns, since each
 ${TEMPLATE_DETAILS} For folders such as \`country=DE/\`, use [\`partitionBy\`](../lake.md#write-partitions).`,
   example: "file: { path: out/orders.jsonl, every: day, keep: 30 }",
   shorthand: "path",
-  isLocal: true,
   options: OPTIONS,
   check: (
     written,
@@ -158,17 +157,19 @@ ${TEMPLATE_DETAILS} For folders such as \`country=DE/\`, use [\`partitionBy\`](.
       : [],
   ],
   isBulk: true,
-  targetRules: { value: FILE_NAME },
-  outputPath: samplePath,
+  files: { isLocal: true, outputPath: samplePath },
   // A node of 0.4.0 accepts `replace`, and blocks.
   whyJobOnly: ({ requireEmpty }) => whyWholeNeedsJob({ requireEmpty }),
-  replacedTarget: replacedTarget("path"),
-  logsChanges: (config) =>
-    logsChanges(config, formatOf({ format: config.get("format"), path: config.get("path") })),
+  target: {
+    rules: { value: FILE_NAME },
+    ...wholeTarget("path"),
+    logsChanges: (config) =>
+      logsChanges(config, formatOf({ format: config.get("format"), path: config.get("path") })),
+  },
   create: createSink,
 });
 
-function createSink(given: Options, context: StepContext): Step {
+function createSink(given: Options, context: SinkContext): Step {
   const {
     path,
     replace,
@@ -224,7 +225,7 @@ class FileSink implements Step {
   constructor(
     private readonly options: Options,
     private readonly layout: FileLayout,
-    private readonly context: StepContext,
+    private readonly context: SinkContext,
   ) {
     const missing = context.keep("CSV notices", () => new OutputNotices());
     this.#csv = options.format === "csv" ? new CsvOutput(options, missing) : undefined;
@@ -410,7 +411,7 @@ async function appendDurably(file: Deno.FsFile, lines: Uint8Array, size: number)
 async function resolveTarget(
   layout: FileLayout,
   name: string,
-  { files }: StepContext,
+  { files }: SinkContext,
 ): Promise<string> {
   if (layout.fixed !== undefined) return await files.resolve(name, "write");
   const { nameBytes } = FILE_LIMITS;

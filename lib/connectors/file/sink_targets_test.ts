@@ -3,14 +3,14 @@ import { STEP_LIMITS } from "../../base/mod.ts";
 import { systemClock } from "../../base/system.ts";
 import { call, record, testContext, withFolder } from "../../steps/fixtures_test.ts";
 import { openStep } from "../../engine/catalog/mod.ts";
-import { StageNotices, type StepContext, StepUnavailableError } from "../../steps/mod.ts";
+import { type FullContext, StageNotices, StepUnavailableError } from "../../steps/mod.ts";
 import { checkOptions } from "../../steps/options/parse_options.ts";
 import { FILE_SINK } from "./sink.ts";
 import { FILE_LIMITS } from "./limits.ts";
 
 /** With a new sink, as after a restart. */
 async function write(
-  context: StepContext,
+  context: FullContext,
   options: object,
   ...payloads: unknown[]
 ): Promise<string[]> {

@@ -31,9 +31,9 @@ import { isStandardInput } from "../../steps/files/standard_input.ts";
 import {
   endsWithInput,
   PermanentError,
+  type SourceContext,
   type SourceEdit,
   type SourceStep,
-  type StepContext,
 } from "../../steps/step.ts";
 import { checkFileLoop } from "./loop.ts";
 import { FILE_LIMITS } from "./limits.ts";
@@ -124,26 +124,25 @@ No file is forgotten while the folder is missing, cannot be listed, or is older 
 that is created again counts as a removal.`,
   example: "file: { path: orders.jsonl, follow: true }",
   shorthand: "path",
-  isLocal: true,
   options: OPTIONS,
   newerValues: newerFormat,
   check: (written) => [...checkCsvOptions(written), ...checkTyping(written)],
   input: ({ path }) => typeof path === "string" && isStandardInput(path) ? "transient" : "stable",
-  // Only reading from its start gives the checksum of a file up to the offset.
-  rewind: (current) => ({ sequence: 0n, position: withPending(undefined, current) }),
-  earliestOffset: (current) => decodeFilePosition(current)?.base ?? 0n,
-  exactlyOnceSince: ({ path, follow = false }) => {
-    if (typeof path !== "string") return 5;
-    return isStandardInput(path) ? undefined : follow === false ? 4 : 5;
+  files: { isLocal: true, inputPath: (config) => config.get("path") },
+  exactlyOnce: {
+    // Only reading from its start gives the checksum of a file up to the offset.
+    rewind: (current) => ({ sequence: 0n, position: withPending(undefined, current) }),
+    earliestOffset: (current) => decodeFilePosition(current)?.base ?? 0n,
+    since: ({ path, follow = false }) => {
+      if (typeof path !== "string") return 5;
+      return isStandardInput(path) ? undefined : follow === false ? 4 : 5;
+    },
   },
-  ignoresOtherPositions: true,
   forgetsPartitions: true,
-  describeEdit,
-  inputPath: (config) => config.get("path"),
   checkLoop: checkFileLoop,
   // The errors of records that 0.2.0 has stored have no checksum.
-  needsJsonCorrection: true,
-  sampleOptions: (path) => ({ path, follow: false }),
+  edits: { describe: describeEdit, ignoresOtherPositions: true, needsJsonCorrection: true },
+  samples: { options: (path) => ({ path, follow: false }) },
   create: (options, context) => new FileSource(options, context),
 });
 
@@ -193,7 +192,10 @@ class FileSource implements SourceStep {
   /** Undefined if they have changed. */
   #partitions: readonly number[] | undefined;
 
-  constructor(private readonly options: Options, private readonly context: StepContext) {
+  constructor(
+    private readonly options: Options,
+    private readonly context: SourceContext<"forgetsPartitions">,
+  ) {
     const { path } = options;
     this.#pathColumns = new PathColumns(options.partitions, context.status);
     this.#tables = new TableWarnings(context);
@@ -265,10 +267,11 @@ class FileSource implements SourceStep {
     ...[partition, from, push, signal, progress]: Parameters<SourceStep["run"]>
   ): Promise<void> {
     const { options, context } = this;
-    if (isStandardInput(options.path) && context.standardInput !== undefined) {
+    const { standardInput } = context.mode.job ?? {};
+    if (isStandardInput(options.path) && standardInput !== undefined) {
       const format = { ...options, name: "" };
-      signal.addEventListener("abort", () => context.standardInput?.close());
-      return await readStandardInput(context.standardInput, format, context, from, push);
+      signal.addEventListener("abort", () => standardInput.close());
+      return await readStandardInput(standardInput, format, context, from, push);
     }
     const isMatch = this.#pattern !== undefined;
     if (isMatch && !this.#paths.has(partition)) await this.partitions(signal);

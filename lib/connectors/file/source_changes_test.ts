@@ -13,10 +13,10 @@ import {
   withFolder,
   withSink,
 } from "../../steps/fixtures_test.ts";
-import { openSource } from "../../engine/catalog/open_step.ts";
+import { type OpenSource, openSource } from "../../engine/catalog/open_step.ts";
 import { FILE_SINK } from "./sink.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
-import { IN_TRIAL, ON_NODE, type ResumePoint, type SourceStep } from "../../steps/step.ts";
+import { IN_TRIAL, ON_NODE, type ResumePoint } from "../../steps/step.ts";
 import { FILE_SOURCE } from "./source.ts";
 
 /** A folder with a source as a node runs it. */
@@ -37,7 +37,7 @@ class Folder {
 
   constructor(readonly path: string) {}
 
-  open(name: string, options?: object, endsWithInput = false): SourceStep {
+  open(name: string, options?: object, endsWithInput = false): OpenSource {
     const context = testContext({
       folder: this.path,
       status: this.status,

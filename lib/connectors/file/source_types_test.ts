@@ -237,7 +237,8 @@ Deno.test("standard input is read twice, and recognized by its content", async (
       bytes.set(part);
       return Promise.resolve(part.length || null);
     };
-    const context = testContext({ standardInput: new StandardInput({ read }, systemTimers) });
+    const job = { standardInput: new StandardInput({ read }, systemTimers) };
+    const context = testContext({ mode: { kind: "whole_job", job } });
     assert.equal((await readAll(FILE_SOURCE, { path: "-", detectTypes: true }, context))[0], first);
   }
 });

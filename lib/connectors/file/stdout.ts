@@ -49,7 +49,7 @@ a dead letter. Parquet and compression are for [\`once\`](../once.md); Parquet i
   example: "stdout: {}",
   options: OPTIONS,
   check: (written) => checkOutput(written, written.format ?? "jsonl"),
-  writesStandardOutput: true,
+  target: { isStandardOutput: true },
   create(options, context) {
     const output = outputOf(options.format);
     if (context.mode.job === undefined && (output.isBinary || outerCompression(options))) {
@@ -107,10 +107,6 @@ class Printer implements Step {
     };
     mode.job?.addOutput?.(pipelineId, stageId, { prepare: done, commit, close: done });
     return done();
-  }
-
-  close(): Promise<void> {
-    return Promise.resolve();
   }
 
   async #print(lines: Uint8Array, signal: AbortSignal): Promise<void> {

@@ -1,7 +1,7 @@
 import { NO_BYTES } from "../../base/mod.ts";
 import { type FileState, readState } from "../../steps/files/open_file.ts";
 import { keepsNotices } from "../../steps/stage_notices.ts";
-import type { Progress, ResumePoint, StepContext } from "../../steps/step.ts";
+import type { Progress, ResumePoint, SourceContext } from "../../steps/step.ts";
 import {
   decodeUnread,
   encodeListed,
@@ -27,7 +27,7 @@ export class UnreadInput {
   constructor(
     private readonly partition: number,
     from: ResumePoint | undefined,
-    private readonly context: StepContext,
+    private readonly context: SourceContext,
     private readonly progress: Progress | undefined,
   ) {
     this.#position = from?.position ?? NO_BYTES;

@@ -47,10 +47,8 @@ with the next number.`,
       checkExpression(`template.${formatName(key)}`, expression)
     ),
   input: () => "stable",
-  rewind: ({ position }, sequence) => ({ sequence, position }),
-  exactlyOnceSince: () => 4,
+  exactlyOnce: { since: () => 4, rewind: ({ position }, sequence) => ({ sequence, position }) },
   create: (options, context) => ({
-    partitions: () => Promise.resolve([0]),
     async run(_partition, from, push, signal) {
       checkPosition(from, NO_BYTES, context);
       const { rate, count = Infinity } = options;

@@ -72,7 +72,7 @@ waits for up to ${HTTP_STEP_LIMITS.inProgressMs / 1_000} s.`,
   options: OPTIONS,
   check: checkSinkOptions,
   newerValues: ({ batch }) => isFile(batch) ? [{ name: `batch: ${batch}`, since: 4 }] : [],
-  targetRules: { value: URL_SEGMENT },
+  target: { rules: { value: URL_SEGMENT } },
   identifiesRequests: true,
   create: (options, context) => new HttpSink(options, context),
 });

@@ -4,10 +4,9 @@ import { STEP_LIMITS } from "../../base/mod.ts";
 import { systemClock } from "../../base/system.ts";
 import { checkOptions, validateOptions } from "../../steps/options/parse_options.ts";
 import { call, record, testContext, withSink } from "../../steps/fixtures_test.ts";
-import { openStep } from "../../engine/catalog/open_step.ts";
+import { type OpenStep, openStep } from "../../engine/catalog/open_step.ts";
 import { fromStageConfig, toStageConfig } from "../../steps/options/stage_config.ts";
 import { RecordList, StepRecord } from "../../model/record/mod.ts";
-import type { Step } from "../../steps/step.ts";
 import { SPLIT } from "../../steps/transforms/split.ts";
 import { idempotencyKey } from "./send/idempotency_key.ts";
 import { HTTP_SINK } from "./sink.ts";
@@ -17,7 +16,7 @@ type Received = { readonly body: string; readonly headers: Headers };
 /** A web service that refuses bodies with the word "bad" by the status behind it. */
 async function withService(
   options: object,
-  body: (sink: Step, received: Received[]) => Promise<void>,
+  body: (sink: OpenStep, received: Received[]) => Promise<void>,
 ): Promise<void> {
   const received: Received[] = [];
   const server = Deno.serve(

@@ -107,17 +107,17 @@ A request waits until there is room for all its records. Only one that could nev
   secrets: /^(token|signature\.(secret|previousSecret))$/,
   check: (written) =>
     [checkMetadata, checkFormat, checkSignatureOptions].flatMap((check) => check(written)),
-  runsEverywhere: true,
   input: () => "transient",
-  exactlyOnceSince: () => 4,
+  exactlyOnce: { since: () => 4 },
   options: OPTIONS,
   newerValues: (written) => newerFormat(written, 4),
-  pushPath: (config, pipelineId) => {
-    const { path = pipelineId } = fromStageConfig(config);
-    return typeof path === "string" ? pushPath(path) : undefined;
+  push: {
+    path(config, pipelineId) {
+      const { path = pipelineId } = fromStageConfig(config);
+      return typeof path === "string" ? pushPath(path) : undefined;
+    },
   },
   create: (options, context) => ({
-    partitions: () => Promise.resolve([0]),
     async run(_partition, _from, push, signal) {
       const { http, pipelineId, clock } = context;
       const refusals = new Refusals(context);

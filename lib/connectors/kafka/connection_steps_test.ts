@@ -9,7 +9,7 @@ import { call, record, testContext, withSink } from "../../steps/fixtures_test.t
 import { openSource } from "../../engine/catalog/open_step.ts";
 import { KAFKA_SINK } from "./sink.ts";
 import { KAFKA_SOURCE } from "./source.ts";
-import { PermanentError, type StepContext } from "../../steps/step.ts";
+import { type FullContext, PermanentError } from "../../steps/step.ts";
 
 const describe = (error: unknown) =>
   `${error}${error instanceof PermanentError ? " (permanent)" : ""}`;
@@ -22,7 +22,7 @@ export async function testConnections(
 ): Promise<void> {
   const env = { GOOD: "s3cret", BAD: "wrong", BROKEN: "-----BEGIN PRIVATE KEY-----\nAAAA" };
   /** What the sink and the source say, on a line each. */
-  const connect = async (broker: string, more: object, rest: Partial<StepContext> = {}) => {
+  const connect = async (broker: string, more: object, rest: Partial<FullContext> = {}) => {
     const options = { brokers: [broker], topic: "orders", ...more };
     const context = testContext({ ...rest, folder, env });
     const outcomes: unknown[] = [];

@@ -1,6 +1,6 @@
 import type { Consumer } from "@platformatic/kafka";
 import { sleep } from "../../base/wait.ts";
-import type { Progress, StepContext } from "../../steps/step.ts";
+import type { Progress, SourceContext } from "../../steps/step.ts";
 import { callBrokers } from "./client.ts";
 import { GroupInUseError, hasErrorId, unavailable } from "./errors.ts";
 import type { Connection } from "./options.ts";
@@ -13,7 +13,7 @@ export type ReporterOptions = {
   /** That of `consumer`, if offsets are to be committed to it. */
   readonly group: string | undefined;
   readonly consumer: Consumer;
-  readonly context: StepContext;
+  readonly context: SourceContext;
   readonly progress: Progress | undefined;
 };
 

@@ -9,7 +9,7 @@ import { openSource } from "../../engine/catalog/open_step.ts";
 import { KAFKA_SINK } from "./sink.ts";
 import { KAFKA_SOURCE } from "./source.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
-import { ON_NODE, type Progress, type StepContext } from "../../steps/step.ts";
+import { type FullContext, ON_NODE, type Progress } from "../../steps/step.ts";
 import { createTopics } from "../../../tests/support/kafka/topics.ts";
 
 export async function testProgress(
@@ -26,7 +26,7 @@ export async function testProgress(
     const messages = values.map((value) => ({ topic, partition, value: Buffer.from(value) }));
     await producer.send({ messages }).finally(() => producer.close());
   };
-  const open = (options: object, context: Partial<Omit<StepContext, "env">> = {}) =>
+  const open = (options: object, context: Partial<Omit<FullContext, "env">> = {}) =>
     openSource(KAFKA_SOURCE, { brokers, ...options }, testContext(context));
   const finish = async (run: SourceRun) => {
     await run.finished;

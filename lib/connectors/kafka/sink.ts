@@ -28,8 +28,8 @@ import { RecordError, type RecordList, type StepRecord } from "../../model/recor
 import {
   DONE,
   rejected,
+  type SinkContext,
   type Step,
-  type StepContext,
   type StepResult,
   warnOnce,
 } from "../../steps/step.ts";
@@ -107,7 +107,7 @@ ${TEMPLATE_DETAILS}`,
     ...checkExpression("key", written.key),
   ],
   isBulk: true,
-  targetRules: { value: PART_OF_NAME },
+  target: { rules: { value: PART_OF_NAME } },
   create: (options, context) => new KafkaSink(options, context),
 });
 
@@ -118,7 +118,7 @@ class KafkaSink implements Step {
   #keylessCount = 0;
   readonly #encoder: MessageEncoder | undefined;
 
-  constructor(private readonly options: Options, private readonly context: StepContext) {
+  constructor(private readonly options: Options, private readonly context: SinkContext) {
     this.#encoder = options.registry && new MessageEncoder(options.registry, context);
   }
 

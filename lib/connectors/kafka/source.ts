@@ -13,7 +13,7 @@ import { withoutNext } from "./position.ts";
 import { blockOf, firstNumbers, locate } from "./topics.ts";
 import { READING, REGISTRY_META } from "./registry/options.ts";
 import { SkippedFields } from "./registry/skipped_fields.ts";
-import { PermanentError, type SourceStep, type StepContext } from "../../steps/step.ts";
+import { PermanentError, type SourceContext, type SourceStep } from "../../steps/step.ts";
 import { KAFKA_LIMITS } from "./limits.ts";
 
 const OPTIONS = z.strictObject({
@@ -94,15 +94,17 @@ is empty instead of null. With these two, the sink makes an exact copy.`,
   newerValues: ({ since }) => since === "latest" ? [{ name: "since: latest", since: 3 }] : [],
   check: checkConnection,
   input: () => "stable",
-  rewind: ({ position }, sequence) => ({ sequence, position: withoutNext(position) }),
-  exactlyOnceSince: () => 4,
+  exactlyOnce: {
+    since: () => 4,
+    rewind: ({ position }, sequence) => ({ sequence, position: withoutNext(position) }),
+  },
   create: (options, context) => new KafkaSource(options, context),
 });
 
 class KafkaSource implements SourceStep {
   readonly #skipped = new SkippedFields();
 
-  constructor(private readonly options: Options, private readonly context: StepContext) {}
+  constructor(private readonly options: Options, private readonly context: SourceContext) {}
 
   partitions(signal: AbortSignal): Promise<readonly number[]> {
     const { options, context } = this;

@@ -55,7 +55,7 @@ A changed key is a \`delete\` and an \`insert\`, and so is every update of a tab
   checkLoop: checkOwnTables,
   newerValues: selectionFeatures,
   input: () => "rereadable",
-  hasChanges: true,
+  changes: true,
   create: async (options, context) =>
     (await import("./open_changes_source.ts")).openChanges(options, context),
 });

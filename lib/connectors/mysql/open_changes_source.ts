@@ -6,13 +6,16 @@ import { readChanges } from "../../steps/database/changes/change_reader.ts";
 import { MysqlOrigin } from "./cutover/origin.ts";
 import { Database } from "./connection/database.ts";
 import { unavailable } from "./connection/errors.ts";
-import type { SourceStep, StepContext } from "../../steps/step.ts";
+import type { SourceContext, SourceMethods, SourceStep } from "../../steps/step.ts";
 import type { ReaderOptions } from "./binlog/logged_tables.ts";
 import type { ZeroDates } from "./columns/zero_dates.ts";
 
 type Options = ReaderOptions & ZeroDates;
 
-export function openChanges(options: Options, context: StepContext): SourceStep {
+export function openChanges(
+  options: Options,
+  context: SourceContext,
+): SourceStep & SourceMethods<"changes"> {
   const names = namesOf(`${context.pipelineId}/${context.stageId}`, context.mode.job !== undefined);
   const withDatabase = async <T>(task: (database: Database) => Promise<T>): Promise<T> => {
     using database = new Database(options.url, 2, context);
@@ -21,7 +24,6 @@ export function openChanges(options: Options, context: StepContext): SourceStep 
     });
   };
   return {
-    partitions: () => Promise.resolve([0]),
     run: (_partition, from, push, stop, progress) =>
       withDatabase((database) =>
         readChanges(

@@ -9,7 +9,6 @@ import type { SourceStep, StepContext } from "../../steps/step.ts";
 
 export function openSource(options: SourceOptions, context: StepContext): SourceStep {
   return {
-    partitions: () => Promise.resolve([0]),
     async run(_partition, from, push, signal, progress) {
       using database = new Database(options.url, 1, context);
       if (context.mode.kind === "whole_job") {

@@ -2,11 +2,11 @@ import * as z from "zod";
 import { sink } from "../../steps/define_step.ts";
 import { checkOptions, URL_OPTION } from "./connection/options.ts";
 import { integer } from "../../steps/options/schema.ts";
-import { replacedTarget, whyWholeNeedsJob } from "../../steps/options/job_target.ts";
 import { checkTemplate, parseTemplate } from "../../steps/options/template.ts";
 import {
   CHANGE_DETAILS,
   checkTableOptions,
+  sqlCapabilities,
   tableOptions,
 } from "../../steps/database/sql/options.ts";
 import { NAME_RULES } from "./columns/table.ts";
@@ -64,9 +64,6 @@ ${CHANGE_DETAILS}
     ...checkTemplate("table", table),
   ],
   isBulk: true,
-  targetRules: NAME_RULES,
-  whyJobOnly: whyWholeNeedsJob,
-  replacedTarget: replacedTarget("table", "table"),
-  appliesDeletes: true,
+  ...sqlCapabilities(NAME_RULES),
   create: async (...args) => (await import("./open_sink.ts")).openSink(...args),
 });

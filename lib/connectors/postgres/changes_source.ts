@@ -73,14 +73,19 @@ dropped. With \`publication\`, the default and the patterns select among its tab
     const all = { name: "url without tables or publication", since: SELECTION_SINCE };
     return isAll ? [all] : selectionFeatures(written);
   },
-  manualCleanUp({ slot, publication }, sourceId) {
-    const text = (name: unknown) => name === undefined || typeof name === "string" ? name : "NAME";
-    const names = namesOf({ slot: text(slot), publication: text(publication) }, sourceId);
-    const drop = names.ownsPublication ? `; drop publication ${names.publication}` : "";
-    return `its slot retains WAL until you run \`${dropSlotStatement(names)}${drop}\``;
+  remoteState: {
+    // A new publication is no reason to drop the slot.
+    locate: (config) => ({ address: config.get("url"), name: config.get("slot") }),
+    manualCleanUp({ slot, publication }, sourceId) {
+      const text = (name: unknown) =>
+        name === undefined || typeof name === "string" ? name : "NAME";
+      const names = namesOf({ slot: text(slot), publication: text(publication) }, sourceId);
+      const drop = names.ownsPublication ? `; drop publication ${names.publication}` : "";
+      return `its slot retains WAL until you run \`${dropSlotStatement(names)}${drop}\``;
+    },
   },
   input: () => "rereadable",
-  hasChanges: true,
+  changes: true,
   create: async (options, context) =>
-    (await import("./open_changes_source.ts")).openChanges(options, context),
+    new (await import("./open_changes_source.ts")).ChangesSource(options, context),
 });

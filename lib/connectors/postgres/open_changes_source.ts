@@ -17,11 +17,7 @@ import type { ReaderOptions } from "./replication/published_tables.ts";
 
 type Options = ReaderOptions & { readonly slot?: string | undefined };
 
-export function openChanges(options: Options, context: StepContext): SourceStep {
-  return new ChangesSource(options, context);
-}
-
-class ChangesSource implements SourceStep {
+export class ChangesSource implements SourceStep {
   readonly #names: Names;
 
   constructor(private readonly options: Options, private readonly context: StepContext) {
@@ -30,10 +26,6 @@ class ChangesSource implements SourceStep {
       `${context.pipelineId}/${context.stageId}`,
       context.mode.job !== undefined,
     );
-  }
-
-  partitions(): Promise<readonly number[]> {
-    return Promise.resolve([0]);
   }
 
   async run(...[_, from, push, stop, progress]: Parameters<SourceStep["run"]>): Promise<void> {

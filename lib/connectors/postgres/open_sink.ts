@@ -3,9 +3,9 @@ import type { Destination } from "../../steps/database/cutover/ports.ts";
 import { type Options, POSTGRES, PostgresConnection } from "./write/dialect.ts";
 import { SqlSink } from "../../steps/database/sql/sink.ts";
 import { Loads } from "./write/loads.ts";
-import type { Step, StepContext } from "../../steps/step.ts";
+import type { SinkContext, SinkMethods, Step } from "../../steps/step.ts";
 
-export function openSink(options: Options, context: StepContext): Step {
+export function openSink(options: Options, context: SinkContext): Step & SinkMethods {
   const loads = context.keep("loads", () => new Loads());
   const connect = () => new PostgresConnection(options, context, loads);
   return Object.assign(new SqlSink(POSTGRES, connect, options, context), {

@@ -13,7 +13,6 @@ import type { SourceStep, StepContext } from "../../steps/step.ts";
 
 export function openSource(options: SourceOptions, context: StepContext): SourceStep {
   return {
-    partitions: () => Promise.resolve([0]),
     async run(_partition, from, push, signal, progress) {
       if (context.mode.kind === "whole_job") {
         const run = { push, progress, context, signal };

@@ -1,12 +1,12 @@
 import * as z from "zod";
 import { sink } from "../../steps/define_step.ts";
 import { integer } from "../../steps/options/schema.ts";
-import { replacedTarget, whyWholeNeedsJob } from "../../steps/options/job_target.ts";
 import { checkTemplate, parseTemplate } from "../../steps/options/template.ts";
 import { checkOptions } from "./connection/checks.ts";
 import {
   CHANGE_DETAILS,
   checkTableOptions,
+  sqlCapabilities,
   tableOptions,
 } from "../../steps/database/sql/options.ts";
 import { NAME_RULES } from "./write/table.ts";
@@ -76,10 +76,7 @@ ${CHANGE_DETAILS}
     ...checkTemplate("table", table),
   ],
   isBulk: true,
-  targetRules: NAME_RULES,
-  whyJobOnly: whyWholeNeedsJob,
-  replacedTarget: replacedTarget("table", "table"),
-  appliesDeletes: true,
-  takesCutover: true,
+  ...sqlCapabilities(NAME_RULES),
+  cutover: true,
   create: async (...args) => (await import("./open_sink.ts")).openSink(...args),
 });

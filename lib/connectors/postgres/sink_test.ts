@@ -3,8 +3,8 @@ import postgres from "postgres";
 import { type PostgresKind, TestPostgres } from "../../../tests/support/postgres/start.ts";
 import { call, record, testContext, withSink } from "../../steps/fixtures_test.ts";
 import { validateOptions } from "../../steps/options/parse_options.ts";
-import type { Step } from "../../steps/step.ts";
 import { POSTGRES_SINK } from "./sink.ts";
+import type { OpenStep } from "../../engine/catalog/open_step.ts";
 
 type Select = (statement: string) => Promise<unknown[]>;
 
@@ -13,7 +13,7 @@ const KIND: PostgresKind = "pglite";
 Deno.test("the postgres sink", async (test) => {
   await using server = await TestPostgres.start(KIND);
   const env = { DATABASE_URL: server.url };
-  const write = async (options: object, body: (sink: Step) => Promise<void>) => {
+  const write = async (options: object, body: (sink: OpenStep) => Promise<void>) => {
     const all = { url: { env: "DATABASE_URL" }, connections: 1, ...options };
     await withSink(POSTGRES_SINK, all, testContext({ env }), body);
   };
@@ -127,7 +127,7 @@ Deno.test("the postgres sink", async (test) => {
   });
 
   await test.step("a table that does not fit blocks the stage until it is repaired", async () => {
-    const unavailable = async (sink: Step, payload: unknown, message: RegExp) => {
+    const unavailable = async (sink: OpenStep, payload: unknown, message: RegExp) => {
       const calling = call(sink, [record(payload)]);
       await assert.rejects(calling, { name: "StepUnavailableError", message });
     };

@@ -11,7 +11,7 @@ import { PathColumns } from "../../steps/formats/path_columns.ts";
 import { type InputFile, InputTables } from "../../steps/formats/typing/input_tables.ts";
 import { hasTyping } from "../../steps/formats/typing/typing.ts";
 import { keepsNotices } from "../../steps/stage_notices.ts";
-import { PermanentError, type Progress, type Push, type StepContext } from "../../steps/step.ts";
+import { PermanentError, type Progress, type Push, type SourceContext } from "../../steps/step.ts";
 import type { Bucket, Listed } from "./bucket.ts";
 import { ObjectError } from "./errors.ts";
 import {
@@ -41,7 +41,7 @@ export type PrefixOptions = Omit<ReadOptions, "name"> & {
 };
 
 export type PrefixRun = {
-  readonly context: StepContext;
+  readonly context: SourceContext;
   readonly push: Push;
   readonly progress: Progress | undefined;
   readonly signal: AbortSignal;

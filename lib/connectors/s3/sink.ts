@@ -10,8 +10,8 @@ import { objectStep } from "../../steps/objects/object_sink.ts";
 import {
   checkWhole,
   isWhole,
-  replacedTarget,
   wholeOptions,
+  wholeTarget,
   whyWholeNeedsJob,
 } from "../../steps/options/job_target.ts";
 import type { Finding } from "../../steps/step.ts";
@@ -112,10 +112,12 @@ control character or a leading dot. Slashes that are written in the expression m
     ...checkOutput(written, written.format ?? "jsonl"),
   ],
   isBulk: true,
-  targetRules: { value: FILE_NAME },
   whyJobOnly: whyWholeNeedsJob,
-  replacedTarget: replacedTarget("key", "object"),
-  logsChanges: (config) => logsChanges(config, config.get("format")),
+  target: {
+    rules: { value: FILE_NAME },
+    ...wholeTarget("key", "object"),
+    logsChanges: (config) => logsChanges(config, config.get("format")),
+  },
   create(options, context) {
     const { key, prefix = parseTemplate(""), format, maxBytes, every: everyMs } = options;
     const target = key ?? prefix;

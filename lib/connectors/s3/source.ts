@@ -104,10 +104,9 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
     ...checkTyping(written),
   ],
   input: () => "rereadable",
-  exactlyOnceSince: () => 5,
+  exactlyOnce: { since: () => 5 },
   checkLoop: checkBucketLoop,
   create: (options, context) => ({
-    partitions: () => Promise.resolve([0]),
     async run(_partition, from, push, signal, progress) {
       const { bucket: name, prefix, follow, interval } = options;
       const scope = hash("sha256", `${name}/${prefix}`, "hex").slice(0, 16);

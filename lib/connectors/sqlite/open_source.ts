@@ -8,7 +8,6 @@ type Options = WholeOptions & { readonly path: string };
 
 export function openSource(options: Options, context: StepContext): SourceStep {
   return {
-    partitions: () => Promise.resolve([0]),
     async run(_partition, from, push, signal, progress) {
       if (context.mode.kind !== "whole_job") throw new PermanentError(NEEDS_JOB);
       const run = { push, progress, context, signal };

@@ -1,10 +1,10 @@
 import * as z from "zod";
 import { sink } from "../../steps/define_step.ts";
-import { replacedTarget, whyWholeNeedsJob } from "../../steps/options/job_target.ts";
 import { checkTemplate } from "../../steps/options/template.ts";
 import {
   CHANGE_DETAILS,
   checkTableOptions,
+  sqlCapabilities,
   tableOptions,
 } from "../../steps/database/sql/options.ts";
 import type { Finding } from "../../steps/step.ts";
@@ -46,7 +46,6 @@ ${CHANGE_DETAILS}`,
   table: orders
   key: [id]
   create: true`,
-  isLocal: true,
   options: OPTIONS,
   check: (
     written,
@@ -55,12 +54,8 @@ ${CHANGE_DETAILS}`,
     ...checkBlobs(written),
     ...checkTemplate("table", written.table),
   ],
-  targetRules: NAME_RULES,
-  whyJobOnly: whyWholeNeedsJob,
-  replacedTarget: replacedTarget("table", "table"),
-  appliesDeletes: true,
-  normalizeTable: (name) => name.toLowerCase(),
-  outputPath: (config) => config.get("path"),
+  ...sqlCapabilities(NAME_RULES, (name) => name.toLowerCase()),
+  files: { isLocal: true, outputPath: (config) => config.get("path") },
   create: async (...args) => (await import("./open_sink.ts")).openSink(...args),
 });
 

@@ -2,17 +2,17 @@ import assert from "node:assert/strict";
 import { CountingTimers } from "../../../tests/support/counting_timers.ts";
 import { DatabaseSync } from "node:sqlite";
 import { call, record, testContext, withFolder, withSink } from "../../steps/fixtures_test.ts";
-import type { Step } from "../../steps/step.ts";
 import { testChanges } from "../../steps/database/sql/changes_steps_test.ts";
 import { testRefusals } from "../../steps/database/sql/refusals_steps_test.ts";
 import { testValues } from "../../steps/database/sql/values_steps_test.ts";
 import type { StageNotices } from "../../steps/stage_notices.ts";
 import { SQLITE_SINK } from "./sink.ts";
+import type { OpenStep } from "../../engine/catalog/open_step.ts";
 
 /** A sink for the table `orders`, and a second connection to its database. */
 function withDatabase(
   options: object,
-  body: (sink: Step, database: DatabaseSync, timers: CountingTimers) => Promise<void>,
+  body: (sink: OpenStep, database: DatabaseSync, timers: CountingTimers) => Promise<void>,
 ): Promise<void> {
   return withFolder(async (folder) => {
     const path = `${folder}/out/orders.db`;

@@ -44,7 +44,7 @@ In a column that the sink has created, long numbers are decimals again, and obje
   example: `sqlite:
   path: shop.db
   table: orders`,
-  isLocal: true,
+  files: { isLocal: true },
   options: OPTIONS,
   check: checkInput,
   whyJobOnly: () => NEEDS_JOB,

@@ -77,7 +77,7 @@ function dependsOn(
   const readsFiles = fixed !== undefined &&
     pipelines.pipelinesOf(state, sourceId).some((id) =>
       pipelines.get(id)?.spec.stages.some(({ stageType, builtin, selector }) =>
-        selector.serviceName === sourceId && findStep(stageType, builtin)?.isLocal
+        selector.serviceName === sourceId && findStep(stageType, builtin)?.files?.isLocal
       )
     );
   return (id) => readsFiles || id === fixed;

@@ -76,7 +76,7 @@ export function targetFinder(
 }
 
 function targetRulesOf(kind: StepKind): TargetRules {
-  return kind.role === "sink" ? kind.targetRules ?? ANY_TARGET : ANY_TARGET;
+  return kind.role === "sink" ? kind.target?.rules ?? ANY_TARGET : ANY_TARGET;
 }
 
 function checkOfTarget(text: string, { value, checkTable }: TargetRules): Check[] {

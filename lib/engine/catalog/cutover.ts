@@ -108,16 +108,18 @@ async function withMove(
       if (error instanceof CutoverRefused) return error;
       throw error;
     });
-  const result = await source
-    .withOrigin?.(signal, (origin) => sink.withDestination(signal, (it) => run(origin, it)))
-    .finally(() => sink.close());
+  const withDestination = (origin: Move["origin"]) =>
+    sink.use((it) => it.withDestination(signal, (destination) => run(origin, destination)));
+  const result = await source.use((it) => it.withOrigin(signal, withDestination)).finally(
+    sink.close,
+  );
   if (result instanceof CutoverRefused) throw result;
-  return result as Plan;
+  return result;
 }
 
 function targetOf({ spec }: OpenMirror): Stage {
   const [target, ...more] = replicasOf(spec).filter(({ builtin }) =>
-    findStep("sink", builtin)?.takesCutover
+    findStep("sink", builtin)?.cutover
   );
   if (target !== undefined && more.length === 0) return target;
   throw new ConveyorError(
@@ -207,7 +209,7 @@ function problemsOf(verdict: TableVerdict, { spec }: OpenMirror): string[] {
 function adviceOf({ spec }: OpenMirror): string {
   const stage = sourceOfChanges(spec) as Stage;
   const kind = findStep("source", stage.builtin) as SourceKind;
-  const manual = kind.manualCleanUp?.(
+  const manual = kind.remoteState?.manualCleanUp(
     writtenOptions(kind, fromStageConfig(stage.config)),
     stage.selector.serviceName,
   );

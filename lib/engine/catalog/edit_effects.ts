@@ -70,7 +70,7 @@ function effectOnOffsets(
   const sources = before.stages.filter(isBuiltInSource);
   const own = sources.find((it) => it.id === id);
   const ofOptions = own?.builtin === source.builtin
-    ? findStep("source", source.builtin)?.describeEdit?.({
+    ? findStep("source", source.builtin)?.edits?.describe?.({
       changed: [...own.config.keys(), ...source.config.keys()].filter((name) =>
         own.config.get(name) !== source.config.get(name)
       ),

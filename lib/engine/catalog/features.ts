@@ -86,7 +86,7 @@ function featuresOfValues({ stageType, builtin, config }: StepUse): Feature[] {
 
 function featuresOfIds({ stageType, builtin, config }: StepUse): Feature[] {
   const kind = stageType === "source" ? findStep("source", builtin) : undefined;
-  const since = kind?.exactlyOnceSince?.(writtenOptions(kind, fromStageConfig(config)));
+  const since = kind?.exactlyOnce?.since(writtenOptions(kind, fromStageConfig(config)));
   return since === undefined ? [] : [{ name: `exactlyOnce with this ${builtin} source`, since }];
 }
 

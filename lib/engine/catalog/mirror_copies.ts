@@ -1,13 +1,16 @@
 /** Finds the tables that the sinks of a pipeline keep for a table of its source. */
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import type { Shape } from "../../model/record/mod.ts";
-import { openStep } from "./open_step.ts";
+import { type OpenStep, openStep } from "./open_step.ts";
 import {
   fromStageConfig,
   type HostContext,
   type MirroredTable,
   type OtherSink,
+  type Replica,
+  type ReplicaOptions,
   sharesTarget,
+  type SinkKind,
   type TargetTable,
   type TargetTables,
 } from "../../steps/mod.ts";
@@ -16,7 +19,7 @@ import { reshapeOf } from "./trace_tables.ts";
 
 export function sourceOfChanges({ stages }: PipelineSpec): Stage | undefined {
   return stages.find(({ stageType, builtin }) =>
-    stageType === "source" && findStep("source", builtin)?.hasChanges
+    stageType === "source" && findStep("source", builtin)?.changes
   );
 }
 
@@ -25,12 +28,23 @@ export function replicasOf({ stages }: PipelineSpec): Stage[] {
   return stages.filter(isReplica);
 }
 
-export function isReplica({ stageType, builtin, config }: Stage): boolean {
-  return stageType === "sink" && builtin !== "" && (config.get("deletes") ?? "false") !== "false";
+export function isReplica(stage: Stage): boolean {
+  const deletes = replicaOptionsOf(stage)?.deletes;
+  return deletes === "yes" || deletes === "reference";
+}
+
+/** Undefined unless the stage is a sink that can apply changes. */
+export function replicaOptionsOf(stage: Stage): ReplicaOptions | undefined {
+  const kind = stage.stageType === "sink" ? findStep("sink", stage.builtin) : undefined;
+  return kind?.replica?.readOptions(stage.config);
+}
+
+function withReplica<T>(sink: OpenStep, task: (replica: Replica) => Promise<T>): Promise<T> {
+  return sink.use((it) => it.withReplica(task));
 }
 
 export class PipelineTargetTables implements TargetTables {
-  readonly #steps = new Map<string, ReturnType<typeof openStep>>();
+  readonly #steps = new Map<string, OpenStep>();
   /** By stage. */
   readonly #otherSinks = new Map<string, Promise<readonly OtherSink[]>>();
 
@@ -51,14 +65,14 @@ export class PipelineTargetTables implements TargetTables {
   }
 
   async #copyIn(stage: Stage, table: MirroredTable): Promise<TargetTable | string> {
-    const kind = findStep("sink", stage.builtin);
-    if (kind === undefined) return `stage ${stage.id} is not known to this version`;
+    const kind = findStep("sink", stage.builtin) as SinkKind;
     const step = this.#steps.get(stage.id) ??
       openStep(kind, fromStageConfig(stage.config), this.contextOf(stage));
     this.#steps.set(stage.id, step);
     const metadata = new Map([["schema", table.schema], ["table", table.name]]);
-    const target = await step.withReplica((replica) =>
-      Promise.resolve({ table: replica.locate(metadata), creates: replica.creates })
+    const target = await withReplica(
+      step,
+      (replica) => Promise.resolve({ table: replica.locate(metadata), creates: replica.creates }),
     ).catch((error: Error) => `stage ${stage.id}: ${error.message}`);
     if (typeof target === "string") return target;
     if (target.table === undefined) {
@@ -69,9 +83,14 @@ export class PipelineTargetTables implements TargetTables {
       const field = shape?.fields.find((it) => it.id === id);
       return field === undefined ? [] : [[name, field.name]];
     }));
-    const own = { sink: stage, table, target: target.table, normalize: kind.normalizeTable };
+    const own = {
+      sink: stage,
+      table,
+      target: target.table,
+      normalize: kind.replica?.normalizeTable,
+    };
     const read: TargetTable["read"] = (task) =>
-      step.withReplica((it) => task(it.reader(this.signal)));
+      withReplica(step, (it) => task(it.reader(this.signal)));
     const others = this.#otherSinks.get(stage.id) ?? this.#findOtherSinks(stage, step);
     this.#otherSinks.set(stage.id, others);
     const shares = (await others).map((it) => ({ ...it, shares: sharesTarget(own, it) }));
@@ -89,18 +108,18 @@ export class PipelineTargetTables implements TargetTables {
   }
 
   /** A mirror with `create` records its tables in the database, if its role may. */
-  async #findOtherSinks(own: Stage, step: ReturnType<typeof openStep>): Promise<OtherSink[]> {
+  async #findOtherSinks(own: Stage, step: OpenStep): Promise<OtherSink[]> {
     const others = Array.from(this.others()).flatMap((spec) =>
       spec.stages.filter((it) => it.stageType === "sink" && it.builtin === own.builtin)
         .map((sink) => ({ pipelineId: spec.id, sink, source: sourceOfChanges(spec) }))
     );
-    const recording = others.filter((it) => it.source && it.sink.config.get("create") === "true");
+    const recording = others.filter((it) => it.source && replicaOptionsOf(it.sink)?.creates);
     const asked = [...recording, { pipelineId: this.spec.id, sink: own }]
-      .map(({ pipelineId, sink }) => ({ pipelineId, table: sink.config.get("table") ?? "" }));
+      .map(({ pipelineId, sink }) => ({ pipelineId, table: replicaOptionsOf(sink)?.table ?? "" }));
     // The sink reports its own errors.
     const tables = recording.length === 0
       ? []
-      : await step.withReplica((it) => it.tablesOf(asked, this.signal)).catch(() => []);
+      : await withReplica(step, (it) => it.tablesOf(asked, this.signal)).catch(() => []);
     const hasNotes = tables.some((it) => it.length > 0);
     return others.map((it) => ({
       ...it,

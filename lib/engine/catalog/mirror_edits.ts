@@ -7,21 +7,17 @@ import { sourceIdOf } from "./validate_steps.ts";
 
 /** Only `delete pipeline` removes what a source has created in its database. */
 export function findLeftBehind(before: PipelineSpec, after: PipelineSpec): string[] {
-  const cleanUpOf = ({ id, stageType, builtin, config }: Stage): string | undefined => {
-    const kind = stageType === "source" ? findStep("source", builtin) : undefined;
-    const options = fromStageConfig(config) as Record<string, unknown>;
-    return kind?.manualCleanUp?.(options, sourceIdOf(before.id, id));
-  };
   return before.stages.flatMap((old) => {
-    const remedy = cleanUpOf(old);
-    if (remedy === undefined) return [];
-    // A new publication is no reason to drop the slot.
+    const state = old.stageType === "source" && findStep("source", old.builtin)?.remoteState;
+    if (!state) return [];
+    const remedy = state.manualCleanUp(fromStageConfig(old.config), sourceIdOf(before.id, old.id));
+    const { address, name } = state.locate(old.config);
     const successor = after.stages.find(({ id, builtin, config }) =>
-      builtin === old.builtin && config.get("slot") === old.config.get("slot") &&
-      (id === old.id || config.has("slot"))
+      builtin === old.builtin && state.locate(config).name === name &&
+      (id === old.id || name !== undefined)
     );
     if (successor === undefined) return `source ${old.id} is replaced; ${remedy}`;
-    return successor.config.get("url") === old.config.get("url")
+    return state.locate(successor.config).address === address
       ? []
       : `source ${old.id} has another url; if the old one leads to another database, ${remedy} there`;
   });
@@ -30,7 +26,7 @@ export function findLeftBehind(before: PipelineSpec, after: PipelineSpec): strin
 /** The steps of a pipeline see a row only when it changes or is read. */
 export function findOutdatedCopies(before: PipelineSpec, after: PipelineSpec): string[] {
   const isContinued = after.stages.some(({ id, builtin }) =>
-    findStep("source", builtin)?.hasChanges &&
+    findStep("source", builtin)?.changes &&
     before.stages.some((it) => it.id === id && it.builtin === builtin)
   );
   if (!isContinued) return [];
@@ -50,7 +46,6 @@ export function findOutdatedCopies(before: PipelineSpec, after: PipelineSpec): s
 
 function keepsCopy({ stageType, builtin, config }: Stage): boolean {
   const kind = stageType === "sink" ? findStep("sink", builtin) : undefined;
-  return kind?.appliesDeletes
-    ? config.get("deletes") === "true"
-    : kind?.logsChanges?.(config) === true;
+  return kind?.replica?.readOptions(config).deletes === "yes" ||
+    kind?.target?.logsChanges?.(config) === true;
 }

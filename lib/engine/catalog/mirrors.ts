@@ -144,7 +144,7 @@ export class Mirrors implements MirrorAccess {
   sinksOf(pipelineId: string): ReturnType<MirrorAccess["sinksOf"]> {
     const spec = this.#specOf(pipelineId);
     const logs = (spec?.stages ?? []).filter(({ stageType }) => stageType === "sink")
-      .map(({ builtin, config }) => findStep("sink", builtin)?.logsChanges?.(config));
+      .map(({ builtin, config }) => findStep("sink", builtin)?.target?.logsChanges?.(config));
     return {
       hasReplica: spec !== undefined && replicasOf(spec).length > 0,
       hasLog: logs.includes(true),
@@ -212,7 +212,7 @@ export class Mirrors implements MirrorAccess {
 
   #checkReplicas(spec: PipelineSpec): Stage[] {
     const replicas = replicasOf(spec);
-    const isLocal = replicas.some(({ builtin }) => findStep("sink", builtin)?.isLocal);
+    const isLocal = replicas.some(({ builtin }) => findStep("sink", builtin)?.files?.isLocal);
     const problem = replicas.length === 0
       ? "has no SQL sink with deletes, so there is nothing to compare"
       : isLocal && spec.nodeId > 0 && spec.nodeId !== this.options.nodeId
@@ -233,7 +233,7 @@ export class Mirrors implements MirrorAccess {
     const stage = sourceOfChanges(spec) as Stage;
     const kind = findStep("source", stage.builtin) as SourceKind;
     const source = openSource(kind, fromStageConfig(stage.config), this.#contextOf(spec, stage));
-    return source.withMirrorSource?.(signal, task) as Promise<T>;
+    return source.use((it) => it.withMirrorSource(signal, task));
   }
 
   #contextOf({ id: pipelineId }: PipelineSpec, { id: stageId }: Stage): HostContext {

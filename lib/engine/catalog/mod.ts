@@ -1,7 +1,7 @@
 /**
  * catalog: the table of all built-in steps, and what it says about a whole pipeline.
  *
- * In:  pipelines; options as in a manifest or in a stage's config; a `StepContext`.
+ * In:  pipelines; options as in a manifest or in a stage's config; a `HostContext`.
  * Out: `STEPS`; errors and warnings of a pipeline; mirrors; open steps, which the engine calls in the
  *      same way as gRPC services.
  * Never: knows a step by name, or lets the value of a reference out.
@@ -12,7 +12,7 @@ export { type EditEffect, findEditEffects } from "./edit_effects.ts";
 export { recordChecker, targetFinder } from "./check_records.ts";
 export { findNewerFeature } from "./features.ts";
 export { identitiesOf } from "./identify_stages.ts";
-export { openSource, openStep } from "./open_step.ts";
+export { type OpenSource, openSource, type OpenStep, openStep } from "./open_step.ts";
 export { hasPushPath, validatePushPaths } from "./push_paths.ts";
 export { traceTables } from "./trace_tables.ts";
 export { findReplayWarning } from "./replay_warning.ts";

@@ -2,20 +2,16 @@
  * Opens the steps of stages. Options are resolved when a step is first used, and again after it has
  * failed or a referenced file has changed, so that a new password takes effect by itself.
  */
-import {
-  assertInvariant,
-  ConveyorError,
-  findMessage,
-  messageOf,
-  NO_BYTES,
-  STEP_LIMITS,
-} from "../../base/mod.ts";
+import { ConveyorError, findMessage, messageOf, NO_BYTES, STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { SourceBatch } from "../../model/record/mod.ts";
 import {
+  type FullContext,
   type HostContext,
+  type JobSink,
   keepState,
   OptionsError,
+  type PassStep,
   PermanentError,
   type Progress,
   type Push,
@@ -23,24 +19,33 @@ import {
   ReferencedValues,
   resolveOptions,
   type SinkKind,
+  type SinkMethods,
   type SourceKind,
+  type SourceMethods,
   type SourceRecord,
   type SourceStep,
   type Step,
-  type StepContext,
   type StepKind,
   type StepResult,
   StepUnavailableError,
   type TransformKind,
 } from "../../steps/mod.ts";
 
+const ONE_PARTITION: readonly number[] = [0];
+
+/** Runs `task` with the current step. The caller has checked that its kind declares the methods that `task` calls. */
+type Use<Methods> = { use<R>(task: (step: Methods) => Promise<R>): Promise<R> };
+
+export type OpenStep = Required<Omit<PassStep, "retire">> & JobSink & Use<SinkMethods>;
+export type OpenSource = Required<SourceStep> & Use<SourceMethods>;
+
 /** `options` are valid, with references in place of secrets. Their values never leave the step. */
 export function openStep(
   kind: TransformKind | SinkKind,
   options: unknown,
   context: HostContext,
-): Required<Omit<Step, "retire">> {
-  const opener = new Opener(kind, options, context, (it: Step) => it.close());
+): OpenStep {
+  const opener = new Opener<PassStep & SinkMethods>(kind, options, context);
   return {
     call: (records, signal) =>
       opener.use(async (step) => {
@@ -48,27 +53,12 @@ export function openStep(
         return results.map((result) => opener.redactResult(result));
       }),
     join: (count, signal, pass) =>
-      opener.use((step) => {
-        assertInvariant(step.join !== undefined, "only transforms are in a pass");
-        return step.join(
-          count,
-          signal,
-          (each) => pass((record, work) => opener.redactResult(each(record, work))),
-        );
-      }),
+      opener.use((step) =>
+        step.join(count, signal, (each) => pass((it, work) => opener.redactResult(each(it, work))))
+      ),
     probe: (signal) => opener.use((step) => step.probe?.(signal) ?? Promise.resolve()),
-    audit: (signal) => opener.use((step) => step.audit?.(signal) ?? Promise.resolve()),
     expect: (tables, signal) => opener.use(async (step) => await step.expect?.(tables, signal)),
-    withReplica: (task) =>
-      opener.use((step) => {
-        assertInvariant(step.withReplica !== undefined, "only SQL sinks are replicas");
-        return step.withReplica(task);
-      }),
-    withDestination: (signal, task) =>
-      opener.use((step) => {
-        assertInvariant(step.withDestination !== undefined, "the sink takes no cut-over");
-        return step.withDestination(signal, task);
-      }),
+    use: (task) => opener.use(task),
     close: () => opener.close().finally(() => opener.last?.retire?.()),
   };
 }
@@ -77,10 +67,11 @@ export function openSource(
   kind: SourceKind,
   options: unknown,
   context: HostContext,
-): SourceStep {
-  const opener = new Opener(kind, options, context, (_: SourceStep) => Promise.resolve());
+): OpenSource {
+  const opener = new Opener<SourceStep & SourceMethods>(kind, options, context);
   return {
-    partitions: (signal) => opener.use((source) => source.partitions(signal)),
+    partitions: (signal) =>
+      opener.use(async (it) => await it.partitions?.(signal) ?? ONE_PARTITION),
     async run(partition, from, push, signal, progress) {
       // A run with new options continues after what the previous one has pushed.
       let point = from;
@@ -109,23 +100,7 @@ export function openSource(
         if (!signal.aborted) throw error;
       }
     },
-    findGone: (positions) =>
-      opener.use(async (source) => await source.findGone?.(positions) ?? new Set()),
-    measure: (signal) => opener.use(async (source) => await source.measure?.(signal)),
-    cleanUp: (signal) => opener.use(async (source) => await source.cleanUp?.(signal)),
-    withMirrorSource: (signal, task) =>
-      opener.use((source) => {
-        assertInvariant(
-          source.withMirrorSource !== undefined,
-          "only sources of changes are originals",
-        );
-        return source.withMirrorSource(signal, task);
-      }),
-    withOrigin: (signal, task) =>
-      opener.use((source) => {
-        assertInvariant(source.withOrigin !== undefined, "only sources of changes are origins");
-        return source.withOrigin(signal, task);
-      }),
+    use: (task) => opener.use(task),
   };
 }
 
@@ -141,9 +116,9 @@ type Instance<T> = {
   watch?: { readonly abort: AbortController; runCount: number } | undefined;
 };
 
-class Opener<T> {
+class Opener<T extends Step | SourceStep> {
   readonly #redactor = new Redactor();
-  readonly #context: StepContext;
+  readonly #context: FullContext;
   #current: Instance<T> | undefined;
   /** The newest step that was created. */
   last: T | undefined;
@@ -152,7 +127,6 @@ class Opener<T> {
     private readonly kind: StepKind,
     private readonly options: unknown,
     context: HostContext,
-    private readonly closeStep: (step: T) => Promise<void>,
   ) {
     this.#context = {
       ...context,
@@ -217,7 +191,7 @@ class Opener<T> {
   async close(): Promise<void> {
     const current = this.#current;
     this.#current = undefined;
-    if (current !== undefined) await this.closeStep(await current.step);
+    if (current !== undefined) await closeStep(await current.step);
   }
 
   async #useCurrent<R>(task: (step: T, instance: Instance<T>) => Promise<R>): Promise<R> {
@@ -281,7 +255,7 @@ class Opener<T> {
       return text;
     }).then(async (options) => {
       // The schema of the kind has validated the options.
-      const step = await this.kind.create(options as never, this.#context);
+      const step = await this.kind.create(options, this.#context);
       return this.last = step as T;
     });
     return { step, values, replaced: new AbortController(), openUses: 0 };
@@ -289,7 +263,7 @@ class Opener<T> {
 
   #close({ step }: Instance<T>): void {
     // A step that failed may also fail to close.
-    step.then(this.closeStep).catch(() => {});
+    step.then(closeStep).catch(() => {});
   }
 
   #redactError(error: unknown): Error {
@@ -310,4 +284,8 @@ class Opener<T> {
     if (error instanceof ConveyorError) return new ConveyorError(error.code, message);
     return new Error(message);
   }
+}
+
+async function closeStep(step: Step | SourceStep): Promise<void> {
+  if ("close" in step) await step.close?.();
 }

@@ -12,10 +12,10 @@ export type PipelineFiles = {
 export function filesOf(spec: PipelineSpec): PipelineFiles {
   return {
     read: spec.stages.flatMap(({ stageType, builtin, config }) =>
-      findStep(stageType, builtin)?.inputPath?.(config) ?? []
+      findStep(stageType, builtin)?.files?.inputPath?.(config) ?? []
     ),
     written: sinksOf(spec).flatMap(({ builtin, config }) =>
-      findStep("sink", builtin)?.outputPath?.(config) ?? []
+      findStep("sink", builtin)?.files?.outputPath?.(config) ?? []
     ),
   };
 }

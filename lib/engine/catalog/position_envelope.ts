@@ -42,7 +42,7 @@ export function openPosition(bytes: Uint8Array): PositionEnvelope {
 
 /** The state with which a source resumes. Throws PermanentError if it could skip records from there. */
 export function stateFor(
-  kind: Pick<SourceKind, "name" | "ignoresOtherPositions">,
+  kind: Pick<SourceKind, "name" | "edits">,
   isStable: boolean,
   bytes: Uint8Array,
   remedy: string,
@@ -50,7 +50,7 @@ export function stateFor(
   const { source = kind.name, input, state } = openPosition(bytes);
   if (source === kind.name) return state;
   // An empty state is only a number, which a stable source would take for a place in its own input.
-  if (kind.ignoresOtherPositions || (state.length === 0 && !isStable)) return NO_BYTES;
+  if (kind.edits?.ignoresOtherPositions || (state.length === 0 && !isStable)) return NO_BYTES;
   throw new PermanentError(
     `the offset belongs to the source ${source}${
       input ? ` with ${input}` : ""

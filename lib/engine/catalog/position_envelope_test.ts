@@ -21,7 +21,7 @@ Deno.test("a source does not resume at the position of another", () => {
   assert.throws(() => stateFor({ name: "s3" }, false, consumed, "X"), /source kafka with orders;/);
   assert.equal(stateFor({ name: "s3" }, false, generated, "X").length, 0);
   assert.equal(
-    stateFor({ name: "file", ignoresOtherPositions: true }, true, consumed, "X").length,
+    stateFor({ name: "file", edits: { ignoresOtherPositions: true } }, true, consumed, "X").length,
     0,
   );
 });

@@ -29,5 +29,5 @@ export function hasPushPath(spec: PipelineSpec): boolean {
 
 /** Undefined for other stages, and for a reference, whose value only a running source knows. */
 function pathOf({ id }: PipelineSpec, { stageType, builtin, config }: Stage): string | undefined {
-  return stageType === "source" ? findStep("source", builtin)?.pushPath?.(config, id) : undefined;
+  return stageType === "source" ? findStep("source", builtin)?.push?.path(config, id) : undefined;
 }

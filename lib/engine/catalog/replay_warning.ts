@@ -1,13 +1,11 @@
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
-import { isReplica, sourceOfChanges } from "./mirror_copies.ts";
-import { findStep } from "./steps.ts";
+import { isReplica, replicaOptionsOf, sourceOfChanges } from "./mirror_copies.ts";
 
 /** Undefined unless a sink of the pipeline updates rows. A mirror reads the row of a replay again instead. */
 export function findReplayWarning(spec: PipelineSpec): string | undefined {
   const hasChanges = sourceOfChanges(spec) !== undefined;
   const sink = spec.stages.find((stage) =>
-    stage.stageType === "sink" && findStep("sink", stage.builtin)?.appliesDeletes &&
-    (isReplica(stage) ? !hasChanges : stage.config.has("key"))
+    isReplica(stage) ? !hasChanges : replicaOptionsOf(stage)?.hasKey
   );
   return sink && `stage ${sink.id} updates rows by their key, so a replayed record can overwrite ` +
       "a newer row; check the rows whose key has had a later record";

@@ -18,13 +18,13 @@ Deno.test("a name is unique within a role", () => {
 
 Deno.test("exactly the sources of changes end with _changes, by which the web page knows them", () => {
   for (const step of STEPS) {
-    const hasChanges = step.role === "source" && step.hasChanges === true;
+    const hasChanges = step.role === "source" && step.changes === true;
     assert.equal(step.name.endsWith("_changes"), hasChanges, step.name);
   }
 });
 
 Deno.test("exactly one source reads samples", () => {
-  assert.equal(STEPS.filter((step) => "sampleOptions" in step).length, 1);
+  assert.equal(STEPS.filter((step) => step.role === "source" && step.samples?.options).length, 1);
 });
 
 Deno.test("orders from a file get their tax, and are in a database without the cancelled ones", () =>

@@ -15,12 +15,12 @@ export async function reshapeOf(
   { builtin, config }: Stage,
 ): Promise<((shape: Shape) => Shape | undefined) | undefined> {
   const kind: TransformKind | undefined = findStep("transform", builtin);
-  if (kind?.reshape === undefined) return undefined;
+  if (kind?.rows?.reshape === undefined) return undefined;
   // The values of references do not decide which fields change.
   const written = fromStageConfig(config);
   const options = await resolveOptions(kind, written, () => Promise.resolve("x"))
     .catch(() => writtenOptions(kind, written));
-  return (shape) => kind.reshape?.(shape, options);
+  return (shape) => kind.rows?.reshape?.(shape, options);
 }
 
 /** By sink. A table does not pass a route, or a transform that can be meant to keep it from the sink. */
@@ -45,7 +45,7 @@ async function transform(
   stage: Stage,
   tables: readonly InputTable[],
 ): Promise<readonly InputTable[]> {
-  if (findStep("transform", stage.builtin)?.keepsTables?.(stage.config)) return tables;
+  if (findStep("transform", stage.builtin)?.rows?.keepsTables?.(stage.config)) return tables;
   const reshape = await reshapeOf(stage);
   return tables.flatMap((table) => {
     const shape = reshape?.(table.shape);

@@ -11,6 +11,7 @@ import {
 } from "../../steps/mod.ts";
 import { findStep, STEPS } from "./steps.ts";
 import { sinksOf } from "./sinks.ts";
+import { replicaOptionsOf } from "./mirror_copies.ts";
 
 /** Errors of the built-in steps of a pipeline, with paths as those of `validatePipeline`. */
 export function validateSteps(spec: PipelineSpec): FieldError[] {
@@ -68,7 +69,7 @@ export function localSteps({ stages, deadLetter }: PipelineSpec): string[] {
   const steps: StepUse[] = sink === undefined
     ? [...stages]
     : [...stages, { stageType: "sink", ...sink }];
-  return steps.filter(({ stageType, builtin }) => findStep(stageType, builtin)?.isLocal)
+  return steps.filter(({ stageType, builtin }) => findStep(stageType, builtin)?.files?.isLocal)
     .map(({ builtin }) => builtin);
 }
 
@@ -120,23 +121,23 @@ function checkLoop(spec: PipelineSpec, source: Stage): readonly Finding[] {
 
 /** Options with which a SQL sink cannot become equal to a source of changes. */
 function checkDeletes({ stages }: PipelineSpec, stage: Stage): Finding[] {
-  const { builtin, config } = stage;
-  const hasChanges = stages.some((it) => findStep("source", it.builtin)?.hasChanges);
-  if (!hasChanges || !findStep("sink", builtin)?.appliesDeletes) return [];
+  const options = replicaOptionsOf(stage);
+  const hasChanges = stages.some((it) => findStep("source", it.builtin)?.changes);
+  if (!hasChanges || options === undefined) return [];
   const warn = (
     message: string,
   ): Finding[] => [{ severity: "warning", path: "config.deletes", message }];
-  if (config.has("key") && !config.has("deletes")) {
+  if (options.hasKey && options.deletes === "unset") {
     return warn(
       "is missing, so deleted rows stay in the table; set it to true, or to false to keep them",
     );
   }
-  if (config.get("deletes") !== "true") return [];
+  if (options.deletes !== "yes") return [];
   const unordered = stages.find((it) =>
     it.ordering === "none" && (it === stage || it.stageType === "transform")
   );
   const filter = stages.find((it) =>
-    findStep("transform", it.builtin)?.filtersByPayload?.(it.config)
+    findStep("transform", it.builtin)?.rows?.filtersByPayload?.(it.config)
   );
   return [
     ...unordered

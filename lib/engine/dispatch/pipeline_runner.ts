@@ -131,7 +131,7 @@ export class PipelineRunner implements PipelinePorts {
     this.#skipped.clear();
   }
 
-  /** See `Step.audit`. A sink reports what it finds, and an outage shows with its next record. */
+  /** Audits the sinks with `exactlyOnce`. A sink reports what it finds, and an outage shows with its next record. */
   async audit(): Promise<void> {
     const { signal, limits, timers } = this.options;
     if (this.#isElsewhere) return;

@@ -37,9 +37,10 @@ export function findSourcePartition(
   if (entry === undefined || inputOf(source, partition) !== input) return undefined;
   // The keys of earlier runs would filter the records.
   const filtersRepeats = access.mode.job !== undefined &&
-    spec.stages.some(({ builtin }) => findStep("transform", builtin)?.keepsKeys);
+    spec.stages.some(({ builtin }) => findStep("transform", builtin)?.keys);
   const kind = source && findStep("source", source.builtin);
-  const canRewind = source !== undefined && kind?.rewind !== undefined && !filtersRepeats &&
+  const canRewind = source !== undefined && kind?.exactlyOnce?.rewind !== undefined &&
+    !filtersRepeats &&
     state.featureVersion >= REWINDS_VERSION;
   const own = buffer.findPartition(sourceId, partition);
   return {
@@ -48,7 +49,7 @@ export function findSourcePartition(
     finishedOffset: () => own?.epoch ? own.finishedOffset() : 0n,
     earliestOffset: () => {
       const current = own ? positions.latest(own) : entry.position;
-      return (current && kind?.earliestOffset?.(toResumePoint(current))) ?? 0n;
+      return (current && kind?.exactlyOnce?.earliestOffset?.(toResumePoint(current))) ?? 0n;
     },
     rewind: canRewind
       ? (offset) => rewind({ sourceId, partition }, offset, source, options)
@@ -73,11 +74,8 @@ async function rewind(
     if (partition.epoch === 0) throw new ConveyorError("unavailable", "the partition has moved");
     const current = records.positions.latest(partition);
     if (current === undefined || partition.committedOffset <= offset) return;
-    const from = toResumePoint(current);
-    const { sequence, position } = findStep("source", source.builtin)?.rewind?.(
-      from,
-      offset,
-    ) as ResumePoint;
+    const traits = findStep("source", source.builtin)?.exactlyOnce;
+    const { sequence, position } = traits?.rewind?.(toResumePoint(current), offset) as ResumePoint;
     const bytes = sealPosition(source, position, records.state.featureVersion);
     await records.partitions.resetOffset(id, offset, {}, { sequence, bytes });
   } finally {

@@ -263,7 +263,7 @@ export class Intake {
     const stages = this.#options.pipelines.get(pipelineId)?.spec.stages ?? [];
     return stages.some(({ stageType, builtin, selector }) =>
       stageType === "source" && selector.serviceName === sourceId &&
-      findStep("source", builtin)?.pushPath !== undefined
+      findStep("source", builtin)?.push !== undefined
     );
   }
 

@@ -99,8 +99,8 @@ export class PipelineRoutes {
   parseErrors(stageId: string): ((record: StepRecord) => string | undefined) | undefined {
     const { builtin = "" } = this.spec.stages.find(({ id }) => id === stageId) ?? {};
     if (builtin === "") return undefined;
-    const kind = findStep("source", builtin) ?? {};
-    return (record) => sourceErrorOf(kind, record);
+    const traits = findStep("source", builtin)?.edits ?? {};
+    return (record) => sourceErrorOf(traits, record);
   }
 
   /** Stages that every record enters after `stageId`; undefined if they depend on the record. */

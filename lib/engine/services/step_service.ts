@@ -2,15 +2,15 @@ import { type Clock, type Timers } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { isExactlyOnce, type Stage } from "../../model/pipeline/mod.ts";
 import type { RecordList } from "../../model/record/mod.ts";
-import { findStep, openStep } from "../catalog/mod.ts";
+import { findStep, type OpenStep, openStep } from "../catalog/mod.ts";
 import {
+  type Backlog,
   type ClusterMemory,
   fromStageConfig,
+  type HostContext,
   type JoinPass,
   PermanentError,
   StageNotices,
-  type Step,
-  type StepContext,
   StepUnavailableError,
 } from "../../steps/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
@@ -21,15 +21,8 @@ import type { StageResults, StageService } from "./stage_service.ts";
 
 /** What built-in steps may use on this node. */
 export type StepAccess = Pick<
-  StepContext,
-  | "files"
-  | "http"
-  | "env"
-  | "standardInput"
-  | "mode"
-  | "freeMemoryBytes"
-  | "mirrors"
-  | "spoolDir"
+  HostContext,
+  "mode" | "files" | "spoolDir" | "env" | "http" | "freeMemoryBytes" | "mirrors"
 >;
 
 export type StepServiceOptions = SharedBackoffOptions & {
@@ -37,7 +30,7 @@ export type StepServiceOptions = SharedBackoffOptions & {
   readonly access: StepAccess;
   /** For a sink with `exactlyOnce`, or one that `identifiesRequests`. */
   readonly plane?: ControlPlane;
-  readonly backlog?: StepContext["backlog"];
+  readonly backlog?: Backlog | undefined;
   readonly findPartition?: ClusterMemory["findPartition"];
   readonly isStopping?: () => boolean;
   readonly clock: Clock;
@@ -49,7 +42,7 @@ export type StepServiceOptions = SharedBackoffOptions & {
 export class StepService implements StageService {
   readonly serviceId = "";
   readonly notices: StageNotices;
-  readonly #step: Step | undefined;
+  readonly #step: OpenStep | undefined;
   readonly #backoff: SharedBackoff;
   readonly #witness: SinkWitness | undefined;
   #openCalls = 0;
@@ -117,21 +110,18 @@ export class StepService implements StageService {
     return { results, unmatchedCount: 0 };
   }
 
-  /** For a transform. Fails as `call`. */
+  /** Only a transform in a pass has this method. Fails as `call` does. */
   readonly join: JoinPass = (count, signal, pass) =>
-    this.#use(signal, (step) => {
-      if (step.join === undefined) throw new Error(`${this.stage.builtin} is not a transform`);
-      return step.join(count, signal, pass);
-    });
+    this.#use(signal, (step) => step.join(count, signal, pass));
 
   async probe(signal: AbortSignal): Promise<void> {
-    await this.#use(signal, (step) => step.probe?.(signal) ?? Promise.resolve());
+    await this.#use(signal, (step) => step.probe(signal));
   }
 
-  /** See `Step.audit`. Fails as `call`. */
+  /** Audits a sink with `exactlyOnce`. Fails as `call` does. */
   async audit(signal: AbortSignal): Promise<void> {
     if (this.#witness === undefined || this.#isClosed) return;
-    await this.#use(signal, (step) => step.audit?.(signal) ?? Promise.resolve());
+    await this.#use(signal, (step) => step.use((sink) => sink.audit(signal)));
   }
 
   /** Calls in progress end first. */
@@ -141,7 +131,7 @@ export class StepService implements StageService {
     this.#closeIfIdle();
   }
 
-  async #use<T>(signal: AbortSignal, task: (step: Step) => Promise<T>): Promise<T> {
+  async #use<T>(signal: AbortSignal, task: (step: OpenStep) => Promise<T>): Promise<T> {
     const step = this.#step;
     if (step === undefined) {
       // A newer version has created the pipeline.

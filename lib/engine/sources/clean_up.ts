@@ -15,7 +15,7 @@ export async function cleanUpSource(
   stage: Stage,
 ): Promise<string | undefined> {
   const kind = findStep("source", stage.builtin);
-  if (kind?.manualCleanUp === undefined) return undefined;
+  if (kind?.remoteState === undefined) return undefined;
   const options = fromStageConfig(stage.config);
   const source = openSource(kind, options, {
     ...stepAccess,
@@ -23,10 +23,10 @@ export async function cleanUpSource(
     status: new StageNotices(clock),
   });
   try {
-    return await source.cleanUp?.(new AbortController().signal);
+    return await source.use((it) => it.cleanUp(new AbortController().signal));
   } catch (error) {
     const sourceId = stage.selector.serviceName;
-    const remedy = kind.manualCleanUp(options as Record<string, unknown>, sourceId);
+    const remedy = kind.remoteState.manualCleanUp(options as Record<string, unknown>, sourceId);
     return `cannot clean up after source ${sourceId} (${(error as Error).message}); ${remedy}`;
   }
 }

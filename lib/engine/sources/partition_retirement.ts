@@ -12,14 +12,14 @@ import {
   type RetirementChange,
   type SourceOffset,
 } from "../../cluster/state/mod.ts";
-import type { SourceStep } from "../../steps/mod.ts";
+import type { SourceMethods } from "../../steps/mod.ts";
 import { openPosition } from "../catalog/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
 
 export type PartitionRetirementOptions = {
   readonly nodeId: NodeId;
   readonly sourceId: string;
-  readonly source: Pick<SourceStep, "findGone">;
+  readonly findGone: SourceMethods["findGone"];
   readonly plane: ControlPlane;
   readonly records: Pick<RecordRouter, "buffer" | "pipelines">;
   readonly clock: Clock;
@@ -57,7 +57,7 @@ export class PartitionRetirement {
 
   /** Does nothing if the last sweep is recent. */
   async sweep(running: Pick<ReadonlySet<number>, "has">): Promise<void> {
-    const { plane, source, clock, retentionMs } = this.options;
+    const { plane, findGone, clock, retentionMs } = this.options;
     const intervalMs = Math.min(RETENTION_LIMITS.maxIntervalMs, retentionMs / 10 || Infinity);
     if (clock.monotonic() - this.#sweptAt < intervalMs) return;
     if (plane.localState.featureVersion < RETENTION_VERSION) return;
@@ -70,8 +70,8 @@ export class PartitionRetirement {
     const unmarked = idle.filter((entry) => !isMarked(entry));
     const due = this.#findDue(idle.filter(isMarked));
     if (unmarked.length + due.length === 0) return;
-    const gone = await source.findGone?.(positionsOf([...unmarked, ...due]));
-    const isGone = ([number]: Entry): boolean => gone?.has(number) === true;
+    const gone = await findGone(positionsOf([...unmarked, ...due]));
+    const isGone = ([number]: Entry): boolean => gone.has(number);
     await this.#propose("gone", unmarked.filter(isGone));
     await this.#propose("forget", due.filter(isGone));
   }

@@ -28,7 +28,7 @@ function setUp(count: number, overrides: Partial<PartitionRetirementOptions> = {
     new PartitionRetirement({
       nodeId: nodeId(1),
       sourceId: "s",
-      source: { findGone: (positions) => Promise.resolve(new Set(positions.keys())) },
+      findGone: (positions) => Promise.resolve(new Set(positions.keys())),
       plane,
       records: { buffer } as PartitionRetirementOptions["records"],
       clock: { wall: () => time.wall, monotonic: () => time.monotonic },

@@ -7,14 +7,20 @@ import {
   type Rng,
 } from "../../base/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
-import { findStep, openPosition, openSource, sealPosition, stateFor } from "../catalog/mod.ts";
+import {
+  findStep,
+  openPosition,
+  type OpenSource,
+  openSource,
+  sealPosition,
+  stateFor,
+} from "../catalog/mod.ts";
 import {
   endsWithInput,
   fromStageConfig,
   PermanentError,
   restartRemedy,
   type SourceKind,
-  type SourceStep,
   StageNotices,
   writtenOptions,
 } from "../../steps/mod.ts";
@@ -70,7 +76,7 @@ const MEASURE_INTERVAL_MS: Millis = 10_000;
 
 /** The built-in source of a pipeline: this node reads the partitions that it owns. */
 export class RunningSource {
-  readonly #source: SourceStep;
+  readonly #source: OpenSource;
   readonly #options: PartitionRunOptions & { readonly status: StageNotices };
   readonly #runs = new Map<number, PartitionRun>();
   readonly #abort = new AbortController();
@@ -133,7 +139,7 @@ export class RunningSource {
       return input === "transient" ||
         (context.hasExactlyOnce() && (isRebased || input === "rereadable"));
     };
-    const { isLocal = false } = kind;
+    const isLocal = kind.files?.isLocal === true;
     // A job does not wait for a file as it does for a server.
     const failsForGood = (error: unknown) =>
       endsWithInput(stepAccess.mode) &&
@@ -156,6 +162,7 @@ export class RunningSource {
       ? new PartitionRetirement({
         ...this.#options,
         ...retention,
+        findGone: (positions) => source.use((it) => it.findGone(positions)),
         isJob: origin.isJob,
         hasExactlyOnce: context.hasExactlyOnce,
       })
@@ -221,7 +228,7 @@ export class RunningSource {
     this.#warnOfInheritedOffsets();
     status.report({ kind: "wait", key: LISTING, text: undefined });
     [status.partitions, this.#listingFailure] = [numbers, undefined];
-    if (this.kind.runsEverywhere) return this.#start(new Map(numbers.map((it) => [it, undefined])));
+    if (this.kind.push) return this.#start(new Map(numbers.map((it) => [it, undefined])));
     if (this.#isUpToDate(numbers)) return;
     await this.#retirement?.onListed(numbers);
     const { owned, surplus } = await records.partitions.claim(
@@ -250,7 +257,7 @@ export class RunningSource {
   /** Whether the input is on the disk of another node, so that this one cannot list it. */
   #isElsewhere(): boolean {
     const { records: { pipelines, nodeId }, plane, sourceId } = this.#options;
-    return this.kind.isLocal === true &&
+    return this.kind.files?.isLocal === true &&
       (pipelines.nodeFor(plane.localState, sourceId) ?? nodeId) !== nodeId;
   }
 
@@ -297,7 +304,7 @@ export class RunningSource {
   async #measure(): Promise<void> {
     if (this.#clock.monotonic() - this.#measuredAt < MEASURE_INTERVAL_MS) return;
     this.#measuredAt = this.#clock.monotonic();
-    await this.#source.measure?.(this.#abort.signal).catch(() => {
+    await this.#source.use((it) => it.measure(this.#abort.signal)).catch(() => {
       this.#options.status.setRetainedBytes(undefined);
     });
   }

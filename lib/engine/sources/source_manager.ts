@@ -90,7 +90,7 @@ export class SourceManager {
       const { id: pipelineId, enabled: isEnabled } = spec;
       for (const stage of spec.stages) {
         if (stage.stageType !== "source" || stage.builtin === "") continue;
-        if (!isEnabled && !findStep("source", stage.builtin)?.manualCleanUp) continue;
+        if (!isEnabled && !findStep("source", stage.builtin)?.remoteState) continue;
         const isLocal = localSteps(spec).length > 0;
         yield [stage.selector.serviceName, {
           pipelineId,

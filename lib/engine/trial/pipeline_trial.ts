@@ -138,9 +138,9 @@ export class PipelineTrial {
   /** `encoded` enter behind the source stage. Throws TrialError. */
   async run(stageId: string, encoded: readonly Uint8Array[]): Promise<RecordTrial[]> {
     const steps: TrialStep[][] = encoded.map(() => []);
-    const source = findSampleSource();
+    const { edits = {} } = findSampleSource();
     const records = encoded.map((bytes, index) => new StepRecord(bytes, index)).filter((record) => {
-      const error = sourceErrorOf(source, record);
+      const error = sourceErrorOf(edits, record);
       if (error === undefined) return true;
       steps[record.index]?.push({ stageId, input: record.bytes, result: { kind: "dead", error } });
       return false;

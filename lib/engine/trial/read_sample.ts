@@ -33,7 +33,7 @@ export async function readSample(
   const kind = findSampleSource();
   const options = source.builtin === kind.name ? fromStageConfig(source.config) : {};
   const status = new StageNotices(systemClock);
-  const file = openSource(kind, { ...options as object, ...kind.sampleOptions(path) }, {
+  const file = openSource(kind, { ...options as object, ...kind.samples?.options?.(path) }, {
     ...TRIAL_ACCESS,
     ...{ pipelineId, stageId: source.id },
     ...{ clock: systemClock, timers: systemTimers, rng: systemRng, logger: silentLogger() },
@@ -67,7 +67,7 @@ export function sampleEncoder(
   wallMs: number,
 ): (records: readonly Omit<SourceRecord, "sequence">[]) => Uint8Array[] {
   const origin = { sourceId: source.selector.serviceName, partition: 0, wallMs };
-  const isChange = findStep("source", source.builtin)?.hasChanges === true;
+  const isChange = findStep("source", source.builtin)?.changes === true;
   let count = 0n;
   return (records) => {
     const numbered = records.map((record) => ({
@@ -93,7 +93,7 @@ function itemsOfResponse(
   if (record.error !== undefined || record.metadata?.has("array_item")) return [record];
   const json = new TextDecoder().decode(record.payload);
   const { items, warning } =
-    findStep("source", builtin)?.itemsOfSample?.(json, fromStageConfig(config)) ?? {};
+    findStep("source", builtin)?.samples?.items?.(json, fromStageConfig(config)) ?? {};
   if (warning !== undefined) status.report({ kind: "warning", key: "items", text: warning });
   return items?.map((item) => ({ ...record, payload: new TextEncoder().encode(item) })) ?? [record];
 }

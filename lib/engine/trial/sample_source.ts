@@ -1,11 +1,9 @@
 import type { SourceKind } from "../../steps/mod.ts";
 import { STEPS } from "../catalog/mod.ts";
 
-type SampleSource = SourceKind & Required<Pick<SourceKind, "sampleOptions">>;
-
 /** The source that reads sample files, whatever the source of the pipeline is. */
-export function findSampleSource(): SampleSource {
-  const kind = STEPS.find((it): it is SampleSource => "sampleOptions" in it);
-  if (kind === undefined) throw new Error("no source declares `sampleOptions`");
+export function findSampleSource(): SourceKind {
+  const kind = STEPS.find((it) => it.role === "source" && it.samples?.options);
+  if (kind?.role !== "source") throw new Error("no source declares `samples.options`");
   return kind;
 }

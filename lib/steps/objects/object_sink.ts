@@ -9,6 +9,7 @@ import {
   type JobOutput,
   PermanentError,
   rejected,
+  type SinkMethods,
   type Step,
   type StepContext,
   type StepResult,
@@ -257,12 +258,14 @@ class ObjectSink implements JobOutput {
   }
 }
 
-export function objectStep(options: ObjectSinkOptions, context: StepContext): Step {
+export function objectStep(
+  options: ObjectSinkOptions,
+  context: StepContext,
+): Step & SinkMethods<"target"> {
   const sink = context.keep("objects", () => new ObjectSink(options, context)).update(options);
   return {
     call: (records, signal) => sink.call(records, signal),
     expect: (tables, signal) => sink.expect(tables, signal),
-    close: () => Promise.resolve(),
     retire: () => sink.retire(),
   };
 }

@@ -2,14 +2,14 @@
 import { backoffPause, type Cancel, type Millis } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { held, type Hold } from "../hold.ts";
-import { PermanentError, type StepContext, type StepResult } from "../step.ts";
+import { PermanentError, type SinkContext, type StepResult } from "../step.ts";
 import { type Content, OpenObjects } from "./open_objects.ts";
 
 /** One attempt to write an object under a new name. A repetition must not write it a second time. */
 export type Put = (content: Content, signal: AbortSignal) => Promise<void>;
 
 export type RoundOptions = {
-  readonly context: StepContext;
+  readonly context: SinkContext;
   readonly everyMs: Millis;
   /** The round before it, which is written first. */
   readonly after: Promise<void> | undefined;

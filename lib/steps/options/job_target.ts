@@ -2,9 +2,14 @@
 import * as z from "zod";
 import { NO_BYTES } from "../../base/mod.ts";
 import { EvaluationContext, EvaluationError } from "../../model/expressions/mod.ts";
-import type { Stage } from "../../model/pipeline/mod.ts";
 import { ReadBatch, StepRecord, toSourceBatch } from "../../model/record/mod.ts";
-import { type Finding, type InputTable, PermanentError, type StepContext } from "../step.ts";
+import {
+  type Finding,
+  type InputTable,
+  PermanentError,
+  type SinkKind,
+  type StepContext,
+} from "../step.ts";
 import { parseTemplate, type Template } from "./template.ts";
 import type { ValueRule } from "./value_rule.ts";
 
@@ -48,15 +53,15 @@ export function whyWholeNeedsJob(written: Readonly<Record<string, unknown>>): st
   return name && `${name} needs the end of a job; run the pipeline with once, or remove ${name}`;
 }
 
-/** For the trait `replacedTarget`. `option` names the target. */
-export function replacedTarget(
-  option: string,
-  kind = "",
-): (config: Stage["config"]) => string | undefined {
-  return (config) => {
-    if (config.get("replace") !== "true") return undefined;
-    const { fixed } = parseTemplate(config.get(option) ?? "");
-    return fixed === undefined ? "the output" : `${kind} ${fixed}`.trim();
+/** The traits of a target with `wholeOptions`. `option` names the target; `kind` is a word such as `table`. */
+export function wholeTarget(option: string, kind = ""): NonNullable<SinkKind["target"]> {
+  return {
+    mustBeEmpty: (config) => config.get("requireEmpty") === "true",
+    replaced(config) {
+      if (config.get("replace") !== "true") return undefined;
+      const { fixed } = parseTemplate(config.get(option) ?? "");
+      return fixed === undefined ? "the output" : `${kind} ${fixed}`.trim();
+    },
   };
 }
 

@@ -6,10 +6,10 @@ import { duration, integer } from "../options/schema.ts";
 import type { StepRecord } from "../../model/record/mod.ts";
 import {
   type KeptKeys,
+  type PassStep,
   PermanentError,
-  type Step,
-  type StepContext,
   StepUnavailableError,
+  type TransformContext,
 } from "../step.ts";
 import { BYTES_PER_KEY, SeenKeys } from "./seen_keys.ts";
 import { transformEach } from "./transform_each.ts";
@@ -52,7 +52,7 @@ these cases the step warns that duplicates can pass, and no record is lost. Wher
   options: OPTIONS,
   newerValues: ({ key }) => newerKeyValues(key),
   check: ({ key }) => checkRecordKey(key),
-  keepsKeys: true,
+  keys: { expression: (config) => config.get("key") },
   create: (options, context) => {
     if (!options.key.isConstant) return new Dedupe(options, context).step;
     throw new PermanentError(`all records but one would be dropped: the key ${CONSTANT_KEY}`);
@@ -69,7 +69,7 @@ const UNNUMBERED = "records without a sequence number or idempotency key are not
 const NO_KEY = "the key was empty in every record so far, so duplicates pass; check its fields";
 
 class Dedupe {
-  readonly step: Step;
+  readonly step: PassStep;
   readonly #seen: SeenKeys;
   readonly #originals: Originals;
   readonly #kept: KeptKeys | undefined;
@@ -82,7 +82,10 @@ class Dedupe {
   #hasKeys = false;
   #hasRecords = false;
 
-  constructor(private readonly options: Options, private readonly context: StepContext) {
+  constructor(
+    private readonly options: Options,
+    private readonly context: TransformContext<"keys">,
+  ) {
     const { clock, rng, mode, pipelineId, stageId } = context;
     this.#seen = new SeenKeys(options.within, options.maxKeys, rng.next() * 2 ** 32 | 0);
     this.#seen.capacity = Math.min(options.maxKeys, STEP_LIMITS.dedupeKeysMin);

@@ -31,9 +31,11 @@ table behind a filter.`,
     }),
   }),
   check: ({ where }) => checkExpression("where", where),
-  keepsTables: (config) => !/metadata/.test([...config.values()].join()),
-  filtersByPayload: (config) =>
-    config.get("deletes") !== "true" && /record\.json/.test([...config.values()].join()),
+  rows: {
+    keepsTables: (config) => !/metadata/.test([...config.values()].join()),
+    filtersByPayload: (config) =>
+      config.get("deletes") !== "true" && /record\.json/.test([...config.values()].join()),
+  },
   create: ({ where, deletes }, context) =>
     deletes
       ? filterChanges(where, context)

@@ -2,13 +2,13 @@
 import { Buffer } from "node:buffer";
 import { type EvaluationContext, EvaluationError } from "../../model/expressions/mod.ts";
 import { quoteString, type StepRecord, withMetadata } from "../../model/record/mod.ts";
-import { PermanentError, type Step, type StepContext } from "../step.ts";
+import { type PassStep, PermanentError, type TransformContext } from "../step.ts";
 import { isTombstone } from "../tombstone.ts";
 import { transformEach } from "./transform_each.ts";
 
 type Condition = (values: EvaluationContext) => boolean;
 
-export function filterChanges(where: Condition, context: StepContext): Step {
+export function filterChanges(where: Condition, context: TransformContext<"rows">): PassStep {
   /** Updates that lack values. Neither can the condition judge them, nor the sink insert them. */
   const partial: StepRecord[] = [];
   return transformEach(context, (record, _, values) => {
@@ -50,7 +50,7 @@ function toDelete(record: StepRecord): StepRecord {
 
 async function readAgain(
   records: readonly StepRecord[],
-  { mirrors }: StepContext,
+  { mirrors }: TransformContext<"rows">,
   signal: AbortSignal,
 ): Promise<void> {
   for (const [sourceId, some] of Map.groupBy(records, (it) => it.sourceId)) {

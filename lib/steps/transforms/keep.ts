@@ -24,7 +24,7 @@ export const KEEP = transform({
   shorthand: "fields",
   options: z.strictObject({ fields: fields().meta({ description: "Fields to keep" }) }),
   check: checkFields,
-  reshape: (shape, { fields }) => withOnlyFields(shape, fields.map(fieldPath)),
+  rows: { reshape: (shape, { fields }) => withOnlyFields(shape, fields.map(fieldPath)) },
   create: ({ fields }, context) => {
     const paths = fields.map(fieldPath);
     const selection = new Selection(paths.map((path) => [path, path]));

@@ -9,7 +9,7 @@ import { openStep } from "../../engine/catalog/mod.ts";
 import { PermanentError, StageNotices, toStageConfig, validateOptions } from "../mod.ts";
 import { checkOptions } from "../options/parse_options.ts";
 import { fromStageConfig } from "../options/stage_config.ts";
-import type { StepContext } from "../step.ts";
+import type { FullContext } from "../step.ts";
 import { DEDUPE } from "./dedupe.ts";
 import { LOOKUP } from "./lookup.ts";
 import { SeenKeys } from "./seen_keys.ts";
@@ -129,7 +129,7 @@ Deno.test("dedupe stops growing near the memory limit, and says so", async () =>
   assert.deepEqual(await call(step, [again(1), again(2)]), ["", "done"]);
 });
 
-function lookUp(name: string, content: string, options: object, rest: Partial<StepContext> = {}) {
+function lookUp(name: string, content: string, options: object, rest: Partial<FullContext> = {}) {
   return async (...payloads: string[]) => {
     let results: string[] = [];
     await withFolder(async (folder) => {

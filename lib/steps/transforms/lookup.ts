@@ -21,8 +21,9 @@ import {
   type Feature,
   type Finding,
   PermanentError,
-  type StepContext,
   StepUnavailableError,
+  type TransformContext,
+  type Written,
 } from "../step.ts";
 import { reshaping, transformEach } from "./transform_each.ts";
 
@@ -43,7 +44,6 @@ const OPTIONS = z.strictObject({
 });
 
 type Options = z.output<typeof OPTIONS>;
-type Written = Readonly<Record<string, unknown>>;
 
 export const LOOKUP = transform({
   name: "lookup",
@@ -75,7 +75,7 @@ pipeline needs the file.`,
     ...checkPath("into", written.into),
     ...checkCsvOptions(written),
   ],
-  inputPath: (config) => config.get("file"),
+  files: { inputPath: (config) => config.get("file") },
   create: (options, context) => {
     const { file, column: columns, key: { evaluate, itemCount }, missing } = options;
     const table = new CurrentTable(options, context);
@@ -150,7 +150,7 @@ class CurrentTable {
   readonly #granted: { bytes: number };
   readonly #turn = new Semaphore(1);
 
-  constructor(private readonly options: Options, private readonly context: StepContext) {
+  constructor(private readonly options: Options, private readonly context: TransformContext) {
     this.#granted = context.keep("granted memory", () => ({ bytes: STEP_LIMITS.lookupBytesMin }));
   }
 

@@ -39,7 +39,7 @@ fields that a record does not have are ignored. Numbers, lists and maps are mask
     }),
   }),
   check: checkFields,
-  reshape: (shape, { fields }) => withoutFields(shape, fields.map(fieldPath)),
+  rows: { reshape: (shape, { fields }) => withoutFields(shape, fields.map(fieldPath)) },
   create: ({ fields, with: kind, keep, secret }, context) => {
     const paths = fields.map(fieldPath);
     const mask: Mask = kind === "stars" ? starsMask(keep) : hashMask(secret);

@@ -208,7 +208,7 @@ and in a registered schema. A field within an object has none.`,
       since: NEWER_FORMATS.get(format) ?? 1,
     })),
   check: (formats) => Object.entries(formats).flatMap(([key, one]) => checkFormat(key, one)),
-  reshape: (shape, members) => parsedIn(shape, members),
+  rows: { reshape: (shape, members) => parsedIn(shape, members) },
   create: (members, context) => {
     const { [PAYLOAD]: parsePayload, ...rest } = members;
     const parsers = Object.entries(rest).map(([key, parse]) => [fieldPath(key), parse] as const);

@@ -16,7 +16,7 @@ export const REMOVE = transform({
   shorthand: "fields",
   options: z.strictObject({ fields: fields().meta({ description: "Fields to remove" }) }),
   check: checkFields,
-  reshape: (shape, { fields }) => withoutFields(shape, fields.map(fieldPath)),
+  rows: { reshape: (shape, { fields }) => withoutFields(shape, fields.map(fieldPath)) },
   create: ({ fields }, context) => {
     const paths = fields.map(fieldPath);
     return transformEach(

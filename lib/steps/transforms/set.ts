@@ -32,7 +32,7 @@ such as \`total: record.json.order.sum\`, keeps its [type](../types.md) too. In 
     "must be a map from fields to expressions, such as { gross: record.json.net * 1.19 }",
   ),
   check: (written) => checkAssignments(written),
-  reshape: (shape, members) => setIn(shape, members),
+  rows: { reshape: (shape, members) => setIn(shape, members) },
   create: (members, context) => {
     const assignments = toAssignments(members);
     const { payload, fields } = assignments;

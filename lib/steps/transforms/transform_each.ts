@@ -11,7 +11,13 @@ import {
   type StepRecord,
   type StepResult,
 } from "../../model/record/mod.ts";
-import { type EachRecord, type JoinPass, type Step, type StepContext, warnOnce } from "../step.ts";
+import {
+  type EachRecord,
+  type JoinPass,
+  type PassStep,
+  type StepContext,
+  warnOnce,
+} from "../step.ts";
 import { Slices } from "../in_slices.ts";
 import { MissingFields } from "../missing_fields.ts";
 import { runPass } from "./pass.ts";
@@ -31,7 +37,7 @@ export function transformEach(
   { clock, timers, status, keep }: StepContext,
   transform: Transform,
   around: Around = (_count, _signal, pass) => pass(),
-): Step & { readonly join: JoinPass } {
+): PassStep {
   const missing = keep("missing fields", () => new MissingFields());
   const warn = warnOnce(status);
   const eachAt = (nowMs: number): EachRecord => (record, work) => {
@@ -58,7 +64,6 @@ export function transformEach(
       if ("error" in outcome) throw outcome.error;
       return outcome.results;
     },
-    close: () => Promise.resolve(),
   };
 }
 

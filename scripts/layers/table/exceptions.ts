@@ -77,6 +77,6 @@ export const ORDINARY_WORDS: readonly string[] = [
 export const NAMED_STEPS: Readonly<Record<string, string>> = {
   // The name of a folder in existing data directories.
   "lib/app/once/job_keys.ts": "dedupe",
-  // The HTTP API has no traits. A test of the catalog ties this suffix to `hasChanges`.
+  // The HTTP API has no traits. A test of the catalog ties this suffix to the capability `changes`.
   "lib/api/web/page/pages/pipeline/mirror.tsx": "_changes",
 };

@@ -36,6 +36,10 @@ export const STEPS: Layers = {
       "yauzl",
     ],
     subfolders: {
+      capabilities: {
+        purpose: "What a step can declare beyond the basics",
+        folders: ["options", "database/mirror", "database/cutover"],
+      },
       transforms: { purpose: "One file per transform", folders: ["options", "formats", "files"] },
       options: { purpose: "Validation of options, references to secrets", folders: ["formats"] },
       formats: {
@@ -97,6 +101,7 @@ export const STEPS: Layers = {
       "missing_fields.ts",
       "numbering.ts",
       "read_again.ts",
+      "source_run.ts",
       "step.ts",
       "time_limit.ts",
       "tls_flow.ts",

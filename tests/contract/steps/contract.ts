@@ -10,13 +10,12 @@ import {
   testContext,
   withFolder,
 } from "../../../lib/steps/fixtures_test.ts";
-import { findStep, openSource, openStep } from "../../../lib/engine/catalog/mod.ts";
+import { findStep, openSource, type OpenStep, openStep } from "../../../lib/engine/catalog/mod.ts";
 import {
+  type FullContext,
   ON_NODE,
   type ResumePoint,
   StageNotices,
-  type Step,
-  type StepContext,
   type StepResult,
   StepUnavailableError,
 } from "../../../lib/steps/mod.ts";
@@ -56,7 +55,7 @@ export type SourceSystem = System & {
   readonly from?: ResumePoint;
 };
 
-export type Open<T> = (folder: string, context: StepContext) => Promise<T>;
+export type Open<T> = (folder: string, context: FullContext) => Promise<T>;
 
 /** Registers a part of the contract; a real server needs only one start for all of them. */
 export type Register = (name: string, body: () => Promise<void>) => unknown;
@@ -82,7 +81,7 @@ class TestNotices extends StageNotices {
   }
 }
 
-type Setting<T> = { system: T; context: StepContext; status: TestNotices; timers: TestTimers };
+type Setting<T> = { system: T; context: FullContext; status: TestNotices; timers: TestTimers };
 
 function partsOf<T extends System>(name: string, open: Open<T>, register: Register) {
   return (what: string, body: (setting: Setting<T>) => Promise<void>) =>
@@ -103,7 +102,7 @@ const range = (from: number, to: number) =>
   Array.from({ length: to - from + 1 }, (_, i) => from + i);
 const NEVER = new AbortController().signal;
 
-function write(sink: Step, ids: readonly number[], signal = NEVER) {
+function write(sink: OpenStep, ids: readonly number[], signal = NEVER) {
   return callAndFlush(
     sink,
     ids.map((sequence) => record(payloadOf(sequence), { sequence })),
@@ -112,7 +111,7 @@ function write(sink: Step, ids: readonly number[], signal = NEVER) {
 }
 
 /** Repeats a call as delivery does: only the records without a result. */
-async function deliver(sink: Step, ids: readonly number[]): Promise<void> {
+async function deliver(sink: OpenStep, ids: readonly number[]): Promise<void> {
   let open = ids;
   await until("the records are written", async () => {
     const results: readonly (StepResult | undefined)[] = await write(sink, open).catch((error) => {
@@ -132,7 +131,10 @@ export async function testSink(
   lacks: Lacks = {},
 ): Promise<void> {
   const part = partsOf(`sink ${name}`, open, register);
-  const withSink = (what: string, body: (sink: Step, it: Setting<SinkSystem>) => Promise<void>) =>
+  const withSink = (
+    what: string,
+    body: (sink: OpenStep, it: Setting<SinkSystem>) => Promise<void>,
+  ) =>
     part(what, async (it) => {
       const sink = openStep(findStep("sink", name)!, it.system.options, it.context);
       try {

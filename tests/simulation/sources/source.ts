@@ -29,7 +29,7 @@ export function defineSource(input: Input, readings: Readings): SourceKind {
     details: "",
     example: "",
     options: z.strictObject({ batch: z.number() }),
-    isLocal: input.plan.input === "file",
+    files: { isLocal: input.plan.input === "file" },
     input: () => input.plan.input === "table" ? "rereadable" : "stable",
     create: ({ batch }, context) => new Source(input, readings, batch, context),
   });

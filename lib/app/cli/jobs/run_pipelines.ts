@@ -210,7 +210,7 @@ function printOutcome(
   }
   const pipelines = Array.from(result.ledgers, ([id, ledger]) => ({ id, ...ledger }));
   const printsRecords = specs.flatMap(sinksOf).some(({ builtin }) =>
-    findStep("sink", builtin)?.writesStandardOutput
+    findStep("sink", builtin)?.target?.isStandardOutput
   );
   printResult(
     printsRecords ? { ...io, out: io.err } : io,

@@ -3,10 +3,10 @@ import { systemClock, systemTimers } from "../../../base/system.ts";
 import { SourceRun, testContext } from "../../../steps/fixtures_test.ts";
 import {
   fromStageConfig,
+  type FullContext,
   PermanentError,
   type ResumePoint,
   StageNotices,
-  type StepContext,
   toStageConfig,
 } from "../../../steps/mod.ts";
 import { openSource } from "../../../engine/catalog/mod.ts";
@@ -52,7 +52,7 @@ export class Job {
   /** `keptCount`: as after a crash, only so many records count. */
   async run(keptCount?: number): Promise<Outcome> {
     const status = new StageNotices(systemClock);
-    const timers: StepContext["timers"] = {
+    const timers: FullContext["timers"] = {
       after: (ms, callback) =>
         ms === 5_000 || ms === 30_000
           ? systemTimers.after(ms, callback)

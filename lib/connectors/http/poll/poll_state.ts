@@ -1,7 +1,7 @@
 /** The progress of `poll`, and its encoding as a position. */
 import { Buffer } from "node:buffer";
 import { STEP_LIMITS } from "../../../base/mod.ts";
-import type { StepContext } from "../../../steps/step.ts";
+import type { SourceContext } from "../../../steps/step.ts";
 import { FIRST, type PageCursor, requestFor, templatesIn, withoutUser } from "./page_request.ts";
 import type { Counts } from "./page_signs.ts";
 import { type Hidden, identify, OptionWords } from "./poll_identity.ts";
@@ -79,7 +79,7 @@ export class PollStates {
   readonly #redact: (text: string) => string;
   readonly #resumesAtPage: boolean;
 
-  constructor(private readonly options: PollOptions, private readonly context: StepContext) {
+  constructor(private readonly options: PollOptions, private readonly context: SourceContext) {
     const { url, items, next, cursor, page, offset, body, since } = options;
     this.#redact = context.redact ?? ((text) => text);
     this.#identity = identify(options, this.#redact);

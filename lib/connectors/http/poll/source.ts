@@ -9,10 +9,8 @@ import { parsePollTemplate } from "./poll_template.ts";
 import { Poller } from "./poller.ts";
 import { checkPath, PAYLOAD } from "../../../steps/options/field_paths.ts";
 import { checkCsvOptions, newerFormat } from "../../../steps/options/format_options.ts";
-import type { Finding, SourceStep, StepContext } from "../../../steps/step.ts";
+import type { Finding, SourceStep, StepContext, Written } from "../../../steps/step.ts";
 import { POLL_DETAILS } from "./details.ts";
-
-type Written = Readonly<Record<string, unknown>>;
 
 const PAGING = ["next", "cursor", "page", "offset"] as const;
 const SECRET_FIELDS =
@@ -48,14 +46,16 @@ export const POLL = source({
       (check) => check(written),
     ),
   input: () => "rereadable",
-  ignoresOtherPositions: true,
-  itemsOfSample(json, { items: path = PAYLOAD }) {
-    const items = typeof path === "string" && path !== PAYLOAD ? findItems(json, path) : [json];
-    if (items !== undefined) return { items };
-    const warning = `the sample has no list at ${path}, so it is one record; ${
-      describeFields(json)
-    }`;
-    return { items: [json], warning };
+  edits: { ignoresOtherPositions: true },
+  samples: {
+    items(json, { items: path = PAYLOAD }) {
+      const items = typeof path === "string" && path !== PAYLOAD ? findItems(json, path) : [json];
+      if (items !== undefined) return { items };
+      const warning = `the sample has no list at ${path}, so it is one record; ${
+        describeFields(json)
+      }`;
+      return { items: [json], warning };
+    },
   },
   create: (options, context) => new PollSource(options, context),
 });
@@ -66,10 +66,6 @@ class PollSource implements SourceStep {
 
   constructor(private readonly options: PollOptions, private readonly context: StepContext) {
     this.#latest = context.keep("latest run", () => ({}));
-  }
-
-  partitions(): Promise<readonly number[]> {
-    return Promise.resolve([0]);
   }
 
   async run(...[_, from, push, signal, progress]: Parameters<SourceStep["run"]>): Promise<void> {

@@ -5,7 +5,7 @@ import { until } from "../../../../tests/support/until.ts";
 import { systemClock, systemTimers } from "../../../base/system.ts";
 import { readAll, SourceRun, testContext } from "../../../steps/fixtures_test.ts";
 import { openSource } from "../../../engine/catalog/mod.ts";
-import { type ResumePoint, StageNotices, type StepContext } from "../../../steps/mod.ts";
+import { type FullContext, type ResumePoint, StageNotices } from "../../../steps/mod.ts";
 import { serve } from "./fixtures_test.ts";
 import { POLL } from "./source.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
@@ -15,7 +15,7 @@ import { ON_NODE } from "../../../steps/step.ts";
 async function poll(
   options: object,
   from?: ResumePoint,
-  context: StepContext = testContext(),
+  context: FullContext = testContext(),
 ): Promise<SourceRun> {
   const run = new SourceRun(openSource(POLL, options, context), { from });
   await run.finished;

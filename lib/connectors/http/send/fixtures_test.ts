@@ -2,7 +2,7 @@ import { openStep } from "../../../engine/catalog/mod.ts";
 import { RecordList, type StepRecord } from "../../../model/record/mod.ts";
 import { testContext } from "../../../steps/fixtures_test.ts";
 import { StageNotices } from "../../../steps/stage_notices.ts";
-import { type StepContext, type StepResult, StepUnavailableError } from "../../../steps/step.ts";
+import { type FullContext, type StepResult, StepUnavailableError } from "../../../steps/step.ts";
 import { HTTP_SINK } from "../sink.ts";
 
 export type TestSink = AsyncDisposable & {
@@ -16,7 +16,7 @@ export type TestSink = AsyncDisposable & {
 export function openSink(
   options: (origin: string) => object,
   respond: (body: string, request: Request) => Response | Promise<Response>,
-  given: Partial<Omit<StepContext, "env">> = {},
+  given: Partial<Omit<FullContext, "env">> = {},
 ): TestSink {
   const bodies: string[] = [];
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {

@@ -7,8 +7,8 @@ import { findTargets } from "../../../steps/options/template.ts";
 import {
   DONE,
   rejected,
+  type SinkContext,
   type Step,
-  type StepContext,
   type StepResult,
   StepUnavailableError,
 } from "../../../steps/step.ts";
@@ -66,7 +66,10 @@ export class HttpSink implements Step {
   /** Requests of one call at the same time. */
   readonly #concurrency: number;
 
-  constructor(private readonly options: Options, private readonly context: StepContext) {
+  constructor(
+    private readonly options: Options,
+    private readonly context: SinkContext<"identifiesRequests">,
+  ) {
     const { ordering, parallelism } = context.stage ?? {};
     this.#isOrdered = ordering !== "none";
     this.#concurrency = this.#isOrdered ? 1 : parallelism || HTTP_STEP_LIMITS.requestsAtOnce;
@@ -119,10 +122,6 @@ export class HttpSink implements Step {
     } finally {
       await Promise.all(call.readings);
     }
-  }
-
-  close(): Promise<void> {
-    return Promise.resolve();
   }
 
   async #write(call: Call, positions: readonly number[]): Promise<void> {

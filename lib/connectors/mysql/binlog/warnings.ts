@@ -1,7 +1,7 @@
 /** What a source says about its server and tables. */
 import { positionLimit } from "../../../steps/database/changes/ports.ts";
 import { listNames } from "../../../steps/database/changes/selection.ts";
-import { PermanentError, type StepContext } from "../../../steps/step.ts";
+import { PermanentError, type SourceContext } from "../../../steps/step.ts";
 import type { Catalog, Table } from "./catalog.ts";
 import { fitInPosition, type Position, POSITION_FORMAT } from "./position.ts";
 import { type LogEnd, type Settings, Unlogged } from "./server.ts";
@@ -14,7 +14,7 @@ const REPLICA =
 export function warnOfLostGtids(
   position: Position,
   { hasGtids }: Settings,
-  { status, featureVersion }: StepContext,
+  { status, featureVersion }: SourceContext,
 ): void {
   const stored = POSITION_FORMAT.decode(POSITION_FORMAT.encode(position, featureVersion?.()));
   status.report({
@@ -40,7 +40,7 @@ export function checkCatalog(
   { tables, sequences, missingGrants }: Catalog,
   { logsCascades, hidesReplicated }: Settings,
   { hasSchema, isFiltered }: LogEnd,
-  { status, pipelineId, featureVersion }: StepContext,
+  { status, pipelineId, featureVersion }: SourceContext,
 ): void {
   const limit = positionLimit(featureVersion?.());
   if (!fitInPosition(tables.map(({ oid }) => oid), limit)) {

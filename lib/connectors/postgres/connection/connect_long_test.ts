@@ -24,7 +24,7 @@ import { readInJob } from "../../../steps/database/whole/fixtures_test.ts";
 import { POSTGRES_CHANGES } from "../changes_source.ts";
 import { POSTGRES_SINK } from "../sink.ts";
 import { POSTGRES_SOURCE } from "../source.ts";
-import type { StepContext } from "../../../steps/step.ts";
+import type { FullContext } from "../../../steps/step.ts";
 import { Database } from "./database.ts";
 import { run } from "../../../../tests/support/commands.ts";
 
@@ -66,7 +66,7 @@ function startProxy({ port }: TestPostgres) {
 }
 
 /** Returns the user, the database and whether the connection has TLS. */
-async function describeSession(url: string, context: StepContext): Promise<string | undefined> {
+async function describeSession(url: string, context: FullContext): Promise<string | undefined> {
   const database = new Database({ url, connections: 1, applicationName: "test" }, context);
   const [row] = await database.transaction(NEVER, (query) =>
     query<{ readonly text: string }>(

@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { until } from "../../../../tests/support/until.ts";
 import { systemClock } from "../../../base/system.ts";
 import { testContext } from "../../../steps/fixtures_test.ts";
-import { openSource } from "../../../engine/catalog/open_step.ts";
+import { type OpenSource, openSource } from "../../../engine/catalog/open_step.ts";
 import { POSTGRES_CHANGES } from "../changes_source.ts";
 import { StageNotices } from "../../../steps/stage_notices.ts";
 import {
@@ -12,7 +12,6 @@ import {
   type ResumePoint,
   type SourceKind,
   type SourceRecord,
-  type SourceStep,
 } from "../../../steps/step.ts";
 
 /** A source of changes in a pipeline that finishes each record at once, unless `isHeld`. */
@@ -32,7 +31,7 @@ export class TestChanges implements AsyncDisposable {
     private readonly kind: SourceKind = POSTGRES_CHANGES as SourceKind,
   ) {}
 
-  open(endsWithInput: boolean): SourceStep {
+  open(endsWithInput: boolean): OpenSource {
     const { pipelineId, status } = this;
     const context = testContext({ pipelineId, status, mode: endsWithInput ? IN_TRIAL : ON_NODE });
     return openSource(this.kind, this.options, context);
@@ -96,11 +95,11 @@ export class TestChanges implements AsyncDisposable {
   }
 
   cleanUp(): Promise<string | undefined> {
-    return this.open(true).cleanUp!(new AbortController().signal);
+    return this.open(true).use((it) => it.cleanUp(new AbortController().signal));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop();
-    if (this.kind.manualCleanUp !== undefined) await this.cleanUp().catch(() => {});
+    if (this.kind.remoteState !== undefined) await this.cleanUp().catch(() => {});
   }
 }

@@ -1,7 +1,7 @@
 /** What a source says about its tables before it reads them. */
 import { positionLimit } from "../../../steps/database/changes/ports.ts";
 import { listNames } from "../../../steps/database/changes/selection.ts";
-import { PermanentError, type StepContext } from "../../../steps/step.ts";
+import { PermanentError, type SourceContext } from "../../../steps/step.ts";
 import type { Names } from "./names.ts";
 import { fitInPosition, markBytesOf } from "./position.ts";
 import type { Catalog } from "./catalog.ts";
@@ -12,7 +12,7 @@ export function warnOfCatalog(
   { tables, skipped, omitted, isOwned }: Catalog,
   { publication, ownsPublication }: Names,
   { oldValues }: ReaderOptions,
-  { status, pipelineId, featureVersion }: StepContext,
+  { status, pipelineId, featureVersion }: SourceContext,
 ): void {
   const warn = (key: string, has: (table: Table) => unknown, text: (names: string) => string) => {
     const names = listNames(tables.filter(has));
@@ -68,7 +68,7 @@ export function warnOfCatalog(
   status.report({ kind: "warning", key: "marks", text: markBytes === 0 ? unmarked : undefined });
 }
 
-export function checkTableCount({ tables }: Catalog, { featureVersion }: StepContext): void {
+export function checkTableCount({ tables }: Catalog, { featureVersion }: SourceContext): void {
   const limit = positionLimit(featureVersion?.());
   if (fitInPosition(tables.map(({ oid }) => oid), limit)) return;
   throw new PermanentError(

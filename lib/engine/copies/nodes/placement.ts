@@ -91,7 +91,7 @@ export class CopyPlacement implements Placement {
       pipelines.get(id)?.spec.stages.some(({ stageType, builtin, selector }) => {
         if (stageType !== "source" || selector.serviceName !== sourceId) return false;
         const kind = findStep("source", builtin);
-        return kind?.role === "source" && !kind.runsEverywhere;
+        return kind?.role === "source" && !kind.push;
       })
     );
   }

@@ -1,13 +1,13 @@
 /** What a database gives a source of changes. */
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { Key, RowReader } from "../mirror/ports.ts";
-import { type Progress, type Push, type StepContext, StepUnavailableError } from "../../step.ts";
+import { type Progress, type Push, type SourceContext, StepUnavailableError } from "../../step.ts";
 import { SELECTION_SINCE } from "./selection.ts";
 
 export type Run = {
   readonly push: Push;
   readonly progress: Progress | undefined;
-  readonly context: StepContext;
+  readonly context: SourceContext<"changes">;
   readonly signal: AbortSignal;
 };
 

@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import { seededRng } from "../../../base/mod.ts";
 import { call, record } from "../../fixtures_test.ts";
 import type { StepRecord } from "../../../model/record/mod.ts";
-import type { Step } from "../../step.ts";
+import type { OpenStep } from "../../../engine/catalog/open_step.ts";
 
 export type SqlSystem = {
   /** Returns the rows, each with its values joined by commas. */
   readonly run: (statement: string) => Promise<string[]>;
   /** False if it takes the name of a system table of the others, or creates tables slowly. */
   readonly testsNames?: boolean;
-  readonly withSink: (options: object, body: (sink: Step) => Promise<void>) => Promise<void>;
+  readonly withSink: (options: object, body: (sink: OpenStep) => Promise<void>) => Promise<void>;
 };
 
 const MIRROR = { table: "${record.metadata.table}", deletes: true };
@@ -23,7 +23,7 @@ export async function testChanges(
   t: Deno.TestContext,
   { run, withSink, testsNames = true }: SqlSystem,
 ): Promise<void> {
-  const write = async (sink: Step, records: readonly StepRecord[]) =>
+  const write = async (sink: OpenStep, records: readonly StepRecord[]) =>
     assert.deepEqual(await call(sink, records), records.map(() => "done"));
 
   await t.step("changes have the result of applying them one by one", async () => {

@@ -7,7 +7,7 @@ import {
   type InputTable,
   type JobOutput,
   PermanentError,
-  type StepContext,
+  type SinkContext,
   type StepStatus,
   StepUnavailableError,
 } from "../../step.ts";
@@ -213,7 +213,7 @@ export function openJob<C extends Column>(
   dialect: Dialect<C>,
   connect: () => Connection<C>,
   options: SqlOptions,
-  context: StepContext,
+  context: SinkContext,
 ): JobTables<C> | undefined {
   const { mode, pipelineId, stageId } = context;
   // A source of changes opens the sink too, only to read.

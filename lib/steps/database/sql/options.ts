@@ -1,8 +1,14 @@
 /** The options that the SQL sinks share. */
 import * as z from "zod";
-import { checkWhole, wholeOptions } from "../../options/job_target.ts";
-import type { Finding } from "../../step.ts";
+import {
+  checkWhole,
+  wholeOptions,
+  wholeTarget,
+  whyWholeNeedsJob,
+} from "../../options/job_target.ts";
+import type { Config, Finding, ReplicaOptions, SinkKind } from "../../step.ts";
 import { template, TEMPLATE_DETAILS } from "../../options/template.ts";
+import type { TargetRules } from "../../options/value_rule.ts";
 
 export function tableOptions(tableDescription: string): typeof OTHERS & {
   readonly table: ReturnType<typeof template>;
@@ -48,6 +54,33 @@ export function checkTableOptions(written: Readonly<Record<string, unknown>>): F
     return { severity: "error", path, message: "cannot be combined with replace; remove one" };
   });
   return [...checkWhole(written), ...conflicts];
+}
+
+/** The part of the declaration that all SQL sinks share. */
+export function sqlCapabilities(
+  rules: TargetRules,
+  normalizeTable?: (name: string) => string,
+): Required<Pick<SinkKind, "whyJobOnly" | "target" | "replica" | "exactlyOnce">> {
+  return {
+    whyJobOnly: whyWholeNeedsJob,
+    target: { rules, ...wholeTarget("table", "table") },
+    replica: { readOptions, normalizeTable },
+    exactlyOnce: true,
+  };
+}
+
+const DELETES = new Map<string | undefined, ReplicaOptions["deletes"]>([["true", "yes"], [
+  "false",
+  "no",
+], [undefined, "unset"]]);
+
+function readOptions(config: Config): ReplicaOptions {
+  return {
+    table: config.get("table") ?? "",
+    deletes: DELETES.get(config.get("deletes")) ?? "reference",
+    hasKey: config.has("key"),
+    creates: config.get("create") === "true",
+  };
 }
 
 export const CHANGE_DETAILS: string =

@@ -4,7 +4,7 @@
  */
 import type { Millis } from "../../../base/mod.ts";
 import { FaultSearch } from "../../../model/record/mod.ts";
-import { PermanentError, type StepContext, StepUnavailableError } from "../../step.ts";
+import { PermanentError, type SinkContext, StepUnavailableError } from "../../step.ts";
 import { WriteError } from "../../write_records.ts";
 import type { Row } from "./rows.ts";
 
@@ -37,7 +37,7 @@ export class RefusalSearch implements Disposable {
   /** A trial has not helped, so the caller halves the writes. */
   #isOff = false;
 
-  constructor(private readonly ports: SearchPorts, private readonly context: StepContext) {}
+  constructor(private readonly ports: SearchPorts, private readonly context: SinkContext) {}
 
   /** As `Writer.write`. The rows that a trial has found fail again without a statement. */
   async write(rows: readonly Row[]): Promise<void> {

@@ -2,14 +2,15 @@
 import assert from "node:assert/strict";
 import { RecordList } from "../../../model/record/mod.ts";
 import { call, record, testContext, withSink } from "../../fixtures_test.ts";
-import { type Step, StepUnavailableError } from "../../step.ts";
+import { StepUnavailableError } from "../../step.ts";
 import type { ValueSystem } from "./values_steps_test.ts";
+import type { OpenStep } from "../../../engine/catalog/open_step.ts";
 
 const rowsOf = (...payloads: readonly object[]) => payloads.map((it) => record(it));
 
 /** Fails unless all records wait for a later one to succeed. */
 async function assertWaiting(
-  sink: Step,
+  sink: OpenStep,
   payloads: readonly object[],
   reason: RegExp,
 ): Promise<void> {
@@ -24,7 +25,7 @@ async function assertWaiting(
 
 export async function testRefusals(t: Deno.TestContext, system: ValueSystem): Promise<void> {
   const { kind, run, folder = "/nonexistent" } = system;
-  const withTable = async (definition: string, body: (sink: Step) => Promise<void>) => {
+  const withTable = async (definition: string, body: (sink: OpenStep) => Promise<void>) => {
     await run("drop table if exists r");
     await run(`create table r ${definition}`);
     await withSink(kind, { ...system.options, table: "r" }, testContext({ folder }), body);

@@ -10,8 +10,8 @@ import {
   DONE,
   type InputTable,
   PermanentError,
+  type SinkContext,
   type Step,
-  type StepContext,
   type StepResult,
   StepUnavailableError,
 } from "../../step.ts";
@@ -70,7 +70,7 @@ export class SqlSink<C extends Column> implements Step {
     private readonly dialect: Dialect<C>,
     connect: () => Connection<C>,
     private readonly options: SqlOptions,
-    private readonly context: StepContext,
+    private readonly context: SinkContext<"exactlyOnce">,
   ) {
     const { keep, memory } = context;
     this.#job = keep("job tables", () => openJob(dialect, connect, options, context));

@@ -1,7 +1,7 @@
 /** What the sink of a mirror asks of its source. */
 import { Buffer } from "node:buffer";
 import { JsonObject } from "../../../model/record/mod.ts";
-import { DONE, PermanentError, rejected, type StepContext } from "../../step.ts";
+import { DONE, PermanentError, rejected, type SinkContext } from "../../step.ts";
 import { fromRecordKey, valuesOf } from "../mirror/keys.ts";
 import type { MirrorSource, ReadRequest } from "../mirror/ports.ts";
 import type { Row, Rows } from "./rows.ts";
@@ -18,7 +18,7 @@ export class SourceAccess {
   /** By table and key. */
   readonly #asked = new Map<string, Asked>();
 
-  constructor(private readonly context: StepContext) {}
+  constructor(private readonly context: SinkContext<"replica">) {}
 
   /** Leaves out the changes whose rows the source delivers again. */
   async skipReread({ rows, results }: Rows, signal: AbortSignal): Promise<void> {

@@ -1,14 +1,12 @@
 /** The options that say what a source reads of a database. */
 import * as z from "zod";
-import type { Finding } from "../../step.ts";
+import type { Finding, Written } from "../../step.ts";
 import { EXCLUDE_OPTION, type Selection } from "../changes/selection.ts";
 
 export type WholeOptions = Selection & {
   readonly table?: string | undefined;
   readonly query?: string | undefined;
 };
-
-type Written = Readonly<Record<string, unknown>>;
 
 export const WHOLE_SINCE = 5;
 export const JOB_ONLY = "only `once` without --data-dir";

@@ -1,0 +1,30 @@
+import type { Millis } from "../../base/mod.ts";
+import type { StepRecord } from "../../model/record/mod.ts";
+import type { Config } from "../options/written.ts";
+
+/** The transform remembers a key of each record. A continuing job stores the keys for its next run. */
+export type Keys = {
+  traits: {
+    /** Returns the expression that computes a key. Stored keys are valid only while it stays the same. */
+    readonly expression: (config: Config) => string | undefined;
+  };
+  context: { readonly backlog?: Backlog | undefined };
+};
+
+/** The unfinished records of a pipeline on this node. A record that has passed a step may never be delivered. */
+export interface Backlog {
+  /** Returns a count that rises when records leave for another node. They can come back with other ids. */
+  rewindCount(): number;
+  /** Counts the records that this node, and all others, have delivered since the pipeline was created. */
+  deliveredCounts(): { readonly own: number; readonly others: number };
+  /** Resolves when no crash can lose what was read of the partition until this monotonic time. */
+  secure(sourceId: string, partition: number, untilMs: Millis): Promise<void>;
+}
+
+/** The keys of a stage, from one run of a job to the next. Times are on the wall clock. */
+export interface KeptKeys {
+  /** Calls `take` with each key that was first seen after `sinceMs`, oldest first. Older keys may be deleted. */
+  load(sinceMs: Millis, take: (key: Uint8Array, seenAt: Millis) => void): Promise<void>;
+  /** Stores a copy of the key once `record` is finished, unless the record becomes a dead letter. */
+  add(key: Uint8Array, seenAt: Millis, record: StepRecord): void;
+}

@@ -1,0 +1,90 @@
+/** What the engine provides to a step. Each capability that the step declares adds its own part. */
+import type { Clock, Rng, Timers } from "../base/mod.ts";
+import type { Logger } from "../base/telemetry/mod.ts";
+import type { Stage } from "../model/pipeline/mod.ts";
+import type * as capabilities from "./capabilities/capabilities.ts";
+import type { Mode } from "./mode.ts";
+import type { StepStatus } from "./step_status.ts";
+
+export type StepContext = {
+  readonly pipelineId: string;
+  readonly stageId: string;
+  readonly mode: Mode;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly rng: Rng;
+  readonly logger: Logger;
+  readonly status: StepStatus;
+  /**
+   * Returns the stage's state with this key, and calls `create` if there is none. Every failure and every new
+   * secret replaces a step, but not this state. It ends when the stage's options change or its pipeline is deleted.
+   */
+  readonly keep: <State>(key: string, create: () => State) => State;
+  readonly files: FileAccess;
+  /** The folder for temporary files; by default the system's. */
+  readonly spoolDir?: string;
+  readonly env: (name: string) => string | undefined;
+  /** Removes the values of the step's references from a text. Errors, notices and logs need no such call. */
+  readonly redact?: (text: string) => string;
+  /** Adds a secret that another system has issued, such as an access token, to the redacted values. */
+  readonly addSecret?: (value: string) => void;
+};
+
+/** The context of a source that declares the capabilities `Names`. */
+export type SourceContext<Names = never> =
+  & StepContext
+  & capabilities.Parts<capabilities.SourceCapabilities, "context", Names>
+  & {
+    /** Returns the cluster's feature version; by default the newest. All nodes must be able to read a position. */
+    readonly featureVersion?: () => number;
+    /** Returns the position at which each partition continues. */
+    readonly positions?: () => ReadonlyMap<number, Uint8Array>;
+  };
+
+/** The context of a transform that declares the capabilities `Names`. */
+export type TransformContext<Names = never> =
+  & StepContext
+  & capabilities.Parts<capabilities.TransformCapabilities, "context", Names>
+  & {
+    /** Returns how much memory steps may still take; by default there is no limit. Each call reads system files. */
+    readonly freeMemoryBytes?: () => number;
+  };
+
+/** The context of a sink that declares the capabilities `Names`. */
+export type SinkContext<Names = never> =
+  & StepContext
+  & capabilities.Parts<capabilities.SinkCapabilities, "context", Names>
+  & {
+    /** The sink's stage. Undefined if the sink is opened only to read its tables. */
+    readonly stage?:
+      & Pick<Stage, "ordering" | "parallelism">
+      & Partial<Pick<Stage, "batch" | "config">>;
+    /** Whether the node is stopping. The sink then ends its call after the open write, with the results so far. */
+    readonly isStopping?: () => boolean;
+    /** Creates the sink again if a referenced file has changed. Only work outside a call needs it. */
+    readonly refresh?: () => Promise<void>;
+  };
+
+/** All parts of all roles and capabilities. */
+export type FullContext = SourceContext<string> & TransformContext<string> & SinkContext<string>;
+
+/** What a caller of `openStep` or `openSource` provides. These add the rest. */
+export type HostContext = Omit<FullContext, "keep" | "redact" | "addSecret" | "refresh">;
+
+export interface FileAccess {
+  /** Returns the absolute path. Throws StepUnavailableError if steps may not use it for `use`, by default `read`. */
+  resolve(path: string, use?: FileUse): Promise<string>;
+}
+
+export type FileUse =
+  | "read"
+  /** The step writes, renames or deletes the file. */
+  | "write"
+  /** The step lists a folder. Folders have no other use. */
+  | "list"
+  /** The file holds the value of an option. */
+  | "reference"
+  /** The file holds a certificate or key of a TLS client, which never sends the key. */
+  | "tls"
+  /** SQLite opens the file. */
+  | "database";

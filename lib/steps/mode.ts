@@ -1,0 +1,50 @@
+/** How a pipeline is run, and what a job adds. */
+import type { RecordList } from "../model/record/mod.ts";
+import type { KeptKeys } from "./capabilities/keys.ts";
+import type { InputTable, JobOutput, JobSink } from "./capabilities/target.ts";
+import type { StandardInput } from "./files/standard_input.ts";
+import type { Notice } from "./notice.ts";
+
+export type Mode =
+  /** A node runs the pipeline without an end: sources wait for new input. */
+  | { readonly kind: "node"; readonly job?: never }
+  /** `test` or the web editor runs it on samples. No sink is opened. */
+  | { readonly kind: "trial"; readonly job?: never }
+  /** A job with a data directory runs it. The next run continues where this one ends. */
+  | { readonly kind: "continuing_job"; readonly job: JobContext }
+  /** A job without a data directory runs it. Every run reads the whole input. */
+  | { readonly kind: "whole_job"; readonly job: JobContext };
+
+export const ON_NODE: Mode = { kind: "node" };
+export const IN_TRIAL: Mode = { kind: "trial" };
+
+/** Whether a source stops at the current end of its input, instead of waiting for more. */
+export function endsWithInput(mode: Mode): boolean {
+  return mode.kind !== "node";
+}
+
+/** What `once` and `copy` provide to steps and to the engine. */
+export type JobContext = {
+  readonly standardInput?: StandardInput;
+  /** Returns the store for the keys of a stage; undefined if they end with the job. */
+  readonly keptKeys?: (pipelineId: string, stageId: string) => KeptKeys | undefined;
+  /** The engine calls it before it sends records to a stage or a dead-letter sink. */
+  readonly onCall?: (serviceName: string, records: RecordList) => void;
+  /** The engine calls it for each built-in sink that it opens. */
+  readonly addSink?: (pipelineId: string, stageId: string, sink: JobSink) => void;
+  /** Registers what a sink writes at the end of the job. */
+  readonly addOutput?: (pipelineId: string, stageId: string, output: JobOutput) => void;
+  /**
+   * A source calls it with all tables that it knows, before their first record. The sinks can then refuse a target
+   * before they write, and create one for a table without rows. Throws PermanentError.
+   */
+  readonly declareTables?: (
+    pipelineId: string,
+    stageId: string,
+    tables: readonly InputTable[],
+  ) => Promise<void>;
+  /** Gets the notes and the messages with a code or options that a stage reports. */
+  readonly onNotice?: (pipelineId: string, stageId: string, notice: Notice) => void;
+  /** Reports that a transform or sink has thrown PermanentError. */
+  readonly onPermanentError?: (pipelineId: string, stageId: string, message: string) => void;
+};

@@ -1,0 +1,40 @@
+/** What a source and the engine exchange while a partition is read. */
+import type { SourceRecord, SourceRecords } from "../model/record/mod.ts";
+
+/**
+ * What a source gets when it reads again from a position.
+ *
+ * - `stable`: the same records with the same numbers, as long as the input has them.
+ * - `rereadable`: what the input has by then, with new numbers from `baseNumber`.
+ * - `transient`: nothing, so the engine stores the records before it delivers them.
+ */
+export type InputKind = "stable" | "rereadable" | "transient";
+
+/** The number of the last record that the node has stored or committed, and the position after that record. */
+export type ResumePoint = Pick<SourceRecord, "sequence" | "position">;
+
+/**
+ * Passes records to the engine. Resolves when the node has room for them; posted records are then on disk. Aborting
+ * `sender` drops the records that still wait for room.
+ */
+export type Push = (records: SourceRecords, sender?: AbortSignal) => Promise<PushOutcome | void>;
+
+/** `duplicateCount` counts the pushed records that the node had accepted before. */
+export type PushOutcome = { readonly duplicateCount: number };
+
+/** The progress of a partition, for a source that needs more than its `ResumePoint`. */
+export interface Progress {
+  /** Returns the committed offset and position, as far as this node knows them. */
+  committed(): { readonly offset: bigint; readonly position: Uint8Array | undefined };
+  /** Sets a position without a record. The position is committed when all earlier records are finished. */
+  mark(position: Uint8Array): void;
+  /** The highest record number that the partition had at the start of the run. */
+  readonly usedUpTo: bigint;
+  /**
+   * Announces that the next push counts from a new base, which only its position holds. A sink with `exactlyOnce`
+   * gets these records after that position is stored.
+   */
+  rebase(): void;
+  /** Asks for a commit. If only the open objects of sinks delay the commit, they are written now. */
+  flush?(): void;
+}
