@@ -16,7 +16,8 @@ export function isSuperseded(
   { sourceId, partition, sequence, failedAt, epoch = 0 }: DeadLetterInfo,
 ): boolean {
   if (state.tombstones.isReplayed(origin, position, failedAt)) return true;
-  const { ownership, epochEnds, offset } = state.offsets.get(sourceId)?.get(partition) ?? {};
+  const { ownership, epochEnds, offset, resetRevision = Infinity } =
+    state.offsets.get(sourceId)?.get(partition) ?? {};
   const end = epochEnds?.find(({ nodeId }) => nodeId === origin);
   // Without an end the node has settled, and its holder may still have copies of what it has handed over.
   const passed = end?.offset ?? offset;
@@ -26,7 +27,8 @@ export function isSuperseded(
     const pipeline = state.pipelines.get(pipelineId);
     const isOfPipeline = pipeline !== undefined &&
       (epoch >= pipeline.modifiedRevision || failedAt >= pipeline.createdAt);
-    const wasOwner = end !== undefined || ownership?.owner === origin;
+    // An owner that has handed over leaves no end. Its numbers still count if no reset has followed its claim.
+    const wasOwner = end !== undefined || ownership?.owner === origin || epoch >= resetRevision;
     return isOfPipeline && wasOwner && !placement.isPushed(sourceId);
   }
   const losses = getPartitionLosses(state, { sourceId, partition });
