@@ -7,6 +7,12 @@ const SOURCES = "lib/api/web/page";
 /** File name of each bundle, and where it starts. */
 export const BUNDLES = { "app.js": "main.tsx", "app.css": "styles.css" } as const;
 
+const EDITOR = "editor/main.ts";
+
+/** Where the bundles of the page and its editor start, relative to the repository. */
+export const PAGE_ENTRIES: readonly string[] = [...Object.values(BUNDLES), EDITOR]
+  .map((entry) => join(SOURCES, entry));
+
 export const FILES = join(ROOT, "lib/api/web/files");
 
 /** Writes the bundles to `folder`. Throws if the sources are invalid. */
@@ -20,7 +26,7 @@ export async function bundlePage(folder: string): Promise<void> {
 export async function bundleEditor(): Promise<void> {
   // A node or another build can read the file meanwhile, so it is replaced in one step.
   const unfinished = join(ROOT, "dist", `editor-${Deno.pid}.js`);
-  await bundleFile("editor/main.ts", unfinished);
+  await bundleFile(EDITOR, unfinished);
   await Deno.rename(unfinished, join(FILES, "editor.js"));
 }
 

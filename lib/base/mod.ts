@@ -15,7 +15,7 @@ export { toLeaseTtl } from "./lease_ttl.ts";
 export * from "./limits/mod.ts";
 export { HEALTH_PROBE_SETTINGS, HTTP2_PREFACE } from "./http2.ts";
 export { OldestKeys } from "./oldest_keys.ts";
-export { PACKAGE_DIR, PROTO_DIR } from "./package_dir.ts";
+export { NOTICES_FILE, PACKAGE_DIR, PROTO_DIR } from "./package_dir.ts";
 export { Queue } from "./queue.ts";
 export * from "./rng.ts";
 export * from "./time.ts";

@@ -2,3 +2,6 @@
 export const PACKAGE_DIR = `${import.meta.dirname}/../..`;
 
 export const PROTO_DIR = `${PACKAGE_DIR}/proto`;
+
+/** The third-party notices that a build writes, relative to `PACKAGE_DIR`. */
+export const NOTICES_FILE = "dist/bundle/THIRD_PARTY_NOTICES.txt";

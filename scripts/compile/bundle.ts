@@ -7,7 +7,10 @@ import { basename, dirname, join } from "@std/path";
 import manifest from "../../deno.json" with { type: "json" };
 import type { VersionInfo } from "../../lib/app/cli/mod.ts";
 import { formatManifestSchema, SCHEMA_FILE } from "../../lib/api/operations/manifest_schema.ts";
+import { NOTICES_FILE } from "../../lib/base/mod.ts";
 import { filesBelow } from "../files.ts";
+import { findBundledPackages } from "../notices/bundled_packages.ts";
+import { formatNotices } from "../notices/notices.ts";
 import { RUN_FLAGS } from "../package/deno_flags.ts";
 import { bundleEditor } from "../web.ts";
 import { runTool } from "./run_tool.ts";
@@ -59,11 +62,14 @@ type BuildOptions = { readonly traces: boolean };
 /** Bundles `main.ts` of the repository in `root`. Returns undefined, or the error message. */
 export async function bundle(root: string, options: BuildOptions): Promise<string | undefined> {
   const problem = await bundleInto(root, join(root, BUNDLE));
-  if (problem === undefined) await writeBuild(root, options);
-  return problem;
+  if (problem !== undefined) return problem;
+  await writeBuild(root, options);
+  const notices = formatNotices(await findBundledPackages(root));
+  await Deno.writeTextFile(join(root, NOTICES_FILE), notices);
+  return undefined;
 }
 
-/** As `bundle`, without the description of the build. `folder` must be as deep as BUNDLE. */
+/** As `bundle`, without the description of the build and the notices. `folder` must be as deep as BUNDLE. */
 export async function bundleInto(root: string, folder: string): Promise<string | undefined> {
   await Deno.remove(folder, { recursive: true }).catch((error) => {
     if (!(error instanceof Deno.errors.NotFound)) throw error;

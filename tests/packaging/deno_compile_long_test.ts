@@ -10,6 +10,7 @@ import { GrpcClient } from "../support/grpc_client.ts";
 import { UnmetNeed } from "../support/needs/mod.ts";
 import { PROTOS, runCommand, runDeno, withTempDir } from "../support/nodes.ts";
 import { registerRequest } from "../support/requests.ts";
+import { assertNotices } from "./notices.ts";
 import { fetchStandIn, STAND_IN_TARGET } from "./stand_in.ts";
 
 /** The binary under test if `deno compile` made it, or else one on the stand-in runtime. */
@@ -29,6 +30,7 @@ Deno.test("a binary of deno compile has the templates, the page and the protobuf
     const binary = await compiledBinary(dir);
     const created = await runCommand([binary, "new", "sink", "store"], { cwd: dir });
     assert.ok(created.stdout.includes(`${binary} apply -f`), created.stdout + created.stderr);
+    assertNotices(await runCommand([binary, "licenses"], { cwd: dir }));
     const program = { command: [binary], cwd: dir };
     await using node = NodeProcess.start({ dataDir: "data", program });
     const { http } = await node.event("serving");

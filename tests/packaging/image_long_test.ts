@@ -11,6 +11,7 @@ import { binaryInfo, type CommandResult, PROTOS, runCommand } from "../support/n
 import { withTempDir } from "../support/nodes.ts";
 import { freeAddress } from "../../scripts/ports.ts";
 import { registerRequest } from "../support/requests.ts";
+import { assertNotices } from "./notices.ts";
 
 /** Runs a container and waits for its end. */
 function runContainer(image: Image, data: string, args: readonly string[]): Promise<CommandResult> {
@@ -55,6 +56,7 @@ async function testContainer(image: Image): Promise<void> {
   await withTempDir(async (data) => {
     const [uid = 0, gid = 0] = image.config.User.split(":").map(Number);
     await Deno.chown(data, uid, gid);
+    assertNotices(await runContainer(image, data, ["licenses"]));
     const address = freeAddress();
     const args = [`--listen-addr=${address}`, "--raft-addr=127.0.0.1:0"];
     const health = () => runContainer(image, data, ["health", `--server=${address}`]);

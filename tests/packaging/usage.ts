@@ -5,6 +5,7 @@ import { join } from "@std/path";
 import { NodeProcess } from "../../scripts/node_process.ts";
 import { runCommand } from "../support/nodes.ts";
 import { until } from "../support/until.ts";
+import { assertNotices } from "./notices.ts";
 
 export type Installation = {
   readonly command: readonly string[];
@@ -33,6 +34,7 @@ export async function checkUsage({ command, name, cwd, env }: Installation): Pro
     unknown.stderr,
     `unknown command "frobnicate"\nSee "${name} --help" for all commands.\n`,
   );
+  assertNotices(await run("licenses"));
   const created = await run("new", "transform", "mask");
   assert.ok(created.stdout.includes(`  ${name} apply -f mask/pipeline.yaml`), created.stderr);
 

@@ -23,6 +23,14 @@ export const COMMANDS: readonly CliCommand[] = [
     load: () => import("./commands/version.ts"),
   },
   {
+    name: "licenses",
+    summary: "Print the licenses of the bundled third-party code",
+    arguments: [],
+    flags: [],
+    examples: [["Save the notices", "licenses > NOTICES.txt"]],
+    load: () => import("./commands/licenses.ts"),
+  },
+  {
     name: "completion",
     summary: "Generate a shell completion script",
     arguments: [{ name: "SHELL", isRequired: true, choices: SHELLS }],
