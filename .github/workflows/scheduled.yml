@@ -42,7 +42,7 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 22
-      - run: PROPERTY_SEED="$GITHUB_RUN_NUMBER" npx -y deno@2.8.3 task test unit
+      - run: PROPERTY_SEED="$GITHUB_RUN_NUMBER" npx -y deno@2.8.3 task test lib/ scripts/
 
   audit:
     runs-on: ubuntu-latest

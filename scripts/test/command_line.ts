@@ -19,7 +19,8 @@ export function formatHelp(): string {
     const lines = suitesOf(tier).map(({ name, purpose }) => `  ${name.padEnd(10)} ${purpose}`);
     return `Suites of ${tier}:\n${lines.join("\n")}`;
   });
-  return `Usage: deno task test [SUITE ...] [PATH ...]           files named *_test.ts
+  return `Usage: deno task test [SUITE ...] [PATH ...]           the quick files named *_test.ts; with a PATH, all of them
+       deno task test:slow [SUITE ...] [PATH ...]      the other files named *_test.ts
        deno task test:full [SUITE ...] [PATH ...]      files named *_long_test.ts
        deno task test:release [SUITE ...] [PATH ...]   files named *_release_test.ts
 
@@ -63,7 +64,8 @@ function selectSuites(tier: Tier, selectors: readonly string[]): Suite[] {
   const names = selectors.filter((selector) => !isPath(selector));
   const paths = selectors.filter(isPath)
     .map((path) => relative(".", path));
-  const all = suitesOf(tier);
+  // The name of a file does not tell whether it is slow.
+  const all = tier === "test" && paths.length > 0 ? suitesOf(tier, "test:slow") : suitesOf(tier);
   const known = all.map(({ name }) => name);
   for (const name of names) {
     if (known.includes(name)) continue;

@@ -1,7 +1,7 @@
 /** The seconds that each test file took in a recorded run. */
 import { existsSync } from "node:fs";
 import type { Result } from "./events.ts";
-import { tierOf } from "./suites.ts";
+import { isLong, tierOf } from "./suites.ts";
 
 export type Durations = Readonly<Record<string, number>>;
 
@@ -15,7 +15,7 @@ export function readDurations(): Durations {
 }
 
 export function secondsOf(durations: Durations, file: string): number {
-  return durations[file] ?? (tierOf(file) === "test" ? QUICK_FILE_SECONDS : LONG_FILE_SECONDS);
+  return durations[file] ?? (isLong(tierOf(file)) ? LONG_FILE_SECONDS : QUICK_FILE_SECONDS);
 }
 
 /** Only ends a test that hangs: a slow and busy machine takes four times the recorded time. */
@@ -32,7 +32,7 @@ export function recordDurations(results: readonly Result[]): void {
     durations[file] = Math.round(tests.reduce((sum, { seconds }) => sum + seconds, 0));
   }
   const entries = Object.entries(durations)
-    .filter(([file, seconds]) => existsSync(file) && (seconds > 0 || tierOf(file) !== "test"))
+    .filter(([file, seconds]) => existsSync(file) && (seconds > 0 || isLong(tierOf(file))))
     .sort(([a], [b]) => a < b ? -1 : 1);
   Deno.writeTextFileSync(PATH, `${JSON.stringify(Object.fromEntries(entries), null, 2)}\n`);
 }

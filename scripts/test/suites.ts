@@ -1,8 +1,9 @@
 /** Which test file belongs to which tier and suite. */
+import durations from "../../tests/durations.json" with { type: "json" };
 import { filesBelow } from "../files.ts";
 
 /** A tier has the name of its task. */
-export const TIERS = ["test", "test:full", "test:release"] as const;
+export const TIERS = ["test", "test:slow", "test:full", "test:release"] as const;
 export type Tier = typeof TIERS[number];
 
 export type Suite = {
@@ -90,17 +91,39 @@ const RULES: readonly SuiteRule[] = [
   },
 ];
 
+/** The one quick file of a suite that starts the program. It starts it from source, so nothing is built. */
+const SMOKE_TEST = "tests/e2e/records/records_test.ts";
+/** The recorded duration from which a file is slow. */
+const SLOW_SECONDS = 2;
+
 export function tierOf(file: string): Tier {
   if (file.endsWith("_release_test.ts")) return "test:release";
-  return file.endsWith("_long_test.ts") ? "test:full" : "test";
+  if (file.endsWith("_long_test.ts")) return "test:full";
+  if (file === SMOKE_TEST) return "test";
+  const needsBuild = RULES.some(({ program, folders }) =>
+    program !== "source" && folders.some((folder) => file.startsWith(`${folder}/`))
+  );
+  const seconds = (durations as Record<string, number>)[file] ?? 0;
+  return needsBuild || seconds >= SLOW_SECONDS ? "test:slow" : "test";
 }
 
-/** The suites that have files in a tier. */
-export function suitesOf(tier: Tier): Suite[] {
+/** Whether the files of the tier have `_long_test` or `_release_test` in their names. */
+export function isLong(tier: Tier): boolean {
+  return tier === "test:full" || tier === "test:release";
+}
+
+/** The suites that have files in one of the tiers. */
+export function suitesOf(...tiers: readonly Tier[]): Suite[] {
+  const isQuick = tiers.every((tier) => tier === "test");
   return RULES.flatMap(({ folders, runsAlone = false, repeats = [], ...suite }) => {
-    const files = folders.flatMap(testFiles).filter((file) => tierOf(file) === tier);
+    const files = folders.flatMap(testFiles).filter((file) => tiers.includes(tierOf(file)));
     if (files.length === 0) return [];
-    return [{ ...suite, files: [...files, ...repeats], runsAlone: runsAlone && tier !== "test" }];
+    return [{
+      ...suite,
+      files: [...files, ...repeats],
+      runsAlone: runsAlone && tiers.some(isLong),
+      program: isQuick ? "source" : suite.program,
+    }];
   });
 }
 

@@ -4,13 +4,13 @@ import { filesBelow } from "../files.ts";
 import { parseCommandLine } from "./command_line.ts";
 import { readDurations } from "./durations.ts";
 import { planJobs } from "./schedule.ts";
-import { suitesOf, TIERS } from "./suites.ts";
+import { suitesOf, tierOf, TIERS } from "./suites.ts";
 
 Deno.test("every test file belongs to exactly one suite", () => {
   const all = ["lib", "scripts", "tests"]
     .flatMap((folder) => filesBelow(folder).map((file) => `${folder}/${file}`))
     .filter((file) => /_test\.tsx?$/.test(file));
-  const planned = planJobs(TIERS.flatMap(suitesOf), readDurations())
+  const planned = planJobs(TIERS.flatMap((tier) => suitesOf(tier)), readDurations())
     // The binary runs some tests of other suites again.
     .flatMap(({ suite, files }) =>
       files.filter((file) => suite.name !== "binary" || file.startsWith("tests/packaging/"))
@@ -20,6 +20,21 @@ Deno.test("every test file belongs to exactly one suite", () => {
     suitesOf("test:full").flatMap(({ files }) => files).filter((it) => !existsSync(it)),
     [],
   );
+});
+
+Deno.test("the quick tier builds nothing, and has one smoke test and no slow file", () => {
+  const durations = readDurations();
+  const suites = suitesOf("test");
+  assert.deepEqual(new Set(suites.map(({ program }) => program)), new Set(["source"]));
+  const [smoke, ...others] = suites.find(({ name }) => name === "e2e")?.files ?? [];
+  assert.deepEqual([existsSync(smoke ?? ""), others], [true, []]);
+  const slow = suites.flatMap(({ files }) => files).filter((file) => durations[file]! >= 2);
+  assert.deepEqual(slow.filter((file) => file !== smoke), []);
+});
+
+Deno.test("CI runs every tier but that of releases", async () => {
+  const tasks: string[] = (await Deno.readTextFile(".ci/run")).match(/(?<=^run ).*/gm) ?? [];
+  assert.deepEqual(TIERS.filter((tier) => !tasks.includes(tier)), ["test:release"]);
 });
 
 Deno.test("short neighbours share a process, and the longest job starts first", () => {
@@ -38,6 +53,9 @@ Deno.test("a command line selects by suite and path, and refuses what matches no
     parseCommandLine(args).suites.flatMap(({ files }) => files);
   const own = "scripts/test/suites_test.ts";
   assert.deepEqual(filesOf("test", "unit", `./${own}`), [own]);
+  const slow = "tests/e2e/restart_test.ts";
+  assert.equal(tierOf(slow), "test:slow");
+  assert.deepEqual(filesOf("test", slow), [slow]);
   assert.deepEqual(filesOf("test:release", "bench"), ["tests/bench/bench_release_test.ts"]);
   assert.throws(() => filesOf("test:full", own), /no test file of test:full; use task test$/);
   assert.throws(() => filesOf("test", "bench"), /no such suite/);

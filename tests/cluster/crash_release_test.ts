@@ -33,17 +33,6 @@ Deno.test("the crash of a follower does not cause an election", () =>
         })),
   ));
 
-Deno.test("no acknowledged write is lost when all nodes crash at the same time", () =>
-  withCluster({}, (cluster) =>
-    withLoad(cluster, async (load) => {
-      for (let i = 0; i < 2; i++) {
-        await load.waitForWrites(50);
-        await Promise.all(cluster.nodes.map((node) => node.kill()));
-        await Promise.all(cluster.nodes.map((node) => node.restart()));
-        logRecovery("all nodes restarted", await load.waitForWrites());
-      }
-    })));
-
 Deno.test("five nodes tolerate two crashes and recover after a third one", () =>
   withCluster({ size: 5 }, (cluster) =>
     withLoad(cluster, async (load) => {

@@ -1,79 +1,14 @@
 // Network partitions and packet loss between nodes. Clients can always reach every node.
 
 import assert from "node:assert/strict";
-import {
-  type ClusterNode,
-  type ClusterOptions,
-  PROTOS,
-  type TestCluster,
-  withCluster,
-} from "../support/cluster.ts";
-import { NetLab, withNetLab } from "../support/network/net_lab.ts";
+import { type ClusterNode, PROTOS } from "../support/cluster.ts";
 import { sleep, until } from "../support/until.ts";
 import { assertLeaderStays, LONG_ELECTION_TIMEOUT } from "./stable_leader.ts";
 import { logRecovery } from "./load/report.ts";
-import { type Load, withLoad } from "./load/load.ts";
+import { idsOf, newLeader, testNetwork, testUnderLoad } from "./partitions.ts";
 
 const { GetClusterStatus } = PROTOS.admin;
 const { CommitOffset, GetSourceOffset } = PROTOS.checkpoint;
-
-/** Registers a test of a cluster in a network lab. */
-function testNetwork(
-  name: string,
-  body: (cluster: TestCluster, lab: NetLab) => Promise<void>,
-  { size = 3, env = {} }: Pick<ClusterOptions, "size" | "env"> = {},
-): void {
-  Deno.test(
-    name,
-    () =>
-      withNetLab(
-        size,
-        (lab) => withCluster({ addresses: lab.addresses, env }, (cluster) => body(cluster, lab)),
-      ),
-  );
-}
-
-/** Registers a test of a cluster in a network lab under load. */
-function testUnderLoad(
-  name: string,
-  body: (load: Load, cluster: TestCluster, lab: NetLab) => Promise<void>,
-  options: Pick<ClusterOptions, "size" | "env"> = {},
-): void {
-  testNetwork(
-    name,
-    (cluster, lab) => withLoad(cluster, (load) => body(load, cluster, lab)),
-    options,
-  );
-}
-
-function idsOf(nodes: readonly ClusterNode[]): number[] {
-  return nodes.map(({ id }) => id);
-}
-
-/** Waits until the other nodes have a leader. */
-async function newLeader(cluster: TestCluster, old: ClusterNode): Promise<ClusterNode> {
-  const next = await cluster.leader(cluster.others(old));
-  assert.notEqual(next.id, old.id);
-  return next;
-}
-
-testUnderLoad("an isolated leader is replaced and follows after the partition heals", async (
-  load,
-  cluster,
-  lab,
-) => {
-  for (let i = 0; i < 2; i++) {
-    const leader = await cluster.leader();
-    await load.waitForWrites(20);
-    await lab.partition([leader.id], idsOf(cluster.others(leader)));
-    logRecovery("leader isolated", await load.waitForWrites());
-    await newLeader(cluster, leader);
-    await load.waitForWrites(20);
-    await lab.heal();
-    logRecovery("leader isolated, healed", await load.waitForWrites(20));
-    await cluster.leader();
-  }
-});
 
 testUnderLoad("an isolated follower does not cause an election when it returns", async (
   load,

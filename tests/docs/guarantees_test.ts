@@ -12,7 +12,7 @@ type Pages = Readonly<Record<string, Readonly<Record<string, Table>>>>;
 
 const PAGES = parse(await read("tests/docs/guarantees.yaml")) as Pages;
 const CI_FILES = new Set(
-  [...suitesOf("test"), ...suitesOf("test:full")].flatMap(({ files }) => files),
+  suitesOf("test", "test:slow", "test:full").flatMap(({ files }) => files),
 );
 
 /** The first cell of each table row between a heading and the next one. */
