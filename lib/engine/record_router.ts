@@ -51,6 +51,8 @@ export type RecordRouterOptions = {
   readonly settings: BufferSettings;
   /** False for `records.copies: 1`. */
   readonly makesCopies?: boolean;
+  /** False if no later start reads the store: built-in sources then wait for their sinks. */
+  readonly hasLateWrites?: boolean;
   /** `records.owner_timeout_secs`. */
   readonly ownerTimeoutMs?: Millis;
   readonly nodeId: NodeId;
@@ -99,7 +101,7 @@ export class RecordRouter {
   readonly pipelines: PipelineView = new PipelineView(() => this.#onPipelineChange());
   /** These three serve built-in sources. */
   readonly reads: ReadIntake;
-  readonly lateWrites: LateWrites;
+  readonly lateWrites: LateWrites | undefined;
   readonly positions: SourcePositions;
   /** What the built-in sources that run on this node report, by source id. */
   readonly sourceNotices = new Map<string, StageNotices>();
@@ -122,14 +124,14 @@ export class RecordRouter {
     this.buffer = buffer;
     const repair = this.#repair = new StoreRepair(options);
     const unconfirmed = new Unconfirmed(buffer, recovered.unconfirmedNotes);
-    const { plane, nodeId, store, clock, timers, logger } = options;
+    const { plane, nodeId, store, clock, timers, logger, hasLateWrites = true } = options;
     const node: NodeParts = { nodeId, plane, buffer, store, clock, timers, logger };
     buffer.onRepeated = logRepeats(logger);
     const mayAnnotate = (): boolean => plane.localState.featureVersion >= ANNOTATIONS_VERSION;
     const writer = this.writer = new RecordWriter({
       ...{ ...options, ...recovered, repair, unconfirmed },
       mayAnnotate,
-      secure: (run) => this.lateWrites.secure(run),
+      secure: (run) => this.lateWrites?.secure(run),
       whenStarted: () => this.nodeStart.whenRunning(),
       repairRecords: (positions) => this.copies.recordRepair.repair(positions),
       protect: (letters, written) => this.copies.driver.protect(letters, written),
@@ -152,7 +154,7 @@ export class RecordRouter {
       mayHavePositions: (sourceId) => this.copies.placement.mayBeRead(sourceId),
     });
     const onRemoved = (): void => {
-      this.lateWrites.check();
+      this.lateWrites?.check();
       this.#onCapacityReleased();
     };
     this.#committer = new OffsetCommitter({
@@ -208,7 +210,8 @@ export class RecordRouter {
       onWatermark: (partition) => this.#committer.add(partition),
       onVouched: (partition) => this.#resumePartition(partition),
     });
-    const lateWrites = this.lateWrites = new LateWrites({
+    buffer.provisional.freesHeldRuns = !hasLateWrites;
+    const lateWrites = this.lateWrites = !hasLateWrites ? undefined : new LateWrites({
       ...common,
       positions,
       unconfirmed,
@@ -232,7 +235,7 @@ export class RecordRouter {
     this.pushes = new PushRouter({ ...options, intake, claims, losses, lease, placement, pushTo });
     this.partitions = new PartitionControl({
       ...{ ...common, claims, lease, roles: copies.driver },
-      storeRead: () => lateWrites.flush(),
+      storeRead: async () => await lateWrites?.flush(),
       abortCalls: () => this.#cancelCalls("a partition moves to another node"),
     });
     this.deadLetters = new DeadLetterManager({
@@ -385,8 +388,8 @@ export class RecordRouter {
 
   /** Accepts no more records. Resolves when the progress so far is on disk. */
   async stop(): Promise<void> {
-    if (this.buffer.provisional.bytes > 0) await this.lateWrites.flush();
-    this.lateWrites.stop();
+    if (this.buffer.provisional.bytes > 0) await this.lateWrites?.flush();
+    this.lateWrites?.stop();
     this.#unwatchState();
     this.#unwatchOwnership();
     this.#leftovers.stop();

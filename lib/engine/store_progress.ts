@@ -6,7 +6,7 @@ import { encodeReceipts } from "./store/receipt_notes.ts";
 import type { RecordWriter } from "./store/record_writer.ts";
 
 export type StoreProgressOptions = Pick<NodeParts, "plane" | "buffer" | "timers" | "logger"> & {
-  readonly lateWrites: LateWrites;
+  readonly lateWrites: LateWrites | undefined;
   readonly writer: RecordWriter;
 };
 
@@ -36,7 +36,7 @@ export async function storeProgress(options: StoreProgressOptions): Promise<stri
 
 async function write({ plane, buffer, lateWrites, writer }: StoreProgressOptions): Promise<void> {
   // A receipt names its records by their positions in the store.
-  await lateWrites.storeRest();
+  await lateWrites?.storeRest();
   if (plane.localState.featureVersion < RECEIPTS_VERSION) return;
   const notes = encodeReceipts(buffer);
   if (notes.length > 0) await writer.writeOnce({ notes });

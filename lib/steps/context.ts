@@ -22,7 +22,7 @@ export type StepContext = {
   readonly keep: <State>(key: string, create: () => State) => State;
   readonly files: FileAccess;
   /** The folder for temporary files; by default the system's. */
-  readonly spoolDir?: string;
+  readonly spoolDir?: string | undefined;
   readonly env: (name: string) => string | undefined;
   /** Removes the values of the step's references from a text. Errors, notices and logs need no such call. */
   readonly redact?: (text: string) => string;

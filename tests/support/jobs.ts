@@ -21,11 +21,16 @@ export function spawn(folder: string, args: readonly string[], name = "job"): De
   return spawnCommand(folder, ["once", "-f", `${name}.yaml`, ...args]);
 }
 
+/** The program with `args`, for any working directory. */
+export function jobCommand(args: readonly string[]): string[] {
+  const program = PROGRAM.command.map((arg) => arg === "main.ts" ? join(PROGRAM.cwd, arg) : arg);
+  return [...program, ...args];
+}
+
 function spawnCommand(folder: string, args: readonly string[], env = {}): Deno.ChildProcess {
-  const [command = "", ...rest] = PROGRAM.command;
-  const program = rest.map((arg) => arg === "main.ts" ? join(PROGRAM.cwd, arg) : arg);
+  const [command = "", ...rest] = jobCommand(args);
   return new Deno.Command(command, {
-    args: [...program, ...args],
+    args: rest,
     env,
     ...{ cwd: folder, stdin: "piped", stdout: "piped", stderr: "piped" },
   }).spawn();

@@ -104,7 +104,7 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
   "data-dir": {
     name: "data-dir",
     value: "DIR",
-    help: "Data directory (default: from the settings; a temporary one for once)",
+    help: "Data directory (default: from the settings; none for once)",
   },
   scratch: {
     name: "scratch",

@@ -19,7 +19,7 @@ const RETRY_MS: Millis = 10;
 
 /** Deletes offsets, waiting records and the keys of `dedupe`. Returns the dropped records by pipeline. */
 export async function resetPipelines(
-  node: JobNode,
+  node: JobNode & { readonly dataDir: string },
   requested: readonly string[],
   timers: Timers,
 ): Promise<ReadonlyMap<string, number>> {

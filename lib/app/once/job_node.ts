@@ -18,7 +18,13 @@ import {
 } from "../../cluster/state/mod.ts";
 import { AllowedFiles, type Mode, StandardInput } from "../../steps/mod.ts";
 import { Mirrors } from "../../engine/catalog/mod.ts";
-import { FILE_NAMES, type RecordStore } from "../../cluster/storage/mod.ts";
+import {
+  createMemoryDir,
+  type DataDir,
+  FILE_NAMES,
+  type MemoryDir,
+  type RecordStore,
+} from "../../cluster/storage/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
 import { portWithoutPeers } from "../../cluster/transport/without_peers.ts";
 
@@ -26,7 +32,8 @@ type Pipeline = Pick<CompiledPipeline, "spec" | "unnamedIds">;
 
 export type JobNodeOptions = {
   readonly pipelines: readonly Pipeline[];
-  readonly dataDir: string;
+  /** The path of the data directory, or the result of `createJobMemory`. */
+  readonly storage: string | MemoryDir;
   readonly config: Pick<Config, "buffer" | "cluster" | "limits" | "retention" | "records">;
   /** For calls to services over TLS. */
   readonly certificates: Reloaded<Certificates> | undefined;
@@ -34,7 +41,7 @@ export type JobNodeOptions = {
 };
 
 export type JobNode = {
-  readonly dataDir: string;
+  readonly dataDir: string | undefined;
   /** As they are stored. */
   readonly specs: readonly PipelineSpec[];
   /** The pipelines of the data directory before this run, by id; also those of other jobs. */
@@ -60,13 +67,16 @@ const ID = nodeId(1);
 /** Marks the data directories of jobs. A job disables other pipelines and deletes dead letters. */
 const MARK = "once";
 const system = { clock: systemClock, timers: systemTimers, rng: systemRng };
+const logger = silentLogger();
+const newIncarnation = (): Incarnation => randomHex(8) as Incarnation;
+
+export const createJobMemory = (): Promise<MemoryDir> => createMemoryDir(ID, newIncarnation());
 
 /** Throws FatalError if the directory cannot be used. */
 export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
-  const { pipelines, dataDir, config, certificates, onFatal } = options;
-  const logger = silentLogger();
-  await markDirectory(dataDir);
-  const dir = await openMigratedDataDir(dataDir, ID, () => randomHex(8) as Incarnation, logger);
+  const { pipelines, storage, config, certificates, onFatal } = options;
+  const dataDir = typeof storage === "string" ? storage : undefined;
+  const dir = typeof storage === "string" ? await openJobDir(storage) : storage();
   const port = portWithoutPeers("127.0.0.1:0");
   const node = await startNode({
     ...{ ...system, stores: dir, port, peers: [], logger, onFatal },
@@ -85,6 +95,7 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
   const records = await RecordRouter.start({
     ...{ ...common, onFatal },
     ...{ settings: config.buffer, store: dir.records },
+    hasLateWrites: dataDir !== undefined,
   });
   const standardInput = new StandardInput(Deno.stdin, systemTimers);
   let stopDelivery = async () => {};
@@ -138,6 +149,11 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
       dir.close();
     },
   };
+}
+
+async function openJobDir(path: string): Promise<DataDir> {
+  await markDirectory(path);
+  return await openMigratedDataDir(path, ID, newIncarnation, logger);
 }
 
 async function markDirectory(path: string): Promise<void> {

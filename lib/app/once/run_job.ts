@@ -49,8 +49,6 @@ export type JobInput =
 
 export type JobOptions = JobNodeOptions & {
   readonly input: JobInput;
-  /** The data directory stays for the next run. */
-  readonly keepsPositions: boolean;
   /** For how long a stage may be blocked. */
   readonly timeoutMs: Millis;
   readonly listener: JobListener;
@@ -85,18 +83,16 @@ export async function runJob(options: JobOptions): Promise<JobResult> {
     if (notices.size < notices.add(text).size) listener.onNotice(text);
   };
   const { result, replay, waitingReplays } = await withNode(options, async (node) => {
-    for (const spec of node.earlierSpecs.values()) {
-      await migrateJobReceipts(node.dataDir, spec, node.records.buffer, notify);
-    }
-    await forgetEarlierRuns(node, options, notify);
+    const { dataDir } = node;
+    if (dataDir !== undefined) await takeOverEarlierRuns({ ...node, dataDir }, options, notify);
     if (input.kind !== "from_start") findChangeWarnings(node).forEach(notify);
     if (input.kind !== "replay") findChainWarnings(node.specs).forEach(notify);
     const replay = input.kind === "replay"
       ? await Replay.open(node, input.read, notify)
       : undefined;
-    const keys = options.keepsPositions
-      ? await JobKeys.open(node.dataDir, node.specs, notify)
-      : undefined;
+    const keys = dataDir === undefined
+      ? undefined
+      : await JobKeys.open(dataDir, node.specs, notify);
     const result = await new Job(node, { ...options, notify, keys, replay }).run()
       .finally(() => replay?.close());
     const waitingReplays = countReplayed(node);
@@ -124,11 +120,14 @@ async function withNode<T>(options: JobOptions, use: (node: JobNode) => Promise<
   }
 }
 
-async function forgetEarlierRuns(
-  node: JobNode,
+async function takeOverEarlierRuns(
+  node: JobNode & { readonly dataDir: string },
   { input, timers }: JobOptions,
   notify: (text: string) => void,
 ): Promise<void> {
+  for (const spec of node.earlierSpecs.values()) {
+    await migrateJobReceipts(node.dataDir, spec, node.records.buffer, notify);
+  }
   await dropReplayed(node);
   const ids = input.kind === "from_start" ? node.specs.map(({ id }) => id) : [];
   for (const [id, count] of await resetPipelines(node, ids, timers)) {
@@ -163,7 +162,7 @@ class Job {
       (...it) => void this.#permanentErrors.set(...it),
     );
     const mode: Mode = {
-      kind: this.parts.keepsPositions ? "continuing_job" : "whole_job",
+      kind: node.dataDir === undefined ? "whole_job" : "continuing_job",
       job: this.#context(outputs),
     };
     const delivery = node.start(mode, { readsSources: replay === undefined });
@@ -173,7 +172,7 @@ class Job {
     });
     for (const [stage, totals] of this.#totals) for (const it of totals) notify(`${stage}: ${it}`);
     const { progressError } = node.records;
-    if (progressError !== undefined && this.parts.keepsPositions) notify(progressError);
+    if (progressError !== undefined) notify(progressError);
     await this.#storeResults(true);
     const ledgers = this.#readLedgers();
     const hasDead = ledgers.values().some(({ dead }) => dead > 0);

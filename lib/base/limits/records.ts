@@ -27,6 +27,8 @@ export const RECORD_LIMITS = {
   unstoredBytes: 64 * MIB,
   /** The same for one source, with the records that sinks hold for an object. */
   unstoredHeldBytes: 24 * MIB,
+  /** Memory for the dead letters that a job without a data directory has not reported yet. */
+  unreportedLetterBytes: 4 * MIB,
   /** Records per pushed batch. */
   batchRecords: 100_000,
   /** Bytes of an idempotency key. */

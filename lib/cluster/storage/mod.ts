@@ -21,6 +21,7 @@ export * from "./identity/identity_file.ts";
 export * from "./identity/identity_store.ts";
 export * from "./log/kv_log_store.ts";
 export * from "./log/log_store.ts";
+export * from "./memory_dir.ts";
 export * from "./records/kv_record_store.ts";
 export * from "./records/record_mark_file.ts";
 export * from "./records/record_store.ts";

@@ -1,6 +1,7 @@
 /** Local files that appear whole or not at all. */
 import { basename, dirname, join } from "@std/path";
 import { hash } from "node:crypto";
+import { randomHex } from "../../base/system.ts";
 import { append, pruneRotated, rotatedFiles, rotatedName } from "../../steps/files/line_file.ts";
 import { OpenFile } from "../../steps/files/open_file.ts";
 import type { ReadFile } from "../../steps/objects/encoders.ts";
@@ -98,10 +99,10 @@ export class FileStore implements ObjectStore {
     };
   }
 
-  /** The name is the same after a crash, so that what that has left is removed. */
+  /** With a data directory, the next run uses the same name, and so removes what a crash has left. */
   async #writeBeside(path: string, content: Content): Promise<string> {
-    const { pipelineId, stageId, spoolDir, mode } = this.context;
-    const writer = mode.kind === "whole_job" ? spoolDir : "";
+    const { pipelineId, stageId, mode } = this.context;
+    const writer = mode.kind === "whole_job" ? randomHex(8) : "";
     const id = hash("sha256", `${basename(path)}/${pipelineId}/${stageId}/${writer}`, "hex");
     const temporary = join(dirname(path), `.${id.slice(0, 16)}.tmp`);
     await Deno.mkdir(dirname(path), { recursive: true });

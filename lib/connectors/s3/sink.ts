@@ -71,7 +71,7 @@ uploaded with one request, so it appears whole or not at all, and a crash leaves
 ### When records are delivered
 
 Records count as \`waiting\` until their object is stored, and so do the dead letters of their batches. Meanwhile they
-are outside the limits of the buffer. The sink collects them in a temporary file in the data directory.
+are outside the limits of the buffer. The sink collects them in a temporary file in the data directory, or else in \`$TMPDIR\`.
 
 All open objects of a sink are written together, when the first of these happens:
 

@@ -1,12 +1,14 @@
 import type { Partition } from "./partition.ts";
 import type { RecordRun } from "./record_run.ts";
 
-type Entry = { readonly partition: Partition; readonly bytes: number; isHeld: boolean };
+type Entry = { readonly partition: Partition; bytes: number; isHeld: boolean };
 
 /** The runs that are not accepted yet, oldest first. In each log they are the last ones. */
 export class ProvisionalRuns {
   /** Called when a run is accepted or dropped. */
   onEnded: (run: RecordRun, isAccepted: boolean) => void = () => {};
+  /** Whether a run drops its records once sinks hold them all. They cannot be delivered again then. */
+  freesHeldRuns = false;
   readonly #runs = new Map<RecordRun, Entry>();
   readonly #bytesBySource = new Map<string, number>();
   readonly #totalBySource = new Map<string, number>();
@@ -43,6 +45,12 @@ export class ProvisionalRuns {
     if (entry?.isHeld !== false) return;
     entry.isHeld = true;
     addTo(this.#bytesBySource, entry.partition, -entry.bytes);
+    if (!this.freesHeldRuns) return;
+    run.freezePosition();
+    run.memory = undefined;
+    this.#bytes -= entry.bytes;
+    addTo(this.#totalBySource, entry.partition, -entry.bytes);
+    entry.bytes = 0;
   }
 
   end(run: RecordRun, isAccepted: boolean): void {

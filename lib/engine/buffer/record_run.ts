@@ -161,11 +161,18 @@ export class RecordRun {
 
   /** Whether a crash would leave no trace of records that may have been delivered. */
   get isOnlyInMemory(): boolean {
-    return this.memory !== undefined && !this.isStored;
+    return this.sourcePosition !== undefined && !this.isStored;
   }
 
   get isStored(): boolean {
     return this.#positions !== undefined;
+  }
+
+  /** Computes the source position now: the function that does so keeps the whole batch in memory. */
+  freezePosition(): Uint8Array {
+    const bytes = (this.sourcePosition as () => Uint8Array)();
+    this.sourcePosition = () => bytes;
+    return bytes;
   }
 
   markStored(positions: readonly number[], now: Millis): void {

@@ -398,8 +398,8 @@ export class PipelineRunner implements PipelinePorts {
   }
 
   #lendBacklog(): Backlog | undefined {
-    const { records: { buffer, lateWrites }, access } = this.options;
-    if (access.mode.kind === "whole_job") return undefined;
+    const { records: { buffer, lateWrites } } = this.options;
+    if (lateWrites === undefined) return undefined;
     return {
       rewindCount: () => this.backlog.rewindCount,
       deliveredCounts: () => {

@@ -98,7 +98,8 @@ export class StoredBatch implements TakenBatch {
   }
 
   mayComeAgain(): boolean {
-    return !this.#isKept && (this.#isHeld || !this.size.log.isCurrent(this.size));
+    const isFreed = this.options.records.buffer.provisional.freesHeldRuns && !this.isReplay;
+    return !this.#isKept && ((this.#isHeld && !isFreed) || !this.size.log.isCurrent(this.size));
   }
 
   keep(receipts: readonly Receipt[]): void {

@@ -110,7 +110,7 @@ export class LateWrites {
     if (rest.length === 0 || !mayAnnotate()) return;
     const packed = rest.map(({ run }) => {
       buffer.keep(run, run.count);
-      return toItems(run, freezePosition(run));
+      return toItems(run, run.freezePosition());
     });
     // A stored record counts when the offset passes it, also by a commit whose outcome is unknown.
     const uncounted = [...new Set(rest.map(({ partition }) => partition))]
@@ -166,7 +166,7 @@ export class LateWrites {
     const isAnnotated = mayAnnotate();
     const notes = new Map<Partition, NoteChange>();
     const packed = due.map(({ partition, run }) => {
-      const bytes = freezePosition(run);
+      const bytes = run.freezePosition();
       if (!isAnnotated) {
         notes.set(partition, positions.toNote(partition, { sequence: run.last, bytes }));
       }
@@ -253,13 +253,6 @@ function setPhase({ provisional }: RecordRun, phase: Provisional["phase"]): void
 
 function hasTypes({ memory }: RecordRun): boolean {
   return memory?.batch.records.parts.shapeAt !== undefined;
-}
-
-/** The function that computes it keeps the whole batch. */
-function freezePosition(run: RecordRun): Uint8Array {
-  const bytes = (run.sourcePosition as () => Uint8Array)();
-  run.sourcePosition = () => bytes;
-  return bytes;
 }
 
 /** Until now they were estimates, but they limit the requests between nodes. */

@@ -25,7 +25,7 @@ import type { LateWrites } from "./late_writes.ts";
 
 export type ReadIntakeOptions = NodeParts & {
   readonly intake: Intake;
-  readonly lateWrites: LateWrites;
+  readonly lateWrites: LateWrites | undefined;
   readonly positions: SourcePositions;
   readonly audiences: Audiences;
   readonly repair: StoreRepair;
@@ -101,8 +101,8 @@ export class ReadIntake {
         1 + Math.floor(records.bytes * run.count / records.length),
       );
       if (partition.hasEarlierOwners) partition.vouch(partition.committedOffset, run.last);
-      lateWrites.watch();
-      if (storesFirst) void lateWrites.secure(run);
+      lateWrites?.watch();
+      if (storesFirst) void lateWrites?.secure(run);
       else onRecords(partition, pipelineIds);
       from = to;
     }
@@ -136,7 +136,8 @@ export class ReadIntake {
 
   /** The number of records that fit now. If none does, it asks for room. */
   #findRoom({ sourceId, numbered }: Partition, pipelineIds: readonly string[]): number {
-    const { buffer, onFull } = this.options;
+    const { buffer, store, lateWrites, onFull } = this.options;
+    if (!lateWrites && store.deadLetterBytes >= RECORD_LIMITS.unreportedLetterBytes) return 0;
     const lacksMemory = buffer.provisional.bytes >= RECORD_LIMITS.unstoredBytes ||
       buffer.provisional.bytesOf(sourceId) >= RECORD_LIMITS.unstoredSourceBytes ||
       buffer.provisional.totalBytesOf(sourceId) >= RECORD_LIMITS.unstoredHeldBytes;

@@ -212,7 +212,7 @@ export class RunningSource {
     this.#abort.abort();
     for (const run of this.#runs.values()) run.stop();
     const { records, sourceId } = this.#options;
-    void records.lateWrites.secureAll(({ partition }) => partition.sourceId === sourceId);
+    void records.lateWrites?.secureAll(({ partition }) => partition.sourceId === sourceId);
     await this.#update;
     await Promise.all([...this.#runs.values()].map(({ ended }) => ended));
     records.sourceNotices.delete(sourceId);

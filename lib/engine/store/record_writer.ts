@@ -47,8 +47,8 @@ export type RecordWriterOptions = {
   readonly lastDeadLetter?: number;
   /** Resolves when the node may make dead letters; with false if it stops before. */
   readonly whenStarted?: () => Promise<boolean> | true;
-  /** See `LateWrites.secure`. */
-  readonly secure: (run: RecordRun) => Promise<boolean>;
+  /** See `LateWrites.secure`. Returns undefined on a node without late writes. */
+  readonly secure: (run: RecordRun) => Promise<boolean> | undefined;
   /** Whether all nodes know annotations. */
   readonly mayAnnotate: () => boolean;
   /** See `RecordRepair.repair`. */
@@ -201,9 +201,9 @@ export class RecordWriter {
   #whenSecured({ log, parts }: Slice, hasDeadLetters: boolean): Promise<boolean> | undefined {
     const last = hasDeadLetters ? parts.findLast(({ run }) => run.provisional) : undefined;
     const earlier = this.#securing.get(log);
-    if (last === undefined && earlier === undefined) return undefined;
-    const secured = Promise.all([earlier, last && this.#options.secure(last.run)])
-      .then((results) => !results.includes(false));
+    const own = last && this.#options.secure(last.run);
+    if (own === undefined && earlier === undefined) return undefined;
+    const secured = Promise.all([earlier, own]).then((results) => !results.includes(false));
     this.#securing.set(log, secured);
     void secured.then(() => this.#securing.get(log) === secured && this.#securing.delete(log));
     return secured;

@@ -8,7 +8,7 @@ export type AllowedFolders = {
   /** Steps may use the files below these folders. */
   readonly folders: readonly string[];
   /** Steps may not use the files below this folder, even if it is below another. */
-  readonly dataDir: string;
+  readonly dataDir: string | undefined;
   /** The folder of `--pipelines`. Steps may use its files, except for the manifests. */
   readonly pipelinesDir?: string;
   /** Files with settings or credentials of the node. */
@@ -19,7 +19,7 @@ export type AllowedFolders = {
 
 /** Where the paths of `AllowedFolders` lead now. */
 type Destinations = {
-  readonly dataDir: string;
+  readonly dataDir: string | undefined;
   readonly pipelinesDir: string | undefined;
   readonly folders: readonly string[];
   readonly credentials: readonly string[];
@@ -62,7 +62,7 @@ export class AllowedFiles implements FileAccess {
   async #findOwn(): Promise<Destinations> {
     const { allowed } = this;
     const [dataDir, pipelinesDir, folders, credentials] = await Promise.all([
-      destinationOf(allowed.dataDir),
+      allowed.dataDir ? destinationOf(allowed.dataDir) : undefined,
       allowed.pipelinesDir ? destinationOf(allowed.pipelinesDir) : undefined,
       Promise.all(allowed.folders.map(destinationOf)),
       Promise.all((allowed.credentials ?? []).map(destinationOf)),
@@ -73,7 +73,7 @@ export class AllowedFiles implements FileAccess {
   #checkPlace(real: string, own: Destinations): string | undefined {
     const { folders } = this.allowed;
     if (isBelow(real, "/proc")) return "is in /proc, which steps may not use";
-    if (isBelow(real, own.dataDir)) {
+    if (own.dataDir !== undefined && isBelow(real, own.dataDir)) {
       return "is in the data directory, which steps may not use";
     }
     if (own.folders.some((folder) => isBelow(real, folder))) return undefined;

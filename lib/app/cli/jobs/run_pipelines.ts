@@ -5,6 +5,7 @@ import { type Config, formatConfigErrors, resolveConfig } from "../../../base/co
 import { openNodeCredentials } from "../../../base/credentials/mod.ts";
 import type { CompiledPipeline } from "../../../model/manifest/mod.ts";
 import {
+  createJobMemory,
   dismissVanished,
   findRejectsConflict,
   findReplaceConflict,
@@ -70,15 +71,13 @@ export async function runPipelines(
     wording,
   );
   const input = inputOf(invocation, specs, rejects, report);
-  const dataDir = invocation.dataDir ?? await Deno.makeTempDir({ prefix: "conveyor-once-" });
-  const keepsPositions = invocation.dataDir !== undefined;
   const failure = Promise.withResolvers<never>();
   using signals = listenForSignals(io, () => failure.reject(new FatalError("stopped at once")));
   try {
     const options: JobOptions = {
       pipelines,
       input,
-      dataDir,
+      storage: invocation.dataDir ?? await createJobMemory(),
       config,
       timeoutMs,
       clock,
@@ -86,14 +85,13 @@ export async function runPipelines(
       listener: report,
       signal: signals.signal,
       onFatal: failure.reject,
-      keepsPositions,
       certificates: credentials.tls.grpc,
     };
     const result = await Promise.race([failure.promise, runJob(options)]);
     report.end();
     printOutcome(result, specs, invocation, io, canContinue);
     if (result.kind === "interrupted") return signals.signal.reason as number;
-    if (keepsPositions) {
+    if (invocation.dataDir !== undefined) {
       await Promise.race([failure.promise, dismissVanished(options, result.vanished)]);
     }
     if (result.kind === "failed") return EXIT.failure;
@@ -105,7 +103,6 @@ export async function runPipelines(
     throw error instanceof FatalError ? new CommandError(error.message) : error;
   } finally {
     credentials.stop();
-    if (invocation.dataDir === undefined) await Deno.remove(dataDir, { recursive: true });
   }
 }
 

@@ -31,13 +31,13 @@ const MAX_PARTS = 255;
  */
 export class KvLogStore implements LogStore {
   readonly #kv: Deno.Kv;
-  readonly #markFile: LogMarkFile;
+  readonly #markFile: LogMarkFile | undefined;
   readonly #format: DirectoryFormat;
   #table = new EntryTable(EMPTY_LOG);
   #hardState: HardState = { term: 0, votedFor: undefined };
 
-  /** `markFile` records every write outside the database, to detect data loss. */
-  constructor(kv: Deno.Kv, markFile: LogMarkFile, format: DirectoryFormat = () => FORMAT) {
+  /** `markFile` records every write outside the database, to detect data loss on a disk. */
+  constructor(kv: Deno.Kv, markFile?: LogMarkFile, format: DirectoryFormat = () => FORMAT) {
     this.#format = format;
     this.#kv = kv;
     this.#markFile = markFile;
@@ -50,13 +50,13 @@ export class KvLogStore implements LogStore {
     const termRuns = await this.#scan(visit);
     this.#hardState = await this.#recoverHardState(termRuns.at(-1)?.term ?? base.term);
     const { lastIndex } = this.#table;
-    this.#markFile.verify(lastIndex, (at) => this.#table.checksumAt(at), this.#hardState);
+    this.#markFile?.verify(lastIndex, (at) => this.#table.checksumAt(at), this.#hardState);
     return {
       hardState: this.#hardState,
       base: { index: base.index, term: base.term },
       termRuns,
       lastIndex,
-      commitIndex: this.#markFile.commitIndex,
+      commitIndex: this.#markFile?.commitIndex ?? 0,
     };
   }
 
@@ -99,7 +99,7 @@ export class KvLogStore implements LogStore {
         if (term > last.term || runs.length === 0) runs.push({ index, term });
         last = { index, term, checksum };
         this.#table.push({ checksum, term, parts: index === first ? parts.length : 0 });
-        visit(entry, index <= this.#markFile.commitIndex);
+        visit(entry, index <= (this.#markFile?.commitIndex ?? 0));
       }
     }
     return runs;
@@ -159,7 +159,7 @@ export class KvLogStore implements LogStore {
     await batch.commit();
     if (hardState !== undefined) this.#hardState = hardState;
     const { lastIndex } = this.#table;
-    this.#markFile.write({
+    this.#markFile?.write({
       index: lastIndex,
       checksum: this.#table.at(lastIndex).checksum,
       commitIndex: Math.min(commitIndex, lastIndex),
@@ -190,7 +190,7 @@ export class KvLogStore implements LogStore {
   async #truncateFrom(index: LogIndex): Promise<void> {
     await this.#splitBefore(index);
     const { checksum } = this.#table.at(index - 1);
-    this.#markFile.writeDurably({ index: index - 1, checksum, hardState: this.#hardState });
+    this.#markFile?.writeDurably({ index: index - 1, checksum, hardState: this.#hardState });
     const batch = new KvBatch(this.#kv);
     for (let at = this.#table.lastIndex; at >= index; at--) {
       const { parts } = this.#table.at(at);
@@ -275,7 +275,7 @@ export class KvLogStore implements LogStore {
       .commit();
     this.#hardState = hardState;
     this.#table = new EntryTable(next);
-    this.#markFile.writeDurably({ index: base.index, checksum: 0, hardState });
+    this.#markFile?.writeDurably({ index: base.index, checksum: 0, hardState });
   }
 }
 

@@ -64,8 +64,8 @@ export type KvRecordOptions = {
   /** Opens the database. Also called by every repair. */
   readonly open: () => Promise<Deno.Kv>;
   readonly hasDiskSpace: (use: DiskUse, bytes: number) => boolean;
-  /** The store does not close it. */
-  readonly mark: Pick<RecordMarkFile, "verify" | "write">;
+  /** Detects data loss on a disk. The store does not close it. */
+  readonly mark?: Pick<RecordMarkFile, "verify" | "write">;
 };
 
 /**
@@ -122,7 +122,7 @@ export class KvRecordStore implements RecordStore {
     await recoverJournal(this.#kv);
     this.#nextBlockId = await getNumber(this.#kv, "next", this.#nextBlockId);
     this.#writeCount = await getNumber(this.#kv, "writes", 0);
-    this.#options.mark.verify(this.#writeCount);
+    this.#options.mark?.verify(this.#writeCount);
     await this.#recoverNotes(visitor);
     await this.#recoverBlocks(visitor);
     const batch = new KvBatch(this.#kv);
@@ -251,7 +251,8 @@ export class KvRecordStore implements RecordStore {
     await batch.addEach(payloads);
     const count = putNumber("writes", this.#writeCount + 1);
     await commitAtomically(batch, [...this.#undo, ...others, count]);
-    this.#options.mark.write(++this.#writeCount);
+    this.#writeCount++;
+    this.#options.mark?.write(this.#writeCount);
     this.#undo = [];
     this.#uncertainDeadLetters = [];
     this.#uncertainBlocks.clear();
