@@ -40,6 +40,7 @@ export class TestNode {
   clock: Clock = systemClock;
   timers: Timers = systemTimers;
   makesCopies = true;
+  hasLateWrites = true;
   /** Small enough for tests to fill it. */
   bufferSettings = { maxTotalRecords: 1_000, maxPerStage: 100, backpressureThreshold: 0.8 };
 
@@ -59,6 +60,7 @@ export class TestNode {
     this.router = await RecordRouter.start({
       settings: this.bufferSettings,
       makesCopies: this.makesCopies,
+      hasLateWrites: this.hasLateWrites,
       nodeId: this.id,
       plane: this.plane,
       store: this.store,

@@ -141,8 +141,11 @@ export class ReadIntake {
     const lacksMemory = buffer.provisional.bytes >= RECORD_LIMITS.unstoredBytes ||
       buffer.provisional.bytesOf(sourceId) >= RECORD_LIMITS.unstoredSourceBytes ||
       buffer.provisional.totalBytesOf(sourceId) >= RECORD_LIMITS.unstoredHeldBytes;
-    // Each partition can have one batch.
-    if (lacksMemory && numbered.last?.run.provisional !== undefined) return 0;
+    // Each partition can have one batch, if a late write frees its memory again. Otherwise each source can.
+    const hasBatch = lateWrites
+      ? numbered.last?.run.provisional
+      : buffer.provisional.bytesOf(sourceId);
+    if (lacksMemory && hasBatch) return 0;
     const room = buffer.freeCapacity(pipelineIds);
     if (room === 0) onFull(pipelineIds);
     return room;
