@@ -260,7 +260,7 @@ class KafkaSink implements Step {
       new EvaluationContext(record, nowMs, this.#warn ??= warnOnce(this.context.status)),
     );
     const key = keyJson === undefined ? ownKey : toKey(keyJson);
-    const isTombstone = this.options.tombstones && record.metadata.get("op") === "delete";
+    const isTombstone = this.options.tombstones && record.change.op === "delete";
     if (isTombstone && !key) {
       throw new RecordError("a tombstone needs a key; give the table a primary key, or set key");
     }

@@ -7,6 +7,7 @@
  * Never: converts a record into a form that nothing asks for, or changes a field that was not edited.
  */
 export * from "./annotation.ts";
+export type { Change, ChangeOp } from "./change.ts";
 export * from "./delivery_id.ts";
 export { type Origin, ReadBatch, withMetadata } from "./envelope.ts";
 export { FaultSearch } from "./fault_search.ts";

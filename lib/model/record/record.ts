@@ -17,6 +17,7 @@ import { findPlain } from "./json/scan.ts";
 import type { Shape } from "./shape.ts";
 import { ERROR } from "./source_error.ts";
 import { findTimeMs, writeTimestamp } from "./timestamp.ts";
+import { Change } from "./change.ts";
 
 const SLASH = 0x2f;
 const ERROR_METADATA = Buffer.from(ERROR);
@@ -164,10 +165,13 @@ export class StepRecord implements ConditionRecord {
     return this.#envelope.metadata;
   }
 
-  /** Equal for the changes of one transaction of a database; undefined for other records. */
+  get change(): Change {
+    return new Change(this.metadata);
+  }
+
+  /** The dispatch core keeps the records with the same value in one call. */
   get transaction(): string | undefined {
-    const { metadata } = this;
-    return metadata.has("commit_time") ? metadata.get("lsn") : undefined;
+    return this.change.transaction;
   }
 
   get eventTime(): Timestamp | undefined {

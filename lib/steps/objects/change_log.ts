@@ -31,17 +31,16 @@ export class ChangeLog {
       if (object.get(name) === undefined) continue;
       throw new RecordError(`the payload has the field ${name}, which changes writes; rename it`);
     }
-    const { metadata } = record;
-    const isPartial = metadata.get("unchanged") !== undefined;
-    const unchanged = isPartial ? findUnchanged(record, inPath) : [];
-    object.set("_op", JSON.stringify(metadata.get("op") ?? "insert"));
+    const { change } = record;
+    const unchanged = change.unchanged === undefined ? [] : findUnchanged(record, inPath);
+    object.set("_op", JSON.stringify(change.opName ?? "insert"));
     object.set("_sequence", `${record.sequenceNumber}`);
     object.set("_unchanged", JSON.stringify(unchanged));
   }
 
   /** Warns if two tables have the same target. */
-  checkTable(target: string, { metadata }: StepRecord, status: StepStatus): void {
-    const name = `${metadata.get("schema")}.${metadata.get("table")}`;
+  checkTable(target: string, { change }: StepRecord, status: StepStatus): void {
+    const name = `${change.schema}.${change.table}`;
     const first = this.#tables.get(target).name ??= name;
     if (first === name) return;
     status.report({
@@ -56,7 +55,7 @@ export class ChangeLog {
 
 /** The shape has the names that a transform has given the columns. */
 function findUnchanged(record: StepRecord, inPath: readonly string[]): string[] {
-  const listed = parseJson(record.metadata.get("unchanged"));
+  const listed = parseJson(record.change.unchanged);
   const names = new Set([
     ...Array.isArray(listed) ? listed.map(String) : [],
     ...record.shape?.fields.map(({ name }) => name) ?? [],
@@ -74,19 +73,15 @@ function findUnchanged(record: StepRecord, inPath: readonly string[]): string[] 
 /** For a sink without `changes`, whose format has no absent values. */
 export function warnOfUnchanged(records: RecordList, status: StepStatus): void {
   const isChange = (position: number): boolean =>
-    (records.at(position).metadata.get("op") ?? "read") !== "read";
+    (records.at(position).change.op ?? "read") !== "read";
   // Other batches are not searched, since that costs time for each record.
   if (records.length === 0 || !(isChange(0) || isChange(records.length - 1))) return;
-  for (const { metadata } of records) {
-    const unchanged = metadata.get("unchanged");
+  for (const { change: { table, unchanged } } of records) {
     if (unchanged === undefined) continue;
     return void status.report({
       kind: "warning",
       key: "unchanged",
-      text:
-        `an update of table ${
-          metadata.get("table")
-        } lacks the large values of ${unchanged}, which ` +
+      text: `an update of table ${table} lacks the large values of ${unchanged}, which ` +
         "did not change and are written as null; set changes: true, or give the table replica " +
         "identity full",
       options: [["changes", "true"]],

@@ -12,13 +12,12 @@ export function filterChanges(where: Condition, context: TransformContext<"rows"
   /** Updates that lack values. Neither can the condition judge them, nor the sink insert them. */
   const partial: StepRecord[] = [];
   return transformEach(context, (record, _, values) => {
-    const { metadata, key, shape } = record;
-    const op = metadata.get("op");
+    const { change: { op, unchanged }, key, shape } = record;
     // Without a key, a delete has the whole row, and the sink has that only if it passes.
     if (op === "truncate" || (op === "delete" && key.length > 0) || isTombstone(record)) {
       return [record];
     }
-    const isPartial = metadata.get("unchanged") !== undefined;
+    const isPartial = unchanged !== undefined;
     if (isPartial) partial.push(record);
     try {
       if (where(values)) return [record];
@@ -40,10 +39,7 @@ function toDelete(record: StepRecord): StepRecord {
   const { shape, object } = record;
   const fields = shape?.key.map((name) => `${quoteString(name)}:${object.get(name) ?? "null"}`);
   const kept = fields?.length ? record.withPayload(`{${fields.join()}}`) : record;
-  const metadata = new Map(record.metadata).set("op", "delete");
-  metadata.delete("old");
-  metadata.delete("unchanged");
-  const output = kept.withBytes(withMetadata(kept.bytes, metadata));
+  const output = kept.withBytes(withMetadata(kept.bytes, record.change.toDeleteMetadata()));
   output.adoptShape(shape);
   return output;
 }
@@ -54,9 +50,9 @@ async function readAgain(
   signal: AbortSignal,
 ): Promise<void> {
   for (const [sourceId, some] of Map.groupBy(records, (it) => it.sourceId)) {
-    const requests = some.map(({ metadata, key }) => ({
-      schema: metadata.get("schema") ?? "",
-      name: metadata.get("table") ?? "",
+    const requests = some.map(({ change, key }) => ({
+      schema: change.schema ?? "",
+      name: change.table ?? "",
       keys: [Buffer.from(key).toString()],
     }));
     await mirrors?.request(sourceId, requests, signal).catch((error: unknown) => {

@@ -101,7 +101,7 @@ function valueOf({ record }: Unencoded): Value {
 /** An update lacks the large values that did not change. Their default would erase them in a copy. */
 function checkComplete(record: StepRecord, json: string, type: FieldType): void {
   const { shape } = record;
-  if (!shape || type.kind !== "object" || record.metadata.get("op") !== "update") return;
+  if (!shape || type.kind !== "object" || record.change.op !== "update") return;
   const present = new Set(membersOf(json)?.map(({ key }) => key));
   const absent = shape.fields.find(({ name, isDerived }) =>
     !isDerived && !present.has(name) && type.fields.some((it) => it.name === name)

@@ -119,7 +119,7 @@ function planPart(
   const columnsOf = (row: Row) => withLiterals(shape.columnsOf(row), row);
   if (op === "truncate") {
     // Readers with an older snapshot would see a truncated table as empty.
-    const isRefilled = rows[0].isChange && !rows[0].record.metadata.has("commit_time");
+    const isRefilled = rows[0].isChange && rows[0].record.transaction === undefined;
     const command = canTruncate && !isEmpty && !isRefilled ? "truncate" : "delete from";
     const name = `${isOnly ? "only " : ""}${quoteTable(table)}`;
     const text = `${command} ${name}${isEmpty ? " where false" : ""}`;

@@ -10,10 +10,11 @@ import type {
   Transaction,
 } from "./change_log.ts";
 import type { LogLag } from "./log_lag.ts";
-import { ChangeMetadata, type Details, type Op } from "./metadata.ts";
+import { ChangeMetadata, type Details } from "./metadata.ts";
 import type { LoggedTable, LogPosition, Tuple } from "./ports.ts";
 import { ALTERED } from "./rereads.ts";
 import type { Review, ReviewPorts } from "./review.ts";
+import type { ChangeOp } from "../../../model/record/mod.ts";
 
 export type EmitterPorts<T extends LoggedTable, P extends LogPosition> = ReviewPorts<T, P> & {
   readonly review: Review<T, P>;
@@ -24,7 +25,7 @@ export type EmitterPorts<T extends LoggedTable, P extends LogPosition> = ReviewP
 
 /** A record of an operation, apart from what all those of its transaction share. */
 type Output<T> = {
-  readonly op: Op;
+  readonly op: ChangeOp;
   readonly relation: Relation<T>;
   readonly row: Tuple;
   /** Those of `row` that the payload has; all by default. */

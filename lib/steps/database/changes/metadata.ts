@@ -1,6 +1,6 @@
 import type { LoggedTable } from "./ports.ts";
+import type { ChangeOp } from "../../../model/record/mod.ts";
 
-export type Op = "read" | "insert" | "update" | "delete" | "truncate";
 export type Details = {
   readonly lsn: string;
   readonly commitTime?: string;
@@ -12,7 +12,7 @@ export type Details = {
 /** The metadata of a change. A `Map` for each would be larger than most rows. */
 export class ChangeMetadata implements ReadonlyMap<string, string> {
   constructor(
-    private readonly op: Op,
+    private readonly op: ChangeOp,
     private readonly table: LoggedTable,
     private readonly details: Details,
   ) {}

@@ -91,7 +91,7 @@ export function* toRows(
       if (error !== undefined) throw new RecordError(error);
     }
     const { layout } = object;
-    const isChange = deletes && (shape?.table !== undefined || record.metadata.has("lsn"));
+    const isChange = deletes && (shape?.table !== undefined || record.change.lsn !== undefined);
     if (isChange) transactions[index] = record.transaction;
     const isLike = last?.names === names && last.op === op && last.shape === shape &&
       last.layout === layout && last.isChange === isChange;
@@ -176,7 +176,7 @@ function tableFinder(
 }
 
 function operationOf(record: StepRecord): Row["op"] {
-  const op = record.metadata.get("op");
+  const { op } = record.change;
   if (op === "delete" || op === "truncate") return op;
   return isTombstone(record) ? "delete" : "upsert";
 }

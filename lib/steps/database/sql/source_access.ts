@@ -94,9 +94,7 @@ export class SourceAccess {
   ): Promise<void> {
     for (const [sourceId, some] of Map.groupBy(rows, ({ record }) => record.sourceId)) {
       const requests = some.map((row): ReadRequest => {
-        const { metadata } = row.record;
-        const schema = metadata.get("schema") ?? "";
-        const name = metadata.get("table") ?? "";
+        const { schema = "", table: name = "" } = row.record.change;
         return { schema, name, keys: isForTable(row) ? undefined : [keyOf(row)] };
       });
       await this.context.mirrors?.request(sourceId, requests, signal);
@@ -106,8 +104,8 @@ export class SourceAccess {
   /** The source can write a value in two ways. A row that comes back as it was must not be asked for again. */
   #isAnswer(row: Row, values: string): boolean {
     const asked = this.#asked.get(idOf(row));
-    const { metadata, eventTimeMs = Infinity } = row.record;
-    return asked?.values === values && metadata.get("op") === "read" && eventTimeMs >= asked.atMs;
+    const { change, eventTimeMs = Infinity } = row.record;
+    return asked?.values === values && change.op === "read" && eventTimeMs >= asked.atMs;
   }
 }
 

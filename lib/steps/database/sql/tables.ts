@@ -173,7 +173,7 @@ class Preparation<C extends Column> {
     const [{ record, op }] = this.rows;
     const earlier = notes.filter((it) => it.name !== name && hasEarlierName(it, shape));
     const wasFilled = note !== undefined || earlier.length > 0 ||
-      record.metadata.get("op") !== "read";
+      record.change.op !== "read";
     if (this.#table.columns.length === 0) note = await this.#followRename(earlier[0]);
     for (const it of note?.name === earlier[0]?.name ? [] : earlier) {
       // Other tables of a template can still follow.

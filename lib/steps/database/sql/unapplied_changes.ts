@@ -6,11 +6,11 @@ import type { Rows } from "./rows.ts";
 export function countIgnoredDeletes({ rows, results }: Rows, status: StepStatus): void {
   let count = 0;
   // Reading the metadata of each row would slow down plain loads.
-  const hasChanges = rows.find((it) => it !== undefined)?.record.metadata.has("op");
+  const hasChanges = rows.find((it) => it !== undefined)?.record.change.op !== undefined;
   for (const row of rows) {
     if (row === undefined || (!hasChanges && row.shape?.table === undefined)) continue;
     const isDone = results[row.index]?.kind === "done";
-    if (isDone && row.record.metadata.get("op") === "delete") count++;
+    if (isDone && row.record.change.op === "delete") count++;
   }
   const text = "not applied, so the table has rows that the source has lost; set " +
     "`deletes: true` and run `reread`, or drop deletes with a `filter` to keep the rows";
