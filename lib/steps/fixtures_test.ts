@@ -205,7 +205,8 @@ export class SourceRun {
       await onPush?.();
       this.records.push(...records);
     };
-    this.finished = source.run(partition, from, push, this.#controller.signal, progress)
+    const { signal } = this.#controller;
+    this.finished = source.run({ partition, from, push, signal, progress })
       .catch((error: unknown) => void (this.error = error));
   }
 

@@ -10,6 +10,15 @@ import type { SourceRecord, SourceRecords } from "../model/record/mod.ts";
  */
 export type InputKind = "stable" | "rereadable" | "transient";
 
+export type PartitionRead = {
+  readonly partition: number;
+  /** The source continues after this point. Without one, it starts at the beginning. */
+  readonly from: ResumePoint | undefined;
+  readonly push: Push;
+  readonly signal: AbortSignal;
+  readonly progress?: Progress | undefined;
+};
+
 /** The number of the last record that the node has stored or committed, and the position after that record. */
 export type ResumePoint = Pick<SourceRecord, "sequence" | "position">;
 

@@ -7,7 +7,7 @@ import type { RecordList, StepRecord, StepResult } from "../model/record/mod.ts"
 import type * as capabilities from "./capabilities/capabilities.ts";
 import type { FullContext } from "./context.ts";
 import type { ConfiguredStep, Feature, Finding, Written } from "./options/written.ts";
-import type { InputKind, Progress, Push, ResumePoint } from "./source_run.ts";
+import type { InputKind, PartitionRead } from "./source_run.ts";
 
 export { DONE, rejected, type SourceRecord, type StepResult } from "../model/record/mod.ts";
 export type * from "./capabilities/capabilities.ts";
@@ -85,17 +85,8 @@ export type StepKind = SourceKind | TransformKind | SinkKind;
 
 /** The source of one stage on one node. After a method has thrown, the engine creates a new source. */
 export interface SourceStep {
-  /**
-   * Reads a partition after `from`, or from its beginning. Returns when `signal` is aborted or when there is
-   * nothing more to read.
-   */
-  run(
-    partition: number,
-    from: ResumePoint | undefined,
-    push: Push,
-    signal: AbortSignal,
-    progress?: Progress,
-  ): Promise<void>;
+  /** Reads one partition. Returns when its signal is aborted, or when there is nothing more to read. */
+  run(read: PartitionRead): Promise<void>;
   /** Returns the numbers of the partitions; a later call can return more. By default there is only partition 0. */
   partitions?(signal: AbortSignal): Promise<readonly number[]>;
 }

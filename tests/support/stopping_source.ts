@@ -48,7 +48,8 @@ export class StoppingSource {
         mark: (position) =>
           points.set(number, { sequence: points.get(number)?.sequence ?? 0n, position }),
       };
-      await source.run(number, points.get(number), push, abort.signal, progress);
+      const from = points.get(number);
+      await source.run({ partition: number, from, push, signal: abort.signal, progress });
     }
     return reports;
   }

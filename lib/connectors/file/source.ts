@@ -30,6 +30,7 @@ import { readStandardInput } from "./read_standard_input.ts";
 import { isStandardInput } from "../../steps/files/standard_input.ts";
 import {
   endsWithInput,
+  type PartitionRead,
   PermanentError,
   type SourceContext,
   type SourceEdit,
@@ -263,9 +264,7 @@ class FileSource implements SourceStep {
     return gone;
   }
 
-  async run(
-    ...[partition, from, push, signal, progress]: Parameters<SourceStep["run"]>
-  ): Promise<void> {
+  async run({ partition, from, push, signal, progress }: PartitionRead): Promise<void> {
     const { options, context } = this;
     const { standardInput } = context.mode.job ?? {};
     if (isStandardInput(options.path) && standardInput !== undefined) {

@@ -49,7 +49,7 @@ with the next number.`,
   input: () => "stable",
   exactlyOnce: { since: () => 4, rewind: ({ position }, sequence) => ({ sequence, position }) },
   create: (options, context) => ({
-    async run(_partition, from, push, signal) {
+    async run({ from, push, signal }) {
       checkPosition(from, NO_BYTES, context);
       const { rate, count = Infinity } = options;
       const first = Number(from?.sequence ?? 0n) + 1;

@@ -41,6 +41,7 @@ Deno.test("records come at the rate, also after a pause", async () => {
 Deno.test("the offset of another kind of source is reported, and skips no records", async () => {
   const source = openSource(GENERATE, { count: 3 }, testContext());
   const from = { sequence: 7n, position: Uint8Array.of(1) };
-  const running = source.run(0, from, () => Promise.resolve(), new AbortController().signal);
+  const { signal } = new AbortController();
+  const running = source.run({ partition: 0, from, push: () => Promise.resolve(), signal });
   await assert.rejects(running, /"offsets delete orders\/stage"$/);
 });

@@ -118,7 +118,7 @@ A request waits until there is room for all its records. Only one that could nev
     },
   },
   create: (options, context) => ({
-    async run(_partition, _from, push, signal) {
+    async run({ push, signal }) {
       const { http, pipelineId, clock } = context;
       const refusals = new Refusals(context);
       const notices = noticesFor(context.status, "a request");

@@ -130,7 +130,12 @@ Deno.test("the response counts the records that were repeats", async () => {
   const posts = new TestRoutes();
   const controller = new AbortController();
   const running = openSource(HTTP_SOURCE, {}, testContext({ http: posts }))
-    .run(0, undefined, () => Promise.resolve({ duplicateCount: 2 }), controller.signal);
+    .run({
+      partition: 0,
+      from: undefined,
+      push: () => Promise.resolve({ duplicateCount: 2 }),
+      signal: controller.signal,
+    });
   const handler = await until("the path is added", () => posts.handlers.get("/push/orders"));
   const { body } = await handler({
     headers: {},

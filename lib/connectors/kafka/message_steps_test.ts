@@ -219,7 +219,12 @@ export async function testMessages(
     const { signal } = new AbortController();
     const records: SourceRecord[] = [];
     const run = (from?: ResumePoint, stop = signal) =>
-      source.run(0, from, (pushed) => Promise.resolve(void records.push(...pushed)), stop);
+      source.run({
+        partition: 0,
+        from,
+        push: (pushed) => Promise.resolve(void records.push(...pushed)),
+        signal: stop,
+      });
     const failed = assert.rejects(run());
     await until("the messages are read", () => records.at(4));
     await admin.deleteTopics({ topics: ["again"] });

@@ -13,7 +13,12 @@ import { withoutNext } from "./position.ts";
 import { blockOf, firstNumbers, locate } from "./topics.ts";
 import { READING, REGISTRY_META } from "./registry/options.ts";
 import { SkippedFields } from "./registry/skipped_fields.ts";
-import { PermanentError, type SourceContext, type SourceStep } from "../../steps/step.ts";
+import {
+  type PartitionRead,
+  PermanentError,
+  type SourceContext,
+  type SourceStep,
+} from "../../steps/step.ts";
 import { KAFKA_LIMITS } from "./limits.ts";
 
 const OPTIONS = z.strictObject({
@@ -127,9 +132,7 @@ class KafkaSource implements SourceStep {
     });
   }
 
-  async run(
-    ...[number, from, push, signal, progress]: Parameters<SourceStep["run"]>
-  ): Promise<void> {
+  async run({ partition: number, from, push, signal, progress }: PartitionRead): Promise<void> {
     const { options, context } = this;
     const found = options.topic === undefined
       ? locate(this.#firstNumbers(), number)

@@ -24,14 +24,13 @@ export function openChanges(
     });
   };
   return {
-    run: (_partition, from, push, stop, progress) =>
+    run: (read) =>
       withDatabase((database) =>
         readChanges(
           (run, cursor: LogPorts["cursor"]) =>
             new MysqlLog({ options, names, database, run, cursor }),
           options,
-          from,
-          { push, progress, context, signal: stop },
+          { ...read, context },
         )
       ),
     withOrigin: (signal, task) =>

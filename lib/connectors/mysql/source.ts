@@ -28,6 +28,8 @@ ${URL_DETAILS}`,
   check: (written) => [...checkOptions(written), ...checkInput(written)],
   whyJobOnly: whyNotPolled,
   input: () => "rereadable",
-  create: async (options, context) =>
-    (await import("./open_source.ts")).openSource(options, context),
+  create: (options, context) => ({
+    run: async (read) =>
+      (await import("./read_tables.ts")).readTables(options, { ...read, context }),
+  }),
 });

@@ -87,5 +87,5 @@ dropped. With \`publication\`, the default and the patterns select among its tab
   input: () => "rereadable",
   changes: true,
   create: async (options, context) =>
-    new (await import("./open_changes_source.ts")).ChangesSource(options, context),
+    (await import("./open_changes_source.ts")).openChanges(options, context),
 });

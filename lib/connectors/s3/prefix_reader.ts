@@ -11,7 +11,7 @@ import { PathColumns } from "../../steps/formats/path_columns.ts";
 import { type InputFile, InputTables } from "../../steps/formats/typing/input_tables.ts";
 import { hasTyping } from "../../steps/formats/typing/typing.ts";
 import { keepsNotices } from "../../steps/stage_notices.ts";
-import { PermanentError, type Progress, type Push, type SourceContext } from "../../steps/step.ts";
+import { type PartitionRead, PermanentError, type SourceContext } from "../../steps/step.ts";
 import type { Bucket, Listed } from "./bucket.ts";
 import { ObjectError } from "./errors.ts";
 import {
@@ -40,11 +40,8 @@ export type PrefixOptions = Omit<ReadOptions, "name"> & {
   readonly intervalMs: Millis | undefined;
 };
 
-export type PrefixRun = {
+export type PrefixRun = PartitionRead & {
   readonly context: SourceContext;
-  readonly push: Push;
-  readonly progress: Progress | undefined;
-  readonly signal: AbortSignal;
   /** Above the numbers of all earlier runs. */
   readonly firstNumber: bigint;
 };

@@ -107,7 +107,8 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
   exactlyOnce: { since: () => 5 },
   checkLoop: checkBucketLoop,
   create: (options, context) => ({
-    async run(_partition, from, push, signal, progress) {
+    async run(read) {
+      const { from, signal, progress } = read;
       const { bucket: name, prefix, follow, interval } = options;
       const scope = hash("sha256", `${name}/${prefix}`, "hex").slice(0, 16);
       const position = from?.position.length ? decodePosition(from.position) : undefined;
@@ -124,7 +125,9 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
       context.status.setFinished(0, false);
       try {
         await new PrefixReader(bucket, { ...options, scope, intervalMs }, {
-          ...{ context, push, progress, firstNumber },
+          ...read,
+          context,
+          firstNumber,
           signal: AbortSignal.any([signal, ended.signal]),
         }).read(position);
       } finally {

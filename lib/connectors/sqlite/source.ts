@@ -49,6 +49,8 @@ In a column that the sink has created, long numbers are decimals again, and obje
   check: checkInput,
   whyJobOnly: () => NEEDS_JOB,
   input: () => "rereadable",
-  create: async (options, context) =>
-    (await import("./open_source.ts")).openSource(options, context),
+  create: (options, context) => ({
+    run: async (read) =>
+      (await import("./read_tables.ts")).readTables(options, { ...read, context }),
+  }),
 });

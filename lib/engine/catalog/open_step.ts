@@ -72,7 +72,7 @@ export function openSource(
   return {
     partitions: (signal) =>
       opener.use(async (it) => await it.partitions?.(signal) ?? ONE_PARTITION),
-    async run(partition, from, push, signal, progress) {
+    async run({ partition, from, push, signal, progress }) {
       // A run with new options continues after what the previous one has pushed.
       let point = from;
       const pushAndNote: Push = async (records, ...rest) => {
@@ -91,10 +91,8 @@ export function openSource(
         },
       };
       try {
-        await opener.keepRunning(
-          signal,
-          (source, signal) => source.run(partition, point, pushAndNote, signal, markAndNote),
-        );
+        const read = { partition, push: pushAndNote, progress: markAndNote };
+        await opener.keepRunning(signal, (it, signal) => it.run({ ...read, from: point, signal }));
       } catch (error) {
         // Waits are cancelled by an error.
         if (!signal.aborted) throw error;

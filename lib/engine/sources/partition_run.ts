@@ -125,7 +125,8 @@ export class PartitionRun {
       onProgress();
       return { duplicateCount };
     };
-    await this.options.source.run(this.number, undefined, push, this.#abort.signal);
+    const { signal } = this.#abort;
+    await this.options.source.run({ partition: this.number, from: undefined, push, signal });
   }
 
   async #readOwned(partition: Partition, onProgress: () => void): Promise<void> {
@@ -165,7 +166,7 @@ export class PartitionRun {
     };
     signal.throwIfAborted();
     const from = latest && { sequence, position: unseal(latest.bytes) };
-    await source.run(this.number, from, push, signal, progress);
+    await source.run({ partition: this.number, from, push, signal, progress });
   }
 
   /** For a client that waits for the answer. Returns the number of duplicates. */

@@ -53,7 +53,7 @@ export async function readSample(
   const { signal } = new AbortController();
   try {
     for (const partition of await file.partitions(signal)) {
-      await file.run(partition, undefined, push, signal);
+      await file.run({ partition, from: undefined, push, signal });
     }
   } catch (error) {
     throw failure ?? error;

@@ -75,6 +75,8 @@ class Mirror {
       mode: ON_NODE,
     });
     const run = {
+      partition: 0,
+      from: pipeline.latest,
       context,
       signal,
       push:
@@ -86,7 +88,7 @@ class Mirror {
     };
     const open = openLog.bind(undefined, database, this.seed % 2 === 0);
     this.#isRunning = true;
-    readChanges<Table, Position>(open, OPTIONS, pipeline.latest, run).catch((error: Error) => {
+    readChanges<Table, Position>(open, OPTIONS, run).catch((error: Error) => {
       if (signal.aborted) return;
       this.#isRunning = false;
       if (error.message !== "the connection was lost") this.#bug = error;

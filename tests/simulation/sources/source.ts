@@ -4,9 +4,7 @@ import { sleep } from "../../../lib/base/wait.ts";
 import { source } from "../../../lib/steps/define_step.ts";
 import { baseNumber } from "../../../lib/steps/numbering.ts";
 import type {
-  Progress,
-  Push,
-  ResumePoint,
+  PartitionRead,
   SourceKind,
   SourceRecord,
   SourceStep,
@@ -47,13 +45,7 @@ class Source implements SourceStep {
     return Promise.resolve([...this.input.partitions.keys()]);
   }
 
-  async run(
-    partition: number,
-    from: ResumePoint | undefined,
-    push: Push,
-    signal: AbortSignal,
-    progress?: Progress,
-  ): Promise<void> {
+  async run({ partition, from, push, signal, progress }: PartitionRead): Promise<void> {
     const { input, context: { clock, timers, logger } } = this;
     const isTable = input.plan.input === "table";
     let last = this.readings.at(from?.position);

@@ -1,13 +1,7 @@
 /** The state of `poll` from its start to its stop, and the records and positions that it hands over. */
 import { Buffer } from "node:buffer";
 import { type Millis, NO_BYTES, STEP_LIMITS } from "../../../base/mod.ts";
-import type {
-  Progress,
-  Push,
-  ResumePoint,
-  SourceRecord,
-  StepContext,
-} from "../../../steps/step.ts";
+import type { PartitionRead, ResumePoint, SourceRecord, StepContext } from "../../../steps/step.ts";
 import type { Item } from "./page_content.ts";
 import type { PageCursor } from "./page_request.ts";
 import type { PollOptions } from "./poll_options.ts";
@@ -17,8 +11,6 @@ import { baseNumber } from "../../../steps/numbering.ts";
 import { reportReadAgain } from "../../../steps/read_again.ts";
 
 const EDITED = "the options that select its items have changed";
-
-export type Output = { readonly push: Push; readonly progress: Progress | undefined };
 
 export class PollRun {
   state: PollState;
@@ -33,10 +25,10 @@ export class PollRun {
   constructor(
     private readonly options: PollOptions,
     private readonly context: StepContext,
-    from: ResumePoint | undefined,
-    private readonly output: Output,
+    private readonly read: PartitionRead,
     previous: PollRun | undefined,
   ) {
+    const { from } = read;
     this.#states = new PollStates(options, context);
     const before = previous && previous.#point;
     const continues = before !== undefined && from?.sequence === before.sequence;
@@ -48,7 +40,7 @@ export class PollRun {
     this.state = adopted ?? this.#start;
     if (options.resume && from?.position.length && adopted === undefined) this.report(EDITED);
     this.#point = from;
-    this.#sequence = baseNumber("records", context.clock.wall(), from, output.progress);
+    this.#sequence = baseNumber("records", context.clock.wall(), from, read.progress);
   }
 
   /** Forgets what was read. Only `resume: false`, which asks for that, needs no reason. */
@@ -102,7 +94,7 @@ export class PollRun {
     const flush = async () => {
       const last = records.at(-1);
       if (last === undefined) return;
-      await this.output.push(records);
+      await this.read.push(records);
       this.#point = { sequence: last.sequence, position: last.position };
       [records, bytes] = [[], 0];
     };
@@ -145,7 +137,7 @@ export class PollRun {
     if (this.#checkStorable(state.place)) return;
     const position = this.#states.encode({ ...state, head, scan });
     if (position === undefined || Buffer.compare(position, point.position) === 0) return;
-    this.output.progress?.mark(position);
+    this.read.progress?.mark(position);
     this.#point = { ...point, position };
   }
 }

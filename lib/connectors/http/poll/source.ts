@@ -9,7 +9,7 @@ import { parsePollTemplate } from "./poll_template.ts";
 import { Poller } from "./poller.ts";
 import { checkPath, PAYLOAD } from "../../../steps/options/field_paths.ts";
 import { checkCsvOptions, newerFormat } from "../../../steps/options/format_options.ts";
-import type { Finding, SourceStep, StepContext, Written } from "../../../steps/step.ts";
+import type { Finding, PartitionRead, StepContext, Written } from "../../../steps/step.ts";
 import { POLL_DETAILS } from "./details.ts";
 
 const PAGING = ["next", "cursor", "page", "offset"] as const;
@@ -57,34 +57,28 @@ export const POLL = source({
       return { items: [json], warning };
     },
   },
-  create: (options, context) => new PollSource(options, context),
+  create: (options, context) => ({ run: (read) => poll(options, context, read) }),
 });
 
-class PollSource implements SourceStep {
-  /** Shared with the instances that this one replaces. */
-  readonly #latest: { run?: PollRun };
-
-  constructor(private readonly options: PollOptions, private readonly context: StepContext) {
-    this.#latest = context.keep("latest run", () => ({}));
-  }
-
-  async run(...[_, from, push, signal, progress]: Parameters<SourceStep["run"]>): Promise<void> {
-    const { options, context } = this;
-    // `check` does not see the value of a reference.
-    const [mistake] = checkTemplates({
-      url: options.url,
-      since: options.since,
-      body: options.body,
-    });
-    context.status.report({
-      kind: "warning",
-      key: "template",
-      text: mistake && `${mistake.path}: ${mistake.message}`,
-    });
-    const run = new PollRun(options, context, from, { push, progress }, this.#latest.run);
-    this.#latest.run = run;
-    await new Poller(options, context, run, signal).keepPolling();
-  }
+async function poll(
+  options: PollOptions,
+  context: StepContext,
+  read: PartitionRead,
+): Promise<void> {
+  // `check` does not see the value of a reference.
+  const [mistake] = checkTemplates({
+    url: options.url,
+    since: options.since,
+    body: options.body,
+  });
+  context.status.report({
+    kind: "warning",
+    key: "template",
+    text: mistake && `${mistake.path}: ${mistake.message}`,
+  });
+  const latest = context.keep<{ run?: PollRun }>("latest run", () => ({}));
+  const run = latest.run = new PollRun(options, context, read, latest.run);
+  await new Poller(options, context, run, read.signal).keepPolling();
 }
 
 function error(path: string, message: string): Finding {

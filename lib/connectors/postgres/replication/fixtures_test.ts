@@ -65,13 +65,8 @@ export class TestChanges implements AsyncDisposable {
       }),
       mark: commit,
     };
-    this.#running = this.open(endsWithInput).run(
-      0,
-      this.committed,
-      push,
-      this.#stop.signal,
-      progress,
-    )
+    const read = { partition: 0, from: this.committed, push, signal: this.#stop.signal, progress };
+    this.#running = this.open(endsWithInput).run(read)
       .catch((error: Error) => void (this.#error = error));
   }
 

@@ -233,16 +233,21 @@ export async function compareLines(
 export async function readLines(url: string, table: string): Promise<RecordList> {
   const lists: RecordList[] = [];
   const context = testContext({ mode: { kind: "whole_job", job: {} } });
-  await openSource(POSTGRES_SOURCE, { url, table }, context).run(0, undefined, (pushed) => {
-    const records = toSourceBatch(pushed);
-    const batch = new ReadBatch(records, { sourceId: "", partition: 0, wallMs: 0 });
-    const indexes = Array.from({ length: records.length }, (_, i) => i);
-    const origin = {
-      recordAt: (at: number) => new StepRecord(batch, at, at),
-      linesOf: records.linesOf.bind(records),
-    };
-    lists.push(RecordList.from(origin, indexes, indexes.map((i) => records.sizeAt(i))));
-    return Promise.resolve();
-  }, NEVER);
+  await openSource(POSTGRES_SOURCE, { url, table }, context).run({
+    partition: 0,
+    from: undefined,
+    push: (pushed) => {
+      const records = toSourceBatch(pushed);
+      const batch = new ReadBatch(records, { sourceId: "", partition: 0, wallMs: 0 });
+      const indexes = Array.from({ length: records.length }, (_, i) => i);
+      const origin = {
+        recordAt: (at: number) => new StepRecord(batch, at, at),
+        linesOf: records.linesOf.bind(records),
+      };
+      lists.push(RecordList.from(origin, indexes, indexes.map((i) => records.sizeAt(i))));
+      return Promise.resolve();
+    },
+    signal: NEVER,
+  });
   return RecordList.concat(lists);
 }

@@ -9,7 +9,7 @@
 import { crc32 } from "node:zlib";
 import { sleep } from "../../../base/wait.ts";
 import { baseNumber } from "../../numbering.ts";
-import { endsWithInput, PermanentError, type ResumePoint } from "../../step.ts";
+import { endsWithInput, PermanentError } from "../../step.ts";
 import type { ChangeLog, LogCursor } from "./change_log.ts";
 import { ChangeEmitter, type EmitterPorts } from "./emitter.ts";
 import { type FirstRead, inspectCopies, NOT_STARTED, readFirst } from "./first_read.ts";
@@ -60,9 +60,9 @@ export type OpenLog<T extends LoggedTable, P extends LogPosition> = (
 export async function readChanges<T extends LoggedTable, P extends LogPosition>(
   openLog: OpenLog<T, P>,
   options: ReaderOptions,
-  from: ResumePoint | undefined,
   given: Run,
 ): Promise<void> {
+  const { from } = given;
   const ended = new AbortController();
   const run = { ...given, signal: AbortSignal.any([given.signal, ended.signal]) };
   const log: ChangeLog<T, P> = openLog(run, () => batcher);

@@ -1,15 +1,10 @@
 /** What a database gives a source of changes. */
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { Key, RowReader } from "../mirror/ports.ts";
-import { type Progress, type Push, type SourceContext, StepUnavailableError } from "../../step.ts";
+import { type PartitionRead, type SourceContext, StepUnavailableError } from "../../step.ts";
 import { SELECTION_SINCE } from "./selection.ts";
 
-export type Run = {
-  readonly push: Push;
-  readonly progress: Progress | undefined;
-  readonly context: SourceContext<"changes">;
-  readonly signal: AbortSignal;
-};
+export type Run = PartitionRead & { readonly context: SourceContext<"changes"> };
 
 /** The text of each value; undefined for one that the log leaves out. */
 export type Tuple = readonly (string | null | undefined)[];

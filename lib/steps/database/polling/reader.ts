@@ -1,14 +1,7 @@
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { Shape } from "../../../model/record/mod.ts";
 import { sleep } from "../../../base/wait.ts";
-import {
-  endsWithInput,
-  PermanentError,
-  type Progress,
-  type Push,
-  type ResumePoint,
-  type StepContext,
-} from "../../step.ts";
+import { endsWithInput, type PartitionRead, PermanentError, type StepContext } from "../../step.ts";
 import { type Cursor, decodePosition, type Origin, positionEncoder } from "./cursor.ts";
 import { CursorWatch } from "./cursor_watch.ts";
 import type { Polled, PolledRow, ReadOptions, Relation } from "./polled.ts";
@@ -17,13 +10,6 @@ import { baseNumber } from "../../numbering.ts";
 /** Until the size of the rows is known. */
 const FIRST_BATCH_ROWS = 50;
 const ENCODER = new TextEncoder();
-
-export type ReaderRun = {
-  readonly push: Push;
-  readonly signal: AbortSignal;
-  readonly from: ResumePoint | undefined;
-  readonly progress: Progress | undefined;
-};
 
 /** Reads the rows of a table or query in the order of their cursor. */
 export class Reader {
@@ -38,7 +24,7 @@ export class Reader {
     private readonly options: ReadOptions,
     private readonly polled: Polled,
     private readonly context: StepContext,
-    private readonly run: ReaderRun,
+    private readonly run: PartitionRead,
   ) {
     const [{ from }, { relation }] = [run, polled];
     const stored = from &&

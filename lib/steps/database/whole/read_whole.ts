@@ -2,7 +2,7 @@
 import { NO_BYTES } from "../../../base/mod.ts";
 import type { SourceRecords } from "../../../model/record/mod.ts";
 import { baseNumber } from "../../numbering.ts";
-import { PermanentError, type ResumePoint } from "../../step.ts";
+import { PermanentError } from "../../step.ts";
 import { linesOf, RecentPages, toLineBatch } from "../changes/line_batch.ts";
 import { CatalogChanged, type Run, type ScannedRows } from "../changes/ports.ts";
 import type { RowFormat } from "../changes/row_format.ts";
@@ -27,8 +27,7 @@ export type WholeDatabase = {
 /** The run is repeated after a failure of `open`. Later failures are permanent. */
 export async function readWhole(
   database: WholeDatabase,
-  from: ResumePoint | undefined,
-  { context, push, progress, signal }: Run,
+  { context, from, push, progress, signal }: Run,
 ): Promise<void> {
   if (from !== undefined || (progress?.usedUpTo ?? 0n) > 0n) {
     throw new PermanentError("the read was interrupted, and cannot continue; run the job again");

@@ -9,31 +9,27 @@ import { PostgresPolled } from "./read/polled.ts";
 import { readRelation } from "./read/relation.ts";
 import { openWhole } from "./whole_read.ts";
 import { POSTGRES_LIMITS } from "./limits.ts";
-import type { SourceStep, StepContext } from "../../steps/step.ts";
+import type { Run } from "../../steps/database/changes/ports.ts";
 
-export function openSource(options: SourceOptions, context: StepContext): SourceStep {
-  return {
-    async run(_partition, from, push, signal, progress) {
-      if (context.mode.kind === "whole_job") {
-        const run = { push, progress, context, signal };
-        const open = (cleanUp: AsyncDisposableStack) => openWhole(options, run, cleanUp);
-        return await readWhole({ open, toError: unavailable }, from, run);
-      }
-      checkPolled(options);
-      const { url } = options;
-      const database = new Database({ url, connections: 1, applicationName: READER_NAME }, context);
-      try {
-        const query = createQuery(database, signal);
-        const relation = await readRelation(query, options);
-        const polled = new PostgresPolled(options, relation, query, context, signal);
-        await new Reader(options, polled, context, { push, signal, from, progress }).poll();
-      } catch (error) {
-        throw signal.aborted ? error : unavailable(error);
-      } finally {
-        await database.close();
-      }
-    },
-  };
+export async function readTables(options: SourceOptions, run: Run): Promise<void> {
+  const { context, signal } = run;
+  if (context.mode.kind === "whole_job") {
+    const open = (cleanUp: AsyncDisposableStack) => openWhole(options, run, cleanUp);
+    return await readWhole({ open, toError: unavailable }, run);
+  }
+  checkPolled(options);
+  const { url } = options;
+  const database = new Database({ url, connections: 1, applicationName: READER_NAME }, context);
+  try {
+    const query = createQuery(database, signal);
+    const relation = await readRelation(query, options);
+    const polled = new PostgresPolled(options, relation, query, context, signal);
+    await new Reader(options, polled, context, run).poll();
+  } catch (error) {
+    throw signal.aborted ? error : unavailable(error);
+  } finally {
+    await database.close();
+  }
 }
 
 /** Runs each statement in a transaction. A server that works but is too slow gets more time. */

@@ -1,0 +1,24 @@
+import { Database } from "./connection/database.ts";
+import { unavailable } from "./connection/errors.ts";
+import { MysqlPolled } from "./read/polled.ts";
+import { openWhole } from "./whole_read.ts";
+import { readWhole } from "../../steps/database/whole/read_whole.ts";
+import { checkPolled, type SourceOptions } from "../../steps/database/polling/options.ts";
+import { Reader } from "../../steps/database/polling/reader.ts";
+import type { Run } from "../../steps/database/changes/ports.ts";
+
+export async function readTables(options: SourceOptions, run: Run): Promise<void> {
+  const { context, signal } = run;
+  using database = new Database(options.url, 1, context);
+  if (context.mode.kind === "whole_job") {
+    const open = (cleanUp: AsyncDisposableStack) => openWhole(options, database, run, cleanUp);
+    return await readWhole({ open, toError: unavailable }, run);
+  }
+  checkPolled(options);
+  try {
+    const polled = await MysqlPolled.open(options, database, context, signal);
+    await new Reader(options, polled, context, run).poll();
+  } catch (error) {
+    throw signal.aborted ? error : unavailable(error);
+  }
+}
