@@ -1,11 +1,11 @@
 /**
- * connectors: the built-in sources and sinks, one folder per system.
+ * connectors: the built-in steps that use another system, one folder per system.
  *
  * Out: the declarations of their steps, and `PLACES`. No other file of this folder is imported from outside.
  * Owns: connections to other systems. Packages for them are loaded when a step needs them.
  * Never: keeps progress; a source gets it with `run`.
  */
-import type { Places, SinkKind, SourceKind } from "../steps/mod.ts";
+import type { Places, StepKind } from "../steps/mod.ts";
 import { FILE_PLACES } from "./file/places.ts";
 import { FILE_SINK } from "./file/sink.ts";
 import { FILE_SOURCE } from "./file/source.ts";
@@ -31,8 +31,8 @@ import { SQLITE_PLACES } from "./sqlite/places.ts";
 import { SQLITE_SINK } from "./sqlite/sink.ts";
 import { SQLITE_SOURCE } from "./sqlite/source.ts";
 
-/** Sources, then sinks, in the order of the manual. */
-export const CONNECTOR_STEPS: readonly (SourceKind | SinkKind)[] = [
+/** The manual lists the steps of each role in this order. */
+export const CONNECTOR_STEPS: readonly StepKind[] = [
   GENERATE,
   FILE_SOURCE,
   HTTP_SOURCE,

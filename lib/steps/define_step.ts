@@ -2,6 +2,7 @@
  * These functions declare a step. `Fields` is inferred as the names of the fields in the declaration. So `create` gets
  * the context of exactly the declared capabilities, and must return their methods.
  */
+import type { CallsOut } from "./capabilities/calls_out.ts";
 import type * as step from "./step.ts";
 
 type Declared<Kind, Fields extends PropertyKey, Options, Context, Created> =
@@ -27,7 +28,7 @@ export function transform<Options, Fields extends keyof step.TransformKind>(
     Fields,
     Options,
     step.TransformContext<Fields>,
-    step.PassStep
+    "callsOut" extends Fields ? step.Step & CallsOut["methods"] : step.PassStep
   >,
 ): step.TransformKind {
   return { ...kind, role: "transform" } as unknown as step.TransformKind;

@@ -95,7 +95,7 @@ export interface SourceStep {
 export interface Step {
   /** Returns one result per record, in the same order. Calls may overlap. */
   call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]>;
-  /** Resolves if the system behind the step is available. The engine calls it while the stage is blocked. */
+  /** Resolves if the system behind the step is available. The engine asks before it blames a record for an error. */
   probe?(signal: AbortSignal): Promise<void>;
   /** Frees connections and memory. A new step for the same stage can follow. */
   close?(): Promise<void>;

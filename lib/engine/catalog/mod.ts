@@ -17,7 +17,7 @@ export { hasPushPath, validatePushPaths } from "./push_paths.ts";
 export { traceTables } from "./trace_tables.ts";
 export { findReplayWarning } from "./replay_warning.ts";
 export { sinksOf } from "./sinks.ts";
-export { findStep, STEPS } from "./steps.ts";
+export { findStep, runsInPass, STEPS } from "./steps.ts";
 export { MANIFEST_STEPS } from "./manifest_steps.ts";
 export {
   checkSteps,

@@ -1,12 +1,13 @@
 import { CONNECTOR_STEPS } from "../../connectors/mod.ts";
+import type { Stage } from "../../model/pipeline/mod.ts";
 import { type StepKind, TRANSFORMS } from "../../steps/mod.ts";
 
+const ROLES: readonly StepKind["role"][] = ["source", "transform", "sink"];
+
 /** All built-in steps. A name is unique within a role. */
-export const STEPS: readonly StepKind[] = [
-  ...CONNECTOR_STEPS.filter(({ role }) => role === "source"),
-  ...TRANSFORMS,
-  ...CONNECTOR_STEPS.filter(({ role }) => role === "sink"),
-];
+export const STEPS: readonly StepKind[] = ROLES.flatMap((role) =>
+  [...TRANSFORMS, ...CONNECTOR_STEPS].filter((step) => step.role === role)
+);
 
 export function findStep<Role extends StepKind["role"]>(
   role: Role,
@@ -14,4 +15,9 @@ export function findStep<Role extends StepKind["role"]>(
 ): Extract<StepKind, { role: Role }> | undefined {
   const step = STEPS.find((step) => step.role === role && step.name === name);
   return step as Extract<StepKind, { role: Role }> | undefined;
+}
+
+/** Whether the stage is a built-in transform that only computes. All other stages get calls of their own. */
+export function runsInPass({ stageType, builtin }: Stage): boolean {
+  return stageType === "transform" && builtin !== "" && !findStep(stageType, builtin)?.callsOut;
 }

@@ -7,7 +7,7 @@ import {
   type Stage,
   STAGE_DEFAULTS,
 } from "../../model/pipeline/mod.ts";
-import { findStep, isReplica, partsVersionOf } from "../catalog/mod.ts";
+import { findStep, isReplica, partsVersionOf, runsInPass } from "../catalog/mod.ts";
 import type { PipelineRoutes } from "../routing/pipeline_routes.ts";
 
 /** The stages that get calls, by their ids in the plan. */
@@ -36,7 +36,7 @@ export function planOf(
   );
   const plans = heads.map(([id, stage]): StagePlan => ({
     // A pass pauses by itself, so it gets the larger batches of a bulk sink whole.
-    ...stagePlanOf(stage, limits, isBulkSink(stage) || (hasBulkBatches && isPass(stage))),
+    ...stagePlanOf(stage, limits, isBulkSink(stage) || (hasBulkBatches && runsInPass(stage))),
     tail: routes.passOf(id).slice(1).map(({ id }) => ({ id, pausedBecause: pauseOf(id) })),
     id,
     key: identities.get(id)?.key ?? id,
@@ -99,10 +99,6 @@ function stagePlanOf(
 
 function isBulkSink({ stageType, builtin }: Stage): boolean {
   return stageType === "sink" && findStep("sink", builtin)?.isBulk === true;
-}
-
-function isPass({ stageType, builtin }: Stage): boolean {
-  return stageType === "transform" && builtin !== "";
 }
 
 function isOrdered({ ordering }: Stage): boolean {

@@ -6,6 +6,7 @@ import type { SentCounts } from "../routing/batch_router.ts";
 import type { PipelineRoutes } from "../routing/pipeline_routes.ts";
 import { failureOf } from "../services/stage_call.ts";
 import type { StepService } from "../services/step_service.ts";
+import { runsInPass } from "../catalog/mod.ts";
 
 type Member = { readonly id: string; readonly step: StepService };
 type CallOptions = Omit<PassOptions, "matcher">;
@@ -19,7 +20,7 @@ export function passesOf(
   const passes = new Map<string, TransformPass>();
   for (const stage of routes.stages) {
     const stages = routes.passOf(stage.id);
-    if (stage.stageType !== "transform" || stage.builtin === "" || stages[0] !== stage) continue;
+    if (!runsInPass(stage) || stages[0] !== stage) continue;
     const members = stages.flatMap(({ id }) => {
       const step = stepOf(id);
       return step === undefined ? [] : { id, step };

@@ -10,7 +10,7 @@ import {
 } from "../../model/pipeline/mod.ts";
 import { EvaluationContext } from "../../model/expressions/mod.ts";
 import { type RecordList, sourceErrorOf, StepRecord } from "../../model/record/mod.ts";
-import { findStep, identitiesOf } from "../catalog/mod.ts";
+import { findStep, identitiesOf, runsInPass } from "../catalog/mod.ts";
 
 /** A pass recurses through its stages. */
 const MAX_PASS_STAGES = 50;
@@ -117,8 +117,7 @@ export class PipelineRoutes {
   #findPasses(): void {
     const links = this.spec.stages.flatMap(({ id }) => this.targets(id).map((to) => ({ id, to })));
     const incoming = Map.groupBy(links, ({ to }) => to);
-    const canJoin = ({ id, stageType, builtin }: Stage) =>
-      stageType === "transform" && builtin !== "" && this.#unconditional.has(id);
+    const canJoin = (stage: Stage) => runsInPass(stage) && this.#unconditional.has(stage.id);
     for (const stage of this.stages) {
       const [link, other] = incoming.get(stage.id) ?? [];
       const pass = other === undefined ? this.#passes.get(link?.id ?? "") : undefined;

@@ -31,7 +31,7 @@ export class NodeTrials {
 
   constructor(private readonly access: StepAccess) {}
 
-  /** Calls no service. Fails with ConveyorError. */
+  /** Calls no other system. Fails with ConveyorError. */
   run(spec: PipelineSpec, samples: readonly Sample[]): Promise<SampleResults> {
     if (this.#waitingCount >= API_LIMITS.waitingTrials) {
       return Promise.reject(
@@ -66,9 +66,11 @@ export class NodeTrials {
           return { stageId, kind, payloads, nextStages, target, error };
         })
       );
-      const skipped = trial.skippedStages.map((id) =>
-        `${id} is a service and is not called; records pass it unchanged`
-      );
+      const skipped = spec.stages.filter(({ id }) => trial.skippedStages.includes(id))
+        .map(({ id, builtin }) =>
+          `${id} ${builtin === "" ? "is a service" : "uses another system"}`
+        )
+        .map((subject) => `${subject} and is not called; records pass it unchanged`);
       return { records, warnings: [...skipped, ...trial.warnings] };
     } catch (error) {
       if (signal.aborted) {

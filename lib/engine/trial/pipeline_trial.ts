@@ -5,7 +5,7 @@ import type { CallOutcome } from "../dispatch/core/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import { RecordList, sourceErrorOf, StepRecord } from "../../model/record/mod.ts";
 import { AllowedFiles, IN_TRIAL, Slices, type StepResult } from "../../steps/mod.ts";
-import { recordChecker, targetFinder } from "../catalog/mod.ts";
+import { recordChecker, runsInPass, targetFinder } from "../catalog/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
 import { PipelineDriver, type TakenBatch } from "../dispatch/pipeline_driver.ts";
 import { planOf } from "../dispatch/plan.ts";
@@ -16,7 +16,6 @@ import { PipelineRoutes } from "../routing/pipeline_routes.ts";
 import { ChannelPool } from "../services/channel_pool.ts";
 import { connectByGrpc } from "../services/connect_by_grpc.ts";
 import { GrpcStageService } from "../services/grpc_stage_service.ts";
-import { ServiceCallError } from "../services/service_call_error.ts";
 import type { StageService } from "../services/stage_service.ts";
 import { type StepAccess, StepService } from "../services/step_service.ts";
 import type { TappedCall } from "../taps/tap.ts";
@@ -25,6 +24,7 @@ import { type Answer, FixedAnswers } from "./fixed_answers.ts";
 import { TrialError } from "./trial_error.ts";
 import { findSampleSource } from "./sample_source.ts";
 import { SinkFields } from "./sink_fields.ts";
+import { failureOf } from "../services/stage_call.ts";
 
 /** What a stage has made of a record, or of one of its outputs. */
 export type TrialStep = {
@@ -46,7 +46,7 @@ export type TrialOptions = {
   readonly nowMs?: number;
   /** They replace transforms, by the ids of their stages. */
   readonly answers?: ReadonlyMap<string, readonly Answer[]>;
-  /** Whether services with an endpoint are skipped too. */
+  /** Whether the trial calls no other system: neither a service with an endpoint, nor a transform that calls out. */
   readonly skipsServices?: boolean;
   readonly signal?: AbortSignal;
 };
@@ -115,7 +115,7 @@ export class PipelineTrial {
     }, new Map());
   }
 
-  /** Transforms whose services have no fixed address. Records pass them unchanged. */
+  /** The transforms that the trial does not run. Records pass them unchanged. */
   get skippedStages(): readonly string[] {
     return this.spec.stages.filter(({ id, stageType }) =>
       stageType === "transform" && !this.#services.has(id)
@@ -227,8 +227,8 @@ export class PipelineTrial {
     try {
       return { verdicts: (await service.call(records, signal)).results };
     } catch (error) {
-      if (!(error instanceof ServiceCallError)) throw error;
-      throw new TrialError(`transform ${stageId}: ${error.description}`);
+      if (error instanceof TrialError) throw error;
+      throw new TrialError(`transform ${stageId}: ${failureOf(error, stageId, signal).error}`);
     }
   }
 
@@ -237,6 +237,7 @@ export class PipelineTrial {
     const { access = TRIAL_ACCESS, env, skipsServices } = this.options;
     const answers = this.options.answers?.get(stage.id);
     if (answers !== undefined) return new FixedAnswers(stage.id, answers, this.#context.clock);
+    if (skipsServices && !runsInPass(stage)) return undefined;
     if (stage.builtin !== "") {
       return new StepService(stage, {
         nextProbes: new Map(),
@@ -245,7 +246,7 @@ export class PipelineTrial {
         access: { ...access, mode: IN_TRIAL, env: (name) => env?.get(name) ?? access.env(name) },
       });
     }
-    if (endpoint === undefined || skipsServices) return undefined;
+    if (endpoint === undefined) return undefined;
     let batches = 0;
     return new GrpcStageService("", () => this.#channels.get(endpoint), stage, {
       timeoutMs: DELIVERY_LIMITS.callTimeoutMs,

@@ -5,6 +5,7 @@
  * - `methods`: what the created step must then have.
  * - `context`: what the step then gets in its context.
  */
+import type { CallsOut } from "./calls_out.ts";
 import type { Edits } from "./edits.ts";
 import type { ExactlyOnceSink, ExactlyOnceSource } from "./exactly_once.ts";
 import type { Files, ForgetsPartitions } from "./files.ts";
@@ -36,6 +37,7 @@ export type SourceCapabilities = {
 };
 
 export type TransformCapabilities<Options = unknown> = {
+  callsOut: CallsOut;
   files: Files;
   keys: Keys;
   rows: Rows<Options>;
