@@ -50,11 +50,11 @@ export class StepService implements StageService {
 
   constructor(private readonly stage: Stage, private readonly options: StepServiceOptions) {
     const { access, pipelineId, clock, timers, rng, logger, plane } = options;
-    this.#witness = plane && isExactlyOnce(stage)
+    const kind = findStep(stage.stageType === "sink" ? "sink" : "transform", stage.builtin);
+    this.#witness = plane && kind?.role === "sink" && kind.exactlyOnce && isExactlyOnce(stage)
       ? new SinkWitness(stage.id, { ...options, plane })
       : undefined;
     this.#backoff = new SharedBackoff(options);
-    const kind = findStep(stage.stageType === "sink" ? "sink" : "transform", stage.builtin);
     const status = this.notices = new StageNotices(clock, {
       onWarning: (text) => logger.warn(text, { pipeline: pipelineId, stage: stage.id }),
       onNotice: (notice) => access.mode.job?.onNotice?.(pipelineId, stage.id, notice),
