@@ -1,10 +1,8 @@
 import { MYSQL, MysqlConnection, type Options } from "./write/dialect.ts";
 import { SqlSink } from "../../steps/database/sql/sink.ts";
-import type { SinkContext, SinkMethods, Step } from "../../steps/step.ts";
+import type { SinkContext } from "../../steps/step.ts";
+import type { MysqlColumn } from "./columns/table.ts";
 
-export function openSink(
-  options: Options,
-  context: SinkContext,
-): Step & SinkMethods<"replica" | "exactlyOnce"> {
+export function openSink(options: Options, context: SinkContext): SqlSink<MysqlColumn> {
   return new SqlSink(MYSQL, () => new MysqlConnection(options, context), options, context);
 }

@@ -1,5 +1,4 @@
 import { withDestination } from "./cutover/destination.ts";
-import type { Destination } from "../../steps/database/cutover/ports.ts";
 import { type Options, POSTGRES, PostgresConnection } from "./write/dialect.ts";
 import { SqlSink } from "../../steps/database/sql/sink.ts";
 import { Loads } from "./write/loads.ts";
@@ -8,8 +7,8 @@ import type { SinkContext, SinkMethods, Step } from "../../steps/step.ts";
 export function openSink(options: Options, context: SinkContext): Step & SinkMethods {
   const loads = context.keep("loads", () => new Loads());
   const connect = () => new PostgresConnection(options, context, loads);
-  return Object.assign(new SqlSink(POSTGRES, connect, options, context), {
-    withDestination: <T>(signal: AbortSignal, task: (destination: Destination) => Promise<T>) =>
-      withDestination(options, context, signal, task),
-  });
+  const cutover: SinkMethods<"cutover"> = {
+    withDestination: (signal, task) => withDestination(options, context, signal, task),
+  };
+  return Object.assign(new SqlSink(POSTGRES, connect, options, context), cutover);
 }

@@ -10,7 +10,6 @@ import type { Stage } from "../../model/pipeline/mod.ts";
 import {
   annotatedSchema,
   DONE,
-  fromStageConfig,
   parseTemplate,
   rejected,
   type StepKind,
@@ -37,7 +36,7 @@ export function recordChecker(
   const kind = findStep(stageType, builtin);
   if (kind === undefined) return () => DONE;
   const { properties = {} } = annotatedSchema(kind);
-  const checks = Object.entries(writtenOptions(kind, fromStageConfig(config)))
+  const checks = Object.entries(writtenOptions(kind, config))
     .flatMap(([name, text]) => {
       if (typeof text !== "string") return [];
       const holds = properties[name]?.holds;
@@ -65,7 +64,7 @@ export function targetFinder(
   const kind = findStep(stageType, builtin);
   if (kind === undefined) return undefined;
   const { properties = {} } = annotatedSchema(kind);
-  const templates = Object.entries(writtenOptions(kind, fromStageConfig(config)))
+  const templates = Object.entries(writtenOptions(kind, config))
     .filter(([name, text]) => typeof text === "string" && properties[name]?.holds === "template")
     .map(([, text]) => parseTemplate(String(text)))
     .filter(({ fixed }) => fixed === undefined);

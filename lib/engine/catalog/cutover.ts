@@ -210,7 +210,7 @@ function adviceOf({ spec }: OpenMirror): string {
   const stage = sourceOfChanges(spec) as Stage;
   const kind = findStep("source", stage.builtin) as SourceKind;
   const manual = kind.remoteState?.manualCleanUp(
-    writtenOptions(kind, fromStageConfig(stage.config)),
+    writtenOptions(kind, stage.config),
     stage.selector.serviceName,
   );
   const remove = `run \`delete pipeline ${spec.id}\``;

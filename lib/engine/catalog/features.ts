@@ -13,7 +13,6 @@ import {
   annotatedSchema,
   asReference,
   type Feature,
-  fromStageConfig,
   type JsonSchema,
   parseTemplate,
   writtenOptions,
@@ -48,7 +47,7 @@ function featuresOf({ stages, edges, deadLetter, nodeId }: PipelineSpec): Featur
 function featuresOfStep({ stageType, builtin, config }: StepUse): Feature[] {
   const kind = findStep(stageType, builtin);
   if (kind === undefined) return [];
-  const written = writtenOptions(kind, fromStageConfig(config));
+  const written = writtenOptions(kind, config);
 
   function* walk(schema: JsonSchema, value: unknown, path: string): Generator<Feature> {
     if (schema.since !== undefined) yield optionOf(builtin, { name: path, since: schema.since });
@@ -80,13 +79,13 @@ function featuresOfStep({ stageType, builtin, config }: StepUse): Feature[] {
 
 function featuresOfValues({ stageType, builtin, config }: StepUse): Feature[] {
   const kind = findStep(stageType, builtin);
-  const features = kind?.newerValues?.(writtenOptions(kind, fromStageConfig(config))) ?? [];
+  const features = kind?.newerValues?.(writtenOptions(kind, config)) ?? [];
   return features.map((feature) => optionOf(builtin, feature));
 }
 
 function featuresOfIds({ stageType, builtin, config }: StepUse): Feature[] {
   const kind = stageType === "source" ? findStep("source", builtin) : undefined;
-  const since = kind?.exactlyOnce?.since(writtenOptions(kind, fromStageConfig(config)));
+  const since = kind?.exactlyOnce?.since(writtenOptions(kind, config));
   return since === undefined ? [] : [{ name: `exactlyOnce with this ${builtin} source`, since }];
 }
 

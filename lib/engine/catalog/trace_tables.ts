@@ -17,9 +17,8 @@ export async function reshapeOf(
   const kind: TransformKind | undefined = findStep("transform", builtin);
   if (kind?.rows?.reshape === undefined) return undefined;
   // The values of references do not decide which fields change.
-  const written = fromStageConfig(config);
-  const options = await resolveOptions(kind, written, () => Promise.resolve("x"))
-    .catch(() => writtenOptions(kind, written));
+  const options = await resolveOptions(kind, fromStageConfig(config), () => Promise.resolve("x"))
+    .catch(() => writtenOptions(kind, config));
   return (shape) => kind.rows?.reshape?.(shape, options);
 }
 

@@ -77,7 +77,7 @@ export function localSteps({ stages, deadLetter }: PipelineSpec): string[] {
 export function validateForNodes({ stages }: PipelineSpec): FieldError[] {
   return stages.flatMap(({ stageType, builtin, config }, i) => {
     const kind = findStep(stageType, builtin);
-    const message = kind?.whyJobOnly?.(writtenOptions(kind, fromStageConfig(config)));
+    const message = kind?.whyJobOnly?.(writtenOptions(kind, config));
     return message === undefined ? [] : { path: `config.stages[${i}].config`, message };
   });
 }

@@ -131,9 +131,8 @@ export class RunningSource {
       positions: () => this.#findPositions(),
       forgottenUpToMs: () => options.plane.localState.retention.forgotten.get(sourceId)?.goneAt,
     };
-    const given = fromStageConfig(stage.config);
-    const source = this.#source = openSource(kind, given, context);
-    const input = kind.input(writtenOptions(kind, given));
+    const source = this.#source = openSource(kind, fromStageConfig(stage.config), context);
+    const input = kind.input(writtenOptions(kind, stage.config));
     const storesFirst = (isRebased: boolean): boolean => {
       if (stepAccess.mode.kind === "whole_job") return false;
       return input === "transient" ||

@@ -1,7 +1,7 @@
 import type { Stage } from "../../model/pipeline/mod.ts";
 import { isJson, type StepRecord } from "../../model/record/mod.ts";
 import { systemClock } from "../../base/system.ts";
-import { fromStageConfig, MissingFields, StageNotices, writtenOptions } from "../../steps/mod.ts";
+import { MissingFields, StageNotices, writtenOptions } from "../../steps/mod.ts";
 import { findStep } from "../catalog/mod.ts";
 
 /** Finds the names in `columns`, `key`, `partitionBy` and `schema` of a sink that no record has, as the sink would. */
@@ -14,7 +14,7 @@ export class SinkFields {
     const kind = findStep("sink", builtin);
     const { columns, key, partitionBy, schema } = kind === undefined
       ? {}
-      : writtenOptions(kind, fromStageConfig(config));
+      : writtenOptions(kind, config);
     const lists = [columns, key, partitionBy].filter(Array.isArray);
     const names = [...lists.flat(), ...Object.keys(Object(schema))];
     this.#paths = names.filter((name) => typeof name === "string");

@@ -13,11 +13,12 @@ import {
   withoutValue,
 } from "../../base/config/mod.ts";
 import type { z } from "zod";
-import type { Finding, StepKind } from "../step.ts";
+import type { Config, Finding, StepKind, Written } from "../step.ts";
 import { likelySecrets, literalSecrets } from "./literal_secrets.ts";
 import { optionNames } from "./json_schema.ts";
 import { withValueAt } from "./with_value_at.ts";
 import { asReference, type Reference, referenceError } from "./reference.ts";
+import { fromStageConfig } from "./stage_config.ts";
 
 export type Located = { readonly path: readonly PropertyKey[]; readonly reference: Reference };
 
@@ -46,13 +47,13 @@ export function validateOptions(kind: StepKind, value: unknown): FieldError[] {
 
 /** Likely mistakes in options that the schema accepts. */
 export function checkOptions(kind: StepKind, value: unknown): readonly Finding[] {
-  const written = writtenOptions(kind, value);
+  const written = parse(kind, withShorthand(kind, value)).value as Written;
   return [...kind.check?.(written) ?? [], ...likelySecrets(kind, written)];
 }
 
-/** Valid options as in a manifest: without defaults, and with references in place of values. */
-export function writtenOptions(kind: StepKind, value: unknown): Readonly<Record<string, unknown>> {
-  return parse(kind, withShorthand(kind, value)).value as Readonly<Record<string, unknown>>;
+/** Returns the valid options of a stage as its manifest has them. */
+export function writtenOptions(kind: StepKind, config: Config): Written {
+  return parse(kind, fromStageConfig(config)).value as Written;
 }
 
 /** Parses valid options and resolves their references. Throws what `resolve` throws. */

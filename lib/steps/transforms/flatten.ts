@@ -10,7 +10,7 @@ import {
   RecordError,
   type Shape,
 } from "../../model/record/mod.ts";
-import { reshaping, transformEach } from "./transform_each.ts";
+import { reshapeEach } from "./transform_each.ts";
 
 export const FLATTEN = transform({
   name: "flatten",
@@ -25,14 +25,11 @@ export const FLATTEN = transform({
     separator: z.string().min(1).default("_").meta({ description: "String between the names" }),
   }),
   create: ({ separator }, context) =>
-    transformEach(
-      context,
-      reshaping(withoutObjects, (record) => {
-        const { fields } = record.object;
-        if (!fields.some(isObject)) return [record];
-        return [record.withPayload(flatten(fields, separator))];
-      }),
-    ),
+    reshapeEach(context, withoutObjects, (record) => {
+      const { fields } = record.object;
+      if (!fields.some(isObject)) return [record];
+      return [record.withPayload(flatten(fields, separator))];
+    }),
 });
 
 function withoutObjects(shape: Shape): Shape {

@@ -10,7 +10,7 @@ import {
 } from "../../model/record/mod.ts";
 import { fields } from "../options/schema.ts";
 import { checkFields, fieldPath } from "../options/field_paths.ts";
-import { reshaping, transformEach } from "./transform_each.ts";
+import { reshapeEach } from "./transform_each.ts";
 
 export const KEEP = transform({
   name: "keep",
@@ -29,14 +29,11 @@ export const KEEP = transform({
     const paths = fields.map(fieldPath);
     const selection = new Selection(paths.map((path) => [path, path]));
     const found = new Set<string>();
-    return transformEach(
-      context,
-      reshaping((shape) => withOnlyFields(shape, paths), (record, missing) => {
-        const text = keepFields(record.object.fields, selection, found);
-        for (const path of paths) missing.note(path, found.has(path), record);
-        return [record.withPayload(text)];
-      }),
-    );
+    return reshapeEach(context, (shape) => withOnlyFields(shape, paths), (record, missing) => {
+      const text = keepFields(record.object.fields, selection, found);
+      for (const path of paths) missing.note(path, found.has(path), record);
+      return [record.withPayload(text)];
+    });
   },
 });
 

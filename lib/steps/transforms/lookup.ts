@@ -25,7 +25,7 @@ import {
   type TransformContext,
   type Written,
 } from "../step.ts";
-import { reshaping, transformEach } from "./transform_each.ts";
+import { reshapeEach } from "./transform_each.ts";
 
 const OPTIONS = z.strictObject({
   file: z.string().min(1).meta({ description: "Path of the table" }),
@@ -81,30 +81,27 @@ pipeline needs the file.`,
     const table = new CurrentTable(options, context);
     const into = fieldPath(options.into);
     const isList = columns.length > 1 || itemCount === 1;
-    const step = transformEach(
-      context,
-      reshaping((shape) => withoutFields(shape, [into]), (record, _, values) => {
-        const json = evaluate(values);
-        const parts = isList ? scan.itemsOf(json)?.map(({ text }) => text) : [json];
-        if (parts?.length !== columns.length) {
-          throw new RecordError(`the key ${json} must be a list with ${columns.length} values`);
-        }
-        const key = toKey(parts);
-        const row = key && table.current?.find(key);
-        if (row === undefined && missing === "dead_letter") {
-          const wanted = columns.map((name, i) =>
-            `${name} is ${formatValue(toKey([parts[i]])?.[0]?.text ?? null)}`
-          );
-          throw new RecordError(
-            `${file} has no row whose ${wanted.join(" and ")}; add one, or set missing to null`,
-          );
-        }
-        const { object } = record;
-        if (object.set(into, row ?? "null")) return [record.withPayload(object)];
-        throw new RecordError(`cannot set ${into}: a part of the path is not a JSON object`);
-      }),
-      (_, signal, pass) => table.use(signal, pass),
-    );
+    const reshape: scan.Reshape = (shape) => withoutFields(shape, [into]);
+    const step = reshapeEach(context, reshape, (record, _, values) => {
+      const json = evaluate(values);
+      const parts = isList ? scan.itemsOf(json)?.map(({ text }) => text) : [json];
+      if (parts?.length !== columns.length) {
+        throw new RecordError(`the key ${json} must be a list with ${columns.length} values`);
+      }
+      const key = toKey(parts);
+      const row = key && table.current?.find(key);
+      if (row === undefined && missing === "dead_letter") {
+        const wanted = columns.map((name, i) =>
+          `${name} is ${formatValue(toKey([parts[i]])?.[0]?.text ?? null)}`
+        );
+        throw new RecordError(
+          `${file} has no row whose ${wanted.join(" and ")}; add one, or set missing to null`,
+        );
+      }
+      const { object } = record;
+      if (object.set(into, row ?? "null")) return [record.withPayload(object)];
+      throw new RecordError(`cannot set ${into}: a part of the path is not a JSON object`);
+    }, (_, signal, pass) => table.use(signal, pass));
     return {
       ...step,
       probe: (signal) => table.use(signal, () => Promise.resolve()),

@@ -5,7 +5,7 @@ import { stringOf, withoutFields } from "../../model/record/mod.ts";
 import { fields, integer } from "../options/schema.ts";
 import { checkFields, fieldPath } from "../options/field_paths.ts";
 import { hmacSha256 } from "./hmac.ts";
-import { reshaping, transformEach } from "./transform_each.ts";
+import { reshapeEach } from "./transform_each.ts";
 
 type Mask = (value: string) => string;
 
@@ -43,16 +43,13 @@ fields that a record does not have are ignored. Numbers, lists and maps are mask
   create: ({ fields, with: kind, keep, secret }, context) => {
     const paths = fields.map(fieldPath);
     const mask: Mask = kind === "stars" ? starsMask(keep) : hashMask(secret);
-    return transformEach(
-      context,
-      reshaping((shape) => withoutFields(shape, paths), (record, missing) => {
-        const { object } = record;
-        for (const path of paths) {
-          missing.note(path, object.edit(path, (value) => maskValue(value, mask)), record);
-        }
-        return [record.withPayload(object)];
-      }),
-    );
+    return reshapeEach(context, (shape) => withoutFields(shape, paths), (record, missing) => {
+      const { object } = record;
+      for (const path of paths) {
+        missing.note(path, object.edit(path, (value) => maskValue(value, mask)), record);
+      }
+      return [record.withPayload(object)];
+    });
   },
 });
 

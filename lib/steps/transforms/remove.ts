@@ -3,7 +3,7 @@ import { withoutFields } from "../../model/record/mod.ts";
 import { transform } from "../define_step.ts";
 import { fields } from "../options/schema.ts";
 import { checkFields, fieldPath } from "../options/field_paths.ts";
-import { reshaping, transformEach } from "./transform_each.ts";
+import { reshapeEach } from "./transform_each.ts";
 
 export const REMOVE = transform({
   name: "remove",
@@ -19,13 +19,10 @@ export const REMOVE = transform({
   rows: { reshape: (shape, { fields }) => withoutFields(shape, fields.map(fieldPath)) },
   create: ({ fields }, context) => {
     const paths = fields.map(fieldPath);
-    return transformEach(
-      context,
-      reshaping((shape) => withoutFields(shape, paths), (record, missing) => {
-        const { object } = record;
-        for (const path of paths) missing.note(path, object.edit(path, () => undefined), record);
-        return [record.withPayload(object)];
-      }),
-    );
+    return reshapeEach(context, (shape) => withoutFields(shape, paths), (record, missing) => {
+      const { object } = record;
+      for (const path of paths) missing.note(path, object.edit(path, () => undefined), record);
+      return [record.withPayload(object)];
+    });
   },
 });

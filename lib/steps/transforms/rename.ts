@@ -4,7 +4,7 @@ import { field, nonEmptyMap } from "../options/schema.ts";
 import { RecordError, type Shape, withRenamedField } from "../../model/record/mod.ts";
 import type { Finding } from "../step.ts";
 import { checkPath, fieldPath } from "../options/field_paths.ts";
-import { reshaping, transformEach } from "./transform_each.ts";
+import { reshapeEach } from "./transform_each.ts";
 
 export const RENAME = transform({
   name: "rename",
@@ -21,19 +21,16 @@ such as \`items.sku: id\` renames the field where it is; to move a field, use [s
   rows: { reshape: renameIn },
   create: (names, context) => {
     const renames = Object.entries(names).map(([key, name]) => [fieldPath(key), name] as const);
-    return transformEach(
-      context,
-      reshaping((shape) => renameIn(shape, names), (record, missing) => {
-        const { object } = record;
-        for (const [path, name] of renames) {
-          const outcome = object.rename(path, name);
-          missing.note(path, outcome !== "missing", record);
-          if (outcome !== "taken") continue;
-          throw new RecordError(`cannot rename ${path}: there is already a field "${name}"`);
-        }
-        return [record.withPayload(object)];
-      }),
-    );
+    return reshapeEach(context, (shape) => renameIn(shape, names), (record, missing) => {
+      const { object } = record;
+      for (const [path, name] of renames) {
+        const outcome = object.rename(path, name);
+        missing.note(path, outcome !== "missing", record);
+        if (outcome !== "taken") continue;
+        throw new RecordError(`cannot rename ${path}: there is already a field "${name}"`);
+      }
+      return [record.withPayload(object)];
+    });
   },
 });
 

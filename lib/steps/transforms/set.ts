@@ -4,7 +4,7 @@ import { RecordError, type Shape, withoutFields } from "../../model/record/mod.t
 import { fieldPath, PAYLOAD } from "../options/field_paths.ts";
 import { readText } from "../options/read_text.ts";
 import { assignedShape, checkAssignments, setFields, toAssignments } from "./set_fields.ts";
-import { reshaping, transformEach } from "./transform_each.ts";
+import { reshapeEach } from "./transform_each.ts";
 
 export const SET = transform({
   name: "set",
@@ -36,14 +36,15 @@ such as \`total: record.json.order.sum\`, keeps its [type](../types.md) too. In 
   create: (members, context) => {
     const assignments = toAssignments(members);
     const { payload, fields } = assignments;
-    return transformEach(
+    return reshapeEach(
       context,
-      reshaping((shape) => assignedShape(assignments, shape), (record, _, values) => {
+      (shape) => assignedShape(assignments, shape),
+      (record, _, values) => {
         const target = payload?.(values) ?? record.object;
         const changed = setFields(target, fields, fields.map((it) => it.evaluate(values)));
         if (changed !== undefined) return [record.withPayload(changed)];
         throw new RecordError('the result for "." is not a JSON object, so it cannot get fields');
-      }),
+      },
     );
   },
 });

@@ -67,15 +67,20 @@ export function transformEach(
   };
 }
 
-/** Without this, a record with a new payload has no shape. */
-export function reshaping(reshape: Reshape, transform: Transform): Transform {
+/** As `transformEach`, for a transform that knows the shape of its output. Other new payloads have no shape. */
+export function reshapeEach(
+  context: StepContext,
+  reshape: Reshape,
+  transform: Transform,
+  around?: Around,
+): PassStep {
   const shapeOf = cachedByShape(reshape);
-  return (record, missing, context) => {
-    const outputs = transform(record, missing, context);
+  return transformEach(context, (record, missing, values) => {
+    const outputs = transform(record, missing, values);
     const { shape } = record;
     if (shape !== undefined && outputs[0] !== record) outputs[0]?.adoptShape(shapeOf(shape));
     return outputs;
-  };
+  }, around);
 }
 
 function resultOf(

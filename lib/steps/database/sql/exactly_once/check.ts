@@ -7,7 +7,6 @@ import {
   stageGraph,
 } from "../../../../model/pipeline/mod.ts";
 import { writtenOptions } from "../../../options/parse_options.ts";
-import { fromStageConfig } from "../../../options/stage_config.ts";
 import type { SourceKind } from "../../../step.ts";
 
 /** Why a sink of the pipeline cannot have `exactlyOnce`. `kindOf` finds a built-in source. */
@@ -22,7 +21,7 @@ export function whyNotExactlyOnce(
   for (const { stageType, builtin, config } of upstream) {
     const kind = stageType === "source" ? kindOf(builtin) : undefined;
     if (kind === undefined) continue;
-    const written = writtenOptions(kind, fromStageConfig(config));
+    const written = writtenOptions(kind, config);
     if (kind.exactlyOnce?.since(written) !== undefined) continue;
     const what = kind.input(written) === "transient" ? "standard input" : `the source ${builtin}`;
     return `records of ${what} get new ids when they are read again, so a repeat cannot be ` +
