@@ -8,6 +8,9 @@ export type Job = { readonly suite: Suite; readonly files: string[]; seconds: nu
 /** Longer jobs load the modules less often; shorter ones leave fewer cores idle at the end. */
 const JOB_SECONDS = 30;
 
+/** These files add a step to the catalog before it loads, so they cannot share a process. */
+export const UNSHARED_FILES: readonly string[] = ["tests/contract/steps/calls_out_test.ts"];
+
 /** Returns the longest job first, so that all cores are busy until the end. */
 export function planJobs(suites: readonly Suite[], durations: Durations): Job[] {
   return suites.flatMap((suite) => jobsOf(suite, durations)).sort((a, b) => b.seconds - a.seconds);
@@ -21,7 +24,8 @@ function jobsOf(suite: Suite, durations: Durations): Job[] {
   for (const file of suite.files) {
     const seconds = secondsOf(durations, file);
     const last = jobs.at(-1);
-    if (last === undefined || last.seconds + seconds > maxSeconds) {
+    const isUnshared = UNSHARED_FILES.some((it) => it === file || it === last?.files[0]);
+    if (last === undefined || isUnshared || last.seconds + seconds > maxSeconds) {
       jobs.push({ suite, files: [file], seconds });
     } else {
       last.files.push(file);

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { filesBelow } from "../files.ts";
 import { parseCommandLine } from "./command_line.ts";
 import { readDurations } from "./durations.ts";
-import { planJobs } from "./schedule.ts";
+import { planJobs, UNSHARED_FILES } from "./schedule.ts";
 import { suitesOf, tierOf, TIERS } from "./suites.ts";
 
 Deno.test("every test file belongs to exactly one suite", () => {
@@ -46,6 +46,13 @@ Deno.test("short neighbours share a process, and the longest job starts first", 
     "c",
     "e",
   ]);
+});
+
+Deno.test("a file that changes the catalog has a process of its own", () => {
+  const jobs = planJobs(suitesOf("test", "test:slow"), readDurations());
+  for (const file of UNSHARED_FILES) {
+    assert.deepEqual(jobs.find(({ files }) => files.includes(file))?.files, [file]);
+  }
 });
 
 Deno.test("a command line selects by suite and path, and refuses what matches nothing", () => {
