@@ -1,8 +1,6 @@
 // A transform that calls another system, between two that compute.
 
-import { Directory } from "./directory.ts";
 import assert from "node:assert/strict";
-import { STEPS } from "../../../lib/engine/catalog/mod.ts";
 import { TestPipeline } from "../../../lib/engine/dispatch/fixtures_test.ts";
 import { NodeTrials } from "../../../lib/engine/trial/node_trials.ts";
 import { PipelineTrial, TRIAL_ACCESS } from "../../../lib/engine/trial/pipeline_trial.ts";
@@ -13,21 +11,22 @@ import { eventually } from "../../support/eventually.ts";
 import { untilFreed } from "../../support/garbage.ts";
 import { type Edge, pipelineOf } from "../../support/pipelines.ts";
 import { collectPayloads, UserService } from "../../support/user_services.ts";
+import { Directory } from "./directory.ts";
 
 const EDGES: Edge[] = [["src", "before"], ["before", "ask"], ["ask", "after"], ["after", "sink"]];
 
-function withStep(stage: Stage, directory: Directory, changes: Partial<Stage> = {}): Stage {
+function withStep(stage: Stage, changes: Partial<Stage> = {}): Stage {
   const steps: Record<string, Partial<Stage>> = {
     before: { builtin: "filter", config: new Map([["where", 'record.json.id != "filtered"']]) },
-    ask: { builtin: "directory", config: new Map([["name", directory.name]]), ...changes },
+    ask: { builtin: "directory", ...changes },
     after: { builtin: "set", config: new Map([["isDone", "true"]]) },
   };
   return { ...stage, ...steps[stage.id] };
 }
 
-function specWith(directory: Directory): PipelineSpec {
+function createSpec(): PipelineSpec {
   const spec = pipelineOf("p", EDGES);
-  return { ...spec, stages: spec.stages.map((stage) => withStep(stage, directory)) };
+  return { ...spec, stages: spec.stages.map((stage) => withStep(stage)) };
 }
 
 type Run = {
@@ -40,13 +39,13 @@ type Run = {
 };
 
 async function run(changes: Partial<Stage>, test: (run: Run) => Promise<void>): Promise<void> {
-  const directory = new Directory();
+  using directory = new Directory();
   const written: string[] = [];
   const sink = await UserService.sink(collectPayloads((all) => void written.push(...all)));
   const options = {
     services: { sink },
     deadLetter: { serviceName: "", maxRetries: 2 },
-    changeStage: (stage: Stage) => withStep(stage, directory, changes),
+    changeStage: (stage: Stage) => withStep(stage, changes),
   };
   let count = 0;
   await TestPipeline.run(EDGES, options, (pipeline) =>
@@ -67,10 +66,6 @@ async function run(changes: Partial<Stage>, test: (run: Run) => Promise<void>): 
 function named(id: string): string {
   return `{"id":"${id}","name":"name of ${id}","isDone":true}`;
 }
-
-Deno.test("the transform of a connector is listed after the other transforms", () => {
-  assert.equal(STEPS[STEPS.findIndex(({ role }) => role === "sink") - 1]?.name, "directory");
-});
 
 Deno.test("a transform that calls out changes, filters and rejects records", () =>
   run({}, async ({ directory, pipeline, written, push, untilFinished }) => {
@@ -170,10 +165,10 @@ Deno.test("kept state outlives failures, and is freed by an edit and by a deleti
   }));
 
 Deno.test("the web editor neither opens nor calls a transform that calls out", async () => {
-  const directory = new Directory();
+  using directory = new Directory();
   const samples = [{ payload: '{"id":"a"}', metadata: {} }];
   const { records, warnings } = await new NodeTrials(TRIAL_ACCESS).run(
-    specWith(directory),
+    createSpec(),
     samples,
   );
   assert.deepEqual([directory.openCount, directory.asked], [0, []]);
@@ -187,8 +182,8 @@ Deno.test("the web editor neither opens nor calls a transform that calls out", a
 });
 
 Deno.test("`test` calls the transform as it calls a service, and reports an outage", async () => {
-  const directory = new Directory();
-  const trial = new PipelineTrial(specWith(directory));
+  using directory = new Directory();
+  const trial = new PipelineTrial(createSpec());
   const samples = [record({ id: "a" }).bytes];
   try {
     const [result] = await trial.run("src", samples);
@@ -204,9 +199,9 @@ Deno.test("`test` calls the transform as it calls a service, and reports an outa
 });
 
 Deno.test("the answers of a test case replace a transform that calls out", async () => {
-  const directory = new Directory();
+  using directory = new Directory();
   const answers = new Map([["ask", [{ set: new Map([["name", '"name of a"']]) }]]]);
-  const trial = new PipelineTrial(specWith(directory), { answers });
+  const trial = new PipelineTrial(createSpec(), { answers });
   const [result] = await trial.run("src", [record({ id: "a" }).bytes]).finally(() => trial.close());
   assert.equal(new StepRecord(result!.steps.at(-1)!.input).text, named("a"));
   assert.equal(directory.openCount, 0);

@@ -1,8 +1,8 @@
-// The transform `directory`, which a connector declares. Import this file before anything that loads the catalog.
+// The transform `directory`, which calls out, and the system that it calls.
 
 import * as z from "zod";
 import { sleep } from "../../../lib/base/wait.ts";
-import { CONNECTOR_STEPS } from "../../../lib/connectors/mod.ts";
+import { STEPS } from "../../../lib/engine/catalog/mod.ts";
 import type { StepRecord } from "../../../lib/model/record/mod.ts";
 import { transform } from "../../../lib/steps/define_step.ts";
 import {
@@ -13,10 +13,9 @@ import {
   StepUnavailableError,
 } from "../../../lib/steps/step.ts";
 
-/** The system that the transform calls. */
-export class Directory {
-  static readonly byName = new Map<string, Directory>();
-  readonly name: string = `directory-${Directory.byName.size}`;
+/** The system that the transform calls. The catalog has the transform until this is disposed. */
+export class Directory implements Disposable {
+  readonly #kind: StepKind = defineTransform(this);
   isDown = false;
   /** Whether calls fail with an error that does not say whose fault it is. */
   isCrashing = false;
@@ -28,7 +27,11 @@ export class Directory {
   readonly states: WeakRef<object>[] = [];
 
   constructor() {
-    Directory.byName.set(this.name, this);
+    (STEPS as StepKind[]).push(this.#kind);
+  }
+
+  [Symbol.dispose](): void {
+    (STEPS as StepKind[]).splice(STEPS.indexOf(this.#kind), 1);
   }
 
   countCalls(id: string): number {
@@ -53,37 +56,36 @@ export class Directory {
   }
 }
 
-const DIRECTORY = transform({
-  name: "directory",
-  since: 1,
-  summary: "",
-  details: "",
-  example: "",
-  options: z.strictObject({ name: z.string(), version: z.number().default(0) }),
-  callsOut: true,
-  create({ name }, { keep, timers }) {
-    const directory = Directory.byName.get(name) as Directory;
-    directory.openCount++;
-    keep("state", () => {
-      const state = {};
-      directory.states.push(new WeakRef(state));
-      return state;
-    });
-    return {
-      async call(records, signal) {
-        const atMs = performance.now();
-        for (const { json } of records) directory.asked.push({ ...json as { id: string }, atMs });
-        await sleep(timers, 2, signal);
-        directory.throwIfDown();
-        return Array.from(records, (record) => directory.answer(record));
-      },
-      async probe(signal) {
-        directory.probeCount++;
-        await sleep(timers, 2, signal);
-        directory.throwIfDown();
-      },
-    };
-  },
-});
-
-(CONNECTOR_STEPS as StepKind[]).push(DIRECTORY);
+function defineTransform(directory: Directory): StepKind {
+  return transform({
+    name: "directory",
+    since: 1,
+    summary: "",
+    details: "",
+    example: "",
+    options: z.strictObject({ version: z.number().default(0) }),
+    callsOut: true,
+    create(_options, { keep, timers }) {
+      directory.openCount++;
+      keep("state", () => {
+        const state = {};
+        directory.states.push(new WeakRef(state));
+        return state;
+      });
+      return {
+        async call(records, signal) {
+          const atMs = performance.now();
+          for (const { json } of records) directory.asked.push({ ...json as { id: string }, atMs });
+          await sleep(timers, 2, signal);
+          directory.throwIfDown();
+          return Array.from(records, (record) => directory.answer(record));
+        },
+        async probe(signal) {
+          directory.probeCount++;
+          await sleep(timers, 2, signal);
+          directory.throwIfDown();
+        },
+      };
+    },
+  });
+}
