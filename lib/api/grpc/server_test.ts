@@ -177,6 +177,7 @@ Deno.test("GetClusterStatus returns the control plane's status and the program v
       cluster_id: "",
       warnings: [],
       held: [],
+      is_insecure: false,
       feature_version: 1,
     });
   }));

@@ -105,10 +105,11 @@ Deno.test("the postgres sink on a server", async (test) => {
     });
     const { status } = own;
     assert.match((status as StageNotices).warnings.join(), /^1 record was .* in table t;/);
-    await withSink(POSTGRES_SINK, { ...defaults, table: "v" }, own, async (sink) => {
+    const ofView = testContext();
+    await withSink(POSTGRES_SINK, { ...defaults, table: "v" }, ofView, async (sink) => {
       assert.deepEqual(await call(sink, [record({ id: 1 }), record({ id: 2 })]), ["done", "done"]);
     }).finally(() => sql.unsafe("drop view v"));
-    assert.match((status as StageNotices).warnings.join(), /^1 record was .* in table v;/);
+    assert.match((ofView.status as StageNotices).warnings.join(), /^1 record was .* in table v;/);
   });
 
   await test.step("a write that waits for a migration does not round to the old type", async () => {

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
+import type { NodeId } from "../../../base/mod.ts";
 import { isSuperseded } from "./superseded.ts";
 
-const REMOVED = 3;
+const REMOVED = 3 as NodeId;
 const RESET_REVISION = 8;
 
 /** The removed node has handed the partition over to node 2, which is now alone and keeps no copies. */
