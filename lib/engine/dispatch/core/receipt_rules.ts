@@ -89,7 +89,7 @@ export function findReceipts<R extends Item>(
   arrivals: Arrivals<R>,
   receipts: readonly Receipt[],
 ): (Receipt | undefined)[] {
-  const { plan, records, split, incomplete } = arrivals;
+  const { plan, records, split } = arrivals;
   const bySource = new Map<number, Receipt[]>();
   for (const receipt of receipts) {
     if (!isValid(receipt, plan)) continue;
@@ -102,10 +102,9 @@ export function findReceipts<R extends Item>(
   for (const group of groupBySource(records.indexes)) {
     const { index, from, to } = group;
     const own = bySource.get(index) ?? [];
-    // An edit has split the record, and the part that arrives is not all of it.
-    const isFragment = split.has(index) && incomplete.has(index);
+    // A receipt from before an edit has split the record does not cover its parts, even if only one arrives.
     const whole = own.findLast(({ covers }) =>
-      "count" in covers && covers.count >= to - from && (covers.isSplit || !isFragment)
+      "count" in covers && covers.count >= to - from && (covers.isSplit || !split.has(index))
     );
     if (whole !== undefined) found.fill(whole, from, to);
     else if (own.length > 0) matchParts(arrivals, group, own, found);

@@ -48,6 +48,13 @@ Deno.test("an id does not stand for a part while another part has failed on the 
   assert.equal(sent(arrive(":debit"), [WRITTEN], arrive(":credit", {}, true)), ":credit");
 });
 
+Deno.test("a record that was written whole does not stand for the only part of a later split", () => {
+  const whole = { ...arrive(":order"), split: new Set<number>() };
+  const edited = { input: "2", partsVersion: "2" };
+  assert.equal(sent(whole, [WRITTEN], arrive(":item", edited)), ":item");
+  assert.equal(sent(whole, [WRITTEN], { ...whole, plan: stage("out", edited) }), "");
+});
+
 Deno.test("a held record counts as written unless its object is lost", () => {
   const parts = arrive("0:x 1:y");
   const answers = [{ hold: { state: "pending" } }, { hold: { state: "lost" } }] as const;
