@@ -10,6 +10,9 @@ const HEARTBEAT_INTERVAL_MS: Millis = 5_000;
 /** An earlier attempt to register can be committed late, and would suspend the next process. */
 const MAX_MESSAGE_AGE_MS: Millis = 4_000;
 
+/** Longer than a node waits for a registration, so that only the check of the id protects the records. */
+const MAX_CHECKING_START_MS: Millis = 4_000;
+
 /** The process that listens at the address of a pod. */
 export type SinkProcess = {
   readonly serviceId: string;
@@ -56,7 +59,7 @@ export class Pod extends RoutingClient {
     const checksId = this.random.chance(0.3);
     const listener = this.listener = { serviceId, name, checksId, registeredAt: Infinity };
     this.world.trace.note(`${serviceId} listens at ${this.host}`);
-    await this.sleep(this.random.between(0, checksId ? 1_000 : 10));
+    await this.sleep(this.random.between(0, checksId ? MAX_CHECKING_START_MS : 10));
     const startedAt = this.world.now;
     const registered = await this.commit({
       type: "register",
