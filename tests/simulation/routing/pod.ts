@@ -36,9 +36,10 @@ export class Pod extends RoutingClient {
 
   protected async runOnce(): Promise<void> {
     if (this.#processCount === 0) await this.#createPipelines();
-    await this.#runProcess(async () => {
+    const pushForBoth = async () => {
       for (const name of this.#names) await this.push(`for-${name}`, new Set([name]));
-    });
+    };
+    await this.#runProcess(pushForBoth, pushForBoth);
   }
 
   /** Runs the next sink while `work` lasts, and pushes nothing. */
@@ -53,12 +54,14 @@ export class Pod extends RoutingClient {
     }
   }
 
-  async #runProcess(work: () => Promise<void>): Promise<void> {
+  /** `earlyWork` runs before a process that checks ids registers, while the dead one still gets calls. */
+  async #runProcess(work: () => Promise<void>, earlyWork?: () => Promise<void>): Promise<void> {
     const name = this.#names[++this.#processCount % 2]!;
     const serviceId = `${name}-${this.#processCount}`;
     const checksId = this.random.chance(0.3);
     const listener = this.listener = { serviceId, name, checksId, registeredAt: Infinity };
     this.world.trace.note(`${serviceId} listens at ${this.host}`);
+    if (checksId) await earlyWork?.();
     await this.sleep(this.random.between(0, checksId ? MAX_CHECKING_START_MS : 10));
     const startedAt = this.world.now;
     const registered = await this.commit({
