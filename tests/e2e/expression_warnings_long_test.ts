@@ -22,7 +22,7 @@ const CASES = [
     "keep",
   ],
   ["a template", `  sink: { id: out, file: { path: "\${${HOUR}}.jsonl" } }`, "out"],
-  ["a condition", `  sinks: [{ id: out, when: "${HOUR} == 0", file: { path: 0.jsonl } }]`, "in"],
+  ["a condition", `  sinks: [{ id: out, when: "${HOUR} == 0", file: { path: 0.jsonl } }]`, "out"],
 ] as const;
 
 for (const [place, rest, stage] of CASES) {

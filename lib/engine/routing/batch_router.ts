@@ -184,7 +184,9 @@ export class BatchRouter {
     }
     const chosen = new Map<string, { positions: number[]; parts: string[] }>();
     let end = 0;
-    const warn = (text: string) => this.options.warnings.add(stageId, text);
+    let ownerId = stageId;
+    const onCondition = (id: string) => void (ownerId = id);
+    const warn = (text: string) => this.options.warnings.add(ownerId, text);
     inputs: for (let i = 0; i < inputs.length; i++) {
       const first = end;
       end += countAt(i);
@@ -192,7 +194,7 @@ export class BatchRouter {
       for (let position = first; position < end; position++) {
         const context = budget.contextOf(outputs.at(position), warn);
         try {
-          found.push(routes.next(stageId, context));
+          found.push(routes.next(stageId, context, onCondition));
         } catch (error) {
           routing.dead.push({
             record: inputs.at(i),

@@ -1,4 +1,4 @@
-/** The warnings that the conditions behind each stage have raised, such as for an ambiguous time. */
+/** The warnings that the conditions of each stage have raised, such as for an ambiguous time. */
 export class ConditionWarnings {
   readonly #byStage = new Map<string, Set<string>>();
 

@@ -18,6 +18,7 @@ const MAX_PASS_STAGES = 50;
 type Matcher = (record: EvaluationContext) => boolean;
 
 /** `matches` is undefined if the route takes all records. */
+type OnCondition = (stageId: string) => void;
 type Route = { readonly matches: Matcher | undefined; readonly target: string };
 
 /** Routes of one version of a pipeline, with compiled conditions. Stages are named by their ids. */
@@ -90,9 +91,12 @@ export class PipelineRoutes {
     return this.#identities ??= identitiesOf(this.spec);
   }
 
-  /** Stages that a record enters after `stageId`. Throws EvaluationError if a condition fails. */
-  next(stageId: string, record: EvaluationContext): readonly string[] {
-    return this.#unconditional.get(stageId) ?? this.#match(stageId, record);
+  /**
+   * Stages that a record enters after `stageId`. Throws EvaluationError if a condition fails. Before each
+   * condition, `onCondition` gets the stage that has it in a manifest.
+   */
+  next(stageId: string, record: EvaluationContext, onCondition?: OnCondition): readonly string[] {
+    return this.#unconditional.get(stageId) ?? this.#match(stageId, record, onCondition);
   }
 
   /** For a built-in source, a function that says why it could not decode a record. */
@@ -131,11 +135,13 @@ export class PipelineRoutes {
   }
 
   /** An edge always counts; of the rules only the highest priority that matches. */
-  #match(stageId: string, record: EvaluationContext): string[] {
+  #match(stageId: string, record: EvaluationContext, onCondition?: OnCondition): string[] {
     const targets = new Set<string>();
     for (const { matches, target } of this.#edges.get(stageId) ?? []) {
+      onCondition?.(target);
       if (!targets.has(target) && (matches?.(record) ?? true)) targets.add(target);
     }
+    onCondition?.(stageId);
     for (const rules of this.#rules.get(stageId) ?? []) {
       const matching = rules.filter(({ matches }) => matches?.(record) ?? true);
       for (const { target } of matching) targets.add(target);
