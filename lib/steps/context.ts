@@ -35,7 +35,7 @@ export type SourceContext<Names = never> =
   & StepContext
   & capabilities.Parts<capabilities.SourceCapabilities, "context", Names>
   & {
-    /** Returns the cluster's feature version; by default the newest. All nodes must be able to read a position. */
+    /** Returns the cluster's feature version; by default the newest. Write positions only in formats of that version. */
     readonly featureVersion?: () => number;
     /** Returns the position at which each partition continues. */
     readonly positions?: () => ReadonlyMap<number, Uint8Array>;
@@ -61,14 +61,14 @@ export type SinkContext<Names = never> =
       & Partial<Pick<Stage, "batch" | "config">>;
     /** Whether the node is stopping. The sink then ends its call after the open write, with the results so far. */
     readonly isStopping?: () => boolean;
-    /** Creates the sink again if a referenced file has changed. Only work outside a call needs it. */
+    /** Replaces the sink if the file of a secret has changed. The engine checks before each call; timers must ask. */
     readonly refresh?: () => Promise<void>;
   };
 
 /** All parts of all roles and capabilities. */
 export type FullContext = SourceContext<string> & TransformContext<string> & SinkContext<string>;
 
-/** What a caller of `openStep` or `openSource` provides. These add the rest. */
+/** What a caller of `openStep` or `openSource` provides. Those functions add the omitted fields. */
 export type HostContext = Omit<FullContext, "keep" | "redact" | "addSecret" | "refresh">;
 
 export interface FileAccess {
@@ -80,7 +80,7 @@ export type FileUse =
   | "read"
   /** The step writes, renames or deletes the file. */
   | "write"
-  /** The step lists a folder. Folders have no other use. */
+  /** The path is a folder, and the step lists its files. */
   | "list"
   /** The file holds the value of an option. */
   | "reference"

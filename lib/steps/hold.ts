@@ -8,7 +8,7 @@ export interface Hold {
   readonly state: "pending" | "failing" | "written" | "lost";
   /** False once the sink has begun to write it. */
   readonly isOpen?: boolean;
-  /** Until the sink begins to write it, unless it is full or flushed before. */
+  /** The time until the sink writes the object. A full or flushed object is written earlier. */
   readonly remainingMs?: Millis;
   /** Resolves when it is written or lost. */
   readonly ended: Promise<void>;

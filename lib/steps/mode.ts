@@ -43,7 +43,7 @@ export type JobContext = {
     stageId: string,
     tables: readonly InputTable[],
   ) => Promise<void>;
-  /** Gets the notes and the messages with a code or options that a stage reports. */
+  /** The engine calls it for every notice that a stage reports. */
   readonly onNotice?: (pipelineId: string, stageId: string, notice: Notice) => void;
   /** Reports that a transform or sink has thrown PermanentError. */
   readonly onPermanentError?: (pipelineId: string, stageId: string, message: string) => void;

@@ -17,17 +17,18 @@ export type Notice =
   | Standing & { readonly kind: "warning" }
   /** A source cannot read `count` records any more. The count is the total for the key. */
   | Standing & { readonly kind: "skipped"; readonly count: number }
-  /** A warning with a running total, to which `count` is added. The text follows "3 values were". */
+  /** A warning with a running total. With the unit `value` and the text "rounded", it reads "3 values were rounded". */
   | Message & {
     readonly kind: "count";
     readonly key: string;
+    /** Is added to the total. */
     readonly count: number;
     readonly unit: "value" | "record" | "delete";
     /** Replaces the text of the key. By default the first text stays, with its example. */
     readonly isLatest?: true;
   }
   /**
-   * Input has vanished before the source read it. Await the report before the position passes the loss. The
+   * Input has vanished before the source read it. Await the report before pushing a later position. The
    * notice stays until the user dismisses it, so a restart must find the same key for the same loss.
    */
   | Message & { readonly kind: "vanished"; readonly key: string }

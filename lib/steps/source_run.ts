@@ -5,7 +5,7 @@ import type { SourceRecord, SourceRecords } from "../model/record/mod.ts";
  * What a source gets when it reads again from a position.
  *
  * - `stable`: the same records with the same numbers, as long as the input has them.
- * - `rereadable`: what the input has by then, with new numbers from `baseNumber`.
+ * - `rereadable`: what the input has by then, with higher numbers; `baseNumber` in `numbering.ts` gives the first.
  * - `transient`: nothing, so the engine stores the records before it delivers them.
  */
 export type InputKind = "stable" | "rereadable" | "transient";
@@ -23,8 +23,8 @@ export type PartitionRead = {
 export type ResumePoint = Pick<SourceRecord, "sequence" | "position">;
 
 /**
- * Passes records to the engine. Resolves when the node has room for them; posted records are then on disk. Aborting
- * `sender` drops the records that still wait for room.
+ * Passes records to the engine, and resolves when the node has accepted them. For a source that serves requests,
+ * they are then on disk. Such a source aborts `sender` when its client disconnects, which drops records that still wait.
  */
 export type Push = (records: SourceRecords, sender?: AbortSignal) => Promise<PushOutcome | void>;
 
@@ -37,13 +37,13 @@ export interface Progress {
   committed(): { readonly offset: bigint; readonly position: Uint8Array | undefined };
   /** Sets a position without a record. The position is committed when all earlier records are finished. */
   mark(position: Uint8Array): void;
-  /** The highest record number that the partition had at the start of the run. */
+  /** The highest record number that the partition had at the start of the run. New numbers must be higher. */
   readonly usedUpTo: bigint;
   /**
-   * Announces that the next push counts from a new base, which only its position holds. A sink with `exactlyOnce`
-   * gets these records after that position is stored.
+   * Announces that the next push starts a new series of numbers, as for a replaced file. The engine stores its
+   * position before a sink with `exactlyOnce` gets the records, so that a restart gives them the same numbers.
    */
   rebase(): void;
-  /** Asks for a commit. If only the open objects of sinks delay the commit, they are written now. */
+  /** Asks for a commit. Sinks that collect records for a file or an object write them now, if nothing else waits. */
   flush?(): void;
 }

@@ -39,7 +39,7 @@ type Declaration<Role, Created, Options> = {
 
   /** Finds likely mistakes in options that the schema accepts. */
   readonly check?: (written: Written) => readonly Finding[];
-  /** Finds values that need a later feature version than their option. */
+  /** Finds option values that were added in a later feature version than the option itself. */
   readonly newerValues?: (written: Written) => readonly Feature[];
   /** Returns why these options work only in a job, with the remedy. A node then refuses the pipeline. */
   readonly whyJobOnly?: (written: Written) => string | undefined;
@@ -76,11 +76,11 @@ export type SinkKind<Options = unknown> =
   & Declaration<"sink", Step, Options>
   & capabilities.Traits<capabilities.SinkCapabilities>
   & {
-    /** Whether the sink gets `bulkFactor` times as many records per call by default. */
+    /** Whether the sink writes in bulk. Its default batch is then four times as large. */
     readonly isBulk?: boolean;
   };
 
-/** An entry of the step table. */
+/** The declaration of any step, as the catalog lists it. */
 export type StepKind = SourceKind | TransformKind | SinkKind;
 
 /** The source of one stage on one node. After a method has thrown, the engine creates a new source. */
@@ -95,11 +95,11 @@ export interface SourceStep {
 export interface Step {
   /** Returns one result per record, in the same order. Calls may overlap. */
   call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]>;
-  /** Resolves if the system behind the step is available. The engine asks before it blames a record for an error. */
+  /** Resolves if the system behind the step is available. The engine calls it to tell an outage from a bad record. */
   probe?(signal: AbortSignal): Promise<void>;
   /** Frees connections and memory. A new step for the same stage can follow. */
   close?(): Promise<void>;
-  /** Follows the last `close` of the stage. A sink that has returned a `Hold` ends it here. */
+  /** Follows the last `close` of the stage. A sink that still holds records (`hold.ts`) gives them up here. */
   retire?(): void;
 }
 
@@ -108,7 +108,10 @@ export interface PassStep extends Step {
   readonly join: JoinPass;
 }
 
-/** Prepares the transform for `count` records, then calls `pass` with the function that handles one record. */
+/**
+ * Runs one batch of `count` records. The transform can first load what it needs. It then calls `pass` with its
+ * function for one record, and returns the result of `pass`.
+ */
 export type JoinPass = <T>(
   count: number,
   signal: AbortSignal,

@@ -12,8 +12,8 @@ export class StepUnavailableError extends MessageError {
   unanswered: readonly UnansweredRequest[] = [];
 
   /**
-   * `results`: by the index in the call. Records that have one are not sent again. `address`: set if no
-   * step can connect to it; the stages that wait for it share their probes.
+   * `results` has the results so far, by the index in the call; these records are not sent again. `address` names a
+   * server that accepts no connection. All stages that wait for that server share one probe.
    */
   constructor(
     message?: string | Message,

@@ -16,7 +16,8 @@ export function checkStepNames(source: ts.SourceFile, steps: readonly DeclaredSt
     if (word === undefined || word === NAMED_STEPS[source.fileName]) return undefined;
     const isName = names.has(word) && (!ORDINARY_WORDS.includes(word) || isUsedAsStep(node, names));
     if (!isName && !isPartOfName(node)) return undefined;
-    return `"${word}" names a step outside its own code; declare a trait in lib/steps/capabilities`;
+    return `"${word}" names a step outside its own code; ` +
+      "declare a trait in lib/steps/capabilities, or list an ordinary word in scripts/layers/table/exceptions.ts";
   });
 }
 

@@ -16,7 +16,8 @@ import { CONNECTOR_STEPS } from "${urlOf("lib/connectors/mod.ts")}";
 import { WORDS } from "./source.ts";
 import { STAMP } from "./stamp.ts";
 import { WEBHOOK } from "./sink.ts";
-CONNECTOR_STEPS.push(WORDS, STAMP, WEBHOOK);
+import { GEOCODE } from "./transform.ts";
+CONNECTOR_STEPS.push(WORDS, STAMP, WEBHOOK, GEOCODE);
 Deno.exit(await (await import("${urlOf("main.ts")}")).main());
 `;
 
@@ -34,9 +35,9 @@ async function readExamples(): Promise<Record<string, string>> {
   }));
 }
 
-Deno.test("the transform, the source and the sink of CONTRIBUTING.md compile and run", async () => {
+Deno.test("the transforms, the source and the sink of CONTRIBUTING.md compile and run", async () => {
   const examples = await readExamples();
-  assert.deepEqual(Object.keys(examples), ["stamp.ts", "source.ts", "sink.ts"]);
+  assert.deepEqual(Object.keys(examples), ["stamp.ts", "source.ts", "sink.ts", "transform.ts"]);
   await using folder = await jobFolder({ ...examples, "main.js": PROGRAM });
   const cwd = folder.path;
   const checked = await runDeno(["check", CONFIG, ...Object.keys(examples)], { cwd });
@@ -47,20 +48,22 @@ Deno.test("the transform, the source and the sink of CONTRIBUTING.md compile and
   const address = { hostname: "127.0.0.1", port: 0, onListen: () => {} };
   await using server = Deno.serve(address, async (request) => {
     const body = await request.text();
+    if (request.url.endsWith("/places")) return Response.json(JSON.parse(body).map(() => "Oslo"));
     const status = ++requestCount === 2 ? 503 : body.includes("bad") ? 400 : 200;
     if (status === 200) received.push(body);
     return new Response(null, { status });
   });
+  const url = `http://127.0.0.1:${server.addr.port}/`;
   const runWith = async (list: string) => {
     await writeManifest(
       cwd,
-      `source: { words: { list: [${list}] } }, steps: [{ stamp: { text: new } }], ` +
-        `sink: { webhook: { url: "http://127.0.0.1:${server.addr.port}/" } }`,
+      `source: { word_list: { list: [${list}] } }, sink: { webhook: { url: "${url}" } }, ` +
+        `steps: [{ add_stamp: { text: new } }, { geocode: { url: "${url}places" } }]`,
     );
     const args = ["once", "-f", "job.yaml", "--data-dir", "state"];
     return await runDeno(["run", "-A", CONFIG, "main.js", ...args], { cwd });
   };
-  const stamped = (word: string) => JSON.stringify({ word, stamp: "new" });
+  const stamped = (word: string) => JSON.stringify({ word, stamp: "new", place: "Oslo" });
 
   const first = await runWith("one, two, bad");
   assert.deepEqual(received, ["one", "two"].map(stamped), first.stderr);

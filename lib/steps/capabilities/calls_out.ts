@@ -4,7 +4,7 @@
  */
 export type CallsOut = {
   methods: {
-    /** Resolves if the system is available. While it fails, an unexpected error makes no dead letter. */
+    /** Resolves if the system is available. If it fails too, an error of `call` counts as an outage. */
     probe(signal: AbortSignal): Promise<void>;
   };
 };

@@ -63,7 +63,10 @@ export type SourceMethods<Names = string> = Parts<SourceCapabilities, "methods",
 /** The methods that the capabilities `Names` require of a sink; by default those of all capabilities. */
 export type SinkMethods<Names = string> = Parts<SinkCapabilities, "methods", Names>;
 
-/** The intersection of one part of the capabilities `Names`. TypeScript intersects the parameters of a union. */
+/**
+ * The methods, or the context fields, of all capabilities in `Names` as one type. Each becomes the parameter of a
+ * function, since inferring one parameter from a union of functions gives the intersection.
+ */
 export type Parts<Table, Part extends "methods" | "context", Names> = {
   [Name in keyof Table]: (part: Name extends Names ? PartOf<Table[Name], Part> : unknown) => void;
 }[keyof Table] extends (all: infer All) => void ? All
