@@ -5,7 +5,7 @@ import { RECORD_LIMITS } from "../../base/mod.ts";
 import { formatValue } from "../../base/config/mod.ts";
 import type { CsvOutput } from "../../steps/formats/csv_output.ts";
 import { TargetError } from "../../steps/write_records.ts";
-import { append, type LastLine, readFrom } from "../../steps/files/line_file.ts";
+import { append, type LastLine, readFrom, syncFolder } from "../../steps/files/line_file.ts";
 
 const [QUOTE, NEWLINE, RETURN] = [0x22, 0x0a, 0x0d];
 const SCAN_BYTES = 256 * 1024;
@@ -134,8 +134,7 @@ export async function addColumns(
     throw error;
   }
   // Otherwise a power loss could bring the old file back, without the rows that follow.
-  using folder = await Deno.open(dirname(path));
-  await folder.sync();
+  await syncFolder(path);
 }
 
 async function copyRows(

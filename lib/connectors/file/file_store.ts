@@ -2,7 +2,13 @@
 import { basename, dirname, join } from "@std/path";
 import { hash } from "node:crypto";
 import { randomHex } from "../../base/system.ts";
-import { append, pruneRotated, rotatedFiles, rotatedName } from "../../steps/files/line_file.ts";
+import {
+  append,
+  pruneRotated,
+  rotatedFiles,
+  rotatedName,
+  syncFolder,
+} from "../../steps/files/line_file.ts";
 import { OpenFile } from "../../steps/files/open_file.ts";
 import type { ReadFile } from "../../steps/objects/encoders.ts";
 import { targetHasData } from "../../steps/options/job_target.ts";
@@ -131,12 +137,6 @@ async function publish(temporary: string, path: string): Promise<boolean> {
     await Deno.rename(temporary, path);
   }
   return true;
-}
-
-async function syncFolder(path: string): Promise<void> {
-  if (Deno.build.os === "windows") return;
-  using folder = await Deno.open(dirname(path));
-  await folder.sync();
 }
 
 /** Errors that one path can have alone, unlike a full or failing disk. */

@@ -60,8 +60,13 @@ async function openFile(
     if (hadLog || !isFile(`${resolved}-wal`) || !isFile(resolved)) return;
     // A read has created the files -wal and -shm. Only the last connection that may write removes them.
     try {
-      using writer = new DatabaseSync(resolved, { timeout: 0 });
-      writer.exec("select count(*) from sqlite_schema");
+      // The bundler drops a `using` whose variable is read only once.
+      const writer = new DatabaseSync(resolved, { timeout: 0 });
+      try {
+        writer.exec("select count(*) from sqlite_schema");
+      } finally {
+        writer.close();
+      }
     } catch {
       // They are empty, or another connection's.
     }

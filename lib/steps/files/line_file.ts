@@ -137,6 +137,14 @@ export async function append(file: Deno.FsFile, bytes: Uint8Array): Promise<void
   for (let at = 0; at < bytes.length;) at += await file.write(bytes.subarray(at));
 }
 
+/** Makes the name of the file at `path` durable. */
+export async function syncFolder(path: string): Promise<void> {
+  if (Deno.build.os === "windows") return;
+  // The bundler drops a `using` whose variable is read only once.
+  const folder = await Deno.open(dirname(path));
+  await folder.sync().finally(() => folder.close());
+}
+
 /** Renames the file with the time in its name, such as `orders-20261217T101500000Z.jsonl`. */
 export async function rotate(
   path: string,
