@@ -117,7 +117,11 @@ async function readByte(path: string, at: number): Promise<number | undefined> {
 }
 
 function cannotWrite(path: string): (error: Error) => never {
-  return ({ message }) => {
-    throw new CommandError(`--rejects: cannot write ${path}: ${message}`);
+  return (error) => {
+    // Deno guards devices, and advises a flag of its own.
+    const reason = error instanceof Deno.errors.NotCapable
+      ? "not a regular file; give the path of a file"
+      : error.message;
+    throw new CommandError(`--rejects: cannot write ${path}: ${reason}`);
   };
 }
