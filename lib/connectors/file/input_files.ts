@@ -4,6 +4,7 @@ import { STEP_LIMITS } from "../../base/mod.ts";
 import { append, readFrom } from "../../steps/files/line_file.ts";
 import { type FileState, OpenFile, readState } from "../../steps/files/open_file.ts";
 import type { StandardInput } from "../../steps/files/standard_input.ts";
+import { cannotWriteTemporary, openTemporaryFile } from "../../steps/files/temporary_file.ts";
 import type { ReadableFile } from "../../steps/formats/input.ts";
 import type { InputFile } from "../../steps/formats/typing/input_tables.ts";
 import type { FileAccess } from "../../steps/step.ts";
@@ -35,15 +36,14 @@ export async function spoolInput(
   input: StandardInput,
   folder: string | undefined,
 ): Promise<ReadableFile & Disposable> {
-  const path = await Deno.makeTempFile({ prefix: "spool-", ...folder && { dir: folder } });
-  const file = await Deno.open(path, { read: true, write: true }).finally(() => Deno.remove(path));
+  const file = await openTemporaryFile(folder);
   let size = 0;
   try {
     input.isForwardOnly = true;
     while (input.state === "open" || size < input.size) {
       await input.waitForMore(size);
       const bytes = await input.read(size, STEP_LIMITS.pushBytes);
-      await append(file, bytes);
+      await append(file, bytes).catch(cannotWriteTemporary(folder));
       size += bytes.length;
     }
   } catch (error) {

@@ -3,6 +3,7 @@ import { Buffer } from "node:buffer";
 import { Semaphore } from "../../base/concurrency.ts";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { append, readFrom } from "../files/line_file.ts";
+import { cannotWriteTemporary, openTemporaryFile } from "../files/temporary_file.ts";
 
 type Extent = { readonly at: number; readonly length: number };
 
@@ -36,13 +37,13 @@ export class Spool<Key> {
     await this.#turn.run(async () => {
       for (const { extents, parts } of this.#sequences.values()) {
         while (parts.length > 0) {
-          const file = this.#file ??= await this.#open();
+          const file = this.#file ??= await openTemporaryFile(this.folder);
           let length = 0;
           const count = parts.findIndex((it) => (length += it.length) >= EXTENT_BYTES) + 1 ||
             parts.length;
           const bytes = count === 1 ? parts[0] as Buffer : Buffer.concat(parts.slice(0, count));
           await file.seek(this.#fileBytes, Deno.SeekMode.Start);
-          await append(file, bytes);
+          await append(file, bytes).catch(cannotWriteTemporary(this.folder));
           parts.splice(0, count);
           extents.push({ at: this.#fileBytes, length });
           this.#fileBytes += length;
@@ -71,14 +72,5 @@ export class Spool<Key> {
       this.#file?.close();
       return Promise.resolve(this.#file = undefined);
     });
-  }
-
-  /** Without a name, it is gone with the process. */
-  async #open(): Promise<Deno.FsFile> {
-    const path = await Deno.makeTempFile({
-      prefix: "spool-",
-      ...this.folder && { dir: this.folder },
-    });
-    return await Deno.open(path, { read: true, write: true }).finally(() => Deno.remove(path));
   }
 }

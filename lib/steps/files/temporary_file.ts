@@ -1,0 +1,20 @@
+/** Files without a name, which are gone with the process. Their folder is $TMPDIR by default. */
+
+export async function openTemporaryFile(folder: string | undefined): Promise<Deno.FsFile> {
+  const path = await Deno.makeTempFile({ prefix: "spool-", ...folder && { dir: folder } })
+    .catch(cannotWriteTemporary(folder));
+  return await Deno.open(path, { read: true, write: true }).finally(() => Deno.remove(path));
+}
+
+/** Rethrows an error with the folder and the remedy. It keeps its class, which decides about a retry. */
+export function cannotWriteTemporary(folder: string | undefined): (error: Error) => never {
+  return (error) => {
+    const reason = error.message.replace(/ \(os error \d+\).*/s, "").toLowerCase();
+    const place = folder || Deno.env.get("TMPDIR") || "/tmp";
+    const remedy = folder
+      ? "check the permissions and the free space of the data directory"
+      : "set TMPDIR to a writable folder with free space";
+    error.message = `cannot write a temporary file in ${place}: ${reason}; ${remedy}`;
+    throw error;
+  };
+}
