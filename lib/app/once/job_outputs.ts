@@ -5,6 +5,7 @@ import { sleep } from "../../base/wait.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import { filesOf, findStep, traceTables } from "../../engine/catalog/mod.ts";
 import { type InputTable, type JobOutput, type JobSink, PermanentError } from "../../steps/mod.ts";
+import { standardInputOf } from "./check_pipelines.ts";
 import type { Blockage, Ledger } from "./job_state.ts";
 
 const RETRY_MS: Millis = 500;
@@ -16,6 +17,8 @@ const CAUSES = {
   vanished_input: "lacks input that has vanished",
   no_input: "has read no header and no record",
 } as const;
+
+export type Ending = "succeeded" | keyof typeof CAUSES;
 
 function replacedBy({ builtin, config }: Pick<Stage, "builtin" | "config">): string | undefined {
   return findStep("sink", builtin)?.target?.replaced?.(config);
@@ -57,6 +60,8 @@ export class JobOutputs {
   /** Pipelines that replace something, and whose source has found no table. */
   readonly #withoutTables = new Set<string>();
   readonly #blockages = new Map<string, Blockage>();
+  /** Stages whose commit has started. */
+  readonly #committing = new Set<string>();
   /** Aborted when the job has ended. */
   readonly #ended = new AbortController();
 
@@ -105,38 +110,90 @@ export class JobOutputs {
     this.#ended.abort();
   }
 
-  /** Returns the errors. Outputs that replace nothing are written also after dead letters. */
+  /**
+   * Returns the errors. Outputs that replace nothing are written also after dead letters, and after a failure if they
+   * have records of standard input. `refusing`: the stages with a permanent error, which write nothing.
+   */
   async finish(
-    outcome: "succeeded" | keyof typeof CAUSES,
+    outcome: Ending,
+    refusing: ReadonlySet<string>,
     notify: (text: string) => void,
   ): Promise<string[]> {
+    const replacing = this.#findReplacing();
+    const adding = [...this.#outputs.keys()].filter((stage) => !replacing.has(stage));
+    const onlyCopies = adding.filter((stage) => !refusing.has(stage) && this.#isOnlyCopy(stage));
+    const errors: string[] = [];
+    try {
+      // One by one, so that the error of another sink loses none of their records.
+      for (const stage of onlyCopies) errors.push(...await this.#write([stage]));
+      if (outcome !== "failed" && errors.length === 0) {
+        const replaced = outcome === "succeeded" ? [...replacing.keys()] : [];
+        const others = adding.filter((stage) => !onlyCopies.includes(stage));
+        errors.push(...await this.#write(others, replaced));
+      }
+      const cause = CAUSES[outcome === "succeeded" ? "failed" : outcome];
+      if (outcome !== "succeeded" || errors.length > 0) this.#findWarnings(cause).forEach(notify);
+      return errors;
+    } finally {
+      for (const output of this.#outputs.values()) await output.close();
+    }
+  }
+
+  /** Prepares the outputs of all these stages, then commits them. Stops at the first error, and returns it. */
+  async #write(adding: readonly string[], replacing: readonly string[] = []): Promise<string[]> {
     let current = "";
     try {
-      const kept = new Set<string>();
-      for (const { id, stages } of this.specs) {
-        for (const stage of stages.filter(replacedBy)) {
-          current = `${id}/${stage.id}`;
-          if (outcome === "succeeded") await this.#open(current);
-          else {
-            kept.add(current);
-            const cause = CAUSES[outcome];
-            notify(`${current}: ${replacedBy(stage)} is not replaced, since the job ${cause}`);
-          }
-        }
-      }
-      const due = [...this.#outputs].filter(([stage]) => outcome !== "failed" && !kept.has(stage));
+      for (current of replacing) await this.#open(current);
+      const stages = new Set([...adding, ...replacing]);
+      const due = [...this.#outputs].filter(([stage]) => stages.has(stage));
       for (const step of ["prepare", "commit"] as const) {
         for (const [stage, output] of due) {
           current = stage;
+          if (step === "commit") this.#committing.add(stage);
           await output[step]();
         }
       }
       return [];
     } catch (error) {
       return [`${current}: ${(error as Error).message}`];
-    } finally {
-      for (const output of this.#outputs.values()) await output.close();
     }
+  }
+
+  /** Names the targets that lack records which count as delivered. */
+  #findWarnings(cause: string): string[] {
+    const kept = new Map([...this.#findReplacing()].filter(([it]) => !this.#committing.has(it)));
+    const warnings = Array.from(
+      kept,
+      ([stage, target]) => `${stage}: ${target} is not replaced, since the job ${cause}`,
+    );
+    for (const [stage, { unwrittenTargets = [] }] of this.#outputs) {
+      const [first, ...others] = unwrittenTargets;
+      if (first === undefined || kept.has(stage)) continue;
+      const targets = others.length === 0 ? first : `${first} and ${others.length} more`;
+      warnings.push(
+        `${stage}: the records for ${targets} count as delivered, but are not written, ` +
+          `since the job ${CAUSES.failed}`,
+      );
+    }
+    return warnings;
+  }
+
+  /** The targets that the job replaces, by stage. */
+  #findReplacing(): Map<string, string> {
+    const targets = new Map<string, string>();
+    for (const { id, stages } of this.specs) {
+      for (const stage of stages) {
+        const target = replacedBy(stage);
+        if (target !== undefined) targets.set(`${id}/${stage.id}`, target);
+      }
+    }
+    return targets;
+  }
+
+  /** Whether the output of the stage holds records that cannot be read again. */
+  #isOnlyCopy(stage: string): boolean {
+    if (!this.#outputs.get(stage)?.unwrittenTargets?.length) return false;
+    return this.specs.filter(standardInputOf).some(({ id }) => stage.startsWith(`${id}/`));
   }
 
   async #expect(stage: string, tables: readonly InputTable[]): Promise<void> {

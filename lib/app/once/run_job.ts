@@ -19,7 +19,7 @@ import {
   ledgerSince,
   progressOf,
 } from "./job_state.ts";
-import { JobOutputs } from "./job_outputs.ts";
+import { type Ending, JobOutputs } from "./job_outputs.ts";
 import type { Origin } from "./origin.ts";
 import { countReplayed, dropReplayed, giveUpReplayed, type ReadRejects, Replay } from "./replay.ts";
 import { findChainWarnings } from "./shared_files.ts";
@@ -166,6 +166,26 @@ class Job {
       job: this.#context(outputs),
     };
     const delivery = node.start(mode, { readsSources: replay === undefined });
+    const finish = (ending: Ending) =>
+      outputs.finish(ending, new Set(this.#permanentErrors.keys()), notify);
+    const outcome = await this.#deliver(delivery, outputs).catch(async (error: unknown) => {
+      (await finish("failed")).forEach(notify);
+      throw error;
+    });
+    const ledgers = this.#readLedgers();
+    const hasDead = ledgers.values().some(({ dead }) => dead > 0);
+    const vanished = findVanished(node);
+    const empty = outcome.kind === "finished" ? outputs.findEmptyInputs(ledgers) : [];
+    const ofInput = vanished.length > 0 ? "vanished_input" : empty.length > 0 && "no_input";
+    const ending = ofInput || (hasDead ? "dead_letters" : "succeeded");
+    const errors = await finish(outcome.kind !== "finished" ? "failed" : ending);
+    errors.push(...vanished.flatMap(describeVanished), ...empty);
+    const kind = outcome.kind === "finished" && errors.length > 0 ? "failed" : outcome.kind;
+    return { kind, errors: [...outcome.errors, ...errors], ledgers, vanished };
+  }
+
+  async #deliver(delivery: Delivery, outputs: JobOutputs): Promise<Outcome> {
+    const { node, parts: { notify } } = this;
     const outcome = await this.#watch(delivery, outputs).finally(() => {
       outputs.stop();
       return node.finish();
@@ -174,19 +194,7 @@ class Job {
     const { progressError } = node.records;
     if (progressError !== undefined) notify(progressError);
     await this.#storeResults(true);
-    const ledgers = this.#readLedgers();
-    const hasDead = ledgers.values().some(({ dead }) => dead > 0);
-    const vanished = findVanished(node);
-    const empty = outcome.kind === "finished" ? outputs.findEmptyInputs(ledgers) : [];
-    const ofInput = vanished.length > 0 ? "vanished_input" : empty.length > 0 && "no_input";
-    const ending = ofInput || (hasDead ? "dead_letters" : "succeeded");
-    const errors = await outputs.finish(
-      outcome.kind !== "finished" ? "failed" : ending,
-      notify,
-    );
-    errors.push(...vanished.flatMap(describeVanished), ...empty);
-    const kind = outcome.kind === "finished" && errors.length > 0 ? "failed" : outcome.kind;
-    return { kind, errors: [...outcome.errors, ...errors], ledgers, vanished };
+    return outcome;
   }
 
   async #watch(delivery: Delivery, outputs: JobOutputs): Promise<Outcome> {

@@ -40,6 +40,8 @@ export type InputTable = {
 
 /** What a sink writes when the job has ended. */
 export interface JobOutput {
+  /** The files or objects whose records count as delivered, but are lost without `commit`. */
+  readonly unwrittenTargets?: readonly string[];
   /** Does all that can take long or fail, without changing the old output. */
   prepare(): Promise<void>;
   commit(): Promise<void>;

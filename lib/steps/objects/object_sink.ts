@@ -58,7 +58,9 @@ class ObjectSink implements JobOutput {
   readonly #rounds: Round[] = [];
   /** In place of rounds, with `stage`. */
   readonly #ofJob: OpenObjects | undefined;
-  readonly #staged: Staged[] = [];
+  /** By target. */
+  readonly #staged = new Map<string, Staged>();
+  readonly #committed = new Set<string>();
   /** With `stage`: the targets that are written also without records. */
   readonly #expected = new Map<string, Shape | undefined>();
   #wake = () => {};
@@ -123,17 +125,26 @@ class ObjectSink implements JobOutput {
     for (const object of objects.byKey.values()) {
       if (object.bytes === 0 && !expected.has(object.target)) continue;
       await objects.encode(object, signal, async (content) => {
-        this.#staged.push(await (stage as Stage)(object.target, content));
+        this.#staged.set(object.target, await (stage as Stage)(object.target, content));
       });
     }
   }
 
   async commit(): Promise<void> {
-    for (const staged of this.#staged) await staged.commit();
+    for (const [target, staged] of this.#staged) {
+      await staged.commit();
+      this.#committed.add(target);
+    }
+  }
+
+  get unwrittenTargets(): string[] {
+    return [...this.#ofJob?.byKey.values() ?? []]
+      .filter(({ target, bytes }) => bytes > 0 && !this.#committed.has(target))
+      .map(({ target }) => target);
   }
 
   async close(): Promise<void> {
-    for (const staged of this.#staged) await staged.discard();
+    for (const staged of this.#staged.values()) await staged.discard();
     await this.#ofJob?.close();
     this.options.store.close?.();
   }
@@ -194,7 +205,7 @@ class ObjectSink implements JobOutput {
 
   async #save(objects: OpenObjects): Promise<void> {
     await objects.save().catch(({ message }: Error) => {
-      throw new StepUnavailableError(`cannot write a temporary file: ${message}`);
+      throw new StepUnavailableError(message);
     });
   }
 
