@@ -9,7 +9,10 @@ export async function openTemporaryFile(folder: string | undefined): Promise<Den
 /** Rethrows an error with the folder and the remedy. It keeps its class, which decides about a retry. */
 export function cannotWriteTemporary(folder: string | undefined): (error: Error) => never {
   return (error) => {
-    const reason = error.message.replace(/ \(os error \d+\).*/s, "").toLowerCase();
+    // Deno guards /sys and /proc, and advises a flag of its own.
+    const reason = error instanceof Deno.errors.NotCapable
+      ? "permission denied"
+      : error.message.replace(/ \(os error \d+\).*/s, "").toLowerCase();
     const place = folder || Deno.env.get("TMPDIR") || "/tmp";
     const remedy = folder
       ? "check the permissions and the free space of the data directory"
