@@ -47,7 +47,7 @@ export type PipelineOptions = {
 export class TestPipeline {
   dispatcher!: Dispatcher;
 
-  private constructor(readonly node: TestNode, private readonly options: PipelineOptions) {}
+  constructor(readonly node: TestNode, private readonly options: PipelineOptions) {}
 
   /** Runs a test, and stops everything afterwards. */
   static async run(

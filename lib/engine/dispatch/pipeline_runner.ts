@@ -269,6 +269,8 @@ export class PipelineRunner implements PipelinePorts {
     });
     const reported: Promise<void> = ended.then(() => {}).then(() => {
       this.#calls.delete(reported);
+      // The call can have blocked its stage after the source began to wait.
+      if (this.#overflowsMemory) this.driver.send({ type: "full" });
       events.onIdle();
     });
     this.#calls.add(reported);
@@ -304,8 +306,15 @@ export class PipelineRunner implements PipelinePorts {
   whyFull(): string | undefined {
     const { backlog, options: { records: { buffer, deadLetters } } } = this;
     const isFull = this.routes.spec.whenFull === "dead_letter" && !deadLetters.isFull &&
-      buffer.flow.freeCapacity([backlog]) === 0;
+      (buffer.flow.freeCapacity([backlog]) === 0 || this.#overflowsMemory);
     return isFull ? `the pipeline is full: ${backlog.capacity.used} records wait` : undefined;
+  }
+
+  /** A few large records use up the memory of a source, so a stage that is only slow does not overflow. */
+  get #overflowsMemory(): boolean {
+    const { id, whenFull } = this.routes.spec;
+    return whenFull === "dead_letter" && this.driver.core.isBlocked &&
+      this.options.records.reads.waitsForMemory(id);
   }
 
   async discard(lanes: readonly LaneKey[], error: string): Promise<boolean> {

@@ -49,6 +49,8 @@ const HAND_OVER_MS: Millis = 5_000;
 /** Adds what built-in sources read to the logs of their partitions, as provisional runs. */
 export class ReadIntake {
   readonly #gaps = new WeakMap<Partition, { readonly epoch: Revision; readonly since: Millis }>();
+  /** The partitions whose sources wait for room, with the pipelines that take their records. */
+  readonly #waiting = new Map<Partition, readonly string[]>();
 
   constructor(private readonly options: ReadIntakeOptions) {}
 
@@ -72,7 +74,7 @@ export class ReadIntake {
 
   /** Resolves when all records are in the log, with the number of those that it had before. */
   async add(partition: Partition, given: SourceRecords, reading: Reading): Promise<number> {
-    const { buffer, intake, audiences, lateWrites, clock, onRecords } = this.options;
+    const { buffer, audiences, lateWrites, clock, onRecords } = this.options;
     const { signal, storesFirst } = reading;
     const records = toSourceBatch(given);
     const origin = {
@@ -87,7 +89,7 @@ export class ReadIntake {
       signal.throwIfAborted();
       const to = findEnd(given, from, this.#findRoom(partition, pipelineIds));
       if (to === from) {
-        await intake.whenReleased(signal);
+        await this.#waitForRoom(partition, pipelineIds, signal);
         continue;
       }
       const run = toRun(batch, from, to, audiences.get(pipelineIds));
@@ -107,6 +109,22 @@ export class ReadIntake {
       from = to;
     }
     return knownCount;
+  }
+
+  /** Whether a source of the pipeline waits for memory that only the end of more records can free. */
+  waitsForMemory(pipelineId: string): boolean {
+    if (this.options.lateWrites !== undefined) return false;
+    const isWaiting = this.#waiting.entries().some(([partition, pipelineIds]) =>
+      pipelineIds.includes(pipelineId) && this.#lacksMemory(partition)
+    );
+    return isWaiting && !this.#hasFinishedRun(pipelineId);
+  }
+
+  /** The next commit frees a finished run, and wakes its source. */
+  #hasFinishedRun(pipelineId: string): boolean {
+    return this.options.buffer.provisional.entries().some(({ run, partition }) =>
+      run.slotOf(pipelineId) >= 0 && run.last <= partition.finishedOffset()
+    );
   }
 
   /** A source with stable numbers can resume before records that have no position. */
@@ -135,20 +153,37 @@ export class ReadIntake {
   }
 
   /** The number of records that fit now. If none does, it asks for room. */
-  #findRoom({ sourceId, numbered }: Partition, pipelineIds: readonly string[]): number {
+  #findRoom(partition: Partition, pipelineIds: readonly string[]): number {
     const { buffer, store, lateWrites, onFull } = this.options;
     if (!lateWrites && store.deadLetterBytes >= RECORD_LIMITS.unreportedLetterBytes) return 0;
-    const lacksMemory = buffer.provisional.bytes >= RECORD_LIMITS.unstoredBytes ||
-      buffer.provisional.bytesOf(sourceId) >= RECORD_LIMITS.unstoredSourceBytes ||
-      buffer.provisional.totalBytesOf(sourceId) >= RECORD_LIMITS.unstoredHeldBytes;
-    // Each partition can have one batch, if a late write frees its memory again. Otherwise each source can.
-    const hasBatch = lateWrites
-      ? numbered.last?.run.provisional
-      : buffer.provisional.bytesOf(sourceId);
-    if (lacksMemory && hasBatch) return 0;
+    if (this.#lacksMemory(partition)) return 0;
     const room = buffer.freeCapacity(pipelineIds);
     if (room === 0) onFull(pipelineIds);
     return room;
+  }
+
+  #lacksMemory({ sourceId, numbered }: Partition): boolean {
+    const { buffer: { provisional }, lateWrites } = this.options;
+    const isAtLimit = provisional.bytes >= RECORD_LIMITS.unstoredBytes ||
+      provisional.bytesOf(sourceId) >= RECORD_LIMITS.unstoredSourceBytes ||
+      provisional.totalBytesOf(sourceId) >= RECORD_LIMITS.unstoredHeldBytes;
+    // Each partition can have one batch, if a late write frees its memory again. Otherwise each source can.
+    const hasBatch = lateWrites
+      ? numbered.last?.run.provisional !== undefined
+      : provisional.bytesOf(sourceId) > 0;
+    return isAtLimit && hasBatch;
+  }
+
+  async #waitForRoom(
+    partition: Partition,
+    pipelineIds: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { intake, lateWrites, onFull } = this.options;
+    const released = intake.whenReleased(signal);
+    this.#waiting.set(partition, pipelineIds);
+    if (!lateWrites && this.#lacksMemory(partition)) onFull(pipelineIds);
+    await released.finally(() => this.#waiting.delete(partition));
   }
 }
 
