@@ -108,10 +108,10 @@ export class Scenario {
     }));
   }
 
-  /** Ends the call without a verdict. */
-  fail(call: string, kind: "unreachable" | "refused"): void {
+  /** Ends the call with a failure. Only its first records have `verdicts`. */
+  fail(call: string, kind: "unreachable" | "refused", verdicts: Result<Letter>[] = []): void {
     const failure = { kind, error: kind, reason: kind, isTooLarge: false, isTimeout: false };
-    this.#end(call, () => ({ verdicts: [], failure }));
+    this.#end(call, () => ({ verdicts, failure }));
   }
 
   #end(call: string, outcomeOf: (records: readonly Letter[]) => CallOutcome<Letter>): void {

@@ -1,7 +1,7 @@
 import { type Clock, type Timers } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { isExactlyOnce, type Stage } from "../../model/pipeline/mod.ts";
-import type { RecordList } from "../../model/record/mod.ts";
+import { isSuccess, type RecordList } from "../../model/record/mod.ts";
 import { findStep, type OpenStep, openStep } from "../catalog/mod.ts";
 import {
   type Backlog,
@@ -146,7 +146,7 @@ export class StepService implements StageService {
       return result;
     } catch (error) {
       const unavailable = error instanceof StepUnavailableError ? error : undefined;
-      if (unavailable?.results.some((result) => result?.kind === "done")) this.#backoff.reset();
+      if (unavailable?.results.some(isSuccess)) this.#backoff.reset();
       if (!signal.aborted) this.#backoff.onFailure(unavailable?.address);
       if (error instanceof PermanentError) {
         const { access, pipelineId } = this.options;

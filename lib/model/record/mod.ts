@@ -31,6 +31,7 @@ export { type Lines, type Listed, RecordList, type RecordOrigin } from "./record
 export {
   DONE,
   type InnerStep,
+  isSuccess,
   rejected,
   type Result,
   type StepResult,

@@ -45,3 +45,8 @@ export function rejected(error: string, options?: Message["options"]): StepResul
 
 /** A request with an idempotency key whose outcome is unknown. `positions`: of its records in the call. */
 export type UnansweredRequest = { readonly key: string; readonly positions: readonly number[] };
+
+/** Whether a stage has written, filtered or transformed the record. */
+export function isSuccess(result: Result<unknown> | undefined): boolean {
+  return result !== undefined && result.kind !== "failed";
+}

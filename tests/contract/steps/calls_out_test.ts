@@ -1,16 +1,20 @@
 // A transform that calls another system, between two that compute.
 
 import assert from "node:assert/strict";
+import { DELIVERY_LIMITS, seededRng } from "../../../lib/base/mod.ts";
+import { silentLogger } from "../../../lib/base/telemetry/mod.ts";
 import { TestPipeline } from "../../../lib/engine/dispatch/fixtures_test.ts";
+import { StepService } from "../../../lib/engine/services/step_service.ts";
 import { NodeTrials } from "../../../lib/engine/trial/node_trials.ts";
 import { PipelineTrial, TRIAL_ACCESS } from "../../../lib/engine/trial/pipeline_trial.ts";
 import type { PipelineSpec, Stage } from "../../../lib/model/pipeline/mod.ts";
-import { StepRecord } from "../../../lib/model/record/mod.ts";
+import { RecordList, StepRecord } from "../../../lib/model/record/mod.ts";
 import { record } from "../../../lib/steps/fixtures_test.ts";
 import { eventually } from "../../support/eventually.ts";
 import { untilFreed } from "../../support/garbage.ts";
 import { type Edge, pipelineOf } from "../../support/pipelines.ts";
 import { collectPayloads, UserService } from "../../support/user_services.ts";
+import { VirtualTime } from "../../support/virtual_time.ts";
 import { Directory } from "./directory.ts";
 
 const EDGES: Edge[] = [["src", "before"], ["before", "ask"], ["ask", "after"], ["after", "sink"]];
@@ -106,6 +110,28 @@ Deno.test("an outage blocks the stage, and costs no attempt", () =>
     await untilFinished();
     assert.deepEqual([written, pipeline.deadLetters()], [[named("a"), named("b")], []]);
   }));
+
+Deno.test("partial results are progress, so the backoff does not grow", async () => {
+  using directory = new Directory();
+  directory.recordsPerCall = 1;
+  const time = new VirtualTime();
+  const service = new StepService(createSpec().stages.find(({ id }) => id === "ask")!, {
+    pipelineId: "p",
+    access: TRIAL_ACCESS,
+    clock: time,
+    timers: time,
+    rng: seededRng(1),
+    logger: silentLogger(),
+    limits: DELIVERY_LIMITS,
+    nextProbes: new Map(),
+  });
+  const records = RecordList.of([record({ id: "a" }), record({ id: "b" })]);
+  for (let i = 0; i < 10; i++) {
+    const call = service.call(records, new AbortController().signal);
+    await Promise.all([assert.rejects(call, /overloaded/), time.advance(10)]);
+  }
+  assert.ok(service.backoffUntil <= time.monotonic() + DELIVERY_LIMITS.coolDownMs);
+});
 
 Deno.test("an unexpected error makes a dead letter only once the system answers a probe", () =>
   run({}, async ({ directory, pipeline, written, push, untilFinished }) => {

@@ -19,6 +19,8 @@ export class Directory implements Disposable {
   isDown = false;
   /** Whether calls fail with an error that does not say whose fault it is. */
   isCrashing = false;
+  /** A call with more records ends in an outage, with the results of the first ones. */
+  recordsPerCall = Infinity;
   openCount = 0;
   probeCount = 0;
   /** The field `id` of every record that was sent, and the time of its call. */
@@ -78,7 +80,12 @@ function defineTransform(directory: Directory): StepKind {
           for (const { json } of records) directory.asked.push({ ...json as { id: string }, atMs });
           await sleep(timers, 2, signal);
           directory.throwIfDown();
-          return Array.from(records, (record) => directory.answer(record));
+          const answered = [...records].slice(0, directory.recordsPerCall);
+          const results = answered.map((record) => directory.answer(record));
+          if (results.length < records.length) {
+            throw new StepUnavailableError("overloaded", results);
+          }
+          return results;
         },
         async probe(signal) {
           directory.probeCount++;

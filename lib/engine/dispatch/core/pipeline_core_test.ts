@@ -67,6 +67,19 @@ Deno.test("an outage blocks the stage and does not count as a failed attempt", (
   assert.deepEqual([run.settled, run.core.isBlocked], [["a:delivered b:delivered"], false]);
 });
 
+Deno.test("a blockage starts again with each call that has partial results", () => {
+  for (const verdict of [{ kind: "done" }, { kind: "outputs", records: [] }] as const) {
+    const run = new Scenario(plan(CHAIN));
+    run.push("abc");
+    run.fail("map abc", "unreachable");
+    run.wait(1_000);
+    run.fail("map abc", "unreachable", [verdict]);
+    run.wait(1_000);
+    run.fail("map bc", "unreachable");
+    assert.equal(run.core.statusOf("map").blockage?.since, 1_000);
+  }
+});
+
 Deno.test("a refused call is halved until the bad record is alone", () => {
   const run = new Scenario(plan([OUT]));
   run.push("abcd");

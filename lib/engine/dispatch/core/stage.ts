@@ -1,5 +1,5 @@
 import { type DeliveryLimits, type Millis, Queue, type Rng } from "../../../base/mod.ts";
-import { RecordList } from "../../../model/record/mod.ts";
+import { isSuccess, RecordList } from "../../../model/record/mod.ts";
 import type { Delivery, DeliveryStage } from "./delivery.ts";
 import { findTrial, onTrialEnded, type Trial } from "./look_ahead.ts";
 import { keepTogether } from "./open_requests.ts";
@@ -201,6 +201,8 @@ export class Stage<R extends Item> implements DeliveryStage {
     // A probe without an answer says no more than that the service cannot be reached.
     const isUnreachable = failure?.kind === "unreachable" || call.kind === "probe";
     if (failure !== undefined && (isUnreachable || failure.isTimeout)) {
+      // Partial results start the blockage again, unless they are only those of other targets.
+      if (!failure.isOfTargets && outcome.verdicts.some(isSuccess)) health.resume("unreachable");
       health.block("unreachable", failure.reason, now.wall);
     }
     if (call.trial !== undefined) onTrialEnded(call.trial, outcome, now);
