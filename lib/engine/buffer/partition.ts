@@ -154,6 +154,11 @@ export class Partition {
       (this.isRenumbering ? undefined : this.unnumbered.take(pipelineId, limits));
   }
 
+  /** See `RecordLog.hasMoreBytes`. */
+  hasMoreBytes(pipelineId: string, bytes: number): boolean {
+    return this.logs().some((log) => log.hasMoreBytes(pipelineId, bytes));
+  }
+
   /** See `firstCurrent`. */
   isOfDeletedPipeline({ log, pipelineId, parts: [part] }: Slice): boolean {
     return log === this.numbered && part !== undefined &&

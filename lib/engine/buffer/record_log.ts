@@ -186,6 +186,22 @@ export class RecordLog {
     return { log: this, pipelineId, ...slice, generation: this.#generation };
   }
 
+  /** Whether the records after the last one that the pipeline has taken exceed `bytes`. */
+  hasMoreBytes(pipelineId: string, bytes: number): boolean {
+    if (this.isEmpty) return false;
+    const reader = this.#readerOf(pipelineId);
+    let sum = 0;
+    for (let at = reader.part; at < this.#parts.length; at++) {
+      const { run, from, to } = this.#parts[at] as RunPart;
+      const start = at === reader.part ? Math.max(from, reader.index) : from;
+      for (let i = start; i < to; i++) {
+        sum += run.sizes[i] ?? 0;
+        if (sum > bytes) return true;
+      }
+    }
+    return false;
+  }
+
   #read(reader: Reader, pipelineId: string, limits: SliceLimits, slice: NewSlice): void {
     for (; reader.part < this.#parts.length; reader.part++, reader.index = 0) {
       const { run, from, to } = this.#parts[reader.part] as RunPart;

@@ -84,3 +84,10 @@ Deno.test("a slow stage does not overflow when its source has no memory", async 
   assert.equal(node.ledger.dead, 0);
   assert.ok(node.stage("good").processed >= 9);
 });
+
+Deno.test("a batch that is full by its bytes does not wait for more records", async () => {
+  const good = { batch: { maxRecords: 1_000, maxWaitMs: 60_000 } };
+  const { node } = await runJob(HEALTHY, { good });
+  // The last batch has room, so it waits.
+  assert.equal(node.stage("good").processed, RECORD_COUNT - 2);
+});

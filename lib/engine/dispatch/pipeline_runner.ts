@@ -217,7 +217,10 @@ export class PipelineRunner implements PipelinePorts {
     if (this.driver.endStaleBatches(lane)) return "empty";
     const available = backlog.waiting - recordsInProgress -
       options.held.countOf(backlog.pipelineId);
-    if (available > 0 && available < request.minRecords) return "too_few";
+    const hasTooFew = available > 0 && available < request.minRecords;
+    if (hasTooFew && !partition.hasMoreBytes(backlog.pipelineId, limits.batchBytes)) {
+      return "too_few";
+    }
     // Without a copy of its key, a repeated post would get another number from the next owner.
     const needsCopy = this.routes.hasExactlyOnce && isInternalSource(partition.sourceId);
     const slice = partition.take(
