@@ -4,8 +4,7 @@ import assert from "node:assert/strict";
 import { join, resolve } from "@std/path";
 import { filesBelow } from "../../scripts/files.ts";
 import { ROOT } from "../../scripts/program.ts";
-
-const BUNDLE = Deno.env.get("NODE_BUNDLE") ?? "";
+import { buildProgram } from "../../scripts/test/programs.ts";
 
 function countMatches(folder: string, isCode: (file: string) => boolean, pattern: RegExp): number {
   return filesBelow(folder).filter(isCode)
@@ -13,11 +12,12 @@ function countMatches(folder: string, isCode: (file: string) => boolean, pattern
     .length;
 }
 
-Deno.test("the bundle keeps every using declaration", { ignore: BUNDLE === "" }, () => {
+Deno.test("the bundle keeps every using declaration", async () => {
+  const bundle = Deno.env.get("NODE_BUNDLE") ?? (await buildProgram("bundle"))["NODE_BUNDLE"] ?? "";
   const isSource = (file: string) => file.endsWith(".ts") && !file.endsWith("_test.ts");
   const isChunk = (file: string) => file.endsWith(".js");
   assert.equal(
-    countMatches(resolve(ROOT, BUNDLE), isChunk, /\busing [\w$]+=/g),
+    countMatches(resolve(ROOT, bundle), isChunk, /\busing [\w$]+=/g),
     countMatches(join(ROOT, "lib"), isSource, /^ *(await )?using \w+/gm),
     "a using is lost; if its variable is read only once, close it in a finally block",
   );
