@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { Agent } from "node:http";
+import { DIRECTORY_FORMAT } from "../../lib/cluster/storage/files/checksummed_json.ts";
 import { run } from "../support/commands.ts";
 import { needs } from "../support/needs/mod.ts";
 import { withNode } from "../support/nodes.ts";
@@ -19,8 +20,13 @@ Deno.test("a node with 1,024 descriptors serves during and after floods of its p
   checkFloods(1_024, 640));
 
 Deno.test("ports that die without descriptors fail /livez, and then listen again", () =>
-  withNode(async (node) => {
+  withNode(async (node, dataDir) => {
     await needs("prlimit");
+    // A node that cannot open its identity file ends. Raising the format is the last write of that file.
+    await until("the format is raised", async () => {
+      const { text } = JSON.parse(await Deno.readTextFile(`${dataDir}/identity.json`));
+      return JSON.parse(text).format === DIRECTORY_FORMAT || undefined;
+    });
     const setLimit = (soft: number) =>
       run("prlimit", `--pid=${node.process.pid}`, `--nofile=${soft}:`);
     const agent = new Agent({ keepAlive: true, maxSockets: 1 });
