@@ -61,7 +61,8 @@ async function readTwice(
   using file = await spoolInput(input, context.spoolDir);
   const inputs = new InputTables(options, context);
   await inputs.survey([{ name: NAME, version: "", use: (read) => read(file) }]);
-  const reader = await openReader(file, { ...options, typing: inputs.typingOf(NAME) });
+  const notices = noticesFor(context.status, NAME);
+  const reader = await openReader(file, { ...options, typing: inputs.typingOf(NAME), notices });
   // After a signal, the last line can be incomplete.
   const ending = input.state === "ended" ? "final" : "growing";
   for (let records; (records = await reader.read(ending)).length > 0;) {

@@ -17,6 +17,7 @@ import { wasRemoved } from "./gone_files.ts";
 import { PathReader } from "./path_reader.ts";
 import {
   checkCsvOptions,
+  FILE_DIALECT,
   formatOptions,
   newerFormat,
   PARTITIONS,
@@ -53,6 +54,7 @@ const OPTIONS = z.strictObject({
   }),
   partitions: PARTITIONS,
   ...formatOptions({ encoding: 3, skipRows: 3, header: 3 }),
+  ...FILE_DIALECT,
   ...TYPING,
 });
 

@@ -161,13 +161,6 @@ Deno.test("a table with hundreds of typed columns is read", async () => {
   assert.equal(JSON.parse(rows[1] ?? "").c399, "2026-01-13T21:05:00");
 });
 
-Deno.test("a header that looks like data gets a warning", async () => {
-  const files = { "a.csv": "1,Ann,2026-03-01\n2,Bo,2026-03-02\n" };
-  assert.match((await readFiles(files)).warnings.join(), /has values such as "1"; set header/);
-  assert.deepEqual((await readFiles(files, { header: true })).warnings, []);
-  assert.deepEqual((await readFiles({ "a.csv": "id,2026\n1,5\n" })).warnings, []);
-});
-
 Deno.test("Parquet declares its columns, also without rows, and takes the options", async () => {
   const parquetOf = (data: string[]) =>
     new Uint8Array(

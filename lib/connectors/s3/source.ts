@@ -5,6 +5,7 @@ import { source } from "../../steps/define_step.ts";
 import { restartRemedy } from "../../steps/job.ts";
 import {
   checkCsvOptions,
+  FILE_DIALECT,
   formatOptions,
   newerFormat,
   PARTITIONS,
@@ -35,6 +36,7 @@ const OPTIONS = z.strictObject({
   partitions: PARTITIONS,
   ...CONNECTION,
   ...formatOptions({}),
+  ...FILE_DIALECT,
   ...TYPING,
 });
 

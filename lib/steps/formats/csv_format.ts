@@ -2,38 +2,33 @@
 import { Buffer } from "node:buffer";
 import { parseCsvRow } from "../csv.ts";
 import { Layout, quoteString, RecordError } from "../../model/record/mod.ts";
+import { readCsvHeader } from "./csv_header.ts";
+import { type Dialect, readRow, spansWholeRows } from "./csv_row.ts";
+import { type CsvHead, filledWidthOf, readCsvHead, textOf } from "./csv_sample.ts";
 import {
-  type CsvHead,
-  type CsvOptions,
-  filledWidthOf,
-  nameColumns,
-  readCsvHead,
-  textOf,
-} from "./csv_header.ts";
-import { readRow } from "./csv_row.ts";
-import {
-  ContentError,
   type Cut,
   cutAt,
   type DetectFormat,
-  FileError,
   type FileText,
   type Incomplete,
+  NO_LINE_END,
   type PlainLines,
+  quote,
   type RecordFormat,
 } from "./file_text.ts";
+import { describeFooter, LAST_ROWS, looksForFooter } from "./header/find_footer.ts";
+import type { FormatOptions } from "./read_options.ts";
+import type { SkipReason } from "./skipped_rows.ts";
 import { literalPattern } from "./typing/reading.ts";
 import { typedPlainRows } from "./typing/typed_rows.ts";
-import type { Cell, PlainColumn, RowTyping, TableLabel, Typing } from "./typing/typing.ts";
+import type { Cell, PlainColumn, RowTyping, TableLabel } from "./typing/typing.ts";
 
 const MAX_PLAIN_COLUMNS = 1_000;
 
-type Options = CsvOptions & { readonly typing?: Typing | undefined };
-
-export function csvRows(options: Options): DetectFormat {
+export function csvRows(options: FormatOptions): DetectFormat {
   return (text, detected) => {
     const head = readCsvHead(text, options, detected);
-    return head && new CsvFormat(text, head, options);
+    return head && new CsvFormat(text, head, options, detected !== undefined);
   };
 }
 
@@ -42,6 +37,8 @@ class CsvFormat implements RecordFormat {
   /** The delimiter. */
   readonly detected: string;
   readonly label: TableLabel | undefined;
+  readonly checkEnd: RecordFormat["checkEnd"];
+  readonly #dialect: Dialect;
   readonly #typed: RowTyping | undefined;
   /** Undefined if no row is plain. */
   readonly #patterns: RowPatterns | undefined;
@@ -52,8 +49,8 @@ class CsvFormat implements RecordFormat {
   readonly #prefixes: readonly string[];
   /** Columns behind these have no name, and are fields only where they have a value. */
   readonly #namedCount: number;
-  /** The values of the header, which files that were joined repeat. */
-  readonly #header: readonly string[] | undefined;
+  /** The rows of the header, which files that were joined repeat. */
+  readonly #headers: readonly (readonly string[])[];
   /** Whether a space follows each delimiter. */
   readonly #isPadded: boolean;
   readonly #hasTrailingDelimiters: boolean;
@@ -61,34 +58,30 @@ class CsvFormat implements RecordFormat {
   readonly #hint: string;
   /** The first row, if it is not clear whether it is data. */
   readonly #doubtful: string | undefined;
+  #hasWarnedOfQuotes = false;
 
-  constructor(text: FileText, { delimiter, rows }: CsvHead, { columns, header, typing }: Options) {
+  constructor(
+    text: FileText,
+    head: CsvHead,
+    private readonly options: FormatOptions,
+    isResumed: boolean,
+  ) {
+    const { rows, ...dialect } = head;
+    const { delimiter } = dialect;
+    const { typing, comment } = options;
+    const header = readCsvHeader(text, head, options, isResumed);
+    const { names } = header;
     const [first] = rows;
     const values = first?.values ?? [];
-    const sameCount =
-      (columns ?? []).filter((name, i) => name.toLowerCase() === values[i]?.trim().toLowerCase())
-        .length;
-    const hasHeader = header ?? (columns === undefined || sameCount === columns.length);
-    if (columns === undefined && first?.error !== undefined) {
-      const { error } = first;
-      throw new ContentError({
-        ...error,
-        text: `the header ${textOf(text, first)}: ${error.text}`,
-      });
-    }
-    if (columns === undefined && values.some((name) => name.includes("\0"))) {
-      throw new FileError({
-        text: "is not text; set encoding if it is UTF-16",
-        options: [["encoding"]],
-      });
-    }
-    const names = columns ?? nameColumns(hasHeader ? values : values.map(() => ""));
-    const data = rows.slice(hasHeader ? 1 : 0);
-    this.start = (hasHeader ? first?.end : first?.start) ?? text.bytes.length;
+    const hasHeader = header.rows.length > 0;
+    const data = rows.slice(header.rows.length);
+    this.start = header.rows.at(-1)?.end ?? first?.start ?? text.bytes.length;
     this.detected = delimiter;
+    this.#dialect = dialect;
+    this.checkEnd = looksForFooter(options) ? (lines) => this.#checkFooter(lines) : undefined;
     this.#prefixes = names.map((name, i) => `${i === 0 ? "{" : ","}${JSON.stringify(name)}:`);
-    this.#namedCount = columns?.length ?? (hasHeader ? filledWidthOf(first) : names.length);
-    this.#header = hasHeader && values.length > 1 ? values : undefined;
+    this.#namedCount = header.namedCount;
+    this.#headers = header.rows.flatMap(({ values = [] }) => values.length > 1 ? [values] : []);
     this.#isPadded = hasHeader && values.length > 1 && values.slice(1).every((it) => it[0] === " ");
     this.#hasTrailingDelimiters = data.slice(0, 3).every((row) =>
       (row.values?.length ?? 0) > names.length && filledWidthOf(row) <= names.length
@@ -98,12 +91,11 @@ class CsvFormat implements RecordFormat {
     this.#hint = isHeaderDoubtful
       ? ` of the header ${textOf(text, first)}; set skipRows or delimiter if that is not the header`
       : "";
-    this.#doubtful = header === undefined && !hasHeader && sameCount > 0
-      ? values.join()
-      : undefined;
+    this.#doubtful = header.doubtful?.join();
     const isRegular = this.#namedCount === names.length && !this.#isPadded &&
       this.#doubtful === undefined && new Set(names).size === names.length;
-    this.#patterns = isRegular ? patternsOf(names, delimiter, this.#header?.[0]) : undefined;
+    const starts = [...this.#headers.map(([name = ""]) => name), ...comment ? [comment] : []];
+    this.#patterns = isRegular ? patternsOf(names, dialect, starts) : undefined;
     if (typing === undefined) {
       this.#plain = this.#patterns && plainRows(names, delimiter, this.#patterns);
     } else if (names.length > 0) {
@@ -123,24 +115,69 @@ class CsvFormat implements RecordFormat {
   }
 
   cut(text: FileText, start: number): Cut | Incomplete {
-    const row = readRow(text, start, this.detected, this.#prefixes.length);
+    const { comment } = this.options;
+    if (comment !== undefined && text.chars.startsWith(comment, start)) {
+      const end = text.lineEnd(start);
+      return end < 0 ? NO_LINE_END : { end, skipped: "comment" };
+    }
+    const row = readRow(text, start, this.#dialect, this.#prefixes.length);
     if ("waitsFor" in row) return row;
+    const skipped = row.values && this.#whySkipped(row.values);
+    if (skipped !== undefined) return { end: row.end, skipped };
     return cutAt(text, row.end, () => {
       if (row.error !== undefined) throw new RecordError(row.error);
-      if (!this.#isData(row.values)) return undefined;
-      this.#check(row.values);
+      if (row.end > text.lineEnd(start)) this.#checkQuotes(text, start, row.end);
+      const values = this.#pad(row.values);
+      this.#check(values);
       const json = this.#typed === undefined
-        ? this.#toJson(row.values)
-        : this.#typed.toJson(this.#toCells(row.values, text, start, row.end));
+        ? this.#toJson(values)
+        : this.#typed.toJson(this.#toCells(values, text, start, row.end));
       return json === undefined ? undefined : Buffer.from(json);
     });
   }
 
-  #isData(values: readonly string[]): boolean {
-    if (values.length > 1 && values.every((value) => value === "")) return false;
-    const header = this.#header;
-    return header?.length !== values.length ||
-      !values.every((value, i) => (i === 0 ? value.replace("\ufeff", "") : value) === header[i]);
+  #checkFooter(lines: readonly string[]): void {
+    const { comment, notices } = this.options;
+    const rows = lines.filter((line) => !(comment && line.startsWith(comment))).map((line) => {
+      try {
+        return parseCsvRow(line, this.detected, undefined, this.#dialect);
+      } catch (error) {
+        if (!(error instanceof RecordError)) throw error;
+        // The line is a part of a row, so it is no footer.
+        return ["…", "…"];
+      }
+    });
+    const footer = describeFooter(rows.filter((row) => row.some(Boolean)).slice(-LAST_ROWS));
+    if (footer !== undefined) notices?.onWarning(footer);
+  }
+
+  #whySkipped(values: readonly string[]): SkipReason | undefined {
+    if (values.length > 1 && values.every((value) => value === "")) return "empty";
+    const isHeader = this.#headers.some((header) =>
+      header.length === values.length &&
+      values.every((value, i) => (i === 0 ? value.replace("\ufeff", "") : value) === header[i])
+    );
+    return isHeader ? "header" : undefined;
+  }
+
+  /** A file that never quotes can have a value that starts with a quote, and a later one that ends with one. */
+  #checkQuotes(text: FileText, start: number, end: number): void {
+    const { notices, quote: given } = this.options;
+    if (this.#hasWarnedOfQuotes || notices === undefined || given !== undefined) return;
+    if (!spansWholeRows(text.chars.slice(start, end), this.detected, this.#prefixes.length)) return;
+    this.#hasWarnedOfQuotes = true;
+    notices.onWarning({
+      text: `a value in quotes spans lines that look like whole rows, ${
+        quote(text.decode(start, end))
+      }; if they are, set quote: none on a file or s3 source`,
+      options: [["quote", "none"]],
+    });
+  }
+
+  #pad(values: readonly string[]): readonly string[] {
+    const length = this.#namedCount;
+    if (!this.options.padShortRows || values.length >= length) return values;
+    return Array.from({ length }, (_, i) => values[i] ?? "");
   }
 
   #check(values: readonly string[]): void {
@@ -148,7 +185,7 @@ class CsvFormat implements RecordFormat {
     if (this.#doubtful !== undefined && values.join() === this.#doubtful) {
       throw new RecordError({
         text: "the row looks like a header; set header to true or false",
-        options: [["header"]],
+        options: [["header", "true"], ["header", "false"]],
       });
     }
     // An empty value at the end can also come from a delimiter within another value.
@@ -158,7 +195,11 @@ class CsvFormat implements RecordFormat {
       const columns = `${this.#namedCount} ${this.#namedCount === 1 ? "column" : "columns"}`;
       throw new RecordError({
         text: `the row has ${count} for ${this.#hint && "the "}${columns}${this.#hint}`,
-        options: this.#hint === "" ? undefined : [["skipRows"]],
+        options: this.#hint !== ""
+          ? [["skipRows"], ["delimiter"]]
+          : values.length < this.#namedCount
+          ? [["padShortRows", "true"], ["skipFooter", "ROWS"]]
+          : undefined,
       });
     }
   }
@@ -166,8 +207,9 @@ class CsvFormat implements RecordFormat {
   /** An empty value is null, unless it is in quotes. */
   #toCells(values: readonly string[], text: FileText, start: number, end: number): Cell[] {
     const quoted = new Set<number>();
-    if (values.includes("") && text.chars.slice(start, end).includes('""')) {
-      parseCsvRow(text.decode(start, end), this.detected, quoted);
+    const { quote: mark } = this.#dialect;
+    if (mark && values.includes("") && text.chars.slice(start, end).includes(mark + mark)) {
+      parseCsvRow(text.decode(start, end), this.detected, quoted, this.#dialect);
     }
     return values.map((given, i) => {
       const value = this.#isPadded && i > 0 ? given.replace(/^ /, "") : given;
@@ -188,17 +230,26 @@ class CsvFormat implements RecordFormat {
 
 type RowPatterns = { readonly start: string; readonly anyValue: string };
 
-/** For rows whose values need no escape in JSON, and that are neither empty nor like the header. */
+/** For rows whose values need no escape in JSON, and that are not empty, and have none of the `starts` of skipped rows. */
 function patternsOf(
   names: readonly string[],
-  delimiter: string,
-  firstName: string | undefined,
+  { delimiter, quote, escape }: Dialect,
+  starts: readonly string[],
 ): RowPatterns | undefined {
   if (!/^[\t,;|:]$/.test(delimiter) || names.length > MAX_PLAIN_COLUMNS) return undefined;
   const separator = literalPattern(delimiter);
-  const header = firstName === undefined ? "" : `|"?${literalPattern(firstName)}`;
+  const skipped = starts.map((start) => {
+    // The pattern sees bytes, so only the ASCII at the start can be compared.
+    const [ascii = ""] = /^[\0-\x7f]*/.exec(start) ?? [];
+    const next = ascii !== start ? String.raw`[\x80-\xff]` : "";
+    const text = start === "" ? `(?:"")?${separator}` : `"?${literalPattern(ascii)}${next}`;
+    return `|${text}`;
+  });
+  // The values of a plain row are cut out with the usual quotes.
+  const special = (quote === '"' ? "" : `"${quote ?? ""}`) + (escape ?? "");
+  const unusual = special && String.raw`|[^\r\n]*[${literalPattern(special)}]`;
   return {
-    start: String.raw`(?!\xef\xbb\xbf|[${separator}"]*(?:[\r\n]|$)${header})`,
+    start: String.raw`(?!\xef\xbb\xbf|[${separator}"]*(?:[\r\n]|$)${skipped.join("")}${unusual})`,
     anyValue: String.raw`(?:"[^"\\\0-\x1f]*"|[^"\\\0-\x1f${separator}]*)`,
   };
 }

@@ -2,6 +2,7 @@
 import { Buffer, isAscii, isUtf8 } from "node:buffer";
 import { type Message, MessageError } from "../../base/mod.ts";
 import { type LayoutMatcher, RecordError, type Row } from "../../model/record/mod.ts";
+import type { SkipReason } from "./skipped_rows.ts";
 import type { LinePattern } from "./typing/pattern_chain.ts";
 import type { TableLabel } from "./typing/typing.ts";
 
@@ -43,6 +44,8 @@ export type Cut = {
   readonly error?: string;
   /** The source of `error`, if it was thrown. */
   readonly cause?: RecordError;
+  /** Set if a row is left out that the user may expect. */
+  readonly skipped?: SkipReason;
   /** It could have gone on if the file had not ended. */
   readonly isOpenEnded?: boolean;
 };
@@ -71,6 +74,8 @@ export interface RecordFormat {
   readonly label?: TableLabel | undefined;
   /** `start` is not in an empty line. */
   cut(text: FileText, start: number): Cut | Incomplete;
+  /** Gets the last lines of a complete file. The first can be cut. */
+  readonly checkEnd?: ((lines: readonly string[]) => void) | undefined;
 }
 
 /** Creates the format of a file from its beginning; undefined if that is too short yet. */
@@ -185,7 +190,7 @@ export class FileText {
           this.decoder?.encoding ?? "UTF-8"
         }; set encoding to that of the file, such ` +
         "as windows-1252",
-      options: [["encoding"]],
+      options: [["encoding", this.decoder ? undefined : "windows-1252"]],
     });
   }
 

@@ -135,9 +135,18 @@ export function outputOf(name: typeof OUTPUT_NAMES[number]): FormatOutput {
 }
 
 export function formatOf(path: string, options: FormatChoice): FormatName {
-  const { format, delimiter, columns, header } = options;
+  const { format, delimiter, columns, header, headerRows, quote, escape, comment } = options;
   const named = FORMAT_NAMES.find((it) => FORMATS[it].extensions.includes(extensionOf(path)));
-  const isCsv = [delimiter, columns, header].some((option) => option !== undefined);
+  const isCsv = [
+    delimiter,
+    columns,
+    header,
+    headerRows,
+    quote,
+    escape,
+    comment,
+    options.padShortRows,
+  ].some((option) => option !== undefined);
   return format ?? named ?? (isCsv ? "csv" : "json");
 }
 

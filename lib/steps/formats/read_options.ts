@@ -1,36 +1,65 @@
+import type { Message } from "../../base/mod.ts";
 import type { RecordError } from "../../model/record/mod.ts";
 import type { StepStatus } from "../step.ts";
-import type { CsvOptions } from "./csv_header.ts";
 import type { Typing, TypingOptions } from "./typing/typing.ts";
 
 /** What the reader of one input reports. */
 export type ReadNotices = {
-  /** A part of the input is not read. The warning names the last input with the same text. */
-  onSkipped(text: string): void;
+  /** The records may not be what the user expects. The warning names the last input with the same text. */
+  onWarning(message: Message): void;
+  /** Says what was left out, as the options or the format demand. */
+  onNote(text: string): void;
   /** A record becomes a dead letter. */
   onError(error: RecordError): void;
 };
 
 export function noticesFor(status: StepStatus, input: string): ReadNotices {
   return {
-    onSkipped: (text) =>
-      status.report({ kind: "warning", key: `skipped ${text}`, text: `${input}: ${text}` }),
+    onWarning: (message) => {
+      const { text } = message;
+      status.report({
+        ...message,
+        kind: "warning",
+        key: `read ${text}`,
+        text: `${input}: ${text}`,
+      });
+    },
+    onNote: (text) => status.report({ kind: "note", text: `${input}: ${text}` }),
     onError: ({ data }) => data.options && status.report({ kind: "error", ...data }),
   };
 }
+
+export type CsvOptions = {
+  readonly delimiter?: string | undefined;
+  /** One character, or `none`. */
+  readonly quote?: string | undefined;
+  readonly escape?: string | undefined;
+  readonly comment?: string | undefined;
+  readonly padShortRows?: boolean | undefined;
+  readonly columns?: readonly string[] | undefined;
+  readonly header?: boolean | undefined;
+  readonly headerRows?: number | undefined;
+};
 
 /** What a format gets to read a file. */
 export type FormatOptions = CsvOptions & TypingOptions & {
   readonly follow?: boolean;
   /** Lines at the start of the file that are ignored. */
   readonly skipRows?: number;
+  /** Lines with a value at its end that are ignored. */
+  readonly skipFooter?: number | undefined;
+  /** Whether a header that is in doubt ends the read, as in the first pass of a job. Else it gets a warning. */
+  readonly refusesDoubt?: boolean;
   /** Of a workbook. */
   readonly sheet?: string | undefined;
+  /** Names of sheets, with `*` and `?`. */
+  readonly sheets?: readonly string[] | undefined;
+  readonly excludeSheets?: readonly string[] | undefined;
   /** Lowers the limit of what a workbook keeps in memory. */
   readonly maxMemoryBytes?: number;
   /** Applies the options of `TypingOptions`. */
   readonly typing?: Typing | undefined;
-  /** With a `typing`, that notes what was skipped instead. */
+  /** Not set in a first pass. */
   readonly notices?: ReadNotices | undefined;
   /** Ends a first pass, which can read for long without a record. */
   readonly signal?: AbortSignal | undefined;

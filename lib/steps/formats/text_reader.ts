@@ -4,15 +4,18 @@ import { STEP_LIMITS } from "../../base/mod.ts";
 import { type Fit, type LayoutMatcher, MAX_MATCHED_CHARS } from "../../model/record/mod.ts";
 import { advance, FileRecords } from "./file_records.ts";
 import { type DetectFormat, type Ending, FileText, type RecordFormat } from "./file_text.ts";
+import { findFooter } from "./footer.ts";
 import type { FileEnding, Mark, ReadableFile, RecordReader } from "./input.ts";
+import { SkippedRows } from "./skipped_rows.ts";
 import { openText, readFrom, type TextStream } from "./text_stream.ts";
 import type { LinePattern } from "./typing/pattern_chain.ts";
 
 const READ_BYTES = STEP_LIMITS.pushBytes / 4;
+const TAIL_BYTES = 8 * 1_024;
 const EMPTY = Buffer.alloc(0);
 const START: Mark = { offset: 0, lineBreaks: 0, checksum: 0 };
 
-type TextOptions = Pick<FormatOptions, "notices"> & {
+type TextOptions = Pick<FormatOptions, "notices" | "skipFooter"> & {
   readonly detectFormat: DetectFormat;
   readonly encoding?: string | undefined;
   readonly skipRows: number;
@@ -30,6 +33,9 @@ export class TextReader implements RecordReader {
   #format: RecordFormat | undefined;
   /** The beginning of a line above the limit, while its end is searched. */
   #longLine: { readonly excerpt: Uint8Array; readonly start: Mark } | undefined;
+  /** The end of the text that has had records, for a format that checks it. */
+  #tail: Buffer = EMPTY;
+  readonly #skipped = new SkippedRows();
   waitsFor = "";
 
   private constructor(
@@ -97,6 +103,7 @@ export class TextReader implements RecordReader {
       const isFull = this.#buffer.length > STEP_LIMITS.sourceRecordBytes;
       const { offset } = this.#mark;
       const records = this.#cut(this.#format, isEnd ? fileEnding : isFull ? "limit" : "more");
+      if (records.length === 0 && isEnd) this.#endText(fileEnding);
       if (records.length > 0 || isEnd) return records;
       this.options.signal?.throwIfAborted();
       if (this.#mark.offset === offset) isEnd = !await this.#fill();
@@ -105,6 +112,25 @@ export class TextReader implements RecordReader {
 
   readRest(fileEnding: FileEnding): FileRecords {
     return this.#format === undefined ? FileRecords.NONE : this.#cut(this.#format, fileEnding);
+  }
+
+  /** Only the end of a complete file says which lines are its footer. */
+  #endText(fileEnding: FileEnding): void {
+    const { skipFooter, notices } = this.options;
+    if (skipFooter && this.#buffer.length > 0 && this.waitsFor === "") {
+      if (fileEnding === "final") {
+        const { length } = this.#buffer;
+        this.#skipped.add("footer", findFooter(this.#buffer, skipFooter).count);
+        this.#advance(length, this.#toText("final").countLineBreaks(0, length));
+      } else this.waitsFor = "the end of the file";
+    }
+    if (fileEnding === "final" && this.#tail.length > 0) {
+      const lines = new TextDecoder(this.stream.decoder?.encoding).decode(this.#tail);
+      this.#format?.checkEnd?.(lines.split(/[\r\n]+/));
+      this.#tail = EMPTY;
+    }
+    const note = this.#skipped.take();
+    if (note !== undefined) notices?.onNote(note);
   }
 
   /** Moves behind the header. Undefined if the file is too short yet. */
@@ -120,7 +146,7 @@ export class TextReader implements RecordReader {
     for (let skipped = 0; skipped < skipRows && start >= 0; skipped++) {
       start = all.lineEnd(start) < 0 ? -1 : all.nextLine(all.lineEnd(start));
     }
-    const text = new FileText(all.bytes.subarray(start), all.ending, decoder);
+    const text = new FileText(this.#withoutFooter(all.bytes.subarray(start)), all.ending, decoder);
     // The encoding is known only from a few bytes on.
     const isTooShort = start < 0 || (all.bytes.length < 2 && fileEnding !== "final");
     const format = isTooShort ? undefined : detectFormat(text, this.detectedBefore);
@@ -155,7 +181,9 @@ export class TextReader implements RecordReader {
   }
 
   #cut(format: RecordFormat, ending: Ending): FileRecords {
-    const text = this.#toText(ending);
+    const isLong = ending === "limit" || this.#longLine !== undefined;
+    const part = isLong ? this.#buffer : this.#withoutFooter(this.#buffer);
+    const text = new FileText(part, ending, this.stream.decoder);
     if (this.#longLine !== undefined) return this.#skipLongLine(text, this.#longLine);
     const { bytes } = text;
     const from = this.#mark;
@@ -190,6 +218,7 @@ export class TextReader implements RecordReader {
       const line = lineBreaks + 1;
       const end = at = text.lineEnd(cut.end) === cut.end ? text.nextLine(cut.end) : cut.end;
       const count = lineBreaks += text.countLineBreaks(start, end);
+      if (cut.skipped !== undefined) this.#skipped.add(cut.skipped);
       if (cut.cause !== undefined) this.options.notices?.onError(cut.cause);
       const payload = cut.error === undefined ? cut.payload : bytes.subarray(start, cut.end);
       if (payload !== undefined) {
@@ -199,6 +228,10 @@ export class TextReader implements RecordReader {
       }
       // The limit concerns the first record only.
       if (ending === "limit") break;
+    }
+    if (format.checkEnd !== undefined && records.length > 0) {
+      const last = bytes.subarray(Math.max(0, at - TAIL_BYTES), at);
+      this.#tail = Buffer.concat([this.#tail.subarray(-TAIL_BYTES), last]).subarray(-TAIL_BYTES);
     }
     this.#advance(at, lineBreaks - from.lineBreaks);
     records.end = this.#mark;
@@ -219,6 +252,11 @@ export class TextReader implements RecordReader {
     this.#advance(text.nextLine(lineEnd), 1);
     this.#longLine = undefined;
     return FileRecords.ofFailure(excerpt, error, start.lineBreaks + 1, this.#mark);
+  }
+
+  #withoutFooter(bytes: Buffer): Buffer {
+    const { skipFooter } = this.options;
+    return skipFooter ? bytes.subarray(0, findFooter(bytes, skipFooter).start) : bytes;
   }
 
   #toText(ending: Ending): FileText {

@@ -1,10 +1,18 @@
 /** How a file is read, whatever its transport. */
 import * as z from "zod";
 import { FORMAT_NAMES, type FormatName, FORMATS } from "../formats/formats.ts";
+import { MAX_HEADER_ROWS } from "../formats/header/find_header.ts";
 import type { Feature, Finding } from "../step.ts";
 import { encoding, integer } from "./schema.ts";
 
 const DELIMITER = `must be one character in quotes, such as ";", or "\\t" for a tab`;
+const QUOTE = `must be one punctuation mark, such as "'", or none`;
+const ESCAPE = "must be one punctuation mark, or backslash";
+const COMMENT = 'must be ASCII text in quotes, such as "#"';
+
+/** The options that only CSV has, and those that it shares with workbooks. */
+const CSV_OPTIONS = ["delimiter", "quote", "escape", "comment", "padShortRows"];
+const HEADER_OPTIONS = ["columns", "header", "headerRows"];
 
 type Name = "encoding" | "skipRows" | "delimiter" | "columns" | "header";
 
@@ -53,6 +61,46 @@ export function formatOptions(versions: Partial<Record<Name, number>>): Shape {
   };
 }
 
+type DialectShape = {
+  readonly headerRows: z.ZodType<number | undefined>;
+  readonly skipFooter: z.ZodType<number | undefined>;
+  readonly quote: z.ZodType<string | undefined>;
+  readonly escape: z.ZodType<string | undefined>;
+  readonly comment: z.ZodType<string | undefined>;
+  readonly padShortRows: z.ZodType<boolean | undefined>;
+};
+
+/** Of the sources that read files. None has a default, since positions have a checksum of the options. */
+export const FILE_DIALECT: DialectShape = {
+  headerRows: integer(1, MAX_HEADER_ROWS).optional().meta({
+    since: 6,
+    description: "Number of rows that are joined to [the header](../formats.md#the-header)",
+  }),
+  skipFooter: integer(0, 1_000).optional().meta({
+    since: 6,
+    description: "Number of lines to ignore at the end of each file, not counting empty ones",
+  }),
+  quote: z.string({ error: QUOTE }).regex(/^([!-/:-@[-`{-~]|none)$/, { error: QUOTE }).optional()
+    .meta({
+      since: 6,
+      description: 'Character around CSV values, `"` by default; `none` if quotes are plain text',
+    }),
+  escape: z.string({ error: ESCAPE }).regex(/^([!-/:-@[-`{-~]|backslash)$/, { error: ESCAPE })
+    .transform((text) => text.length === 1 ? text : "\\").optional().meta({
+      since: 6,
+      description:
+        "Character before a quote, delimiter or line break that is part of a CSV value, such as `backslash`",
+    }),
+  comment: z.string({ error: COMMENT }).regex(/^[!-~][ -~]*$/, { error: COMMENT }).optional().meta({
+    since: 6,
+    description: 'Start of the CSV lines to ignore, such as `"#"`',
+  }),
+  padShortRows: z.boolean().optional().meta({
+    since: 6,
+    description: "Whether a CSV row with too few values gets empty ones; else it is a dead letter",
+  }),
+};
+
 export const PARTITIONS: z.ZodType<boolean | undefined> = z.boolean().optional().meta({
   since: 5,
   description:
@@ -72,11 +120,27 @@ export function checkCsvOptions(written: Readonly<Record<string, unknown>>): Fin
   if (typeof delimiter === "string" && /^["\r\n]$/.test(delimiter)) {
     findings.push({ severity: "error", path: "delimiter", message: DELIMITER });
   }
+  const refuse = (path: string, message: string): void => {
+    findings.push({ severity: "error", path, message });
+  };
+  for (const path of ["quote", "escape"]) {
+    const isSame = delimiter !== undefined && written[path] === delimiter;
+    if (isSame) refuse(path, "is the delimiter too; choose another character");
+  }
+  if (written.skipFooter && written.follow === true && "path" in written) {
+    refuse("skipFooter", "needs the end of the file, so it cannot be combined with follow");
+  }
+  if (written.headerRows !== undefined && written.header === false) {
+    refuse("headerRows", "cannot be combined with header: false; remove one");
+  }
+  if (written.skipFooter && (format === "parquet" || format === "avro")) {
+    refuse("skipFooter", `needs lines or a sheet, which format: ${format} does not have`);
+  }
   if (typeof format === "string" && format !== "xlsx" && "sheet" in written) {
     findings.push({ severity: "error", path: "sheet", message: "needs format: xlsx" });
   }
   if (typeof format !== "string" || format === "csv" || format === "tsv") return findings;
-  const unused = format === "xlsx" ? ["delimiter"] : ["delimiter", "columns", "header"];
+  const unused = format === "xlsx" ? CSV_OPTIONS : [...CSV_OPTIONS, ...HEADER_OPTIONS];
   for (const path of unused.filter((name) => name in written)) {
     findings.push({ severity: "warning", path, message: `has no effect with format: ${format}` });
   }

@@ -1,7 +1,7 @@
 /** The tables in the files of a source: finds their types in a first pass, and announces them. */
 import { Semaphore } from "../../../base/concurrency.ts";
 import { endsWithInput, PermanentError, type StepContext } from "../../step.ts";
-import { FileError, quote } from "../file_text.ts";
+import { FileError } from "../file_text.ts";
 import type { ReadableFile } from "../input.ts";
 import { openReader, type ReadOptions } from "../record_reader.ts";
 import { FileChangedError } from "../text_stream.ts";
@@ -123,7 +123,9 @@ export class InputTables {
     };
     try {
       await file.use(async (content) => {
-        const reader = await openReader(content, { ...this.options, name, typing, signal });
+        const refusesDoubt = endsWithInput(this.context.mode);
+        const options = { ...this.options, name, typing, signal, refusesDoubt };
+        const reader = await openReader(content, options);
         if (reader.detected !== undefined && !readsOn) return;
         while ((await reader.read("final")).length > 0 && readsOn) signal?.throwIfAborted();
       });
@@ -174,28 +176,11 @@ export class InputTables {
         const text = doubt && `column ${column}${within} stays a string: ${doubt.text}`;
         status.report({ ...doubt, kind: "warning", key: `type of ${column}${within}`, text });
       }
-      this.#checkHeader(table, within);
       const described = result.describe();
       if (!options.detectTypes || described === "" || described === table.described) continue;
       table.described = described;
       this.#note(`columns${within}: ${described}`);
     }
-  }
-
-  #checkHeader({ survey, origin }: Table, within: string): void {
-    const { detectTypes, header, columns } = this.options;
-    const value = detectTypes && header === undefined && !columns && survey.findValueInHeader();
-    this.context.status.report({
-      kind: "warning",
-      key: `header${within}`,
-      text: value
-        ? `the first row of ${origin} is read as names, but has values such as ${
-          quote(value)
-        }; set ` +
-          "header to false if it is data, else to true"
-        : undefined,
-      options: [["header"]],
-    });
   }
 
   async #declare(): Promise<void> {

@@ -36,8 +36,6 @@ export class TableSurvey {
   readonly #columns = new Map<string, ColumnSurvey>();
   /** Of files that have a schema. */
   readonly #stated = new Map<string, FieldType>();
-  /** By column: its cell in the first header. */
-  readonly #titles = new Map<string, string>();
   /** Files of regions with a decimal comma have semicolons. */
   #hasSemicolons = false;
   #hasOtherDelimiters = false;
@@ -62,16 +60,6 @@ export class TableSurvey {
     );
   }
 
-  /** A name from the header, if that has a value in every column that is not text. */
-  findValueInHeader(): string | undefined {
-    const typed = [...this.judge()].flatMap(([name, { reading }]) => {
-      if (reading === undefined) return [];
-      const title = this.#titles.get(name) ?? "";
-      return { title, isValue: reading.toJson(title) !== undefined };
-    });
-    return typed.every(({ isValue }) => isValue) ? typed[0]?.title : undefined;
-  }
-
   /** Whether only a schema gives the column its type. */
   isStated(name: string): boolean {
     return this.#stated.has(name);
@@ -88,9 +76,6 @@ export class TableSurvey {
     const renamed = new ColumnNames(this.options);
     const names = originals.map((name) => renamed.of(name));
     const columns = names.slice(0, namedCount).map((name) => this.#columnOf(name));
-    if (this.#titles.size === 0) {
-      names.forEach((name, i) => this.#titles.set(name, originals[i] as string));
-    }
     let plain: readonly PlainColumn[] = [];
     return {
       label: NO_LABEL,

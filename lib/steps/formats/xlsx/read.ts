@@ -4,14 +4,16 @@ import { closestMatch, didYouMean } from "../../../base/config/mod.ts";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { Block, BlockFile } from "../block_reader.ts";
 import { ContentError, FileError, quote } from "../file_text.ts";
+import { describeFooter, LAST_ROWS, looksForFooter } from "../header/find_footer.ts";
+import { SAMPLE_ROWS } from "../header/find_header.ts";
 import type { ReadableFile } from "../input.ts";
 import type { FormatOptions } from "../read_options.ts";
-import { findHeader } from "./sheet_header.ts";
+import { SkippedRows } from "../skipped_rows.ts";
+import { readSheetHeader } from "./sheet_header.ts";
 import { type SheetRecord, SheetRecords } from "./sheet_records.ts";
 import { readRows, type SheetRow } from "./sheet_rows.ts";
 import { openWorkbook, type Sheet, type Workbook } from "./workbook.ts";
 
-const SAMPLE_ROWS = 30;
 const BLOCK_CHARS = STEP_LIMITS.pushBytes / 4;
 
 type Sampled = { readonly sheet: Sheet; readonly sample: readonly SheetRow[] };
@@ -22,7 +24,7 @@ export async function openXlsx(file: ReadableFile, options: FormatOptions): Prom
   const workbook = await openWorkbook(file, options.maxMemoryBytes);
   const chosen = await chooseSheets(workbook, options);
   const sheets = chosen.map(({ sheet, sample }): OpenSheet => {
-    const header = findHeader(sheet.name, sample, options);
+    const header = readSheetHeader(sheet.name, sample, options);
     if (header.note !== undefined) options.typing?.note(header.note);
     const table = chosen.length > 1 ? sheet.name : undefined;
     return { sheet, records: new SheetRecords(sheet.name, table, header, options) };
@@ -68,7 +70,7 @@ async function chooseSheets(workbook: Workbook, options: FormatOptions): Promise
     );
   }
   const note = `skipped what is hidden: sheet ${listOf(hidden)}; the option sheet reads one`;
-  if (typing === undefined) options.notices?.onSkipped(note);
+  if (typing === undefined) options.notices?.onWarning({ text: note });
   else typing.note(note);
   return visible;
 }
@@ -99,8 +101,9 @@ async function* blocksOf(
   workbook: Workbook,
   { sheet, records }: OpenSheet,
   skipped: { count: number },
-  { typing, signal }: FormatOptions,
+  options: FormatOptions,
 ): AsyncGenerator<Block> {
+  const { typing, signal } = options;
   let merged: string | undefined;
   const onMerge = (range: string): void => {
     if (Number(/\d+$/.exec(range)) > records.header.lastRow) merged ??= range;
@@ -119,7 +122,8 @@ async function* blocksOf(
     chars = 0;
     return block;
   };
-  for await (const rows of readRows(workbook, sheet, onMerge)) {
+  const all = readRows(workbook, sheet, onMerge);
+  for await (const rows of withoutFooter(all, sheet, records.header.lastRow, options)) {
     signal?.throwIfAborted();
     for (const row of rows) {
       const record = records.toRecord(row);
@@ -137,4 +141,29 @@ async function* blocksOf(
       quote(sheet.name)
     } has merged cells, such as ${merged}; only the first of each range has the value`,
   );
+}
+
+/** Holds back the rows of `skipFooter`, and without it warns of a footer. */
+async function* withoutFooter(
+  all: AsyncIterable<SheetRow[]>,
+  { name }: Sheet,
+  headerRow: number,
+  options: FormatOptions,
+): AsyncGenerator<SheetRow[]> {
+  const { skipFooter = 0, notices } = options;
+  let held: SheetRow[] = [];
+  let last: SheetRow[] = [];
+  for await (const rows of all) {
+    const data = [...held, ...rows.filter(({ number }) => number > headerRow)];
+    held = data.splice(Math.max(0, data.length - skipFooter));
+    last = [...last, ...data.slice(-LAST_ROWS)].slice(-LAST_ROWS);
+    yield data;
+  }
+  const skipped = new SkippedRows();
+  skipped.add("footer", held.length);
+  const note = skipped.take();
+  if (note !== undefined) notices?.onNote(`sheet ${quote(name)}: ${note}`);
+  if (!looksForFooter(options)) return;
+  const footer = describeFooter(last.map(({ cells }) => cells.flatMap((cell) => cell?.text ?? [])));
+  if (footer) notices?.onWarning({ ...footer, text: `sheet ${quote(name)}: ${footer.text}` });
 }

@@ -1,6 +1,9 @@
 /** Finds the columns of a sheet from its first rows. */
-import { nameColumns } from "../csv_header.ts";
 import { ContentError, quote } from "../file_text.ts";
+import { type HeadCell, type HeadRow, kindOfText } from "../header/cells.ts";
+import { checkHeader, isHeaderOpen } from "../header/check_header.ts";
+import { findHeader } from "../header/find_header.ts";
+import { joinHeaderRows, matchColumns, nameColumns } from "../header/names.ts";
 import type { FormatOptions } from "../read_options.ts";
 import type { SheetCell, SheetRow } from "./sheet_rows.ts";
 
@@ -16,56 +19,83 @@ export type SheetHeader = {
 };
 
 /** `sample` has at least one row. Throws FileError. */
-export function findHeader(
+export function readSheetHeader(
   sheet: string,
   sample: readonly SheetRow[],
   options: FormatOptions,
 ): SheetHeader {
-  const { columns, header, detectTypes } = options;
-  const width = Math.max(...sample.map((row) => filledOf(row).length));
-  const isOpen = columns === undefined && header === undefined;
-  const start = isOpen
-    ? Math.max(0, sample.findIndex((row) => filledOf(row).length > width / 2))
-    : 0;
+  const { columns, header, headerRows = 1 } = options;
+  const start = isHeaderOpen(options) ? findStart(sheet, sample, options) : 0;
   const rows = sample.slice(start);
   const first = rows[0] as SheetRow;
-  const title = start > 0 ? quote(filledOf(sample[0] as SheetRow)[0]?.text ?? "") : undefined;
-  if (
-    title !== undefined && (!detectTypes || filledOf(first).some(({ kind }) => kind !== "text"))
-  ) {
-    throw new ContentError({
-      text:
-        `the first row of sheet ${
-          quote(sheet)
-        }, ${title}, does not name the ${width} columns below ` +
-        `it; if it is a title, set skipRows: ${first.number - 1}, else set header: true`,
-      options: [["skipRows", String(first.number - 1)], ["header", "true"]],
-    });
-  }
-  const firstColumn = Math.min(...rows.map(({ cells }) => cells.findIndex(Boolean)));
-  const texts = Array.from(first.cells.slice(firstColumn), (cell) => cell?.text ?? "");
-  const sameCount =
-    (columns ?? []).filter((name, i) => name.toLowerCase() === texts[i]?.trim().toLowerCase())
-      .length;
-  const hasHeader = header ?? (columns === undefined || sameCount === columns.length);
-  if (header === undefined && !hasHeader && sameCount > 0) {
+  const firstColumn = firstColumnOf(rows);
+  const top = rows.slice(0, headerRows);
+  const texts = joinHeaderRows(
+    top.map(({ cells }) => Array.from(cells.slice(firstColumn), (cell) => cell?.text ?? "")),
+  );
+  const match = columns && matchColumns(columns, texts);
+  const hasHeader = header ?? (match === undefined || match === "header" || headerRows > 1);
+  if (header === undefined && !hasHeader && match === "partly") {
     throw new ContentError({
       text: `row ${first.number} of sheet ${
         quote(sheet)
       } looks like a header; set header to true or false`,
-      options: [["header"]],
+      options: [["header", "true"], ["header", "false"]],
     });
   }
   const count = Math.max(...rows.map(({ cells }) => cells.length)) - firstColumn;
+  const title = `${quote(titleOf(sample[0] as SheetRow))} of sheet ${quote(sheet)}`;
+  const more = start > 1 ? `, and ${start - 1} more ${start === 2 ? "row" : "rows"}` : "";
   return {
     titles: columns ?? (hasHeader ? texts : nameColumns(new Array<string>(count).fill(""))),
     firstColumn,
-    lastRow: hasHeader ? first.number : first.number - 1,
-    note: title &&
-      `skipped the title ${title} of sheet ${quote(sheet)}; the header is row ${first.number}`,
+    lastRow: hasHeader ? (top.at(-1) as SheetRow).number : first.number - 1,
+    note: start === 0
+      ? undefined
+      : `skipped the title ${title}${more}; the header is row ${first.number}`,
   };
 }
 
-function filledOf({ cells }: SheetRow): SheetCell[] {
-  return cells.filter((cell): cell is SheetCell => cell !== undefined && cell.text.trim() !== "");
+/** The index of the header. Only `detectTypes` skips a title. Throws FileError. */
+function findStart(sheet: string, sample: readonly SheetRow[], options: FormatOptions): number {
+  const filled = sample.filter((row) => titleOf(row) !== "");
+  let rows = filled;
+  let finding = findHeader(toHeadRows(rows));
+  // A node goes on reading the workbooks whose groups earlier versions took for a title.
+  const skipsGroups = finding.kind === "groups" && !options.refusesDoubt;
+  const start = finding.kind === "title" && finding.isCertain ? finding.index : skipsGroups ? 1 : 0;
+  if (start > 0 && options.detectTypes) {
+    rows = filled.slice(start);
+    finding = findHeader(toHeadRows(rows));
+  }
+  const [first] = rows;
+  if (first === undefined) return 0;
+  const place = rows === filled ? "the first row" : `row ${first.number}`;
+  const subject = `${place} of sheet ${quote(sheet)}, ${quote(titleOf(first))},`;
+  checkHeader(finding, toHeadRows(rows), subject, options);
+  return sample.indexOf(first);
+}
+
+function toHeadRows(rows: readonly SheetRow[]): HeadRow[] {
+  const firstColumn = firstColumnOf(rows);
+  return rows.map(({ number, cells }) => ({
+    linesAbove: number - 1,
+    cells: Array.from(cells.slice(firstColumn), toHeadCell),
+    capacity: Infinity,
+  }));
+}
+
+function toHeadCell(cell: SheetCell | undefined): HeadCell {
+  const { kind, text = "" } = cell ?? {};
+  if (kind === "number" || kind === "time" || kind === "boolean") return { kind, text };
+  return { kind: kind === "error" ? "missing" : kindOfText(text), text };
+}
+
+function firstColumnOf(rows: readonly SheetRow[]): number {
+  return Math.min(...rows.map(({ cells }) => cells.findIndex(Boolean)));
+}
+
+/** The first text of a row; "" if it has only spaces. */
+function titleOf({ cells }: SheetRow): string {
+  return cells.find((cell) => cell?.text.trim())?.text ?? "";
 }

@@ -1,7 +1,7 @@
 /** The rows of a sheet as JSON objects. */
 import { quoteString, RecordError } from "../../../model/record/mod.ts";
-import { nameColumns } from "../csv_header.ts";
 import { quote } from "../file_text.ts";
+import { nameColumns } from "../header/names.ts";
 import type { FormatOptions } from "../read_options.ts";
 import { jsonOf } from "../typing/typed_column.ts";
 import { TypedTable } from "../typing/typed_table.ts";

@@ -1,0 +1,164 @@
+import assert from "node:assert/strict";
+import { rowsOf, workbookOf } from "../../steps/formats/xlsx/fixtures_test.ts";
+import { type JobResult, readFiles } from "./fixtures_test.ts";
+
+/** Rows are separated by ` / `. */
+function toCsv(table: string): string {
+  return `${table.replaceAll(" / ", "\n")}\n`;
+}
+
+function toWorkbook(table: string): Uint8Array {
+  const cellOf = (text: string) => text === "" ? null : /^[\d.]+$/.test(text) ? Number(text) : text;
+  return workbookOf({ S: rowsOf(...table.split(" / ").map((row) => row.split(",").map(cellOf))) });
+}
+
+function readCsv(table: string, options = {}): Promise<JobResult> {
+  return readFiles({ "a.csv": toCsv(table) }, options);
+}
+
+function readSheet(table: string, options = {}): Promise<JobResult> {
+  return readFiles({ "a.xlsx": toWorkbook(table) }, options);
+}
+
+function namesOf({ rows: [first = "{}"] }: JobResult): string {
+  return Object.keys(JSON.parse(first)).sort().join();
+}
+
+Deno.test("an unusual first row that has the names is the header, in CSV and in a sheet", async () => {
+  const tables = [
+    "country,2019,2020 / DE,83.1,83.2 / FR,67.2,67.4",
+    "id,2026 / 1,5",
+    "#,name / 1,Ann / 2,Bo",
+    "#id,name / a,Ann / b,Bo",
+    ",price / 0,1.5 / 1,2.5",
+    ",,price / a,x,1.5 / a,y,2.5",
+    "id,a,b / x,NA,n/a / y,1,2",
+    "id,name,note,more / 1,,, / 2,,,x",
+  ];
+  for (const table of tables) {
+    for (const read of [readCsv, readSheet]) {
+      const { error, warnings, rows } = await read(table, { nulls: ["NA", "n/a"] });
+      const expected = ["", [], table.split(" / ").length - 1];
+      assert.deepEqual([error, warnings, rows.length], expected, table);
+    }
+  }
+});
+
+Deno.test("a first row in doubt is refused with the option that reads the file", async () => {
+  const cases: [table: string, advice: string, options: object, names: string, count: number][] = [
+    ["7,7 / 8,9 / 7,7", "header: false", { header: false }, "column_1,column_2", 3],
+    ["Ann,3 / Bo,4", "header: false", { header: false }, "column_1,column_2", 2],
+    ["1,2,3", "header: false", { header: false }, "column_1,column_2,column_3", 1],
+    ["id,t / ,(C) / a,4.5", "headerRows: 2", { headerRows: 2 }, "id,t (C)", 1],
+    [
+      "id,old,,new, / ,net,tax,net,tax / a,1,2,3,4",
+      "headerRows: 2",
+      { headerRows: 2 },
+      "id,new net,new tax,old net,old tax",
+      1,
+    ],
+    ["Spend,June, / who,day,sum / a,b,3", "skipRows: 1", { skipRows: 1 }, "day,sum,who", 1],
+  ];
+  for (const [table, advice, options, names, count] of cases) {
+    for (const read of [readCsv, readSheet]) {
+      assert.match((await read(table)).error, new RegExp(advice), table);
+      const result = await read(table, options);
+      assert.deepEqual([namesOf(result), result.rows.length], [names, count], table);
+    }
+  }
+});
+
+Deno.test("a title is refused in CSV with the number of its lines, and skipped in a sheet", async () => {
+  const cases: [table: string, skipRows: number, names: string][] = [
+    ["Spend in June,,, / Supplier,Paid,Amount, / Tools,yes,310.00,", 1, "Amount,Paid,Supplier"],
+    ["# station 4, hourly / day,mm / a,4", 1, "day,mm"],
+    [`${"# note / ".repeat(9)}day,mm / a,4`, 9, "day,mm"],
+    ["Run:,x,,, / By:,y,,, / ,,,, / a,b,c,d,e / 1,2,3,4,5", 3, "a,b,c,d,e"],
+    ["Prices,, / country,2019,2020 / DE,1.5,2.5", 1, "2019,2020,country"],
+  ];
+  for (const [table, skipRows, names] of cases) {
+    assert.match((await readCsv(table)).error, new RegExp(`skipRows: ${skipRows},`), table);
+    assert.equal(namesOf(await readCsv(table, { skipRows })), names);
+    const sheet = await readSheet(table);
+    assert.equal(namesOf(sheet), names, table);
+    assert.match(sheet.notes.join(), /skipped the title/);
+  }
+  const long = await readCsv(`${"# note / ".repeat(80)}day,mm / a,4`, { skipRows: 5 });
+  assert.match(long.error, /skipRows: 80,/);
+});
+
+Deno.test("remarks beside the rows of a sheet make no header", async () => {
+  for (const rest of ["", " / d,Di / e,Ed"]) {
+    const result = await readSheet(`code,name / a,Ann / b,Bo / c,Cy,late,call,paid${rest}`);
+    assert.equal(JSON.parse(result.rows[0] ?? "").code, "a");
+  }
+  const many = await readSheet("code,name / a,Ann / b,Bo / c,Cy,x,y,z / d,Di,x,y,z / e,Ed,x,y,z");
+  assert.match(many.error, /skipRows: 3, else set header: true/);
+});
+
+Deno.test("a header that may be data gets a warning where a refusal could break a pipeline", async () => {
+  const scale = await readCsv("size,10,20,30 / a,4,1,7 / b,2,9,3");
+  const untyped = await readCsv("1,Ann / 2,Bo", { detectTypes: false });
+  for (const { error, warnings } of [scale, untyped]) {
+    assert.equal(error, "");
+    assert.match(warnings.join(), /has values such as "10?"; set header: false/);
+  }
+  assert.deepEqual((await readCsv("1,Ann / 2,Bo", { header: true })).warnings, []);
+});
+
+Deno.test("the row names of R get a column", async () => {
+  const rows = ['{"column_1":"x","a":1,"b":2}', '{"column_1":"y","a":3,"b":4}'];
+  for (const table of ['"a","b" / "x",1,2 / "y",3,4', "a\tb / x\t1\t2 / y\t3\t4"]) {
+    assert.deepEqual((await readCsv(table)).rows, rows);
+  }
+  const unclear = "a,b / x,1,2 / y,3,4";
+  assert.match((await readCsv(unclear)).error, /set columns: \["column_1","a","b"\]/);
+  assert.deepEqual((await readCsv(unclear, { columns: ["column_1", "a", "b"] })).rows, rows);
+});
+
+Deno.test("rows that are left out are counted", async () => {
+  const table = "# x / größe,n / a,1 / , / größe,n / #b,2 / , / b,2 / Total,3 / , / End";
+  const { rows, notes } = await readCsv(table, { comment: "#", skipFooter: 2 });
+  assert.deepEqual(rows, ['{"größe":"a","n":1}', '{"größe":"b","n":2}']);
+  assert.equal(
+    notes.at(-1),
+    "a.csv: skipped 2 rows without values, 1 row that repeats the header, 1 comment, 2 rows of " +
+      "the footer",
+  );
+});
+
+Deno.test("a footer gets a warning, and skipFooter leaves it out of rows and types", async () => {
+  const many = Array.from({ length: 30_000 }, (_, i) => `${i},1`).join(" / ");
+  for (const [read, body] of [[readCsv, many], [readSheet, "1,1 / 2,1"]] as const) {
+    const table = `id,n / ${body} / Total,3 / Source: us,`;
+    assert.match((await read(table)).warnings.join(), /footer, "Total,3"; set skipFooter: 2 /);
+    const { rows, declared, warnings, notes } = await read(table, { skipFooter: 2 });
+    assert.equal(rows.length, body.split(" / ").length);
+    assert.deepEqual([declared, warnings], [["id int64, n int64"], []]);
+    assert.match(notes.join(), /skipped 2 rows of the footer/);
+  }
+});
+
+Deno.test("quote, escape and padShortRows read other dialects", async () => {
+  const cases: [rows: string, options: object, values: (string | null)[]][] = [
+    ['x,"Big / y,12" / z,"c"', { quote: "none" }, ['"Big', '12"', '"c"']],
+    [`x,'a,''b / c' / y,"d" / z,'e' / w,''`, { quote: "'" }, ["a,'b\nc", '"d"', "e", ""]],
+    [
+      String.raw`x,"a\",b" / y,c\,d\\ / z,C:\temp / w,e\ / f`,
+      { escape: "backslash" },
+      ['a",b', "c,d\\", "C:\\temp", "e\nf"],
+    ],
+    ['x,"a^"" / y,b^^', { escape: "^" }, ['a"', "b^"]],
+    ["x / y,b", { padShortRows: true }, [null, "b"]],
+  ];
+  for (const [body, options, values] of cases) {
+    const { rows, warnings } = await readCsv(`id,v / ${body}`, options);
+    assert.deepEqual([rows.map((row) => JSON.parse(row).v), warnings], [values, []], body);
+  }
+});
+
+Deno.test("a value in quotes that spans whole rows gets a warning", async () => {
+  const swallowed = await readCsv('id\ttitle / 1\t"Big Day / 2\tPlain / 3\tSingle 12"');
+  assert.match(swallowed.warnings.join(), /look like whole rows.*set quote: none/);
+  assert.deepEqual((await readCsv('id,address / 1,"Main St / Rome, Italy"')).warnings, []);
+});

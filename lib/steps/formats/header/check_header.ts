@@ -1,0 +1,90 @@
+/** Turns what the search for the header has found into a refusal or a warning. */
+import type { Message } from "../../../base/mod.ts";
+import { ContentError, quote } from "../file_text.ts";
+import type { FormatOptions } from "../read_options.ts";
+import { filledColumns, type HeadRow } from "./cells.ts";
+import type { HeaderFinding } from "./find_header.ts";
+import { nameColumns } from "./names.ts";
+
+/** A longer list of columns is not proposed as a value. */
+const MAX_LISTED_COLUMNS = 30;
+
+/** Whether no option says where the names are. */
+export function isHeaderOpen({ columns, header, headerRows }: FormatOptions): boolean {
+  return columns === undefined && header === undefined && headerRows === undefined;
+}
+
+/** `subject` names the first row, such as `the first row, "a,b",`. Throws FileError. */
+export function checkHeader(
+  finding: HeaderFinding,
+  rows: readonly HeadRow[],
+  subject: string,
+  { detectTypes, refusesDoubt, notices }: FormatOptions,
+): void {
+  const doubt = (message: Message, isStrong: boolean): void => {
+    if (isStrong && detectTypes && refusesDoubt) throw new ContentError(message);
+    notices?.onWarning(message);
+  };
+  switch (finding.kind) {
+    case "first":
+      return;
+    case "title":
+      throw new ContentError(describeTitle(subject, rows.slice(0, finding.index + 1)));
+    case "short":
+      throw new ContentError(describeShort(subject, rows[0] as HeadRow));
+    case "groups":
+      if (!detectTypes) throw new ContentError(describeTitle(subject, rows.slice(0, 2)));
+      throw new ContentError(describeSeveral(subject, rows.slice(0, 2)));
+    case "several":
+      // Without types, such a row changes no other row.
+      if (detectTypes) doubt(describeSeveral(subject, rows.slice(0, finding.count)), true);
+      return;
+    case "data":
+      if (finding.mayBeNames && !detectTypes) return;
+      return doubt(describeData(subject, finding.example), !finding.mayBeNames);
+    default: {
+      const rest: never = finding;
+      return rest;
+    }
+  }
+}
+
+function describeTitle(subject: string, rows: readonly HeadRow[]): Message {
+  const header = rows.at(-1) as HeadRow;
+  const count = filledColumns(header).length;
+  return {
+    text: `${subject} does not name the ${count} columns below it; if it is a title, set ` +
+      `skipRows: ${header.linesAbove}, else set header: true`,
+    options: [["skipRows", `${header.linesAbove}`], ["header", "true"]],
+  };
+}
+
+function describeShort(subject: string, { cells, linesAbove }: HeadRow): Message {
+  const names = nameColumns(["", ...cells.map(({ text }) => text)]);
+  const list = names.length <= MAX_LISTED_COLUMNS ? JSON.stringify(names) : undefined;
+  const remedy = list === undefined ? "name all with columns" : `set columns: ${list}`;
+  return {
+    text: `${subject} names only ${cells.length} of the ${names.length} columns below it; if the ` +
+      `first has no name, ${remedy}; if the row is a title, set skipRows: ${linesAbove + 1}`,
+    options: [["columns", list], ["skipRows", `${linesAbove + 1}`]],
+  };
+}
+
+function describeSeveral(subject: string, rows: readonly HeadRow[]): Message {
+  const { cells, linesAbove } = rows.at(-1) as HeadRow;
+  const text = quote(cells.flatMap(({ text }) => text.trim() || []).join(","));
+  return {
+    text: `${subject} is followed by ${text}, which looks like names or units; set headerRows: ` +
+      `${rows.length} to join the rows, skipRows: ${linesAbove} to use only the last, or header: ` +
+      "true if it is data",
+    options: [["headerRows", `${rows.length}`], ["skipRows", `${linesAbove}`], ["header", "true"]],
+  };
+}
+
+function describeData(subject: string, example: string): Message {
+  return {
+    text: `${subject} has values such as ${quote(example)}; set header: false if it is data, or ` +
+      "header: true if it has the names",
+    options: [["header", "false"], ["header", "true"]],
+  };
+}
