@@ -22,6 +22,7 @@ const LAST_DAY = 2_932_896;
 /** A larger number with the format of a time is a timestamp. */
 const MAX_DURATION_DAYS = 366;
 const ISO = /^(?:(\d{4})-(\d\d)-(\d\d))?(?:T?(\d\d):(\d\d)(?::(\d\d(?:\.\d+)?))?)?$/;
+const ISO_DURATION = /^(-?)P(?=.*\d)(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?$/;
 
 /** The formats that a workbook only refers to (ECMA-376, 18.8.30), with those of East Asia and Thailand. */
 export function builtInStyle(id: number): Style {
@@ -38,15 +39,26 @@ export function builtInStyle(id: number): Style {
 export function styleOf(pattern: string): Style {
   try {
     const { type } = getFormatInfo(pattern);
+    if (type === "error") return styleByLetters(pattern);
     const [first = ""] = tokenize(pattern).map((it) => `${it.type}`).join(" ").split("BREAK");
     if (first.includes("DURATION")) return { kind: "duration" };
     if (type === "date" || type === "datetime" || type === "time") return { kind: type };
     const isCode = type === "number" && /ZERO.*ZERO/.test(first) && !/POINT|SCALE/.test(first);
     return isCode ? { kind: "code", pattern } : NUMBER;
   } catch {
-    // The library refuses a pattern that Excel would refuse too.
-    return NUMBER;
+    return styleByLetters(pattern);
   }
+}
+
+/** For a pattern that the library refuses, such as one with microseconds. Other programs write and read them. */
+function styleByLetters(pattern: string): Style {
+  const [first = ""] = pattern.replaceAll(/"[^"]*"|[\\_*].|general/gi, "").split(";");
+  if (/\[(h+|m+|s+)\]/i.test(first)) return { kind: "duration" };
+  const letters = first.replaceAll(/\[[^\]]*\]/g, "");
+  const hasDate = /yy|dd|d\W*m|m\W*d/i.test(letters);
+  const hasTime = /h:m|m:s/i.test(letters);
+  if (hasDate) return { kind: hasTime ? "datetime" : "date" };
+  return hasTime ? { kind: "time" } : NUMBER;
 }
 
 /** Undefined if `text` is not a number. */
@@ -64,7 +76,7 @@ export function numberCell(text: string, style: Style, is1904: boolean): KnownCe
 /** For a cell that has its date in ISO 8601. */
 export function isoCell(text: string, style: Style): KnownCell {
   const [all, year, month, day, hours, minutes = 0, seconds = 0] = ISO.exec(text) ?? [];
-  if (all === undefined) return { kind: "time", text };
+  if (all === undefined) return isoDurationCell(text, style) ?? { kind: "time", text };
   const ms = Math.round(
     ((Number(hours ?? 0) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1_000,
   );
@@ -74,6 +86,16 @@ export function isoCell(text: string, style: Style): KnownCell {
   }
   if (days === undefined) return { kind: "text", text };
   return momentCell(days * DAY_MS + ms, hours === undefined || style.kind === "date");
+}
+
+/** A strict workbook has `PT36H30M0S` for a duration. */
+function isoDurationCell(text: string, style: Style): KnownCell | undefined {
+  const [all, sign, days = 0, hours = 0, minutes = 0, seconds = 0] = ISO_DURATION.exec(text) ?? [];
+  if (all === undefined) return undefined;
+  const allMinutes = (Number(days) * 24 + Number(hours)) * 60 + Number(minutes);
+  const ms = Math.round((allMinutes * 60 + Number(seconds)) * 1_000);
+  const isOfDay = style.kind === "time" && sign === "" && ms < DAY_MS;
+  return { kind: isOfDay ? "time" : "text", text: sign + clockOf(ms) };
 }
 
 function numberText(text: string, value: number): string {
