@@ -2,7 +2,7 @@ import { join } from "@std/path";
 import { Minimatch } from "minimatch";
 import type { Clock, Millis } from "../../base/mod.ts";
 import { type FileState, isMissing, isSameState, readState } from "../../steps/files/open_file.ts";
-import { isWorkFolder, namesHidden } from "../../steps/formats/data_sets.ts";
+import { isLockFile, isWorkFolder, namesHidden } from "../../steps/formats/data_sets.ts";
 import { PATTERN_OPTIONS } from "../../steps/files/would_read.ts";
 
 /** A folder that has changed within this time may change again without a new time. */
@@ -85,7 +85,8 @@ export class FilePattern {
       if (rest.length > 0) {
         if (isWorkFolder(name) && !namesHidden(text)) continue;
         if (!isFile && await this.#mayList(path)) await this.#walk(path, rest, found);
-      } else if (isFile || (isSymlink && await isLinkToFile(path))) found.add(path);
+      } else if (isLockFile(name) && !/^\.?~/.test(text)) continue;
+      else if (isFile || (isSymlink && await isLinkToFile(path))) found.add(path);
     }
   }
 

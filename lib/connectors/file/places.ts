@@ -3,6 +3,7 @@ import { escape } from "minimatch";
 import { fileIdOf } from "../../steps/files/file_id.ts";
 import { isStandardInput } from "../../steps/files/standard_input.ts";
 import { PATTERN_OPTIONS } from "../../steps/files/would_read.ts";
+import { isLockFile } from "../../steps/formats/data_sets.ts";
 import { isReadByName, parseFileTarget, planFile } from "../../steps/places/file_names.ts";
 import {
   type Origin,
@@ -14,6 +15,9 @@ import {
 import { isPattern } from "./file_pattern.ts";
 
 const URL = /^[\w+.:-]+:\/\//;
+/** The markers of Spark and Hadoop, and what Windows keeps in a folder. */
+const NO_DATA = /^(_SUCCESS|_(common_)?metadata|_(started|committed)_\w+|Thumbs\.db|desktop\.ini)$/;
+const SHOWN_FILES = 10;
 
 const STANDARD_OUTPUT: Target = {
   kind: "file",
@@ -32,8 +36,9 @@ export const FILE_PLACES: Places = {
     if (isStandardInput(text)) return originOf(text, text, "");
     const info = await Deno.stat(text).catch(() => undefined);
     if (info?.isDirectory) {
-      const name = await findPattern(text);
-      return originOf(`${literal(text).replace(/\/$/, "")}/${name}`, undefined, name);
+      const { name, skipped } = await findPattern(text);
+      const origin = originOf(`${literal(text).replace(/\/$/, "")}/${name}`, undefined, name);
+      return { ...origin, warning: describeSkipped(name, skipped) };
     }
     if (info === undefined && text.endsWith("/")) throw new PlaceError("there is no such folder");
     const isOne = info !== undefined || !isPattern(text);
@@ -56,7 +61,7 @@ export const FILE_PLACES: Places = {
   },
 };
 
-function originOf(path: string, id: string | undefined, name: string): Origin {
+function originOf(path: string, id: string | undefined, name: string): Origin & { kind: "files" } {
   return { kind: "files", id, name, step: { name: "file", options: { path } } };
 }
 
@@ -65,18 +70,30 @@ function literal(path: string): string {
   return isPattern(path) ? escape(path, { ...PATTERN_OPTIONS, magicalBraces: true }) : path;
 }
 
-/** The one that matches the data files of a folder. */
-async function findPattern(folder: string): Promise<string> {
+/** The one that matches the data files of a folder, and the other files. */
+async function findPattern(
+  folder: string,
+): Promise<{ readonly name: string; readonly skipped: readonly string[] }> {
   const patterns = new Set<string>();
+  const skipped: string[] = [];
   for await (const { name, isDirectory } of Deno.readDir(folder)) {
-    if (name.startsWith(".")) continue;
+    if (name.startsWith(".") || isLockFile(name)) continue;
     if (isDirectory) {
       throw new PlaceError(`the folder has folders; give a pattern, such as '**/*.parquet' in it`);
     }
     if (isReadByName(name)) patterns.add(`*${/\.\w+(\.(gz|zst))?$/i.exec(name)?.[0]}`);
+    else if (!NO_DATA.test(name)) skipped.push(name);
   }
   const [only, ...others] = [...patterns].sort();
-  if (only !== undefined && others.length === 0) return only;
+  if (only !== undefined && others.length === 0) return { name: only, skipped };
   const problem = only === undefined ? "no file of a known format" : [only, ...others].join(", ");
   throw new PlaceError(`the folder has ${problem}; add a pattern such as '*.csv' to its path`);
+}
+
+function describeSkipped(pattern: string, names: readonly string[]): string | undefined {
+  if (names.length === 0) return undefined;
+  const shown = names.toSorted().slice(0, SHOWN_FILES).join(", ");
+  const more = names.length > SHOWN_FILES ? ` and ${names.length - SHOWN_FILES} more` : "";
+  return `only ${pattern} of the folder is read, not ${shown}${more}; save any data in them in ` +
+    "that format";
 }

@@ -1,7 +1,7 @@
 /** What the `s3` source and sink have in common. */
 import { Minimatch } from "minimatch";
 import * as z from "zod";
-import { isWorkFolder, namesHidden } from "../../steps/formats/data_sets.ts";
+import { isLockFile, isWorkFolder, namesHidden } from "../../steps/formats/data_sets.ts";
 import type { Finding } from "../../steps/step.ts";
 
 export const BUCKET_OPTIONS = {
@@ -83,6 +83,11 @@ export const PREFIX_ITSELF = ".";
 /** Whether a source reads a key below its prefix. */
 export function keyFilter(prefix: string, match: string | undefined): (key: string) => boolean {
   if (match === PREFIX_ITSELF) return (key) => key === prefix;
+  const fits = patternFilter(prefix, match);
+  return (key) => fits(key) && !isLockFile(key.slice(key.lastIndexOf("/") + 1));
+}
+
+function patternFilter(prefix: string, match: string | undefined): (key: string) => boolean {
   const pattern = match && new Minimatch(match, { dot: true, matchBase: true });
   const hidden = /(^|\/)$/.test(prefix) ? /(^|\/)[_.][^/=]*(\/|$)/ : /\/[_.][^/=]*(\/|$)/;
   if (!pattern) return (key) => !hidden.test(key.slice(prefix.length));
@@ -97,11 +102,14 @@ export function keyFilter(prefix: string, match: string | undefined): (key: stri
   };
 }
 
-/** Returns the key if it looks like data in a folder that is left out without `match`, and is no engine's. */
+/** Returns the key if it looks like data, is left out without `match`, and is no engine's. */
 export function findHiddenRows(prefix: string, key: string): string | undefined {
   const parts = key.slice(prefix.length).split("/");
   const isData = /^[^_.].*\.(jsonl?|ndjson|[ct]sv|parquet|avro|xlsx)(\.gz|\.zstd?)?$/i.test(
     parts.at(-1) ?? "",
   );
-  return isData && !parts.some(isWorkFolder) ? key : undefined;
+  // Engines name their own JSON files like this too.
+  const isMarked = /^_.*\.([ct]sv|xlsx?)(\.gz|\.zstd?)?$/i.test(parts.at(-1) ?? "");
+  const isWork = parts.some(isWorkFolder) || isLockFile(parts.at(-1) ?? "");
+  return (isData || isMarked) && !isWork ? key : undefined;
 }

@@ -188,7 +188,7 @@ export class PrefixReader {
       kind: "warning",
       key: "hidden",
       text: skipped &&
-        `objects such as ${skipped} are not read, since a folder starts with _ or a dot; set match to choose them`,
+        `objects such as ${skipped} are not read, since a part of the key starts with _ or a dot; set match to choose them`,
       options: [["match"]],
     });
     return { survey: survey as Survey, nowMs, pageCount, count };

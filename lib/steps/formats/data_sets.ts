@@ -1,4 +1,4 @@
-/** What other engines keep in the folder of a data set, beside its rows. */
+/** What other programs keep in the folder of a data set, beside its rows. */
 
 export type TableFormat = "Delta Lake" | "Iceberg" | "Hudi";
 
@@ -20,6 +20,11 @@ const ICEBERG_FILE = /\.metadata\.json(\.gz)?$/;
 /** Whether a folder has unfinished work or a log. Its files would repeat rows of the data set. */
 export function isWorkFolder(name: string): boolean {
   return WORK_FOLDER.test(name);
+}
+
+/** Whether a file only says that a document is open in Microsoft Office or LibreOffice. */
+export function isLockFile(name: string): boolean {
+  return /^(~\$.*\.(xl[sta][xmb]?|csv|do[ct][xm]?|ppt[xm]?)|\.~lock\..*#)$/is.test(name);
 }
 
 /** Whether this part of a pattern can name such a folder. A wildcard alone does not. */

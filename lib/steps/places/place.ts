@@ -35,6 +35,8 @@ export type Origin =
     readonly id: string | undefined;
     /** The file's name or a pattern, without folders; "" if it has none. */
     readonly name: string;
+    /** Names the files of a folder that are not read. */
+    readonly warning?: string | undefined;
     /** Takes the options of formats. */
     readonly step: WrittenStep;
   };

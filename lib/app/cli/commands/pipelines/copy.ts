@@ -25,6 +25,8 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
     );
   }
   const steps = planCopy(origin.place, target.place, request);
+  const warning = origin.place.kind === "files" && origin.place.warning;
+  if (warning) io.err(`warning: FROM: ${escapeControlCharacters(warning)}\n`);
   const content = formatYaml(manifestOf(steps));
   const pipelines = await compile(content, io);
   const secrets = Object.entries({ ...origin.secrets, ...target.secrets });
