@@ -1,16 +1,15 @@
-/** The rows of a CSV file that a sink has written, as bytes. */
-import { Buffer } from "node:buffer";
+/** The rows of a CSV file to which a sink appends, as bytes. */
+import { Buffer, isAscii, isUtf8 } from "node:buffer";
 import { basename, dirname, join } from "@std/path";
-import { RECORD_LIMITS } from "../../base/mod.ts";
-import { formatValue } from "../../base/config/mod.ts";
-import type { CsvOutput } from "../../steps/formats/csv_output.ts";
-import { TargetError } from "../../steps/write_records.ts";
 import { append, type LastLine, readFrom, syncFolder } from "../../steps/files/line_file.ts";
 
 const [QUOTE, NEWLINE, RETURN] = [0x22, 0x0a, 0x0d];
 const SCAN_BYTES = 256 * 1024;
-const HEAD_BYTES = 4_096;
-const REMEDY = "move the file away, or write to another path";
+/** Of a larger file, only the start says what its encoding is. */
+const ENCODING_BYTES = 64 * SCAN_BYTES;
+
+/** `headerStart`: in bytes. What comes before it is no row. */
+type RowLayout = { readonly delimiter: string; readonly headerStart: number };
 
 /** Follows the rows of a file to its last one. */
 class RowScan {
@@ -20,18 +19,24 @@ class RowScan {
   #width = 1;
   #headerWidth = 0;
   readonly #delimiter: number;
+  readonly #headerStart: number;
 
-  constructor(delimiter: string) {
+  constructor({ delimiter, headerStart }: RowLayout) {
     this.#delimiter = delimiter.charCodeAt(0);
+    this.rowStart = this.#headerStart = headerStart;
+  }
+
+  get isInQuotes(): boolean {
+    return this.#state === "quoted";
   }
 
   get isIncomplete(): boolean {
-    return this.#state === "quoted" || this.#width < this.#headerWidth;
+    return this.isInQuotes || this.#width < this.#headerWidth;
   }
 
   /** `onRowEnd` gets the index of each newline that ends a row, and the number of its values. */
   add(bytes: Uint8Array, onRowEnd?: (index: number, width: number) => void): void {
-    for (let i = 0; i < bytes.length; i++) {
+    for (let i = Math.max(0, this.#headerStart - this.#at); i < bytes.length; i++) {
       const byte = bytes[i];
       if (this.#state === "quoted") this.#state = byte === QUOTE ? "closed" : "quoted";
       else if (byte === QUOTE && this.#state !== "plain") this.#state = "quoted";
@@ -58,62 +63,41 @@ async function* partsOf(file: Deno.FsFile): AsyncGenerator<Uint8Array> {
   }
 }
 
-type NewColumns = {
-  readonly delimiter: string;
+type NewColumns = RowLayout & {
   /** What follows the old header, starting with the delimiter. */
   readonly names: string;
   /** Of the old and the new columns together. */
   readonly width: number;
 };
 
-/** The columns of a file; undefined if it is empty. Throws if they are not those of the options. */
-export async function readHeader(
+export async function findLastRow(
   file: Deno.FsFile,
-  csv: CsvOutput,
-): Promise<readonly string[] | undefined> {
-  const scan = new RowScan(csv.delimiter);
-  let [end, at] = [-1, 0];
-  for (let count = HEAD_BYTES; end < 0 && at <= RECORD_LIMITS.payloadBytes; count *= 8) {
-    const bytes = await readFrom(file, at, count);
-    if (at === 0 && bytes.length === 0) return undefined;
-    scan.add(bytes, (index) => end = end < 0 ? at + index : end);
-    if (end >= 0 && at === 0) return checkHeader(bytes.subarray(0, end), csv);
-    if (bytes.length < count) break;
-    at += count;
-  }
-  if (end >= 0) return checkHeader(await readFrom(file, 0, end), csv);
-  throw new TargetError(`does not start with a CSV header; ${REMEDY}`);
-}
-
-function checkHeader(bytes: Uint8Array, csv: CsvOutput): readonly string[] {
-  const row = new TextDecoder().decode(bytes).replace(/\r$/, "");
-  if (/^\[?\{"/.test(row)) throw new TargetError(`has JSON, not CSV; ${REMEDY}`);
-  const [names, { columns }] = [csv.columnsOf(row), csv.options];
-  if (columns === undefined || JSON.stringify(columns) === JSON.stringify(names)) return names;
-  throw new TargetError(
-    `has the header ${formatValue(row)}, which differs from columns; ${REMEDY}`,
-  );
-}
-
-export async function findLastRow(file: Deno.FsFile, { delimiter }: CsvOutput): Promise<LastLine> {
+  layout: RowLayout,
+): Promise<LastLine & { readonly isInQuotes: boolean }> {
   // Only the text before a line break says whether it is within quotes.
-  const scan = new RowScan(delimiter);
+  const scan = new RowScan(layout);
   for await (const bytes of partsOf(file)) scan.add(bytes);
-  return { start: scan.rowStart, state: scan.isIncomplete ? "cut" : "unknown" };
+  const { rowStart: start, isIncomplete, isInQuotes } = scan;
+  return { start, state: isIncomplete ? "cut" : "unknown", isInQuotes };
 }
 
-/**
- * Replaces the file, whose rows are complete and have the first `count` of the columns, by one with all. A crash
- * leaves one of the two.
- */
-export async function addColumns(
-  path: string,
-  csv: CsvOutput,
-  columns: readonly string[],
-  count: number,
-): Promise<void> {
-  const names = csv.addedNames(columns.slice(count));
-  const added = { delimiter: csv.delimiter, names, width: columns.length };
+/** Whether the first characters outside ASCII are not UTF-8. One damaged line among others does not count. */
+export async function hasOlderEncoding(file: Deno.FsFile): Promise<boolean> {
+  for (let at = 0; at < ENCODING_BYTES; at += SCAN_BYTES) {
+    const bytes = await readFrom(file, at, SCAN_BYTES);
+    if (bytes.length === 0) break;
+    if (isAscii(bytes)) continue;
+    // The part can end within a character.
+    const more = await readFrom(file, at + bytes.length, 3);
+    const runs = Buffer.concat([bytes, more]).toString("latin1").match(/[\x80-\xff]+/g) ?? [];
+    const invalid = runs.filter((run) => !isUtf8(Buffer.from(run, "latin1")));
+    return invalid.length > runs.length / 2;
+  }
+  return false;
+}
+
+/** Replaces the file, whose rows are complete, by one with more columns. A crash leaves one of the two. */
+export async function addColumns(path: string, added: NewColumns): Promise<void> {
   const temporary = join(dirname(path), `.${basename(path)}.tmp`);
   // A link with this name must not be followed.
   await Deno.remove(temporary).catch(() => {});
@@ -140,9 +124,10 @@ export async function addColumns(
 async function copyRows(
   file: Deno.FsFile,
   copy: Deno.FsFile,
-  { delimiter, names, width }: NewColumns,
+  added: NewColumns,
 ): Promise<void> {
-  const scan = new RowScan(delimiter);
+  const { delimiter, names, width } = added;
+  const scan = new RowScan(added);
   const padding = Buffer.from(delimiter.repeat(width));
   let header: Uint8Array | undefined = Buffer.from(names);
   for await (const bytes of partsOf(file)) {

@@ -5,15 +5,15 @@ import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { formatValue } from "../../base/config/mod.ts";
 import { sink } from "../../steps/define_step.ts";
 import { CsvOutput } from "../../steps/formats/csv_output.ts";
-import { addColumns, findLastRow, readHeader } from "./csv_rows.ts";
+import { checkNotUtf16 } from "./csv_dialect.ts";
+import { CsvFile, type Lines } from "./csv_file.ts";
 import {
   append,
-  type FileWriters,
   findLastLine,
   joinWriters,
   openForAppending,
+  readFrom,
   repairEnd,
-  repairOpenQuote,
   rotate,
 } from "../../steps/files/line_file.ts";
 import { compressionOfName } from "../../steps/formats/compression.ts";
@@ -120,6 +120,9 @@ Each file starts with one header. Null and missing fields are empty, as is \`""\
   another header blocks the stage. Set \`columns\` if another program follows the file.
 - **Without \`columns\`**, a new field becomes the last column. The sink then rewrites the file, with an empty value in
   earlier rows. A file of more than 64 MiB is rotated instead, with a warning.
+- **An existing file** keeps its delimiter, line ends and decimal comma, and a field goes to its column in any letter case.
+  The sink refuses UTF-16, lines that end with CR alone, a \`delimiter\` that the file does not have, and characters outside
+  ASCII for a file that is not UTF-8. A job without a data directory also refuses a file that has none of its fields.
 
 A string that starts with \`=\`, \`+\`, \`-\`, \`@\`, a tab or a carriage return counts as a formula, unless it is a number.
 
@@ -208,17 +211,12 @@ function createSink(given: Options, context: SinkContext): Step {
   }, context);
 }
 
-/** `added` is set if the file lacks columns. */
-type Lines = {
-  readonly lines: Uint8Array;
-  readonly results: readonly StepResult[];
-  readonly added?: { readonly columns: readonly string[]; readonly oldCount: number };
-};
+type OpenTarget = ReturnType<typeof joinWriters> & { readonly csv: CsvFile | undefined };
 
 class FileSink implements Step {
   readonly #csv: CsvOutput | undefined;
   /** By real path. No file stays open between writes, since others can rename it. */
-  readonly #files: OpenTargets<ReturnType<typeof joinWriters>>;
+  readonly #files: OpenTargets<OpenTarget>;
   /** The last file that has passed the check, with its real path. */
   #checked: { readonly name: string; readonly path: string; readonly at: Millis } | undefined;
 
@@ -230,7 +228,10 @@ class FileSink implements Step {
     const missing = context.keep("CSV notices", () => new OutputNotices());
     this.#csv = options.format === "csv" ? new CsvOutput(options, missing) : undefined;
     this.#files = new OpenTargets(
-      (path) => joinWriters(path, context.pipelineId),
+      (path) => {
+        const joined = joinWriters(path, context.pipelineId);
+        return { ...joined, csv: this.#csv && new CsvFile(this.#csv, joined.writers, context) };
+      },
       // Once no write is in progress, so that the next sink waits for one that hangs.
       ({ writers, leave }) => void writers.turn.run(() => Promise.resolve(leave())),
     );
@@ -298,32 +299,29 @@ class FileSink implements Step {
   ): Promise<readonly StepResult[]> {
     const path = await this.#resolve(name);
     signal.throwIfAborted();
-    const { writers } = this.#files.get(path);
-    return await writers.turn.run(() => {
+    const target = this.#files.get(path);
+    return await target.writers.turn.run(() => {
       // A write that has waited too long is repeated by a later call.
       signal.throwIfAborted();
-      return explained(name, () => this.#append(path, records, writers, true));
+      return explained(name, () => this.#append(path, records, target, true));
     });
   }
 
   async #append(
     path: string,
     records: RecordList,
-    writers: FileWriters,
+    target: OpenTarget,
     mayRotate: boolean,
     columns?: readonly string[],
   ): Promise<readonly StepResult[]> {
+    const { writers, csv } = target;
     {
       using file = await openForAppending(path);
       // A repair would change the time of the last write.
       let stat = await file.stat();
       const lastWriteMs = stat.mtime?.getTime() ?? 0;
       if (!writers.isRepaired && stat.size > 0) {
-        const csv = this.#csv;
-        const repair = await repairEnd(
-          file,
-          (size) => csv ? findLastRow(file, csv) : findLastLine(file, size),
-        ) ?? (csv && await repairOpenQuote(file, () => findLastRow(file, csv)));
+        const repair = await (csv?.repair(file) ?? repairLines(file));
         if (repair !== undefined) {
           this.context.status.report({
             kind: "warning",
@@ -337,13 +335,15 @@ class FileSink implements Step {
       const { size } = stat;
       const isDue = (newBytes: number) =>
         mayRotate && size > 0 && this.#isDue(size + newBytes, lastWriteMs);
-      const written = isDue(0) ? undefined : await this.#toLines(records, file, columns);
+      const written: Lines | undefined = isDue(0)
+        ? undefined
+        : await csv?.toLines(records, file, columns) ?? toLines(records, this.context.status);
       if (written?.lines.length === 0) return written.results;
       if (written !== undefined && !isDue(written.lines.length)) {
         const { lines, results, added } = written;
         if (added === undefined) return await appendDurably(file, lines, size).then(() => results);
         if (size <= FILE_LIMITS.csvRewriteBytes) {
-          if (this.#csv) await addColumns(path, this.#csv, added.columns, added.oldCount);
+          await csv?.addColumns(path, added);
           using wider = await openForAppending(path);
           await appendDurably(wider, lines, (await wider.stat()).size);
           return results;
@@ -364,27 +364,7 @@ class FileSink implements Step {
     // A new column must not cost an earlier file.
     const keep = columns === undefined ? this.options.keep : undefined;
     await rotate(path, this.context.clock.wall(), keep, this.context.files);
-    return await this.#append(path, records, writers, false, columns);
-  }
-
-  /** `first`: the columns with which a new file starts. */
-  async #toLines(
-    records: RecordList,
-    file: Deno.FsFile,
-    first: readonly string[] | undefined,
-  ): Promise<Lines> {
-    const csv = this.#csv;
-    if (csv === undefined) return toLines(records, this.context.status);
-    const header = await readHeader(file, csv);
-    const { columns, rows, results } = await inSlices(
-      this.context,
-      csv.toRows(records, header ?? first),
-    );
-    const lines = Buffer.from(
-      header === undefined && rows !== "" ? csv.headerOf(columns) + rows : rows,
-    );
-    const oldCount = header?.length ?? columns.length;
-    return { lines, results, ...(oldCount < columns.length && { added: { columns, oldCount } }) };
+    return await this.#append(path, records, target, false, columns);
   }
 
   #isDue(newSize: number, lastWriteMs: Millis): boolean {
@@ -394,6 +374,11 @@ class FileSink implements Step {
     const periodOf = (timeMs: Millis) => Math.floor(timeMs / every);
     return periodOf(lastWriteMs) !== periodOf(this.context.clock.wall());
   }
+}
+
+async function repairLines(file: Deno.FsFile): Promise<string | undefined> {
+  checkNotUtf16(await readFrom(file, 0, 8));
+  return await repairEnd(file, (size) => findLastLine(file, size));
 }
 
 async function appendDurably(file: Deno.FsFile, lines: Uint8Array, size: number): Promise<void> {

@@ -79,15 +79,15 @@ Deno.test("each rotated CSV file has a header", () =>
 
 Deno.test("an incomplete last CSV row is removed, and a complete one stays", () =>
   withFolder(async (folder) => {
-    const cases = [['1,"x\ny', ""], ["1", ""], ['1,5" disk', '1,5" disk\n'], [
+    const cases = [['1,"x\ny', ""], ["1", ""], ['1,5" disk', '1,5" disk\r\n'], [
       '1,"x\n""y"',
-      '1,"x\n""y"\n',
+      '1,"x\n""y"\r\n',
     ]];
     for (const [i, [end, kept]] of cases.entries()) {
       const path = `${folder}/${i}.csv`;
       await Deno.writeTextFile(path, `\ufeffa,b\r\n${end}`);
       await write(testContext({ folder }), { path, format: "csv" }, { b: 3, a: 2 });
-      assert.equal((await Deno.readTextFile(path)).replace("\ufeff", ""), `a,b\r\n${kept}2,3\n`);
+      assert.equal((await Deno.readTextFile(path)).replace("\ufeff", ""), `a,b\r\n${kept}2,3\r\n`);
     }
   }));
 
@@ -135,7 +135,7 @@ Deno.test("a file that gets new columns keeps its rows, line ends and permission
     await write(testContext({ folder }), options, { "c;d": 3 }, { a: 4, "=e": 5 });
     assert.equal(
       await Deno.readTextFile(path),
-      `a;b;"c;d";'=e\r\n${long};"1";;\r\n"p\r\n;q";2;;\r\n;;3;\n4;;;5\n`,
+      `a;b;"c;d";'=e\r\n${long};"1";;\r\n"p\r\n;q";2;;\r\n;;3;\r\n4;;;5\r\n`,
     );
     assert.equal((await Deno.stat(path)).mode! & 0o777, 0o640);
     assert.deepEqual(await namesIn(folder), ["a.csv"]);

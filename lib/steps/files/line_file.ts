@@ -17,6 +17,8 @@ export type FileWriters = {
   /** Number of sinks by pipeline. */
   readonly pipelines: Map<string, number>;
   isRepaired: boolean;
+  /** Whether one of them has had rows for it. */
+  hasRows?: boolean;
 };
 
 /** By real path. */
@@ -49,8 +51,11 @@ export async function openForAppending(path: string): Promise<Deno.FsFile> {
   return await open().catch(() => Deno.mkdir(dirname(path), { recursive: true }).then(open));
 }
 
-/** The line without a newline at the end of a file. `unknown`: it would look the same if it was cut. */
-export type LastLine = { readonly start: number; readonly state: "whole" | "cut" | "unknown" };
+/** The line without a newline at the end of a file. `unknown`: it would look the same if it was cut. `kept`: it stays anyway. */
+export type LastLine = {
+  readonly start: number;
+  readonly state: "whole" | "cut" | "unknown" | "kept";
+};
 
 /**
  * Ends the file with a newline. A crash during a write leaves a part of a line, which is removed: its record was
@@ -60,6 +65,7 @@ export type LastLine = { readonly start: number; readonly state: "whole" | "cut"
 export async function repairEnd(
   file: Deno.FsFile,
   findLastLine: (size: number) => Promise<LastLine>,
+  lineEnd = "\n",
 ): Promise<string | undefined> {
   const { size } = await file.stat();
   if (size === 0 || (await readFrom(file, size - 1, 1))[0] === NEWLINE) return undefined;
@@ -72,7 +78,8 @@ export async function repairEnd(
     await file.truncate(start);
     return `${ending}, as after a crash; that line was removed, and the sink writes it again if it was its own`;
   }
-  await append(file, Uint8Array.of(NEWLINE));
+  const hasReturn = (await readFrom(file, size - 1, 1))[0] === 0x0d;
+  await append(file, new TextEncoder().encode(hasReturn ? "\n" : lineEnd));
   return state === "whole"
     ? undefined
     : `${ending}; that line stays, so remove it if it is incomplete`;

@@ -23,11 +23,21 @@ export type CsvOutputOptions = {
   readonly quoteEmpty?: boolean | undefined;
 };
 
+/** What a file that exists demands of the rows that are appended. */
+export type FileStyle = {
+  readonly delimiter: string;
+  readonly lineEnd: "\n" | "\r\n";
+  /** The indexes of the columns whose numbers have a decimal comma. */
+  readonly commaColumns: readonly number[] | "all";
+};
+
 export type CsvRows = {
   /** Those of the file, followed by new ones. */
   readonly columns: readonly string[];
   readonly rows: string;
   readonly results: readonly StepResult[];
+  /** Whether a field has gone to a column of the file. */
+  readonly isMatched: boolean;
 };
 
 /** `values`: as JSON. */
@@ -41,16 +51,26 @@ const NEEDS_QUOTES = /["\r\n,;\t]|^ | $/;
 
 export class CsvOutput {
   readonly delimiter: string;
-  readonly #matcher = new LayoutMatcher();
+  #matcher = new LayoutMatcher();
   /** By column: the JSON value of its first empty cell. */
-  readonly #firstEmpty = new Map<string, string>();
+  #firstEmpty = new Map<string, string>();
 
   /** `missing`: those of `columns` that no record has had. */
   constructor(
     readonly options: CsvOutputOptions,
     readonly missing: OutputNotices = new OutputNotices(),
+    private readonly style: FileStyle | undefined = undefined,
   ) {
-    this.delimiter = options.delimiter ?? (options.decimalMark === "," ? ";" : ",");
+    this.delimiter = style?.delimiter ?? options.delimiter ??
+      (options.decimalMark === "," ? ";" : ",");
+  }
+
+  /** The same output, for a file that exists. */
+  forFile(style: FileStyle): CsvOutput {
+    const output = new CsvOutput(this.options, this.missing, style);
+    output.#matcher = this.#matcher;
+    output.#firstEmpty = this.#firstEmpty;
+    return output;
   }
 
   /** `header` is that of the file. */
@@ -60,13 +80,21 @@ export class CsvOutput {
     const indexes = new Map(columns.map((name, i) => [name, i]));
     const parsed: (Fields | StepResult)[] = [];
     let known: readonly string[] | undefined;
+    let names: readonly string[] = [];
+    let isMatched = isFixed;
     for (const record of records) {
       yield;
       parsed.push(attempt(() => {
         record.findFields(this.#matcher);
-        const { names, values } = record.object;
-        if (!isFixed && names !== known) addFields(names, columns, indexes);
-        return { names: known = names, values };
+        const { names: given, values } = record.object;
+        if (given !== known) {
+          const spelled = this.style && !isFixed ? spellAs(header, given, indexes) : given;
+          if (!isFixed) addFields(spelled, columns, indexes);
+          isMatched ||= spelled.some((name) => (indexes.get(name) as number) < header.length);
+          names = spelled;
+          known = given;
+        }
+        return { names, values };
       }));
     }
     let rows = "";
@@ -79,7 +107,7 @@ export class CsvOutput {
       if (typeof row === "string") rows += row;
       results.push(typeof row === "string" ? DONE : row);
     }
-    return { columns, rows, results };
+    return { columns, rows, results, isMatched };
   }
 
   headerOf(columns: readonly string[]): string {
@@ -123,10 +151,16 @@ export class CsvOutput {
       if (json === "null") return this.#nullOf(columns);
       if (json === '""' && this.options.quoteEmpty) return json;
       if (json[0] === '"') return this.#textOf(stringOf(json), name);
-      if (this.options.decimalMark !== "," || !/^[-\d]/.test(json)) return this.#quote(json);
+      if (!this.#hasDecimalComma(i) || !/^[-\d]/.test(json)) return this.#quote(json);
       const number = json.replace(".", ",");
       return this.delimiter === "," ? this.#quote(number) : number;
     }));
+  }
+
+  #hasDecimalComma(column: number): boolean {
+    const columns = this.style?.commaColumns;
+    return this.options.decimalMark === "," || columns === "all" ||
+      columns?.includes(column) === true;
   }
 
   /** A column with only one of the two loses nothing. */
@@ -155,7 +189,7 @@ export class CsvOutput {
 
   /** An empty line would be no row. */
   #join(values: readonly string[]): string {
-    return `${values.join(this.delimiter) || '""'}\n`;
+    return `${values.join(this.delimiter) || '""'}${this.style?.lineEnd ?? "\n"}`;
   }
 
   /** `column`: undefined for a name in the header. */
@@ -187,6 +221,23 @@ export class CsvOutput {
     const needsQuotes = NEEDS_QUOTES.test(text) || text.includes(this.delimiter);
     return needsQuotes ? `"${text.replaceAll('"', '""')}"` : text;
   }
+}
+
+/** Gives a field the name of the column that differs only in case or spaces, unless another field has that. */
+function spellAs(
+  header: readonly string[],
+  names: readonly string[],
+  indexes: ReadonlyMap<string, number>,
+): readonly string[] {
+  if (names.every((name) => indexes.has(name))) return names;
+  const fold = (name: string): string => name.trim().toLowerCase();
+  const taken = new Set(names);
+  const free = new Map(header.filter((it) => !taken.has(it)).map((it) => [fold(it), it]));
+  return names.map((name) => {
+    const column = indexes.has(name) ? undefined : free.get(fold(name));
+    if (column !== undefined) free.delete(fold(name));
+    return column ?? name;
+  });
 }
 
 function addFields(
