@@ -5,7 +5,7 @@ import { messageOf, STEP_LIMITS } from "../../../base/mod.ts";
 import { readBodyRecords, unpackBody } from "../../../steps/formats/body.ts";
 import { blockFormatOf, formatOfContentType, FORMATS } from "../../../steps/formats/formats.ts";
 import { csvRows } from "../../../steps/formats/csv_format.ts";
-import type { CsvOptions } from "../../../steps/formats/csv_header.ts";
+import type { CsvOptions } from "../../../steps/formats/read_options.ts";
 import { ContentError, FileError, FileText } from "../../../steps/formats/file_text.ts";
 import type { FormatOptions } from "../../../steps/formats/read_options.ts";
 import { describeJsonError, isJson, itemsOf, membersOf } from "../../../model/record/mod.ts";
