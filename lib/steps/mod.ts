@@ -56,7 +56,7 @@ export { ReferencedValues } from "./options/referenced_values.ts";
 export { fromStageConfig, toStageConfig } from "./options/stage_config.ts";
 export { parseTemplate } from "./options/template.ts";
 export type { TargetRules } from "./options/value_rule.ts";
-export { readOptionsOf } from "./places/file_names.ts";
+export { isReadByName, readOptionsOf } from "./places/file_names.ts";
 export * from "./places/place.ts";
 export { MissingFields } from "./missing_fields.ts";
 export { StageNotices, type Wait } from "./stage_notices.ts";

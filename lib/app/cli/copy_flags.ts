@@ -11,7 +11,7 @@ export const COPY_FLAGS = {
     name: "exclude",
     value: "NAME",
     isRepeatable: true,
-    help: "Table or pattern to leave out; can be repeated",
+    help: "Table, sheet or pattern to leave out; can be repeated",
   },
   query: { name: "query", value: "SQL", help: "Query to read in place of tables" },
   into: {
@@ -30,7 +30,8 @@ export const COPY_FLAGS = {
   sheet: {
     name: "sheet",
     value: "NAME",
-    help: "Sheet of a workbook (default: each becomes a table)",
+    isRepeatable: true,
+    help: "Sheet of a workbook, or a pattern; can be repeated (default: all)",
   },
   type: {
     name: "type",

@@ -55,6 +55,43 @@ Deno.test("with tables, each visible sheet with a header is a table", async () =
   assert.deepEqual(hidden.rows, ['{"c":2}']);
 });
 
+Deno.test("the name of a table does not depend on which other sheets are chosen or have data", async () => {
+  const rows = rowsOf(["a"], [1]);
+  const cases: [sheets: Record<string, string>, options: object, tables: string][] = [
+    [{ Shop: rows, Returns: rows }, { sheet: "Returns" }, "Returns"],
+    [{ Shop: rows, Returns: "" }, {}, "Shop"],
+    [{ Orders: rows }, {}, "book"],
+    [{ Orders: rows, Sheet2: "", Tabelle3: "" }, {}, "book"],
+    [{ Sheet1: rows, Sheet2: rows }, {}, "book,Sheet2"],
+    [{ Sheet1: rows, Sheet2: rows }, { sheet: "Sheet2" }, "Sheet2"],
+    [{ Cover: rows, Q1: rows, Q2: rows }, { excludeSheets: ["cover"] }, "Q1,Q2"],
+    [{ Cover: rows, Q1: rows, Q2: rows }, { sheets: ["Q?"], excludeSheets: ["Q1"] }, "Q2"],
+  ];
+  for (const [sheets, options, tables] of cases) {
+    const files = { "book.xlsx": workbookOf(sheets) };
+    const { records, warnings } = await readFiles(files, { tables: true, ...options });
+    assert.equal(records.map((it) => it.metadata?.get("table")).join(), tables);
+    assert.equal(/"Returns" is blank, so its table/.test(warnings.join()), sheets.Returns === "");
+  }
+  const month = workbookOf({ Cover: rows, Data: rows });
+  const months = { "jan.xlsx": month, "feb.xlsx": month, "mar.xlsx": month };
+  const { records } = await readFiles(months, { tables: true, sheet: "Data" });
+  assert.equal(records.map((it) => it.metadata?.get("table")).sort().join(), "feb,jan,mar");
+});
+
+Deno.test("sheets that share a column can be one table", async () => {
+  const sheets = {
+    Cover: rowsOf(["Sales"], ["By us"]),
+    Jan: rowsOf(["a"], [1]),
+    Feb: rowsOf(["a"], [2]),
+  };
+  const files = { "a.xlsx": workbookOf(sheets) };
+  const refused = await readFiles(files, { sheets: ["*"] });
+  assert.match(refused.error, /sheet "Cover" shares no column with "Jan", "Feb"/);
+  const { rows } = await readFiles(files, { sheets: ["*"], excludeSheets: ["Cover"] });
+  assert.deepEqual(rows, ['{"a":1}', '{"a":2}']);
+});
+
 Deno.test("a hidden sheet is named also without an option for types", async () => {
   const sheets = { One: rowsOf(["a"], [1]), Old: rowsOf(["c"], [2]) };
   const files = { "a.xlsx": workbookOf(sheets, { hidden: ["Old"] }) };

@@ -196,7 +196,7 @@ class CsvFormat implements RecordFormat {
       throw new RecordError({
         text: `the row has ${count} for ${this.#hint && "the "}${columns}${this.#hint}`,
         options: this.#hint !== ""
-          ? [["skipRows"], ["delimiter"]]
+          ? [["skipRows", "LINES"], ["delimiter", "CHARACTER"]]
           : values.length < this.#namedCount
           ? [["padShortRows", "true"], ["skipFooter", "ROWS"]]
           : undefined,

@@ -153,7 +153,7 @@ function toPayload(text: FileText, start: number, end: number): Uint8Array {
     if (!/^\s*(\{|\[\s*["[{])/.test(json)) {
       throw new RecordError({
         text: "is not JSON; set format to csv, text or raw for other files",
-        options: [["format"]],
+        options: [["format", "csv"], ["format", "text"]],
       });
     }
     const cause = (error as Error).message.replace(/ in JSON at .*|, (\.\.\.)?".*/s, "");

@@ -43,6 +43,8 @@ export type CsvOptions = {
 
 /** What a format gets to read a file. */
 export type FormatOptions = CsvOptions & TypingOptions & {
+  /** Of the file. Its extension can choose the format, and a table can get it. */
+  readonly name?: string;
   readonly follow?: boolean;
   /** Lines at the start of the file that are ignored. */
   readonly skipRows?: number;

@@ -38,10 +38,17 @@ export async function openReader(
   // The reader of text has a better message for what may be any zip archive.
   const isArchive = found === "xlsx" && FORMATS[name].kind === "text";
   if (found !== undefined && found !== name && !isArchive) {
-    throw new FileError(`is ${found}, not ${name}; remove the option format`);
+    throw new FileError({
+      text: `is ${found}, not ${name}; set format: ${found}`,
+      options: [["format", found]],
+    });
   }
-  if (options.sheet !== undefined && name !== "xlsx") {
+  const namesSheet = options.sheet !== undefined || options.sheets?.includes("*") === false;
+  if (namesSheet && name !== "xlsx") {
     throw new FileError(`is ${name}, which has no sheets; remove the option sheet`);
+  }
+  if (options.skipFooter && name !== "xlsx" && FORMATS[name].kind === "blocks") {
+    throw new FileError(`is ${name}, which has no footer; remove the option skipFooter`);
   }
   const format = FORMATS[name];
   if (format.kind === "blocks") {

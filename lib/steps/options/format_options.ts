@@ -10,6 +10,8 @@ const QUOTE = `must be one punctuation mark, such as "'", or none`;
 const ESCAPE = "must be one punctuation mark, or backslash";
 const COMMENT = 'must be ASCII text in quotes, such as "#"';
 
+const SHEET = z.string({ error: 'must be a name in quotes, such as "2026"' }).min(1);
+
 /** The options that only CSV has, and those that it shares with workbooks. */
 const CSV_OPTIONS = ["delimiter", "quote", "escape", "comment", "padShortRows"];
 const HEADER_OPTIONS = ["columns", "header", "headerRows"];
@@ -54,7 +56,7 @@ export function formatOptions(versions: Partial<Record<Name, number>>): Shape {
       description:
         "Whether the first CSV row has names; by default it has, unless `columns` gives others",
     }),
-    sheet: z.string({ error: 'must be a name in quotes, such as "2026"' }).min(1).optional().meta({
+    sheet: SHEET.optional().meta({
       since: 5,
       description: "Name of the sheet, for a [workbook](../formats.md#excel) that has several",
     }),
@@ -68,6 +70,8 @@ type DialectShape = {
   readonly escape: z.ZodType<string | undefined>;
   readonly comment: z.ZodType<string | undefined>;
   readonly padShortRows: z.ZodType<boolean | undefined>;
+  readonly sheets: z.ZodType<string[] | undefined>;
+  readonly excludeSheets: z.ZodType<string[] | undefined>;
 };
 
 /** Of the sources that read files. None has a default, since positions have a checksum of the options. */
@@ -99,6 +103,14 @@ export const FILE_DIALECT: DialectShape = {
     since: 6,
     description: "Whether a CSV row with too few values gets empty ones; else it is a dead letter",
   }),
+  sheets: z.array(SHEET).min(1).optional().meta({
+    since: 6,
+    description: "Names or patterns of [sheets](../formats.md#sheets), which can be one table",
+  }),
+  excludeSheets: z.array(SHEET).optional().meta({
+    since: 6,
+    description: "Names or patterns of sheets to leave out",
+  }),
 };
 
 export const PARTITIONS: z.ZodType<boolean | undefined> = z.boolean().optional().meta({
@@ -129,6 +141,9 @@ export function checkCsvOptions(written: Readonly<Record<string, unknown>>): Fin
   }
   if (written.skipFooter && written.follow === true && "path" in written) {
     refuse("skipFooter", "needs the end of the file, so it cannot be combined with follow");
+  }
+  if ("sheet" in written && ("sheets" in written || "excludeSheets" in written)) {
+    refuse("sheet", "cannot be combined with sheets or excludeSheets; list it in sheets");
   }
   if (written.headerRows !== undefined && written.header === false) {
     refuse("headerRows", "cannot be combined with header: false; remove one");

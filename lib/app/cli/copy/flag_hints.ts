@@ -16,6 +16,8 @@ const OWN_FLAGS = {
     ["tables", "--table PATTERN"],
     ["exclude", "--exclude PATTERN"],
     ["query", "--query SQL"],
+    ["sheets", "--sheet '*'"],
+    ["excludeSheets", "--exclude SHEET"],
   ]),
   sink: new Map([["key", "--key COLUMNS"], ["table", "--into NAME"]]),
 } as const;

@@ -1,6 +1,7 @@
 /** The manifest of a copy. */
 import {
   asLiteral,
+  isReadByName,
   type Origin,
   readOptionsOf,
   type Target,
@@ -83,9 +84,20 @@ function planTables(target: Target, { query, tables, exclude, into }: CopyReques
 function planFiles(
   { id, name }: Extract<Origin, { kind: "files" }>,
   target: Target,
-  { into, read }: CopyRequest,
+  { into, read, exclude }: CopyRequest,
 ): Reading {
-  const options = { ...formatOptionsOf(name, read), detectTypes: true };
+  const mayBeWorkbook = !isReadByName(name) || /\.xls.$/i.test(name) || read.format === "xlsx";
+  if (exclude.length > 0 && !mayBeWorkbook) {
+    throw new UsageError("--exclude: needs a database or a workbook as FROM");
+  }
+  const joinsSheets = mayBeWorkbook && into?.includes("${") === false && read.sheet === undefined &&
+    (read.format ?? "xlsx") === "xlsx";
+  const options = {
+    ...formatOptionsOf(name, read),
+    detectTypes: true,
+    sheets: joinsSheets ? ["*"] : undefined,
+    excludeSheets: exclude.length > 0 ? exclude : undefined,
+  };
   if (target.kind === "file" || into?.includes("${") === false) {
     return { options, table: into ?? "" };
   }

@@ -19,7 +19,7 @@ export type CopyRequest = {
 };
 
 /** Flags for a source that is a database, and for one that is files. */
-export const DATABASE_FLAGS: readonly FlagName[] = ["table", "exclude", "query"];
+export const DATABASE_FLAGS: readonly FlagName[] = ["table", "query"];
 export const FILE_FLAGS: readonly FlagName[] = ["sheet", "type", "null", "snake-case"];
 
 /** Throws UsageError. */
@@ -28,7 +28,7 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
   refuseSeveral(flagValues, ["append", "key", "replace"]);
   refuseSeveral(flagValues, ["table", "query"]);
   refuseSeveral(flagValues, ["exclude", "query"]);
-  for (const name of ["into", "query", "sheet"] as const) {
+  for (const name of ["into", "query"] as const) {
     if (all(name).length > 1) throw new UsageError(`--${name}: can be given only once`);
   }
   const key = all("key").flatMap((list) => list.split(",")).map((name) => name.trim());
@@ -50,7 +50,7 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
     query: all("query")[0],
     existing: key.length > 0 ? { kind: "update", key } : { kind },
     read: {
-      sheet: all("sheet")[0],
+      ...sheetOptionsOf(all("sheet"), all("exclude")),
       types: types.length > 0 ? Object.fromEntries(types) : undefined,
       nulls: flagValues.get("null"),
       snakeCase: flagValues.has("snake-case") || undefined,
@@ -58,6 +58,12 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
     },
     write: optionsOf("write"),
   };
+}
+
+function sheetOptionsOf(names: readonly string[], exclude: readonly string[]): Options {
+  const [only, ...others] = names;
+  const isOne = others.length === 0 && exclude.length === 0 && !/[*?]/.test(only ?? "");
+  return isOne || only === undefined ? { sheet: only } : { sheets: names };
 }
 
 function refuseSeveral(given: Invocation["flagValues"], names: readonly FlagName[]): void {

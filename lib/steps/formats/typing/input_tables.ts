@@ -8,7 +8,7 @@ import { FileChangedError } from "../text_stream.ts";
 import { tableNameOf } from "./names.ts";
 import { TableSurvey } from "./table_survey.ts";
 import { checkDeclared, TypedTable } from "./typed_table.ts";
-import type { Typing } from "./typing.ts";
+import type { Header, Typing } from "./typing.ts";
 
 export type InputFile = {
   /** Its path, or the URL of an object. */
@@ -23,6 +23,8 @@ type Table = {
   readonly survey: TableSurvey;
   /** The first file or sheet, for messages. */
   readonly origin: string;
+  /** The file, if the table is a sheet and the only one that is read of it. */
+  readonly soleOf: string | undefined;
   typed?: TypedTable | undefined;
   /** What was last said about it. */
   described?: string;
@@ -36,6 +38,7 @@ export class InputTables {
   /** By name: all that were listed, and those of them that `#tables` does not know yet. */
   readonly #files = new Map<string, InputFile>();
   readonly #fresh = new Set<string>();
+  readonly #sharedSheets = new Set<string>();
   #refusal: { readonly listing: string; readonly error: PermanentError } | undefined;
   #isDeclared = false;
   readonly #lock = new Semaphore(1);
@@ -67,15 +70,15 @@ export class InputTables {
 
   /** For the second pass over a file. */
   typingOf(file: string): Typing {
-    const tableOf = (sheet: string | undefined): TypedTable => {
-      const key = this.#keyOf(file, sheet);
+    const tableOf = (header?: Header): TypedTable => {
+      const key = this.#keyOf(file, header);
       return this.#tables.get(key)?.typed ??
         new TypedTable(key || undefined, undefined, this.options);
     };
     return {
       needsRows: true,
-      rows: (header) => tableOf(header.sheet).rows(header),
-      objects: (shape) => tableOf(undefined).objects(shape),
+      rows: (header) => tableOf(header).rows(header),
+      objects: (shape) => tableOf().objects(shape),
       note: () => {},
     };
   }
@@ -114,7 +117,7 @@ export class InputTables {
     let readsOn = needsRows;
     const typing: Typing = {
       needsRows,
-      rows: (header) => this.#surveyOf(name, header.sheet).rows(header),
+      rows: (header) => this.#surveyOf(name, header).rows(header),
       objects: (shape) => {
         readsOn = shape === undefined && (needsRows || snakeCase === true);
         return this.#surveyOf(name, undefined).objects(shape);
@@ -138,10 +141,14 @@ export class InputTables {
     }
   }
 
-  #surveyOf(file: string, sheet: string | undefined): TableSurvey {
-    const key = this.#keyOf(file, sheet);
+  #surveyOf(file: string, header: Header | undefined): TableSurvey {
+    const sheet = header?.sheet;
+    const soleOf = sheet !== undefined && header?.isOnlySheet ? file : undefined;
+    if (sheet !== undefined && soleOf !== undefined) this.#findSharedSheet(sheet, file);
+    const key = this.#keyOf(file, header);
     const origin = sheet === undefined ? file : `sheet ${JSON.stringify(sheet)} of ${file}`;
-    const table = this.#tables.get(key) ?? { survey: new TableSurvey(this.options), origin };
+    const table = this.#tables.get(key) ??
+      { survey: new TableSurvey(this.options), origin, soleOf };
     if (key !== ALL && table.origin !== origin) {
       throw new PermanentError(
         `${table.origin} and ${origin} both become the table ${key}; rename one, or remove ` +
@@ -152,8 +159,26 @@ export class InputTables {
     return table.survey;
   }
 
-  #keyOf(file: string, sheet: string | undefined): string {
-    return this.options.tables ? sheet ?? tableNameOf(file) : ALL;
+  /** Workbooks that each have one sheet with the same name are tables with the names of their files. */
+  #findSharedSheet(sheet: string, file: string): void {
+    const table = this.#tables.get(sheet);
+    if (table?.soleOf === undefined || table.soleOf === file) return;
+    const key = tableNameOf(table.soleOf);
+    if (key !== sheet && this.#tables.has(key)) return;
+    this.#sharedSheets.add(sheet);
+    this.#tables.delete(sheet);
+    this.#tables.set(key, table);
+  }
+
+  #keyOf(file: string, header: Header | undefined): string {
+    if (!this.options.tables) return ALL;
+    const { sheet, otherTableName, isOnlySheet } = header ?? {};
+    // Without a plan to find the earlier table, a node keeps the names that its pipelines have had.
+    if (!endsWithInput(this.context.mode)) {
+      return (isOnlySheet ? undefined : sheet ?? otherTableName) ?? tableNameOf(file);
+    }
+    const isShared = isOnlySheet && sheet !== undefined && this.#sharedSheets.has(sheet);
+    return (isShared ? undefined : sheet) ?? tableNameOf(file);
   }
 
   #conclude(): void {

@@ -51,8 +51,12 @@ export type Header = {
   /** Columns after these are fields only where they have a value. */
   readonly namedCount: number;
   readonly delimiter?: string;
-  /** Set if the file has several sheets that are read. */
+  /** Set if the table has the name of its sheet, not that of the file. */
   readonly sheet?: string | undefined;
+  /** The name of the file for such a table, else that of the sheet; only if an earlier load can have used it. */
+  readonly otherTableName?: string | undefined;
+  /** Of a workbook: whether no other sheet that is read has data. */
+  readonly isOnlySheet?: boolean;
 };
 
 /** For values that need no check and no escape. */

@@ -1,34 +1,23 @@
 /** Reads the sheets of an Excel workbook. Its positions count the records of all sheets that are read. */
 import { crc32 } from "node:zlib";
-import { closestMatch, didYouMean } from "../../../base/config/mod.ts";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { Block, BlockFile } from "../block_reader.ts";
-import { ContentError, FileError, quote } from "../file_text.ts";
+import { quote } from "../file_text.ts";
 import { describeFooter, LAST_ROWS, looksForFooter } from "../header/find_footer.ts";
-import { SAMPLE_ROWS } from "../header/find_header.ts";
 import type { ReadableFile } from "../input.ts";
 import type { FormatOptions } from "../read_options.ts";
 import { SkippedRows } from "../skipped_rows.ts";
-import { readSheetHeader } from "./sheet_header.ts";
-import { type SheetRecord, SheetRecords } from "./sheet_records.ts";
+import { type OpenSheet, openSheets } from "./open_sheets.ts";
+import type { SheetRecord } from "./sheet_records.ts";
 import { readRows, type SheetRow } from "./sheet_rows.ts";
 import { openWorkbook, type Sheet, type Workbook } from "./workbook.ts";
 
 const BLOCK_CHARS = STEP_LIMITS.pushBytes / 4;
 
-type Sampled = { readonly sheet: Sheet; readonly sample: readonly SheetRow[] };
-type OpenSheet = { readonly sheet: Sheet; readonly records: SheetRecords };
-
 /** Throws FileError. */
 export async function openXlsx(file: ReadableFile, options: FormatOptions): Promise<BlockFile> {
   const workbook = await openWorkbook(file, options.maxMemoryBytes);
-  const chosen = await chooseSheets(workbook, options);
-  const sheets = chosen.map(({ sheet, sample }): OpenSheet => {
-    const header = readSheetHeader(sheet.name, sample, options);
-    if (header.note !== undefined) options.typing?.note(header.note);
-    const table = chosen.length > 1 ? sheet.name : undefined;
-    return { sheet, records: new SheetRecords(sheet.name, table, header, options) };
-  });
+  const sheets = await openSheets(workbook, options);
   // With another sheet or header, a position would count other rows.
   const starts = sheets.map(({ sheet, records }) => [sheet.name, records.header.lastRow]);
   return {
@@ -38,63 +27,6 @@ export async function openXlsx(file: ReadableFile, options: FormatOptions): Prom
       for (const sheet of sheets) yield* blocksOf(workbook, sheet, skipped, options);
     },
   };
-}
-
-/** Leaves out sheets without any value. */
-async function chooseSheets(workbook: Workbook, options: FormatOptions): Promise<Sampled[]> {
-  const { sheet: wanted, tables, typing, skipRows = 0 } = options;
-  const { sheets } = workbook;
-  const sampleAll = async (all: readonly Sheet[]): Promise<Sampled[]> => {
-    const found: Sampled[] = [];
-    for (const sheet of all) {
-      found.push({ sheet, sample: await readSample(workbook, sheet, skipRows) });
-    }
-    return found.filter(({ sample }) => sample.length > 0);
-  };
-  if (wanted !== undefined) return await sampleAll([findSheet(sheets, wanted)]);
-  const visible = await sampleAll(sheets.filter((it) => !it.isHidden));
-  const hidden = sheets.filter((it) => it.isHidden);
-  if (visible.length > 1 && !tables) {
-    throw new ContentError({
-      text: `it has the sheets ${
-        listOf(visible.map((it) => it.sheet))
-      }; choose one with sheet, or set ` +
-        "tables: true on a file or s3 source to read each as a table",
-      options: [["tables", "true"]],
-    });
-  }
-  if (hidden.length === 0) return visible;
-  if (visible.length === 0) {
-    throw new ContentError(
-      `only its hidden sheets can have data: ${listOf(hidden)}; choose one with sheet`,
-    );
-  }
-  const note = `skipped what is hidden: sheet ${listOf(hidden)}; the option sheet reads one`;
-  if (typing === undefined) options.notices?.onWarning({ text: note });
-  else typing.note(note);
-  return visible;
-}
-
-/** Excel ignores the case of names. */
-function findSheet(sheets: readonly Sheet[], name: string): Sheet {
-  const found = sheets.find((it) => it.name === name) ??
-    sheets.find((it) => it.name.trim().toLowerCase() === name.trim().toLowerCase());
-  if (found !== undefined) return found;
-  const hint = didYouMean(closestMatch(name, sheets.map((it) => it.name)));
-  throw new FileError(`does not have the sheet ${quote(name)}, only ${listOf(sheets)}${hint}`);
-}
-
-function listOf(sheets: readonly Sheet[]): string {
-  return sheets.map(({ name }) => quote(name)).join(", ");
-}
-
-async function readSample(workbook: Workbook, sheet: Sheet, skipRows: number): Promise<SheetRow[]> {
-  let sample: SheetRow[] = [];
-  for await (const rows of readRows(workbook, sheet)) {
-    sample = [...sample, ...rows.filter(({ number }) => number > skipRows)];
-    if (sample.length >= SAMPLE_ROWS) break;
-  }
-  return sample.slice(0, SAMPLE_ROWS);
 }
 
 async function* blocksOf(

@@ -6,8 +6,9 @@ import type { FormatOptions } from "../read_options.ts";
 import { jsonOf } from "../typing/typed_column.ts";
 import { TypedTable } from "../typing/typed_table.ts";
 import type { Cell, RowTyping, TableLabel } from "../typing/typing.ts";
+import type { SheetNaming } from "./sheet_choice.ts";
 import type { SheetHeader } from "./sheet_header.ts";
-import { columnLetters, type SheetRow } from "./sheet_rows.ts";
+import { type BadCell, columnLetters, type SheetRow } from "./sheet_rows.ts";
 
 /** For a dead letter, `json` has the cells as they are. */
 export type SheetRecord = { readonly json: string; readonly error?: string };
@@ -15,10 +16,10 @@ export type SheetRecord = { readonly json: string; readonly error?: string };
 export class SheetRecords {
   #typed: RowTyping;
 
-  /** `table`: the name of the sheet, if that is the name of its table. Throws FileError. */
+  /** Throws FileError. */
   constructor(
     private readonly sheet: string,
-    private readonly table: string | undefined,
+    private readonly naming: SheetNaming,
     readonly header: SheetHeader,
     private readonly options: FormatOptions,
   ) {
@@ -47,7 +48,7 @@ export class SheetRecords {
       if (isOutside) {
         if (cell !== undefined) error ??= `${this.#place(row, i)} is outside the columns; clear it`;
       } else if (cell?.kind === "error") {
-        if (!nulls?.includes(cell.text)) error ??= `${this.#place(row, i)} ${cell.problem}`;
+        if (!nulls?.includes(cell.text)) error ??= this.#describe(row, i, cell);
         cells.push(null);
       } else cells.push(cell ?? null);
     }
@@ -65,10 +66,19 @@ export class SheetRecords {
 
   /** A column to the right of the header is a field only where it has a value. */
   #open(width: number): RowTyping {
-    const { header: { titles }, options: { typing, columns }, table: sheet } = this;
+    const { header: { titles }, options: { typing, columns }, naming } = this;
     const names = columns ?? nameColumns(Array.from({ length: width }, (_, i) => titles[i] ?? ""));
-    const header = { names, namedCount: titles.length, sheet };
+    const header = { names, namedCount: titles.length, ...naming };
     return (typing ?? new TypedTable(undefined, undefined, {})).rows(header);
+  }
+
+  #describe(row: SheetRow, column: number, { text, problem }: BadCell): string {
+    const message = `${this.#place(row, column)} ${problem}`;
+    // An error of Excel starts with this sign, unlike a formula without a value.
+    if (text.startsWith("#")) {
+      this.options.notices?.onError(new RecordError({ text: message, options: [["nulls", text]] }));
+    }
+    return message;
   }
 
   #place({ number }: SheetRow, column: number): string {

@@ -68,7 +68,7 @@ async function checkContainer(file: ReadableFile): Promise<void> {
   if (magic !== "d0cf11e0") {
     throw new FileError({
       text: "is not an Excel workbook; if it is text, set format, such as csv",
-      options: [["format"]],
+      options: [["format", "csv"]],
     });
   }
   // The directory of a compound file has its names in UTF-16. The header has its first sector.
