@@ -7,6 +7,8 @@ export type NamedOption = readonly [name: string, value?: string | undefined];
 export type MessageCode =
   /** `requireEmpty` refuses the target. */
   | "target_has_data"
+  /** The remedy is a further step. `subject` is the text without it. */
+  | "advises_step"
   /** The content is above a limit once it is unpacked. */
   | "unpacked_too_large"
   /** A topic or table does not exist. */

@@ -10,10 +10,12 @@ export class ChangedValues {
   readonly #counts = new Map<string, Message & { count: number }>();
 
   /** `describe` is called for the first value of a key. Its result follows "3 values were". */
-  note(key: string, describe: () => string, options?: Message["options"]): void {
+  note(key: string, describe: () => string | Message, options?: Message["options"]): void {
     const known = this.#counts.get(key);
-    if (known === undefined) this.#counts.set(key, { count: 1, text: describe(), options });
-    else known.count++;
+    if (known !== undefined) return void known.count++;
+    const found = describe();
+    const message = typeof found === "string" ? { text: found, options } : found;
+    this.#counts.set(key, { ...message, count: 1 });
   }
 
   /** Call it once the values are written. */

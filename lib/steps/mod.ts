@@ -19,6 +19,7 @@ export type {
   TargetTables,
 } from "./database/mirror/ports.ts";
 
+export { STEP_ADVICE, type StepAdvice } from "./advice.ts";
 export { listNames } from "./database/changes/selection.ts";
 export { CutoverRefused } from "./database/cutover/apply.ts";
 export { cutOver, prepare, readPlan } from "./database/cutover/cutover.ts";
@@ -58,6 +59,7 @@ export { parseTemplate } from "./options/template.ts";
 export type { TargetRules } from "./options/value_rule.ts";
 export { isReadByName, readOptionsOf } from "./places/file_names.ts";
 export * from "./places/place.ts";
+export { NO_PLAN } from "./plan/plan.ts";
 export { MissingFields } from "./missing_fields.ts";
 export { StageNotices, type Wait } from "./stage_notices.ts";
 export { type PassCounts, type PassOptions, runPass } from "./transforms/pass.ts";

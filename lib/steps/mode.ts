@@ -1,9 +1,11 @@
 /** How a pipeline is run, and what a job adds. */
 import type { RecordList } from "../model/record/mod.ts";
 import type { KeptKeys } from "./capabilities/keys.ts";
-import type { InputTable, JobOutput, JobSink } from "./capabilities/target.ts";
+import type { JobOutput, JobSink } from "./capabilities/target.ts";
 import type { StandardInput } from "./files/standard_input.ts";
 import type { Notice } from "./notice.ts";
+import type { Input } from "./plan/facts.ts";
+import type { TablePlan } from "./plan/plan.ts";
 
 export type Mode =
   /** A node runs the pipeline without an end: sources wait for new input. */
@@ -35,14 +37,20 @@ export type JobContext = {
   /** Registers what a sink writes at the end of the job. */
   readonly addOutput?: (pipelineId: string, stageId: string, output: JobOutput) => void;
   /**
-   * A source calls it with all tables that it knows, before their first record. The sinks can then refuse a target
-   * before they write, and create one for a table without rows. Throws PermanentError.
+   * A source calls it with all tables that it knows, before their first record. The sinks then make their plans, and can
+   * refuse to write. Returns the plan of a sink that the source feeds directly. Throws PermanentError.
    */
-  readonly declareTables?: (
+  readonly declare?: (
     pipelineId: string,
     stageId: string,
-    tables: readonly InputTable[],
-  ) => Promise<void>;
+    input: Input,
+  ) => Promise<readonly TablePlan[]>;
+  /** A source calls it after `declare`, before it reads records. In a dry run, it throws when the job has ended. */
+  readonly waitForStart?: () => Promise<void>;
+  /** Whether the job delivers dead letters again. No source then declares its tables. */
+  readonly isReplay?: boolean;
+  /** Whether the job ends with its plans. No sink may then get a record. */
+  readonly isDryRun?: boolean;
   /** The engine calls it for every notice that a stage reports. */
   readonly onNotice?: (pipelineId: string, stageId: string, notice: Notice) => void;
   /** Reports that a transform or sink has thrown PermanentError. */

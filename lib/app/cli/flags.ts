@@ -111,7 +111,7 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
     value: "DIR",
     help: `Directory for a temporary copy of the data (default ${DEFAULT_SCRATCH})`,
   },
-  "dry-run": { name: "dry-run", help: "Validate on the server without applying changes" },
+  "dry-run": { name: "dry-run", help: "Check and show what would change, without changing it" },
   drain: { name: "drain", help: "Wait until all accepted records are processed" },
   force: { name: "force", help: "Proceed even if records can be lost or skip a step" },
   committed: { name: "committed", help: "Replay only what the committed offset has passed" },
@@ -154,7 +154,7 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
   rejects: {
     name: "rejects",
     value: "FILE",
-    help: "Append dead letters to this file; by default rejects.jsonl in --data-dir",
+    help: "Append dead letters to this file",
   },
   replay: {
     name: "replay",

@@ -1,14 +1,10 @@
-/** What the sinks of a job write at its end: all is prepared before the first commit, and replaced only after a success. */
+/** What the sinks of a job write at its end. Targets are replaced only after a success. */
 import { resolve } from "@std/path";
-import { type Clock, messageOf, type Millis, type Timers } from "../../base/mod.ts";
-import { sleep } from "../../base/wait.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
-import { filesOf, findStep, traceTables } from "../../engine/catalog/mod.ts";
-import { type InputTable, type JobOutput, type JobSink, PermanentError } from "../../steps/mod.ts";
+import { filesOf, findStep } from "../../engine/catalog/mod.ts";
+import type { Input, JobOutput } from "../../steps/mod.ts";
 import { standardInputOf } from "./check_pipelines.ts";
-import type { Blockage, Ledger } from "./job_state.ts";
-
-const RETRY_MS: Millis = 500;
+import type { Ledger } from "./job_state.ts";
 
 /** Why a job replaces nothing. */
 const CAUSES = {
@@ -56,58 +52,45 @@ export function findReplaceConflict(
 export class JobOutputs {
   /** By `PIPELINE/STAGE`. */
   readonly #outputs = new Map<string, JobOutput>();
-  readonly #sinks = new Map<string, PromiseWithResolvers<JobSink>>();
   /** Pipelines that replace something, and whose source has found no table. */
   readonly #withoutTables = new Set<string>();
-  readonly #blockages = new Map<string, Blockage>();
   /** Stages whose commit has started. */
   readonly #committing = new Set<string>();
-  /** Aborted when the job has ended. */
-  readonly #ended = new AbortController();
 
-  /** `onRefusal` gets the permanent errors of sinks. */
+  /** `open` has a sink prepare its fixed target. */
   constructor(
     private readonly specs: readonly PipelineSpec[],
-    private readonly time: { readonly clock: Clock; readonly timers: Timers },
-    private readonly onRefusal: (stage: string, message: string) => void,
+    private readonly open: (stage: string) => Promise<void>,
   ) {}
 
   add(pipelineId: string, stageId: string, output: JobOutput): void {
     this.#outputs.set(`${pipelineId}/${stageId}`, output);
   }
 
-  addSink(pipelineId: string, stageId: string, sink: JobSink): void {
-    this.#sinkOf(`${pipelineId}/${stageId}`).resolve(sink);
-  }
-
-  /** See `JobContext.declareTables`. */
-  async declare(
-    pipelineId: string,
-    sourceId: string,
-    tables: readonly InputTable[],
-  ): Promise<void> {
+  onDeclared(pipelineId: string, { tables }: Input): void {
     const spec = this.specs.find(({ id }) => id === pipelineId);
     if (tables.length === 0 && spec?.stages.some(replacedBy)) this.#withoutTables.add(pipelineId);
-    for (const [id, traced] of spec ? await traceTables(spec, sourceId, tables) : []) {
-      if (!spec?.stages.some((it) => it.id === id && it.builtin !== "")) continue;
-      await this.#expect(`${pipelineId}/${id}`, traced);
-    }
   }
 
-  /** Sinks that keep a source waiting in `declare`. */
-  get blockages(): Blockage[] {
-    return [...this.#blockages.values()];
+  /** Call it after `finish`. Returns the number of rows of a pipeline that had the key of an earlier row. */
+  reportRepeatedKeys(pipelineId: string, notify: (text: string) => void): number {
+    let most = 0;
+    for (const [stage, { repeatedKeys: { count = 0, example } = {} }] of this.#outputs) {
+      if (count === 0 || !stage.startsWith(`${pipelineId}/`)) continue;
+      const rows = count === 1 ? "1 row repeats" : `${count} rows repeat`;
+      const shown = example === undefined ? "" : `, such as ${example}`;
+      notify(
+        `${stage}: ${rows} the key of an earlier row${shown}; the last row of each key is kept`,
+      );
+      most = Math.max(most, count);
+    }
+    return most;
   }
 
   /** An input without even a header is more likely a failed download than an empty table. */
   findEmptyInputs(ledgers: ReadonlyMap<string, Ledger>): string[] {
     return [...this.#withoutTables].filter((id) => ledgers.get(id)?.accepted === 0)
       .map((id) => `${id}: the input is empty; to replace the data with no rows, give it a header`);
-  }
-
-  /** Ends the waits of `declare`. */
-  stop(): void {
-    this.#ended.abort();
   }
 
   /**
@@ -124,7 +107,7 @@ export class JobOutputs {
     const onlyCopies = adding.filter((stage) => !refusing.has(stage) && this.#isOnlyCopy(stage));
     const errors: string[] = [];
     try {
-      // One by one, so that the error of another sink loses none of their records.
+      // These outputs are written one by one, so that the error of one sink loses no records of another.
       for (const stage of onlyCopies) errors.push(...await this.#write([stage]));
       if (outcome !== "failed" && errors.length === 0) {
         const replaced = outcome === "succeeded" ? [...replacing.keys()] : [];
@@ -135,15 +118,20 @@ export class JobOutputs {
       if (outcome !== "succeeded" || errors.length > 0) this.#findWarnings(cause).forEach(notify);
       return errors;
     } finally {
-      for (const output of this.#outputs.values()) await output.close();
+      await this.close();
     }
+  }
+
+  /** Removes what was not committed. */
+  async close(): Promise<void> {
+    for (const output of this.#outputs.values()) await output.close();
   }
 
   /** Prepares the outputs of all these stages, then commits them. Stops at the first error, and returns it. */
   async #write(adding: readonly string[], replacing: readonly string[] = []): Promise<string[]> {
     let current = "";
     try {
-      for (current of replacing) await this.#open(current);
+      for (current of replacing) await this.open(current);
       const stages = new Set([...adding, ...replacing]);
       const due = [...this.#outputs].filter(([stage]) => stages.has(stage));
       for (const step of ["prepare", "commit"] as const) {
@@ -194,35 +182,5 @@ export class JobOutputs {
   #isOnlyCopy(stage: string): boolean {
     if (!this.#outputs.get(stage)?.unwrittenTargets?.length) return false;
     return this.specs.filter(standardInputOf).some(({ id }) => stage.startsWith(`${id}/`));
-  }
-
-  async #expect(stage: string, tables: readonly InputTable[]): Promise<void> {
-    const { signal } = this.#ended;
-    const sink = await this.#sinkOf(stage).promise;
-    for (;; await sleep(this.time.timers, RETRY_MS, signal)) {
-      try {
-        await sink.expect(tables, signal);
-        return void this.#blockages.delete(stage);
-      } catch (error) {
-        if (error instanceof PermanentError) {
-          this.onRefusal(stage, error.message);
-          throw error;
-        }
-        const since = this.#blockages.get(stage)?.since ?? this.time.clock.wall();
-        this.#blockages.set(stage, { stage, reason: messageOf(error), since });
-      }
-    }
-  }
-
-  /** A sink that has got no record empties its target. */
-  async #open(stage: string): Promise<void> {
-    const sink = await this.#sinkOf(stage).promise;
-    await sink.expect([], new AbortController().signal).finally(sink.close);
-  }
-
-  #sinkOf(stage: string): PromiseWithResolvers<JobSink> {
-    const sink = this.#sinks.get(stage) ?? Promise.withResolvers();
-    this.#sinks.set(stage, sink);
-    return sink;
   }
 }

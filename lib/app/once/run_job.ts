@@ -20,6 +20,7 @@ import {
   progressOf,
 } from "./job_state.ts";
 import { type Ending, JobOutputs } from "./job_outputs.ts";
+import { JobPlans, type SinkPlan } from "./job_plans.ts";
 import type { Origin } from "./origin.ts";
 import { countReplayed, dropReplayed, giveUpReplayed, type ReadRejects, Replay } from "./replay.ts";
 import { findChainWarnings } from "./shared_files.ts";
@@ -40,6 +41,8 @@ export interface JobListener {
 /** What a run reads. */
 export type JobInput =
   | { readonly kind: "continue" | "from_start" }
+  /** Only as much as the plans need. Nothing is written. */
+  | { readonly kind: "dry_run" }
   /** In place of the sources. `remove` gets the number of those that need not be kept any more. */
   | {
     readonly kind: "replay";
@@ -66,6 +69,9 @@ type Outcome = {
 export type JobResult = Outcome & {
   /** Of this run, by pipeline. */
   readonly ledgers: ReadonlyMap<string, Ledger>;
+  /** By pipeline: the rows that had the key of an earlier row. */
+  readonly repeatedKeys: ReadonlyMap<string, number>;
+  readonly plans: readonly SinkPlan[];
   /** They are among the errors, also of later runs until they are dismissed. */
   readonly vanished: readonly PipelineNotices[];
 };
@@ -145,30 +151,40 @@ type JobParts = JobOptions & {
 class Job {
   readonly #before: ReadonlyMap<string, Ledger>;
   /** Of transforms and sinks, by `PIPELINE/STAGE`. */
-  readonly #permanentErrors = new Map<string, string>();
+  readonly #permanentErrors = new Map<string, readonly string[]>();
+  readonly #plans: JobPlans;
   /** Warnings with a count, by `PIPELINE/STAGE`. They are printed at the end, with their totals. */
   readonly #totals = new Map<string, readonly string[]>();
 
   constructor(private readonly node: JobNode, private readonly parts: JobParts) {
     const { buffer } = node.records;
     this.#before = new Map(node.specs.map(({ id }) => [id, buffer.backlog(id).ledger.counts]));
+    this.#plans = new JobPlans(node.specs, {
+      clock: parts.clock,
+      timers: parts.timers,
+      isDryRun: parts.input.kind === "dry_run",
+      onRefusal: (stage, messages) => void this.#permanentErrors.set(stage, messages),
+      onMessage: ({ pipelineId, stageId }, kind, message) => {
+        parts.listener.onMessage?.(stageId, message);
+        if (kind === "note") parts.listener.onNote(message.text);
+        if (kind === "warning") parts.notify(`${pipelineId}/${stageId}: ${message.text}`);
+      },
+    });
   }
 
   async run(): Promise<JobResult> {
     const { node, parts: { replay, notify } } = this;
-    const outputs = new JobOutputs(
-      node.specs,
-      this.parts,
-      (...it) => void this.#permanentErrors.set(...it),
-    );
+    const outputs = new JobOutputs(node.specs, (stage) => this.#plans.open(stage));
     const mode: Mode = {
       kind: node.dataDir === undefined ? "whole_job" : "continuing_job",
       job: this.#context(outputs),
     };
     const delivery = node.start(mode, { readsSources: replay === undefined });
-    const finish = (ending: Ending) =>
-      outputs.finish(ending, new Set(this.#permanentErrors.keys()), notify);
-    const outcome = await this.#deliver(delivery, outputs).catch(async (error: unknown) => {
+    const finish = async (ending: Ending): Promise<string[]> => {
+      if (this.parts.input.kind === "dry_run") return await outputs.close().then(() => []);
+      return await outputs.finish(ending, new Set(this.#permanentErrors.keys()), notify);
+    };
+    const outcome = await this.#deliver(delivery).catch(async (error: unknown) => {
       (await finish("failed")).forEach(notify);
       throw error;
     });
@@ -181,13 +197,17 @@ class Job {
     const errors = await finish(outcome.kind !== "finished" ? "failed" : ending);
     errors.push(...vanished.flatMap(describeVanished), ...empty);
     const kind = outcome.kind === "finished" && errors.length > 0 ? "failed" : outcome.kind;
-    return { kind, errors: [...outcome.errors, ...errors], ledgers, vanished };
+    const repeatedKeys = new Map(
+      node.specs.map(({ id }) => [id, outputs.reportRepeatedKeys(id, notify)]),
+    );
+    const { plans } = this.#plans;
+    return { kind, errors: [...outcome.errors, ...errors], ledgers, repeatedKeys, plans, vanished };
   }
 
-  async #deliver(delivery: Delivery, outputs: JobOutputs): Promise<Outcome> {
+  async #deliver(delivery: Delivery): Promise<Outcome> {
     const { node, parts: { notify } } = this;
-    const outcome = await this.#watch(delivery, outputs).finally(() => {
-      outputs.stop();
+    const outcome = await this.#watch(delivery).finally(() => {
+      this.#plans.stop();
       return node.finish();
     });
     for (const [stage, totals] of this.#totals) for (const it of totals) notify(`${stage}: ${it}`);
@@ -197,7 +217,7 @@ class Job {
     return outcome;
   }
 
-  async #watch(delivery: Delivery, outputs: JobOutputs): Promise<Outcome> {
+  async #watch(delivery: Delivery): Promise<Outcome> {
     const { node, parts: { listener, signal, clock, timers, timeoutMs, notify, replay } } = this;
     const { specs } = node;
     for (let pauseMs = FIRST_CHECK_MS;; pauseMs = Math.min(LAST_CHECK_MS, 1.1 * pauseMs)) {
@@ -219,11 +239,11 @@ class Job {
         if (hasRead(id) && waitingOf(id) <= delivery.held.countOf(id)) delivery.held.flush(id);
       }
       // The partitions of a source can fail for one reason, and a sink can refuse its tables.
-      const refusals = new Set(this.#permanentErrors.values());
+      const refusals = new Set([...this.#permanentErrors.values()].flat());
       const failures = running.flatMap(({ found: { pipelineId, stage }, failures }) =>
         [...new Set(failures).difference(refusals)].map((it) => `${pipelineId}/${stage.id}: ${it}`)
       );
-      const blockages = [...findBlockages(stats), ...outputs.blockages]
+      const blockages = [...findBlockages(stats), ...this.#plans.blockages]
         .filter(({ stage, reason }) => !failures.includes(`${stage}: ${reason}`));
       if (signal.aborted) {
         node.standardInput.close();
@@ -232,6 +252,8 @@ class Job {
           return { kind: "interrupted", errors: failures };
         }
       }
+      const isPlanned = this.parts.input.kind === "dry_run" && this.#plans.plans.length > 0;
+      if (isPlanned && this.#permanentErrors.size === 0) return { kind: "finished", errors: [] };
       const hasEnded = (): boolean => specs.every(isDone) && replay?.hasEnded !== false;
       // It can take a source back, also in a run without new records.
       if (hasEnded()) await delivery.audit();
@@ -240,7 +262,7 @@ class Job {
       }
       const lasts = (ms: Millis) => ({ since }: Blockage) => clock.wall() - since >= ms;
       const errors = [
-        ...Array.from(this.#permanentErrors, ([stage, reason]) => `${stage}: ${reason}`),
+        ...[...this.#permanentErrors].flatMap(([stage, all]) => all.map((it) => `${stage}: ${it}`)),
         ...blockages.filter(({ stage }) => !this.#permanentErrors.has(stage))
           .filter(lasts(timeoutMs))
           .map(({ stage, reason }) => `${stage} is blocked for longer than --timeout: ${reason}`),
@@ -264,9 +286,15 @@ class Job {
     return {
       standardInput: this.node.standardInput,
       keptKeys: (pipelineId, stageId) => keys?.of(pipelineId, stageId),
-      addSink: (...it) => outputs.addSink(...it),
+      addSink: (...it) => this.#plans.addSink(...it),
       addOutput: (...it) => outputs.add(...it),
-      declareTables: (...it) => outputs.declare(...it),
+      declare: (pipelineId, stageId, input) => {
+        outputs.onDeclared(pipelineId, input);
+        return this.#plans.declare(pipelineId, stageId, input);
+      },
+      waitForStart: () => this.#plans.waitForStart(),
+      isReplay: this.parts.input.kind === "replay",
+      isDryRun: this.parts.input.kind === "dry_run",
       onNotice: (_, stageId, { kind, text, ...data }) => {
         if (text === undefined) return;
         if (data.code ?? data.options) listener.onMessage?.(stageId, { ...data, text });
@@ -277,7 +305,7 @@ class Job {
         for (const it of records) if (it.metadata.has("conveyor.error")) keys?.onDeadLetter(it);
       },
       onPermanentError: (pipelineId, stageId, message) =>
-        void this.#permanentErrors.set(`${pipelineId}/${stageId}`, message),
+        void this.#permanentErrors.set(`${pipelineId}/${stageId}`, [message]),
     };
   }
 

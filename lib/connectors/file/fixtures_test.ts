@@ -5,7 +5,7 @@ import type { Shape, SourceRecord } from "../../model/record/mod.ts";
 import { typeName } from "../../model/values/mod.ts";
 import { SourceRun, testContext, withFolder } from "../../steps/fixtures_test.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
-import type { JobContext } from "../../steps/step.ts";
+import type { Input, JobContext, TablePlan } from "../../steps/step.ts";
 import { FILE_SOURCE } from "./source.ts";
 
 export type JobResult = {
@@ -28,6 +28,7 @@ export async function readFiles(
   files: Readonly<Record<string, string | Uint8Array>>,
   options: object = {},
   between: (folder: string) => Promise<void> = () => Promise.resolve(),
+  plan: (input: Input) => readonly TablePlan[] = () => [],
 ): Promise<JobResult> {
   const result: JobResult = {
     rows: [],
@@ -43,12 +44,12 @@ export async function readFiles(
       await Deno.writeFile(`${folder}/${name}`, Buffer.from(content));
     }
     const job: JobContext = {
-      declareTables(_pipelineId, _stageId, tables) {
-        for (const { metadata, shape } of tables) {
+      declare(_pipelineId, _stageId, input) {
+        for (const { metadata, shape } of input.tables) {
           const table = metadata.get("table");
           result.declared.push((table === undefined ? "" : `${table}: `) + describeShape(shape));
         }
-        return Promise.resolve();
+        return Promise.resolve(plan(input));
       },
     };
     const status = new StageNotices(systemClock, {

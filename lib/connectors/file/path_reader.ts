@@ -58,6 +58,8 @@ export type PathOptions = ReadingOptions & {
   readonly mayStayOpen: () => boolean;
   /** For a log without a position: files that were rotated after this time are read too. */
   readonly sinceMs: Millis | undefined;
+  /** The number of the last record of an earlier file in the same partition. */
+  readonly after?: bigint | undefined;
   readonly folders: FolderNames;
   readonly progress: Progress | undefined;
   readonly unread: UnreadInput;
@@ -109,7 +111,10 @@ export class PathReader {
   async run(from: ResumePoint | undefined): Promise<void> {
     const { name, partition, slots, watcher, onPresence } = this.options;
     await this.context.files.resolve(name);
-    this.#sequence = largest(from?.sequence ?? 0n, this.options.progress?.committed().offset ?? 0n);
+    this.#sequence = largest(
+      from?.sequence ?? this.options.after ?? 0n,
+      this.options.progress?.committed().offset ?? 0n,
+    );
     this.#pending = from && decodePending(from);
     if (from === undefined) await this.#noteListed();
     const position = from && decodeFilePosition(from);

@@ -28,6 +28,7 @@ import { outputOptions, size } from "../../steps/options/output_options.ts";
 import { inSlices } from "../../steps/in_slices.ts";
 import {
   checkWhole,
+  fileRules,
   isWhole,
   wholeOptions,
   wholeTarget,
@@ -44,12 +45,14 @@ import {
 import type { RecordList } from "../../model/record/mod.ts";
 import { withTimeLimit } from "../../steps/time_limit.ts";
 import {
-  type InputTable,
+  type Input,
+  type LoadPlan,
   type SinkContext,
   type Step,
   type StepResult,
   StepUnavailableError,
 } from "../../steps/step.ts";
+import { planFiles } from "../../steps/plan/plan_files.ts";
 import { WriteError, writeRecords } from "../../steps/write_records.ts";
 import { toLine, toLines } from "../../steps/lines.ts";
 import { samplePath } from "./sample_path.ts";
@@ -204,6 +207,7 @@ function createSink(given: Options, context: SinkContext): Step {
   return objectStep({
     layout,
     store,
+    rules: fileRules(given, hasColumns),
     maxBytes,
     everyMs: Math.min(every, PERIODS.day),
     encoders: new Encoders(output, options, toLine),
@@ -272,9 +276,9 @@ class FileSink implements Step {
     }
   }
 
-  expect(tables: readonly InputTable[]): Promise<void> {
-    // It refuses two tables for one file.
-    return Promise.try(() => void this.layout.targetsOf(tables));
+  async plan(input: Input): Promise<LoadPlan> {
+    const rules = fileRules({}, this.#csv !== undefined);
+    return await planFiles(input, this.layout.targetsOf(input.tables), rules);
   }
 
   close(): Promise<void> {

@@ -27,6 +27,7 @@ import { noticesFor } from "../../steps/formats/read_options.ts";
 import { InputTables } from "../../steps/formats/typing/input_tables.ts";
 import { hasTyping } from "../../steps/formats/typing/typing.ts";
 import { findInputFiles } from "./input_files.ts";
+import { readInOrder } from "./read_in_order.ts";
 import { readStandardInput } from "./read_standard_input.ts";
 import { isStandardInput } from "../../steps/files/standard_input.ts";
 import {
@@ -112,7 +113,8 @@ Programs can still write to a renamed file, so the source reads it until it has 
 meanwhile; after 10 s, with a warning. A job then ends, and leaves the rest to its next run. Lines that the old file gets even
 later are not read, and a running source reports them with a notice.
 
-Every file that matches a pattern is a partition of its own, so the order between files is not kept. A pattern
+Every file that matches a pattern is a partition of its own, so the order between files is not kept. A job with
+\`detectTypes\` and without \`--data-dir\` reads them in the order of their names. A pattern
 must not match the names that rotated files get. A wildcard skips [folders of unfinished work](../lake.md#what-is-not-read).
 
 ### Files that are gone
@@ -163,6 +165,7 @@ function describeEdit({ changed, hasDeadLetters, hasExactlyOnce }: SourceEdit): 
 
 /** How often the run of a removed file checks whether that matches again. */
 const REMOVED_POLL_MS = 1_000;
+const ONE_PARTITION: readonly number[] = [0];
 
 /** What the runs of a source share, also after the source was opened again. */
 type Shared = {
@@ -177,6 +180,8 @@ type Shared = {
   hasFewerRuns: boolean;
   /** The pattern, once it has matched a file. */
   matchedPattern: string | undefined;
+  /** The files of a job that reads them one after another, as one partition. */
+  ordered?: readonly string[];
 };
 
 class FileSource implements SourceStep {
@@ -225,12 +230,17 @@ class FileSource implements SourceStep {
       if (isFile) await this.#survey([this.options.path], signal);
       return this.#partitions ??= [0];
     }
+    if (this.#shared.ordered !== undefined) return ONE_PARTITION;
     const matched = await this.#pattern.match();
     if (matched !== this.#matched) {
       for (const path of matched) this.#pathColumns.note(path);
       await this.#tables.check(matched);
       await this.#inputs?.retain(matched);
       await this.#survey(matched, signal);
+    }
+    if (this.#readsInOrder(matched)) {
+      this.#shared.ordered = this.#matched = matched;
+      return ONE_PARTITION;
     }
     const unfinished = this.#unfinished ??= new Set(
       this.context.positions?.().entries().filter(([, it]) => isUnfinished(it)).map(([number]) =>
@@ -266,8 +276,16 @@ class FileSource implements SourceStep {
     return gone;
   }
 
-  async run({ partition, from, push, signal, progress }: PartitionRead): Promise<void> {
+  async run(read: PartitionRead): Promise<void> {
+    const { partition, from, push, signal, progress } = read;
     const { options, context } = this;
+    const { ordered } = this.#shared;
+    if (ordered !== undefined) {
+      return await readInOrder(ordered, read, context, (name, own, after) => {
+        const unread = new UnreadInput(own.partition, undefined, context, undefined);
+        return this.#readPath(name, own, unread, after);
+      });
+    }
     const { standardInput } = context.mode.job ?? {};
     if (isStandardInput(options.path) && standardInput !== undefined) {
       const format = { ...options, name: "" };
@@ -280,7 +298,24 @@ class FileSource implements SourceStep {
     if (isMatch && !this.#paths.has(partition)) await this.#runRemoved(partition, unread, signal);
     this.#unfinished?.delete(partition);
     const name = isMatch ? this.#paths.get(partition) : this.options.path;
-    if (name === undefined) return;
+    if (name !== undefined) await this.#readPath(name, read, unread);
+  }
+
+  /** A job that has to read all files for their types also keeps their order. */
+  #readsInOrder({ length }: readonly string[]): boolean {
+    const { options: { detectTypes, follow }, context: { mode } } = this;
+    if (mode.kind !== "whole_job" || follow || length === 0) return false;
+    return detectTypes !== undefined || length > FILE_LIMITS.files;
+  }
+
+  async #readPath(
+    name: string,
+    { partition, from, push, signal, progress }: PartitionRead,
+    unread: UnreadInput,
+    after?: bigint,
+  ): Promise<void> {
+    const { context } = this;
+    const isMatch = this.#pattern !== undefined;
     const { path: _, follow, ...format } = this.options;
     const { running, slots, watcher, folders } = this.#shared;
     const shownName = context.redact?.(name) ?? name;
@@ -304,6 +339,7 @@ class FileSource implements SourceStep {
         },
         ...format,
         folders,
+        after,
         sinceMs: follow ? this.#findSinceMs() : undefined,
         skipsHole: follow,
         pathColumns: this.#pathColumns,

@@ -102,7 +102,8 @@ Deno.test("a value far from the start decides, also where a pattern passes the r
     ["12", "1.5", "decimal(18,1)"],
     ["1.5", "1.255", "decimal(18,3)"],
     ["1000000000000000000", "9999999999999999999", "decimal(38,0)"],
-    ['"1,5"', '"1,25"', "decimal(18,2)"],
+    // Other columns have decimal points.
+    ['"1,5"', '"1,25"', "string"],
     ["2026-01-31", "2026-02-29", "string"],
     ["03/04/2026", "03/13/2026", "date"],
     ["01/01/2026", "01/02/2026", "string"],
@@ -115,6 +116,8 @@ Deno.test("a value far from the start decides, also where a pattern passes the r
   const { declared, records } = await readFiles({ "a.csv": text + late });
   assert.deepEqual(declared, [columns.map((it, i) => `c${i} ${it[2]}`).join(", ")]);
   assert.equal(records.filter((it) => it.error === undefined).length, 4_010);
+  const commas = await readFiles({ "a.csv": `id,c\n${'1,"1,5"\n'.repeat(4_000)}1,"1,25"\n` });
+  assert.deepEqual(commas.declared, ["id int64, c decimal(18,2)"]);
 });
 
 Deno.test("the files of a table share its types, and with tables each has its own", async () => {

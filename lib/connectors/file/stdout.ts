@@ -16,14 +16,19 @@ import { objectStep, type Stage } from "../../steps/objects/object_sink.ts";
 import { checkOutput, outputOptions } from "../../steps/options/output_options.ts";
 import { parseTemplate } from "../../steps/options/template.ts";
 import {
-  type InputTable,
+  type Input,
+  type LoadPlan,
   PermanentError,
   rejected,
   type Step,
   type StepContext,
   type StepResult,
   StepUnavailableError,
+  type TablePlan,
 } from "../../steps/step.ts";
+import { fileRules } from "../../steps/options/job_target.ts";
+import { shapeOfPlan } from "../../steps/plan/plan.ts";
+import { planFiles } from "../../steps/plan/plan_files.ts";
 import { withTimeLimit } from "../../steps/time_limit.ts";
 import { toLine, toLines } from "../../steps/lines.ts";
 
@@ -66,6 +71,7 @@ a dead letter. Parquet and compression are for [\`once\`](../once.md); Parquet i
     return objectStep({
       layout: new FileLayout({ target: parseTemplate(""), kind: "prefix", hasColumns: true }),
       stage,
+      rules: fileRules({}, true),
       ...{ encoders: new Encoders(output, options, toLine), store: { check: done, put: done } },
       ...{ maxBytes: Infinity, everyMs: Infinity },
     }, context);
@@ -94,11 +100,17 @@ class Printer implements Step {
     });
   }
 
+  plan(input: Input): Promise<LoadPlan> {
+    const targets = new Map([["", input.tables[0]]]);
+    return planFiles(input, targets, fileRules({}, this.#csv !== undefined));
+  }
+
   /** A table without rows still has a header. */
-  expect([table]: readonly InputTable[]): Promise<void> {
+  expect([table]: readonly TablePlan[]): Promise<void> {
     const { options, context: { mode, pipelineId, stageId } } = this;
     const csv = this.#csv;
-    const columns = options.columns ?? table?.shape.fields.map(({ name }) => name) ?? [];
+    const columns = options.columns ??
+      (table && shapeOfPlan(table))?.fields.map(({ name }) => name) ?? [];
     const done = () => Promise.resolve();
     if (csv === undefined || columns.length === 0) return done();
     const commit = async () => {

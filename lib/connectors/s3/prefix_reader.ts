@@ -4,7 +4,7 @@ import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { SourceRecord, SourceRecords } from "../../model/record/mod.ts";
 import { ContentError, FileError } from "../../steps/formats/file_text.ts";
-import type { FileOrigin } from "../../steps/formats/input.ts";
+import { fileOf, type FileOrigin } from "../../steps/formats/input.ts";
 import { openReader, type ReadOptions } from "../../steps/formats/record_reader.ts";
 import { noticesFor } from "../../steps/formats/read_options.ts";
 import { PathColumns } from "../../steps/formats/path_columns.ts";
@@ -122,9 +122,10 @@ export class PrefixReader {
     if (this.#inputs === undefined || options.follow) return;
     const files: InputFile[] = [];
     for await (const { objects } of bucket.list(options.prefix, undefined, signal)) {
-      for (const object of objects.filter((it) => this.#isWanted(it))) {
+      for (const object of objects.filter((it) => this.#isWanted(it) || this.#isEmptyData(it))) {
+        const file = object.size === 0 ? fileOf(Buffer.alloc(0)) : undefined;
         const use: InputFile["use"] = (read) =>
-          read(new ObjectFile(object, bucket, signal)).catch((error: unknown) => {
+          read(file ?? new ObjectFile(object, bucket, signal)).catch((error: unknown) => {
             // The second pass reports it.
             if (!(error instanceof ObjectError)) throw error;
           });
@@ -196,6 +197,12 @@ export class PrefixReader {
 
   #isWanted(object: Listed): boolean {
     return hasContent(object) && this.#fits(object.key);
+  }
+
+  /** A whole job reports such an object. Markers such as `_SUCCESS` are empty too. */
+  #isEmptyData({ key, size }: Listed): boolean {
+    const isOfJob = this.run.context.mode.kind === "whole_job";
+    return isOfJob && size === 0 && this.#fits(key) && /\.(csv|tsv|jsonl?|ndjson)$/i.test(key);
   }
 
   /** Returns the time of the oldest object that has to wait for room among the known ones. */

@@ -9,6 +9,7 @@ import { FileLayout, optionsOfFiles } from "../../steps/objects/file_layout.ts";
 import { objectStep } from "../../steps/objects/object_sink.ts";
 import {
   checkWhole,
+  fileRules,
   isWhole,
   wholeOptions,
   wholeTarget,
@@ -137,7 +138,8 @@ control character or a leading dot. Slashes that are written in the expression m
       hasColumns,
     });
     const stage = isWhole(options, context) ? store.stage.bind(store) : undefined;
-    return objectStep({ layout, encoders, store, maxBytes, everyMs, stage }, context);
+    const rules = fileRules(options, hasColumns);
+    return objectStep({ layout, encoders, store, rules, maxBytes, everyMs, stage }, context);
   },
 });
 

@@ -41,6 +41,19 @@ export class DatabaseFile {
     }
   }
 
+  /** Runs `body` without creating the file or changing its journal mode. A missing file has no tables. */
+  static async inspect<T>(path: string, body: (database: DatabaseSync) => Promise<T>): Promise<T> {
+    const { DatabaseSync } = await import("node:sqlite");
+    const exists = await Deno.stat(path).then(() => true, () => false);
+    const database = new DatabaseSync(exists ? path : ":memory:", { timeout: 0 });
+    try {
+      database.exec("pragma query_only = true");
+      return await body(database);
+    } finally {
+      database.close();
+    }
+  }
+
   /** Whether the path still leads to the open file and its log. */
   async isAtPath(): Promise<boolean> {
     return await identify(this.paths).catch(() => undefined) === this.identity;

@@ -70,6 +70,15 @@ export class SqliteConnection implements Connection<SqliteColumn> {
     }
   }
 
+  async inspect<T>(_: AbortSignal, body: (session: SqliteSession) => Promise<T>): Promise<T> {
+    const { options, context } = this;
+    const path = await context.files.resolve(options.path, "database");
+    return await DatabaseFile.inspect(path, (it) => body(sessionOf(it, 0, options, context)))
+      .catch((error: unknown) => {
+        throw error instanceof StepUnavailableError ? error : unavailable(error);
+      });
+  }
+
   inTurn<T>(call: () => Promise<T>): Promise<T> {
     return this.#turn.run(call);
   }

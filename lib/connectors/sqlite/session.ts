@@ -7,6 +7,7 @@ import {
   type Session,
   type TextRow,
 } from "../../steps/database/sql/dialect.ts";
+import { quoteName } from "../../steps/database/sql/column_types.ts";
 import type { SqlOptions } from "../../steps/database/sql/options.ts";
 import type { StepContext } from "../../steps/step.ts";
 import { alter } from "./alterations.ts";
@@ -56,6 +57,14 @@ export function sessionOf(
     },
     readTable: (table) => now(() => readTable(database, { ...options, table })),
     hasRows: (name) => now(() => hasRows(database, name)),
+    findValue: (table, column) =>
+      now(() => {
+        const name = quoteName(column);
+        const select = `select substr(${name}, 1, 100) as value from ${quoteName(table)}
+          where ${name} is not null limit 1`;
+        const row = database.prepare(select).get();
+        return row === undefined ? null : String(row.value);
+      }),
     clear: (names) => now(() => clearTables(database, names)),
     lock: () => Promise.resolve(),
     typesOf: (fields) => Promise.resolve(fields.map(({ type }) => typeOf(type, options.blobs))),

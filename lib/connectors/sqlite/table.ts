@@ -1,6 +1,7 @@
 /** The table of a sink: what the schema says about it. */
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import { formatValue } from "../../base/config/mod.ts";
+import { STEP_ADVICE } from "../../steps/advice.ts";
 import { checkLetterCase } from "../../steps/database/sql/column_types.ts";
 import type { NameRules } from "../../steps/database/sql/rows.ts";
 import type {
@@ -84,7 +85,9 @@ export const NAME_RULES: NameRules = {
   value: { refuse: (value) => value.includes("\0") ? "has a null character" : undefined },
   checkTable: (table) =>
     /^(sqlite|pragma)_/i.test(table)
-      ? `${formatValue(table)} cannot be a table: SQLite reserves the name; change the expression`
+      ? `${
+        formatValue(table)
+      } cannot be a table: SQLite reserves the name; ${STEP_ADVICE.changeTable}`
       : undefined,
   checkNames,
 };

@@ -17,7 +17,8 @@ export function typeOf(type: FieldType, blobs = false): string {
   return type.kind === "float" ? "real" : type.kind === "boolean" ? "boolean" : "text";
 }
 
-export function valuesOf({ affinity, isCreated }: SqliteColumn): ColumnValues {
+export function valuesOf(column: SqliteColumn): ColumnValues {
+  const { affinity, isCreated } = column;
   switch (affinity) {
     case "real":
       return {
@@ -28,12 +29,28 @@ export function valuesOf({ affinity, isCreated }: SqliteColumn): ColumnValues {
       };
     case "numeric": {
       const type = { kind: "integer", bits: 64, isSigned: true } as const;
-      return { type, rounds: false, hasEmptyString: false };
+      return { type, holds: meaningOf(column.type), rounds: false, hasEmptyString: false };
     }
-    default:
+    case "text":
+      return { type: undefined, holds: "text", rounds: false, hasEmptyString: true };
+    case "none": {
       // A created column without a type is for numbers.
-      return { type: undefined, rounds: false, hasEmptyString: affinity === "text" || !isCreated };
+      const holds = isCreated && column.type === "" ? "number" : "other";
+      return { type: undefined, holds, rounds: false, hasEmptyString: !isCreated, storesAsText };
+    }
   }
+}
+
+/** SQLite gives every type that it does not know the affinity of numbers. */
+function meaningOf(type: string): ColumnValues["holds"] {
+  if (/bool/.test(type)) return "boolean";
+  if (/date|timestamp/.test(type)) return "time";
+  return /int|num|dec|money/.test(type) ? "number" : "other";
+}
+
+/** A float holds every number of 15 digits. */
+function storesAsText(json: string): boolean {
+  return json.length > 15 && /^-?\d/.test(json) && toExact(json) === undefined;
 }
 
 /** Throws WriteError if the column cannot hold the value. */

@@ -2,7 +2,14 @@
  * Opens the steps of stages. Options are resolved when a step is first used, and again after it has
  * failed or a referenced file has changed, so that a new password takes effect by itself.
  */
-import { ConveyorError, findMessage, messageOf, NO_BYTES, STEP_LIMITS } from "../../base/mod.ts";
+import {
+  ConveyorError,
+  findMessage,
+  type Message,
+  messageOf,
+  NO_BYTES,
+  STEP_LIMITS,
+} from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { SourceBatch } from "../../model/record/mod.ts";
 import {
@@ -10,6 +17,8 @@ import {
   type HostContext,
   type JobSink,
   keepState,
+  type LoadPlan,
+  NO_PLAN,
   OptionsError,
   type PassStep,
   PermanentError,
@@ -32,6 +41,7 @@ import {
 } from "../../steps/mod.ts";
 
 const ONE_PARTITION: readonly number[] = [0];
+const NOT_PLANNED = "a dry run needs the columns of the input, which its options leave open";
 
 /** Runs `task` with the current step. The caller has checked that its kind declares the methods that `task` calls. */
 type Use<Methods> = { use<R>(task: (step: Methods) => Promise<R>): Promise<R> };
@@ -49,6 +59,7 @@ export function openStep(
   return {
     call: (records, signal) =>
       opener.use(async (step) => {
+        if (context.mode.job?.isDryRun && records.length > 0) throw new PermanentError(NOT_PLANNED);
         const results = await step.call(records, signal);
         return results.map((result) => opener.redactResult(result));
       }),
@@ -57,6 +68,8 @@ export function openStep(
         step.join(count, signal, (each) => pass((it, work) => opener.redactResult(each(it, work))))
       ),
     probe: (signal) => opener.use((step) => step.probe?.(signal) ?? Promise.resolve()),
+    plan: (input, signal) =>
+      opener.use(async (step) => opener.redactPlan(await step.plan?.(input, signal) ?? NO_PLAN)),
     expect: (tables, signal) => opener.use(async (step) => await step.expect?.(tables, signal)),
     use: (task) => opener.use(task),
     close: () => opener.close().finally(() => opener.last?.retire?.()),
@@ -170,6 +183,16 @@ class Opener<T extends Step | SourceStep> {
     const { error: text, options } = result;
     if (options !== undefined) this.#context.status.report({ kind: "error", text, options });
     return { ...result, error: this.#redactor.redact(text) };
+  }
+
+  redactPlan({ tables, refusals, warnings, notes }: LoadPlan): LoadPlan {
+    const redact = (messages: readonly Message[]): Message[] =>
+      messages.map(({ text, subject, ...rest }) => ({
+        ...rest,
+        text: this.#redactor.redact(text),
+        subject: subject && this.#redactor.redact(subject),
+      }));
+    return { tables, refusals: redact(refusals), warnings: redact(warnings), notes: redact(notes) };
   }
 
   redactRecord(record: SourceRecord): SourceRecord {

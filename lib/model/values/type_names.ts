@@ -60,3 +60,8 @@ export function typeName(type: FieldType): string {
       return type.kind;
   }
 }
+
+/** Leaves out the usual precision of times. */
+export function shortTypeName(type: FieldType): string {
+  return typeName(type).replace(/(?<=time|stamp)\(6\)/, "");
+}

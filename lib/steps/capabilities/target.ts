@@ -1,7 +1,7 @@
-import type { Message } from "../../base/mod.ts";
-import type { Shape } from "../../model/record/mod.ts";
 import type { TargetRules } from "../options/value_rule.ts";
 import type { Config } from "../options/written.ts";
+import type { Input } from "../plan/facts.ts";
+import type { LoadPlan, TablePlan } from "../plan/plan.ts";
 
 /** The sink describes its target: the file, table, topic or URL that it writes to. */
 export type Target = {
@@ -17,31 +17,24 @@ export type Target = {
     /** Whether the target is standard output. A job then prints its own result to standard error. */
     readonly isStandardOutput?: boolean;
   };
-  methods: Partial<Pick<JobSink, "expect">>;
+  methods: Partial<Pick<JobSink, "plan" | "expect">>;
 };
 
 /** A sink as a job uses it, apart from delivery. */
 export interface JobSink {
-  /** Prepares the targets of these tables, or the fixed target if the list is empty. Fails as `call` does. */
-  expect(tables: readonly InputTable[], signal: AbortSignal): Promise<void>;
+  /** Looks at the targets, and writes nothing. Fails as `call` does. */
+  plan(input: Input, signal: AbortSignal): Promise<LoadPlan>;
+  /** Prepares the targets of a plan, and a fixed target in any case. Fails as `call` does. */
+  expect(tables: readonly TablePlan[], signal: AbortSignal): Promise<void>;
   close(): Promise<void>;
 }
-
-/** A table, query, file or sheet that a job reads whole. */
-export type InputTable = {
-  /** The metadata that all records of the table have, such as `table`. */
-  readonly metadata: ReadonlyMap<string, string>;
-  readonly shape: Shape;
-  /** Maps a field to a message that says why its strings can be read in two ways, and which option decides. */
-  readonly ambiguities?: ReadonlyMap<string, Message>;
-  /** Whether the table has passed a transform, which can add fields that the shape lacks. */
-  readonly isTransformed?: boolean;
-};
 
 /** What a sink writes when the job has ended. */
 export interface JobOutput {
   /** The files or objects whose records count as delivered, but are lost without `commit`. */
   readonly unwrittenTargets?: readonly string[];
+  /** After `prepare`: the rows that had the key of an earlier row of the job. */
+  readonly repeatedKeys?: { readonly count: number; readonly example?: string | undefined };
   /** Does all that can take long or fail, without changing the old output. */
   prepare(): Promise<void>;
   commit(): Promise<void>;

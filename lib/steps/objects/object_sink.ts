@@ -5,8 +5,9 @@ import type { RecordList, Shape } from "../../model/record/mod.ts";
 import { inSlices } from "../in_slices.ts";
 import {
   DONE,
-  type InputTable,
+  type Input,
   type JobOutput,
+  type LoadPlan,
   PermanentError,
   rejected,
   type SinkMethods,
@@ -14,7 +15,11 @@ import {
   type StepContext,
   type StepResult,
   StepUnavailableError,
+  type TablePlan,
 } from "../step.ts";
+import type { SinkRules } from "../plan/facts.ts";
+import { shapeOfPlan } from "../plan/plan.ts";
+import { planFiles } from "../plan/plan_files.ts";
 import { WriteError } from "../write_records.ts";
 import type { Encoders, ReadFile } from "./encoders.ts";
 import type { FileLayout, Placed } from "./file_layout.ts";
@@ -45,6 +50,7 @@ export type ObjectSinkOptions = {
   readonly layout: FileLayout;
   readonly encoders: Encoders;
   readonly store: ObjectStore;
+  readonly rules: SinkRules;
   readonly maxBytes: number;
   readonly everyMs: Millis;
   /** Set for one object per target, at the end of a job. */
@@ -97,13 +103,17 @@ class ObjectSink implements JobOutput {
     });
   }
 
-  async expect(tables: readonly InputTable[], signal: AbortSignal): Promise<void> {
-    const { layout, store } = this.options;
-    for (const [target, table] of layout.targetsOf(tables)) {
-      if (this.#ofJob === undefined || this.#expected.has(target)) continue;
-      await store.check(target, signal);
-      this.#expected.set(target, table?.shape);
+  plan(input: Input, signal: AbortSignal): Promise<LoadPlan> {
+    const { layout, store, rules } = this.options;
+    const check = (target: string) => this.#ofJob && store.check(target, signal);
+    return planFiles(input, layout.targetsOf(input.tables), rules, check);
+  }
+
+  expect(tables: readonly TablePlan[]): Promise<void> {
+    for (const table of this.#ofJob === undefined ? [] : tables) {
+      if (!this.#expected.has(table.name)) this.#expected.set(table.name, shapeOfPlan(table));
     }
+    return Promise.resolve();
   }
 
   retire(): void {
@@ -276,7 +286,8 @@ export function objectStep(
   const sink = context.keep("objects", () => new ObjectSink(options, context)).update(options);
   return {
     call: (records, signal) => sink.call(records, signal),
-    expect: (tables, signal) => sink.expect(tables, signal),
+    plan: (input, signal) => sink.plan(input, signal),
+    expect: (tables) => sink.expect(tables),
     retire: () => sink.retire(),
   };
 }

@@ -10,6 +10,7 @@ import {
   type SinkKind,
   type StepContext,
 } from "../step.ts";
+import type { SinkRules } from "../plan/facts.ts";
 import { parseTemplate, type Template } from "./template.ts";
 import type { ValueRule } from "./value_rule.ts";
 
@@ -45,6 +46,12 @@ export function isWhole({ replace, requireEmpty }: WholeOptions, { mode }: StepC
   if (!replace && !requireEmpty) return false;
   if (mode.job !== undefined) return true;
   throw new PermanentError(whyWholeNeedsJob({ replace, requireEmpty }));
+}
+
+/** For a sink of files. `hasColumns`: whether its format has them. */
+export function fileRules(options: Partial<WholeOptions>, hasColumns: boolean): SinkRules {
+  const mode = options.replace ? "replace" : options.requireEmpty ? "refuse" : "append";
+  return { mode, kind: hasColumns ? "file" : "stream" };
 }
 
 /** For the trait `whyJobOnly`. */

@@ -59,11 +59,13 @@ export class Template {
     readonly texts: readonly string[],
     private readonly slots: readonly Slot[] = [],
     readonly error: string | undefined = undefined,
+    private readonly otherNames?: ReadonlyMap<string, string>,
   ) {}
 
   /** The text, if it is the same for all records. */
   get fixed(): string | undefined {
-    return this.slots.length === 0 ? this.texts[0] : undefined;
+    const [text = ""] = this.texts;
+    return this.slots.length === 0 ? this.otherNames?.get(text) ?? text : undefined;
   }
 
   get expressions(): string[] {
@@ -81,7 +83,12 @@ export class Template {
     for (const [i, slot] of this.slots.entries()) {
       text += valueOf(slot, context, rule) + this.texts[i + 1];
     }
-    return text;
+    return this.otherNames?.get(text) ?? text;
+  }
+
+  /** Returns a template that gives the values of `names` in place of its keys. */
+  withOtherNames(names: ReadonlyMap<string, string>): Template {
+    return new Template(this.source, this.texts, this.slots, this.error, names);
   }
 }
 

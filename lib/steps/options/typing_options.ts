@@ -1,5 +1,6 @@
 /** The names and types of the columns that a source reads from files. */
 import * as z from "zod";
+import { patternError } from "../../model/expressions/mod.ts";
 import { parseType, TYPE_NAMES } from "../../model/values/mod.ts";
 import type { TypingOptions } from "../formats/typing/typing.ts";
 import type { Finding } from "../step.ts";
@@ -31,6 +32,15 @@ export const TYPING: Shape = {
   dateOrder: z.enum(["dmy", "mdy"]).optional().meta({
     since: 5,
     description: "Whether the day or the month is first in `03/04/2026`",
+  }),
+  dateFormat: z.string().min(1).superRefine((pattern, context) => {
+    const message = patternError(pattern) ??
+      (/%[-_0]?[YyFDs]/.test(pattern) ? undefined : "has no year; add %Y or %y");
+    if (message !== undefined) context.addIssue({ code: "custom", message });
+  }).optional().meta({
+    since: 6,
+    description:
+      "[Pattern](parse.md) of dates or timestamps in another notation, such as `%d.%m.%y`",
   }),
   decimalMark: z.enum([".", ","]).optional().meta({
     since: 5,
@@ -65,7 +75,7 @@ export function checkTyping(written: Readonly<Record<string, unknown>>): Finding
     refuse(["detectTypes", "types", "nulls", "snakeCase"], message);
   }
   if (!written.detectTypes && written.types === undefined) {
-    refuse(["dateOrder", "decimalMark"], "needs detectTypes or types");
+    refuse(["dateOrder", "dateFormat", "decimalMark"], "needs detectTypes or types");
   }
   return findings;
 }

@@ -71,6 +71,7 @@ export const APP: Layers = {
       "model/manifest",
       "model/pipeline",
       "model/record",
+      "model/values",
       "cluster/backup",
       "cluster/storage",
       "steps",

@@ -38,13 +38,16 @@ export const STEPS: Layers = {
     subfolders: {
       capabilities: {
         purpose: "What a step can declare beyond the basics",
-        folders: ["options", "database/mirror", "database/cutover"],
+        folders: ["options", "plan", "database/mirror", "database/cutover"],
       },
       transforms: { purpose: "One file per transform", folders: ["options", "formats", "files"] },
-      options: { purpose: "Validation of options, references to secrets", folders: ["formats"] },
+      options: {
+        purpose: "Validation of options, references to secrets",
+        folders: ["formats", "plan"],
+      },
       formats: {
         purpose: "Formats and compression, whatever the transport",
-        folders: ["formats/schemas"],
+        folders: ["formats/schemas", "plan"],
       },
       files: {
         purpose: "Which files a step may use; opening and appending; standard input",
@@ -52,15 +55,16 @@ export const STEPS: Layers = {
       },
       objects: {
         purpose: "Sinks that collect records for whole objects or files",
-        folders: ["options", "formats", "files"],
+        folders: ["options", "formats", "files", "plan"],
       },
+      plan: { purpose: "What a job will do, decided before its first row", folders: [] },
       places: {
         purpose: "The steps for the paths and URLs of `copy`",
         folders: ["options", "formats"],
       },
       "database/sql": {
         purpose: "Records as rows, columns as they are needed",
-        folders: ["options", "database/mirror"],
+        folders: ["options", "files", "plan", "database/mirror"],
       },
       "database/polling": {
         purpose: "Reading a table in the order of a cursor",
@@ -92,6 +96,7 @@ export const STEPS: Layers = {
       },
     },
     shared: [
+      "advice.ts",
       "changed_values.ts",
       "csv.ts",
       "define_step.ts",
@@ -99,6 +104,7 @@ export const STEPS: Layers = {
       "in_slices.ts",
       "job.ts",
       "missing_fields.ts",
+      "names.ts",
       "numbering.ts",
       "read_again.ts",
       "source_run.ts",

@@ -2,13 +2,15 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { copy, jobFolder } from "../../support/jobs.ts";
 
+const ORDERS = "--read dateOrder=dmy or --read dateOrder=mdy";
+
 /** What reports the message, the input, further arguments, and the flags that follow it. */
 const CASES = [
-  ["a warning", "day\n01/02/2026\n", [], "--read dateOrder=VALUE"],
+  ["a warning", "day\n01/02/2026\n", [], ORDERS],
   ["a count", "name\n=1+1\n", [], "--write escapeFormulas=false"],
   ["an error", "a,b;c\n1,2;3\n", [], '--read delimiter=";" or --read delimiter=","'],
-  ["a dead letter", "day\n01/02/2026\n", ["--type", "day=date"], "--read dateOrder=VALUE"],
-  ["a row in another encoding", Uint8Array.of(0x61, 0x0a, 0xe4, 0x0a), [], "--read encoding=VALUE"],
+  ["a dead letter", "day\n01/02/2026\n", ["--type", "day=date"], ORDERS],
+  ["a row in another encoding", Uint8Array.of(0x61, 0x0a, 0xe4, 0x0a), [], "--read encoding=windows-1252"],
 ] as const;
 
 for (const [kind, input, flags, hint] of CASES) {

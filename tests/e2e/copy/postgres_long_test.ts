@@ -3,6 +3,7 @@ import postgres from "postgres";
 import { copy, jobFolder, read, rows } from "../../support/jobs.ts";
 import { createDatabase } from "../../support/shared_servers.ts";
 import { until } from "../../support/until.ts";
+import { testPlans } from "./plans.ts";
 import { startReplacing, type Target, testReplace } from "./whole_writes.ts";
 
 async function openTarget(): Promise<Target & AsyncDisposable> {
@@ -21,6 +22,7 @@ async function openTarget(): Promise<Target & AsyncDisposable> {
 Deno.test("a job replaces the rows of a PostgreSQL table", async (t) => {
   await using target = await openTarget();
   await testReplace(t, target);
+  await testPlans(t, target);
 
   await t.step("the table behind a view keeps its foreign keys", async () => {
     await using folder = await jobFolder({ "behind.csv": "id\n9\n" });

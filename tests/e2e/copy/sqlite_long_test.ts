@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { DatabaseSync } from "node:sqlite";
 import { copy, jobFolder, read } from "../../support/jobs.ts";
-import { testReplace } from "./whole_writes.ts";
+import { testPlans } from "./plans.ts";
+import { type Target, testReplace } from "./whole_writes.ts";
 
 Deno.test("a job replaces the rows of a SQLite table", async (t) => {
   await using folder = await jobFolder();
@@ -14,7 +15,9 @@ Deno.test("a job replaces the rows of a SQLite table", async (t) => {
     return Promise.resolve(select.all().map(String));
   };
   const tables = () => run("select name from sqlite_schema order by 1");
-  await testReplace(t, { location, sink: ["sqlite", `path: "${location}"`], run, tables });
+  const target: Target = { location, sink: ["sqlite", `path: "${location}"`], run, tables };
+  await testReplace(t, target);
+  await testPlans(t, target);
 });
 
 Deno.test("a copy of SQLite keeps blobs, the notation of times, and empty strings", async () => {

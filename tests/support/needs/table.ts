@@ -163,6 +163,11 @@ bin/pip install --quiet --only-binary=:all: grpcio protobuf`,
     debian: ["nghttp2-client"],
     isMet: hasPrograms("h2load"),
   },
+  sqlite3: {
+    description: "sqlite3, the client of SQLite",
+    debian: ["sqlite3"],
+    isMet: hasPrograms("sqlite3"),
+  },
   systemd: {
     description: "systemd-analyze",
     debian: ["systemd"],

@@ -1,28 +1,47 @@
-/** The messages of steps name options. A user of `copy` needs the flags that set them. */
+/** The messages of steps name options and further steps. A user of `copy` needs flags instead. */
 import type { Message, NamedOption } from "../../../base/mod.ts";
 import { findStep } from "../../../engine/catalog/mod.ts";
-import { optionsSchema } from "../../../steps/mod.ts";
+import { optionsSchema, STEP_ADVICE, type StepAdvice } from "../../../steps/mod.ts";
 import { escapeControlCharacters } from "../output/format.ts";
 import type { CopySteps } from "./manifest.ts";
 
-/** Options with a flag of their own. The others are set with `--read` or `--write`. */
+/** Options with a flag of their own, and the name of its value. The others are set with `--read` or `--write`. */
 const OWN_FLAGS = {
-  source: new Map([
-    ["sheet", "--sheet NAME"],
-    ["types", "--type COLUMN=TYPE"],
-    ["nulls", "--null WORD"],
-    ["snakeCase", "--snake-case"],
-    ["table", "--table NAME"],
-    ["tables", "--table PATTERN"],
-    ["exclude", "--exclude PATTERN"],
-    ["query", "--query SQL"],
-    ["sheets", "--sheet '*'"],
-    ["excludeSheets", "--exclude SHEET"],
+  source: new Map<string, readonly [flag: string, value?: string]>([
+    ["sheet", ["--sheet", "NAME"]],
+    ["types", ["--type", "COLUMN=TYPE"]],
+    ["nulls", ["--null", "WORD"]],
+    ["snakeCase", ["--snake-case"]],
+    ["table", ["--table", "NAME"]],
+    ["tables", ["--table", "PATTERN"]],
+    ["exclude", ["--exclude", "PATTERN"]],
+    ["query", ["--query", "SQL"]],
+    ["sheets", ["--sheet", "'*'"]],
+    ["excludeSheets", ["--exclude", "SHEET"]],
   ]),
-  sink: new Map([["key", "--key COLUMNS"], ["table", "--into NAME"]]),
+  sink: new Map<string, readonly [flag: string, value?: string]>([
+    ["key", ["--key", "COLUMNS"]],
+    ["table", ["--into", "NAME"]],
+  ]),
 } as const;
 
 type Role = keyof typeof OWN_FLAGS;
+
+/** What replaces the advice to add a step, for a database and for files as FROM. */
+const COPY_ADVICE: Readonly<Record<StepAdvice, readonly [database: string, files: string]>> = {
+  readDates: [
+    "convert other formats with --query",
+    "--read dateFormat=PATTERN reads other formats",
+  ],
+  replaceNul: [
+    "replace the null character with --query",
+    "remove the null character from the file",
+  ],
+  dropFields: ["choose fewer with --query", "split the input"],
+  renameField: ["rename it with --query", "rename it in the file"],
+  changeField: ["rename it with --query", "rename it in the file"],
+  changeTable: ["name another one with --into", "name another one with --into"],
+};
 
 /** Dead letters can have a message each. Only the first ones of a reason are printed. */
 const KEPT_MESSAGES = 100;
@@ -33,8 +52,17 @@ export class FlagHints {
   readonly #texts = new Map<string, Set<string>>();
   readonly #replacements = new Map<string, string>();
   readonly #shownLines = new Set<string>();
+  readonly #readsDatabase: boolean;
 
-  constructor(private readonly steps: CopySteps) {}
+  constructor(private readonly steps: CopySteps) {
+    this.#readsDatabase = this.#hasOption("source", "query");
+    for (const [name, [database, files]] of Object.entries(COPY_ADVICE)) {
+      this.#replacements.set(
+        STEP_ADVICE[name as StepAdvice],
+        this.#readsDatabase ? database : files,
+      );
+    }
+  }
 
   /** What to do after dead letters are corrected. */
   get replayRemedy(): string {
@@ -50,6 +78,11 @@ export class FlagHints {
       const remedy = `add --append to keep it,${update} or --replace`;
       this.#replacements.set(printed, escapeControlCharacters(`${subject} has data; ${remedy}`));
     }
+    if (code === "advises_step") {
+      const remedy = this.#readsDatabase ? "--query" : "--type COLUMN=TYPE";
+      const replacement = `${subject}; to change that, convert them with ${remedy}`;
+      this.#replacements.set(printed, escapeControlCharacters(replacement));
+    }
     for (const flag of options.flatMap((option) => this.#findFlag(role, option) ?? [])) {
       const texts = this.#texts.get(flag) ?? new Set();
       if (texts.size < KEPT_MESSAGES) this.#texts.set(flag, texts.add(printed));
@@ -57,13 +90,14 @@ export class FlagHints {
   }
 
   /** Each line of flags is added once. */
-  apply(output: string): string {
-    for (const [text, replacement] of this.#replacements) {
-      if (output.includes(text)) return output.replace(text, () => replacement);
-    }
+  apply(given: string): string {
     const flags = [...this.#texts].flatMap(([flag, texts]) =>
-      texts.values().some((text) => output.includes(text)) ? flag : []
+      texts.values().some((text) => given.includes(text)) ? flag : []
     );
+    let output = given;
+    for (const [text, replacement] of this.#replacements) {
+      output = replaceInMessages(output, text, replacement);
+    }
     const line = `  with copy: ${flags.join(" or ")}\n`;
     if (flags.length === 0 || this.#shownLines.has(line)) return output;
     this.#shownLines.add(line);
@@ -71,13 +105,31 @@ export class FlagHints {
   }
 
   /** A sink can name an option of the source. */
-  #findFlag(namedBy: Role, [name, value = "VALUE"]: NamedOption): string | undefined {
-    const role = ([namedBy, "source", "sink"] as const).find((one) => {
-      const kind = findStep(one, this.steps[one].name);
-      return kind !== undefined && name in (optionsSchema(kind).properties ?? {});
-    });
+  #findFlag(namedBy: Role, [name, value]: NamedOption): string | undefined {
+    const role = ([namedBy, "source", "sink"] as const).find((it) => this.#hasOption(it, name));
     if (role === undefined) return undefined;
-    return OWN_FLAGS[role].get(name) ??
-      `${role === "source" ? "--read" : "--write"} ${name}=${value}`;
+    const [flag, placeholder] = OWN_FLAGS[role].get(name) ?? [];
+    if (flag === undefined) {
+      return `${role === "source" ? "--read" : "--write"} ${name}=${value ?? "VALUE"}`;
+    }
+    if (placeholder === undefined) return flag;
+    return value === undefined ? `${flag} ${placeholder}` : withValue(flag, value);
   }
+
+  #hasOption(role: Role, name: string): boolean {
+    const kind = findStep(role, this.steps[role].name);
+    return kind !== undefined && name in (optionsSchema(kind).properties ?? {});
+  }
+}
+
+/** An indented line is the payload of a dead letter, which stays as it is. */
+function replaceInMessages(output: string, text: string, replacement: string): string {
+  if (!output.includes(text)) return output;
+  return output.replaceAll(/^(?! {2}).+$/gm, (line) => line.replaceAll(text, () => replacement));
+}
+
+/** The result can be pasted into a shell. */
+function withValue(flag: string, value: string): string {
+  const word = /^[\w./=,+-]+$/.test(value) ? value : `'${value.replaceAll("'", "'\\''")}'`;
+  return `${flag}${value.startsWith("-") ? "=" : " "}${escapeControlCharacters(word)}`;
 }

@@ -26,6 +26,8 @@ export const FILE_FLAGS: readonly FlagName[] = ["sheet", "type", "null", "snake-
 export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): CopyRequest {
   const all = (name: FlagName) => flagValues.get(name) ?? [];
   refuseSeveral(flagValues, ["append", "key", "replace"]);
+  refuseSeveral(flagValues, ["dry-run", "replay"]);
+  refuseSeveral(flagValues, ["dry-run", "print"]);
   refuseSeveral(flagValues, ["table", "query"]);
   refuseSeveral(flagValues, ["exclude", "query"]);
   for (const name of ["into", "query"] as const) {

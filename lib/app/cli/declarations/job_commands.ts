@@ -30,6 +30,7 @@ ${EXIT_CODES}`,
       "snake-case",
       "read",
       "write",
+      "dry-run",
       "print",
       "rejects",
       "replay",
@@ -43,6 +44,10 @@ ${EXIT_CODES}`,
         "Update a table from several files",
         "copy 'exports/*.csv' postgres://app@db/shop --into orders --key id",
       ],
+      [
+        "Show the tables and columns, and write nothing",
+        "copy orders.csv shop.db --replace --dry-run",
+      ],
       ["Export a query", "copy env:SHOP report.parquet --query 'select * from orders' --replace"],
       ["Copy some tables", "copy mysql://app@old/shop postgres://app@db/shop --table 'order*'"],
       ["Start a pipeline with more steps", "copy orders.csv shop.db --print > load.yaml"],
@@ -53,7 +58,7 @@ ${EXIT_CODES}`,
     name: "once",
     summary: "Run pipelines without a server until their sources end",
     description:
-      `Prints dead letters and the ledger. With --data-dir the next run continues where this one ended. The path "-" of a file source is standard input.
+      `Prints dead letters and the ledger. With --data-dir the next run continues where this one ended, and dead letters go to rejects.jsonl in it. The path "-" of a file source is standard input.
 
 ${EXIT_CODES}`,
     arguments: [],

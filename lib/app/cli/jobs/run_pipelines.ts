@@ -21,6 +21,7 @@ import type { Invocation } from "../command.ts";
 import { CommandError, EXIT, UsageError } from "../errors.ts";
 import { escapeControlCharacters, formatCount } from "../output/format.ts";
 import type { Io } from "../io.ts";
+import { formatPlan, plannedTables } from "./format_plan.ts";
 import { JobReport, type JobWording } from "./job_report.ts";
 import { RejectsFile } from "./rejects_file.ts";
 import { RepeatedReasons } from "./repeated_reasons.ts";
@@ -49,7 +50,8 @@ export async function runPipelines(
   const { clock, timers } = io;
   const files = { tls: config.tls, adminToken: undefined, hasPeers: false };
   const credentials = openNodeCredentials(files, { clock, timers, logger: silentLogger() });
-  const chosenPath = lastValue("rejects");
+  const isDryRun = invocation.flagValues.has("dry-run");
+  const chosenPath = isDryRun ? undefined : lastValue("rejects");
   // The next run does not read the records of dead letters again.
   const rejectsPath = chosenPath ??
     (invocation.dataDir === undefined ? undefined : join(invocation.dataDir, DEFAULT_REJECTS));
@@ -89,7 +91,8 @@ export async function runPipelines(
     };
     const result = await Promise.race([failure.promise, runJob(options)]);
     report.end();
-    printOutcome(result, specs, invocation, io, canContinue);
+    if (isDryRun) printPlan(result, invocation, io);
+    else printOutcome(result, specs, invocation, io, canContinue);
     if (result.kind === "interrupted") return signals.signal.reason as number;
     if (invocation.dataDir !== undefined) {
       await Promise.race([failure.promise, dismissVanished(options, result.vanished)]);
@@ -143,6 +146,7 @@ function inputOf(
     for (const warning of specs.flatMap((spec) => findReplayWarning(spec) ?? [])) warn(warning);
     return { kind: "replay", read: () => rejects.read(ids, warn), remove };
   }
+  if (flagValues.has("dry-run")) return { kind: "dry_run" };
   if (!flagValues.has("from-start")) return { kind: "continue" };
   if (rejects?.oldBytes) {
     report.onNotice(
@@ -185,6 +189,16 @@ function listenForSignals(
   return { signal: abort.signal, [Symbol.dispose]: () => listeners.forEach((remove) => remove()) };
 }
 
+function printPlan({ kind, errors, plans }: JobResult, invocation: Invocation, io: Io): void {
+  for (const error of errors) io.err(`${escapeControlCharacters(error)}\n`);
+  const tables = plannedTables(plans);
+  const last = kind === "finished"
+    ? "dry run: nothing was written"
+    : "dry run: the copy would fail";
+  const format = () => [...formatPlan(tables), last].join("\n");
+  printResult(io, invocation, { outcome: kind, errors, tables }, format);
+}
+
 function printOutcome(
   result: JobResult,
   specs: readonly PipelineSpec[],
@@ -205,7 +219,10 @@ function printOutcome(
       : `the next run with --data-dir ${invocation.dataDir} continues`;
     io.err(`stopped before the end, with ${formatCount(waiting, "record")} waiting; ${next}\n`);
   }
-  const pipelines = Array.from(result.ledgers, ([id, ledger]) => ({ id, ...ledger }));
+  const pipelines = Array.from(result.ledgers, ([id, ledger]) => {
+    const repeatedKeys = result.repeatedKeys.get(id);
+    return { id, ...ledger, ...repeatedKeys ? { repeatedKeys } : {} };
+  });
   const printsRecords = specs.flatMap(sinksOf).some(({ builtin }) =>
     findStep("sink", builtin)?.target?.isStandardOutput
   );

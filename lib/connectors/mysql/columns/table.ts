@@ -1,4 +1,5 @@
 /** What the catalog says about a table. */
+import { STEP_ADVICE } from "../../../steps/advice.ts";
 import { formatValue } from "../../../base/config/mod.ts";
 import { checkLetterCase, DOT_IN_NAME } from "../../../steps/database/sql/column_types.ts";
 import type { NameRules } from "../../../steps/database/sql/rows.ts";
@@ -166,12 +167,12 @@ export const NAME_RULES: NameRules = {
     return `${
       formatValue(table)
     } cannot be a table: ${NAME_RULE}, and is not that of a system table; ` +
-      "change the expression";
+      STEP_ADVICE.changeTable;
   },
   checkNames(names) {
     const invalid = names.find((name) => !isName(name));
     if (invalid !== undefined) {
-      return `${formatValue(invalid)} cannot be a column: ${NAME_RULE}; rename the field`;
+      return `${formatValue(invalid)} cannot be a column: ${NAME_RULE}; ${STEP_ADVICE.renameField}`;
     }
     return checkLetterCase(names, (it) => it.toLowerCase(), "MySQL");
   },

@@ -98,13 +98,14 @@ export function toField(name: string, type: MysqlType, isNullable: boolean, id?:
 }
 
 /** A value that would be rounded is refused. */
-export function valuesOf(column: MysqlType): ColumnValues {
+export function valuesOf(column: MysqlType & { readonly collation?: string | null }): ColumnValues {
   const { family, size, labels } = column;
   const isText = ["string", "set", "bytes", "json"].includes(family);
   return {
     // In `tinyint(1)`, true and false are numbers.
     type: column.type === "tinyint(1)" ? { kind: "boolean" } : fieldTypeOf(column),
     maxChars: family === "string" ? size : undefined,
+    ignoresCase: column.collation?.endsWith("_ci"),
     rounds: false,
     hasEmptyString: isText || labels.includes(""),
     lacksNegativeZero: family === "float" || family === "double",

@@ -1,4 +1,5 @@
 /** From JSON to a column. MySQL rounds, pads and guesses even in strict mode, so such values are refused here. */
+import { STEP_ADVICE } from "../../../steps/advice.ts";
 import { Buffer } from "node:buffer";
 import type { FieldType } from "../../../model/record/mod.ts";
 import {
@@ -43,7 +44,7 @@ export function toText(json: string, column: Target, given?: FieldType): string 
   if (result !== undefined) return result;
   const isOtherFormat = /^(date|timestamp)/.test(family) && splitDateTime(text) === undefined;
   const remedy = isOtherFormat
-    ? "name its format in a `parse` step, or change the column's type"
+    ? `change the column's type; ${STEP_ADVICE.readDates}`
     : "change the column's type";
   throw invalidValue(name, json, `is not a value that ${column.type} holds exactly; ${remedy}`);
 }

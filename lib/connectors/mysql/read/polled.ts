@@ -97,6 +97,7 @@ export class MysqlPolled implements Polled {
         ...{
           ...facts,
           name: `${database}.${name}`,
+          table: [database ?? "", name],
           oid: name,
           files: [file, file],
         },

@@ -13,6 +13,7 @@ import type {
   TextRow,
 } from "../../../steps/database/sql/dialect.ts";
 import { NOTES_TABLE } from "../../../steps/database/sql/dialect.ts";
+import { DOT_IN_NAME } from "../../../steps/database/sql/column_types.ts";
 import { parseDefinition } from "../../../steps/database/sql/migration.ts";
 import type { SqlOptions } from "../../../steps/database/sql/options.ts";
 import type { Row } from "../../../steps/database/sql/rows.ts";
@@ -31,7 +32,7 @@ import {
   READ_ONLY,
 } from "../connection/errors.ts";
 import { tableError, toWriteError, unavailable } from "../connection/errors.ts";
-import { quoteName, quoteTable, quoteText } from "../connection/quote.ts";
+import { partsOf, quoteName, quoteTable, quoteText } from "../connection/quote.ts";
 import { hasRows, MysqlReplacement, type Staging } from "./replacement.ts";
 import { Misfit } from "./row_literals.ts";
 import { MysqlRows } from "../read/row_reader.ts";
@@ -216,6 +217,28 @@ class MysqlSession implements Session<MysqlColumn> {
 
   hasRows(name: string): Promise<boolean> {
     return hasRows(this.client, quoteTable(name));
+  }
+
+  async findValue(table: string, column: string): Promise<string | null | undefined> {
+    const name = quoteName(column);
+    try {
+      const [row] = await this.client.rows(
+        `select left(${name}, 100) from ${quoteTable(table)} where ${name} is not null limit 1`,
+      );
+      return row === undefined ? null : String(row[0]);
+    } catch (error) {
+      if (DENIED.includes(errorNumber(error))) return undefined;
+      throw error;
+    }
+  }
+
+  async findSpellings(table: string): Promise<readonly string[]> {
+    const [name, database] = partsOf(table);
+    const rows = await this.client.rows(`select table_name from information_schema.tables
+      where table_schema = ${database === undefined ? "database()" : quoteText(database)}
+        and lower(table_name) = lower(${quoteText(name)})`);
+    const start = table.slice(0, table.lastIndexOf(".") + 1);
+    return rows.map(([found]) => start + String(found).replaceAll(".", DOT_IN_NAME));
   }
 
   async lock(name: string): Promise<void> {

@@ -36,7 +36,7 @@ const PRIMARY_KEY = `
 const TABLE_FACTS = `
   select concat_ws('.', current_database(), nspname, relname) as name, c.oid::text as oid,
     array[pg_relation_filenode(c.oid)::text, pg_relation_filenode(seqrelid)::text] as files,
-    pg_is_in_recovery() as "isStandby",
+    json_build_array(nspname, relname) as table, pg_is_in_recovery() as "isStandby",
     pg_get_expr(adbin, adrelid) ~ 'random|uuid_generate_v4|uuidv4' as "isRandom",
     relpages > 100 and not exists (
       select from pg_index where indrelid = c.oid and indkey[0] = attnum) as "lacksIndex",

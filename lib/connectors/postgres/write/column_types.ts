@@ -69,6 +69,9 @@ export function valuesOf(column: PostgresColumn): ColumnValues {
   const hasLength = /^(varchar|bpchar)$/.test(baseType) && modifier >= 0 && !isArray;
   return {
     type: item && isArray ? { kind: "list", items: item } : item,
+    // Such as an enum, whose labels can look like numbers.
+    holds: item === undefined && !isArray && !column.isComposite ? "text" : undefined,
+    ignoresCase: baseType === "citext",
     isSpecial: /^(money|timetz|interval|char|name)$/.test(baseType),
     maxChars: hasLength ? modifier - 4 : isArray ? undefined : FIXED_LENGTHS.get(baseType),
     // `char` ignores spaces at the end.

@@ -1,4 +1,5 @@
 /** What to do about the values of MySQL that PostgreSQL cannot hold. */
+import { STEP_ADVICE } from "../../../steps/advice.ts";
 import { quoteName, quoteTable } from "../../../steps/database/sql/column_types.ts";
 import type { RefusedValue } from "../../../steps/database/sql/dialect.ts";
 import type { PostgresColumn } from "./table.ts";
@@ -8,7 +9,7 @@ export function remedyFor(refused: RefusedValue<PostgresColumn>): string | undef
   const name = quoteName(column.name);
   const retype = (type: string, value: string) =>
     run(`alter table ${quoteTable(table)} alter ${name} type ${type} using ${value}`);
-  if (json.includes("\\u0000")) return "replace the null character with a `set` step";
+  if (json.includes("\\u0000")) return STEP_ADVICE.replaceNul;
   if (column.baseType === "time") return retype("interval", `${name}::interval`);
   if (!/^(date|timestamp|timestamptz)$/.test(column.baseType)) return undefined;
   // The rows that have arrived get the notation of the source, so that `verify` finds them equal.

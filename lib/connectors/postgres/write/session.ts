@@ -22,6 +22,7 @@ import type { Query } from "../connection/database.ts";
 import { tableError, toWriteError, unavailable } from "../connection/errors.ts";
 import type { Loads } from "./loads.ts";
 import { AS_REPLICA, hasRows } from "./replaced_tables.ts";
+import { findSpellings, findValue } from "./plan_facts.ts";
 import { countSkipped, type Summary } from "./skipped_rows.ts";
 import {
   type Copy,
@@ -97,6 +98,14 @@ export class PostgresSession implements Session<PostgresColumn> {
 
   hasRows(name: string): Promise<boolean> {
     return hasRows(this.query, quoteTable(name));
+  }
+
+  findValue(table: string, column: string): Promise<string | null | undefined> {
+    return findValue(this.query, table, column);
+  }
+
+  findSpellings(name: string): Promise<readonly string[]> {
+    return findSpellings(this.query, name);
   }
 
   async lock(name: string): Promise<void> {

@@ -1,5 +1,6 @@
 /** The table of a sink: what the catalog says about it. */
 import { formatValue } from "../../../base/config/mod.ts";
+import { STEP_ADVICE } from "../../../steps/advice.ts";
 import { DOT_IN_NAME, quoteTable } from "../../../steps/database/sql/column_types.ts";
 import type { NameRules } from "../../../steps/database/sql/rows.ts";
 import type { Column, Table } from "../../../steps/database/sql/table_shape.ts";
@@ -219,7 +220,7 @@ export const NAME_RULES: NameRules = {
       (!isMirrored || names.length > 1);
     if (!isSystem && !names.some(isTooLong)) return undefined;
     return `${formatValue(table)} cannot be a table: a name has at most ` +
-      `${POSTGRES_LIMITS.nameBytes} bytes and is not that of a system table; change the expression`;
+      `${POSTGRES_LIMITS.nameBytes} bytes and is not that of a system table; ${STEP_ADVICE.changeTable}`;
   },
   checkNames,
 };
@@ -229,5 +230,5 @@ function checkNames(names: readonly string[]): string | undefined {
   const invalid = names.find((name) => INVALID_NAME.test(name) || isTooLong(name));
   if (invalid === undefined) return undefined;
   return `${formatValue(invalid)} cannot be a column: a name has 1 to ` +
-    `${POSTGRES_LIMITS.nameBytes} bytes and is not that of a system column; rename the field`;
+    `${POSTGRES_LIMITS.nameBytes} bytes and is not that of a system column; ${STEP_ADVICE.renameField}`;
 }

@@ -26,6 +26,8 @@ export type Relation = {
 
 /** What can change. The fields are about the first cursor column. */
 export type Facts = Origin & {
+  /** The schema and name of a table. */
+  readonly table?: readonly [string, string] | undefined;
   readonly isStandby: boolean;
   readonly isRandom: boolean | null;
   /** Whether a table of some size has no index that starts with the column. */

@@ -2,9 +2,9 @@ import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { Shape } from "../../../model/record/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import { endsWithInput, type PartitionRead, PermanentError, type StepContext } from "../../step.ts";
-import { type Cursor, decodePosition, type Origin, positionEncoder } from "./cursor.ts";
+import { type Cursor, decodePosition, positionEncoder } from "./cursor.ts";
 import { CursorWatch } from "./cursor_watch.ts";
-import type { Polled, PolledRow, ReadOptions, Relation } from "./polled.ts";
+import type { Facts, Polled, PolledRow, ReadOptions, Relation } from "./polled.ts";
 import { baseNumber } from "../../numbering.ts";
 
 /** Until the size of the rows is known. */
@@ -65,11 +65,12 @@ export class Reader {
     const tickMs = tickOf(polled.relation, end);
     if (tickMs > 0) await sleep(this.context.timers, tickMs, signal);
     await polled.waitForTransactions();
-    await this.#readTo(end, { name: facts.name, oid: facts.oid, files: facts.files });
+    await this.#readTo(end, facts);
   }
 
-  async #readTo(end: Cursor, origin: Origin): Promise<void> {
-    const encode = positionEncoder(this.polled.relation.columns, origin);
+  async #readTo(end: Cursor, { name, oid, files, table }: Facts): Promise<void> {
+    const encode = positionEncoder(this.polled.relation.columns, { name, oid, files });
+    const metadata = table && new Map([["schema", table[0]], ["table", table[1]]]);
     for (let isAtEnd = false; !isAtEnd;) {
       const limit = this.#batchRows;
       // One row more shows whether the next batch starts with the same cursor, which it would skip.
@@ -85,6 +86,7 @@ export class Reader {
         sequence: ++this.#sequence,
         position: this.#advance(encode(JSON.parse(cursor))),
         payload: ENCODER.encode(json),
+        ...metadata && { metadata },
       })));
       this.#last = JSON.parse(last.cursor);
       const largest = Math.max(...batch.map(({ json }) => json.length));

@@ -1,6 +1,8 @@
 /** The value that a row has for each column. No database changes one without a warning. */
+import type { Message } from "../../../base/mod.ts";
 import { type Field, isJson, type JsonObject } from "../../../model/record/mod.ts";
 import { type Fit, fitOf, isCode, textOf, widen } from "../../../model/values/mod.ts";
+import { STEP_ADVICE } from "../../advice.ts";
 import { ChangedValues, lossOf, shortValue } from "../../changed_values.ts";
 import type { Cell, Cells, ColumnValues, Dialect, RowCells } from "./dialect.ts";
 import { invalidValue, isSame, type Row } from "./rows.ts";
@@ -64,6 +66,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
       this.#checkJson(place, values),
       this.#checkBytes(place, values),
       this.#checkZero(place, values),
+      this.#checkDigits(place, values),
       this.#checkFit(place, values),
     ].filter((it) => it !== undefined);
     const checkLoss = row.op === "upsert" ? this.#checkLoss(place, values) : undefined;
@@ -119,12 +122,12 @@ export class CheckedCells<C extends Column> implements Cells<C> {
         return `name the format, as in \`parse: { ${place.name}: { ${format} } }\``;
       };
       if (mark === "." && dateOrder === "month first") {
-        throw invalidValue(place.name, json, `would be read month first; ${remedy("%d.%m.%Y")}`);
+        throw invalidValue(place.name, json, `would be read month first; ${STEP_ADVICE.readDates}`);
       }
       const isAmbiguous = Number(first) <= 12 && Number(second) <= 12 &&
         Number(first) !== Number(second);
       if (mark === "." || !isAmbiguous) return;
-      this.#note(place, json, `read ${dateOrder}`, remedy(`%d${mark}%m${mark}%Y`));
+      this.#note(place, json, `read ${dateOrder}`, remedy(`%d${mark}%m${mark}%Y`), "advises_step");
     };
   }
 
@@ -135,7 +138,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     const remedy = `to store their content, add \`parse: { ${place.name}: json }\``;
     return (json) => {
       if (!/^"\s*[[{]/.test(json) || !isJson(textOf(json) ?? "")) return;
-      this.#note(place, json, "stored as JSON strings", remedy);
+      this.#note(place, json, "stored as JSON strings", remedy, "advises_step");
     };
   }
 
@@ -154,7 +157,8 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     const expression = `"\\\\x" + base64.decode(record.json.${place.name}).hex()`;
     const remedy = `if they are base64, add \`set: { ${place.name}: '${expression}' }\``;
     return (json) => {
-      if (isLikeBase64(json)) this.#note(place, json, "stored as the bytes of their text", remedy);
+      if (!isLikeBase64(json)) return;
+      this.#note(place, json, "stored as the bytes of their text", remedy, "advises_step");
     };
   }
 
@@ -168,6 +172,17 @@ export class CheckedCells<C extends Column> implements Cells<C> {
         "stored without the sign of zero",
         "to keep it, make the column `text`",
       );
+    };
+  }
+
+  #checkDigits(place: Place<C>, { storesAsText }: ColumnValues): Check | undefined {
+    const kind = place.field?.type.kind ?? "decimal";
+    if (storesAsText === undefined || (kind !== "decimal" && kind !== "integer")) return undefined;
+    const remedy =
+      "they keep their digits, but compare and sort after all numbers; to round them, " +
+      "make the column `real`";
+    return (json) => {
+      if (storesAsText(json)) this.#note(place, json, "stored as text", remedy);
     };
   }
 
@@ -189,9 +204,18 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     };
   }
 
-  #note({ row, column }: Place<C>, json: string, change: string, remedy: string): void {
+  #note(
+    { row, column }: Place<C>,
+    json: string,
+    change: string,
+    remedy: string,
+    code?: Message["code"],
+  ): void {
     const place = `${change} in column "${column.name}" of table ${row.table}`;
-    this.changed.note(place, () => `${place}, such as ${shortValue(json)}; ${remedy}`);
+    this.changed.note(place, () => {
+      const subject = `${place}, such as ${shortValue(json)}`;
+      return { text: `${subject}; ${remedy}`, code, subject };
+    });
   }
 }
 

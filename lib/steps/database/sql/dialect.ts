@@ -2,6 +2,7 @@
 import { messageOf } from "../../../base/mod.ts";
 import type { Field, FieldType } from "../../../model/record/mod.ts";
 import type { RowReader } from "../mirror/ports.ts";
+import type { ExistingColumn } from "../../plan/facts.ts";
 import { PermanentError, type StepUnavailableError } from "../../step.ts";
 import type { WriteError } from "../../write_records.ts";
 import type { BulkLines } from "./bulk_lines.ts";
@@ -33,6 +34,12 @@ export type Alteration =
 export type ColumnValues = {
   /** Of those that it stores unchanged. Undefined if it has no counterpart. */
   readonly type: FieldType | undefined;
+  /** What its values mean, where `type` does not say it. */
+  readonly holds?: ExistingColumn["holds"] | undefined;
+  /** Whether strings that differ only in their letter case are equal. */
+  readonly ignoresCase?: boolean | undefined;
+  /** Returns true for a number that the column stores as text. */
+  readonly storesAsText?: ((json: string) => boolean) | undefined;
   /** It only has the digits of `type`, and would mean something else as a wider one. */
   readonly isSpecial?: boolean;
   /** Of a string. Spaces beyond it are cut, and in a special type all characters. */
@@ -130,6 +137,8 @@ export interface Connection<C extends Column> {
   takesLines?(table: TableShape<C>, bulk: BulkLines): boolean;
   /** Commits unless `body` throws. It can call `body` again after a rollback. */
   transaction<T>(signal: AbortSignal, body: (session: Session<C>) => Promise<T>): Promise<T>;
+  /** As `transaction`, for a body that only reads. A database needs it if `transaction` itself changes something. */
+  inspect?<T>(signal: AbortSignal, body: (session: Session<C>) => Promise<T>): Promise<T>;
   /** Runs a call of the sink; one at a time if the database has one writer. */
   inTurn<T>(call: () => Promise<T>): Promise<T>;
   reader(signal: AbortSignal): RowReader;
@@ -174,6 +183,10 @@ export interface Session<C extends Column> {
   attempt<T>(body: (session: Session<C>) => Promise<T>): Promise<T>;
   /** Of a table that exists. */
   hasRows(name: string): Promise<boolean>;
+  /** Returns any value of the column as text: null if it has only nulls, undefined if the role cannot know. */
+  findValue(table: string, column: string): Promise<string | null | undefined>;
+  /** Returns the tables whose names differ from this one only in their letter case, if that makes them others. */
+  findSpellings?(name: string): Promise<readonly string[]>;
   /** Keeps other sinks from altering the table until the transaction ends. */
   lock(name: string): Promise<void>;
   /** As `Column.type` would be for columns that hold the fields. */

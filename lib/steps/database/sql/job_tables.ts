@@ -1,30 +1,44 @@
 /** What a job does to the tables of a sink, before their first row and after their last. */
 import { Semaphore } from "../../../base/concurrency.ts";
-import { closestMatch, didYouMean } from "../../../base/config/mod.ts";
+import { messageOf } from "../../../base/mod.ts";
 import type { Shape } from "../../../model/record/mod.ts";
-import { isWhole, targetHasData, targetsOfTables } from "../../options/job_target.ts";
+import { shortValue } from "../../changed_values.ts";
+import { inAnyCase } from "../../names.ts";
+import { isWhole, targetHasData } from "../../options/job_target.ts";
+import { shapeOfPlan } from "../../plan/plan.ts";
+import { planLoad } from "../../plan/plan_load.ts";
 import {
-  type InputTable,
+  type ColumnPlan,
+  type Input,
   type JobOutput,
+  type LoadPlan,
   PermanentError,
   type SinkContext,
   type StepStatus,
   StepUnavailableError,
+  type TablePlan,
 } from "../../step.ts";
 import type { Connection, Dialect, Replacement, Session } from "./dialect.ts";
 import type { SqlOptions } from "./options.ts";
-import { inAnyCase, valueRuleOf } from "./rows.ts";
-import { type Column, TableShape } from "./table_shape.ts";
+import { keyFormOf, RepeatedKeys } from "./repeated_keys.ts";
+import type { Row } from "./rows.ts";
+import type { Column, TableShape } from "./table_shape.ts";
+import { TargetReader } from "./target_facts.ts";
 import { narrowed } from "./widening.ts";
 
 /** It outlives the instances of its step. */
 export class JobTables<C extends Column> implements JobOutput {
   /** Set with `replace`. All rows are written through it. */
   readonly replacement: Replacement<C> | undefined;
+  /** The tables that the plan has found under another name than the options give, by that name. */
+  readonly otherNames: Map<string, string> = new Map();
+  repeatedKeys: NonNullable<JobOutput["repeatedKeys"]> = { count: 0 };
+  readonly #keys: RepeatedKeys | undefined;
   /** Normalized names of the tables that were checked or emptied. */
   readonly #claimed = new Set<string>();
   /** The tables to create also without rows. */
   readonly #declared = new Map<string, Shape>();
+  readonly #replayed = new Set<string>();
   readonly #written = new Set<string>();
   readonly #turn = new Semaphore(1);
 
@@ -34,27 +48,74 @@ export class JobTables<C extends Column> implements JobOutput {
     private readonly connection: Connection<C>,
     private readonly options: SqlOptions,
     private readonly status: StepStatus,
+    keys: RepeatedKeys | undefined,
   ) {
+    this.#keys = keys;
     this.replacement = options.replace ? connection.replace() : undefined;
   }
 
-  async expect(tables: readonly InputTable[], signal: AbortSignal): Promise<void> {
-    const { options: { table: template, create }, dialect: { names, normalize } } = this;
-    const targets = targetsOfTables(template, tables, valueRuleOf(template, names), normalize);
-    for (const [name, table] of targets) {
-      const error = (template.fixed === undefined ? names.checkTable(name, true) : undefined) ??
-        names.checkNames(table?.shape.fields.map((field) => field.name) ?? []);
-      if (error !== undefined) throw new PermanentError(error);
+  plan(input: Input, signal: AbortSignal): Promise<LoadPlan> {
+    const { dialect, options, connection } = this;
+    const read = async (session: Session<C>): Promise<LoadPlan> => {
+      const reader = new TargetReader(dialect, options, session);
+      const rules = await reader.readRules();
+      return planLoad(input, await reader.readTargets(input.tables, rules), rules);
+    };
+    return this.#turn.run(() => {
+      // Another source of the pipeline has started to replace, and holds the locks.
+      const isHeld = this.replacement && this.#claimed.size > 0 && !dialect.commitsAlterations;
+      const result = isHeld
+        ? this.#run(signal, read)
+        : connection.inspect?.(signal, read) ?? connection.transaction(signal, read);
+      return result.catch((error: unknown) => {
+        throw dialect.toTableError(error);
+      });
+    });
+  }
+
+  async expect(tables: readonly TablePlan[], signal: AbortSignal): Promise<void> {
+    for (const { requestedName, name } of tables) {
+      if (name !== requestedName) this.otherNames.set(requestedName, name);
     }
-    for (const table of tables) checkKey(this.options.key, table);
-    await this.#claim([...targets.keys()], signal);
-    for (const [name, table] of targets) {
-      if (table === undefined) continue;
-      if (needsColumnCheck(table)) {
-        await this.#run(signal, (session) => this.#checkColumns(session, name, table));
+    const { fixed } = this.options.table;
+    const names = tables.map(({ name }) => name);
+    await this.#claim(fixed === undefined ? names : [this.otherNames.get(fixed) ?? fixed], signal);
+    for (const table of tables) {
+      for (const column of table.columns) await this.#retype(table.name, column, signal);
+      const shape = shapeOfPlan(table);
+      if (this.options.create && shape !== undefined) this.#declared.set(table.name, shape);
+    }
+  }
+
+  /** Finds the tables that the plan of an earlier run has chosen, for its dead letters. */
+  async planReplay(
+    metadata: readonly ReadonlyMap<string, string>[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    const fresh = new Map(metadata.map((it) => [`${it.get("schema")}.${it.get("table")}`, it]));
+    for (const [id, it] of fresh) {
+      if (this.#replayed.has(id)) continue;
+      const input = { tables: [{ metadata: it, shape: { fields: [], key: [] } }] };
+      for (const { requestedName, name } of (await this.plan(input, signal)).tables) {
+        if (name !== requestedName) this.otherNames.set(requestedName, name);
       }
-      if (create) this.#declared.set(name, table.shape);
+      this.#replayed.add(id);
     }
+  }
+
+  /** Call with rows that are committed, all of one table. */
+  async countKeys(rows: readonly Row[], table: TableShape<C> | undefined): Promise<void> {
+    const [first] = rows;
+    if (this.#keys === undefined || first === undefined || table === undefined) return;
+    const columns = table.keyColumns();
+    const forms = columns.map((column) => keyFormOf(this.dialect.valuesOf(column)));
+    const keyOf = (row: Row): string => {
+      if (columns.length === 1) return (forms[0] ?? String)(row.key ?? "");
+      const fields = table.fieldsOf(row);
+      const values = columns.map((column) => row.object.get(fields.get(column) ?? "") ?? "");
+      return forms.map((form, i) => form(values[i] ?? "")).join();
+    };
+    await this.#keys.add(first.table, rows.map(keyOf));
   }
 
   /** Call before each write. */
@@ -95,6 +156,8 @@ export class JobTables<C extends Column> implements JobOutput {
 
   async prepare(): Promise<void> {
     const { signal } = new AbortController();
+    const [count = 0, example] = [await this.#keys?.count(), this.#keys?.example];
+    this.repeatedKeys = { count, example: example && shortValue(example) };
     for (const [name, shape] of this.#declared) {
       if (this.#written.has(name)) continue;
       await this.#run(signal, (session) => this.#create(session, name, shape));
@@ -112,6 +175,7 @@ export class JobTables<C extends Column> implements JobOutput {
   }
 
   async close(): Promise<void> {
+    this.#keys?.close();
     await this.replacement?.close();
     await this.connection.close();
   }
@@ -153,41 +217,30 @@ export class JobTables<C extends Column> implements JobOutput {
     });
   }
 
-  async #run(signal: AbortSignal, body: (session: Session<C>) => Promise<void>): Promise<void> {
-    await (this.replacement ?? this.connection).transaction(signal, body).catch(
+  #run<T>(signal: AbortSignal, body: (session: Session<C>) => Promise<T>): Promise<T> {
+    return (this.replacement ?? this.connection).transaction(signal, body).catch(
       (error: unknown) => {
         throw this.dialect.toTableError(error);
       },
     );
   }
 
-  /** The database would guess what the source has left open, or shift times, without a word. */
-  async #checkColumns(session: Session<C>, name: string, input: InputTable): Promise<void> {
-    const { dialect, options, status } = this;
-    const found = await session.readTable(name, undefined, false);
-    const table = new TableShape(dialect, { ...options, table: name }, found);
-    for (const field of input.shape.fields) {
-      const column = table.find(field.name);
-      if (column === undefined) continue;
-      const { type, hasEmptyString } = dialect.valuesOf(column);
-      const place = `column "${column.name}" of table ${name}`;
-      const doubt = input.ambiguities?.get(field.name);
-      if (doubt !== undefined && !hasEmptyString) {
-        const text = `${place} is not text, and in the input ${doubt.text}`;
-        throw new PermanentError({ ...doubt, text });
-      }
-      if (type?.kind !== "timestamp" || field.type.kind !== "timestamp") continue;
-      const [own] = await session.typesOf([{
-        ...field,
-        type: { ...field.type, hasZone: type.hasZone },
-      }]);
-      const [other] = await session.typesOf([field]);
-      if (own === other || field.native !== undefined) continue;
-      const change = type.hasZone
-        ? "has a time zone, so times without one are taken for UTC"
-        : "has no time zone, so times with one are converted to UTC";
-      status.report({ kind: "warning", key: `zone of ${place}`, text: `${place} ${change}` });
-    }
+  async #retype(name: string, { target, type }: ColumnPlan, signal: AbortSignal): Promise<void> {
+    if (target.kind !== "retyped") return;
+    const place = `column "${target.name}" of table ${name}`;
+    await this.#run(signal, async (session) => {
+      const [wanted = ""] = await session.typesOf([narrowed({ name, type, isNullable: true })]);
+      if (wanted === target.typeName) return;
+      await session.lock(name);
+      const table = await session.readTable(name, undefined, false);
+      await session.alter(name, table, { kind: "retype", name: target.name, type: wanted }, false);
+    }).catch((error: unknown) => {
+      if (!(error instanceof PermanentError)) throw error;
+      const text = `${place} cannot get the type of its new values: ` +
+        `${messageOf(error.cause ?? error)}; alter it`;
+      if (target.reason === "misfit") throw new PermanentError(text);
+      this.status.report({ kind: "warning", key: `type of ${place}`, text });
+    });
   }
 
   async #create(session: Session<C>, name: string, shape: Shape): Promise<void> {
@@ -219,25 +272,11 @@ export function openJob<C extends Column>(
   // A source of changes opens the sink too, only to read.
   const isInJob = isWhole(options, context) || mode.job !== undefined;
   if (!isInJob || context.stage === undefined) return undefined;
-  const tables = new JobTables(dialect, connect(), options, context.status);
+  const countsKeys = mode.kind === "whole_job" && options.key.length > 0 && !options.deletes;
+  const keys = countsKeys ? new RepeatedKeys(context.spoolDir) : undefined;
+  const tables = new JobTables(dialect, connect(), options, context.status, keys);
   mode.job?.addOutput?.(pipelineId, stageId, tables);
   return tables;
-}
-
-function needsColumnCheck({ ambiguities, shape }: InputTable): boolean {
-  const hasTimes = shape.fields.some(({ type, native }) => type.kind === "timestamp" && !native);
-  return hasTimes || (ambiguities?.size ?? 0) > 0;
-}
-
-/** Otherwise every row would be a dead letter. */
-function checkKey(key: readonly string[], { shape, metadata, isTransformed }: InputTable): void {
-  const names = shape.fields.map(({ name }) => name);
-  const missing = key.find((name) => !names.includes(inAnyCase(names, name)));
-  if (missing === undefined || isTransformed || names.length === 0) return;
-  throw new PermanentError(
-    `${metadata.get("table") ?? "the input"} has no column ${JSON.stringify(missing)} for the key` +
-      didYouMean(closestMatch(missing, names)),
-  );
 }
 
 export function lacksParent(table: string, constraint: string, value: string): PermanentError {

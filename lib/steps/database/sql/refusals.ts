@@ -1,4 +1,5 @@
 /** A database names the column of a refused value, or the value, or neither. Our message names both. */
+import { STEP_ADVICE } from "../../advice.ts";
 import { Buffer } from "node:buffer";
 import { textOf } from "../../../model/values/mod.ts";
 import { shortValue } from "../../changed_values.ts";
@@ -81,7 +82,7 @@ export function explainRefusal<C extends Column>(
     return new WriteError(error.message, mode.job === undefined ? "target" : "unknown");
   }
   if (hasField) return error;
-  const remedy = cell.values.dateOrder === undefined ? "" : "; a `parse` step reads other formats";
+  const remedy = cell.values.dateOrder === undefined ? "" : `; ${STEP_ADVICE.readDates}`;
   return new WriteError(`${problem}${remedy}`, "record");
 }
 

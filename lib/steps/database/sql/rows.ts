@@ -11,6 +11,7 @@ import {
   type StepRecord,
 } from "../../../model/record/mod.ts";
 import { shortValue } from "../../changed_values.ts";
+import { inAnyCase } from "../../names.ts";
 import { isTombstone } from "../../tombstone.ts";
 import { isPartOfSourceName } from "../../options/job_target.ts";
 import type { OpenTargets } from "../../options/open_targets.ts";
@@ -194,12 +195,6 @@ function keyOf(object: JsonObject, key: readonly string[]): string | undefined {
     text = text === undefined ? value : `${text},${value}`;
   }
   return text;
-}
-
-/** The one of `names` that differs from `name` at most in its letter case; otherwise `name`. */
-export function inAnyCase(names: readonly string[], name: string): string {
-  const [found, other] = names.filter((it) => it.toLowerCase() === name.toLowerCase());
-  return found === undefined || other !== undefined ? name : found;
 }
 
 /** Consecutive rows that have the same columns. */

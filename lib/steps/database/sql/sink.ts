@@ -8,13 +8,16 @@ import { renderForMetadata } from "../../options/job_target.ts";
 import { OpenTargets } from "../../options/open_targets.ts";
 import {
   DONE,
-  type InputTable,
+  type Input,
+  type LoadPlan,
   PermanentError,
   type SinkContext,
   type Step,
   type StepResult,
   StepUnavailableError,
+  type TablePlan,
 } from "../../step.ts";
+import { NO_PLAN } from "../../plan/plan.ts";
 import { WriteError, writeRecords } from "../../write_records.ts";
 import { type BulkLines, findBulkLines } from "./bulk_lines.ts";
 import { CheckedCells } from "./cells.ts";
@@ -84,9 +87,13 @@ export class SqlSink<C extends Column> implements Step {
   }
 
   call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
-    const { dialect, options, context } = this;
+    const { dialect, context } = this;
     const connection = this.#connection;
     return connection.inTurn(async () => {
+      if (context.mode.job?.isReplay && !this.options.deletes) {
+        await this.#job?.planReplay(Array.from(records, (it) => it.metadata), signal);
+      }
+      const options = this.#plannedOptions;
       if (options.exactlyOnce && this.#progress === undefined) {
         throw new PermanentError("exactlyOnce is for the sink of a pipeline");
       }
@@ -97,15 +104,26 @@ export class SqlSink<C extends Column> implements Step {
       await this.#job?.admit(tablesOf(found), signal);
       if (options.deletes) await this.#source.skipReread(found, signal);
       this.#maxRows *= GROWTH;
+      let results: readonly (StepResult | undefined)[] = [];
       try {
-        return await this.#writeAll(found, signal);
+        const all = await this.#writeAll(found, signal);
+        results = all;
+        return all;
+      } catch (error) {
+        if (error instanceof StepUnavailableError) results = error.results;
+        throw error;
       } finally {
+        await this.#countKeys(found, results);
         if (!options.deletes) countIgnoredDeletes(found, context.status);
       }
     });
   }
 
-  async expect(tables: readonly InputTable[], signal: AbortSignal): Promise<void> {
+  async plan(input: Input, signal: AbortSignal): Promise<LoadPlan> {
+    return await this.#job?.plan(input, signal) ?? NO_PLAN;
+  }
+
+  async expect(tables: readonly TablePlan[], signal: AbortSignal): Promise<void> {
     await this.#job?.expect(tables, signal);
   }
 
@@ -139,9 +157,24 @@ export class SqlSink<C extends Column> implements Step {
     return this.#connection.close();
   }
 
+  get #plannedOptions(): SqlOptions {
+    const { options } = this;
+    const names = this.#job?.otherNames;
+    return names?.size ? { ...options, table: options.table.withOtherNames(names) } : options;
+  }
+
+  async #countKeys({ rows }: Rows, results: readonly (StepResult | undefined)[]): Promise<void> {
+    if (this.#job === undefined || this.options.key.length === 0) return;
+    const written = rows.filter((row, i): row is Row => row !== undefined && results[i] === DONE);
+    for (const [name, own] of Map.groupBy(written, ({ table }) => table)) {
+      await this.#job.countKeys(own, this.#tables.known.get(name).value?.shape);
+    }
+  }
+
   /** Makes no rows. False if nothing is written: the rows then show whose fault an error is. */
   async #writeLines(records: RecordList, signal: AbortSignal): Promise<boolean> {
-    const { dialect, options, context } = this;
+    const { dialect, context } = this;
+    const options = this.#plannedOptions;
     const connection = this.#connection;
     if (connection.takesLines === undefined || records.length > this.#maxRows) return false;
     const bulk = findBulkLines(records, options, dialect.names, context, this.#matchers);

@@ -1,6 +1,8 @@
+import { STEP_ADVICE } from "../../advice.ts";
+import { inAnyCase } from "../../names.ts";
 import { TargetError, WriteError } from "../../write_records.ts";
 import { typeOfValue, type ValueType } from "./column_types.ts";
-import { inAnyCase, isSame, type Row } from "./rows.ts";
+import { isSame, type Row } from "./rows.ts";
 
 export type TableOptions = {
   readonly table: string;
@@ -142,7 +144,7 @@ export class TableShape<C extends Column> {
       if (this.#seenNames.has(this.dialect.normalize(name))) {
         throw new TargetError(
           `column "${name}" of table ${table} was renamed or dropped; restore it, add it again, or ` +
-            "change the field with `rename` or `remove`",
+            STEP_ADVICE.changeField,
           "some",
         );
       }
@@ -151,7 +153,7 @@ export class TableShape<C extends Column> {
     if (count <= this.dialect.maxColumns) return missing;
     throw new WriteError(
       `table ${table} would have ${count} columns; the limit is ${this.dialect.maxColumns}; ` +
-        "nest fields in an object, or drop them with `remove`",
+        STEP_ADVICE.dropFields,
       "record",
     );
   }

@@ -1,6 +1,7 @@
 /** The tables of a sink: what it knows of them, and how they get the columns that rows need. */
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { Field, Shape } from "../../../model/record/mod.ts";
+import { inAnyCase } from "../../names.ts";
 import { isPartOfSourceName } from "../../options/job_target.ts";
 import { OpenTargets } from "../../options/open_targets.ts";
 import { PermanentError, type StepContext, type StepStatus } from "../../step.ts";
@@ -18,7 +19,7 @@ import {
   unsettled,
 } from "./migration.ts";
 import type { SqlOptions } from "./options.ts";
-import { inAnyCase, type Row } from "./rows.ts";
+import type { Row } from "./rows.ts";
 import { type Column, TableShape } from "./table_shape.ts";
 import { narrowed, type Widening } from "./widening.ts";
 

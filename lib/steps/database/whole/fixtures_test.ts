@@ -2,7 +2,7 @@ import { systemClock } from "../../../base/system.ts";
 import { openSource } from "../../../engine/catalog/mod.ts";
 import { SourceRun, testContext } from "../../fixtures_test.ts";
 import { StageNotices } from "../../stage_notices.ts";
-import type { InputTable, SourceKind, SourceRecord } from "../../step.ts";
+import type { Input, InputTable, SourceKind, SourceRecord } from "../../step.ts";
 
 export type WholeResult = {
   readonly payloads: readonly string[];
@@ -27,12 +27,14 @@ export async function readInJob(
 ): Promise<WholeResult> {
   const declared: InputTable[] = [];
   const status = new StageNotices(systemClock);
-  const declareTables = (_pipeline: string, _stage: string, tables: readonly InputTable[]) =>
-    Promise.resolve(void declared.push(...tables));
+  const declare = (_pipeline: string, _stage: string, { tables }: Input) => {
+    declared.push(...tables);
+    return Promise.resolve([]);
+  };
   const context = testContext({
     ...rest,
     status,
-    mode: { kind: "whole_job", job: { declareTables } },
+    mode: { kind: "whole_job", job: { declare } },
   });
   let waited: Promise<unknown> | undefined;
   const onPush = async (): Promise<void> => void await (waited ??= meanwhile?.());

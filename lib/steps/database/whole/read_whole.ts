@@ -37,7 +37,8 @@ export async function readWhole(
     throw signal.aborted ? error : database.toError(error);
   });
   const declared = tables.map((it) => ({ metadata: metadataOf(it), shape: it.format.shape }));
-  await context.mode.job?.declareTables?.(context.pipelineId, context.stageId, declared);
+  await context.mode.job?.declare?.(context.pipelineId, context.stageId, { tables: declared });
+  await context.mode.job?.waitForStart?.();
   let sequence = baseNumber("records", context.clock.wall());
   for (const table of tables) {
     const start = sequence;

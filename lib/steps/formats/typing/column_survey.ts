@@ -1,23 +1,18 @@
 /** Finds the type of a column: each value rules out the readings that it does not fit. */
 import type { Message } from "../../../base/mod.ts";
 import { type FieldType, valuePattern } from "../../../model/record/mod.ts";
+import type { Family } from "../../plan/facts.ts";
 import { quote } from "../file_text.ts";
+import { FormatReading } from "./format_reading.ts";
 import { NumberReading } from "./number_reading.ts";
 import { BooleanReading, NO_MATCH, type Reading, withWords } from "./reading.ts";
 import { StrayValues } from "./stray_values.ts";
+import { ambiguous, CODE, SET_MARK, SET_ORDER, TextClues } from "./text_clues.ts";
 import { TimeReading } from "./time_reading.ts";
 import type { Cell, KnownCell, TypingOptions } from "./typing.ts";
 
-export const SET_MARK: Message = {
-  text: 'set decimalMark to "." or ","',
-  options: [["decimalMark"]],
-};
-export const SET_ORDER: Message = { text: "set dateOrder to dmy or mdy", options: [["dateOrder"]] };
-
 export const STRING: FieldType = { kind: "string" };
 
-/** A number that needs its leading zero or plus. */
-const CODE = /^(\+|0)\d+$/;
 /** After so many values without a reading, a column is text. */
 const MAX_UNREAD = 100;
 
@@ -27,13 +22,29 @@ export type Verdict = {
   readonly reading?: Reading;
   /** Why the column is a string, and the option that changes this. */
   readonly doubt?: Message | undefined;
-  /** Its values can be read in two ways. */
-  readonly isAmbiguous?: boolean;
+  /** Set if `doubt` says that its values can be read in two ways, as values of this family. */
+  readonly ambiguousAs?: Family;
+  /** Undefined if the first pass has not read the values. */
+  readonly clues?: TextClues;
+  /** True if the first pass has found only nulls. */
+  readonly isEmpty?: boolean;
   /** Whether the point of `1.234` can separate thousands in this table. */
   readonly doubtsPoint?: boolean;
 };
 
+/** What the other columns and the files of a table say about its numbers. */
+export type TableMarks = {
+  readonly doubtsPoint: boolean;
+  /** Whether the comma of `3,7` can be something else than a decimal mark. */
+  readonly doubtsComma: boolean;
+  /** Whether its files have different delimiters. */
+  readonly hasDialects: boolean;
+};
+
 export class ColumnSurvey {
+  readonly #clues: TextClues;
+  /** That of `dateFormat`, while all values fit it. It comes before all other readings. */
+  #format: Reading | undefined;
   /** Undefined before the first value. */
   #readings: readonly Reading[] | undefined;
   readonly #strays = new StrayValues();
@@ -42,10 +53,19 @@ export class ColumnSurvey {
   #unreadCount = 0;
   /** A value that the remaining readings disagree on. */
   #ambiguous: string | undefined;
+  #isEmpty = true;
   #hasNested = false;
   #hasStrings = false;
 
-  constructor(private readonly options: TypingOptions) {}
+  constructor(private readonly options: TypingOptions) {
+    this.#clues = new TextClues(options);
+    if (options.dateFormat !== undefined) this.#format = new FormatReading(options.dateFormat);
+  }
+
+  /** The following values are from a file of this dialect. */
+  enter(dialect: string): void {
+    this.#clues.enter(dialect);
+  }
 
   /** The decimal mark, if the values allow only one. */
   get decimalMark(): string | undefined {
@@ -55,14 +75,20 @@ export class ColumnSurvey {
 
   add(cell: Cell): void {
     if (cell === null) return;
+    this.#isEmpty = false;
     const isOpen = typeof cell === "string";
     if (!isOpen && cell.kind === "json") this.#hasNested = true;
-    if (this.#readings?.length === 0) return;
+    if (this.#readings?.length === 0 && !this.#needsAllValues) return;
     const given = isOpen ? cell : cell.text;
     if (isNullWord(cell, this.options.nulls)) return;
     const text = isOpen || cell.kind === "text" ? given.trim() : given;
     if (text === "" && (isOpen || cell.kind === "text")) return;
     if (this.#strays.addWord(text)) return;
+    if (!this.#format?.add(text)) this.#format = undefined;
+    if (text !== "" && (isOpen || cell.kind === "text" || cell.kind === "string")) {
+      this.#clues.add(text);
+    }
+    if (this.#readings?.length === 0) return;
     const before = this.#readings ?? this.#firstReadings(cell);
     const possible = before.filter((it) => (isOpen || allows(cell, it)) && it.toJson(text));
     if (possible.length === 0) {
@@ -82,6 +108,7 @@ export class ColumnSurvey {
 
   /** Matches CSV values that `add` would learn nothing from, apart from empty ones; undefined for any text. */
   get pattern(): string | undefined {
+    if (this.#needsAllValues) return NO_MATCH;
     if (this.#readings?.length === 0) return undefined;
     const [first = NO_MATCH, second = first] = this.#readings?.map((it) => it.pattern) ?? [];
     const both = this.#ambiguous === undefined
@@ -96,6 +123,7 @@ export class ColumnSurvey {
   /** For the same purpose, in JSON: the values of a field. Undefined for any value. */
   get jsonPattern(): string | undefined {
     if (this.#hasNested) return undefined;
+    if (this.#needsAllValues) return NO_MATCH;
     if (this.#readings?.length === 0) return valuePattern(0);
     const [{ family, pattern } = { family: undefined, pattern: NO_MATCH }] = this.#readings ?? [];
     const values = family === "boolean"
@@ -106,9 +134,26 @@ export class ColumnSurvey {
     return withWords(`${values}|null`, this.#strays.all.map((it) => JSON.stringify(it)));
   }
 
-  /** `hasDialects`: its files need not share their decimal mark. */
-  judge(doubtsPoint: boolean, hasDialects = false): Verdict {
+  judge(marks: TableMarks): Verdict {
+    const { doubtsPoint } = marks;
+    return { ...this.#findType(marks), clues: this.#clues, doubtsPoint, isEmpty: this.#isEmpty };
+  }
+
+  /** Whether a value that the readings know already can still change the verdict. */
+  get #needsAllValues(): boolean {
+    if (this.#format?.type !== undefined) return true;
+    const [reading] = this.#readings ?? [];
+    if (reading === undefined) return this.#clues.isWatching;
+    return reading instanceof TimeReading && reading.order !== "ymd" && this.#clues.lacksOwnOrder;
+  }
+
+  #findType({ doubtsPoint, doubtsComma, hasDialects }: TableMarks): Verdict {
     if (this.#hasNested) return { type: { kind: "json" } };
+    const formatted = this.#format?.type;
+    if (this.#format !== undefined && formatted !== undefined) {
+      const doubt = this.#strays.explainWords("time");
+      return { type: doubt === undefined ? formatted : STRING, reading: this.#format, doubt };
+    }
     const [reading, other] = this.#readings ?? [];
     const type = reading?.type;
     if (reading === undefined || type === undefined) {
@@ -120,16 +165,23 @@ export class ColumnSurvey {
     const value = other && this.#ambiguous;
     const isNumber = reading instanceof NumberReading;
     if (value !== undefined && (!isNumber || reading.hasSeparators || doubtsPoint)) {
-      const [what, remedy] = isNumber
-        ? [quote(value), SET_MARK]
-        : [`day and month of ${quote(value)}`, SET_ORDER];
-      const text = `${what} can be read in two ways; ${remedy.text}`;
-      return { type: STRING, doubt: { ...remedy, text }, isAmbiguous: true };
+      const doubt = isNumber
+        ? ambiguous(quote(value), SET_MARK)
+        : ambiguous(`day and month of ${quote(value)}`, SET_ORDER);
+      return { type: STRING, doubt, ambiguousAs: reading.family };
     }
+    const ofDialect = hasDialects && reading.family === "time" && this.#clues.doubtOfDates;
+    if (ofDialect) return { type: STRING, doubt: ofDialect, ambiguousAs: "time" };
     if (isNumber && reading.hasSeparators && hasDialects && !this.options.decimalMark) {
       const text = "its files have different delimiters, so a point or comma can be read in two " +
         `ways; ${SET_MARK.text}, or read them one by one`;
-      return { type: STRING, doubt: { ...SET_MARK, text }, isAmbiguous: true };
+      return { type: STRING, doubt: { ...SET_MARK, text }, ambiguousAs: "number" };
+    }
+    if (isNumber && reading.mark === "," && other === undefined && doubtsComma) {
+      const text =
+        "its commas can be decimal marks, but another column has decimal points; if it " +
+        "has numbers, set types";
+      return { type: STRING, reading, doubt: { text, options: [["types"]] } };
     }
     if (this.#strays.all.length === 0) return { type, reading };
     const doubt = this.#strays.explainAmong(reading.family, this.#readCount);

@@ -1,6 +1,6 @@
 /** The tables in the files of a source: finds their types in a first pass, and announces them. */
 import { Semaphore } from "../../../base/concurrency.ts";
-import { endsWithInput, PermanentError, type StepContext } from "../../step.ts";
+import { endsWithInput, type InputTable, PermanentError, type StepContext } from "../../step.ts";
 import { FileError } from "../file_text.ts";
 import type { ReadableFile } from "../input.ts";
 import { openReader, type ReadOptions } from "../record_reader.ts";
@@ -25,6 +25,8 @@ type Table = {
   readonly origin: string;
   /** The file, if the table is a sheet and the only one that is read of it. */
   readonly soleOf: string | undefined;
+  /** See `Header.otherTableName`. */
+  readonly otherName: string | undefined;
   typed?: TypedTable | undefined;
   /** What was last said about it. */
   described?: string;
@@ -39,6 +41,7 @@ export class InputTables {
   readonly #files = new Map<string, InputFile>();
   readonly #fresh = new Set<string>();
   readonly #sharedSheets = new Set<string>();
+  readonly #emptyFiles = new Set<string>();
   #refusal: { readonly listing: string; readonly error: PermanentError } | undefined;
   #isDeclared = false;
   readonly #lock = new Semaphore(1);
@@ -63,6 +66,7 @@ export class InputTables {
       for (const name of this.#files.keys().filter((name) => !listed.has(name))) {
         this.#files.delete(name);
         this.#fresh.delete(name);
+        this.#emptyFiles.delete(name);
       }
       return Promise.resolve();
     });
@@ -97,7 +101,7 @@ export class InputTables {
       for (const name of this.#fresh) {
         await this.#surveyFile(this.#files.get(name) as InputFile, signal);
       }
-      this.#conclude();
+      this.#findTypes();
     } catch (error) {
       // The next attempt must not know the columns of a file that is corrected by then.
       this.#tables.clear();
@@ -105,7 +109,12 @@ export class InputTables {
       if (isFirst && error instanceof PermanentError) this.#refusal = { listing, error };
       throw error;
     }
-    if (endsWithInput(this.context.mode)) await this.#declare();
+    try {
+      if (endsWithInput(this.context.mode)) await this.#declare();
+    } finally {
+      for (const table of this.#tables.values()) this.#report(table);
+    }
+    await this.context.mode.job?.waitForStart?.();
     this.#fresh.clear();
     this.#refusal = undefined;
   }
@@ -115,12 +124,22 @@ export class InputTables {
     const { detectTypes, types, snakeCase } = this.options;
     const needsRows = Boolean(detectTypes || types);
     let readsOn = needsRows;
+    let isEmpty = needsRows;
     const typing: Typing = {
       needsRows,
-      rows: (header) => this.#surveyOf(name, header).rows(header),
+      rows: (header) => {
+        isEmpty = false;
+        return this.#surveyOf(name, header).rows(header);
+      },
       objects: (shape) => {
+        isEmpty &&= shape === undefined;
         readsOn = shape === undefined && (needsRows || snakeCase === true);
-        return this.#surveyOf(name, undefined).objects(shape);
+        const objects = this.#surveyOf(name, undefined).objects(shape);
+        const convert = objects.convert && ((json: string) => {
+          isEmpty = false;
+          return objects.convert?.(json);
+        });
+        return { ...objects, convert };
       },
       note: (text) => this.#note(`${name}: ${text}`),
     };
@@ -130,7 +149,12 @@ export class InputTables {
         const options = { ...this.options, name, typing, signal, refusesDoubt };
         const reader = await openReader(content, options);
         if (reader.detected !== undefined && !readsOn) return;
-        while ((await reader.read("final")).length > 0 && readsOn) signal?.throwIfAborted();
+        while ((await reader.read("final")).length > 0 && readsOn) {
+          isEmpty = false;
+          signal?.throwIfAborted();
+        }
+        // `[]` says that there are no records.
+        if (isEmpty && reader.detected !== "[") this.#emptyFiles.add(name);
       });
     } catch (error) {
       // On a node, the reader of the file reports it, and the other files are read.
@@ -148,11 +172,11 @@ export class InputTables {
     const key = this.#keyOf(file, header);
     const origin = sheet === undefined ? file : `sheet ${JSON.stringify(sheet)} of ${file}`;
     const table = this.#tables.get(key) ??
-      { survey: new TableSurvey(this.options), origin, soleOf };
+      { survey: new TableSurvey(this.options), origin, soleOf, otherName: header?.otherTableName };
     if (key !== ALL && table.origin !== origin) {
       throw new PermanentError(
-        `${table.origin} and ${origin} both become the table ${key}; rename one, or remove ` +
-          "tables to read them as one table",
+        `${table.origin} and ${origin} both become the table ${key}; rename one, or load them ` +
+          "into one table",
       );
     }
     this.#tables.set(key, table);
@@ -181,41 +205,56 @@ export class InputTables {
     return (isShared ? undefined : sheet) ?? tableNameOf(file);
   }
 
-  #conclude(): void {
-    const { options, context: { status } } = this;
-    const typed = [...this.#tables].map(([key, { survey }]) =>
-      new TypedTable(key || undefined, survey, options)
-    );
-    const names = typed.flatMap((it) => it.columnNames);
+  #findTypes(): void {
+    for (const [key, table] of this.#tables) {
+      table.typed = new TypedTable(key || undefined, table.survey, this.options);
+    }
+    const names = new Set(this.#tables.values().flatMap(({ typed }) => typed?.columnNames ?? []));
     try {
-      if (names.length > 0) checkDeclared(options, [...new Set(names)]);
+      if (names.size > 0) checkDeclared(this.options, [...names]);
     } catch (error) {
       throw error instanceof FileError ? new PermanentError(error.data) : error;
     }
-    for (const result of typed) {
-      const table = this.#tables.get(result.name ?? ALL) as Table;
-      const within = result.name === undefined ? "" : ` of ${result.name}`;
-      table.typed = result;
-      for (const column of result.columnNames) {
-        const doubt = result.doubts.get(column);
-        const text = doubt && `column ${column}${within} stays a string: ${doubt.text}`;
-        status.report({ ...doubt, kind: "warning", key: `type of ${column}${within}`, text });
-      }
-      const described = result.describe();
-      if (!options.detectTypes || described === "" || described === table.described) continue;
-      table.described = described;
-      this.#note(`columns${within}: ${described}`);
-    }
   }
 
+  #report(table: Table): void {
+    const { typed } = table;
+    if (typed === undefined) return;
+    const within = typed.name === undefined ? "" : ` of ${typed.name}`;
+    for (const column of typed.columnNames) {
+      const doubt = typed.doubts.get(column);
+      const state = typed.isParsed(column) ? "has other values too" : "stays a string";
+      const text = doubt && `column ${column}${within} ${state}: ${doubt.text}`;
+      const key = `type of ${column}${within}`;
+      this.context.status.report({ ...doubt, kind: "warning", key, text });
+    }
+    const described = typed.describe();
+    // The plan of a dry run has the columns.
+    if (!this.options.detectTypes || this.context.mode.job?.isDryRun) return;
+    if (described === "" || described === table.described) return;
+    table.described = described;
+    this.#note(`columns${within}: ${described}`);
+  }
+
+  /** The plan of the job can give columns other names and conversions. */
   async #declare(): Promise<void> {
-    const { mode, pipelineId, stageId } = this.context;
-    const tables = [...this.#tables.values()].flatMap(({ typed }) => {
-      if (typed?.shape === undefined) return [];
-      const metadata = new Map(typed.name === undefined ? [] : [["table", typed.name]]);
-      return { metadata, shape: typed.shape, ambiguities: typed.ambiguities };
-    });
-    await mode.job?.declareTables?.(pipelineId, stageId, tables);
+    const { options, context: { mode, pipelineId, stageId } } = this;
+    const declared = new Map<InputTable | undefined, Table>();
+    for (const table of this.#tables.values()) {
+      const { name, shape, findings } = table.typed as TypedTable;
+      if (shape === undefined) continue;
+      const metadata = new Map(name === undefined ? [] : [["table", name]]);
+      const surveys = options.detectTypes ? findings : undefined;
+      const otherName = table.otherName === name ? undefined : table.otherName;
+      declared.set({ metadata, shape, surveys, otherName }, table);
+    }
+    const tables = [...declared.keys()] as InputTable[];
+    const input = { tables, emptyFiles: [...this.#emptyFiles] };
+    for (const plan of await mode.job?.declare?.(pipelineId, stageId, input) ?? []) {
+      const table = declared.get(plan.input);
+      if (table === undefined || !options.detectTypes) continue;
+      table.typed = new TypedTable(table.typed?.name, table.survey, options, plan.columns);
+    }
     this.#isDeclared = true;
   }
 

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { tableNameOf, toSnakeCase } from "./names.ts";
+import { toSnakeCase } from "../../names.ts";
+import { tableNameOf } from "./names.ts";
 
 Deno.test("a name in snake case keeps its words, digits and letters", () => {
   const names = {

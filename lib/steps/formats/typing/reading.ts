@@ -1,7 +1,6 @@
 /** One way to read the values of a column, such as "dates with the day first". */
 import type { FieldType } from "../../../model/record/mod.ts";
-
-export type Family = "boolean" | "number" | "time";
+import type { Family } from "../../plan/facts.ts";
 
 export type ToJson = (text: string) => string;
 
@@ -37,6 +36,12 @@ export class BooleanReading implements Reading {
   add(text: string): boolean {
     return this.toJson(text) !== undefined;
   }
+}
+
+/** Reads the words of a column that is known to hold booleans. */
+export function toBoolean(text: string): "true" | "false" | undefined {
+  if (/^(true|t|yes|y|on|1)$/i.test(text)) return "true";
+  return /^(false|f|no|n|off|0)$/i.test(text) ? "false" : undefined;
 }
 
 /** Matches the UTF-8 of `text`, with one character per byte. */

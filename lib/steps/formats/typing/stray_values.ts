@@ -1,7 +1,7 @@
 /** The few values that keep a column a string, so that a warning can name them. */
 import type { Message } from "../../../base/mod.ts";
+import type { Family } from "../../plan/facts.ts";
 import { quote } from "../file_text.ts";
-import type { Family } from "./reading.ts";
 
 const NULL_LIKE = /^(#?n\/?a|null|\(null\)|nil|none|nan|\\N|-{1,2}|[?.–—])$/i;
 /** A number with a currency, a percent sign, brackets, a minus at its end, or wide digits. */
@@ -12,6 +12,10 @@ const NUMBER_OR_DATE =
 /** A column with more different values of this kind is text. */
 const MAX_OTHERS = 2;
 const MAX_CHARS = 100;
+
+export function looksLikeNull(text: string): boolean {
+  return NULL_LIKE.test(text);
+}
 
 export class StrayValues {
   /** Look like null, and are not in `nulls`. */
@@ -25,7 +29,7 @@ export class StrayValues {
 
   /** False unless the value looks like null. */
   addWord(text: string): boolean {
-    return NULL_LIKE.test(text) && Boolean(this.#words.add(text));
+    return looksLikeNull(text) && Boolean(this.#words.add(text));
   }
 
   /** False if the column is plainly text. `isTextCell`: a workbook has it as text. */
@@ -37,16 +41,20 @@ export class StrayValues {
   /** For a column with `count` other values, all of this family. Undefined if there is nothing to remark. */
   explainAmong(family: Family, count: number): Message | undefined {
     const [other] = this.#others;
-    if (other === undefined) {
-      const words = [...this.#words].map((word) => JSON.stringify(word)).join(", ");
-      const text = `it has ${words} among ${family}s; if that means null, set nulls: [${words}]`;
-      return { text, options: [["nulls"]] };
-    }
+    if (other === undefined) return this.explainWords(family);
     if (count <= this.#others.size) return this.explainText();
     const text =
       `it has ${quote(other)} among ${family}s; correct that value or its row, list it in ` +
       "nulls, or set types";
     return { text, options: [["types"]] };
+  }
+
+  /** Undefined if no value looks like null. */
+  explainWords(family: Family): Message | undefined {
+    if (this.#words.size === 0) return undefined;
+    const words = [...this.#words].map((word) => JSON.stringify(word)).join(", ");
+    const text = `it has ${words} among ${family}s; if that means null, set nulls: [${words}]`;
+    return { text, options: [...this.#words].map((word) => ["nulls", word]) };
   }
 
   /** For a column of text. Undefined unless its first values look like something else. */
@@ -55,7 +63,7 @@ export class StrayValues {
     const [first] = others;
     if (first === undefined) return undefined;
     if (others.every((text) => FORMATTED.test(text))) {
-      const remedy = "export plain numbers, or convert them in a step";
+      const remedy = "export plain numbers";
       return { text: `it has formatted numbers such as ${quote(first)}; ${remedy}` };
     }
     if (!this.#areTextCells || !others.every((text) => NUMBER_OR_DATE.test(text))) return undefined;

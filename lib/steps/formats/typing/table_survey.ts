@@ -11,7 +11,7 @@ import {
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import { widen } from "../../../model/values/mod.ts";
 import { ContentError, FileError } from "../file_text.ts";
-import { ColumnSurvey, STRING, type Verdict } from "./column_survey.ts";
+import { ColumnSurvey, STRING, type TableMarks, type Verdict } from "./column_survey.ts";
 import { ColumnNames } from "./names.ts";
 import { PatternChain } from "./pattern_chain.ts";
 import { literalPattern } from "./reading.ts";
@@ -34,6 +34,9 @@ export class TableSurvey {
   /** Whether the columns are known. Those of JSON are known only from its records. */
   hasHeader = false;
   readonly #columns = new Map<string, ColumnSurvey>();
+  readonly #foldedNames = new Set<string>();
+  /** The names that one header or record has in several letter cases. */
+  readonly #twins = new Set<string>();
   /** Of files that have a schema. */
   readonly #stated = new Map<string, FieldType>();
   /** Files of regions with a decimal comma have semicolons. */
@@ -45,17 +48,15 @@ export class TableSurvey {
   /** By column, in the order in which they were found. */
   judge(): Map<string, Verdict> {
     const marks = new Set(this.#columns.values().map((it) => it.decimalMark));
-    const doubtsPoint = marks.has(",") || (this.#hasSemicolons && !marks.has("."));
-    const hasDialects = this.#hasSemicolons && this.#hasOtherDelimiters;
+    const ofTable: TableMarks = {
+      doubtsPoint: marks.has(",") || (this.#hasSemicolons && !marks.has(".")),
+      doubtsComma: marks.has(".") && !this.#hasSemicolons,
+      hasDialects: this.#hasSemicolons && this.#hasOtherDelimiters,
+    };
     return new Map(
       this.#columns.entries().map(([name, column]) => {
         const type = this.#stated.get(name);
-        return [
-          name,
-          type === undefined
-            ? { ...column.judge(doubtsPoint, hasDialects), doubtsPoint }
-            : { type },
-        ];
+        return [name, type === undefined ? column.judge(ofTable) : { type }];
       }),
     );
   }
@@ -63,6 +64,10 @@ export class TableSurvey {
   /** Whether only a schema gives the column its type. */
   isStated(name: string): boolean {
     return this.#stated.has(name);
+  }
+
+  hasTwin(name: string): boolean {
+    return this.#twins.has(name);
   }
 
   rows({ names: originals, namedCount, delimiter }: Header): RowTyping {
@@ -73,9 +78,10 @@ export class TableSurvey {
     if (delimiter !== undefined && MARKUP.test(originals[0] ?? "")) {
       throw new FileError("is HTML or XML, not CSV; check how it was downloaded");
     }
-    const renamed = new ColumnNames(this.options);
-    const names = originals.map((name) => renamed.of(name));
+    const names = new ColumnNames(this.options).of(originals);
+    this.#noteTwins(names);
     const columns = names.slice(0, namedCount).map((name) => this.#columnOf(name));
+    for (const column of columns) column.enter(delimiter === ";" ? delimiter : "");
     let plain: readonly PlainColumn[] = [];
     return {
       label: NO_LABEL,
@@ -102,7 +108,9 @@ export class TableSurvey {
     const names = new ColumnNames(this.options);
     if (shape !== undefined) {
       this.hasHeader = true;
-      for (const field of shape.fields) this.#state({ ...field, name: names.of(field.name) });
+      const renamed = names.of(shape.fields.map(({ name }) => name));
+      this.#noteTwins(renamed);
+      shape.fields.forEach((field, i) => this.#state({ ...field, name: renamed[i] as string }));
       return { label: NO_LABEL, convert: undefined };
     }
     /** Of the last record that was new: each name as it is written, with its colon. */
@@ -112,11 +120,13 @@ export class TableSurvey {
       label: NO_LABEL,
       convert: (json) => {
         const members = membersOf(json) ?? [];
-        last = members.map(({ key, text, valueAt }) => {
-          const column = this.#columnOf(names.of(key));
+        const renamed = names.of(members.map(({ key }) => key));
+        last = members.map(({ text, valueAt }, i) => {
+          const column = this.#columnOf(renamed[i] as string);
           column.add(cellOf(text.slice(valueAt)));
           return [text.slice(0, valueAt), column];
         });
+        if (this.#foldedNames.size < this.#columns.size) this.#noteTwins(renamed);
         return undefined;
       },
       knownLines: () => {
@@ -130,6 +140,12 @@ export class TableSurvey {
     };
   }
 
+  #noteTwins(names: readonly string[]): void {
+    for (const same of Map.groupBy(new Set(names), (name) => name.toLowerCase()).values()) {
+      for (const name of same.length > 1 ? same : []) this.#twins.add(name);
+    }
+  }
+
   #state({ name, type }: Field): void {
     this.#columnOf(name);
     this.#stated.set(name, widen(this.#stated.get(name) ?? type, type) ?? STRING);
@@ -140,10 +156,11 @@ export class TableSurvey {
     if (column !== undefined) return column;
     if (this.#columns.size >= STEP_LIMITS.typedColumns) {
       throw new ContentError(
-        `its table has more than ${STEP_LIMITS.typedColumns} columns, which is the limit; read ` +
-          "it without detectTypes, types and snakeCase",
+        `its table has more than ${STEP_LIMITS.typedColumns} columns, which is the limit; split ` +
+          "the input, or set detectTypes to false",
       );
     }
+    this.#foldedNames.add(name.toLowerCase());
     this.#columns.set(name, column = new ColumnSurvey(this.options));
     return column;
   }

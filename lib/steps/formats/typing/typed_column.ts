@@ -15,39 +15,41 @@ import {
   widen,
   writtenScaleOf,
 } from "../../../model/values/mod.ts";
+import { familyOf } from "../../plan/families.ts";
 import { quote } from "../file_text.ts";
-import { isNullWord, SET_MARK, SET_ORDER, type Verdict } from "./column_survey.ts";
+import { isNullWord, type Verdict } from "./column_survey.ts";
 import { NumberReading } from "./number_reading.ts";
-import { BooleanReading, NO_MATCH, type Reading, withWords } from "./reading.ts";
-import { TimeReading } from "./time_reading.ts";
+import { NO_MATCH, type Reading, toBoolean, withWords } from "./reading.ts";
 import type { Cell, KnownCell, PlainColumn, TypingOptions } from "./typing.ts";
+import { fromSerial, ValueParser } from "./value_parser.ts";
 
 const MAX_DIGITS = 400;
-const BOOLEANS = new BooleanReading();
-const POINT_NUMBERS = new NumberReading(".", true);
-const ISO_TIMES = new TimeReading("ymd");
 
-export class TypedColumn {
+export interface ColumnConverter {
+  readonly plain: PlainColumn;
+  /** Throws RecordError. */
+  toJson(cell: Cell): string;
+}
+
+export class TypedColumn implements ColumnConverter {
   readonly type: FieldType;
   readonly plain: PlainColumn;
   readonly #fits: (json: string) => boolean;
-  /** For text. */
-  readonly #reading: Reading | undefined;
+  readonly #parser: ValueParser;
 
   /** `declared`: by the option `types`. */
   constructor(
     readonly name: string,
-    private readonly verdict: Verdict,
+    verdict: Verdict,
     readonly declared: FieldType | undefined,
     private readonly options: TypingOptions,
   ) {
     this.type = declared ?? verdict.type;
     this.#fits = checkerOf(this.type);
-    this.#reading = readingOf(this.type, verdict.reading, options);
+    this.#parser = new ValueParser(verdict, options);
     this.plain = this.#toPlain(verdict.reading);
   }
 
-  /** Throws RecordError. */
   toJson(cell: Cell): string {
     const { type, options } = this;
     if (cell === null) return this.plain.empty;
@@ -68,12 +70,14 @@ export class TypedColumn {
     const { type } = this;
     switch (type.kind) {
       case "boolean":
-        return text === "1" ? "true" : text === "0" ? "false" : BOOLEANS.toJson(text);
+        return toBoolean(text);
       case "integer":
       case "decimal":
       case "float": {
         if (type.kind === "float" && /^(NaN|-?Infinity)$/.test(text)) return `"${text}"`;
-        const json = this.#toNumber(text, kind === "number");
+        // Only a user can say that a code such as 007 is a number.
+        const digits = this.declared ? text.replace(/^(?:\+|(-))?0*(?=\d)/, "$1") : text;
+        const json = this.#parser.toNumber(digits, kind === "number");
         if (json === undefined || type.kind === "float") return json;
         if (type.kind === "integer") return plainDecimal(json, 0, MAX_DIGITS);
         const { scale } = type;
@@ -83,7 +87,7 @@ export class TypedColumn {
       case "date":
       case "time":
       case "timestamp": {
-        const json = this.#reading?.toJson(text) ?? ISO_TIMES.toJson(text);
+        const json = this.#parser.toTime(text) ?? (this.declared && fromSerial(text));
         if (json === undefined) return undefined;
         if (type.kind === "date") return json.replace(/T00:00:00"$/, '"');
         const isDate = type.kind === "timestamp" && !json.includes("T");
@@ -104,31 +108,16 @@ export class TypedColumn {
     }
   }
 
-  #toNumber(text: string, isKnown: boolean): string | undefined {
-    const reading = isKnown ? POINT_NUMBERS : this.#reading;
-    const isOpen = !isKnown && reading === POINT_NUMBERS;
-    if (isOpen && this.#isAmbiguous(text)) return undefined;
-    // Only a user can say that a code such as 007 is a number.
-    return reading?.toJson(this.declared ? text.replace(/^(?:\+|(-))?0*(?=\d)/, "$1") : text);
-  }
-
-  #isAmbiguous(text: string): boolean {
-    return text.includes(".")
-      ? this.verdict.doubtsPoint === true && /^-?[1-9]\d{0,2}\.\d{3}$/.test(text)
-      : /^[-+]?[\d,]+,\d+$/.test(text);
-  }
-
   #remedyFor(text: string): Message {
-    const { declared, options, type: { kind } } = this;
-    if (declared === undefined) {
+    if (this.declared === undefined) {
       return { text: "the file has changed since its types were detected" };
     }
-    const isDate = (kind === "date" || kind === "timestamp") && /^\d\d?[-/.]\d/.test(text);
-    if (isDate && options.dateOrder === undefined) return SET_ORDER;
-    const isOpen = this.#reading === POINT_NUMBERS &&
-      (this.#isAmbiguous(text) || /\d,\d/.test(text));
-    if (isOpen) return SET_MARK;
-    return { text: "correct the value, list it in nulls, or change types" };
+    const family = this.type.kind === "time" ? undefined : familyOf(this.type);
+    return (family && this.#parser.remedyFor(text, family)) ??
+      {
+        text: "correct the value, list it in nulls, or change types",
+        options: [["nulls"], ["types"]],
+      };
   }
 
   #toPlain(found: Reading | undefined): PlainColumn {
@@ -163,19 +152,6 @@ export class TypedColumn {
 
 export function jsonOf({ kind, text }: KnownCell): string {
   return kind === "number" || kind === "boolean" || kind === "json" ? text : quoteString(text);
-}
-
-function readingOf(
-  { kind }: FieldType,
-  found: Reading | undefined,
-  { decimalMark, dateOrder }: TypingOptions,
-): Reading | undefined {
-  if (kind === "integer" || kind === "decimal" || kind === "float") {
-    if (decimalMark !== undefined) return new NumberReading(decimalMark, true);
-    const hasMark = found instanceof NumberReading && (found.hasFraction || found.hasSeparators);
-    return hasMark ? found : POINT_NUMBERS;
-  }
-  return found?.family === "time" ? found : dateOrder && new TimeReading(dateOrder);
 }
 
 function checkerOf(type: FieldType): (json: string) => boolean {

@@ -1,8 +1,9 @@
 /** What a format needs to give its records names and types. The first pass has the same interface, and makes no records. */
 import type { Layout, Shape } from "../../../model/record/mod.ts";
+import type { Family } from "../../plan/facts.ts";
 import type { LinePattern } from "./pattern_chain.ts";
 import type { DecimalMark } from "./number_reading.ts";
-import type { Family, ToJson } from "./reading.ts";
+import type { ToJson } from "./reading.ts";
 import type { DateOrder } from "./time_reading.ts";
 
 export type TypingOptions = {
@@ -12,6 +13,8 @@ export type TypingOptions = {
   readonly nulls?: readonly string[] | undefined;
   readonly snakeCase?: boolean | undefined;
   readonly dateOrder?: DateOrder | undefined;
+  /** A pattern of strftime. */
+  readonly dateFormat?: string | undefined;
   readonly decimalMark?: DecimalMark | undefined;
   readonly tables?: boolean | undefined;
 };
@@ -22,6 +25,7 @@ export const TYPING_OPTIONS = [
   "nulls",
   "snakeCase",
   "dateOrder",
+  "dateFormat",
   "decimalMark",
   "tables",
 ] as const satisfies readonly (keyof TypingOptions)[];

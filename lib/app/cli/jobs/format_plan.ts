@@ -1,0 +1,77 @@
+/** The result of `copy --dry-run`. */
+import { shortTypeName } from "../../../model/values/mod.ts";
+import type { ColumnPlan, LoadPlan, TablePlan } from "../../../steps/mod.ts";
+import { escapeControlCharacters } from "../output/format.ts";
+
+export type PlannedColumn = {
+  readonly source: string;
+  readonly sourceType: string;
+  readonly name: string;
+  /** That of the database for a column that exists. */
+  readonly type: string;
+  readonly change: "new" | "none" | "retype";
+  readonly conversion: "none" | "text" | "parse";
+};
+
+export type PlannedTable = {
+  readonly source: string | null;
+  readonly name: string;
+  readonly action: TablePlan["action"];
+  readonly columns: readonly PlannedColumn[];
+};
+
+const ACTIONS: Readonly<Record<TablePlan["action"], string>> = {
+  create: "create",
+  append: "append to",
+  update: "update",
+  replace: "replace",
+};
+
+export function plannedTables(plans: readonly LoadPlan[]): PlannedTable[] {
+  return plans.flatMap(({ tables }) => tables).map(({ input, name, action, columns }) => {
+    const types = new Map(input?.shape.fields.map((it) => [it.name, shortTypeName(it.type)]));
+    return {
+      source: input?.metadata.get("table") ?? null,
+      name: name || "standard output",
+      action,
+      columns: columns.map((it) => plannedColumn(it, types.get(it.source) ?? "")),
+    };
+  });
+}
+
+export function formatPlan(tables: readonly PlannedTable[]): string[] {
+  return tables.flatMap(({ name, action, columns }) => {
+    const rows = columns.map((it) =>
+      [it.name, it.type, describe(it, action)].map(escapeControlCharacters)
+    );
+    const widthOf = (i: number) => Math.max(0, ...rows.map((row) => row[i]?.length ?? 0));
+    const [nameWidth, typeWidth] = [widthOf(0), widthOf(1)];
+    const lines = rows.map(([name = "", type = "", remark]) =>
+      `  ${name.padEnd(nameWidth)}  ${type.padEnd(typeWidth)}  ${remark}`.trimEnd()
+    );
+    return [`${ACTIONS[action]} ${escapeControlCharacters(name)}`, ...lines];
+  });
+}
+
+function plannedColumn(plan: ColumnPlan, sourceType: string): PlannedColumn {
+  const { source, field, type, target, conversion } = plan;
+  return {
+    source,
+    sourceType,
+    name: target.kind === "new" ? field : target.name,
+    type: target.kind === "existing" ? target.typeName : shortTypeName(type),
+    change: ({ new: "new", existing: "none", retyped: "retype" } as const)[target.kind],
+    conversion: conversion.kind,
+  };
+}
+
+function describe(column: PlannedColumn, action: TablePlan["action"]): string {
+  const { source, name, change, conversion } = column;
+  return [
+    source !== name && `from ${JSON.stringify(source)}`,
+    change === "new" && action !== "create" && "new",
+    change === "retype" && "gets this type",
+    conversion === "text" && "the text of the file",
+    conversion === "parse" && "read from text",
+  ].filter(Boolean).join(", ");
+}

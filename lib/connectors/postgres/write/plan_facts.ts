@@ -1,0 +1,37 @@
+/** What the plan of a job asks about its tables, beyond their columns. */
+import { DOT_IN_NAME, quoteName, quoteTable } from "../../../steps/database/sql/column_types.ts";
+import type { Query } from "../connection/database.ts";
+
+const SPELLINGS = `
+  select nspname as schema, relname as name from pg_class c join pg_namespace n on n.oid = relnamespace
+  where lower(relname) = lower($1) and relkind in ('r', 'p', 'v', 'f') and nspname <> 'pg_catalog'
+    and case $2 when '' then pg_table_is_visible(c.oid) else lower(nspname) = lower($2) end`;
+
+/** See `Session.findSpellings`. */
+export async function findSpellings(query: Query, table: string): Promise<string[]> {
+  const [name = "", schema = ""] = table.split(".").reverse()
+    .map((part) => part.replaceAll(DOT_IN_NAME, "."));
+  const rows = await query<{ schema: string; name: string }>(SPELLINGS, [name, schema]);
+  return rows.map((row) =>
+    (schema === "" ? [row.name] : [row.schema, row.name])
+      .map((part) => part.replaceAll(".", DOT_IN_NAME)).join(".")
+  );
+}
+
+/** See `Session.findValue`. */
+export async function findValue(
+  query: Query,
+  table: string,
+  column: string,
+): Promise<string | null | undefined> {
+  const [name, quoted] = [quoteTable(table), quoteName(column)];
+  const [access] = await query<{ seesAll: boolean }>(
+    `select has_column_privilege($1, $2, 'select') and not row_security_active($1) as "seesAll"`,
+    [name, column],
+  );
+  if (!access?.seesAll) return undefined;
+  const [row] = await query<{ value: string }>(
+    `select left(${quoted}::text, 100) as value from ${name} where ${quoted} is not null limit 1`,
+  );
+  return row?.value ?? null;
+}

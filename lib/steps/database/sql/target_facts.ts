@@ -1,0 +1,147 @@
+/** Reads what the plan of a job needs to know of its tables. It writes nothing. */
+import type { FieldType } from "../../../model/record/mod.ts";
+import { inAnyCase } from "../../names.ts";
+import { targetHasData, targetsOfTables } from "../../options/job_target.ts";
+import type {
+  ExistingColumn,
+  ExistingTable,
+  InputTable,
+  SinkRules,
+  TargetFacts,
+} from "../../plan/facts.ts";
+import { familyOf } from "../../plan/families.ts";
+import { refusalOf } from "../../plan/plan_files.ts";
+import type { Dialect, Session } from "./dialect.ts";
+import type { SqlOptions } from "./options.ts";
+import { valueRuleOf } from "./rows.ts";
+import { type Column, TableShape } from "./table_shape.ts";
+
+const ISO_TIME = /^(\d{4}-\d\d-\d\d(T\d\d:\d\d:\d\d|$)|\d\d:\d\d:\d\d(\.\d+)?$)/;
+
+export class TargetReader<C extends Column> {
+  constructor(
+    private readonly dialect: Dialect<C>,
+    private readonly options: SqlOptions,
+    private readonly session: Session<C>,
+  ) {}
+
+  async readRules(): Promise<SinkRules> {
+    const { dialect, options: { key, create, replace, requireEmpty } } = this;
+    const types: FieldType[] = [
+      { kind: "timestamp", hasZone: true, precision: 6 },
+      { kind: "timestamp", hasZone: false, precision: 6 },
+      { kind: "string" },
+    ];
+    const [zoned, local, text] = await this.session.typesOf(
+      types.map((type) => ({ name: "", type, isNullable: true })),
+    );
+    const adds = requireEmpty ? "refuse" : key.length > 0 ? "update" : "append";
+    return {
+      mode: replace ? "replace" : adds,
+      kind: "database",
+      database: {
+        key,
+        creates: create,
+        maxColumns: dialect.maxColumns,
+        normalize: dialect.normalize,
+        checkNames: dialect.names.checkNames,
+        hasZones: zoned !== local,
+        guessesDates: local !== text,
+      },
+    };
+  }
+
+  /** Throws PermanentError if two tables would share a target. */
+  async readTargets(inputs: readonly InputTable[], rules: SinkRules): Promise<TargetFacts[]> {
+    const { options: { table: template }, dialect: { names } } = this;
+    const facts: TargetFacts[] = [];
+    for (const [name, input] of this.#targetsOf(inputs)) {
+      const text = template.fixed === undefined ? names.checkTable(name, true) : undefined;
+      if (text !== undefined) {
+        facts.push({ input, name, tables: [], refusal: { text } });
+        continue;
+      }
+      const otherName = this.#findOtherName(input);
+      const tables: ExistingTable[] = [];
+      for (const wanted of otherName === undefined ? [name] : [name, otherName]) {
+        const exact = await this.#readTable(wanted, input, rules);
+        if (exact !== undefined) tables.push(exact);
+        for (const other of exact ? [] : await this.session.findSpellings?.(wanted) ?? []) {
+          const table = await this.#readTable(other, input, rules);
+          if (table !== undefined) tables.push(table);
+        }
+      }
+      facts.push({ input, name, otherName, tables });
+    }
+    return facts;
+  }
+
+  #targetsOf(inputs: readonly InputTable[]): Map<string, InputTable | undefined> {
+    const { options: { table }, dialect: { names, normalize } } = this;
+    return targetsOfTables(table, inputs, valueRuleOf(table, names), normalize);
+  }
+
+  #findOtherName(input: InputTable | undefined): string | undefined {
+    if (input?.otherName === undefined || this.options.table.fixed !== undefined) return undefined;
+    const metadata = new Map(input.metadata).set("table", input.otherName);
+    try {
+      const [name] = this.#targetsOf([{ ...input, metadata }]).keys();
+      return name && this.dialect.names.checkTable(name, true) === undefined ? name : undefined;
+    } catch {
+      // No table can have that name.
+      return undefined;
+    }
+  }
+
+  /** Undefined if there is no such table. */
+  async #readTable(
+    name: string,
+    input: InputTable | undefined,
+    rules: SinkRules,
+  ): Promise<ExistingTable | undefined> {
+    const { dialect, options, session } = this;
+    const table = await session.readTable(name, undefined, false);
+    if (table.columns.length === 0) return undefined;
+    const shape = new TableShape(dialect, { ...options, table: name }, table);
+    const fields = [...input?.surveys?.keys() ?? []];
+    const columns: ExistingColumn[] = [];
+    for (const column of table.columns) {
+      const { type, holds = holdsOf(type) } = dialect.valuesOf(column);
+      const isCreated = shape.isCreated(column);
+      const field = isCreated && holds === "text" ? inAnyCase(fields, column.name) : undefined;
+      // Only for these columns do their values change the plan.
+      const value = field !== undefined && mayBeTyped(input, field)
+        ? await session.findValue(name, column.name)
+        : undefined;
+      const hasTimes = !rules.database?.guessesDates && ISO_TIME.test(value ?? "");
+      columns.push({
+        name: column.name,
+        typeName: column.type,
+        type,
+        holds: hasTimes ? "time" : holds,
+        isCreated,
+        isEmpty: value === null,
+      });
+    }
+    const refusal = await refusalOf(async () => {
+      if (rules.mode === "refuse" && await session.hasRows(name)) {
+        throw targetHasData(`table ${name}`);
+      }
+    });
+    return { name, columns, refusal };
+  }
+}
+
+function holdsOf(type: FieldType | undefined): ExistingColumn["holds"] {
+  if (type === undefined || type.kind === "time") return "other";
+  if (type.kind === "string") return "text";
+  return type.kind === "json" ? "json" : familyOf(type) ?? "other";
+}
+
+/** Whether the field has numbers or times, or may have them among other text. */
+function mayBeTyped(input: InputTable | undefined, name: string): boolean {
+  const { type } = input?.shape.fields.find((it) => it.name === name) ?? {};
+  if (type === undefined) return false;
+  const { hasValues, misfits } = input?.surveys?.get(name) ?? {};
+  return type.kind !== "string" || (hasValues === true && !misfits?.has("time"));
+}

@@ -1,0 +1,20 @@
+/** The spellings of the names of columns. */
+
+/** `Order ID` and `orderID` become `order_id`. Letters of any script stay; so does a name without any. */
+export function toSnakeCase(name: string): string {
+  const words = name.normalize("NFKC")
+    .replaceAll("%", " percent ")
+    .replaceAll("#", " number ")
+    .replaceAll(/(?<=\p{L})['’](?=\p{L})/gu, "")
+    .replaceAll(/(?<=\p{Ll}\p{N}*)(?=\p{Lu})|(?<=[\p{Lu}\p{N}])(?=\p{Lu}\p{Ll}{2})/gu, " ")
+    .replaceAll("İ", "i")
+    .toLowerCase()
+    .match(/[\p{L}\p{M}\p{N}]+/gu);
+  return words?.join("_") ?? name;
+}
+
+/** The one of `names` that differs from `name` at most in its letter case; otherwise `name`. */
+export function inAnyCase(names: readonly string[], name: string): string {
+  const [found, other] = names.filter((it) => it.toLowerCase() === name.toLowerCase());
+  return found === undefined || other !== undefined ? name : found;
+}

@@ -1,0 +1,100 @@
+/** What is known of the inputs and the targets of a job before its first row. */
+import type { Message } from "../../base/mod.ts";
+import type { FieldType, Shape } from "../../model/record/mod.ts";
+
+/** The kinds of values that text can be read as. */
+export type Family = "boolean" | "number" | "time";
+
+/** Everything that one source reads. */
+export type Input = {
+  readonly tables: readonly InputTable[];
+  /** Files that have neither a header nor a record. */
+  readonly emptyFiles?: readonly string[];
+  /** Whether the source feeds only this sink, directly. It can then rename and convert values for it. */
+  readonly isDirect?: boolean;
+};
+
+/** A table, query, file or sheet that a job reads whole. */
+export type InputTable = {
+  /** The metadata that all records of the table have, such as `table`. */
+  readonly metadata: ReadonlyMap<string, string>;
+  readonly shape: Shape;
+  /** What the first pass has found in each column. Only a source with `detectTypes` has it. */
+  readonly surveys?: ReadonlyMap<string, ColumnFindings> | undefined;
+  /** The name under which an earlier run can have loaded the table. */
+  readonly otherName?: string | undefined;
+  /** Whether the table has passed a transform, which can add fields that the shape lacks. */
+  readonly isTransformed?: boolean;
+};
+
+export type ColumnFindings = {
+  /** Where the type comes from: the values, the schema of the file, or the option `types`. */
+  readonly typedBy: "values" | "schema" | "option";
+  /** False if all values are null. */
+  readonly hasValues: boolean;
+  /** Whether a header or record also has this name in another letter case. */
+  readonly hasTwin: boolean;
+  /** The families that some value plainly does not belong to. */
+  readonly misfits: ReadonlySet<Family>;
+  /** Says which value can be read in two ways as that family, and which option decides. */
+  readonly ambiguities: ReadonlyMap<Family, Message>;
+};
+
+/** What a sink does with the data that a target has. */
+export type WriteMode = "refuse" | "append" | "update" | "replace";
+
+/** What holds for all targets of a sink. */
+export type SinkRules = {
+  readonly mode: WriteMode;
+  /** A `stream` has no columns, so its records keep their fields. */
+  readonly kind: "database" | "file" | "stream";
+  readonly database?: DatabaseRules;
+};
+
+export type DatabaseRules = {
+  readonly key: readonly string[];
+  /** Whether the sink creates tables and columns. */
+  readonly creates: boolean;
+  readonly maxColumns: number;
+  /** Names with the same result are the same column. */
+  readonly normalize: (name: string) => string;
+  /** Returns why these names cannot be the columns of one table. */
+  readonly checkNames: (names: readonly string[]) => string | undefined;
+  /** Whether it has timestamps both with and without a zone. */
+  readonly hasZones: boolean;
+  /** Whether it converts text for a column of dates by its own rules. Otherwise it stores the text. */
+  readonly guessesDates: boolean;
+};
+
+/** The place that one input table goes to. */
+export type TargetFacts = {
+  /** Undefined for a fixed target whose source has declared no table. */
+  readonly input: InputTable | undefined;
+  readonly name: string;
+  /** The target of `InputTable.otherName`. */
+  readonly otherName?: string | undefined;
+  /** The tables that exist under either name, in any letter case. */
+  readonly tables: readonly ExistingTable[];
+  /** Why the sink cannot write to that name. */
+  readonly refusal?: Message | undefined;
+};
+
+export type ExistingTable = {
+  readonly name: string;
+  readonly columns: readonly ExistingColumn[];
+  /** Why the sink cannot write to it in its mode, such as rows that it must not have. */
+  readonly refusal?: Message | undefined;
+};
+
+export type ExistingColumn = {
+  readonly name: string;
+  /** As the database writes it. */
+  readonly typeName: string;
+  readonly type: FieldType | undefined;
+  /** `time` means dates and timestamps. */
+  readonly holds: Family | "text" | "json" | "other";
+  /** Whether a sink has created it. Only such a column gets another type. */
+  readonly isCreated: boolean;
+  /** True if it is known to have only nulls. */
+  readonly isEmpty: boolean;
+};

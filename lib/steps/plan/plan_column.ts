@@ -1,0 +1,139 @@
+/** Decides what a column gets. The type of the target comes before the one that was detected. */
+import type { Message } from "../../base/mod.ts";
+import type { FieldType } from "../../model/record/mod.ts";
+import { shortTypeName } from "../../model/values/mod.ts";
+import type { NamedColumn } from "./column_names.ts";
+import type { ExistingColumn, Family, SinkRules } from "./facts.ts";
+import { familyOf } from "./families.ts";
+import type { ColumnPlan, ColumnTarget, Conversion, Decision } from "./plan.ts";
+
+export type ColumnPlace = {
+  readonly table: string;
+  readonly rules: SinkRules;
+  /** Whether the source carries out conversions. */
+  readonly canConvert: boolean;
+  readonly isTransformed: boolean;
+};
+
+const STRING: FieldType = { kind: "string" };
+
+export function planColumn(
+  named: NamedColumn,
+  column: ExistingColumn | undefined,
+  place: ColumnPlace,
+): Decision<ColumnPlan> {
+  const plan: ColumnPlan = {
+    source: named.source.name,
+    field: named.field,
+    type: named.type,
+    // Spellings of one name can have different types.
+    conversion: { kind: named.type.kind === "string" && isTyped(named) ? "text" : "none" },
+    target: column === undefined ? { kind: "new" } : targetOf(column),
+  };
+  switch (column?.holds) {
+    case undefined:
+    case "other":
+      return { value: plan };
+    case "text":
+      return planText(plan, named, column, place);
+    case "json":
+      return { value: withParsing(plan, named, "json", place) };
+    case "boolean":
+    case "number":
+    case "time":
+      return planTyped(plan, named, column, column.holds, place);
+  }
+}
+
+function planText(
+  plan: ColumnPlan,
+  named: NamedColumn,
+  column: ExistingColumn,
+  place: ColumnPlace,
+): Decision<ColumnPlan> {
+  const { findings, type } = named;
+  if (findings === undefined || familyOf(type) === undefined) return { value: plan };
+  const where = describe(column, place);
+  if (mayRetype(column, place) && column.isEmpty) {
+    const target = { ...targetOf(column), kind: "retyped", reason: "empty" } as const;
+    return { value: { ...plan, target } };
+  }
+  if (!place.canConvert || findings.typedBy !== "values") return { value: plan };
+  const text =
+    `${where} stays text, although the input has ${shortTypeName(type)}; to change that, ` +
+    "alter the column or drop the table";
+  return {
+    value: { ...plan, type: STRING, conversion: { kind: "text" } },
+    notes: column.isCreated ? [{ text }] : [],
+  };
+}
+
+function planTyped(
+  plan: ColumnPlan,
+  named: NamedColumn,
+  column: ExistingColumn,
+  family: Family,
+  place: ColumnPlace,
+): Decision<ColumnPlan> {
+  const { findings, type } = named;
+  const where = describe(column, place);
+  const isText = findings?.typedBy !== "values" || findings.misfits.has(family);
+  const isReplaced = place.rules.mode === "replace" && mayRetype(column, place);
+  if (type.kind === "string" && isText && isReplaced) {
+    const target = { ...targetOf(column), kind: "retyped", reason: "misfit" } as const;
+    const text = `${where} becomes text, since not all values of the input are ${family}s`;
+    return { value: { ...plan, target }, warnings: [{ text }] };
+  }
+  const doubt = findings?.ambiguities.get(family);
+  if (doubt !== undefined && type.kind === "string" && findings?.typedBy === "values") {
+    const text = `${where} is not text, and in the input ${doubt.text}`;
+    return { value: plan, refusals: [{ ...doubt, text }] };
+  }
+  const warnings = findZoneChange(named, column, place);
+  return { value: withParsing(plan, named, family, place), warnings };
+}
+
+function withParsing(
+  plan: ColumnPlan,
+  { type, findings }: NamedColumn,
+  as: Family | "json",
+  { canConvert, rules }: ColumnPlace,
+): ColumnPlan {
+  const isGuessed = as !== "time" || rules.database?.guessesDates === true;
+  // A database would read 260314 as a date.
+  const isOpen = type.kind === "string" ||
+    (as === "time" && isGuessed && familyOf(type) === "number");
+  if (!canConvert || !isOpen || findings?.typedBy === "option" || !findings?.hasValues) return plan;
+  const conversion: Conversion = { kind: "parse", as, isGuessed };
+  return { ...plan, conversion };
+}
+
+function findZoneChange(
+  { source, type }: NamedColumn,
+  column: ExistingColumn,
+  place: ColumnPlace,
+): Message[] {
+  const own = column.type;
+  if (own?.kind !== "timestamp" || type.kind !== "timestamp" || source.native) return [];
+  if (own.hasZone === type.hasZone || !place.rules.database?.hasZones) return [];
+  const change = own.hasZone
+    ? "has a time zone, so times without one are taken for UTC"
+    : "has no time zone, so times with one are converted to UTC";
+  return [{ text: `${describe(column, place)} ${change}` }];
+}
+
+function isTyped({ source }: NamedColumn): boolean {
+  return source.type.kind !== "string";
+}
+
+function mayRetype({ isCreated }: ExistingColumn, { rules, isTransformed }: ColumnPlace): boolean {
+  return isCreated && !isTransformed && rules.database?.creates === true;
+}
+
+function targetOf({ name, typeName }: ExistingColumn): ColumnTarget & { kind: "existing" } {
+  return { kind: "existing", name, typeName };
+}
+
+function describe({ name }: ExistingColumn, { table }: ColumnPlace): string {
+  return `column "${name}" of table ${table}`;
+}

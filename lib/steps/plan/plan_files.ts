@@ -1,0 +1,33 @@
+/** The plan of a sink whose targets are files or objects. */
+import type { Message } from "../../base/mod.ts";
+import { PermanentError } from "../step.ts";
+import type { Input, InputTable, SinkRules, TargetFacts } from "./facts.ts";
+import type { LoadPlan } from "./plan.ts";
+import { planLoad } from "./plan_load.ts";
+
+/** `check` throws PermanentError for a target that the sink refuses. */
+export async function planFiles(
+  input: Input,
+  targets: ReadonlyMap<string, InputTable | undefined>,
+  rules: SinkRules,
+  check: (name: string, table: InputTable | undefined) => Promise<unknown> | undefined = () =>
+    undefined,
+): Promise<LoadPlan> {
+  const facts: TargetFacts[] = [];
+  for (const [name, table] of targets) {
+    const refusal = await refusalOf(() => check(name, table));
+    facts.push({ input: table, name, tables: [], refusal });
+  }
+  return planLoad(input, facts, rules);
+}
+
+/** Returns the message of the PermanentError that `check` throws, if it does. */
+export async function refusalOf(check: () => unknown): Promise<Message | undefined> {
+  try {
+    await check();
+    return undefined;
+  } catch (error) {
+    if (error instanceof PermanentError) return error.data;
+    throw error;
+  }
+}
