@@ -57,6 +57,7 @@ Deno.test("a first row in doubt is refused with the option that reads the file",
       "id,new net,new tax,old net,old tax",
       1,
     ],
+    ["site,lat,lon / x,4,5 / a,b,c / 1,2,3 / 4,1,6", "skipRows: 2", { skipRows: 2 }, "a,b,c", 2],
     ["Spend,June, / who,day,sum / a,b,3", "skipRows: 1", { skipRows: 1 }, "day,sum,who", 1],
   ];
   for (const [table, advice, options, names, count] of cases) {
@@ -122,7 +123,7 @@ Deno.test("rows that are left out are counted", async () => {
   assert.deepEqual(rows, ['{"größe":"a","n":1}', '{"größe":"b","n":2}']);
   assert.equal(
     notes.at(-1),
-    "a.csv: skipped 2 rows without values, 1 row that repeats the header, 1 comment, 2 rows of " +
+    "a.csv: skipped 2 comments, 2 rows without values, 1 row that repeats the header, 2 rows of " +
       "the footer",
   );
 });

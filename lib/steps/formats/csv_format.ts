@@ -1,5 +1,6 @@
 /** The rows of a CSV file as JSON objects. */
 import { Buffer } from "node:buffer";
+import type { NamedOption } from "../../base/mod.ts";
 import { parseCsvRow } from "../csv.ts";
 import { Layout, quoteString, RecordError } from "../../model/record/mod.ts";
 import { readCsvHeader } from "./csv_header.ts";
@@ -24,6 +25,11 @@ import { typedPlainRows } from "./typing/typed_rows.ts";
 import type { Cell, PlainColumn, RowTyping, TableLabel } from "./typing/typing.ts";
 
 const MAX_PLAIN_COLUMNS = 1_000;
+const SHORT_ROW_OPTIONS: readonly NamedOption[] = [["padShortRows", "true"], [
+  "skipFooter",
+  "LINES",
+]];
+const HEADER_OPTIONS: readonly NamedOption[] = [["skipRows", "LINES"], ["delimiter", "CHARACTER"]];
 
 export function csvRows(options: FormatOptions): DetectFormat {
   return (text, detected) => {
@@ -38,6 +44,7 @@ class CsvFormat implements RecordFormat {
   readonly detected: string;
   readonly label: TableLabel | undefined;
   readonly checkEnd: RecordFormat["checkEnd"];
+  readonly skippedAbove: readonly SkipReason[];
   readonly #dialect: Dialect;
   readonly #typed: RowTyping | undefined;
   /** Undefined if no row is plain. */
@@ -78,6 +85,11 @@ class CsvFormat implements RecordFormat {
     this.start = header.rows.at(-1)?.end ?? first?.start ?? text.bytes.length;
     this.detected = delimiter;
     this.#dialect = dialect;
+    this.skippedAbove = text.chars.slice(0, first?.start).split(/[\r\n]+/).flatMap((line) => {
+      if (comment !== undefined && line.startsWith(comment)) return "comment";
+      // Above a header, such a row is only a margin.
+      return !hasHeader && line.startsWith(delimiter) ? "empty" : [];
+    });
     this.checkEnd = looksForFooter(options) ? (lines) => this.#checkFooter(lines) : undefined;
     this.#prefixes = names.map((name, i) => `${i === 0 ? "{" : ","}${JSON.stringify(name)}:`);
     this.#namedCount = header.namedCount;
@@ -195,11 +207,10 @@ class CsvFormat implements RecordFormat {
       const columns = `${this.#namedCount} ${this.#namedCount === 1 ? "column" : "columns"}`;
       throw new RecordError({
         text: `the row has ${count} for ${this.#hint && "the "}${columns}${this.#hint}`,
-        options: this.#hint !== ""
-          ? [["skipRows", "LINES"], ["delimiter", "CHARACTER"]]
-          : values.length < this.#namedCount
-          ? [["padShortRows", "true"], ["skipFooter", "ROWS"]]
-          : undefined,
+        options: [
+          ...values.length < this.#namedCount ? SHORT_ROW_OPTIONS : [],
+          ...this.#hint === "" ? [] : HEADER_OPTIONS,
+        ],
       });
     }
   }

@@ -69,6 +69,8 @@ export interface RecordFormat {
   readonly start: number;
   /** What was detected and must not change while the file grows. */
   readonly detected: string;
+  /** The rows before `start` that are left out. */
+  readonly skippedAbove?: readonly SkipReason[];
   /** For the ordinary lines, which need no `cut`. */
   readonly plain?: PlainLines | undefined;
   readonly label?: TableLabel | undefined;

@@ -156,6 +156,7 @@ export class TextReader implements RecordReader {
         : "the end of the line";
       return undefined;
     }
+    if (this.#mark.offset === 0) format.skippedAbove?.forEach((it) => this.#skipped.add(it));
     await this.skipTo(head.#mark.offset + start + format.start);
     return format;
   }

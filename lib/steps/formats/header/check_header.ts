@@ -39,6 +39,9 @@ export function checkHeader(
       // Without types, such a row changes no other row.
       if (detectTypes) doubt(describeSeveral(subject, rows.slice(0, finding.count)), true);
       return;
+    case "second":
+      if (detectTypes) doubt(describeSecond(subject, rows[finding.index] as HeadRow), true);
+      return;
     case "data":
       if (finding.mayBeNames && !detectTypes) return;
       return doubt(describeData(subject, finding.example), !finding.mayBeNames);
@@ -71,14 +74,29 @@ function describeShort(subject: string, { cells, linesAbove }: HeadRow): Message
 }
 
 function describeSeveral(subject: string, rows: readonly HeadRow[]): Message {
-  const { cells, linesAbove } = rows.at(-1) as HeadRow;
-  const text = quote(cells.flatMap(({ text }) => text.trim() || []).join(","));
+  const last = rows.at(-1) as HeadRow;
+  const { linesAbove } = last;
+  const text = quoteRow(last);
   return {
     text: `${subject} is followed by ${text}, which looks like names or units; set headerRows: ` +
       `${rows.length} to join the rows, skipRows: ${linesAbove} to use only the last, or header: ` +
       "true if it is data",
     options: [["headerRows", `${rows.length}`], ["skipRows", `${linesAbove}`], ["header", "true"]],
   };
+}
+
+function describeSecond(subject: string, header: HeadRow): Message {
+  const { linesAbove } = header;
+  return {
+    text:
+      `${subject} is not the only header: line ${linesAbove + 1} has ${quoteRow(header)}; set ` +
+      `skipRows: ${linesAbove} to read the table below that, or header: true if it is data`,
+    options: [["skipRows", `${linesAbove}`], ["header", "true"]],
+  };
+}
+
+function quoteRow({ cells }: HeadRow): string {
+  return quote(cells.flatMap(({ text }) => text.trim() || []).join(","));
 }
 
 function describeData(subject: string, example: string): Message {

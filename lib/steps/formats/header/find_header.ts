@@ -19,6 +19,8 @@ export type HeaderFinding =
   | { readonly kind: "groups" }
   /** The first `count` rows are no data: names and units, groups and names, or a title and names. */
   | { readonly kind: "several"; readonly count: number }
+  /** Another table with its own header starts at `index`. */
+  | { readonly kind: "second"; readonly index: number }
   /** The first row looks like those below it. `mayBeNames`: it also looks like a scale, such as `10,20,30`. */
   | { readonly kind: "data"; readonly example: string; readonly mayBeNames: boolean }
   /** Each row has one value more than the first row has names. */
@@ -33,6 +35,8 @@ const FIRST: HeaderFinding = { kind: "first" };
 const MAX_TITLE_LINES = 3;
 /** Fewer numbers can be in order by chance. */
 const MIN_SCALE_LENGTH = 6;
+/** Fewer words in a row of numbers can be stray values. */
+const MIN_SECOND_NAMES = 3;
 
 export function findHeader(sample: readonly HeadRow[]): HeaderFinding {
   const [first, ...rest] = sample;
@@ -43,7 +47,7 @@ export function findHeader(sample: readonly HeadRow[]): HeaderFinding {
   if (index !== undefined) return { kind: "title", index, isCertain: isTitle(sample, index) };
   // Files that were joined repeat their header.
   const below = rest.filter((row) => textOf(row) !== textOf(first));
-  return findData(first, below) ?? findSeveral(first, below) ?? FIRST;
+  return findData(first, below) ?? findSeveral(first, below) ?? findSecond(sample, below) ?? FIRST;
 }
 
 export function isComment(text: string): boolean {
@@ -222,6 +226,19 @@ function findSeveral(first: HeadRow, below: readonly HeadRow[]): HeaderFinding |
   const isNames = hasGaps || hasUnits || new Set(unlike.map(({ text }) => text)).size > 1 ||
     (unlike.length > 1 && last.cells[0]?.kind === "empty");
   return isNames ? { kind: "several", count: start + 1 } : undefined;
+}
+
+/** Measurements often follow a small table that describes the station or the query. */
+function findSecond(
+  sample: readonly HeadRow[],
+  below: readonly HeadRow[],
+): HeaderFinding | undefined {
+  const header = below.find((row, i) => {
+    const data = below.slice(i + 1);
+    if (data.length < 2 || row.cells.some(isValue)) return false;
+    return new Set(compare(row, data).unlike.map(({ text }) => text)).size >= MIN_SECOND_NAMES;
+  });
+  return header && { kind: "second", index: sample.indexOf(header) };
 }
 
 /** Years and dates are names if their columns have other values. */
