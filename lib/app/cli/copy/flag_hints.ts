@@ -110,7 +110,10 @@ export class FlagHints {
     if (role === undefined) return undefined;
     const [flag, placeholder] = OWN_FLAGS[role].get(name) ?? [];
     if (flag === undefined) {
-      return `${role === "source" ? "--read" : "--write"} ${name}=${value ?? "VALUE"}`;
+      const general = role === "source" ? "--read" : "--write";
+      // A list needs quotes in a shell. A string in quotes has them already.
+      if (value?.startsWith("[")) return withValue(general, `${name}=${value}`);
+      return `${general} ${name}=${value ?? "VALUE"}`;
     }
     if (placeholder === undefined) return flag;
     return value === undefined ? `${flag} ${placeholder}` : withValue(flag, value);

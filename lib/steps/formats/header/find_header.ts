@@ -235,7 +235,7 @@ function findSecond(
 ): HeaderFinding | undefined {
   const header = below.find((row, i) => {
     const data = below.slice(i + 1);
-    if (data.length < 2 || row.cells.some(isValue)) return false;
+    if (data.length < 2 || row.cells.some(isValue) || !data[0]?.cells.some(isValue)) return false;
     return new Set(compare(row, data).unlike.map(({ text }) => text)).size >= MIN_SECOND_NAMES;
   });
   return header && { kind: "second", index: sample.indexOf(header) };
