@@ -40,7 +40,7 @@ export const TYPING: Shape = {
   }).optional().meta({
     since: 6,
     description:
-      "[Pattern](parse.md) of dates or timestamps in another notation, such as `%d.%m.%y`",
+      "[Pattern](../expressions.md#times) of dates or timestamps in another notation, such as `%d.%m.%y`",
   }),
   decimalMark: z.enum([".", ","]).optional().meta({
     since: 5,

@@ -64,7 +64,7 @@ function planText(
     "alter the column or drop the table";
   return {
     value: { ...plan, type: STRING, conversion: { kind: "text" } },
-    notes: column.isCreated ? [{ text }] : [],
+    notes: column.isCreated && place.rules.mode === "replace" ? [{ text }] : [],
   };
 }
 

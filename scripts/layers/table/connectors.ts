@@ -18,6 +18,7 @@ export const EVERY_CONNECTOR: Layer = impure({
 
 /** Files directly in `steps` that every connector may import. */
 export const STEP_HELPERS: readonly string[] = [
+  "advice.ts",
   "changed_values.ts",
   "csv.ts",
   "define_step.ts",

@@ -53,7 +53,8 @@ export async function postgresClient(adminUrl: string): Promise<DatabaseClient> 
 export async function mysqlClient(server: TestMysql): Promise<DatabaseClient> {
   await needs("mariadb");
   await server.run(
-    `create user loader; grant all on test.* to loader; set global time_zone = '-08:00'`,
+    `alter database test character set utf8mb4;
+     create user loader; grant all on test.* to loader; set global time_zone = '-08:00'`,
   );
   const args = [
     "--no-defaults",

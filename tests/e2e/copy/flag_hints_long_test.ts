@@ -10,7 +10,12 @@ const CASES = [
   ["a count", "name\n=1+1\n", [], "--write escapeFormulas=false"],
   ["an error", "a,b;c\n1,2;3\n", [], '--read delimiter=";" or --read delimiter=","'],
   ["a dead letter", "day\n01/02/2026\n", ["--type", "day=date"], ORDERS],
-  ["a row in another encoding", Uint8Array.of(0x61, 0x0a, 0xe4, 0x0a), [], "--read encoding=windows-1252"],
+  [
+    "a row in another encoding",
+    Uint8Array.of(0x61, 0x0a, 0xe4, 0x0a),
+    [],
+    "--read encoding=windows-1252",
+  ],
 ] as const;
 
 for (const [kind, input, flags, hint] of CASES) {

@@ -42,7 +42,7 @@ export function plannedTables(plans: readonly LoadPlan[]): PlannedTable[] {
 export function formatPlan(tables: readonly PlannedTable[]): string[] {
   return tables.flatMap(({ name, action, columns }) => {
     const rows = columns.map((it) =>
-      [it.name, it.type, describe(it, action)].map(escapeControlCharacters)
+      [it.name, it.type || "no type", describe(it, action)].map(escapeControlCharacters)
     );
     const widthOf = (i: number) => Math.max(0, ...rows.map((row) => row[i]?.length ?? 0));
     const [nameWidth, typeWidth] = [widthOf(0), widthOf(1)];
