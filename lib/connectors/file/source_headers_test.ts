@@ -104,6 +104,9 @@ Deno.test("a header that may be data gets a warning where a refusal could break 
     assert.equal(error, "");
     assert.match(warnings.join(), /has values such as "10?"; set header: false/);
   }
+  const sparse = await readCsv("id,name,,, / 1,Ann,x,y, / 2,Bo,x,y,", { detectTypes: false });
+  assert.equal(sparse.rows.length, 2);
+  assert.match(sparse.warnings.join(), /does not name the 4 columns/);
   assert.deepEqual((await readCsv("1,Ann / 2,Bo", { header: true })).warnings, []);
 });
 

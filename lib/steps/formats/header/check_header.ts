@@ -32,6 +32,8 @@ export function checkHeader(
       throw new ContentError(describeTitle(subject, rows.slice(0, finding.index + 1)));
     case "short":
       throw new ContentError(describeShort(subject, rows[0] as HeadRow));
+    case "sparse":
+      return doubt(describeTitle(subject, rows.slice(0, 2)), true);
     case "groups":
       if (!detectTypes) throw new ContentError(describeTitle(subject, rows.slice(0, 2)));
       throw new ContentError(describeSeveral(subject, rows.slice(0, 2)));

@@ -15,6 +15,8 @@ export type HeaderFinding =
   | { readonly kind: "first" }
   /** The table starts at `index`. `isCertain`: that row has names, and no row above it is data. */
   | { readonly kind: "title"; readonly index: number; readonly isCertain: boolean }
+  /** The first row of CSV is a title above rows without a header, or names only the first columns. */
+  | { readonly kind: "sparse" }
   /** The first row is a title, or names the groups of columns whose names repeat in the second. */
   | { readonly kind: "groups" }
   /** The first `count` rows are no data: names and units, groups and names, or a title and names. */
@@ -44,6 +46,7 @@ export function findHeader(sample: readonly HeadRow[]): HeaderFinding {
   if (isShort(first, rest)) return { kind: "short" };
   const index = findBelowComments(sample) ?? findBelowTitle(sample) ?? findWiderRows(sample);
   if (index === 1 && hasGroups(first, rest[0] as HeadRow)) return { kind: "groups" };
+  if (index !== undefined && isSparse(first, rest)) return { kind: "sparse" };
   if (index !== undefined) return { kind: "title", index, isCertain: isTitle(sample, index) };
   // Files that were joined repeat their header.
   const below = rest.filter((row) => textOf(row) !== textOf(first));
@@ -57,13 +60,22 @@ export function isComment(text: string): boolean {
 function isShort(first: HeadRow, rest: readonly HeadRow[]): boolean {
   const [second, ...others] = rest;
   const { capacity } = first;
-  if (second === undefined || countOf(first) < capacity || isCommentRow(first)) return false;
+  if (second === undefined || others.length === 0) return false;
+  if (countOf(first) < capacity || isCommentRow(first)) return false;
   if (capacity === 1 && !second.cells.some(isValue)) return false;
   return isMost(rest, (row) => row.capacity === capacity + 1) &&
     second.capacity === capacity + 1 &&
     rest.filter((row) => extentOf(row) > capacity).length >= rest.length / 2 &&
-    (others.length === 0 || !hasNames(second, others) ||
+    (!hasNames(second, others) ||
       compare(second, others).unlike.length === 0);
+}
+
+function isSparse(first: HeadRow, rest: readonly HeadRow[]): boolean {
+  const [second = first, ...others] = rest;
+  return first.capacity < Infinity && countOf(first) === extentOf(first) &&
+    !isCommentRow(first) && countOf(second) > countOf(first) && countOf(first) > 1 &&
+    rest.every((row) => extentOf(row) <= first.capacity) && !hasNames(second, others) &&
+    compare(first, rest).alike.length === 0 && findSecond(rest, others) === undefined;
 }
 
 /** A header can start with `#` too, so the row below the comments must look like one. */
