@@ -58,6 +58,17 @@ export class CsvFile {
     return await repairEnd(file, findEnd, lineEnd) ?? await repairOpenQuote(file, findLast);
   }
 
+  /** Throws the TargetError that rows with these fields would meet. It changes nothing. */
+  async check(file: Deno.FsFile, fields: readonly string[]): Promise<void> {
+    const known = await this.#inspect(file);
+    if (known === undefined) return;
+    const header = columnsOf(known.dialect, known.csv);
+    const names = new Set(header.map(foldName));
+    const isMatched = fields.some((field) => names.has(foldName(field)));
+    if (isMatched || fields.length === 0 || this.own.options.columns !== undefined) return;
+    this.#refuseUnmatched(header, fields);
+  }
+
   /** `first`: the columns with which a new file starts. Throws TargetError. */
   async toLines(
     records: RecordList,
@@ -136,6 +147,10 @@ async function checkEncoding(file: Deno.FsFile, known: Known): Promise<void> {
   throw new TargetError(
     `is not UTF-8, and the new rows have characters outside ASCII; convert it to UTF-8, ${REMEDY}`,
   );
+}
+
+function foldName(name: string): string {
+  return name.trim().toLowerCase();
 }
 
 function listOf(names: readonly string[]): string {

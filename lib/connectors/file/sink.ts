@@ -46,6 +46,7 @@ import type { RecordList } from "../../model/record/mod.ts";
 import { withTimeLimit } from "../../steps/time_limit.ts";
 import {
   type Input,
+  type InputTable,
   type LoadPlan,
   type SinkContext,
   type Step,
@@ -278,7 +279,20 @@ class FileSink implements Step {
 
   async plan(input: Input): Promise<LoadPlan> {
     const rules = fileRules({}, this.#csv !== undefined);
-    return await planFiles(input, this.layout.targetsOf(input.tables), rules);
+    const targets = this.layout.targetsOf(input.tables);
+    return await planFiles(input, targets, rules, (name, table) => this.#check(name, table));
+  }
+
+  /** Throws PermanentError for a CSV file that a job cannot append to. */
+  async #check(name: string, table: InputTable | undefined): Promise<void> {
+    if (this.#csv === undefined || this.context.mode.kind !== "whole_job") return;
+    const path = await this.#resolve(name);
+    if (!(await Deno.stat(path).catch(() => undefined))?.isFile) return;
+    const fields = table?.isTransformed ? [] : table?.shape.fields.map((it) => it.name) ?? [];
+    await explained(name, async () => {
+      const file = await Deno.open(path);
+      await this.#files.get(path).csv?.check(file, fields).finally(() => file.close());
+    });
   }
 
   close(): Promise<void> {

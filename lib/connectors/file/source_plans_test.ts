@@ -1,7 +1,7 @@
 // The file source with the plan for a table that is described here.
 
 import assert from "node:assert/strict";
-import type { ExistingColumn, SinkRules, WriteMode } from "../../steps/plan/facts.ts";
+import type { DatabaseRules, ExistingColumn, WriteMode } from "../../steps/plan/facts.ts";
 import type { LoadPlan } from "../../steps/plan/plan.ts";
 import { planLoad } from "../../steps/plan/plan_load.ts";
 import { readFiles } from "./fixtures_test.ts";
@@ -9,8 +9,12 @@ import { readFiles } from "./fixtures_test.ts";
 type Setting = { options?: object; mode?: WriteMode; isDirect?: boolean };
 
 /** As PostgreSQL with names of 12 characters, and 5 columns. */
-const DATABASE: SinkRules["database"] = {
-  ...{ key: [], creates: true, maxColumns: 5, hasZones: true, guessesDates: true },
+const DATABASE: DatabaseRules = {
+  key: [],
+  creates: true,
+  maxColumns: 5,
+  hasZones: true,
+  guessesDates: true,
   normalize: (name) => name,
   checkNames: (names) =>
     names.some((it) => it.length > 12 || it === "xmin") ? "invalid" : undefined,
@@ -24,7 +28,8 @@ async function load(
 ) {
   const existing = columns?.split(", ").map((text): ExistingColumn => {
     const [name = "", holds, ...traits] = text.split(" ") as [string, "text", ...string[]];
-    const [isCreated, isEmpty] = [traits.includes("created"), traits.includes("empty")];
+    const isCreated = traits.includes("created");
+    const isEmpty = traits.includes("empty");
     return { name, holds, typeName: holds, type: undefined, isCreated, isEmpty };
   });
   let plan!: LoadPlan;

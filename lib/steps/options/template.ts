@@ -59,7 +59,7 @@ export class Template {
     readonly texts: readonly string[],
     private readonly slots: readonly Slot[] = [],
     readonly error: string | undefined = undefined,
-    private readonly otherNames?: ReadonlyMap<string, string>,
+    private readonly otherNames: ReadonlyMap<string, string> | undefined = undefined,
   ) {}
 
   /** The text, if it is the same for all records. */

@@ -63,3 +63,21 @@ Deno.test("before the first row, copy checks the key and waits for its target", 
   assert.match(err, /^copy\/to is blocked for longer than --timeout: .*cannot connect/m);
   assert.doesNotMatch(err, /hunter2/);
 });
+
+Deno.test("a dry run creates no database, and shows what an existing file refuses", async () => {
+  await using folder = await jobFolder({ "in.csv": "id\n1\n", "old.csv": "a;b\n1;2\n" });
+  const dryRun = (...args: string[]) => copy(folder.path, ["in.csv", ...args, "--dry-run"]);
+  const fresh = await dryRun("new.db", "--rejects", "rejects.jsonl");
+  assert.equal(fresh.out, "create in\n  id  int64\ndry run: nothing was written\n");
+  const refused = await dryRun("old.csv", "--append");
+  assert.match(refused.err, /old\.csv: has the columns "a", "b", but the input has only others/);
+  assert.deepEqual([fresh.code, refused.code], [0, 1]);
+  const names = Array.from(Deno.readDirSync(folder.path), ({ name }) => name);
+  assert.deepEqual(names.sort(), ["in.csv", "old.csv"]);
+});
+
+Deno.test("SQLite reports a number that it stores as text", async () => {
+  await using folder = await jobFolder({ "in.csv": "p\n0.10000000000000001\n2.5\n" });
+  const { err } = await copy(folder.path, ["in.csv", "to.db"]);
+  assert.match(err, /1 value was stored as text in column "p"/);
+});

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import postgres from "postgres";
-import { copy, jobFolder, read, rows } from "../../support/jobs.ts";
+import { copy, jobFolder, once, read, rows } from "../../support/jobs.ts";
 import { createDatabase } from "../../support/shared_servers.ts";
 import { until } from "../../support/until.ts";
 import { testPlans } from "./plans.ts";
@@ -23,6 +23,27 @@ Deno.test("a job replaces the rows of a PostgreSQL table", async (t) => {
   await using target = await openTarget();
   await testReplace(t, target);
   await testPlans(t, target);
+
+  await t.step("a replay finds the table that the plan has found", async () => {
+    await using folder = await jobFolder({ "Checked.csv": "id\n1\n2\n" });
+    await target.run("create table checked (id int constraint small check (id < 2))");
+    const args = ["Checked.csv", target.location, "--append", "--rejects", "rejects.jsonl"];
+    assert.equal((await copy(folder.path, args)).code, 3);
+    await target.run("alter table checked drop constraint small");
+    assert.equal((await copy(folder.path, [...args, "--replay"])).code, 0);
+    assert.deepEqual(await target.run("select id from checked order by 1"), ["1", "2"]);
+  });
+
+  await t.step("the printed manifest of one table runs with a data directory", async () => {
+    await using folder = await jobFolder();
+    await target.run(
+      "create table printed (id serial primary key); insert into printed default values",
+    );
+    const args = [target.location, "to.db", "--table", "printed", "--key", "id", "--print"];
+    await Deno.writeTextFile(`${folder.path}/job.yaml`, (await copy(folder.path, args)).out);
+    assert.equal((await once(folder.path, ["--data-dir", "state"])).code, 0);
+    assert.equal((await copy(folder.path, ["to.db", "-", "--table", "printed"])).out, rows(1, 1));
+  });
 
   await t.step("the table behind a view keeps its foreign keys", async () => {
     await using folder = await jobFolder({ "behind.csv": "id\n9\n" });

@@ -74,7 +74,9 @@ export function saveTable(rng: Rng): SavedTable {
       ),
   );
   const style = {
-    ...{ delimiter: region.delimiter, nullWord, lineEnd: pick(rng, ["\n", "\r\n"]) },
+    delimiter: region.delimiter,
+    nullWord,
+    lineEnd: pick(rng, ["\n", "\r\n"]),
     quotesAll: pick(rng, [false, false, true]),
     encoding: pick(rng, ["utf8", "utf8", "utf8 with mark", "utf16"]),
     title: pick(rng, [[], [], [], ["Monthly report", ""]]),
@@ -106,7 +108,9 @@ function makeCell(rng: Rng, kind: Kind, region: Region, lastDay: number, boolean
       return { value, text: grouped(value) };
     }
     case "amount": {
-      const [sign, whole, cents] = [pick(rng, ["", "", "-"]), number(1, 99_999), number(0, 99, 2)];
+      const sign = pick(rng, ["", "", "-"]);
+      const whole = number(1, 99_999);
+      const cents = number(0, 99, 2);
       return {
         value: `${sign}${whole}.${cents}`,
         text: sign + grouped(whole) + region.mark + cents,
@@ -122,7 +126,8 @@ function makeCell(rng: Rng, kind: Kind, region: Region, lastDay: number, boolean
     }
     case "date":
     case "timestamp": {
-      const [m, d] = [number(1, 12), number(1, lastDay)];
+      const m = number(1, 12);
+      const d = number(1, lastDay);
       const parts = { Y: "2026", M: m.padStart(2, "0"), D: d.padStart(2, "0"), m, d };
       const format = (pattern: string) => pattern.replaceAll(/\w/g, (it) => parts[it as "Y"]);
       const time = kind === "date" ? "" : ` ${number(0, 23, 2)}:${number(0, 59, 2)}:00`;

@@ -45,7 +45,8 @@ export function formatPlan(tables: readonly PlannedTable[]): string[] {
       [it.name, it.type || "no type", describe(it, action)].map(escapeControlCharacters)
     );
     const widthOf = (i: number) => Math.max(0, ...rows.map((row) => row[i]?.length ?? 0));
-    const [nameWidth, typeWidth] = [widthOf(0), widthOf(1)];
+    const nameWidth = widthOf(0);
+    const typeWidth = widthOf(1);
     const lines = rows.map(([name = "", type = "", remark]) =>
       `  ${name.padEnd(nameWidth)}  ${type.padEnd(typeWidth)}  ${remark}`.trimEnd()
     );

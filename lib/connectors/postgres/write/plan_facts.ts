@@ -24,7 +24,8 @@ export async function findValue(
   table: string,
   column: string,
 ): Promise<string | null | undefined> {
-  const [name, quoted] = [quoteTable(table), quoteName(column)];
+  const name = quoteTable(table);
+  const quoted = quoteName(column);
   const [access] = await query<{ seesAll: boolean }>(
     `select has_column_privilege($1, $2, 'select') and not row_security_active($1) as "seesAll"`,
     [name, column],

@@ -156,7 +156,8 @@ export class JobTables<C extends Column> implements JobOutput {
 
   async prepare(): Promise<void> {
     const { signal } = new AbortController();
-    const [count = 0, example] = [await this.#keys?.count(), this.#keys?.example];
+    const count = await this.#keys?.count() ?? 0;
+    const example = this.#keys?.example;
     this.repeatedKeys = { count, example: example && shortValue(example) };
     for (const [name, shape] of this.#declared) {
       if (this.#written.has(name)) continue;

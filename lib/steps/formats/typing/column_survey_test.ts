@@ -23,18 +23,20 @@ function surveyOf(...values: string[]): ColumnSurvey {
   return survey;
 }
 
+const MARKS = { doubtsPoint: false, doubtsComma: false, hasDialects: false };
+
 Deno.test("a value that a pattern passes changes no type, and converts as any other", () => {
   const probes = [...new Set(VALUES.flatMap(neighboursOf))].filter((it) => it !== "");
   let count = 0;
   for (const first of VALUES) {
     const survey = surveyOf(first, first);
-    const verdict = survey.judge(false);
+    const verdict = survey.judge(MARKS);
     const column = new TypedColumn("x", verdict, undefined, {});
     const known = new RegExp(`^(?:${survey.pattern})$`);
     const plain = new RegExp(`^(?:${column.plain.pattern ?? ".*"})$`);
     for (const probe of probes) {
       if (known.test(probe)) {
-        const { type, doubt } = surveyOf(first, first, probe).judge(false);
+        const { type, doubt } = surveyOf(first, first, probe).judge(MARKS);
         assert.deepEqual([type, doubt], [verdict.type, verdict.doubt], `${probe} after ${first}`);
         count++;
       }

@@ -17,7 +17,8 @@ export class ColumnNames {
     if (new Set(names).size === new Set(originals).size) return names;
     const owners = new Map<string, string>();
     for (const [i, name] of names.entries()) {
-      const [original, other] = [originals[i] as string, owners.get(name)];
+      const original = originals[i] as string;
+      const other = owners.get(name);
       owners.set(name, original);
       if (other === undefined || other === original) continue;
       throw new ContentError({

@@ -126,7 +126,8 @@ export class TextClues {
   }
 
   #addNumber(text: string): void {
-    const [withPoint, withComma] = [POINT.toJson(text), COMMA.toJson(text)];
+    const withPoint = POINT.toJson(text);
+    const withComma = COMMA.toJson(text);
     if (withPoint === withComma) return;
     if (withComma === undefined) this.#mark.decide(".");
     else if (withPoint === undefined) this.#mark.decide(",");
@@ -136,7 +137,9 @@ export class TextClues {
   #addDate(text: string): void {
     const match = YEAR_LAST.exec(text);
     if (match === null) return;
-    const [first, second, year] = [Number(match[1]), Number(match[3]), match[4] as string];
+    const first = Number(match[1]);
+    const second = Number(match[3]);
+    const year = match[4] as string;
     if (first <= 12 && second <= 12) return this.#order.leaveOpen(text, first !== second);
     if (first <= 12) return this.#order.decide("mdy");
     // 26/03/14 can start with its year.

@@ -56,7 +56,8 @@ export class TypedTable {
     this.#isSurveyed = survey !== undefined;
     const planned = new Map(plans.map((it) => [it.source, it]));
     for (const [name, found] of survey?.judge() ?? []) {
-      const [isDeclared, isStated] = [this.#declared.has(name), survey?.isStated(name)];
+      const isDeclared = this.#declared.has(name);
+      const isStated = survey?.isStated(name);
       const isUsed = options.detectTypes || isStated;
       const plan = planned.get(name);
       this.#columns.set(
