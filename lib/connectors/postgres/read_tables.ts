@@ -41,7 +41,7 @@ function createQuery(database: Database, signal: AbortSignal): Query {
         return await database.transaction(
           signal,
           (query) => query<Row>(statement, parameters),
-          limitMs,
+          { limitMs },
         );
       } catch (error) {
         const { readMs } = POSTGRES_LIMITS;

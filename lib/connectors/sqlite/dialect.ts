@@ -4,10 +4,13 @@ import type { RowReader } from "../../steps/database/mirror/ports.ts";
 import type { Connection, Dialect, Replacement } from "../../steps/database/sql/dialect.ts";
 import { HeldTransaction } from "../../steps/database/sql/held_transaction.ts";
 import type { SqlOptions } from "../../steps/database/sql/options.ts";
+import type { ReplaceProof } from "../../steps/database/sql/replace_proof.ts";
 import { type StepContext, StepUnavailableError } from "../../steps/step.ts";
 import { statementOf } from "./alterations.ts";
 import { DatabaseFile } from "./database_file.ts";
 import { isBusy, isConflict, lacksValue, toWriteError, unavailable } from "./errors.ts";
+import { isFile, openReadOnly } from "./read_only_file.ts";
+import { refuseReferrers, ReplacedTables } from "./replaced_tables.ts";
 import { SqliteRows } from "./row_reader.ts";
 import { sessionOf, type SqliteSession } from "./session.ts";
 import { foldCase, NAME_RULES, type SqliteColumn } from "./table.ts";
@@ -95,12 +98,15 @@ export class SqliteConnection implements Connection<SqliteColumn> {
     return Promise.resolve();
   }
 
-  replace(): Replacement<SqliteColumn> {
+  replace(proof: ReplaceProof): Replacement<SqliteColumn> {
     const { signal } = new AbortController();
     const held = new HeldTransaction<SqliteSession>((body) => this.transaction(signal, body));
+    const tables = new ReplacedTables(proof);
     return {
       transaction: (_, body) => held.run(body),
-      clear: (names) => held.run((session) => session.clear(names)),
+      inspect: (names) => this.#inspect(names),
+      clear: (names) => held.run((session) => session.use((it) => tables.clear(it, names))),
+      check: () => held.run((session) => session.use((it) => tables.check(it))),
       commit: () => held.commit(),
       close: () => held.close(),
     };
@@ -108,6 +114,14 @@ export class SqliteConnection implements Connection<SqliteColumn> {
 
   close(): Promise<void> {
     return this.inTurn(() => Promise.resolve(this.#closeFile()));
+  }
+
+  /** Opening the file for writes would create it, and change its journal mode. */
+  async #inspect(names: readonly string[]): Promise<void> {
+    const path = await this.context.files.resolve(this.options.path, "database");
+    if (!isFile(path)) return;
+    using file = await openReadOnly(path);
+    refuseReferrers(file.database, names);
   }
 
   async #openFile(): Promise<DatabaseFile> {

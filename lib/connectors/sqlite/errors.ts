@@ -35,6 +35,11 @@ export function lacksValue(error: unknown): boolean {
   return codeOf(error) === CONSTRAINT && (error as Error).message.startsWith("NOT NULL ");
 }
 
+/** A constraint or trigger refuses a statement, or the statement does not fit its table. */
+export function isRefusal(error: unknown): error is Error {
+  return codeOf(error) === CONSTRAINT || codeOf(error) === ERROR;
+}
+
 export function isOfStatement(error: unknown): boolean {
   return (codeOf(error) ?? ERROR) === ERROR;
 }

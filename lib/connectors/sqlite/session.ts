@@ -11,15 +11,16 @@ import { quoteName } from "../../steps/database/sql/column_types.ts";
 import type { SqlOptions } from "../../steps/database/sql/options.ts";
 import type { StepContext } from "../../steps/step.ts";
 import { alter } from "./alterations.ts";
-import { clearTables, hasRows } from "./clear_tables.ts";
 import { unavailable } from "./errors.ts";
+import { hasRows } from "./replaced_tables.ts";
 import { readTable, type SqliteColumn } from "./table.ts";
 import { typeOf } from "./values.ts";
 import { writeRows } from "./write_rows.ts";
 
 export interface SqliteSession extends Session<SqliteColumn> {
   attempt<T>(body: (session: SqliteSession) => Promise<T>): Promise<T>;
-  clear(names: readonly string[]): Promise<string[]>;
+  /** Runs `task` after the statements that were started before it. */
+  use<T>(task: (database: DatabaseSync) => T): Promise<T>;
 }
 
 /** For an open transaction. */
@@ -65,7 +66,7 @@ export function sessionOf(
         const row = database.prepare(select).get();
         return row === undefined ? null : String(row.value);
       }),
-    clear: (names) => now(() => clearTables(database, names)),
+    use: (task) => now(() => task(database)),
     lock: () => Promise.resolve(),
     typesOf: (fields) => Promise.resolve(fields.map(({ type }) => typeOf(type, options.blobs))),
     alter: (...given) => run(alter(database, ...given)),

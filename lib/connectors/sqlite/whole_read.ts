@@ -15,6 +15,7 @@ import { Spool } from "../../steps/objects/spool.ts";
 import { PermanentError } from "../../steps/step.ts";
 import { ColumnProfile } from "./column_profile.ts";
 import { isBusy } from "./errors.ts";
+import { isFile, openReadOnly } from "./read_only_file.ts";
 import { findTables, type SourceTable } from "./source_tables.ts";
 import { readRows, type Stored } from "./stored_values.ts";
 import { inNotationOf } from "./time_notation.ts";
@@ -33,7 +34,9 @@ export async function openWhole(
 ): Promise<WholeTable[]> {
   const spool = new Spool<SourceTable>(run.context.spoolDir);
   cleanUp.defer(() => spool.close());
-  using file = await openFile(options.path, run);
+  const path = await run.context.files.resolve(options.path, "database");
+  if (!isFile(path)) throw new PermanentError(`there is no file ${options.path}`);
+  using file = await openReadOnly(path);
   const { database } = file;
   await begin(database, run);
   const tables: WholeTable[] = [];
@@ -43,43 +46,6 @@ export async function openWhole(
     tables.push(toWholeTable(table, profiles, spool, run));
   }
   return tables;
-}
-
-async function openFile(
-  path: string,
-  { context }: Run,
-): Promise<Disposable & { readonly database: DatabaseSync }> {
-  const resolved = await context.files.resolve(path, "database");
-  if (!isFile(resolved)) throw new PermanentError(`there is no file ${path}`);
-  // Loaded when it is needed: a node without such a step saves the memory.
-  const { DatabaseSync } = await import("node:sqlite");
-  const hadLog = isFile(`${resolved}-wal`);
-  const database = new DatabaseSync(resolved, { readOnly: true, timeout: 0 });
-  const close = (): void => {
-    database.close();
-    if (hadLog || !isFile(`${resolved}-wal`) || !isFile(resolved)) return;
-    // A read has created the files -wal and -shm. Only the last connection that may write removes them.
-    try {
-      // The bundler drops a `using` whose variable is read only once.
-      const writer = new DatabaseSync(resolved, { timeout: 0 });
-      try {
-        writer.exec("select count(*) from sqlite_schema");
-      } finally {
-        writer.close();
-      }
-    } catch {
-      // They are empty, or another connection's.
-    }
-  };
-  return { database, [Symbol.dispose]: close };
-}
-
-function isFile(path: string): boolean {
-  try {
-    return Deno.statSync(path).isFile;
-  } catch {
-    return false;
-  }
 }
 
 /** Without WAL, a writer locks readers out while it commits. */

@@ -6,11 +6,13 @@ import { testContract } from "./contract_steps.ts";
 import { testExactlyOnce } from "./exactly_once_steps.ts";
 import { testMirrors } from "./mirror_steps.ts";
 import { testPolling } from "./polling_steps.ts";
+import { testReplaceProof } from "./replace_steps.ts";
 import { testSink } from "./sink_steps.ts";
 import { testWholeReads } from "./whole_steps.ts";
 
 testWithMysql("the steps for MySQL", async (t, server) => {
   await t.step("the sink", (t) => testSink(t, server));
+  await t.step("replace", (t) => testReplaceProof(t, server));
   await t.step("exactly once", (t) => testExactlyOnce(t, server));
   await t.step("the polling source", (t) => testPolling(t, server));
   await t.step("whole reads", (t) => testWholeReads(t, server));

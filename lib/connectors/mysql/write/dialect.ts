@@ -16,6 +16,7 @@ import { NOTES_TABLE } from "../../../steps/database/sql/dialect.ts";
 import { DOT_IN_NAME } from "../../../steps/database/sql/column_types.ts";
 import { parseDefinition } from "../../../steps/database/sql/migration.ts";
 import type { SqlOptions } from "../../../steps/database/sql/options.ts";
+import type { ReplaceProof } from "../../../steps/database/sql/replace_proof.ts";
 import type { Row } from "../../../steps/database/sql/rows.ts";
 import type { Table, TableShape } from "../../../steps/database/sql/table_shape.ts";
 import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
@@ -33,7 +34,8 @@ import {
 } from "../connection/errors.ts";
 import { tableError, toWriteError, unavailable } from "../connection/errors.ts";
 import { partsOf, quoteName, quoteTable, quoteText } from "../connection/quote.ts";
-import { hasRows, MysqlReplacement, type Staging } from "./replacement.ts";
+import { hasRows } from "./foreign_keys.ts";
+import { MysqlReplacement, type Staging } from "./replacement.ts";
 import { Misfit } from "./row_literals.ts";
 import { MysqlRows } from "../read/row_reader.ts";
 import { type MysqlColumn, type MysqlTable, NAME_RULES, readTable } from "../columns/table.ts";
@@ -139,9 +141,9 @@ export class MysqlConnection implements Connection<MysqlColumn> {
     );
   }
 
-  replace(): Replacement<MysqlColumn> {
+  replace(proof: ReplaceProof): Replacement<MysqlColumn> {
     const connect = (staging: Staging) => new MysqlConnection(this.options, this.context, staging);
-    return new MysqlReplacement(this.#database, connect);
+    return new MysqlReplacement(this.#database, proof, connect);
   }
 
   close(): Promise<void> {

@@ -9,13 +9,22 @@ import type {
   Replacement,
   Session,
 } from "../../../steps/database/sql/dialect.ts";
-import { lacksParent, referredTo } from "../../../steps/database/sql/job_tables.ts";
+import type { ReplaceProof } from "../../../steps/database/sql/replace_proof.ts";
 import { PermanentError } from "../../../steps/step.ts";
-import { alter } from "./alterations.ts";
+import { alter, statementOf } from "./alterations.ts";
 import { Client, type Database } from "../connection/database.ts";
 import { MYSQL_LIMITS } from "../limits.ts";
-import { partsOf, quoteName, quoteTable, quoteText } from "../connection/quote.ts";
-import { isTable, type MysqlColumn, readTable } from "../columns/table.ts";
+import { quoteTable } from "../connection/quote.ts";
+import { type MysqlColumn, type MysqlTable, readTable } from "../columns/table.ts";
+import {
+  checkForeignKeys,
+  fullNameOf,
+  probeHiddenKeys,
+  refuseReferrers,
+  rehearseDelete,
+} from "./foreign_keys.ts";
+import { executeCounted } from "./row_counters.ts";
+import { createStaging, moveStatement, stagingNameOf } from "./staging_table.ts";
 
 /** What a session needs to write to the staging tables. */
 export type Staging = {
@@ -23,7 +32,13 @@ export type Staging = {
   readonly onAltered: (table: string, alteration: Alteration) => void;
 };
 
-type Replaced = { readonly exists: boolean; readonly alterations: Alteration[] };
+type Replaced = {
+  /** As it was before the job. */
+  readonly table: MysqlTable;
+  readonly mayHaveHiddenKeys: boolean;
+  /** Of its staging table. */
+  readonly alterations: Alteration[];
+};
 
 /** The most that the server allows, in seconds. */
 const MAX_IDLE = 2_147_483;
@@ -33,9 +48,11 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
   readonly #staged: Connection<MysqlColumn>;
   /** Holds a lock for each staging table, so that no other job takes it for a leftover. */
   #owner: Client | undefined;
+  #undoStatements: string[] = [];
 
   constructor(
     private readonly database: Database,
+    private readonly proof: ReplaceProof,
     connect: (staging: Staging) => Connection<MysqlColumn>,
   ) {
     this.#staged = connect({
@@ -51,63 +68,47 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
     return this.#staged.transaction(signal, body);
   }
 
+  async inspect(names: readonly string[]): Promise<void> {
+    await this.#inspect(await this.#connect(), names);
+  }
+
   async clear(names: readonly string[]): Promise<readonly string[]> {
     const client = await this.#connect();
-    const existing: string[] = [];
-    const triggered: string[] = [];
-    for (const name of names) {
-      const { columns, isView, lacksTransactions, hasTriggers } = await readTable(client, name);
-      if (isView) throw new PermanentError(`${name} is a view; replace its table`);
-      if (lacksTransactions) {
-        throw new PermanentError(
-          `replace needs transactions, but table ${name} ${lacksTransactions}`,
-        );
-      }
-      if (columns.length > 0) existing.push(name);
-      if (hasTriggers) triggered.push(name);
-    }
-    await refuseReferrers(client, existing, [...this.#tables.keys(), ...names]);
-    for (const name of names) {
-      const staging = quoteTable(stagingNameOf(name));
+    const found = await this.#inspect(client, names);
+    for (const [name, replaced] of found) {
       const id = hash("sha256", fullNameOf(client, name), "hex").slice(0, 32);
       const [[isLocked] = []] = await client.rows(`select get_lock('conveyor replace ${id}', 0)`);
       if (String(isLocked) !== "1") {
         throw new PermanentError(`another job is replacing table ${name}; wait until it has ended`);
       }
-      const exists = existing.includes(name);
-      this.#tables.set(name, { exists, alterations: [] });
-      await client.execute(`drop table if exists ${staging}`);
-      if (exists) await client.execute(`create table ${staging} like ${quoteTable(name)}`);
+      this.#tables.set(name, replaced);
+      await client.execute(`drop table if exists ${quoteTable(stagingNameOf(name))}`);
+      if (exists(replaced)) await createStaging(client, name, replaced.table);
     }
-    return triggered;
+    return names.filter((name) => found.get(name)?.table.hasTriggers);
   }
 
   async commit(): Promise<void> {
     if (this.#tables.size === 0) return;
     const client = await this.#connect();
-    const moves: string[] = [];
+    const existing = new Map([...this.#tables].filter(([, it]) => exists(it)));
     const renames: string[] = [];
-    const deletes: string[] = [];
-    for (const [name, { exists, alterations }] of this.#tables) {
-      const table = quoteTable(name);
-      const staging = quoteTable(stagingNameOf(name));
-      const { columns } = await readTable(client, stagingNameOf(name));
-      if (!exists) {
-        if (columns.length > 0) renames.push(`${staging} to ${table}`);
-        continue;
-      }
-      for (const it of alterations) {
-        await alter(client, name, await readTable(client, name), it, false);
-      }
-      const list = columns.filter((it) => !it.isGenerated).map((it) => quoteName(it.name)).join();
-      deletes.push(`delete from ${table}`);
-      moves.push(`insert into ${table} (${list}) select ${list} from ${staging}`);
+    for (const name of this.#tables.keys().filter((it) => !existing.has(it))) {
+      const staging = stagingNameOf(name);
+      if ((await readTable(client, staging)).columns.length === 0) continue;
+      await this.#countRows(client, name, staging);
+      renames.push(`${quoteTable(staging)} to ${quoteTable(name)}`);
     }
-    // Tables can refer to each other, so their keys are checked when all have their rows.
-    for (const statement of ["set foreign_key_checks = 0", "begin", ...deletes, ...moves]) {
-      await client.execute(statement);
+    for (const [name, { mayHaveHiddenKeys }] of existing) {
+      await refuseReferrers(client, name, [...this.#tables.keys()]);
+      if (mayHaveHiddenKeys) await rehearseDelete(client, name);
     }
-    for (const [name, { exists }] of this.#tables) if (exists) await checkForeignKeys(client, name);
+    for (const [name, { alterations }] of existing) {
+      for (const it of alterations) await this.#alter(client, name, it);
+    }
+    await this.#moveRows(client, existing);
+    // The commit can take effect without an answer, and the columns then have values.
+    this.#undoStatements = [];
     await client.execute("commit");
     if (renames.length > 0) await client.execute(`rename table ${renames.join(", ")}`);
   }
@@ -118,10 +119,70 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
     const staging = [...this.#tables.keys()].map(stagingNameOf).map(quoteTable);
     if (client?.link.isOpen && staging.length > 0) {
       // The next job removes what stays.
-      await client.execute("rollback").then(() => client.execute(`drop table if exists ${staging}`))
-        .catch(() => {});
+      const statements = ["rollback", `drop table if exists ${staging}`, ...this.#undoStatements];
+      for (const statement of statements) await client.execute(statement).catch(() => {});
     }
     client?.link[Symbol.dispose]();
+  }
+
+  async #inspect(client: Client, names: readonly string[]): Promise<ReadonlyMap<string, Replaced>> {
+    const found = new Map<string, Replaced>();
+    for (const name of names) {
+      const table = await readTable(client, name);
+      if (table.isView) throw new PermanentError(`${name} is a view; replace its table`);
+      if (table.lacksTransactions) {
+        throw new PermanentError(
+          `replace needs transactions, but table ${name} ${table.lacksTransactions}`,
+        );
+      }
+      const isNew = table.columns.length === 0;
+      if (!isNew) await refuseReferrers(client, name, [...this.#tables.keys(), ...names]);
+      const mayHaveHiddenKeys = !isNew && await probeHiddenKeys(client, name, table);
+      found.set(name, { table, mayHaveHiddenKeys, alterations: [] });
+    }
+    return found;
+  }
+
+  /** It is committed at once, so `close` drops new columns if the rows are refused. */
+  async #alter(client: Client, name: string, alteration: Alteration): Promise<void> {
+    const table = await readTable(client, name);
+    await alter(client, name, table, alteration, false);
+    for (const column of alteration.kind === "add" ? alteration.columns : []) {
+      this.#undoStatements.push(statementOf(name, table, { kind: "drop", name: column.name }));
+    }
+  }
+
+  /** Leaves its transaction open. */
+  async #moveRows(client: Client, tables: ReadonlyMap<string, Replaced>): Promise<void> {
+    const moves: string[] = [];
+    for (const [name, { table }] of tables) moves.push(await moveStatement(client, name, table));
+    // Tables can refer to each other, so their keys are checked when all have their rows.
+    await client.execute("set foreign_key_checks = 0");
+    // The delete then locks the gaps too, so that other writers wait.
+    await client.execute("set transaction isolation level repeatable read");
+    await client.execute("begin");
+    for (const [name, { table }] of tables) {
+      const { rowCount, deletedCount } = await executeCounted(
+        client,
+        `delete from ${quoteTable(name)}`,
+      );
+      // MariaDB counts a row for the table and for its partition.
+      const isTwice = client.server.isMariaDb && / PARTITION BY /.test(table.version);
+      if (deletedCount > (isTwice ? 2 : 1) * rowCount) this.proof.onRowsLost(undefined);
+    }
+    for (const move of moves) {
+      if ((await executeCounted(client, move)).deletedCount > 0) this.proof.onRowsLost(undefined);
+    }
+    for (const name of tables.keys()) {
+      await this.#countRows(client, name, name);
+      await checkForeignKeys(client, name);
+    }
+  }
+
+  /** `holder`: the table that has the rows of `name` now. */
+  async #countRows(client: Client, name: string, holder: string): Promise<void> {
+    const [[count] = []] = await client.rows(`select count(*) from ${quoteTable(holder)}`);
+    this.proof.onCounted([name], Number(count));
   }
 
   async #connect(): Promise<Client> {
@@ -137,56 +198,6 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
   }
 }
 
-export async function hasRows({ rows }: Client, sqlName: string): Promise<boolean> {
-  return (await rows(`select 1 from ${sqlName} limit 1`)).length > 0;
-}
-
-/** In the database of the table, and the same for every job. */
-function stagingNameOf(table: string): string {
-  const at = table.lastIndexOf(".") + 1;
-  return `${table.slice(0, at)}conveyor_new_${hash("sha256", table.slice(at), "hex").slice(0, 16)}`;
-}
-
-function fullNameOf({ server }: Client, table: string): string {
-  const [name, database = server.database ?? ""] = partsOf(table);
-  return `${quoteName(database)}.${quoteName(name)}`;
-}
-
-async function refuseReferrers(
-  client: Client,
-  names: readonly string[],
-  replaced: readonly string[],
-): Promise<void> {
-  const inside = new Set(replaced.map((it) => fullNameOf(client, it)));
-  for (const table of names) {
-    const [name, database = client.server.database ?? ""] = partsOf(table);
-    const referrers = await client.rows(`
-      select distinct constraint_schema, table_name from information_schema.referential_constraints
-      where unique_constraint_schema = ${quoteText(database)} and referenced_table_name = ${
-      quoteText(name)
-    }`);
-    for (const parts of referrers) {
-      const sqlName = parts.map((it) => quoteName(String(it))).join(".");
-      if (inside.has(sqlName) || !await hasRows(client, sqlName)) continue;
-      throw referredTo(table, parts.join("."));
-    }
-  }
-}
-
-async function checkForeignKeys({ rows }: Client, table: string): Promise<void> {
-  const parts = await rows(`
-    select constraint_name, column_name, referenced_table_schema, referenced_table_name, referenced_column_name
-    from information_schema.key_column_usage where ${
-    isTable(table)
-  } and referenced_table_name is not null`);
-  for (const [name, own] of Map.groupBy(parts, ([name]) => String(name))) {
-    const pairs = own.map((part) => part.map((it) => quoteName(String(it))));
-    const [[, , database, parent] = []] = pairs;
-    const columns = pairs.map(([, column]) => `c.${column}`);
-    const isSame = pairs.map(([, column, , , other]) => `p.${other} = c.${column}`).join(" and ");
-    const [found] = await rows(`select ${columns} from ${quoteTable(table)} c
-      where ${columns.map((it) => `${it} is not null`).join(" and ")}
-        and not exists (select 1 from ${database}.${parent} p where ${isSame}) limit 1`);
-    if (found !== undefined) throw lacksParent(table, name, `(${found})`);
-  }
+function exists({ table }: Replaced): boolean {
+  return table.columns.length > 0;
 }

@@ -75,6 +75,13 @@ export type DatabaseOptions = {
   readonly applicationName: string;
 };
 
+export type TransactionOptions = {
+  /** For each statement. */
+  readonly limitMs?: number;
+  /** The transaction lasts as long as its job. No lower limit of the role ends it, and each statement sees the latest commit. */
+  readonly isPatient?: boolean;
+};
+
 /** The connections of one step. Every statement runs in a transaction and has a time limit. */
 export class Database {
   readonly #target: Target;
@@ -95,20 +102,23 @@ export class Database {
     this.#slots = new Semaphore(connections);
   }
 
-  /** Commits unless `body` throws. `limitMs` applies to each statement. */
+  /** Commits unless `body` throws. */
   transaction<T>(
     signal: AbortSignal,
     body: (query: Query) => Promise<T>,
-    limitMs: number = STEP_LIMITS.callTimeoutMs,
+    options: TransactionOptions = {},
   ): Promise<T> {
+    const { limitMs = STEP_LIMITS.callTimeoutMs } = options;
     return this.#slots.run(async () => {
       signal.throwIfAborted();
       const connection = this.#takeIdle() ?? await connect(this.#target, this.context, signal);
       const query = this.#createQuery(connection, signal, limitMs);
       try {
-        const begun = query(beginStatement(this.#target, limitMs)).catch((error: unknown) => {
-          throw unavailable(error);
-        });
+        const begun = query(beginStatement(this.#target, limitMs, options)).catch(
+          (error: unknown) => {
+            throw unavailable(error);
+          },
+        );
         begun.catch(() => {});
         // A busy node reads an answer only between two slices of its work, so each round trip idles the server.
         const result = await body(query).finally(() => begun);
@@ -218,7 +228,11 @@ function isOpen({ client }: Connection): boolean {
  * The server gives up before the client does. So its error names the cause, and a session that the
  * client has left neither waits nor holds locks for ever. Lower limits of the database stay.
  */
-function beginStatement(target: Target, limitMs: number): string {
+function beginStatement(
+  target: Target,
+  limitMs: number,
+  { isPatient }: TransactionOptions,
+): string {
   const limits = Object.entries({
     lock_timeout: POSTGRES_LIMITS.lockWaitMs,
     statement_timeout: limitMs - STEP_LIMITS.slowCallMs,
@@ -230,7 +244,26 @@ function beginStatement(target: Target, limitMs: number): string {
   // Queries of the catalog look costly, and compiling them takes far longer than running them.
   const noJit =
     "case when current_setting('jit', true) = 'on' then set_config('jit', 'off', true) end";
-  return `begin; select ${[...setFormats(target, true), ...limits, noJit].join(", ")}`;
+  const settings = [...setFormats(target, true), ...limits, noJit];
+  if (!isPatient) return `begin; select ${settings.join(", ")}`;
+  const lifted = setKnown({
+    statement_timeout: limitMs - STEP_LIMITS.slowCallMs,
+    idle_in_transaction_session_timeout: 0,
+    transaction_timeout: 0,
+  }, true);
+  return `begin isolation level read committed; select ${settings.join(", ")}; select ${
+    lifted.join(", ")
+  }`;
+}
+
+/** Expressions that apply those of the settings that the server's version has. */
+export function setKnown(
+  settings: Readonly<Record<string, string | number>>,
+  isLocal: boolean,
+): string[] {
+  return Object.entries(settings).map(([name, value]) =>
+    `case when current_setting('${name}', true) is not null then set_config('${name}', '${value}', ${isLocal}) end`
+  );
 }
 
 /** Expressions that apply the settings of the URL and the formats, to a transaction or the session. */

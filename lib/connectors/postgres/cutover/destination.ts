@@ -111,7 +111,7 @@ class PostgresDestination implements Destination {
         ? undefined
         : `they would fire for the mirror; to avoid that, run \`grant set on parameter session_replication_role to ${role}\`, then disable and enable the pipeline`;
       return { ...schema, installable, names, whyTriggersFire };
-    }, POSTGRES_LIMITS.readMs).catch((error: unknown) => {
+    }, { limitMs: POSTGRES_LIMITS.readMs }).catch((error: unknown) => {
       throw unavailable(error);
     });
   }

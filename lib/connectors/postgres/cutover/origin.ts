@@ -52,7 +52,7 @@ export class PostgresOrigin implements Origin {
         leftOut: [...schema.leftOut, ...others.map(({ text }) => text)],
         differences: [],
       };
-    }, POSTGRES_LIMITS.readMs);
+    }, { limitMs: POSTGRES_LIMITS.readMs });
   }
 
   async writers(tables: readonly SourceTable[]): Promise<readonly string[]> {

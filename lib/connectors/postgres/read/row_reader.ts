@@ -109,7 +109,7 @@ export class PostgresRows implements RowReader {
         if (rows.length === 0) return;
         await take(rows.map(({ digest }) => digest));
       }
-    }, POSTGRES_LIMITS.readMs).catch((error: unknown) => {
+    }, { limitMs: POSTGRES_LIMITS.readMs }).catch((error: unknown) => {
       throw unavailable(error);
     });
   }
@@ -178,7 +178,7 @@ export class PostgresRows implements RowReader {
       // A policy then is an error, instead of hiding rows.
       query("set local row_security = off").catch(() => {});
       return query<Row>(statement, parameters);
-    }, POSTGRES_LIMITS.readMs);
+    }, { limitMs: POSTGRES_LIMITS.readMs });
   }
 }
 

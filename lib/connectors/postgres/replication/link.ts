@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import { connect, type Connection, destroy } from "../connection/connect.ts";
-import { setFormats } from "../connection/database.ts";
+import { setFormats, setKnown } from "../connection/database.ts";
 import { sqlState } from "../connection/errors.ts";
 import { READER_NAME } from "../connection/open_transactions.ts";
 import type { TypedColumn } from "../read/fields.ts";
@@ -58,7 +58,7 @@ export class Link implements Disposable {
     const link = new Link(connection, context, signal);
     try {
       // Frees the slot of a node that has stopped responding.
-      const own = setOwn({ ...SETTINGS, wal_sender_timeout: POSTGRES_LIMITS.senderMs }, false);
+      const own = setKnown({ ...SETTINGS, wal_sender_timeout: POSTGRES_LIMITS.senderMs }, false);
       await link.query(`select ${[...setFormats(parsed, false), ...own].join()}`);
       await link.query("IDENTIFY_SYSTEM");
       return link;
@@ -77,7 +77,7 @@ export class Link implements Disposable {
     const connection = await connect({ ...parsed, options }, context, signal);
     const link = cleanUp.use(new Link(connection, context, signal));
     // Queries of the catalog look costly, and compiling them takes far longer than running them.
-    const settings = [...setFormats(parsed, true), ...setOwn({ ...SETTINGS, jit: "off" }, true)];
+    const settings = [...setFormats(parsed, true), ...setKnown({ ...SETTINGS, jit: "off" }, true)];
     await link.query(`begin read only isolation level repeatable read; select ${settings.join()}`);
     cleanUp.move();
     return link;
@@ -170,13 +170,6 @@ export class Link implements Disposable {
     const limit = { waitsFor: this.connection.name, signal: this.signal, ...wait };
     return withTimeLimit(this.context, limit, call);
   }
-}
-
-/** Older versions lack some settings. */
-function setOwn(settings: Readonly<Record<string, string | number>>, isLocal: boolean): string[] {
-  return Object.entries(settings).map(([name, value]) =>
-    `case when current_setting('${name}', true) is not null then set_config('${name}', '${value}', ${isLocal}) end`
-  );
 }
 
 function withRemedy(error: unknown, user: string): unknown {

@@ -11,6 +11,7 @@ import {
 } from "../../../steps/database/sql/dialect.ts";
 import { HeldTransaction } from "../../../steps/database/sql/held_transaction.ts";
 import type { SqlOptions } from "../../../steps/database/sql/options.ts";
+import type { ReplaceProof } from "../../../steps/database/sql/replace_proof.ts";
 import type { TableShape } from "../../../steps/database/sql/table_shape.ts";
 import type { StepContext } from "../../../steps/step.ts";
 import { statementOf } from "./alterations.ts";
@@ -78,8 +79,8 @@ export type Options = SqlOptions & {
   readonly sequences: boolean;
 };
 
-/** The source of a job can be slow, and its tables can refer to each other. */
-const HOLD = "set local idle_in_transaction_session_timeout = 0; set constraints all deferred";
+/** The tables of a job can refer to each other. */
+const HOLD = "set constraints all deferred";
 
 export class PostgresConnection implements Connection<PostgresColumn> {
   readonly sendsAhead = true;
@@ -128,23 +129,28 @@ export class PostgresConnection implements Connection<PostgresColumn> {
     if (!this.options.sequences) return;
     const { signal } = new AbortController();
     const advance = (query: Query) => advanceSequences(query, table);
-    await this.#database.transaction(signal, advance, POSTGRES_LIMITS.readMs).catch((error) => {
-      const { message } = unavailable(error);
-      const text = `warning: a sequence of table ${table} can be behind its rows: ${message}`;
-      this.context.status.report({ kind: "note", text });
-    });
+    await this.#database.transaction(signal, advance, { limitMs: POSTGRES_LIMITS.readMs }).catch(
+      (error) => {
+        const { message } = unavailable(error);
+        const text = `warning: a sequence of table ${table} can be behind its rows: ${message}`;
+        this.context.status.report({ kind: "note", text });
+      },
+    );
   }
 
-  replace(): Replacement<PostgresColumn> {
+  replace(proof: ReplaceProof): Replacement<PostgresColumn> {
+    const { signal } = new AbortController();
     const held = new HeldTransaction<PostgresSession>((body) =>
-      this.#database.transaction(new AbortController().signal, async (query) => {
+      this.#database.transaction(signal, async (query) => {
         await query(HOLD);
         await body(new PostgresSession(query, this.#parts));
-      }, POSTGRES_LIMITS.readMs)
+      }, { limitMs: POSTGRES_LIMITS.readMs, isPatient: true })
     );
-    const tables = new ReplacedTables(!this.options.triggers);
+    const tables = new ReplacedTables(!this.options.triggers, proof);
     return {
       transaction: (_, body) => held.run(body),
+      inspect: async (names) =>
+        void await this.#database.transaction(signal, (query) => tables.inspect(query, names)),
       clear: (names) => held.run(({ query }) => tables.clear(query, names)),
       mutesTriggers: () => tables.isMuted,
       check: () => held.run(({ query }) => tables.check(query)),

@@ -4,7 +4,7 @@ import { isSame, type Row } from "../../../steps/database/sql/rows.ts";
 import type { TableShape } from "../../../steps/database/sql/table_shape.ts";
 import { OpenTargets } from "../../../steps/options/open_targets.ts";
 import type { Query } from "../connection/database.ts";
-import { hasRows } from "./replaced_tables.ts";
+import { hasRows } from "./hidden_rows.ts";
 import type { PostgresColumn, PostgresTable } from "./table.ts";
 
 type Shape = TableShape<PostgresColumn>;

@@ -1,108 +1,243 @@
 /** The tables that a job replaces. `truncate` would block readers, and show older snapshots no rows. */
 import { quoteTable } from "../../../steps/database/sql/column_types.ts";
-import { lacksParent, referredTo } from "../../../steps/database/sql/job_tables.ts";
+import { referredTo, type ReplaceProof } from "../../../steps/database/sql/replace_proof.ts";
+import { PermanentError } from "../../../steps/step.ts";
 import { attempt } from "./alterations.ts";
 import type { Query } from "../connection/database.ts";
-import { readTable } from "./table.ts";
+import { messageOf, sqlState } from "../connection/errors.ts";
+import { canCheckForeignKeys, checkForeignKeys, refuseReferrers } from "./foreign_keys.ts";
+import { hasRows, refuseHiddenRows } from "./hidden_rows.ts";
+import { type Counters, findLosses, readCounters } from "./lost_rows.ts";
+import { WITH_REPLACED } from "./replaced_sets.ts";
 
 export const AS_REPLICA = "set local session_replication_role = replica";
 
-/** `$1`: the names of the tables, as JSON. */
-const WITH_REPLACED = `with replaced as (
-  select coalesce(tree.relid, to_regclass(name)) as id from jsonb_array_elements_text($1::jsonb) name
-    left join pg_partition_tree(to_regclass(name)) tree on true where to_regclass(name) is not null)`;
+/** A table or view that exists. */
+type Target = {
+  /** In the list of names. */
+  readonly position: number;
+  /** The positions of the other targets whose rows it includes. */
+  readonly parts: readonly number[];
+  /** It has heirs, and no trigger or rule that could pass its new rows on to them. */
+  readonly isOnly: boolean;
+  /** The ids of its heirs that are no target. */
+  readonly otherHeirs: readonly string[];
+  /** A trigger or rule can change what a statement does to it, or it is a view or foreign table. */
+  readonly hasRules: boolean;
+  /** Those of its tables whose triggers do not fire for a replica. */
+  readonly triggered: readonly string[];
+  /** A replica checks no deferrable unique key, and a view or rule passes rows to tables that are not checked here. */
+  readonly needsTriggers: boolean;
+  readonly isReadable: boolean;
+  readonly mayDelete: boolean;
+  /** Of the connection, quoted. */
+  readonly role: string;
+};
 
-const REFERRERS = `${WITH_REPLACED}
-  select distinct confrelid::regclass::text as table, conrelid::regclass::text as referrer
-  from pg_constraint where contype = 'f' and confrelid in (select id from replaced)
-    and conrelid not in (select id from replaced)`;
+/** In `pg_trigger.tgtype`, 7 is `before insert … for each row`. */
+const TARGETS =
+  `${WITH_REPLACED}, trees as (select position, array_agg(id) as ids from own group by position)
+  select position, array(select part.position from named part where part.id = any(ids) and part.position <> named.position
+      and (part.id <> named.id or part.position > named.position)) as parts,
+    relkind = 'r' and cardinality(ids) > 1 and not relhasrules and not exists (
+      select from pg_trigger where tgrelid = id and tgtype & 7 = 7 and tgenabled <> 'D') as "isOnly",
+    array(select unnest(ids)::text except select id::text from replaced) as "otherHeirs",
+    relhasrules or relkind = 'f' or exists (
+      select from pg_trigger where tgrelid = any(ids) and not tgisinternal) as "hasRules",
+    array(select distinct tgrelid::regclass::text from pg_trigger
+      where tgrelid = any(ids) and not tgisinternal and tgenabled = 'O') as triggered,
+    exists (select from pg_constraint where conrelid = any(ids) and contype in ('p', 'u', 'x') and condeferrable)
+      or exists (select from pg_class where oid = any(ids) and relhasrules)
+      or (relkind = 'r' and cardinality(ids) > 1 and exists (
+        select from pg_trigger where tgrelid = id and tgtype & 7 = 7)) as "needsTriggers",
+    has_any_column_privilege(id, 'select') as "isReadable", has_table_privilege(id, 'delete') as "mayDelete",
+    quote_ident(current_user) as role
+  from named join trees using (position) join pg_class on pg_class.oid = id order by position`;
 
-/** A replica checks no deferrable unique key, and a view or rule passes rows to tables that are not checked here. */
-const RULES = `${WITH_REPLACED}
-  select array(select distinct tgrelid::regclass::text from pg_trigger
-      where tgrelid in (select id from replaced) and not tgisinternal and tgenabled = 'O') as triggered,
-    exists (select from pg_constraint where conrelid in (select id from replaced)
-      and contype in ('p', 'u', 'x') and condeferrable)
-    or exists (select from pg_class where oid in (select id from replaced) and relhasrules) as "needsTriggers"`;
-
-/** `statement` selects a value that the parent lacks. */
-const FOREIGN_KEYS = `${WITH_REPLACED}
-  select conname as name, conrelid::regclass::text as table, format(
-    'select row(%s)::text as value from %s%s c where (%s) and not exists (select from %s%s p where %s) limit 1',
-    string_agg(format('c.%I', c.attname), ', '),
-    (select case when relkind = 'r' then 'only ' end from pg_class where oid = conrelid), conrelid::regclass,
-    string_agg(format('c.%I is not null', c.attname), case confmatchtype when 'f' then ' or ' else ' and ' end),
-    (select case when relkind = 'r' then 'only ' end from pg_class where oid = confrelid), confrelid::regclass,
-    string_agg(format('p.%I = c.%I', p.attname, c.attname), ' and ')) as statement
-  from pg_constraint k, unnest(conkey, confkey) pair (child, parent), pg_attribute c, pg_attribute p
-  where contype = 'f' and conparentid = 0 and conrelid in (select id from replaced)
-    and (c.attrelid, c.attnum) = (conrelid, child) and (p.attrelid, p.attnum) = (confrelid, parent)
-  group by k.oid, conname, conrelid, confrelid, confmatchtype`;
-
-export async function hasRows(query: Query, sqlName: string): Promise<boolean> {
-  return (await query(`select from ${sqlName} limit 1`)).length > 0;
-}
+const NO_COUNTERS =
+  "the server does not count deleted rows, so other tables could lose some unnoticed";
+const COUNTERS_REMEDY = "turn track_counts on";
 
 /**
  * Rows can come before those that they refer to, and the triggers of one table can fill another that is copied too.
  * So it acts as a replica if the role may, and checks the foreign keys at the end.
  */
 export class ReplacedTables {
-  readonly #sqlNames: string[] = [];
-  /** It has been one, so foreign keys can be broken. */
-  #isReplica = false;
+  readonly #names: string[] = [];
+  /** The tables that were written as a replica, so their foreign keys can be broken. */
+  #unchecked: readonly string[] = [];
+  /** From before the first `delete`. */
+  #counters: Counters | undefined;
 
   /** The triggers of the tables that were cleared last do not fire. */
   isMuted = false;
 
   /** `mayMute`: triggers need not fire. */
-  constructor(private readonly mayMute: boolean) {}
+  constructor(private readonly mayMute: boolean, private readonly proof: ReplaceProof) {}
+
+  /** Only reads. Returns whether a table that the role cannot read whole refers to one of them. */
+  async inspect(query: Query, names: readonly string[]): Promise<boolean> {
+    const all = [...this.#names, ...names];
+    const targets = await this.#readNewTargets(query, names);
+    if (targets.length === 0) return false;
+    for (const target of targets) {
+      await this.#inspectTarget(query, all[target.position] as string, target);
+    }
+    const referrers = await refuseReferrers(query, all.map(quoteTable));
+    const hidden = referrers.find(({ isVisible }) => !isVisible);
+    const needsCounters = hidden !== undefined || targets.some(({ hasRules }) => hasRules);
+    if (!needsCounters || await readCounters(query) !== undefined) return hidden !== undefined;
+    if (hidden !== undefined) {
+      throw new PermanentError(
+        `table ${hidden.table} cannot be replaced: the role cannot read all rows of table ${hidden.referrer}, ` +
+          `which refers to it, and ${NO_COUNTERS}; ${COUNTERS_REMEDY}, or use a role that reads them`,
+      );
+    }
+    this.proof.onUnknown(NO_COUNTERS, COUNTERS_REMEDY);
+    return false;
+  }
 
   /** Returns the tables that have triggers. */
   async clear(query: Query, names: readonly string[]): Promise<readonly string[]> {
-    const deletes: string[] = [];
-    for (const name of names) {
-      const { columns, isOnly } = await readTable(query, name, undefined, false);
-      if (columns.length === 0) continue;
-      const target = `${isOnly ? "only " : ""}${quoteTable(name)}`;
-      // Readers continue. The rows of another writer, such as a second job, would stay beside the new ones.
-      await query(`lock table ${target} in share row exclusive mode`);
-      deletes.push(`delete_${deletes.length} as (delete from ${target})`);
+    const all = [...this.#names, ...names];
+    const sqlNames = all.map(quoteTable);
+    const fromOf = ({ isOnly, position }: Target): string =>
+      `${isOnly ? "only " : ""}${sqlNames[position]}`;
+    // Readers continue. The rows of another writer, such as a second job, would stay beside the new ones.
+    const locked = (await this.#readNewTargets(query, names)).filter(({ mayDelete }) => mayDelete);
+    if (locked.length > 0) {
+      await query(`lock table ${locked.map(fromOf)} in share row exclusive mode`);
     }
-    if (deletes.length === 0) return [];
-    const sqlNames = names.map(quoteTable);
-    await refuseReferrers(query, [...this.#sqlNames, ...sqlNames]);
-    type Rules = { readonly triggered: string[]; readonly needsTriggers: boolean };
-    const [{ triggered, needsTriggers }] = await query(RULES, [JSON.stringify(sqlNames)]) as [
-      Rules,
-    ];
-    const mutes = this.mayMute && !needsTriggers && (triggered.length === 0 || names.length > 1);
+    const hasHiddenReferrer = await this.inspect(query, names);
+    const targets = await this.#readNewTargets(query, names);
+    const triggered = targets.flatMap((it) => it.triggered);
+    if (this.#names.length === 0) this.#counters = await readCounters(query);
+    // Only the server sees the rows of a hidden referrer, so it must run the actions of that foreign key.
+    const mutes = this.mayMute && !hasHiddenReferrer && !targets.some((it) => it.needsTriggers) &&
+      (triggered.length === 0 || names.length > 1) && await canCheckForeignKeys(query, sqlNames);
     // The setting holds for all tables, so a later one can only end it.
-    if (this.#isReplica && !mutes) await query("set local session_replication_role to default");
-    const isMuted = mutes && this.#sqlNames.length === 0 &&
-      await attempt(query, /^42501$/, () => query(AS_REPLICA));
-    // Foreign keys are checked at the end of the statement, so the order of the tables does not matter.
-    await query(`with ${deletes.join(", ")} select`);
-    this.#isReplica ||= isMuted;
-    this.#sqlNames.push(...sqlNames);
+    if (this.isMuted && !mutes) await query("set local session_replication_role to default");
+    const isMuted = mutes &&
+      (this.#names.length > 0
+        ? this.isMuted
+        : targets.length > 0 && await attempt(query, /^42501$/, () => query(AS_REPLICA)));
+    await deleteRows(query, targets.map(fromOf), names);
+    // A replica checks no key, and a row can have been added to a referrer before the delete locked its parent.
+    if (isMuted) await refuseReferrers(query, sqlNames);
+    if (hasHiddenReferrer) await this.#checkLosses(query, sqlNames);
+    for (const target of targets.filter((it) => it.isReadable && it.hasRules)) {
+      if (await hasRows(query, fromOf(target))) {
+        this.proof.onRowsKept(all[target.position] as string);
+      }
+    }
+    if (isMuted) this.#unchecked = sqlNames;
+    this.#names.push(...names);
     this.isMuted = isMuted;
     return triggered;
   }
 
   /** Call before the commit. */
   async check(query: Query): Promise<void> {
-    if (!this.#isReplica) return;
-    type Key = { readonly name: string; readonly table: string; readonly statement: string };
-    for (const key of await query<Key>(FOREIGN_KEYS, [JSON.stringify(this.#sqlNames)])) {
-      const [found] = await query<{ readonly value: string }>(key.statement);
-      if (found !== undefined) throw lacksParent(key.table, key.name, found.value);
+    const sqlNames = this.#names.map(quoteTable);
+    // Deferred triggers can still change rows.
+    await query("set constraints all immediate");
+    if (this.#unchecked.length > 0) await checkForeignKeys(query, this.#unchecked);
+    await this.#checkLosses(query, sqlNames);
+    const targets = await query<Target>(TARGETS, [JSON.stringify(sqlNames)]);
+    const parts = new Set(targets.flatMap((it) => it.parts));
+    for (const target of targets.filter((it) => it.isReadable && !parts.has(it.position))) {
+      const [found] = await query<{ readonly count: string }>(
+        `select count(*) from ${sqlNames[target.position]}`,
+      );
+      const names = [target.position, ...target.parts].map((it) => this.#names[it] as string);
+      this.proof.onCounted(names, Number(found?.count));
+      await this.#checkHeirs(query, names[0] as string, target);
+    }
+  }
+
+  async #readNewTargets(query: Query, names: readonly string[]): Promise<readonly Target[]> {
+    const sqlNames = [...this.#names, ...names].map(quoteTable);
+    const targets = await query<Target>(TARGETS, [JSON.stringify(sqlNames)]);
+    return targets.filter(({ position }) => position >= this.#names.length);
+  }
+
+  async #inspectTarget(query: Query, name: string, target: Target): Promise<void> {
+    const { role, isReadable, otherHeirs } = target;
+    const grant = (right: string): string =>
+      `run \`grant ${right} on ${quoteTable(name)} to ${role}\``;
+    if (!target.mayDelete) {
+      throw new PermanentError(
+        `table ${name} cannot be replaced, since the role may not delete its rows; ${
+          grant("delete")
+        }`,
+      );
+    }
+    await refuseHiddenRows(query, name);
+    if (!isReadable && target.hasRules) {
+      const problem =
+        `table ${name} has triggers or rules, and the role may not read what they leave in it`;
+      this.proof.onUnknown(problem, grant("select"));
+    }
+    if (!target.isOnly || otherHeirs.length === 0) return;
+    const heir = await findFilledHeir(query, name, otherHeirs);
+    if (heir === undefined) return;
+    throw new PermanentError(
+      `table ${name} cannot be replaced, since table ${heir} inherits from it and has rows; ` +
+        "replace both in one job, or update its rows by key",
+    );
+  }
+
+  /** Heirs count as partitions if a trigger or rule fills them. If all new rows are in the parent, none does. */
+  async #checkHeirs(query: Query, name: string, { isOnly, otherHeirs }: Target): Promise<void> {
+    if (isOnly || otherHeirs.length === 0 || this.#counters === undefined) return;
+    const [emptied] = await query<{ readonly name: string }>(
+      "select id::regclass::text as name from unnest($1::oid[]) id where pg_stat_get_xact_tuples_deleted(id) > 0",
+      [`{${otherHeirs}}`],
+    );
+    if (emptied === undefined || !await hasRows(query, `only ${quoteTable(name)}`)) return;
+    if (await findFilledHeir(query, name, otherHeirs) === undefined) {
+      this.proof.onRowsLost(emptied.name);
+    }
+  }
+
+  async #checkLosses(query: Query, sqlNames: readonly string[]): Promise<void> {
+    if (this.#counters === undefined) return;
+    for (const { table, parent } of await findLosses(query, sqlNames, this.#counters)) {
+      if (parent !== null) throw referredTo(parent, table);
+      this.proof.onRowsLost(table);
     }
   }
 }
 
-async function refuseReferrers(query: Query, sqlNames: readonly string[]): Promise<void> {
-  type Referrer = { readonly table: string; readonly referrer: string };
-  for (const { table, referrer } of await query<Referrer>(REFERRERS, [JSON.stringify(sqlNames)])) {
-    if (await hasRows(query, referrer)) throw referredTo(table, referrer);
-  }
+async function findFilledHeir(
+  query: Query,
+  name: string,
+  ids: readonly string[],
+): Promise<string | undefined> {
+  const select = `select tableoid::regclass::text as name from ${
+    quoteTable(name)
+  } where tableoid = any($1::oid[]) limit 1`;
+  return (await query<{ readonly name: string }>(select, [`{${ids}}`]))[0]?.name;
+}
+
+/** Foreign keys are checked at the end of a statement, so within one the order of the tables does not matter. */
+async function deleteRows(
+  query: Query,
+  froms: readonly string[],
+  names: readonly string[],
+): Promise<void> {
+  if (froms.length === 0) return;
+  const deletes = froms.map((from, i) => `delete_${i} as (delete from ${from})`);
+  // A table with rules cannot be in `with`.
+  const statement = froms.length === 1 ? `delete from ${froms[0]}` : `with ${deletes} select`;
+  await query(statement).catch((error: unknown) => {
+    // A foreign key or trigger refuses it, or a view takes no delete.
+    if (!/^(2[23]|P0|55000)/.test(sqlState(error) ?? "")) throw error;
+    throw new PermanentError(
+      `table ${names.join(", ")} cannot be replaced, since deleting its rows fails: ${
+        messageOf(error)
+      }; ` +
+        "replace the tables that refer to it in the same job, or update its rows by key",
+    );
+  });
 }

@@ -1,7 +1,6 @@
 /** One transaction of the sink. */
 import type { Field } from "../../../model/record/mod.ts";
 import type { BulkLines } from "../../../steps/database/sql/bulk_lines.ts";
-import { quoteTable } from "../../../steps/database/sql/column_types.ts";
 import {
   type Alteration,
   type Cells,
@@ -21,7 +20,8 @@ import { typesOf } from "./column_types.ts";
 import type { Query } from "../connection/database.ts";
 import { tableError, toWriteError, unavailable } from "../connection/errors.ts";
 import type { Loads } from "./loads.ts";
-import { AS_REPLICA, hasRows } from "./replaced_tables.ts";
+import { hasAnyRows } from "./hidden_rows.ts";
+import { AS_REPLICA } from "./replaced_tables.ts";
 import { findSpellings, findValue } from "./plan_facts.ts";
 import { countSkipped, type Summary } from "./skipped_rows.ts";
 import {
@@ -97,7 +97,7 @@ export class PostgresSession implements Session<PostgresColumn> {
   }
 
   hasRows(name: string): Promise<boolean> {
-    return hasRows(this.query, quoteTable(name));
+    return hasAnyRows(this.query, name);
   }
 
   findValue(table: string, column: string): Promise<string | null | undefined> {

@@ -7,6 +7,7 @@ import { PermanentError, type StepUnavailableError } from "../../step.ts";
 import type { WriteError } from "../../write_records.ts";
 import type { BulkLines } from "./bulk_lines.ts";
 import type { ValueType } from "./column_types.ts";
+import type { ReplaceProof } from "./replace_proof.ts";
 import type { NameRules, Row } from "./rows.ts";
 import type { Column, ColumnRules, Table, TableShape } from "./table_shape.ts";
 
@@ -145,18 +146,20 @@ export interface Connection<C extends Column> {
   probe(signal: AbortSignal): Promise<void>;
   /** A job has committed its last row of this table. */
   finishLoad?(table: string): Promise<void>;
-  /** For a job with `replace`. */
-  replace(): Replacement<C>;
+  /** For a job with `replace`. It reports to `proof` what its tables hold, before it commits. */
+  replace(proof: ReplaceProof): Replacement<C>;
   close(): Promise<void>;
 }
 
 /** Readers see the old rows of its tables until `commit`, and then all that its transactions have written. */
 export interface Replacement<C extends Column> extends Pick<Connection<C>, "transaction"> {
+  /** Throws the refusals of `clear` that a read can find. Writes nothing, and locks out no writer. */
+  inspect(names: readonly string[]): Promise<void>;
   /** Call before the first write to these tables, which need not exist. Returns those that have triggers. */
   clear(names: readonly string[]): Promise<readonly string[]>;
   /** After `clear`: whether these triggers do not fire. */
   mutesTriggers?(): boolean;
-  /** Call after the last write. Throws if the rows break a rule that no write has checked. */
+  /** Call after the last write. Throws if the rows break a rule that no write has checked, or fail the proof. */
   check?(): Promise<void>;
   commit(): Promise<void>;
   /** Takes back what is not committed. */
@@ -181,7 +184,7 @@ export interface Session<C extends Column> {
    * unless the error is a StepUnavailableError.
    */
   attempt<T>(body: (session: Session<C>) => Promise<T>): Promise<T>;
-  /** Of a table that exists. */
+  /** Of a table that exists. Throws PermanentError if rows can be hidden from the role. */
   hasRows(name: string): Promise<boolean>;
   /** Returns any value of the column as text: null if it has only nulls, undefined if the role cannot know. */
   findValue(table: string, column: string): Promise<string | null | undefined>;

@@ -21,6 +21,7 @@ import {
 import type { Connection, Dialect, Replacement, Session } from "./dialect.ts";
 import type { SqlOptions } from "./options.ts";
 import { keyFormOf, RepeatedKeys } from "./repeated_keys.ts";
+import { ReplaceProof } from "./replace_proof.ts";
 import type { Row } from "./rows.ts";
 import type { Column, TableShape } from "./table_shape.ts";
 import { TargetReader } from "./target_facts.ts";
@@ -34,6 +35,8 @@ export class JobTables<C extends Column> implements JobOutput {
   readonly otherNames: Map<string, string> = new Map();
   repeatedKeys: NonNullable<JobOutput["repeatedKeys"]> = { count: 0 };
   readonly #keys: RepeatedKeys | undefined;
+  /** Counts the rows that are written. */
+  readonly proof: ReplaceProof;
   /** Normalized names of the tables that were checked or emptied. */
   readonly #claimed = new Set<string>();
   /** The tables to create also without rows. */
@@ -51,7 +54,8 @@ export class JobTables<C extends Column> implements JobOutput {
     keys: RepeatedKeys | undefined,
   ) {
     this.#keys = keys;
-    this.replacement = options.replace ? connection.replace() : undefined;
+    this.proof = new ReplaceProof(options, dialect.normalize, status);
+    this.replacement = options.replace ? connection.replace(this.proof) : undefined;
   }
 
   plan(input: Input, signal: AbortSignal): Promise<LoadPlan> {
@@ -202,7 +206,7 @@ export class JobTables<C extends Column> implements JobOutput {
       const areMuted = this.replacement?.mutesTriggers?.();
       const text = areMuted
         ? `triggers of table ${name} do not fire, since several tables are replaced; to let them fire, set triggers: true`
-        : `triggers of table ${name} fire, and can add to the rows that are copied; ` +
+        : `triggers of table ${name} fire, and can change the rows that are copied; ` +
           "if the source has the same triggers, disable them in the target and run the job again";
       const options = areMuted ? [["triggers", "true"] as const] : [];
       this.status.report({ kind: "warning", key: `triggers ${name}`, text, options });
@@ -278,19 +282,4 @@ export function openJob<C extends Column>(
   const tables = new JobTables(dialect, connect(), options, context.status, keys);
   mode.job?.addOutput?.(pipelineId, stageId, tables);
   return tables;
-}
-
-export function lacksParent(table: string, constraint: string, value: string): PermanentError {
-  return new PermanentError(
-    `nothing is replaced: a row of table ${table} refers to ${value}, which its foreign key ${constraint} ` +
-      "does not find; correct the row, or copy the other table too",
-  );
-}
-
-/** Emptying `table` would break or delete rows that the job does not replace. */
-export function referredTo(table: string, referrer: string): PermanentError {
-  return new PermanentError(
-    `table ${table} cannot be replaced, since table ${referrer} has rows and a foreign key to it; ` +
-      "replace both in one job, or update its rows by key",
-  );
 }

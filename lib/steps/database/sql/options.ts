@@ -33,6 +33,11 @@ const OTHERS = {
       "Whether `create` gives a table the primary key of its source, if there is no `key`",
   }),
   ...wholeOptions("the rows of the table", 5),
+  trustTriggers: z.boolean().default(false).meta({
+    since: 6,
+    description:
+      "Whether `replace` commits although triggers, rules or conflict clauses have added, kept or deleted rows",
+  }),
   deletes: z.boolean().default(false).meta({
     since: 3,
     description: "Whether records can delete rows; `key` then is the primary key by default",

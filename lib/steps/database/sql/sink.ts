@@ -182,7 +182,14 @@ export class SqlSink<C extends Column> implements Step {
     if (!bulk || !table || !connection.takesLines(table, bulk)) return false;
     const transact = this.#transact(bulk.count, signal);
     try {
-      return await this.#writeAsExpected([bulk.first], this.#newWidening(), transact, bulk);
+      const isWritten = await this.#writeAsExpected(
+        [bulk.first],
+        this.#newWidening(),
+        transact,
+        bulk,
+      );
+      if (isWritten) this.#job?.proof.noteWritten(bulk.first.table, bulk.count);
+      return isWritten;
     } catch (thrown) {
       if (thrown instanceof RepeatWrite) return false;
       const error = dialect.toWriteError(thrown);
@@ -328,7 +335,11 @@ export class SqlSink<C extends Column> implements Step {
     const widening = this.#newWidening();
     for (;;) {
       try {
-        return await this.#attempt(rows, widening, transact, signal);
+        await this.#attempt(rows, widening, transact, signal);
+        if (this.options.replace) {
+          for (const { table } of rows) this.#job?.proof.noteWritten(table, 1);
+        }
+        return;
       } catch (error) {
         if (!(error instanceof RepeatWrite)) throw error;
       }
@@ -353,6 +364,7 @@ export class SqlSink<C extends Column> implements Step {
   #report({ changed, skipped }: CheckedCells<C>): void {
     changed.report(this.context.status);
     countSkippedRows(skipped, this.context.status);
+    for (const table of skipped.keys()) this.#job?.proof.noteSkipped(table);
   }
 
   /** One transaction, so that a record that fails leaves no column behind either. */

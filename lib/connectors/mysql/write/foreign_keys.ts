@@ -1,0 +1,139 @@
+/**
+ * The foreign keys from and to the tables that a job replaces. The catalog hides the keys of tables on which the
+ * role has no privilege, so the server is made to show them by what it does.
+ */
+import { lacksParent, referredTo } from "../../../steps/database/sql/replace_proof.ts";
+import { PermanentError } from "../../../steps/step.ts";
+import { isTable, type MysqlTable } from "../columns/table.ts";
+import type { Client } from "../connection/database.ts";
+import { DENIED, errorNumber } from "../connection/errors.ts";
+import { partsOf, quoteName, quoteTable, quoteText } from "../connection/quote.ts";
+import { type Effects, executeCounted } from "./row_counters.ts";
+
+/** A row or table is referred to. */
+const IS_REFERRED_TO = [1217, 1451, 3776];
+/** The engine cannot be changed in place, or not for a table with partitions, which has no foreign keys. */
+const NOT_IN_PLACE = [1178, 1845, 1846];
+
+export async function hasRows({ rows }: Client, sqlName: string): Promise<boolean> {
+  return (await rows(`select 1 from ${sqlName} limit 1`)).length > 0;
+}
+
+export function fullNameOf({ server }: Client, table: string): string {
+  const [name, database = server.database ?? ""] = partsOf(table);
+  const fullName = `${quoteName(database)}.${quoteName(name)}`;
+  return server.ignoresCase ? fullName.toLowerCase() : fullName;
+}
+
+/** Throws if a table that is not in `replaced` has rows, and a foreign key to `table` that the role sees. */
+export async function refuseReferrers(
+  client: Client,
+  table: string,
+  replaced: readonly string[],
+): Promise<void> {
+  const inside = new Set(replaced.map((it) => fullNameOf(client, it)));
+  for (const referrer of await listReferrers(client, table)) {
+    if (inside.has(referrer) || !await hasRows(client, referrer)) continue;
+    throw referredTo(table, referrer.replaceAll("`", ""));
+  }
+}
+
+/**
+ * Changes nothing. Throws if the table has rows and a hidden foreign key to it. Returns true if the keys that the
+ * role sees could mask one; `rehearseDelete` then looks for it.
+ */
+export async function probeHiddenKeys(
+  client: Client,
+  table: string,
+  facts: MysqlTable,
+): Promise<boolean> {
+  if (await seesAllDatabases(client) || !await hasRows(client, quoteTable(table))) return false;
+  if (facts.hasForeignKeys || (await listReferrers(client, table)).length > 0) return true;
+  // No server changes an engine in place, so this always fails. It first checks for foreign keys.
+  const number = await client.execute(
+    `alter table ${quoteTable(table)} engine = MEMORY, algorithm = inplace`,
+  )
+    .then(() => 0, (error: unknown) => errorNumber(error) || Promise.reject(error));
+  if (IS_REFERRED_TO.includes(number)) throw hiddenReferrer(client, table);
+  return !NOT_IN_PLACE.includes(number);
+}
+
+/** Deletes the rows with foreign keys enforced, and rolls that back. Throws if it meets a hidden key. */
+export async function rehearseDelete(client: Client, table: string): Promise<void> {
+  const referrers = await listReferrers(client, table);
+  // Its own rows would refuse the delete, or cascade.
+  if (referrers.includes(fullNameOf(client, table))) return;
+  const rehearse = async (checksKeys: boolean): Promise<Effects> => {
+    const { execute } = client;
+    await execute("set foreign_key_checks = 0");
+    await execute("begin");
+    try {
+      for (const it of referrers) if (await hasRows(client, it)) await execute(`delete from ${it}`);
+      await execute(`set foreign_key_checks = ${Number(checksKeys)}`);
+      return await executeCounted(client, `delete from ${quoteTable(table)}`);
+    } catch (error) {
+      throw IS_REFERRED_TO.includes(errorNumber(error)) ? hiddenReferrer(client, table) : error;
+    } finally {
+      await execute("rollback");
+    }
+  };
+  const changesOf = (it: Effects): number => it.deletedCount + it.updatedCount - it.rowCount;
+  const enforced = await rehearse(true);
+  // From 9.6, MySQL counts the rows that a cascade changes. Those of triggers also change without the keys.
+  const cascades = changesOf(enforced) > 0 &&
+    changesOf(enforced) > changesOf(await rehearse(false));
+  // MariaDB does not count them, but opens their table. So does a trigger, which then writes to it.
+  const opensTable = client.server.isMariaDb && referrers.length === 0 &&
+    enforced.openedTableCount > 1 &&
+    changesOf(enforced) + enforced.insertedCount === 0;
+  if (cascades || opensTable) throw hiddenReferrer(client, table);
+}
+
+/** For rows that were written without `foreign_key_checks`. */
+export async function checkForeignKeys({ rows }: Client, table: string): Promise<void> {
+  const parts = await rows(`
+    select constraint_name, column_name, referenced_table_schema, referenced_table_name, referenced_column_name
+    from information_schema.key_column_usage where ${
+    isTable(table)
+  } and referenced_table_name is not null`);
+  for (const [name, own] of Map.groupBy(parts, ([name]) => String(name))) {
+    const pairs = own.map((part) => part.map((it) => quoteName(String(it))));
+    const [[, , database, parent] = []] = pairs;
+    const columns = pairs.map(([, column]) => `c.${column}`);
+    const isSame = pairs.map(([, column, , , other]) => `p.${other} = c.${column}`).join(" and ");
+    const [found] = await rows(`select ${columns} from ${quoteTable(table)} c
+      where ${columns.map((it) => `${it} is not null`).join(" and ")}
+        and not exists (select 1 from ${database}.${parent} p where ${isSame}) limit 1`);
+    if (found !== undefined) throw lacksParent(table, name, `(${found})`);
+  }
+}
+
+/** The tables with a key that the role sees, as `fullNameOf` writes them. */
+async function listReferrers({ rows, server }: Client, table: string): Promise<string[]> {
+  const [name, database = server.database ?? ""] = partsOf(table);
+  const found = await rows(`
+    select distinct table_schema, table_name from information_schema.key_column_usage
+    where referenced_table_schema = ${quoteText(database)} and referenced_table_name = ${
+    quoteText(name)
+  }`);
+  return found.map((parts) => parts.map((it) => quoteName(String(it))).join("."))
+    .map((it) => server.ignoresCase ? it.toLowerCase() : it);
+}
+
+/** Only a role with a global privilege learns that a database does not exist. */
+function seesAllDatabases({ rows }: Client): Promise<boolean> {
+  return rows("select 1 from conveyor_no_such_database.t limit 0").then(
+    () => true,
+    (error: unknown) => {
+      if (errorNumber(error) === 0) throw error;
+      return !DENIED.includes(errorNumber(error));
+    },
+  );
+}
+
+function hiddenReferrer({ server }: Client, table: string): PermanentError {
+  return new PermanentError(
+    `table ${table} cannot be replaced, since a table that ${server.account} may not read has a foreign key ` +
+      "to it; grant select on that table, or update the rows by key",
+  );
+}

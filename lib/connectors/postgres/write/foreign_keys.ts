@@ -1,0 +1,96 @@
+/** The foreign keys from and to the tables that a job replaces. `sqlNames`: those tables. */
+import { lacksParent, referredTo } from "../../../steps/database/sql/replace_proof.ts";
+import type { Query } from "../connection/database.ts";
+import { hasRows, hidesRows } from "./hidden_rows.ts";
+import { IS_ENFORCED, WITH_REPLACED } from "./replaced_sets.ts";
+
+export type Referrer = {
+  readonly table: string;
+  readonly referrer: string;
+  /** The role can read all rows of the referrer. */
+  readonly isVisible: boolean;
+};
+
+type ForeignKey = {
+  readonly name: string;
+  readonly table: string;
+  /** These two are for a `from` clause. */
+  readonly child: string;
+  readonly parent: string;
+  readonly pairs: readonly { readonly own: string; readonly other: string }[];
+  readonly isFull: boolean;
+  /** Its last column is a period, which rows of the parent must cover. */
+  readonly hasPeriod: boolean;
+  /** The role can read all rows of both tables. */
+  readonly isVisible: boolean;
+};
+
+function isVisible(oid: string): string {
+  return `(has_table_privilege(${oid}, 'select') and not ${hidesRows(oid, "select")}
+    and (select has_schema_privilege(relnamespace, 'usage') from pg_class where oid = ${oid}))`;
+}
+
+function fromOf(oid: string): string {
+  return `(select case when relkind = 'r' then 'only ' else '' end || oid::regclass from pg_class where oid = ${oid})`;
+}
+
+/** A partition of a referrer is read through its table, which has the privileges. */
+const REFERRERS = `${WITH_REPLACED}
+  select distinct confrelid::regclass::text as table, conrelid::regclass::text as referrer,
+    ${isVisible("conrelid")} as "isVisible"
+  from pg_constraint k where confrelid in (select id from replaced) and ${IS_ENFORCED}
+    and conrelid not in (select id from replaced)
+    and not exists (select from pg_constraint whole where whole.oid = k.conparentid and whole.conrelid <> k.conrelid)`;
+
+const FOREIGN_KEYS = `${WITH_REPLACED}
+  select conname as name, conrelid::regclass::text as table, ${fromOf("conrelid")} as child,
+    ${fromOf("confrelid")} as parent, confmatchtype = 'f' as "isFull",
+    (to_jsonb(k) ->> 'conperiod' = 'true') is true as "hasPeriod",
+    ${isVisible("conrelid")} and ${isVisible("confrelid")} as "isVisible",
+    (select json_agg(json_build_object('own', quote_ident(c.attname), 'other', quote_ident(p.attname)) order by place)
+      from unnest(conkey, confkey) with ordinality pair (own, other, place), pg_attribute c, pg_attribute p
+      where (c.attrelid, c.attnum) = (conrelid, own) and (p.attrelid, p.attnum) = (confrelid, other)) as pairs
+  from pg_constraint k where conrelid in (select id from replaced) and ${IS_ENFORCED}
+    and not exists (select from pg_constraint whole
+      where whole.oid = k.conparentid and whole.conrelid in (select id from replaced))`;
+
+/** Throws if the role sees a row in a table that refers to them. Returns all such tables. */
+export async function refuseReferrers(
+  query: Query,
+  sqlNames: readonly string[],
+): Promise<readonly Referrer[]> {
+  const referrers = await query<Referrer>(REFERRERS, [JSON.stringify(sqlNames)]);
+  for (const { table, referrer } of referrers.filter(({ isVisible }) => isVisible)) {
+    if (await hasRows(query, referrer)) throw referredTo(table, referrer);
+  }
+  return referrers;
+}
+
+/** Whether `checkForeignKeys` would see all rows that it needs. */
+export async function canCheckForeignKeys(
+  query: Query,
+  sqlNames: readonly string[],
+): Promise<boolean> {
+  const keys = await query<ForeignKey>(FOREIGN_KEYS, [JSON.stringify(sqlNames)]);
+  return keys.every(({ isVisible }) => isVisible);
+}
+
+/** For rows that were written as a replica, which checks no foreign key. */
+export async function checkForeignKeys(query: Query, sqlNames: readonly string[]): Promise<void> {
+  for (const key of await query<ForeignKey>(FOREIGN_KEYS, [JSON.stringify(sqlNames)])) {
+    const [found] = await query<{ readonly value: string }>(selectOrphan(key));
+    if (found !== undefined) throw lacksParent(key.table, key.name, found.value);
+  }
+}
+
+function selectOrphan({ child, parent, pairs, isFull, hasPeriod }: ForeignKey): string {
+  const period = hasPeriod ? pairs.at(-1) : undefined;
+  const columns = pairs.map(({ own }) => `c.${own}`);
+  const isSet = columns.map((it) => `${it} is not null`).join(isFull ? " or " : " and ");
+  const matches = pairs.map((it) => `p.${it.other} ${it === period ? "&&" : "="} c.${it.own}`);
+  const parents = `from ${parent} p where ${matches.join(" and ")}`;
+  const isOrphan = period === undefined
+    ? `not exists (select ${parents})`
+    : `(c.${period.own} <@ (select range_agg(p.${period.other}) ${parents})) is not true`;
+  return `select row(${columns})::text as value from ${child} c where (${isSet}) and ${isOrphan} limit 1`;
+}

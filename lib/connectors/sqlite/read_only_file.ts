@@ -1,0 +1,97 @@
+/** Opens a database for reading, and leaves its folder as it was. */
+import { toFileUrl } from "@std/path";
+import type { DatabaseSync } from "node:sqlite";
+import { PermanentError } from "../../steps/step.ts";
+import { isBusy } from "./errors.ts";
+
+export type ReadOnlyFile = Disposable & {
+  readonly database: DatabaseSync;
+  /** Call after the last read. Throws PermanentError if no lock has kept a writer out. */
+  checkUnchanged(): void;
+};
+
+/** Other clients accept a string in double quotes, so views have them. */
+const OPTIONS = { readOnly: true, timeout: 0, enableDoubleQuotedStringLiterals: true };
+const FIRST_READ = "select count(*) from sqlite_schema";
+
+/** `path` is absolute. */
+export async function openReadOnly(path: string): Promise<ReadOnlyFile> {
+  // Loaded when it is needed: a node without such a step saves the memory.
+  const { DatabaseSync } = await import("node:sqlite");
+  const hadLog = isFile(`${path}-wal`);
+  const database = new DatabaseSync(path, OPTIONS);
+  const problem = findProblem(database);
+  if (problem === undefined) {
+    const close = (): void => {
+      database.close();
+      if (!hadLog) removeLog(path, DatabaseSync);
+    };
+    return { database, checkUnchanged() {}, [Symbol.dispose]: close };
+  }
+  database.close();
+  const leftover = ["-journal", "-wal"].find((suffix) => sizeOf(path + suffix) > 0);
+  if (leftover !== undefined) {
+    throw new PermanentError(
+      `${path} cannot be read until the changes in ${path}${leftover} are recovered (${problem}); ` +
+        "open it once with a client that may write to it and its folder, or do that with a copy of both files",
+    );
+  }
+  // WAL mode needs two more files, which a read-only folder cannot get. Without a log, the file has all rows.
+  const version = versionOf(path);
+  const immutable = new DatabaseSync(`${toFileUrl(path).href}?immutable=1`, OPTIONS);
+  const checkUnchanged = (): void => {
+    if (versionOf(path) === version) return;
+    throw new PermanentError(
+      `${path} was written while it was read without a lock; run the job again`,
+    );
+  };
+  return { database: immutable, checkUnchanged, [Symbol.dispose]: () => immutable.close() };
+}
+
+export function isFile(path: string): boolean {
+  return statOf(path)?.isFile === true;
+}
+
+/** The message of the first read, if that needs to write. */
+function findProblem(database: DatabaseSync): string | undefined {
+  try {
+    database.prepare(FIRST_READ).get();
+    return undefined;
+  } catch (error) {
+    const { message } = error as Error;
+    // Other errors occur again in the caller's read.
+    return !isBusy(error) && /unable to open|readonly database/.test(message) ? message : undefined;
+  }
+}
+
+/** A read creates the files -wal and -shm. Only the last connection that may write removes them. */
+function removeLog(path: string, Database: typeof DatabaseSync): void {
+  if (!isFile(`${path}-wal`) || !isFile(path)) return;
+  try {
+    // The bundler drops a `using` whose variable is read only once.
+    const writer = new Database(path, { timeout: 0 });
+    try {
+      writer.exec(FIRST_READ);
+    } finally {
+      writer.close();
+    }
+  } catch {
+    // They are empty, or another connection's.
+  }
+}
+
+function versionOf(path: string): string {
+  return `${statOf(path)?.mtime?.getTime()} ${sizeOf(path)}`;
+}
+
+function sizeOf(path: string): number {
+  return statOf(path)?.size ?? 0;
+}
+
+function statOf(path: string): Deno.FileInfo | undefined {
+  try {
+    return Deno.statSync(path);
+  } catch {
+    return undefined;
+  }
+}
