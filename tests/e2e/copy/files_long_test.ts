@@ -72,7 +72,7 @@ Deno.test("a dry run creates no database, and shows what an existing file refuse
   const refused = await dryRun("old.csv", "--append");
   assert.match(refused.err, /old\.csv: has the columns "a", "b", but the input has only others/);
   assert.deepEqual([fresh.code, refused.code], [0, 1]);
-  const names = Array.from(Deno.readDirSync(folder.path), ({ name }) => name);
+  const names = await Array.fromAsync(Deno.readDir(folder.path), ({ name }) => name);
   assert.deepEqual(names.sort(), ["in.csv", "old.csv"]);
 });
 
