@@ -6,5 +6,8 @@ export const MYSQL_PLACES: Places = databasePlaces("mysql", ({ text, written }) 
   if (!/^(mysql|mariadb):\/\//.test(text)) return undefined;
   const { addresses, database, parameters } = parseUrl(text);
   const ids = addresses.map(({ host, port }) => serverId(host, port, database));
-  return { id: `mysql ${parameters.get("socket") ?? ""}${ids}`, options: { url: written } };
+  return {
+    id: `mysql ${parameters.get("socket") ?? ""}${ids}`,
+    options: { url: written, serverSettings: true },
+  };
 });

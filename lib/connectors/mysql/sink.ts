@@ -2,6 +2,7 @@ import * as z from "zod";
 import { sink } from "../../steps/define_step.ts";
 import { checkOptions, URL_OPTION } from "./connection/options.ts";
 import { integer } from "../../steps/options/schema.ts";
+import { SERVER_SETTINGS_OPTION } from "../../steps/options/server_settings.ts";
 import { checkTemplate, parseTemplate } from "../../steps/options/template.ts";
 import {
   CHANGE_DETAILS,
@@ -18,6 +19,7 @@ const OPTIONS = z.strictObject({
     description:
       "Whether foreign keys are checked for the changes of a mirror; triggers always fire",
   }),
+  serverSettings: SERVER_SETTINGS_OPTION,
   connections: integer(1, 64).default(4).meta({ description: "Maximum number of connections" }),
 });
 

@@ -9,7 +9,7 @@ import {
   type WholeTable,
 } from "../../steps/database/whole/read_whole.ts";
 import { numberRepeated } from "../../steps/database/whole/statement.ts";
-import { PermanentError } from "../../steps/step.ts";
+import { PermanentError, type StepStatus } from "../../steps/step.ts";
 import { readCatalog, type Table } from "./binlog/catalog.ts";
 import { MysqlScanner } from "./binlog/logged_database.ts";
 import { formatOf } from "./binlog/logged_tables.ts";
@@ -18,7 +18,10 @@ import { Client, type Database } from "./connection/database.ts";
 import { errorNumber, LOCK_TIMEOUT, unavailable } from "./connection/errors.ts";
 import { MYSQL_LIMITS } from "./limits.ts";
 import type { Link, Value } from "./connection/link.ts";
-import { parseQuery, quoteName } from "./connection/quote.ts";
+import { parseQuery, quoteName, quoteTable, quoteText } from "./connection/quote.ts";
+import { applyServerSettings, passOnWarnings, UTC } from "./connection/session_settings.ts";
+import { avoidRepeatedHours, type Result } from "./read/repeated_hours.ts";
+import { toUtcQuery } from "./read/utc_query.ts";
 import { type NamedColumn, toColumn } from "./columns/result_columns.ts";
 
 const { readMs } = MYSQL_LIMITS;
@@ -38,7 +41,9 @@ export async function openWhole(
   // The server can compute for long between two rows, which is no outage.
   const patient = new Client(link, { ...client.wait, slowMs: readMs });
   await takeSnapshot(client);
-  if (query !== undefined) return [await openQuery(patient, query, cursor).catch(refuseQuery)];
+  if (query !== undefined) {
+    return [await openQuery(patient, query, options, status).catch(refuseQuery)];
+  }
   const selection = table === undefined ? options : { tables: [table] };
   const catalog = await readCatalog(client, selection, [], undefined, "rows");
   // `table` takes no pattern.
@@ -76,9 +81,38 @@ export async function openWhole(
     return {
       name: it,
       format: formatOf(it.columns, it.key, undefined),
-      scan: () => reader.scan({ ...it, key }, [], Infinity),
+      scan: () =>
+        it.facts.isView
+          ? scanView(reader, { ...it, key }, options, status)
+          : reader.scan({ ...it, key }, [], Infinity),
     };
   });
+}
+
+/** The tables after it are read in UTC again. */
+async function* scanView(
+  scanner: MysqlScanner,
+  view: Table,
+  { serverSettings }: SourceOptions,
+  status: StepStatus,
+): AsyncGenerator<Iterable<Tuple>> {
+  const { client } = scanner;
+  const subject = `view ${view.name}`;
+  const [[ownMode] = []] = await client.rows("select @@sql_mode");
+  const result: Result = {
+    subject,
+    columns: view.columns.map((it) => [quoteName(it.name), it]),
+    selectOf: (list) => `select ${list} from ${quoteTable(view.sqlName)}`,
+  };
+  const isInZone = await applyServerSettings(client, { serverSettings }, subject, status) &&
+    await avoidRepeatedHours(client, result, status);
+  yield* scanner.scan(
+    { ...view, columns: view.columns.map((it) => ({ ...it, isInZone })) },
+    [],
+    Infinity,
+  );
+  await passOnWarnings(client, subject, status);
+  await client.execute(`set sql_mode = ${quoteText(String(ownMode))}, time_zone = '${UTC}'`);
 }
 
 /** The catalog of foreign keys needs more than `select` in MariaDB, so this reads the definitions. */
@@ -106,16 +140,28 @@ function foldCase(name: string): string {
 
 /** It runs as it is written: a derived table would lose its order, and cannot repeat a name. */
 async function openQuery(
-  { link, wait }: Client,
+  client: Client,
   query: string,
-  cursor: readonly string[],
+  options: SourceOptions,
+  status: StepStatus,
 ): Promise<WholeTable> {
+  const { link, wait } = client;
+  const { cursor } = options;
   const { text, isOrdered } = parseQuery(query, link.server);
   const select = isOrdered || cursor.length === 0
     ? text
     : `select * from (${text}) t order by ${cursor.map(quoteName)}`;
+  const isInZone = await applyServerSettings(client, options, "the query", status);
+  const inUtc = isInZone
+    ? await toUtcQuery(client, { text: select, isOrdered: isOrdered || cursor.length > 0 }, status)
+    : undefined;
   let found: readonly NamedColumn[] = [];
-  const batches = link.streamValues(select, wait, (fields) => found = fields.map(toColumn));
+  const batches = link.streamValues(inUtc?.select ?? select, wait, (fields) => {
+    found = fields.map(toColumn).map((it, i) => {
+      const own = inUtc?.columns[i] ?? it;
+      return own.family === "timestamp" ? own : { ...it, name: own.name };
+    });
+  });
   // Only the result has the exact types.
   const first = await batches.next();
   const names = numberRepeated(found.map(({ name }) => name));
@@ -127,6 +173,7 @@ async function openQuery(
     async *scan() {
       if (!first.done) yield first.value.map(toTuple);
       for await (const rows of batches) yield rows.map(toTuple);
+      await passOnWarnings(client, "the query", status);
     },
   };
 }

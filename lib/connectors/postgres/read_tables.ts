@@ -2,9 +2,13 @@ import { STEP_LIMITS } from "../../base/mod.ts";
 import { readWhole } from "../../steps/database/whole/read_whole.ts";
 import { checkPolled, type SourceOptions } from "../../steps/database/polling/options.ts";
 import { Reader } from "../../steps/database/polling/reader.ts";
+import { quoteTable } from "../../steps/database/sql/column_types.ts";
+import { warnOfZone } from "../../steps/options/server_settings.ts";
+import type { StepStatus } from "../../steps/step.ts";
 import { Database, type Query } from "./connection/database.ts";
 import { sqlState, STATEMENT_TIMEOUT, unavailable } from "./connection/errors.ts";
 import { READER_NAME } from "./connection/open_transactions.ts";
+import { readServerZone } from "./connection/server_zone.ts";
 import { PostgresPolled } from "./read/polled.ts";
 import { readRelation } from "./read/relation.ts";
 import { openWhole } from "./whole_read.ts";
@@ -21,7 +25,12 @@ export async function readTables(options: SourceOptions, run: Run): Promise<void
   const { url } = options;
   const database = new Database({ url, connections: 1, applicationName: READER_NAME }, context);
   try {
-    const query = createQuery(database, signal);
+    const isInZone = await needsServerZone(
+      createQuery(database, signal, false),
+      options,
+      context.status,
+    );
+    const query = createQuery(database, signal, isInZone);
     const relation = await readRelation(query, options);
     const polled = new PostgresPolled(options, relation, query, context, signal);
     await new Reader(options, polled, context, run).poll();
@@ -32,8 +41,21 @@ export async function readTables(options: SourceOptions, run: Run): Promise<void
   }
 }
 
+/** The rows of a table are the same in all zones. */
+async function needsServerZone(
+  query: Query,
+  { table, serverSettings }: SourceOptions,
+  status: StepStatus,
+): Promise<boolean> {
+  const isView = "select from pg_class where oid = to_regclass($1) and relkind = 'v'";
+  if (table !== undefined && (await query(isView, [quoteTable(table)])).length === 0) return false;
+  const zone = serverSettings === undefined ? await readServerZone(query) : "";
+  if (zone !== "") warnOfZone(status, table === undefined ? "the query" : `view ${table}`, zone);
+  return serverSettings === true;
+}
+
 /** Runs each statement in a transaction. A server that works but is too slow gets more time. */
-function createQuery(database: Database, signal: AbortSignal): Query {
+function createQuery(database: Database, signal: AbortSignal, isInServerZone: boolean): Query {
   let limitMs: number = STEP_LIMITS.callTimeoutMs;
   return async <Row>(statement: string, parameters?: readonly string[]) => {
     for (;;) {
@@ -41,7 +63,7 @@ function createQuery(database: Database, signal: AbortSignal): Query {
         return await database.transaction(
           signal,
           (query) => query<Row>(statement, parameters),
-          { limitMs },
+          { limitMs, isInServerZone },
         );
       } catch (error) {
         const { readMs } = POSTGRES_LIMITS;

@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { sink } from "../../steps/define_step.ts";
 import { integer } from "../../steps/options/schema.ts";
+import { SERVER_SETTINGS_OPTION } from "../../steps/options/server_settings.ts";
 import { checkTemplate, parseTemplate } from "../../steps/options/template.ts";
 import { checkOptions } from "./connection/checks.ts";
 import {
@@ -26,6 +27,7 @@ const OPTIONS = z.strictObject({
     description:
       "For `once`: whether the sequences of a table are advanced past its rows at the end",
   }),
+  serverSettings: SERVER_SETTINGS_OPTION,
   connections: integer(1, 64).default(4).meta({ description: "Maximum number of connections" }),
 });
 

@@ -14,9 +14,11 @@ import {
   type WholeTable,
 } from "../../steps/database/whole/read_whole.ts";
 import { numberRepeated } from "../../steps/database/whole/statement.ts";
+import { warnOfZone } from "../../steps/options/server_settings.ts";
 import { PermanentError } from "../../steps/step.ts";
 import type { Query } from "./connection/database.ts";
 import { messageOf, sqlState, unavailable } from "./connection/errors.ts";
+import { ENTER_SERVER_ZONE, LEAVE_SERVER_ZONE, readServerZone } from "./connection/server_zone.ts";
 import { POSTGRES_LIMITS } from "./limits.ts";
 import { parseQuery } from "./read/relation.ts";
 import { Link } from "./replication/link.ts";
@@ -40,13 +42,13 @@ export async function openWhole(
   cleanUp: AsyncDisposableStack,
 ): Promise<WholeTable[]> {
   const link = cleanUp.use(await Link.openSnapshot(options.url, run.context, run.signal));
-  const { query, cursor } = options;
+  const { query } = options;
   if (query === undefined) return await openTables(link, options, run).catch(explain);
-  return [await openQuery(link, query, cursor, run).catch(explain)];
+  return [await openQuery(link, query, options, run).catch(explain)];
 }
 
 async function openTables(link: Link, options: SourceOptions, run: Run): Promise<WholeTable[]> {
-  const { table, cursor } = options;
+  const { table } = options;
   const tables = table === undefined
     ? await findSelected(queryOf(link), options)
     : [{ ...await findNamed(queryOf(link), table), withHeirs: true }];
@@ -54,9 +56,10 @@ async function openTables(link: Link, options: SourceOptions, run: Run): Promise
     const problem = whyUnreadable(it, table === undefined);
     return problem === undefined ? [] : { sqlName: it.sqlName, problem, isNamed: true };
   }));
+  await refuseHiddenColumns(link, tables);
   const opened: WholeTable[] = [];
   for (const [i, it] of tables.entries()) {
-    opened.push(await openTable(link, it, cursor, i < POSTGRES_LIMITS.lockedTables, run));
+    opened.push(await openTable(link, it, options, i < POSTGRES_LIMITS.lockedTables, run));
   }
   return opened;
 }
@@ -69,13 +72,15 @@ function queryOf(link: Link): Query {
 async function openTable(
   link: Link,
   table: Table,
-  cursor: readonly string[],
+  options: SourceOptions,
   locksNow: boolean,
   run: Run,
 ): Promise<WholeTable> {
+  const { cursor } = options;
   const isView = table.kind === "v";
   const subject = `${isView ? "view" : "table"} ${table.sqlName}`;
   if (isView || table.isHidden) await warnOfPolicies(link, subject, table.sqlName, run);
+  const isInZone = isView && await needsServerZone(link, subject, options, run);
   const key = table.key.length > 0 ? table.key : table.deferredKey;
   const ordered = { ...table, key: [...new Set([...findCursor(cursor, table.columns), ...key])] };
   const scanner = new PostgresScanner(link, isView || cursor.length > 0 ? COMPUTES : undefined);
@@ -84,10 +89,18 @@ async function openTable(
   const isUnique = !table.withHeirs || table.heirs.length === 0;
   return {
     name: table,
-    format: await loadFormat(queryOf(link), table.columns, isUnique ? key : [], undefined),
+    format: await loadFormat(
+      queryOf(link),
+      table.columns,
+      isUnique ? key : [],
+      undefined,
+      isInZone,
+    ),
     async *scan() {
       if (!locksNow) await scanner.lock(table);
+      if (isInZone) await link.query(ENTER_SERVER_ZONE);
       yield* scanner.scan(ordered, [], Infinity);
+      if (isInZone) await link.query(LEAVE_SERVER_ZONE);
       if (!locksNow) await scanner.unlock();
     },
   };
@@ -96,24 +109,54 @@ async function openTable(
 async function openQuery(
   link: Link,
   query: string,
-  cursor: readonly string[],
+  options: SourceOptions,
   run: Run,
 ): Promise<WholeTable> {
   const { text, isOrdered } = parseQuery(query);
   const from = `(${text}) r`;
+  const isInZone = await needsServerZone(link, "the query", options, run);
+  if (isInZone) await link.query(ENTER_SERVER_ZONE);
   await warnOfPolicies(link, "the query", from, run);
   const found = await link.describe(`select * from ${from}`);
   const names = numberRepeated(found.map(({ name }) => name));
   const columns = found.map((it, i) => ({ ...it, name: names[i] ?? it.name }));
-  const order = findCursor(cursor, columns).map((name) => names.indexOf(name) + 1);
+  const order = findCursor(options.cursor, columns).map((name) => names.indexOf(name) + 1);
   const select = isOrdered || order.length === 0
     ? text
     : `select * from ${from} order by ${order.join()}`;
   return {
     name: undefined,
-    format: await loadFormat(queryOf(link), columns, [], undefined),
+    format: await loadFormat(queryOf(link), columns, [], undefined, isInZone),
     scan: () => copyRows(link, select, COMPUTES),
   };
+}
+
+/** Whether a query or view must be read in another zone than UTC. The rows of a table are the same in all. */
+async function needsServerZone(
+  link: Link,
+  subject: string,
+  { serverSettings }: SourceOptions,
+  run: Run,
+): Promise<boolean> {
+  const zone = await readServerZone(queryOf(link));
+  if (zone !== "" && serverSettings === undefined) warnOfZone(run.context.status, subject, zone);
+  return zone !== "" && serverSettings === true;
+}
+
+/** The role may read some columns of each table, as `isReadable` says. It needs all. */
+async function refuseHiddenColumns(link: Link, tables: readonly Table[]): Promise<void> {
+  const hidden = await link.query<{ readonly oid: number; readonly names: string }>(
+    `select attrelid as oid, string_agg(quote_ident(attname), ', ' order by attnum) as names from pg_attribute
+    where attrelid = any('{${tables.map(({ oid }) => oid)}}') and attnum > 0 and not attisdropped
+      and not has_column_privilege(attrelid, attnum, 'select') group by 1`,
+  );
+  refuseSkipped(tables.flatMap(({ oid, sqlName, role }) => {
+    const names = hidden.find((it) => it.oid === oid)?.names;
+    const problem =
+      `the role may not read ${names} of table ${sqlName}; run \`grant select on ${sqlName} to ${role}\`, ` +
+      "or select the other columns with a query";
+    return names === undefined ? [] : { sqlName, problem, isNamed: true };
+  }));
 }
 
 /** No retry corrects an invalid value, or fills a materialized view. */

@@ -9,6 +9,7 @@ import { testPolling } from "./polling_steps.ts";
 import { testReplaceProof } from "./replace_steps.ts";
 import { testSink } from "./sink_steps.ts";
 import { testWholeReads } from "./whole_steps.ts";
+import { testZones } from "./zone_steps.ts";
 
 testWithMysql("the steps for MySQL", async (t, server) => {
   await t.step("the sink", (t) => testSink(t, server));
@@ -16,6 +17,7 @@ testWithMysql("the steps for MySQL", async (t, server) => {
   await t.step("exactly once", (t) => testExactlyOnce(t, server));
   await t.step("the polling source", (t) => testPolling(t, server));
   await t.step("whole reads", (t) => testWholeReads(t, server));
+  await t.step("time zones", (t) => testZones(t, server));
   await t.step("the source of changes", (t) => testChangesSource(t, server));
   if (server.flavor === "MariaDB") await t.step("the contract", (t) => testContract(t, server));
   await t.step("mirrors", (t) => testMirrors(t, server));

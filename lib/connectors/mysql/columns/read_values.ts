@@ -16,6 +16,12 @@ export function textOf(column: string, { family, isZeroNull }: MysqlType): strin
   return isZeroNull ? `if(${text} regexp '${ZERO_DATE.source}', null, ${text})` : text;
 }
 
+/** An expression for a `timestamp` as a `datetime` in UTC, whatever the zone of the session. A zero date stays. */
+export function utcOf(column: string): string {
+  const seconds = `unix_timestamp(${column})`;
+  return `if(${seconds} > 0, timestamp '1970-01-01 00:00:00' + interval ${seconds} second, ${column})`;
+}
+
 /**
  * MySQL rounds the text of a double to 22 characters, except in JSON. MariaDB does not round, and skips
  * comments with this version. Without `.0`, both give the same text, and so the same checksum.

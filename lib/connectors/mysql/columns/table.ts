@@ -95,6 +95,20 @@ export async function readTable(
   };
 }
 
+/** The line of a column in `create table`. */
+export function definitionOf({ name }: MysqlColumn, { version }: MysqlTable): string | undefined {
+  const starts = [`${quoteName(name)} `, `"${name}" `];
+  return version.split("\n").map((line) => line.trim().replace(/,$/, ""))
+    .find((line) => starts.some((it) => line.startsWith(it)));
+}
+
+/** Whether a default or trigger may fill the column with the local time. */
+export function takesLocalTime(column: MysqlColumn, table: MysqlTable): boolean {
+  if (!/^(date|time|datetime)$/.test(column.family)) return false;
+  return table.hasTriggers ||
+    /\b(current_timestamp|now|curdate|curtime)\b/i.test(definitionOf(column, table) ?? "");
+}
+
 /** The server hides the tables without a privilege, and does not even say that one does not exist. */
 export function seesAllTables({ rows }: Client, schema: string): Promise<boolean> {
   return rows(`select 1 from ${quoteName(schema)}.conveyor_no_such_table limit 0`)

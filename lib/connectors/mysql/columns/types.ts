@@ -23,6 +23,8 @@ export type Family =
   | "fixed";
 
 export type MysqlType = {
+  /** The session that reads or writes it is not in UTC. */
+  readonly isInZone?: boolean;
   /** As in a column definition, without a display width, character set or collation. */
   readonly type: string;
   /** Its first word. */

@@ -27,6 +27,7 @@ const PLAIN_FRACTION = /^-?(0|[1-9]\d{0,19})\.\d{0,29}[1-9]$/;
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 /** Of a decimal: more are out of range, whatever their exponent. */
 const MAX_DIGITS = 65;
+const OUT_OF_RANGE = "9999-12-31 00:00:00";
 
 /**
  * One text for all notations of a value that is not null. Throws WriteError if the column would change it.
@@ -49,8 +50,10 @@ export function toText(json: string, column: Target, given?: FieldType): string 
   throw invalidValue(name, json, `is not a value that ${column.type} holds exactly; ${remedy}`);
 }
 
-export function toLiteral(text: string, { family }: MysqlType): string {
+export function toLiteral(text: string, { family, isInZone }: MysqlType): string {
   switch (family) {
+    case "timestamp":
+      return isInZone ? toInstant(text) : quoteText(text);
     case "integer":
     case "bit":
     case "year":
@@ -64,6 +67,21 @@ export function toLiteral(text: string, { family }: MysqlType): string {
     default:
       return quoteText(text);
   }
+}
+
+/**
+ * A time in UTC as an expression that means it in every zone. A zero date stays. One that is out of range must
+ * be refused in every zone too.
+ */
+function toInstant(text: string): string {
+  const [whole = "", fraction] = text.split(".");
+  const seconds = Date.parse(`${whole.replace(" ", "T")}Z`) / 1_000;
+  const isDay = Number.isFinite(seconds) &&
+    new Date(1_000 * seconds).toISOString().startsWith(text.slice(0, 10));
+  if (!isDay) return quoteText(text);
+  const instant = `from_unixtime(${seconds}${fraction === undefined ? "" : `.${fraction}`})`;
+  if (seconds < 1) return quoteText(OUT_OF_RANGE);
+  return seconds < 2 ** 31 ? instant : `coalesce(${instant}, ${quoteText(OUT_OF_RANGE)})`;
 }
 
 /** What is equal only for the same characters, whatever the collation. */
@@ -159,7 +177,7 @@ function toFloat(text: string, { family, scale }: Target): string | undefined {
   return `${value}`;
 }
 
-/** In UTC, as the session is. A day that does not exist, such as 0000-00-00, is left to the server. */
+/** In UTC. A day that does not exist, such as 0000-00-00, is left to the server. */
 function toDateTime(text: string, { family, size = 0 }: Target): string | undefined {
   const given = splitDateTime(text);
   const utc = given && toUtc(given);

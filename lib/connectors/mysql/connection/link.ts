@@ -4,6 +4,7 @@ import { EventEmitter } from "node:events";
 import type { Socket } from "node:net";
 import type { Connection, FieldPacket, ResultSetHeader, TypeCast } from "mysql2";
 import type { StepContext } from "../../../steps/step.ts";
+import { UTC_NAMES } from "../../../steps/options/server_settings.ts";
 import { type TimeLimit, withTimeLimit } from "../../../steps/time_limit.ts";
 import { setTlsReading } from "../../../steps/tls_flow.ts";
 import { errorNumber } from "./errors.ts";
@@ -26,6 +27,10 @@ export type Server = {
   readonly logsStatements: boolean;
   /** A backslash in a string escapes the next character. */
   readonly hasEscapes: boolean;
+  /** The time zone that other clients get; undefined if that is UTC. */
+  readonly zone: { readonly setting: string; readonly name: string } | undefined;
+  /** The `sql_mode` that other clients get. */
+  readonly mode: string;
 };
 
 export type Wait = Omit<TimeLimit, "waitsFor">;
@@ -46,6 +51,7 @@ type Internals = {
   sequenceId: number;
   readonly stream: Socket;
 };
+type Answer = { readonly result: unknown; readonly fields: readonly FieldPacket[] };
 type Feed<T> = { add(item: T, bytes: number): void; end(error?: Error): void };
 
 const LOCK_WAIT_S = MYSQL_LIMITS.lockWaitMs / 1_000;
@@ -62,6 +68,7 @@ const SETTINGS = `set names utf8mb4, time_zone = '+00:00', autocommit = 1, compl
   lock_wait_timeout = ${LOCK_WAIT_S}, innodb_lock_wait_timeout = ${LOCK_WAIT_S}
   ${NO_TIME_LIMIT}`;
 const READ_COMMITTED = "set session transaction isolation level read committed";
+const DEFAULTS = "select @@time_zone, @@system_time_zone, @@sql_mode limit 1";
 const FACTS = `select version(), @@server_id, @@read_only, @@max_allowed_packet, current_user(),
   database(), @@lower_case_table_names, @@binlog_format, @@sql_mode`;
 
@@ -90,8 +97,9 @@ export class Link implements Disposable {
   ): Promise<Link> {
     const link = new Link(connection, socket, name, context);
     try {
+      const [defaults = []] = await link.rows(DEFAULTS, { signal });
       await link.query(SETTINGS, { signal });
-      link.server = await link.#readServer({ signal });
+      link.server = await link.#readServer(defaults, { signal });
       // It takes no locks on gaps, over which concurrent batches would deadlock.
       if (!link.server.logsStatements) await link.query(READ_COMMITTED, { signal });
       return link;
@@ -121,6 +129,19 @@ export class Link implements Disposable {
 
   async describe(select: string, wait: Wait): Promise<readonly FieldPacket[]> {
     return (await this.#run(`${select} limit 0`, true, wait)).fields;
+  }
+
+  /** The columns of any `select`, which does not run. */
+  async prepare(sql: string, wait: Wait): Promise<readonly FieldPacket[]> {
+    const { fields } = await this.#call(
+      wait,
+      (done) =>
+        this.connection.prepare(sql, (error, statement) => {
+          const { columns = [] } = (statement ?? {}) as { readonly columns?: FieldPacket[] };
+          done(error, undefined, columns);
+        }),
+    );
+    return fields;
   }
 
   /** As `rows`, in batches. The link is closed if the caller stops early. */
@@ -195,20 +216,21 @@ export class Link implements Disposable {
     this.socket.destroy();
   }
 
-  async #run(
-    sql: string,
-    rowsAsArray: boolean,
+  #run(sql: string, rowsAsArray: boolean, wait: Wait): Promise<Answer> {
+    return this.#call(wait, (done) => this.connection.query({ sql, rowsAsArray }, done));
+  }
+
+  async #call(
     wait: Wait,
-  ): Promise<{ readonly result: unknown; readonly fields: readonly FieldPacket[] }> {
+    send: (done: (error: Error | null, result: unknown, fields: FieldPacket[]) => void) => void,
+  ): Promise<Answer> {
     if (this.#error !== undefined) throw this.#error;
     wait.signal.throwIfAborted();
-    const { promise, resolve, reject } = Promise.withResolvers<
-      { result: unknown; fields: FieldPacket[] }
-    >();
+    const { promise, resolve, reject } = Promise.withResolvers<Answer>();
     this.#onEnd.add(reject);
     try {
       return await withTimeLimit(this.context, { waitsFor: this.name, ...wait }, () => {
-        this.connection.query({ sql, rowsAsArray }, (error, result, fields) => {
+        send((error, result, fields) => {
           if (error) reject(error);
           else resolve({ result, fields });
         });
@@ -263,7 +285,12 @@ export class Link implements Disposable {
     }
   }
 
-  async #readServer(wait: Wait): Promise<Server> {
+  async #readServer(defaults: TextRow, wait: Wait): Promise<Server> {
+    const [setting = "", systemZone = "", mode = ""] = defaults.map(String);
+    const name = setting === "SYSTEM" ? systemZone : setting;
+    // A system in London calls its zone GMT in winter.
+    const isUtc = new RegExp(UTC_NAMES, "i").test(name) &&
+      !(setting === "SYSTEM" && name === "GMT");
     const [facts = []] = await this.rows(FACTS, wait);
     const [version = "", serverId = "", readOnly, packet, user = "", , folds, format] = facts.map(
       String,
@@ -275,6 +302,8 @@ export class Link implements Disposable {
     return {
       ...release,
       id: id ?? "",
+      zone: isUtc ? undefined : { setting, name },
+      mode,
       ...{ isReadOnly: !/^(0|OFF)$/.test(readOnly ?? ""), maxPacketBytes: Number(packet) },
       account: `'${user.replaceAll("'", "''").replace(/@(?!.*@)/, "'@'")}'`,
       ...{

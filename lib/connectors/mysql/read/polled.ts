@@ -17,12 +17,15 @@ import { PermanentError, type StepContext } from "../../../steps/step.ts";
 import { TimeLimitError } from "../../../steps/time_limit.ts";
 import type { Client, Database } from "../connection/database.ts";
 import { DENIED, errorNumber, messageOf } from "../connection/errors.ts";
+import type { Link, Server } from "../connection/link.ts";
+import { applyServerSettings, passOnWarnings } from "../connection/session_settings.ts";
 import { compareKey } from "../columns/key_order.ts";
 import { waitForTransactions } from "../connection/open_transactions.ts";
 import { lacksCursor } from "../../../steps/database/polling/options.ts";
 import { parseQuery, partsOf, quoteTable, quoteText } from "../connection/quote.ts";
 import { converterOf, ROW_TRAITS } from "../columns/read_values.ts";
 import { type NamedColumn, toColumn } from "../columns/result_columns.ts";
+import { losesRepeatedHours, warnOfRepeatedHours } from "./repeated_hours.ts";
 import { columnOf, listOf } from "./row_reader.ts";
 import { isTable, type MysqlTable, readTable } from "../columns/table.ts";
 import { toField } from "../columns/types.ts";
@@ -33,8 +36,9 @@ const CLOCKS: Readonly<Record<string, Relation["clock"]>> = {
   datetime: "local",
   date: "date",
 };
+const NOW = "utc_timestamp(6)";
 /** Local times are at most 14 hours ahead of UTC. */
-const [NOW, LATEST_LOCAL] = ["now(6)", "now(6) + interval 14 hour"];
+const LATEST_LOCAL = "utc_timestamp(6) + interval 14 hour";
 const CLOCK_SKEW = "interval 1 minute";
 /** A scan of fewer costs little. */
 const MANY_ROWS = 10_000;
@@ -45,6 +49,9 @@ export class MysqlPolled implements Polled {
   #from = "";
   #table: MysqlTable | undefined;
   #columns: readonly NamedColumn[] = [];
+  #isInZone = false;
+  /** The connections that have the settings for a query or view. */
+  readonly #prepared = new WeakSet<Link>();
   #format!: RowFormat;
   #limitMs: number = STEP_LIMITS.callTimeoutMs;
 
@@ -71,6 +78,7 @@ export class MysqlPolled implements Polled {
     if (first === undefined) throw lacksCursor(table);
     const clock = CLOCKS[polled.#find(first).family];
     polled.relation = { from: polled.#from, columns: [first, ...rest], key, included: [], clock };
+    await polled.#use((client) => Promise.resolve(polled.#checkRepeatedHours(client.server)));
     return polled;
   }
 
@@ -167,6 +175,9 @@ export class MysqlPolled implements Polled {
            where ${this.#hasCursor} and ${this.#compare(">", last)} and ${this.#compare("<=", end)}
            order by ${cursor.map(columnOf)} limit ${limit}`,
         );
+        if (this.#subject !== undefined) {
+          await passOnWarnings(client, this.#subject, this.context.status);
+        }
         // The rows would lack a column that was added meanwhile.
         await this.#readColumns(client);
         if (columns !== this.#columns) continue;
@@ -186,8 +197,10 @@ export class MysqlPolled implements Polled {
   async #readColumns(client: Client): Promise<void> {
     const { table } = this.options;
     if (table !== undefined) this.#table = await readTable(client, table, this.#table);
-    const columns = this.#table?.columns ??
+    await this.#prepare(client);
+    const found = this.#table?.columns ??
       (await client.link.describe(`select t.* from ${this.#from}`, client.wait)).map(toColumn);
+    const columns = this.#isInZone ? found.map((it) => ({ ...it, isInZone: true })) : found;
     if (columns.length === 0) throw new PermanentError(`there is no table ${table}`);
     if (JSON.stringify(columns) === JSON.stringify(this.#columns)) return;
     const fields = columns.map((it) => toField(it.name, it, !it.isNotNull));
@@ -201,6 +214,41 @@ export class MysqlPolled implements Polled {
     );
   }
 
+  /** Undefined for a table, whose rows are the same in all zones. */
+  get #subject(): string | undefined {
+    const { table } = this.options;
+    return table === undefined ? "the query" : this.#table?.isView ? `view ${table}` : undefined;
+  }
+
+  async #prepare(client: Client): Promise<void> {
+    if (this.#subject === undefined || this.#prepared.has(client.link)) return;
+    const isInZone = await applyServerSettings(
+      client,
+      this.options,
+      this.#subject,
+      this.context.status,
+    );
+    this.#prepared.add(client.link);
+    if (isInZone === this.#isInZone) return;
+    this.#isInZone = isInZone;
+    this.#columns = this.#columns.map((it) => ({ ...it, isInZone }));
+  }
+
+  #checkRepeatedHours(server: Server): void {
+    const isTime = ({ family }: NamedColumn): boolean => family === "timestamp";
+    if (!this.#isInZone || !losesRepeatedHours(server) || !this.#columns.some(isTime)) return;
+    const zone = server.zone?.name ?? "";
+    if (this.#cursor.some(isTime)) {
+      throw new PermanentError({
+        text:
+          `a timestamp as the cursor of ${this.#subject} would miss rows in an hour that repeats in ${zone}; ` +
+          "make its unix_timestamp() the cursor, or set serverSettings: false to read in UTC",
+        options: [["serverSettings", "false"]],
+      });
+    }
+    warnOfRepeatedHours(this.context.status, `rows of ${this.#subject} can have`, zone);
+  }
+
   #find(name: string): NamedColumn {
     const column = this.#columns.find((it) => it.name.toLowerCase() === name.toLowerCase());
     if (column !== undefined) return column;
@@ -212,7 +260,7 @@ export class MysqlPolled implements Polled {
   }
 
   get #first(): string {
-    return columnOf({ name: this.relation.columns[0] });
+    return columnOf(this.#find(this.relation.columns[0]));
   }
 
   get #latest(): string {
@@ -234,7 +282,13 @@ export class MysqlPolled implements Polled {
     const { readMs } = MYSQL_LIMITS;
     for (;; this.#limitMs = Math.min(2 * this.#limitMs, readMs)) {
       try {
-        return await this.database.use({ signal: this.signal, limitMs: this.#limitMs }, task);
+        return await this.database.use(
+          { signal: this.signal, limitMs: this.#limitMs },
+          async (client) => {
+            await this.#prepare(client);
+            return await task(client);
+          },
+        );
       } catch (error) {
         if (!(error instanceof TimeLimitError) || this.#limitMs === readMs) throw error;
       }

@@ -17,7 +17,7 @@ import { errorNumber, MISFITS, unavailable } from "../connection/errors.ts";
 import { compareKey } from "../columns/key_order.ts";
 import type { TextRow } from "../connection/link.ts";
 import { quoteName, quoteTable } from "../connection/quote.ts";
-import { converterOf, textOf } from "../columns/read_values.ts";
+import { converterOf, textOf, utcOf } from "../columns/read_values.ts";
 import type { NamedColumn } from "../columns/result_columns.ts";
 import { type MysqlColumn, readTable } from "../columns/table.ts";
 import { matches, toLiteral, toText } from "../columns/write_values.ts";
@@ -175,8 +175,12 @@ function rethrow(error: unknown): never {
   throw unavailable(error);
 }
 
-export function columnOf({ name }: { readonly name: string }): string {
-  return `t.${quoteName(name)}`;
+/** A `timestamp` is in UTC. */
+export function columnOf(
+  { name, family, isInZone }: Pick<NamedColumn, "name"> & Partial<NamedColumn>,
+): string {
+  const column = `t.${quoteName(name)}`;
+  return isInZone && family === "timestamp" ? utcOf(column) : column;
 }
 
 /** A select list over the table `t`. */

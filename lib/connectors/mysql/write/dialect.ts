@@ -19,6 +19,7 @@ import type { SqlOptions } from "../../../steps/database/sql/options.ts";
 import type { ReplaceProof } from "../../../steps/database/sql/replace_proof.ts";
 import type { Row } from "../../../steps/database/sql/rows.ts";
 import type { Table, TableShape } from "../../../steps/database/sql/table_shape.ts";
+import { type ServerSettings, warnOfZone } from "../../../steps/options/server_settings.ts";
 import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { alter, collationOf, statementOf } from "./alterations.ts";
 import { Client, Database } from "../connection/database.ts";
@@ -38,7 +39,13 @@ import { hasRows } from "./foreign_keys.ts";
 import { MysqlReplacement, type Staging } from "./replacement.ts";
 import { Misfit } from "./row_literals.ts";
 import { MysqlRows } from "../read/row_reader.ts";
-import { type MysqlColumn, type MysqlTable, NAME_RULES, readTable } from "../columns/table.ts";
+import {
+  type MysqlColumn,
+  type MysqlTable,
+  NAME_RULES,
+  readTable,
+  takesLocalTime,
+} from "../columns/table.ts";
 import { columnTypeOf, valuesOf } from "../columns/types.ts";
 import { RowWriter } from "./write_rows.ts";
 import { MYSQL_LIMITS } from "../limits.ts";
@@ -79,7 +86,7 @@ export const MYSQL: Dialect<MysqlColumn> = {
   },
 };
 
-export type Options = SqlOptions & {
+export type Options = SqlOptions & ServerSettings & {
   readonly url: string;
   readonly connections: number;
   readonly triggers: boolean;
@@ -143,7 +150,7 @@ export class MysqlConnection implements Connection<MysqlColumn> {
 
   replace(proof: ReplaceProof): Replacement<MysqlColumn> {
     const connect = (staging: Staging) => new MysqlConnection(this.options, this.context, staging);
-    return new MysqlReplacement(this.#database, proof, connect);
+    return new MysqlReplacement(this.#database, proof, this.options, connect);
   }
 
   close(): Promise<void> {
@@ -191,7 +198,9 @@ class MysqlSession implements Session<MysqlColumn> {
     if (mayMute && table.hasTriggers) {
       this.context.status.report({ kind: "warning", key: `triggers ${name}`, text: warning });
     }
-    return table;
+    const isInZone = this.options.serverSettings === true && this.client.server.zone !== undefined;
+    if (table === known || !isInZone) return table;
+    return { ...table, columns: table.columns.map((it) => ({ ...it, isInZone })) };
   }
 
   async attempt<T>(body: (session: Session<MysqlColumn>) => Promise<T>): Promise<T> {
@@ -347,7 +356,27 @@ class MysqlSession implements Session<MysqlColumn> {
     rows: readonly Row[],
     cells: Cells<MysqlColumn>,
   ): Promise<void> {
+    this.#warnOfZone(tables, rows);
     return new RowWriter(this.client, this.options, cells, this.staging.nameOf).write(tables, rows);
+  }
+
+  #warnOfZone(tables: ReadonlyMap<string, TableShape<MysqlColumn>>, rows: readonly Row[]): void {
+    const { zone } = this.client.server;
+    if (zone === undefined || this.options.serverSettings !== undefined) return;
+    for (const [name, shape] of tables) {
+      const row = rows.find((it) => it.table === name && it.op === "upsert");
+      const written = row && shape.fieldsOf(row);
+      const column = written &&
+        shape.columns.find((it) =>
+          !written.has(it) && takesLocalTime(it, shape.table as MysqlTable)
+        );
+      if (column === undefined) continue;
+      warnOfZone(
+        this.context.status,
+        `the SQL that fills column "${column.name}" of table ${name}`,
+        zone.name,
+      );
+    }
   }
 
   /** Leaves the connection as it was. */

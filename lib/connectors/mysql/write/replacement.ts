@@ -10,9 +10,11 @@ import type {
   Session,
 } from "../../../steps/database/sql/dialect.ts";
 import type { ReplaceProof } from "../../../steps/database/sql/replace_proof.ts";
+import type { ServerSettings } from "../../../steps/options/server_settings.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import { alter, statementOf } from "./alterations.ts";
 import { Client, type Database } from "../connection/database.ts";
+import { setZone } from "../connection/session_settings.ts";
 import { MYSQL_LIMITS } from "../limits.ts";
 import { quoteTable } from "../connection/quote.ts";
 import { type MysqlColumn, type MysqlTable, readTable } from "../columns/table.ts";
@@ -53,6 +55,7 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
   constructor(
     private readonly database: Database,
     private readonly proof: ReplaceProof,
+    private readonly options: ServerSettings,
     connect: (staging: Staging) => Connection<MysqlColumn>,
   ) {
     this.#staged = connect({
@@ -156,6 +159,9 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
   async #moveRows(client: Client, tables: ReadonlyMap<string, Replaced>): Promise<void> {
     const moves: string[] = [];
     for (const [name, { table }] of tables) moves.push(await moveStatement(client, name, table));
+    const { zone } = client.server;
+    // For the triggers. A `timestamp` goes from column to column without a conversion.
+    if (this.options.serverSettings && zone !== undefined) await setZone(client, zone.setting);
     // Tables can refer to each other, so their keys are checked when all have their rows.
     await client.execute("set foreign_key_checks = 0");
     // The delete then locks the gaps too, so that other writers wait.

@@ -1,6 +1,6 @@
 /** The table that takes the rows of `replace` until the job ends. */
 import { hash } from "node:crypto";
-import { type MysqlColumn, type MysqlTable, readTable } from "../columns/table.ts";
+import { definitionOf, type MysqlColumn, type MysqlTable, readTable } from "../columns/table.ts";
 import type { Client } from "../connection/database.ts";
 import { quoteName, quoteTable } from "../connection/quote.ts";
 
@@ -57,11 +57,4 @@ export async function moveStatement(
 /** In a JSON column, `not null` decides what `null` means, so it stays. */
 function fillableColumns({ columns, hasTriggers }: MysqlTable): MysqlColumn[] {
   return hasTriggers ? columns.filter((it) => it.isRequired && it.family !== "json") : [];
-}
-
-/** Its line in `create table`. */
-function definitionOf({ name }: MysqlColumn, { version }: MysqlTable): string | undefined {
-  const starts = [`${quoteName(name)} `, `"${name}" `];
-  return version.split("\n").map((line) => line.trim().replace(/,$/, ""))
-    .find((line) => starts.some((it) => line.startsWith(it)));
 }

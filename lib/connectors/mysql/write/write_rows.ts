@@ -11,6 +11,7 @@ import type { Client } from "../connection/database.ts";
 import { MISFITS } from "../connection/errors.ts";
 import { quoteName, quoteTable } from "../connection/quote.ts";
 import { literalOf, rowLiterals } from "./row_literals.ts";
+import { WriteZone } from "./write_zone.ts";
 import type { MysqlColumn, MysqlTable } from "../columns/table.ts";
 import { exactly, matches } from "../columns/write_values.ts";
 
@@ -40,6 +41,7 @@ export class RowWriter {
   #running: Promise<unknown> = Promise.resolve();
   #batch: Batch | undefined;
   #batchChars = FIRST_CHARS;
+  #zone: WriteZone | undefined;
 
   /** `nameOf` gives the table that takes the rows. */
   constructor(
@@ -51,7 +53,10 @@ export class RowWriter {
 
   /** `shapes`: by table. */
   async write(shapes: ReadonlyMap<string, Shape>, rows: readonly Row[]): Promise<void> {
+    const isInZone = shapes.values().some(({ columns }) => columns[0]?.isInZone);
+    if (isInZone) this.#zone = new WriteZone(this.client, () => this.#settle());
     try {
+      await this.#zone?.enter("");
       for (const part of this.#order(shapes, rows).flatMap(splitByOperation)) {
         const [{ table, op }] = part;
         const shape = shapes.get(table) as Shape;
@@ -61,8 +66,13 @@ export class RowWriter {
       }
       await this.#flush();
     } finally {
-      await this.#running;
+      await this.#running.finally(() => this.#zone?.leave());
     }
+  }
+
+  async #settle(): Promise<void> {
+    await this.#flush();
+    await this.#running;
   }
 
   #order(shapes: ReadonlyMap<string, Shape>, rows: readonly Row[]): (readonly Row[])[] {
@@ -94,6 +104,7 @@ export class RowWriter {
       const some = rows.slice(from, from + step);
       const columns = hasKey ? shape.keyColumns() : shape.columnsOf(some[0] as Row);
       const literals = some.map((row) => columns.map((it) => this.#literalOf(row, shape, it)));
+      await this.#zone?.enter(literals.join());
       await this.#send(
         `delete from ${target} where ${whereOf(columns, literals)}${hasKey ? "" : " limit 1"}`,
       );
@@ -113,6 +124,7 @@ export class RowWriter {
         continue;
       }
       const values = plan.literalsOf(row);
+      if (this.#zone !== undefined) await this.#zone.enter(values);
       if (this.#batch !== undefined && this.#batch.head !== head) await this.#flush();
       if ((this.#batch?.values.length ?? 0) + values.length > this.#batchChars) {
         await this.#flush();
@@ -146,9 +158,9 @@ export class RowWriter {
 
   async #updateOrInsert({ target, columns, head }: Plan, shape: Shape, row: Row): Promise<void> {
     const key = shape.keyColumns();
-    await this.#flush();
-    await this.#running;
+    await this.#settle();
     const literals = columns.map((it) => this.#literalOf(row, shape, it));
+    await this.#zone?.enter(literals.join());
     const changes = columns.map(({ name }, i) => `${quoteName(name)} = ${literals[i]}`);
     const where = whereOf(key, [key.map((it) => this.#literalOf(row, shape, it))]);
     const found = await this.#execute(`update ${target} set ${changes} where ${where}`);
@@ -191,8 +203,7 @@ export class RowWriter {
 
   /** Does not wait for its result. */
   async #send(statement: string): Promise<void> {
-    await this.#flush();
-    await this.#running;
+    await this.#settle();
     this.#running = this.#execute(statement);
     this.#running.catch(() => {});
   }

@@ -7,6 +7,7 @@ import type { StepContext } from "../../../steps/step.ts";
 import { withTimeLimit } from "../../../steps/time_limit.ts";
 import { connect, type Connection, destroy } from "./connect.ts";
 import { sqlState, unavailable } from "./errors.ts";
+import { ENTER_SERVER_ZONE, noteServerZone } from "./server_zone.ts";
 import { parseUrl, type Target } from "./url.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
 
@@ -80,6 +81,8 @@ export type TransactionOptions = {
   readonly limitMs?: number;
   /** The transaction lasts as long as its job. No lower limit of the role ends it, and each statement sees the latest commit. */
   readonly isPatient?: boolean;
+  /** Otherwise it is in UTC. */
+  readonly isInServerZone?: boolean | undefined;
 };
 
 /** The connections of one step. Every statement runs in a transaction and has a time limit. */
@@ -231,7 +234,7 @@ function isOpen({ client }: Connection): boolean {
 function beginStatement(
   target: Target,
   limitMs: number,
-  { isPatient }: TransactionOptions,
+  { isPatient, isInServerZone }: TransactionOptions,
 ): string {
   const limits = Object.entries({
     lock_timeout: POSTGRES_LIMITS.lockWaitMs,
@@ -245,15 +248,18 @@ function beginStatement(
   const noJit =
     "case when current_setting('jit', true) = 'on' then set_config('jit', 'off', true) end";
   const settings = [...setFormats(target, true), ...limits, noJit];
-  if (!isPatient) return `begin; select ${settings.join(", ")}`;
   const lifted = setKnown({
     statement_timeout: limitMs - STEP_LIMITS.slowCallMs,
     idle_in_transaction_session_timeout: 0,
     transaction_timeout: 0,
   }, true);
-  return `begin isolation level read committed; select ${settings.join(", ")}; select ${
-    lifted.join(", ")
-  }`;
+  return [
+    isPatient ? "begin isolation level read committed" : "begin",
+    noteServerZone(target),
+    `select ${settings.join(", ")}`,
+    ...isPatient ? [`select ${lifted.join(", ")}`] : [],
+    ...isInServerZone ? [ENTER_SERVER_ZONE] : [],
+  ].join("; ");
 }
 
 /** Expressions that apply those of the settings that the server's version has. */

@@ -2,6 +2,7 @@
 import { quoteString } from "../../../model/record/mod.ts";
 import type { ToJson } from "../../../steps/database/changes/row_format.ts";
 import type { Types } from "../read/fields.ts";
+import { toUtcText } from "./utc_text.ts";
 
 const QUOTED = String.raw`"([^"\\]*(?:\\.[^"\\]*)*)"`;
 const HSTORE_PAIR = new RegExp(`${QUOTED}=>(?:NULL|${QUOTED})`, "gs");
@@ -12,25 +13,32 @@ const number: ToJson = (text) => /^-?\d/.test(text) ? text : quoteString(text);
 const unchanged: ToJson = (text) => text;
 const timestamp: ToJson = (text) => quoteString(text.replace(" ", "T"));
 
+const TIMESTAMPTZ = 1184;
+
 /** By the ids of the built-in types, which never change. */
 const BUILT_IN = new Map<number, ToJson>([
   [16, (text) => text === "t" ? "true" : "false"],
   ...[20, 21, 23, 114, 3802].map((oid) => [oid, unchanged] as const),
   ...[700, 701, 1700].map((oid) => [oid, number] as const),
   [1114, timestamp],
-  [1184, (text) => timestamp(text.replace(/([+-]\d\d)( BC)?$/, "$1:00$2"))],
+  [TIMESTAMPTZ, (text) => timestamp(text.replace(/([+-]\d\d)( BC)?$/, "$1:00$2"))],
 ]);
 
-/** The values of a type that was dropped are strings. */
-export function converterOf(oid: number, types: Types): ToJson {
+/** The values of a type that was dropped are strings. `toUtc`: the session is in another zone. */
+export function converterOf(oid: number, types: Types, toUtc = false): ToJson {
   const [builtIn, type] = [BUILT_IN.get(oid), types.get(oid)];
+  if (builtIn !== undefined && oid === TIMESTAMPTZ && toUtc) {
+    return (text) => builtIn(toUtcText(text));
+  }
   if (builtIn !== undefined || type === undefined) return builtIn ?? quoteString;
-  if (type.base !== 0) return converterOf(type.base, types);
+  if (type.base !== 0) return converterOf(type.base, types, toUtc);
   if (type.items !== 0) {
-    return arrayOf(converterOf(type.items, types), types.get(type.items)?.delimiter ?? ",");
+    return arrayOf(converterOf(type.items, types, toUtc), types.get(type.items)?.delimiter ?? ",");
   }
   if (type.fields !== null) {
-    return compositeOf(type.fields.map(({ name, type }) => [name, converterOf(type, types)]));
+    return compositeOf(
+      type.fields.map(({ name, type }) => [name, converterOf(type, types, toUtc)]),
+    );
   }
   return type.name === "hstore" ? hstore : quoteString;
 }

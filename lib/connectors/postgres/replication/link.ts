@@ -4,6 +4,7 @@ import { connect, type Connection, destroy } from "../connection/connect.ts";
 import { setFormats, setKnown } from "../connection/database.ts";
 import { sqlState } from "../connection/errors.ts";
 import { READER_NAME } from "../connection/open_transactions.ts";
+import { noteServerZone } from "../connection/server_zone.ts";
 import type { TypedColumn } from "../read/fields.ts";
 import { parseUrl } from "../connection/url.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
@@ -78,7 +79,11 @@ export class Link implements Disposable {
     const link = cleanUp.use(new Link(connection, context, signal));
     // Queries of the catalog look costly, and compiling them takes far longer than running them.
     const settings = [...setFormats(parsed, true), ...setKnown({ ...SETTINGS, jit: "off" }, true)];
-    await link.query(`begin read only isolation level repeatable read; select ${settings.join()}`);
+    await link.query(
+      `begin read only isolation level repeatable read; ${
+        noteServerZone(parsed)
+      }; select ${settings.join()}`,
+    );
     cleanUp.move();
     return link;
   }

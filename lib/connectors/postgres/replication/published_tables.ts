@@ -59,14 +59,21 @@ export class PublishedTables extends MirroredTables<Table, Catalog> {
   }
 }
 
+/** `toUtc`: as for `converterOf`. */
 export async function loadFormat(
   query: Query,
   columns: readonly TypedColumn[],
   keyNames: readonly string[],
   table: SourceTable | undefined,
+  toUtc = false,
 ): Promise<RowFormat> {
   const { fields, types } = await readFields(query, columns);
   const key = columns.flatMap(({ name }, i) => keyNames.includes(name) ? [i] : []);
   const shape = { fields, key: key.length === keyNames.length ? keyNames : [], table };
-  return new RowFormat(columns, key, shape, columns.map(({ type }) => converterOf(type, types)));
+  return new RowFormat(
+    columns,
+    key,
+    shape,
+    columns.map(({ type }) => converterOf(type, types, toUtc)),
+  );
 }

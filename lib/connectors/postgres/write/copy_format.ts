@@ -47,13 +47,18 @@ const IN_UTC: ReadonlyMap<string, RegExp> = new Map([
   ["time", /^"\d\d:\d\d(?::\d\d(?:\.\d{1,6})?)?"$/],
 ]);
 
+/** Without an offset, these would be read in the zone of the session. */
+const WITH_OFFSET =
+  /^"(?:\d{4}-\d\d-\d\d[T ])?\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d(?::\d\d)?)"$/;
+
 export function copyStatement(table: string, columns: readonly PostgresColumn[]): string {
   return `copy ${quoteTable(table)} (${columns.map(({ name }) => quoteName(name))}) from stdin`;
 }
 
 /** Whether `encodeLines` can write the column. The server makes arrays and composite values of JSON. */
 export function canEncode(column: PostgresColumn): boolean {
-  return isPlain(column) && !column.isArray && !column.isComposite && !column.isLiteral;
+  const isRange = column.needsUtc && !column.baseType.startsWith("time");
+  return isPlain(column) && !column.isArray && !column.isComposite && !column.isLiteral && !isRange;
 }
 
 /** Whether the column reads the text that PostgreSQL has written for the field as the same value. */
@@ -150,7 +155,7 @@ function planColumn(
     index: layout?.indexOf(name) ?? -1,
     ofString: cell && converterFor(column, cell),
     ofOther: cell && converterFor(column, { ...cell, check }),
-    pattern: IN_UTC.get(column.baseType),
+    pattern: IN_UTC.get(column.baseType) ?? (column.needsUtc ? WITH_OFFSET : undefined),
     takesJson: /^jsonb?$/.test(column.baseType),
     column,
   };

@@ -13,6 +13,7 @@ import { HeldTransaction } from "../../../steps/database/sql/held_transaction.ts
 import type { SqlOptions } from "../../../steps/database/sql/options.ts";
 import type { ReplaceProof } from "../../../steps/database/sql/replace_proof.ts";
 import type { TableShape } from "../../../steps/database/sql/table_shape.ts";
+import type { ServerSettings } from "../../../steps/options/server_settings.ts";
 import type { StepContext } from "../../../steps/step.ts";
 import { statementOf } from "./alterations.ts";
 import { rounds, valuesOf } from "./column_types.ts";
@@ -72,7 +73,7 @@ export const POSTGRES: Dialect<PostgresColumn> = {
   },
 };
 
-export type Options = SqlOptions & {
+export type Options = SqlOptions & ServerSettings & {
   readonly url: string;
   readonly connections: number;
   readonly triggers: boolean;
@@ -103,6 +104,7 @@ export class PostgresConnection implements Connection<PostgresColumn> {
     return this.#database.transaction(
       signal,
       (query) => body(new PostgresSession(query, this.#parts)),
+      { isInServerZone: this.options.serverSettings },
     );
   }
 
@@ -144,7 +146,11 @@ export class PostgresConnection implements Connection<PostgresColumn> {
       this.#database.transaction(signal, async (query) => {
         await query(HOLD);
         await body(new PostgresSession(query, this.#parts));
-      }, { limitMs: POSTGRES_LIMITS.readMs, isPatient: true })
+      }, {
+        limitMs: POSTGRES_LIMITS.readMs,
+        isPatient: true,
+        isInServerZone: this.options.serverSettings,
+      })
     );
     const tables = new ReplacedTables(!this.options.triggers, proof);
     return {

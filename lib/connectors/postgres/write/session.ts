@@ -13,12 +13,14 @@ import {
 } from "../../../steps/database/sql/dialect.ts";
 import type { Row } from "../../../steps/database/sql/rows.ts";
 import type { Table, TableShape } from "../../../steps/database/sql/table_shape.ts";
+import { type ServerSettings, warnOfZone } from "../../../steps/options/server_settings.ts";
 import type { StepContext } from "../../../steps/step.ts";
 import { WriteError } from "../../../steps/write_records.ts";
 import { alter, attempt } from "./alterations.ts";
 import { typesOf } from "./column_types.ts";
 import type { Query } from "../connection/database.ts";
 import { tableError, toWriteError, unavailable } from "../connection/errors.ts";
+import { ENTER_SERVER_ZONE, LEAVE_SERVER_ZONE } from "../connection/server_zone.ts";
 import type { Loads } from "./loads.ts";
 import { hasAnyRows } from "./hidden_rows.ts";
 import { AS_REPLICA } from "./replaced_tables.ts";
@@ -41,7 +43,7 @@ import {
 
 /** What the sessions of a connection share. */
 export type SessionParts = {
-  readonly options: { readonly deletes: boolean; readonly triggers: boolean };
+  readonly options: ServerSettings & { readonly deletes: boolean; readonly triggers: boolean };
   readonly context: StepContext;
   /** Whether the role may keep triggers from firing. */
   readonly role: { isAllowed?: boolean };
@@ -116,13 +118,17 @@ export class PostgresSession implements Session<PostgresColumn> {
     return typesOf(this.query, fields);
   }
 
-  alter(
+  async alter(
     name: string,
     table: Table<PostgresColumn>,
     alteration: Alteration,
     mayClear: boolean,
   ): Promise<void> {
-    return alter(this.query, name, table as PostgresTable, alteration, mayClear);
+    const { query, parts: { options: { serverSettings } } } = this;
+    // A new type converts the stored values as it does those of records.
+    if (serverSettings) await query(LEAVE_SERVER_ZONE);
+    await alter(query, name, table as PostgresTable, alteration, mayClear);
+    if (serverSettings) await query(ENTER_SERVER_ZONE);
   }
 
   async readNotes(owner: string, about?: NoteFilter): Promise<readonly Note[]> {
@@ -158,6 +164,7 @@ export class PostgresSession implements Session<PostgresColumn> {
 
   async write(tables: Shapes, rows: readonly Row[], cells: Cells<PostgresColumn>): Promise<void> {
     const { options: { deletes } } = this.parts;
+    this.#warnOfZone(tables, rows);
     // The changes of a log go to rows that exist.
     const loads = rows[0]?.isChange && rows[0].record.transaction ? undefined : this.parts.loads;
     if (loads !== undefined) await loads.inspect(this.query, tables, rows);
@@ -263,6 +270,23 @@ export class PostgresSession implements Session<PostgresColumn> {
     // It is not awaited after an error before it, or if a later row cannot be encoded.
     answer.catch(() => {});
     return answer;
+  }
+
+  #warnOfZone(tables: Shapes, rows: readonly Row[]): void {
+    const { options, context } = this.parts;
+    for (const [name, shape] of options.serverSettings === undefined ? tables : []) {
+      const clocks = shape.columns.filter((it) => it.serverZone !== "" && it.takesLocalTime);
+      const row = clocks.length > 0
+        ? rows.find((it) => it.table === name && it.op === "upsert")
+        : undefined;
+      const column = row && clocks.find((it) => !shape.fieldsOf(row).has(it));
+      if (column === undefined) continue;
+      warnOfZone(
+        context.status,
+        `the SQL that fills column "${column.name}" of table ${name}`,
+        column.serverZone,
+      );
+    }
   }
 
   #mute(): Promise<boolean> {

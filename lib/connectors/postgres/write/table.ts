@@ -7,6 +7,7 @@ import type { Column, Table } from "../../../steps/database/sql/table_shape.ts";
 import { PermanentError, StepUnavailableError } from "../../../steps/step.ts";
 import { isTooLong } from "../connection/checks.ts";
 import type { Query } from "../connection/database.ts";
+import { SERVER_ZONE } from "../connection/server_zone.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
 
 /** Bits of `pg_trigger.tgtype`. */
@@ -24,8 +25,15 @@ export type PostgresColumn = Column & {
   readonly hasEmptyString: boolean;
   /** The session reads 03/04/2026 as 3 April. */
   readonly isDayFirst: boolean;
-  /** Of the session, and of the database. */
+  /** Values without a zone are taken for UTC. Otherwise the URL names their zone. */
   readonly isInUtc: boolean;
+  /** The zone that other clients get; empty if that is UTC. */
+  readonly serverZone: string;
+  /** The session is in that zone, and would read this column's values in it. */
+  readonly needsUtc: boolean;
+  /** A default or trigger may fill it with the local time. */
+  readonly takesLocalTime: boolean;
+  /** Of the database. */
   readonly isInUtf8: boolean;
   readonly isArray: boolean;
   readonly isComposite: boolean;
@@ -103,7 +111,13 @@ const COLUMNS = `
       where oid = attcollation and not collisdeterministic), '') as definition,
     base.name as "baseType", base.is_array as "isArray", base.kind = 'c' as "isComposite",
     base.oid as "baseId", base.modifier, current_setting('DateStyle') like '%DMY' as "isDayFirst",
-    current_setting('TimeZone') = 'UTC' as "isInUtc", getdatabaseencoding() = 'UTF8' as "isInUtf8",
+    current_setting('TimeZone') in ('UTC', ${SERVER_ZONE}) as "isInUtc", ${SERVER_ZONE} as "serverZone",
+    current_setting('TimeZone') = ${SERVER_ZONE} and (base.name ~ '^time' or base.kind in ('c', 'r', 'm')) as "needsUtc",
+    base.name <> 'timestamptz' and (exists (select from pg_attrdef where adrelid = attrelid and adnum = attnum
+        and pg_get_expr(adbin, adrelid) ~* '^(?!.*time ?zone( ''|[(])).*(now[(]|current_(date|time)|localtime|_timestamp[(])')
+      or (base.name in ('timestamp', 'date', 'time') and not $2::boolean and exists (
+        select from pg_trigger where tgrelid = attrelid and tgtype & 3 = 3))) as "takesLocalTime",
+    getdatabaseencoding() = 'UTF8' as "isInUtf8",
     not base.is_array and base.name !~ '^(uuid|macaddr8?)$' and case base.category
       when 'E' then exists (select from pg_enum where enumtypid = base.oid and enumlabel = '')
       else base.category in ('S', 'U', 'V', 'X', 'Z') end as "hasEmptyString",

@@ -1,5 +1,6 @@
 import { onConflict, quoteName, quoteTable } from "../../../steps/database/sql/column_types.ts";
 import type { TableOptions } from "../../../steps/database/sql/table_shape.ts";
+import { quoteText } from "../connection/database.ts";
 import type { PostgresColumn, PostgresTable } from "./table.ts";
 
 type Target = Pick<TableOptions, "table" | "key"> & Pick<PostgresTable, "isOnly" | "hasSpecialKey">;
@@ -23,7 +24,7 @@ export function upsertStatement(
   const read = columns.filter(({ name, isGenerated }) => !isGenerated || key.includes(name));
   const inserted = read.filter(({ isGenerated }) => !isGenerated);
   const updated = inserted.filter((it) => !key.includes(it.name) && !it.isAlwaysIdentity);
-  const valueOf = (column: PostgresColumn) => readAs(column).value(`r.c${read.indexOf(column)}`);
+  const valueOf = (column: PostgresColumn) => valueAt(read, read.indexOf(column));
   const records = recordsOf(read);
   const insert = (from: string) =>
     `insert into ${target} (${inserted.map(({ name }) => quoteName(name)).join(", ")})
@@ -68,7 +69,7 @@ export function unappliedStatement(
   const pairs = columns.map((column, i) => ({
     column,
     stored: `t.${quoteName(column.name)}`,
-    value: readAs(column).value(`r.c${i}`),
+    value: valueAt(columns, i),
   }));
   const hasKey = pairs.filter(({ column }) => key.includes(column.name))
     .map(({ stored, value }) => `${stored} = ${value}`).join(" and ");
@@ -94,7 +95,8 @@ export function deleteStatement(
 ): string {
   const [target, records] = [`${isOnly ? "only " : ""}${quoteTable(table)}`, recordsOf(columns)];
   const isEqual = columns.map((column, i) => {
-    const [stored, value] = [`t.${quoteName(column.name)}`, readAs(column).value(`r.c${i}`)];
+    const stored = `t.${quoteName(column.name)}`;
+    const value = valueAt(columns, i);
     if (key.length > 0) return `${stored} = ${value}`;
     // Not every type has an equality, and 1.0 equals 1.00.
     const isSame =
@@ -112,9 +114,29 @@ export function deleteStatement(
 
 /** The items of `$1` as `r`. Numbered names cannot collide with the name of the position. */
 function recordsOf(columns: readonly PostgresColumn[]): string {
-  return `rows from (json_to_recordset($1::json) as (${
-    columns.map((column) => `${quoteName(column.name)} ${readAs(column).type}`).join(", ")
-  })) with ordinality r (${columns.map((_, i) => `c${i}`).join(", ")}, position)`;
+  const parse = (json: string): string =>
+    `rows from (json_to_recordset(${json}) as (${
+      columns.map((column) => `${quoteName(column.name)} ${readAs(column).type}`).join(", ")
+    })) with ordinality r (${columns.map((_, i) => `c${i}`).join(", ")}, position)`;
+  const zone = columns.find(({ needsUtc }) => needsUtc)?.serverZone;
+  if (zone === undefined) return parse("$1::json");
+  // Values are read in UTC, while defaults and triggers run in the zone of the session. So the statement enters UTC
+  // for its input, and returns once it has counted all converted items, which the first row waits for.
+  const inUtc = "case when set_config('TimeZone', 'UTC', true) is not null then $1::json end";
+  const values = columns.map((column, i) => `${readAs(column).value(`r.c${i}`)} as c${i}`);
+  return `(with "record.items" as (select ${values.join(", ")}, position from ${parse(inUtc)})
+    select * from "record.items"
+    where (select set_config('TimeZone', ${
+    quoteText(zone)
+  }, count(*) >= 0) from "record.items") is not null) r`;
+}
+
+/** The value of a column in `recordsOf(columns)`. */
+function valueAt(columns: readonly PostgresColumn[], index: number): string {
+  const isConverted = columns.some(({ needsUtc }) => needsUtc);
+  return isConverted
+    ? `r.c${index}`
+    : readAs(columns[index] as PostgresColumn).value(`r.c${index}`);
 }
 
 /** The type as which a field is read, and the expression that makes the column's value of it. */

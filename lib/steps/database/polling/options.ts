@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { integer, isMap } from "../../options/schema.ts";
+import { SERVER_SETTINGS_OPTION } from "../../options/server_settings.ts";
 import { PermanentError } from "../../step.ts";
 import {
   hasOneInput,
@@ -26,6 +27,7 @@ export function pollingOptions(
       description:
         "Columns by which new rows are found, such as `[updated_at]`; the primary key by default",
     }),
+    serverSettings: SERVER_SETTINGS_OPTION,
     follow: z.boolean().default(true).meta({
       description: "Whether to wait for more rows when the end is reached",
     }),

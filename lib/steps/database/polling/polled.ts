@@ -1,8 +1,9 @@
 /** What a database gives a source that polls. */
+import type { ServerSettings } from "../../options/server_settings.ts";
 import type { Shape } from "../../../model/record/mod.ts";
 import type { Cursor, Origin } from "./cursor.ts";
 
-export type ReadOptions = {
+export type ReadOptions = ServerSettings & {
   readonly table?: string | undefined;
   readonly query?: string | undefined;
   readonly cursor: readonly string[];

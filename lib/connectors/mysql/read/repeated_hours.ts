@@ -1,0 +1,76 @@
+/**
+ * MySQL, unlike MariaDB, passes a `timestamp` through a view or derived table as a local time. In the hour that
+ * repeats when the clocks go back, that loses which instant it was.
+ */
+import type { StepStatus } from "../../../steps/step.ts";
+import type { NamedColumn } from "../columns/result_columns.ts";
+import type { Client } from "../connection/database.ts";
+import type { Server } from "../connection/link.ts";
+import { quoteText } from "../connection/quote.ts";
+import { setZone, UTC } from "../connection/session_settings.ts";
+
+export type Result = {
+  /** Such as `the query`. */
+  readonly subject: string;
+  readonly columns: readonly (readonly [expression: string, type: Pick<NamedColumn, "family">])[];
+  /** Returns a statement that selects `list` from the rows. */
+  readonly selectOf: (list: string) => string;
+};
+
+/** By how many seconds zones set their clocks back. */
+const SHIFTS = [1_800, 3_600, 7_200];
+
+export function losesRepeatedHours({ isMariaDb, zone }: Server): boolean {
+  return !isMariaDb && zone !== undefined && !/^[+-]/.test(zone.setting);
+}
+
+/**
+ * For a session in the server's zone. If the result has such values, and is otherwise the same in UTC, the session
+ * returns to UTC, where they are exact. Returns whether it has stayed in the zone.
+ */
+export async function avoidRepeatedHours(
+  client: Client,
+  result: Result,
+  status: StepStatus,
+): Promise<boolean> {
+  const { zone } = client.server;
+  const times = result.columns.filter(([, { family }]) => family === "timestamp").map(([it]) => it);
+  if (zone === undefined || !losesRepeatedHours(client.server) || times.length === 0) return true;
+  const isRepeated = times.flatMap((it) =>
+    SHIFTS.map((shift) =>
+      `from_unixtime(unix_timestamp(${it}) + ${shift}) = from_unixtime(unix_timestamp(${it}))`
+    )
+  ).join(" or ");
+  const summarize = async (localOf: (time: string) => string): Promise<readonly unknown[]> => {
+    const values = result.columns.map(([it]) =>
+      times.includes(it) ? `cast(${localOf(it)} as datetime(6))` : it
+    );
+    const digest = `crc32(concat_ws(',', ${values.map((it) => `ifnull(crc32(${it}), -1)`)}))`;
+    const [row = []] = await client.rows(
+      result.selectOf(`sum(${isRepeated}) repeated, sum(${digest}) checksum`),
+    );
+    return row;
+  };
+  const [count, checksum] = await summarize((it) => it);
+  if (Number(count) === 0) return true;
+  await setZone(client, UTC);
+  const [, inUtc] = await summarize((it) =>
+    `ifnull(convert_tz(${it}, '${UTC}', ${quoteText(zone.setting)}), ${it})`
+  );
+  if (inUtc === checksum) return false;
+  await setZone(client, zone.setting);
+  warnOfRepeatedHours(status, `${count} rows of ${result.subject} have`, zone.name);
+  return true;
+}
+
+/** `start`: the rows and a verb. */
+export function warnOfRepeatedHours(status: StepStatus, start: string, zone: string): void {
+  status.report({
+    kind: "warning",
+    key: `repeated hours ${start}`,
+    text:
+      `${start} a timestamp in an hour that repeats in ${zone}, which MySQL gives as the first of the two; ` +
+      "select its unix_timestamp(), or set serverSettings: false to read in UTC",
+    options: [["serverSettings", "false"]],
+  });
+}

@@ -1,0 +1,82 @@
+import assert from "node:assert/strict";
+import postgres from "postgres";
+import { writeInJob } from "../../../tests/support/job_writes.ts";
+import { createDatabase, uniqueName } from "../../../tests/support/shared_servers.ts";
+import { readInJob } from "../../steps/database/whole/fixtures_test.ts";
+import { readAll, testContext } from "../../steps/fixtures_test.ts";
+import { POSTGRES_SINK } from "./sink.ts";
+import { POSTGRES_SOURCE } from "./source.ts";
+
+/** An evening, a time whose digits the zone skips, and the two instants of one local time. */
+const TIMES = [
+  "2026-03-02T04:00:00.25",
+  "2026-03-08T02:30:00",
+  "2026-11-01T08:30:00",
+  "2026-11-01T09:30:00",
+];
+
+Deno.test("the SQL of a user runs in the time zone of the role", async (t) => {
+  await using stack = new AsyncDisposableStack();
+  const database = stack.use(await createDatabase());
+  const sql = stack.adopt(postgres(database.url, { max: 1, onnotice() {} }), (it) => it.end());
+  const run = async (statements: string) => (await sql.unsafe(statements).values()).map(String);
+  const role = uniqueName();
+  await run(`create role ${role} login; alter role ${role} set timezone = 'America/Los_Angeles';
+    alter default privileges grant all on tables to public; set timezone = 'UTC';
+    create table t (id int primary key, at timestamptz, plain timestamp, span tstzrange,
+      zone text default current_setting('TimeZone'), loaded timestamp default now());
+    create view days as select id, at::date as day, at from t`);
+  const url = database.url.replace("postgres@", `${role}@`);
+  const options = { url, serverSettings: true };
+  const read = async (more: object) =>
+    (await readInJob(POSTGRES_SOURCE, { ...options, ...more })).payloads;
+
+  await t.step("defaults get the zone, and values are converted as in UTC", async () => {
+    const rowsOf = (count: number, suffix: string) =>
+      Array.from(
+        { length: count },
+        (_, id) => ({ id, at: TIMES[id % 4] + suffix, plain: `${TIMES[id % 4]}Z` }),
+      );
+    const withRange = rowsOf(4, "").map((it) => ({ ...it, span: `[${it.at},)` }));
+    // 200 rows are enough for `COPY`.
+    for (const rows of [rowsOf(200, ""), rowsOf(200, "Z"), withRange]) {
+      for (const more of [{}, { key: ["id"] }, { replace: true }]) {
+        await run("truncate t");
+        await writeInJob(POSTGRES_SINK, { ...options, table: "t", ...more }, rows);
+        assert.deepEqual(
+          await run(`select distinct at = plain, to_json(plain)::text, zone from t
+            where span is null or lower(span) = at order by 2`),
+          TIMES.map((time) => `true,"${time}",America/Los_Angeles`),
+        );
+      }
+    }
+  });
+
+  await t.step("queries and views get the zone, and times stay in UTC", async () => {
+    const first = `{"id":0,"day":"2026-03-01","at":"${TIMES[0]}+00:00"}`;
+    assert.deepEqual(await read({ query: "select * from days where at < '2026-03-02'" }), [first]);
+    assert.ok((await read({ table: "days" })).includes(first));
+    const query =
+      `select array[at, '0001-01-01 01:00+00', '0044-03-15 00:00+00 BC', '1800-01-01 00:00+00',
+      '294276-01-01 00:00+00', 'infinity'] as times from t order by id`;
+    assert.deepEqual(await read({ query }), await read({ query, serverSettings: false }));
+    const polled = await readAll(POSTGRES_SOURCE, {
+      ...options,
+      table: "days",
+      cursor: ["id"],
+      follow: false,
+    }, testContext());
+    assert.match(polled[0] ?? "", /"day":"2026-03-01"/);
+  });
+
+  await t.step("without the option it is UTC, with a warning", async () => {
+    const view = await readInJob(POSTGRES_SOURCE, { url, table: "days", cursor: ["id"] });
+    assert.match(view.payloads[0] ?? "", /"day":"2026-03-02"/);
+    assert.match(String(view.warnings), /days runs in UTC, but in America\/Los_Angeles/);
+    assert.deepEqual((await readInJob(POSTGRES_SOURCE, { url, table: "t" })).warnings, []);
+    assert.match(
+      String(await writeInJob(POSTGRES_SINK, { url, table: "t" }, [{ id: 9 }])),
+      /"loaded" .* runs in UTC/,
+    );
+  });
+});
