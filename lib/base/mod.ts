@@ -22,3 +22,11 @@ export * from "./time.ts";
 export * from "./stage_figures.ts";
 export { TransientMap } from "./transient_map.ts";
 export * from "./values.ts";
+export {
+  foldParameter,
+  hideInArgument,
+  hidePasswords,
+  passwordsIn,
+  percentDecoded,
+  splitUrl,
+} from "./url_passwords.ts";

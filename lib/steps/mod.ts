@@ -51,6 +51,7 @@ export {
   withShorthand,
   writtenOptions,
 } from "./options/parse_options.ts";
+export { literalPasswords } from "./options/literal_secrets.ts";
 export { Redactor } from "./options/redactor.ts";
 export { asReference } from "./options/reference.ts";
 export { ReferencedValues } from "./options/referenced_values.ts";

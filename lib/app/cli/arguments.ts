@@ -5,6 +5,7 @@ import {
   parseAddress,
   parseFlags,
 } from "../../base/config/mod.ts";
+import { hideInArgument } from "../../base/mod.ts";
 import { type Argument, type CliCommand, flagsOf, type Invocation } from "./command.ts";
 import { commandLine } from "./command_line.ts";
 import { UsageError } from "./errors.ts";
@@ -107,12 +108,8 @@ function checkArguments(command: CliCommand, args: readonly string[], errors: st
   }
   if (command.arguments.at(-1)?.isRepeated) return;
   for (const arg of args.slice(command.arguments.length)) {
-    errors.push(`${JSON.stringify(withoutPassword(arg))}: unexpected argument`);
+    errors.push(`${JSON.stringify(hideInArgument(arg))}: unexpected argument`);
   }
-}
-
-function withoutPassword(arg: string): string {
-  return arg.replace(/(?<=:)(?!\/\/).*(?=@)|(?<=password=).*/gis, "***");
 }
 
 function choicesHint({ choices }: Argument): string {

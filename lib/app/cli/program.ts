@@ -1,4 +1,5 @@
 import { closestMatch, didYouMean } from "../../base/config/mod.ts";
+import { hideInArgument } from "../../base/mod.ts";
 import type { CliCommand } from "./command.ts";
 import { commandLine } from "./command_line.ts";
 import { COMMANDS, findCommand } from "./command_table.ts";
@@ -56,7 +57,8 @@ function selectHelp([name]: readonly string[]): Program {
 function unknown(name: string): Program {
   const names = ["run", "quickstart", "help", ...COMMANDS.map((command) => command.name)];
   const suggestion = didYouMean(closestMatch(name, names));
-  const message = `unknown command ${JSON.stringify(name.slice(0, 80))}${suggestion}\n` +
+  const message =
+    `unknown command ${JSON.stringify(hideInArgument(name).slice(0, 80))}${suggestion}\n` +
     `See "${commandLine("--help")}" for all commands.`;
   return { kind: "unknown", message };
 }

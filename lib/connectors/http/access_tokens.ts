@@ -3,6 +3,7 @@ import type { Limit } from "../../steps/http_request.ts";
 import type { StepContext } from "../../steps/step.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
 import {
+  authenticationsFor,
   type ClientAuthentication,
   type Grant,
   GrantDelayedError,
@@ -85,19 +86,27 @@ export class AccessTokens {
 
   async #requestGrant(limit: Limit): Promise<Grant> {
     const { options, context } = this;
-    try {
-      return await requestGrant(options, this.#authentication, context, limit);
-    } catch (first) {
-      if (!(first instanceof GrantRefusedError)) throw first;
-      const other = this.#authentication === "header" ? "body" : "header";
-      const grant = await requestGrant(options, other, context, limit).catch((second: unknown) => {
-        // The way that the server does not support hides the cause behind invalid_client.
-        const hidesCause = second instanceof GrantRefusedError &&
-          second.message.includes("invalid_client");
-        throw hidesCause ? first : second;
-      });
-      this.#authentication = other;
-      return grant;
+    const refusals: string[] = [];
+    for (const authentication of new Set([this.#authentication, ...authenticationsFor(options)])) {
+      try {
+        const grant = await requestGrant(options, authentication, context, limit);
+        this.#authentication = authentication;
+        return grant;
+      } catch (error) {
+        if (!(error instanceof GrantRefusedError)) throw error;
+        refusals.push(error.message);
+      }
     }
+    // A way that the server does not support hides the cause behind an error about the client.
+    const cause = refusals.reduce((best, it) => vaguenessOf(it) < vaguenessOf(best) ? it : best);
+    throw new GrantRefusedError(cause);
   }
+}
+
+/** Errors of RFC 6749, 5.2, from the one that says the most. An answer without a known one ranks in between. */
+function vaguenessOf(refusal: string): number {
+  if (/invalid_(scope|grant|target|resource)|unsupported_grant_type|access_denied/.test(refusal)) {
+    return 0;
+  }
+  return refusal.includes("invalid_client") ? 3 : refusal.includes("unauthorized_client") ? 2 : 1;
 }

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
 import { hash } from "node:crypto";
 import { systemClock } from "../../base/system.ts";
 import { openStep } from "../../engine/catalog/open_step.ts";
@@ -147,6 +148,47 @@ Deno.test("a refused client ends a job at once, without its secret in the messag
   const { failure } = await job.run();
   assert.match(failure, /^cannot get a token: .* 401: .*invalid_client.*"other","\*\*\*"/);
   assert.deepEqual(server.used, []);
+});
+
+Deno.test("a broken or postponed answer of the token server is retried", async () => {
+  await using server = provider();
+  const broken = () =>
+    new Response(
+      new ReadableStream({
+        start: (stream) => stream.enqueue(new TextEncoder().encode('{"access_')),
+        pull: (stream) =>
+          new Promise((resolve) => setTimeout(resolve)).then(() => stream.error(new Error("cut"))),
+      }),
+    );
+  for (
+    const answer of [
+      broken,
+      () => Response.json({ error: "temporarily_unavailable" }, { status: 400 }),
+    ]
+  ) {
+    server.override = answer;
+    await assert.rejects(sinkOf(server).send(), (error) => !(error instanceof PermanentError));
+  }
+});
+
+Deno.test("the refusal that names a cause is shown", async () => {
+  await using server = provider();
+  server.override = () =>
+    Response.json({ error: server.forms.length === 1 ? "invalid_scope" : "unauthorized_client" }, {
+      status: 400,
+    });
+  await assert.rejects(sinkOf(server).send(), /invalid_scope/);
+});
+
+Deno.test("a server that does not decode the header gets the secret as it is", async () => {
+  await using server = provider();
+  const expected = `Basic ${Buffer.from(`me:${env.SECRET}`).toString("base64")}`;
+  await using login = serve((_, { headers }) =>
+    headers.get("authorization") === expected
+      ? { access_token: tokenOf(1) }
+      : new Response("no", { status: 401 })
+  );
+  assert.deepEqual(await sinkOf(server, { tokenUrl: login.url }).send(), ["done"]);
 });
 
 Deno.test("a response without a token is named, but not shown", async () => {

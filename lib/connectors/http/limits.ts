@@ -53,4 +53,6 @@ export const HTTP_STEP_LIMITS = {
   /** Bytes and time in which it otherwise looks for signs of a refusal in a 2xx. */
   successBodyBytes: 1 * MIB,
   successBodyMs: 500,
+  /** Bytes of the unsigned request with which Slack checks a certificate. */
+  certificateCheckBytes: 1_024,
 } as const;

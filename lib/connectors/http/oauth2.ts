@@ -1,4 +1,5 @@
 /** OAuth2 with client credentials (RFC 6749, 4.4): the options, and the request for a token. */
+import { Buffer } from "node:buffer";
 import * as z from "zod";
 import type { Millis } from "../../base/mod.ts";
 import { answerOf, exchange, type Limit, readStart } from "../../steps/http_request.ts";
@@ -27,8 +28,8 @@ export type OAuth2Options = NonNullable<z.output<typeof OAUTH2_OPTION>>;
 export const OAUTH2_SECRETS =
   /^oauth2\.(clientSecret|parameters\..*(secret|password|token|assertion))$/i;
 
-/** Where a request has the id and secret. Servers accept one of them, or both. */
-export type ClientAuthentication = "header" | "body";
+/** Where a request has the id and secret. Many servers do not URL-decode the header, and need `rawHeader`. */
+export type ClientAuthentication = "header" | "body" | "rawHeader";
 
 export type Grant = {
   readonly accessToken: string;
@@ -47,6 +48,7 @@ export class GrantDelayedError extends StepUnavailableError {
 }
 
 const TRANSIENT: readonly number[] = [408, 425, 429];
+const TRANSIENT_ERROR = /^(temporarily_unavailable|server_error|slow_down)$/;
 const LOOPBACK = /^(localhost|127\.[\d.]+|\[::1\])$/;
 
 export function checkOAuth2(
@@ -75,16 +77,11 @@ export async function requestGrant(
 ): Promise<Grant> {
   const { tokenUrl } = options;
   const read = async (response: Response): Promise<Grant> => {
-    if (response.ok) {
-      const { tokenResponseBytes } = HTTP_STEP_LIMITS;
-      return toGrant(
-        await readStart(response, context, limit.limitMs, tokenResponseBytes),
-        options,
-      );
-    }
+    if (response.ok) return toGrant(await readWhole(response, context, limit), options);
     const answer = await answerOf(response, tokenUrl, context, "oauth2.tokenUrl");
     const message = `cannot get a token: ${answer.message}`;
-    if (answer.status >= 500 || TRANSIENT.includes(answer.status)) {
+    const isTransient = TRANSIENT_ERROR.test(String(parseFields(answer.text).error));
+    if (answer.status >= 500 || TRANSIENT.includes(answer.status) || isTransient) {
       throw new GrantDelayedError(message, answer.retryAfterMs);
     }
     throw new GrantRefusedError(`${message}; check the options of oauth2`);
@@ -98,6 +95,26 @@ export async function requestGrant(
   }
 }
 
+/** Throws if the body breaks off. */
+async function readWhole(response: Response, context: StepContext, limit: Limit): Promise<string> {
+  const { tokenResponseBytes } = HTTP_STEP_LIMITS;
+  let hasEnded = response.body === null;
+  const watched = response.body?.pipeThrough(
+    new TransformStream({ flush: () => void (hasEnded = true) }),
+  );
+  const text = await readStart(new Response(watched), context, limit.limitMs, tokenResponseBytes);
+  if (hasEnded || Buffer.byteLength(text) >= tokenResponseBytes) return text;
+  throw new Error("the response has broken off");
+}
+
+/** The ways that send different requests, in the order in which they are tried. */
+export function authenticationsFor(
+  { clientId, clientSecret }: OAuth2Options,
+): ClientAuthentication[] {
+  const needsEncoding = /[^\w.!~*'()-]/.test(clientId + clientSecret);
+  return needsEncoding ? ["header", "body", "rawHeader"] : ["header", "body"];
+}
+
 function toRequest(
   { clientId, clientSecret, scopes, parameters }: OAuth2Options,
   authentication: ClientAuthentication,
@@ -109,8 +126,9 @@ function toRequest(
     body.set("client_id", clientId);
     body.set("client_secret", clientSecret);
   } else {
-    const pair = [clientId, clientSecret].map((text) => encodeURIComponent(text.toWellFormed()));
-    headers.set("authorization", `Basic ${btoa(pair.join(":"))}`);
+    const encode = authentication === "header" ? encodeURIComponent : String;
+    const pair = [clientId, clientSecret].map((text) => encode(text.toWellFormed()));
+    headers.set("authorization", `Basic ${Buffer.from(pair.join(":")).toString("base64")}`);
   }
   return { method: "POST", headers, body };
 }
@@ -124,6 +142,7 @@ function toGrant(text: string, { tokenUrl }: OAuth2Options): Grant {
     const problem = typeof error === "string"
       ? `with ${error.slice(0, 100)}`
       : "without access_token";
+    if (TRANSIENT_ERROR.test(String(error))) throw new GrantDelayedError(`${start} ${problem}`, 0);
     throw new GrantRefusedError(`${start} ${problem}; check the options of oauth2`);
   }
   if (typeof type === "string" && /^(dpop|mac)$/i.test(type)) {

@@ -4,7 +4,7 @@ import { createHmac, timingSafeEqual } from "node:crypto";
 import * as z from "zod";
 import type { Millis } from "../../base/mod.ts";
 import { duration } from "../../steps/options/schema.ts";
-import type { Finding, HttpRequest } from "../../steps/step.ts";
+import { type Finding, type HttpRequest, PermanentError } from "../../steps/step.ts";
 import { RequestError } from "./body.ts";
 import { headerName } from "./headers.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
@@ -116,13 +116,37 @@ export function challengeOf({ scheme }: SignatureOptions, body: Uint8Array): str
   }
 }
 
+/** Whether the body is the form with which Slack checks the certificate of a URL. It need not be signed. */
+export function isCertificateCheck({ scheme }: SignatureOptions, body: Uint8Array): boolean {
+  if (scheme !== "slack" || body.length > HTTP_STEP_LIMITS.certificateCheckBytes) return false;
+  return /^([\w%.+-]+=[\w%.+-]*&)*ssl_check=1(&|$)/.test(Buffer.from(body).toString().trim());
+}
+
+/** Whether the request can be such a check, so that its body is read without a signature. */
+export function mayCheckCertificate({ scheme }: SignatureOptions, headers: Headers): boolean {
+  return scheme === "slack" &&
+    Number(headers["content-length"]) <= HTTP_STEP_LIMITS.certificateCheckBytes;
+}
+
+/** For the resolved options. Throws PermanentError. */
+export function refusePublicKeys(options: SignatureOptions): void {
+  for (const name of ["secret", "previousSecret"] as const) {
+    if (!/^\s*(v1a?,)?whpk_/.test(options[name] ?? "")) continue;
+    throw new PermanentError(
+      `signature.${name} is a public key, with which anyone could sign; only HMAC is supported, ` +
+        "so give the sender's secret that starts with whsec_",
+    );
+  }
+}
+
 /** Anyone could sign with an empty key. */
 function keysOf({ scheme, secret, previousSecret = "" }: SignatureOptions): Buffer[] {
-  return [secret, previousSecret]
-    .map((text) =>
-      scheme === "standard" ? Buffer.from(text.replace(/^whsec_/, ""), "base64") : Buffer.from(text)
-    )
-    .filter(({ length }) => length > 0);
+  return [secret, previousSecret].flatMap((text) => {
+    if (scheme !== "standard") return Buffer.from(text);
+    // Supabase shows the version before the key. Polar signs with the text itself.
+    const decoded = Buffer.from(text.replace(/^(v1,)?whsec_/, ""), "base64");
+    return decoded.length > 0 ? [decoded, Buffer.from(text)] : [];
+  }).filter(({ length }) => length > 0);
 }
 
 function readPlain(header: string, headers: Headers): Claim {

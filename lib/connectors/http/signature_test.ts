@@ -177,3 +177,27 @@ Deno.test("signature needs either scheme or header, and its secrets as reference
   assert.match(errorsOf({ header: "A", maxAge: "1m" }), /^signature.maxAge: needs scheme/);
   assert.match(errorsOf({ header: "A", previousSecret: "abc" }), /contains a secret/);
 });
+
+Deno.test("standard takes a key with its version, and a key that is text", async () => {
+  const { secrets, byNew, headers } = SENDERS.standard;
+  for (const key of [`v1,${secrets.NEW}`, "the new key of this test"]) {
+    await using source = await receive({ scheme: "standard" }, { NEW: key });
+    assert.equal(await source.post(headers(byNew)), ACCEPTED);
+  }
+});
+
+Deno.test("a public key is refused", async () => {
+  const options = { signature: { scheme: "standard", secret: { env: "KEY" } } };
+  const run = new SourceRun(
+    openSource(HTTP_SOURCE, options, testContext({ env: { KEY: "whpk_YWJjZA==" } })),
+  );
+  await run.finished;
+  assert.match(String(run.error), /signature.secret is a public key/);
+});
+
+Deno.test("Slack's check of the certificate is answered, and is no record", async () => {
+  await using source = await receive({ scheme: "slack" }, SENDERS.slack.secrets);
+  assert.equal(await source.post({}, "token=abc&ssl_check=1"), '200 {"accepted":0}');
+  assert.match(await source.post({}, "text=ssl_check%3D1"), /^401 /);
+  assert.deepEqual(source.run.payloads, []);
+});

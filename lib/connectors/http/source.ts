@@ -11,7 +11,10 @@ import { Refusals } from "./refusals.ts";
 import {
   challengeOf,
   checkSignatureOptions,
+  isCertificateCheck,
+  mayCheckCertificate,
   readClaim,
+  refusePublicKeys,
   SIGNATURE_OPTIONS,
   verifyClaim,
 } from "./signature.ts";
@@ -120,6 +123,7 @@ A request waits until there is room for all its records. Only one that could nev
   create: (options, context) => ({
     async run({ push, signal }) {
       const { http, pipelineId, clock } = context;
+      if (options.signature !== undefined) refusePublicKeys(options.signature);
       const refusals = new Refusals(context);
       const notices = noticesFor(context.status, "a request");
       const receiver = new Receiver({ ...options, notices }, push, clock, refusals);
@@ -202,7 +206,8 @@ class Receiver {
   ): Promise<Ack | { readonly challenge: string }> {
     const { headers, body } = request;
     const { signature, form } = this.options;
-    const claim = signature && readClaim(signature, headers);
+    const mayBeUnsigned = signature !== undefined && mayCheckCertificate(signature, headers);
+    const claim = signature && !mayBeUnsigned ? readClaim(signature, headers) : undefined;
     const metadata = metadataOf(this.options, request);
     const key = claim?.eventId ?? headers["idempotency-key"] ?? "";
     const encoding = headers["content-encoding"] ?? "";
@@ -223,8 +228,9 @@ class Receiver {
     };
     try {
       const sent = await read(body, "request");
-      if (claim !== undefined && signature !== undefined) {
-        verifyClaim(claim, sent, signature, this.clock.wall());
+      if (signature !== undefined) {
+        if (isCertificateCheck(signature, sent)) return { accepted: 0 };
+        verifyClaim(claim ?? readClaim(signature, headers), sent, signature, this.clock.wall());
         const challenge = challengeOf(signature, sent);
         if (challenge !== undefined) return { challenge };
       }

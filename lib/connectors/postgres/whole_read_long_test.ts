@@ -55,6 +55,16 @@ Deno.test("whole reads of PostgreSQL", async (t) => {
     await refuses({ table: "invoice", cursor: ["ta"] }, /there is no column "ta"/);
   });
 
+  await t.step("a column that the role may not read is refused before any record", async () => {
+    await sql.unsafe(`create table staff (id int, wage int); revoke all on staff from ${role};
+      grant select (id) on staff to ${role}`);
+    await refuses(
+      { tables: ["invoice", "staff"] },
+      /^\w+: the role may not read wage of table public.staff/,
+    );
+    await sql`drop table staff`;
+  });
+
   await t.step("queries work as users write them", async () => {
     for (
       const query of [

@@ -25,7 +25,7 @@ export const SQLITE_SOURCE = source({
   details:
     `It [reads whole](../export.md), so it runs only with \`once\` and without \`--data-dir\`. The file is opened read-only.
 All rows are first read in one transaction into a temporary file, so a slow sink holds no lock, and a sink can write
-to the same database. A pattern selects neither views nor virtual tables.
+to the same database. A pattern selects neither views nor virtual tables, such as those of FTS5; a warning names the latter.
 
 A column of SQLite can hold any value. So it gets its declared type only if all its values fit:
 

@@ -5,7 +5,7 @@ import { quoteName } from "../../steps/database/sql/column_types.ts";
 import type { WholeOptions } from "../../steps/database/whole/options.ts";
 import { refuseSkipped } from "../../steps/database/whole/read_whole.ts";
 import { numberRepeated, parseStatement } from "../../steps/database/whole/statement.ts";
-import { PermanentError } from "../../steps/step.ts";
+import { PermanentError, type StepStatus } from "../../steps/step.ts";
 import { foldCase, readTable, type SqliteColumn } from "./table.ts";
 
 export type SourceColumn = Pick<SqliteColumn, "name" | "type" | "isNotNull" | "isCreated">;
@@ -23,7 +23,11 @@ const SYNTAX = {
   quoted: String.raw`'[^']*'|"[^"]*"|\[[^\]]*\]|\x60[^\x60]*\x60`,
 };
 
-export function findTables(database: DatabaseSync, options: WholeOptions): SourceTable[] {
+export function findTables(
+  database: DatabaseSync,
+  options: WholeOptions,
+  status: StepStatus,
+): SourceTable[] {
   const { table, query } = options;
   if (query !== undefined) return [describeQuery(database, query)];
   const all = database.prepare(
@@ -41,6 +45,19 @@ export function findTables(database: DatabaseSync, options: WholeOptions): Sourc
   const { names, matched, unmatched, isExcluded } = select(options, ordinary, {
     ignoresCase: true,
   });
+  const virtual = select(options, all.filter(({ type }) => type === "virtual"), {
+    ignoresCase: true,
+  });
+  for (const { name } of virtual.matched.filter((it) => !isExcluded(it))) {
+    if (names.some((it) => foldCase(it) === foldCase(name))) continue;
+    status.report({
+      kind: "warning",
+      key: `virtual ${name}`,
+      text:
+        `virtual table ${name} is not read, and can have the only copy of its rows; name it too, or exclude it`,
+      options: [["tables", name], ["exclude", name]],
+    });
+  }
   refuseSkipped(unmatched);
   const selected = [...new Set([...names.map(find), ...matched])].filter((it) => !isExcluded(it));
   if (selected.length === 0) throw new PermanentError("exclude leaves no table; correct it");

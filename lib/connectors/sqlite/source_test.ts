@@ -146,3 +146,44 @@ test("a read leaves no files beside a database in WAL mode", async ({ folder, re
   assert.deepEqual(names.filter((name) => name.startsWith("wal")), ["wal.db"]);
   assert.deepEqual(await Deno.readFile(path), before);
 });
+
+test("a virtual table that a pattern leaves out is named", async ({ database, read }) => {
+  database.exec(
+    "create table t (a); create virtual table notes using fts5(body); insert into notes values ('x')",
+  );
+  assert.match(String((await read({ tables: ["*"] })).warnings), /virtual table notes is not read/);
+  const named = await read({ tables: ["*", "notes"] });
+  assert.deepEqual([named.payloads, named.warnings], [['{"body":"x"}'], []]);
+  assert.deepEqual((await read({ tables: ["*"], exclude: ["notes"] })).warnings, []);
+});
+
+test("an unknown collation and a string in double quotes are read", async ({ path, read }) => {
+  const options = { enableDoubleQuotedStringLiterals: true, defensive: false };
+  using writer = new DatabaseSync(path, options);
+  writer.exec(
+    `create table t (s text collate nocase); create index i on t (s); insert into t values ('a' || char(0));
+    create table u (s); insert into u values ('on'), ('off'); create view v as select s from u where s = "on";
+    pragma writable_schema = on; update sqlite_schema set sql = replace(sql, 'nocase', 'LOCALIZED')`,
+  );
+  for (const input of [{ table: "t" }, { query: "select s from t" }]) {
+    assert.deepEqual((await read(input)).payloads, ['{"s":"a\\u0000"}']);
+  }
+  assert.deepEqual((await read({ table: "v" })).payloads, ['{"s":"on"}']);
+});
+
+test("the journal of a crashed writer is named", async ({ database, path, read }) => {
+  database.exec(`create table t (a); insert into t values (1); pragma cache_size = 1;
+    begin; insert into t values (zeroblob(500000))`);
+  for (const suffix of ["", "-journal"]) await Deno.copyFile(path + suffix, `${path}2${suffix}`);
+  await assert.rejects(
+    read({ path: `${path}2`, table: "t" }),
+    /-journal are recovered .*; open it once/,
+  );
+});
+
+test("a value that no record can hold is not loaded", async ({ database, read }) => {
+  database.exec("create view v as select zeroblob(20000000) as b union all select x'01'");
+  const [large, small] = (await read({ table: "v" })).payloads;
+  assert.match(large ?? "", /^\{"b":"a value of 20000000 bytes/);
+  assert.equal(small, '{"b":"\\\\x01"}');
+});

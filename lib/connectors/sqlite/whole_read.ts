@@ -4,6 +4,7 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import { Buffer } from "node:buffer";
+import { STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { Field, FieldType } from "../../model/record/mod.ts";
 import type { Run, Tuple } from "../../steps/database/changes/ports.ts";
@@ -17,11 +18,11 @@ import { ColumnProfile } from "./column_profile.ts";
 import { isBusy } from "./errors.ts";
 import { isFile, openReadOnly } from "./read_only_file.ts";
 import { findTables, type SourceTable } from "./source_tables.ts";
-import { readRows, type Stored } from "./stored_values.ts";
+import { type Oversized, readRows, type Stored } from "./stored_values.ts";
 import { inNotationOf } from "./time_notation.ts";
 
 /** The text of a value, or its bytes in hex. */
-type Spooled = null | string | readonly [hex: string];
+type Spooled = null | string | readonly [hex: string] | Oversized;
 
 const PART_BYTES = 256 * 1_024;
 const BUSY_PAUSE_MS = 20;
@@ -41,10 +42,11 @@ export async function openWhole(
   await begin(database, run);
   const tables: WholeTable[] = [];
   const slices = new Slices(run.context);
-  for (const table of findTables(database, options)) {
+  for (const table of findTables(database, options, run.context.status)) {
     const profiles = await spoolRows(database, table, spool, slices, run.signal);
     tables.push(toWholeTable(table, profiles, spool, run));
   }
+  file.checkUnchanged();
   return tables;
 }
 
@@ -87,7 +89,11 @@ async function spoolRows(
   };
   for (const row of readRows(database, table.select, profiles.length)) {
     for (let i = 0; i < row.length; i++) {
-      const value = row[i] as Stored;
+      const value = row[i] as Stored | Oversized;
+      if (isOversized(value)) {
+        bytes += value.bytes;
+        continue;
+      }
       profiles[i]?.add(value);
       bytes += 16 + (typeof value === "string" || value instanceof Uint8Array ? value.length : 0);
     }
@@ -98,12 +104,21 @@ async function spoolRows(
   return profiles;
 }
 
-function toSpooled(value: Stored): Spooled {
+function isOversized(value: Stored | Spooled): value is Oversized {
+  return typeof value === "object" && value !== null && "bytes" in value;
+}
+
+function toSpooled(value: Stored | Oversized): Spooled {
+  if (isOversized(value)) return value;
   if (value instanceof Uint8Array) return [Buffer.from(value).toString("hex")];
   return value === null ? null : Object.is(value, -0) ? "-0" : String(value);
 }
 
 function toText(value: Spooled, { kind }: FieldType): string | null {
+  // The stand-in is too large for a record as well, so its row becomes a dead letter.
+  if (isOversized(value)) {
+    return `a value of ${value.bytes} bytes`.padEnd(2 * STEP_LIMITS.sourceRecordBytes);
+  }
   if (typeof value !== "string") return value && value[0];
   return kind === "bytes" ? Buffer.from(value).toString("hex") : value;
 }
@@ -141,7 +156,9 @@ function toWholeTable(
   const inexactOf = (_: Field, position: number) => {
     const { sample, toJson } = columns[position] as typeof columns[number];
     if (sample === undefined) return undefined;
-    return (text: string) => inNotationOf(sample, toJson(text).slice(1, -1)) !== text;
+    return (text: string) =>
+      text.length < STEP_LIMITS.sourceRecordBytes &&
+      inNotationOf(sample, toJson(text).slice(1, -1)) !== text;
   };
   const toTuple = (row: readonly Spooled[]): Tuple =>
     columns.map(({ type }, i) => toText(row[i] ?? null, type));

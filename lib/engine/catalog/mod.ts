@@ -16,6 +16,7 @@ export { type OpenSource, openSource, type OpenStep, openStep } from "./open_ste
 export { hasPushPath, validatePushPaths } from "./push_paths.ts";
 export { traceTables } from "./trace_tables.ts";
 export { findReplayWarning } from "./replay_warning.ts";
+export { withoutPasswords } from "./stored_passwords.ts";
 export { sinksOf } from "./sinks.ts";
 export { findStep, runsInPass, STEPS } from "./steps.ts";
 export { MANIFEST_STEPS } from "./manifest_steps.ts";

@@ -17,6 +17,7 @@ import {
   type HostContext,
   type JobSink,
   keepState,
+  literalPasswords,
   type LoadPlan,
   NO_PLAN,
   OptionsError,
@@ -139,6 +140,7 @@ class Opener<T extends Step | SourceStep> {
     private readonly options: unknown,
     context: HostContext,
   ) {
+    for (const password of literalPasswords(options)) this.#redactor.add(password);
     this.#context = {
       ...context,
       keep: keepState(),

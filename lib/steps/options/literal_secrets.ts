@@ -1,23 +1,9 @@
 /** Finds passwords that are written literally: they would be stored and printed. */
-import type { FieldError } from "../../base/mod.ts";
+import { type FieldError, passwordsIn, percentDecoded } from "../../base/mod.ts";
 import { formatPath } from "../../base/config/mod.ts";
 import type { Finding, StepKind } from "../step.ts";
 import { asReference } from "./reference.ts";
-import { basicCredentials, percentDecoded } from "./secret_forms.ts";
-
-/** The password of `scheme://user:password@host`. */
-const URL_PASSWORD = /^[a-z][a-z0-9+.-]*:\/\/[^/?#@:]*:([^/?#]+)@/i;
-/** A URL parameter that holds a secret. */
-const SECRET_PARAMETER =
-  /^[a-z][a-z0-9+.-]*:\/\/[^#]*[?&][\w-]*(?:password|secret|token|api_?key)=([^&#]+)/i;
-
-/** With `/`, `?` or `#` in it, which makes the URL invalid. What follows a port is no password. */
-const UNESCAPED_PASSWORD = /^[a-z][a-z0-9+.-]*:\/\/[^/?#@:[]*:(?!\d*[/?#,])([^@]+)@/i;
-const PATTERNS = [URL_PASSWORD, UNESCAPED_PASSWORD, SECRET_PARAMETER];
-
-function hasPassword(text: string): boolean {
-  return PATTERNS.some((pattern) => pattern.test(text));
-}
+import { basicCredentials } from "./secret_forms.ts";
 
 /** Names of parameters, headers and fields that usually hold a credential. */
 const KEY_NAME =
@@ -34,7 +20,8 @@ const KEY_IN_PATH =
 /** Parts of a resolved value that must not appear in messages, even if they are short. */
 export function secretParts(text: string): string[] {
   const parts = [
-    ...[...PATTERNS, AUTHORIZATION].flatMap((pattern) => pattern.exec(text)?.[1] ?? []),
+    ...passwordsIn(text),
+    ...AUTHORIZATION.exec(text)?.slice(1) ?? [],
     ...keysInQuery(text),
     ...basicCredentials(text).map((pair) => pair.slice(pair.indexOf(":") + 1)),
   ];
@@ -55,10 +42,17 @@ export function literalSecrets(kind: StepKind, options: unknown): FieldError[] {
   const errors: FieldError[] = [];
   visitStrings(options, [], (path, text) => {
     const name = formatPath(path);
-    if (text === "" || !(hasPassword(text) || kind.secrets?.test(name))) return;
+    if (text === "" || !(passwordsIn(text).length > 0 || kind.secrets?.test(name))) return;
     errors.push({ path: name, message: `contains a secret, ${remedy(kind, path)}` });
   });
   return errors;
+}
+
+/** The passwords in options that an older version has stored. */
+export function literalPasswords(options: unknown): string[] {
+  const passwords: string[] = [];
+  visitStrings(options, [], (_, text) => passwords.push(...passwordsIn(text)));
+  return passwords;
 }
 
 /** A warning for each text that looks like a key. It can be something else, so it is accepted. */

@@ -1,14 +1,16 @@
-import { STEP_LIMITS } from "../../base/mod.ts";
+import { percentDecoded, STEP_LIMITS } from "../../base/mod.ts";
 import type { Fields, Logger } from "../../base/telemetry/mod.ts";
 import type { StepStatus } from "../step.ts";
 import { secretParts } from "./literal_secrets.ts";
-import { formsOf, lettersOf } from "./secret_forms.ts";
+import { base64Of, escapedFormsOf, formsOf, lettersOf } from "./secret_forms.ts";
 
 /** Shorter texts occur in messages by chance. */
 const MIN_SECRET_CHARS = 4;
 /** Letters and digits in a row that count as a part of a value, and that do even if they spell words. */
 const [PART_CHARS, WORDS_CHARS] = [8, 12];
 const ISSUED_VALUES = 4;
+/** A run of Base64, also with the escapes of JSON and URLs. */
+const BASE64 = /(?:[A-Za-z\d+/]|\\\/|%2[BF]){4,}(?:=|%3D){0,2}/g;
 
 /** Removes the values of references from messages: whole or in part, plain or encoded. */
 export class Redactor {
@@ -18,6 +20,7 @@ export class Redactor {
   #issued: readonly string[] = [];
   readonly #names = new Map<string, string>();
   #secrets: string[] = [];
+  #inBase64: string[] = [];
   /** Every `PART_CHARS` letters in a row of the forms of the values. */
   readonly #parts = new Set<string>();
 
@@ -50,7 +53,10 @@ export class Redactor {
       length >= MIN_SECRET_CHARS
     );
     // The longest first, since one can contain another.
-    this.#secrets = [...new Set(secrets)].sort((a, b) => b.length - a.length);
+    this.#secrets = [...new Set(secrets.flatMap(escapedFormsOf))].sort((a, b) =>
+      b.length - a.length
+    );
+    this.#inBase64 = this.#secrets.flatMap(base64Of);
     this.#parts.clear();
   }
 
@@ -59,7 +65,10 @@ export class Redactor {
     const rest = this.#secrets.reduce(
       (text, secret) => text.replaceAll(secret, () => this.#names.get(secret) ?? "***"),
       message,
-    );
+    ).replaceAll(BASE64, (run) => {
+      const plain = percentDecoded(run).replaceAll("\\", "");
+      return this.#inBase64.some((it) => plain.includes(it)) ? "***" : run;
+    });
     let [redacted, at] = ["", 0];
     for (const [start, end] of this.#findParts(rest)) {
       redacted += `${rest.slice(at, start)}***`;

@@ -79,3 +79,16 @@ Deno.test("a literal key is accepted with a warning that does not show it", () =
     for (const options of plain) assert.deepEqual(checkOptions(kind, options), []);
   }
 });
+
+Deno.test("a short secret is removed in the forms in which it is sent", () => {
+  const secret = "p+q/r s=Zz9";
+  const escaped = encodeURIComponent(secret);
+  const logins = ["a", "ab", "abc"].flatMap((
+    id,
+  ) => [btoa(`${id}:${escaped}`), btoa(`${id}:${secret}`)]);
+  for (
+    const echo of [escaped, escaped.replace("%20", "+"), secret.replace("/", "\\/"), ...logins]
+  ) {
+    assert.equal(redact(secret, `got <${echo}>`), "got <***>");
+  }
+});

@@ -1,5 +1,6 @@
 /** The forms in which another system can repeat a referenced value, or a part of it. */
 import { Buffer } from "node:buffer";
+import { percentDecoded } from "../../base/mod.ts";
 
 /** The letters and digits of a text in lower case, and where each starts and ends in it. */
 export type Letters = {
@@ -41,13 +42,37 @@ export function lettersOf(text: string): Letters {
 export function formsOf(value: string): string[] {
   return piecesOf(value).flatMap((piece) => {
     const start = piece.slice(0, ENCODED_CHARS).toWellFormed();
-    const encoded = [...new Set([start, percentDecoded(start)])].flatMap((text) => {
-      const bytes = Buffer.from(text);
-      // Base64 of a text that contains the value has one of three alignments.
-      const base64 = [0, 1, 2].map((skipped) => bytes.subarray(skipped).toString("base64"));
-      return [...base64, bytes.toString("hex"), encodeURIComponent(text), JSON.stringify(text)];
-    });
+    const encoded = [...new Set([start, percentDecoded(start)])].flatMap((text) => [
+      ...base64Of(text),
+      ...base64Of(encodeURIComponent(text)),
+      Buffer.from(text).toString("hex"),
+      encodeURIComponent(text),
+      JSON.stringify(text),
+    ]);
     return [piece, ...encoded];
+  });
+}
+
+/** A whole secret as a URL, a form or JSON has it. A short one has too few letters to be found in parts. */
+export function escapedFormsOf(secret: string): string[] {
+  const text = secret.toWellFormed();
+  const inUrl = [encodeURIComponent(text), new URLSearchParams({ "": text }).toString().slice(1)];
+  const inJson = JSON.stringify(text).slice(1, -1);
+  return [
+    secret,
+    ...inUrl,
+    ...inUrl.map(encodeURIComponent),
+    inJson,
+    inJson.replaceAll("/", "\\/"),
+  ];
+}
+
+/** What the Base64 of any text with this one contains: one of three alignments, without the bits of its neighbours. */
+export function base64Of(text: string): string[] {
+  const bytes = Buffer.from(text);
+  return [0, 1, 2].map((before) => {
+    const encoded = Buffer.concat([Buffer.alloc(before), bytes]).toString("base64");
+    return encoded.slice(Math.ceil(4 * before / 3), Math.floor(4 * (before + bytes.length) / 3));
   });
 }
 
@@ -62,12 +87,4 @@ function piecesOf(value: string): string[] {
 export function basicCredentials(value: string): string[] {
   const encoded = /^\s*basic +([\w+/=-]+)\s*$/i.exec(value)?.[1];
   return encoded === undefined ? [] : [Buffer.from(encoded, "base64").toString()];
-}
-
-export function percentDecoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
 }

@@ -32,6 +32,7 @@ import { addDismissNotices } from "./dismiss_notices.ts";
 import { getHosting, type Hosting } from "./hosting.ts";
 import { addMirrorAdmin } from "./mirror_admin.ts";
 import * as requests from "./requests.ts";
+import { withoutPasswords } from "../../../engine/catalog/mod.ts";
 import { toPipelineConfig } from "./pipeline_config.ts";
 import { toPipelineStatus } from "./responses.ts";
 
@@ -143,7 +144,7 @@ function addQueries(
       ...toPipelineStatus(pipeline, stages, ledger, hosting, notices, wallMs),
       manifest_files: [...manifestFiles],
     };
-    return { found: true, config: toPipelineConfig(pipeline.spec), status };
+    return { found: true, config: toPipelineConfig(withoutPasswords(pipeline.spec)), status };
   });
 
   methods.unaryChunked(ListPipelines, async (request, call) => {
@@ -161,7 +162,7 @@ function addQueries(
       pipelines,
       (slice) =>
         encodeResponse(ListPipelines, {
-          pipelines: slice.map(({ spec }) => toPipelineConfig(spec)),
+          pipelines: slice.map(({ spec }) => toPipelineConfig(withoutPasswords(spec))),
         }),
     );
   });

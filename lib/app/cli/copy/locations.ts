@@ -1,4 +1,5 @@
 /** The arguments of `copy` as places. No message shows one, since it can have a password. */
+import { hideInArgument } from "../../../base/mod.ts";
 import { PLACES } from "../../../engine/catalog/mod.ts";
 import {
   type Location,
@@ -19,8 +20,6 @@ export type Located<Place> = {
 };
 
 type Env = Location["env"];
-
-const HAS_PASSWORD = /^[^/]*\/\/[^/@]*:.*@|[?&]\w*password=/is;
 
 export function locateOrigin(argument: string, env: Env): Promise<Located<Origin>> {
   return locate("FROM", argument, env, (places, location) => places.origin(location));
@@ -48,7 +47,8 @@ async function locate<Place>(
   }
   const text = variable === undefined ? argument : env[variable];
   if (!text) throw new UsageError(`${side}: ${variable ? `${variable} is not set` : "is empty"}`);
-  const secret = variable === undefined && HAS_PASSWORD.test(text) ? `COPY_${side}` : undefined;
+  const hasPassword = text.includes("://") && hideInArgument(text) !== text;
+  const secret = variable === undefined && hasPassword ? `COPY_${side}` : undefined;
   const reference = variable ?? secret;
   const location = { text, written: reference === undefined ? text : { env: reference }, env };
   // Such a text would pass for the name of a file, and be shown as one.

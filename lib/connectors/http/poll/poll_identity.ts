@@ -1,6 +1,6 @@
 /** What a position of `poll` may say about the options, which can have secrets. */
 import { isKeyName } from "../../../steps/options/literal_secrets.ts";
-import { percentDecoded } from "../../../steps/options/secret_forms.ts";
+import { percentDecoded } from "../../../base/mod.ts";
 import { type PollOptions, visitLeaves } from "./poll_options.ts";
 import { shortDigestOf } from "./poll_position.ts";
 

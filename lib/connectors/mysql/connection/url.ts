@@ -1,4 +1,5 @@
 /** `mysql://user:password@host:3306/database`, with the parameters of the `mysql` client. */
+import { foldParameter as fold, splitUrl } from "../../../base/mod.ts";
 import { PermanentError } from "../../../steps/step.ts";
 
 const SSL_MODES = ["disabled", "preferred", "required", "verify_ca", "verify_identity"] as const;
@@ -6,8 +7,6 @@ const PARAMETERS = [
   ...["ssl-mode", "ssl-ca", "ssl-cert", "ssl-key", "get-server-public-key"],
   ...["socket", "user", "password", "connect-timeout"],
 ];
-const URL_PARTS =
-  /^(?:mysql|mariadb):\/\/(?:([^:/?]*)(?::([^/?]*))?@)?([^/?@]*)(?:\/([^?@]*))?(?:\?(.*))?$/s;
 const ADDRESS = /^(?:\[([\da-f:.]+)\]|([^:[\]]*))(?::(\d{1,5}))?$/i;
 
 export type Address = { readonly host: string; readonly port: number };
@@ -28,8 +27,8 @@ without TLS. Its files must be in the working directory or \`steps.paths\`.`;
 
 /** Its errors contain no part of the password. */
 export function parseUrl(url: string): Target {
-  const [all, user, password, hosts = "", database, query = ""] = URL_PARTS.exec(url) ?? [];
-  if (all === undefined) throw invalid("write / and ? in a password as %2F and %3F");
+  const { user, password, hosts, path: database, query } = splitUrl(url);
+  if (database.includes("@")) throw invalid("write / and ? in a password as %2F and %3F");
   const parameters = new Map<string, string>();
   if (user) parameters.set("user", decode(user));
   if (password) parameters.set("password", decode(password));
@@ -66,10 +65,6 @@ function decode(text: string): string {
   } catch {
     throw invalid("a % starts no escape; write it as %25");
   }
-}
-
-function fold(name: string): string {
-  return name.toLowerCase().replaceAll(/[-_]/g, "");
 }
 
 function invalid(problem: string): PermanentError {

@@ -1,4 +1,5 @@
 /** Connection URLs, read as libpq reads them. No error contains the password. */
+import { splitUrl } from "../../../base/mod.ts";
 import { PermanentError } from "../../../steps/step.ts";
 
 const SSL_MODES = ["disable", "allow", "prefer", "require", "verify-ca", "verify-full"] as const;
@@ -93,12 +94,8 @@ export function parseUrl(url: string, env: (name: string) => string | undefined)
 
 type Parameter = readonly [name: string, value: string];
 
-/** A `?` belongs to the password unless it starts a parameter. */
-const PARTS = /^[^/]*\/\/(?:([^/?]*|[^/=]*)@)?([^/?]*)(?:\/([^?]*))?(?:\?(.*))?$/s;
-
 function readParts(url: string): Parameter[] {
-  const [, login = "", servers = "", database = "", query = ""] = PARTS.exec(url) ?? [];
-  const [user = "", ...password] = login.split(":");
+  const { user, password, hosts: servers, path: database, query } = splitUrl(url);
   const addresses = servers.split(",").map((server) => {
     const [, ipv6, host, port = ""] = /^(?:\[(.+)\]|([^:[\]]*))(?::(.*))?$/.exec(server) ?? [];
     if ((ipv6 ?? host) !== undefined) return { host: ipv6 ?? host, port };
@@ -106,7 +103,7 @@ function readParts(url: string): Parameter[] {
   });
   const parts: Parameter[] = [
     ["user", user],
-    ["password", password.join(":")],
+    ["password", password],
     ["host", addresses.map(({ host }) => host).join()],
     ["port", addresses.map(({ port }) => port).join()],
     ["dbname", database],

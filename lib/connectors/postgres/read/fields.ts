@@ -37,7 +37,8 @@ const TYPES = `
   from pg_type t where t.oid = any($1::oid[])`;
 
 const NAMES = `
-  select format_type((it->>0)::oid, (it->>1)::int) as name
+  select format_type((it->>0)::oid, (it->>1)::int) as name,
+    case when (it->>0)::oid in ('money'::regtype, 'money[]'::regtype) then 0::money::text end as sample
   from json_array_elements($1) with ordinality listed (it, position) order by position`;
 
 /** By the ids of the built-in types, which never change. */
@@ -77,10 +78,13 @@ export async function readFields(
       .filter((oid) => oid !== 0 && !types.has(oid));
   }
   const bases = columns.map(({ type, modifier }) => baseOf(type, modifier, types));
-  const names = await query<{ readonly name: string }>(NAMES, [JSON.stringify(bases)]);
+  const names = await query<{ readonly name: string; readonly sample: string | null }>(NAMES, [
+    JSON.stringify(bases),
+  ]);
   const fields = columns.map(({ name, type, modifier, id, isNullable = true }, i): Field => {
+    const sample = names[i]?.sample;
     const native = types.has(type)
-      ? { dialect: "postgres", name: names[i]?.name ?? "" }
+      ? { dialect: "postgres", name: names[i]?.name ?? "", ...sample && { sample } }
       : undefined;
     return { name, id, isNullable, native, type: typeOf(type, modifier, types) };
   });

@@ -64,6 +64,9 @@ export function canEncode(column: PostgresColumn): boolean {
 /** Whether the column reads the text that PostgreSQL has written for the field as the same value. */
 export function readsAsWritten(column: PostgresColumn, { native, type }: Field): boolean {
   if (native?.dialect !== "postgres" || !isPlain(column)) return false;
+  if (column.moneySample && column.moneySample !== (native.sample ?? column.moneySample)) {
+    return false;
+  }
   return column.type === native.name || (column.type === "text" && type.kind === "string");
 }
 

@@ -35,6 +35,8 @@ export type PostgresColumn = Column & {
   readonly takesLocalTime: boolean;
   /** Of the database. */
   readonly isInUtf8: boolean;
+  /** For `money`: the text of 0. */
+  readonly moneySample: string | null;
   readonly isArray: boolean;
   readonly isComposite: boolean;
   /** Its values come in the notation of PostgreSQL. */
@@ -117,6 +119,7 @@ const COLUMNS = `
         and pg_get_expr(adbin, adrelid) ~* '^(?!.*time ?zone( ''|[(])).*(now[(]|current_(date|time)|localtime|_timestamp[(])')
       or (base.name in ('timestamp', 'date', 'time') and not $2::boolean and exists (
         select from pg_trigger where tgrelid = attrelid and tgtype & 3 = 3))) as "takesLocalTime",
+    case base.name when 'money' then 0::money::text end as "moneySample",
     getdatabaseencoding() = 'UTF8' as "isInUtf8",
     not base.is_array and base.name !~ '^(uuid|macaddr8?)$' and case base.category
       when 'E' then exists (select from pg_enum where enumtypid = base.oid and enumlabel = '')

@@ -4,6 +4,7 @@ import { bytesText, parseBytes, parseInteger } from "../../../model/values/mod.t
 import { hasOddString } from "../../../steps/database/sql/cells.ts";
 import type { Cell, RowCells } from "../../../steps/database/sql/dialect.ts";
 import { invalidValue, parseString, type Row, type Run } from "../../../steps/database/sql/rows.ts";
+import { moneyConverterFor } from "./money.ts";
 import type { PostgresColumn } from "./table.ts";
 
 /** Returns the JSON text that PostgreSQL gets for a value. */
@@ -67,7 +68,9 @@ function planFor(columns: readonly PostgresColumn[], cells: RowCells<PostgresCol
 export function converterFor(column: PostgresColumn, { field, check }: Cell): Convert | undefined {
   if (column.isLiteral) return () => JSON.stringify(field?.literal);
   if (column.isGenerated) return undefined;
-  const ofItem = itemConverterFor(column.baseType, field?.type);
+  const ofItem = column.moneySample
+    ? moneyConverterFor(column.moneySample, field)
+    : itemConverterFor(column.baseType, field?.type);
   const convert = ofItem && column.isArray ? eachItem(ofItem) : ofItem;
   return check && convert ? (json, name) => convert(check(json), name) : check ?? convert;
 }

@@ -38,6 +38,7 @@ Deno.test("copy names a table after its file, and never takes that name for more
     {
       postgres: {
         url: URL,
+        serverSettings: true,
         table: "orders",
         create: true,
         sequences: true,
@@ -49,7 +50,16 @@ Deno.test("copy names a table after its file, and never takes that name for more
   for (const path of ["a.b.csv", "*.csv", "book.xlsx", "a'b.csv"]) {
     assert.deepEqual(await stepsOf(path, URL, "--key", "a,b"), [
       { file: { path, detectTypes: true, tables: true } },
-      { postgres: { url: URL, table: BY_NAME, create: true, sequences: true, key: ["a", "b"] } },
+      {
+        postgres: {
+          url: URL,
+          serverSettings: true,
+          table: BY_NAME,
+          create: true,
+          sequences: true,
+          key: ["a", "b"],
+        },
+      },
     ]);
   }
 });
@@ -57,11 +67,11 @@ Deno.test("copy names a table after its file, and never takes that name for more
 Deno.test("copy reads all tables, some, one or a query", async () => {
   const url = { env: "SHOP" };
   assert.deepEqual(await stepsOf("env:SHOP", "out/", "--exclude", "log*", "--replace"), [
-    { mysql: { url, tables: ["*"], exclude: ["log*"] } },
+    { mysql: { url, serverSettings: true, tables: ["*"], exclude: ["log*"] } },
     { file: { path: `out/${BY_NAME}.parquet`, format: "parquet", replace: true } },
   ]);
   assert.deepEqual(await stepsOf("env:SHOP", "s3://lake/a.tsv.gz", "--table", "orders"), [
-    { mysql: { url, table: "orders" } },
+    { mysql: { url, serverSettings: true, table: "orders" } },
     {
       s3: {
         bucket: "lake",

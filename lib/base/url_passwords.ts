@@ -1,0 +1,85 @@
+/** Where a URL has its passwords. Connectors split their URLs here too, so that all which they send is hidden. */
+
+/** None is decoded. */
+export type UrlParts = {
+  readonly user: string;
+  readonly password: string;
+  readonly hosts: string;
+  /** Without its first `/`. */
+  readonly path: string;
+  readonly query: string;
+};
+
+type Span = readonly [start: number, end: number];
+
+/** As database clients read it: the login ends at the last `@`, and has a `?` unless that starts a parameter. */
+const SERVER_URL =
+  /^[^/]*\/\/(?:(?<login>[^/?]*|[^/=]*)@)?(?<hosts>[^/?]*)(?:\/(?<path>[^?]*))?(?:\?(?<query>.*))?$/ds;
+/** As `fetch` reads it. */
+const WEB_URL = /^\s*https?:[/\\]*(?:(?<login>[^/\\?#]*)@)?[^?#]*(?:\?(?<query>[^#]*))?/dis;
+const HAS_SCHEME = /^[a-z][a-z0-9+.-]*:\/\//i;
+/** With `/`, `?` or `#` in it, which makes the URL invalid. What follows a port is no password. */
+const UNESCAPED_PASSWORD = /^[a-z][a-z0-9+.-]*:\/\/[^/?#:[]*:(?!\d*[/?#,])([^@]+)@/di;
+const SECRET_NAME = /^[\w-]*(password|secret|token|api_?key)$/i;
+
+/** For a URL of a database, which starts with its scheme. */
+export function splitUrl(url: string): UrlParts {
+  const { login = "", hosts = "", path = "", query = "" } = SERVER_URL.exec(url)?.groups ?? {};
+  const [user = "", ...password] = login.split(":");
+  return { user, password: password.join(":"), hosts, path, query };
+}
+
+/** The same for all spellings of a parameter that a connector accepts. */
+export function foldParameter(name: string): string {
+  return percentDecoded(name).toLowerCase().replaceAll(/[-_]/g, "");
+}
+
+/** As they are written: that of the login, and the parameters that hold a secret. None if `text` is no URL. */
+export function passwordsIn(text: string): string[] {
+  return findSpans(text).map(([start, end]) => text.slice(start, end));
+}
+
+/** `text` itself if it is no URL with a password. */
+export function hidePasswords(text: string): string {
+  let hidden = "";
+  let at = 0;
+  for (const [start, end] of findSpans(text).sort(([a], [b]) => a - b)) {
+    if (start >= at) hidden += `${text.slice(at, start)}***`;
+    at = Math.max(at, end);
+  }
+  return hidden + text.slice(at);
+}
+
+/** For an argument of a command, which can also be a mistyped URL or another form of login. */
+export function hideInArgument(argument: string): string {
+  return hidePasswords(argument.replace(/(?<=:)(?!\/\/).*(?=@)|(?<=password=).*/gis, "***"));
+}
+
+export function percentDecoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+}
+
+function findSpans(text: string): Span[] {
+  if (!HAS_SCHEME.test(text.trimStart())) return [];
+  const { login, query } = (WEB_URL.exec(text) ?? SERVER_URL.exec(text))?.indices?.groups ?? {};
+  const spans: Span[] = [];
+  const colon = login === undefined ? -1 : text.slice(...login).indexOf(":");
+  const unescaped = UNESCAPED_PASSWORD.exec(text)?.indices?.[1];
+  if (login !== undefined && colon >= 0) spans.push([login[0] + colon + 1, login[1]]);
+  else if (unescaped !== undefined) spans.push(unescaped);
+  const [queryStart = 0, queryEnd = 0] = query ?? [];
+  for (
+    const match of text.slice(queryStart, queryEnd).matchAll(/(?<=^|[?&])([^?&=]*)=(?=([^&]+))/g)
+  ) {
+    const [pair, name = "", value = ""] = match;
+    const start = queryStart + match.index + pair.length;
+    if (SECRET_NAME.test(name) || foldParameter(name) === "password") {
+      spans.push([start, start + value.length]);
+    }
+  }
+  return spans.filter(([start, end]) => end > start);
+}

@@ -1,0 +1,30 @@
+/** Older versions stored some passwords, which they did not recognize. Such a pipeline runs, but shows none. */
+import { hidePasswords } from "../../base/mod.ts";
+import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
+
+/** For display. The config of a service stays, since that service reads it. */
+export function withoutPasswords(spec: PipelineSpec): PipelineSpec {
+  const { stages, deadLetter } = spec;
+  return {
+    ...spec,
+    stages: stages.map((stage) => stage.builtin === "" ? stage : hideInStep(stage)),
+    ...deadLetter?.builtIn &&
+      { deadLetter: { ...deadLetter, builtIn: hideInStep(deadLetter.builtIn) } },
+  };
+}
+
+function hideInStep<Step extends Pick<Stage, "config">>(step: Step): Step {
+  return {
+    ...step,
+    config: new Map(Array.from(step.config, ([name, text]) => [name, hideInValue(text)])),
+  };
+}
+
+/** A map or list of options is stored as JSON. */
+function hideInValue(text: string): string {
+  if (!/^[[{]/.test(text)) return hidePasswords(text);
+  return text.replaceAll(
+    /"((?:[^"\\]|\\.)*)"/g,
+    (_, content: string) => `"${hidePasswords(content)}"`,
+  );
+}

@@ -1,0 +1,19 @@
+import assert from "node:assert/strict";
+import type { PipelineSpec } from "../../model/pipeline/mod.ts";
+import { withoutPasswords } from "./stored_passwords.ts";
+
+Deno.test("a stored pipeline shows no password of a built-in step", () => {
+  const configOf = (password: string) =>
+    new Map([
+      ["url", `postgres://me@corp:${password}@db/shop`],
+      ["oauth2", `{"tokenUrl":"https://me@corp:${password}@example.com/"}`],
+    ]);
+  const specOf = (password: string) => ({
+    stages: [{ builtin: "postgres", config: configOf(password) }, {
+      builtin: "",
+      config: configOf("own"),
+    }],
+    deadLetter: { builtIn: { builtin: "postgres", config: configOf(password) } },
+  });
+  assert.deepEqual(withoutPasswords(specOf("word") as unknown as PipelineSpec), specOf("***"));
+});
