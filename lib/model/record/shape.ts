@@ -41,7 +41,7 @@ export type Field = {
   readonly native?: {
     readonly dialect: string;
     readonly name: string;
-    /** A value, if the database keeps the notation in which it was written. */
+    /** A value, if its notation depends on how it was written, or on a setting of the database. */
     readonly sample?: string | undefined;
   } | undefined;
   /** Stays the same when the column is renamed. */
