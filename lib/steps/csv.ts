@@ -47,7 +47,7 @@ function split(
     const start = skipSpaces(row, at, delimiter);
     if (row[start] === quote) {
       const { value, end: quoteEnd } = readQuoted(row, start);
-      const end = skipSpaces(row, quoteEnd, delimiter);
+      const end = skipBlanks(row, quoteEnd, delimiter);
       if (end < row.length && row[end] !== delimiter) {
         throw new RecordError(`value ${values.length + 1} continues after its closing quote`);
       }
@@ -67,6 +67,13 @@ function split(
 function skipSpaces(row: string, from: number, delimiter: string): number {
   let at = from;
   while (row[at] === " " && delimiter !== " ") at++;
+  return at;
+}
+
+/** Banks put a tab after a value, so that a spreadsheet keeps it as text. */
+function skipBlanks(row: string, from: number, delimiter: string): number {
+  let at = from;
+  while ((row[at] === " " || row[at] === "\t") && row[at] !== delimiter) at++;
   return at;
 }
 

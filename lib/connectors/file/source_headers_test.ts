@@ -116,7 +116,7 @@ Deno.test("the row names of R get a column", async () => {
     assert.deepEqual((await readCsv(table)).rows, rows);
   }
   const unclear = "a,b / x,1,2 / y,3,4";
-  assert.match((await readCsv(unclear)).error, /set columns: \["column_1","a","b"\]/);
+  assert.match((await readCsv(unclear)).error, /\["a","b","column_3"\].*\["column_1","a","b"\]/);
   assert.deepEqual((await readCsv(unclear, { columns: ["column_1", "a", "b"] })).rows, rows);
 });
 
@@ -165,4 +165,43 @@ Deno.test("a value in quotes that spans whole rows gets a warning", async () => 
   const swallowed = await readCsv('id\ttitle / 1\t"Big Day / 2\tPlain / 3\tSingle 12"');
   assert.match(swallowed.warnings.join(), /look like whole rows.*set quote: none/);
   assert.deepEqual((await readCsv('id,address / 1,"Main St / Rome, Italy"')).warnings, []);
+});
+
+Deno.test("a row of several cells above a wider one is no clear title of a sheet", async () => {
+  for (
+    const table of [
+      "Name,City / Ann,Oslo,late,vip / Bo,Rome,ok,new",
+      "a,b,,, / ,,c,d,e,f / 1,2,3,4,5,6",
+    ]
+  ) {
+    assert.match((await readSheet(table)).error, /set headerRows: 2/, table);
+  }
+  assert.equal(namesOf(await readSheet("Date:,today / a,b,c,d / 1,2,3,4")), "a,b,c,d");
+});
+
+Deno.test("headerRows takes no row of data", async () => {
+  for (const read of [readCsv, readSheet]) {
+    const { error } = await read("code,name / 1,Ann / 2,Bo / 3,Cy", { headerRows: 2 });
+    assert.match(error, /row 2 of the header.*"1,Ann", looks like data/);
+  }
+});
+
+Deno.test("a header that is likely right gets a warning, and loses no row", async () => {
+  const tables = [
+    "name,score,age / Ann,absent,unknown / Bo,12,30 / Cy,14,31 / Di,15,40 / Ed,11,22",
+    "country,2019,2020,2021 / AT,1995,2010,2030 / BE,1980,2001,2050",
+  ];
+  for (const table of tables) {
+    const { rows, warnings } = await readCsv(table);
+    assert.equal(rows.length, table.split(" / ").length - 1);
+    assert.match(warnings.join(), /header: true/);
+  }
+});
+
+Deno.test("one column of decimal commas is not taken for two", async () => {
+  assert.match((await readCsv("amount / 1,5 / 2,75 / 3,25")).error, /set delimiter: ";"/);
+});
+
+Deno.test("a tab can follow a closing quote", async () => {
+  assert.deepEqual((await readCsv('a,b / "x"\t,1')).rows, ['{"a":"x","b":1}']);
 });

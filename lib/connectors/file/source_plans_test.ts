@@ -216,3 +216,8 @@ Deno.test("a comma is no decimal mark beside decimal points", async () => {
   assert.deepEqual(rows, ['{"a":"3,7","b":12.50}']);
   assert.match(warnings.join(), /column a stays a string/);
 });
+
+Deno.test("dates with a year of two digits get a warning", async () => {
+  const { warnings } = await readFiles({ "a.csv": "id,d\n1,22.02.18\n" }, { dateOrder: "dmy" });
+  assert.match(warnings.join(), /"22.02.18"; if they are dates, set types or dateFormat/);
+});

@@ -3,7 +3,7 @@ import { parseCsvRow } from "../csv.ts";
 import { type CsvHead, filledWidthOf, type SampleRow, textOf } from "./csv_sample.ts";
 import { ContentError, FileError, type FileText } from "./file_text.ts";
 import { guessKind, type HeadRow, isMost } from "./header/cells.ts";
-import { checkHeader, isHeaderOpen } from "./header/check_header.ts";
+import { checkHeader, checkHeaderRows, isHeaderOpen } from "./header/check_header.ts";
 import { findHeader } from "./header/find_header.ts";
 import { joinHeaderRows, matchColumns, nameColumns } from "./header/names.ts";
 import type { FormatOptions } from "./read_options.ts";
@@ -34,6 +34,7 @@ export function readCsvHeader(
     const sample = toHeadRows(text, head.rows, options.skipRows ?? 0);
     checkHeader(findHeader(sample), sample, `the first row, ${textOf(text, first)},`, options);
   }
+  if (headerRows > 1 && !isResumed) checkHeaderRows(toHeadRows(text, head.rows, 0), "", options);
   const match = columns && matchColumns(columns, values);
   const hasHeader = header ?? (match === undefined || match === "header" || headerRows > 1);
   const rows = hasHeader ? head.rows.slice(0, headerRows) : [];

@@ -2,7 +2,7 @@
 import type { Message } from "../../../base/mod.ts";
 import { ContentError, quote } from "../file_text.ts";
 import type { FormatOptions } from "../read_options.ts";
-import { filledColumns, type HeadRow } from "./cells.ts";
+import { compare, filledColumns, type HeadRow } from "./cells.ts";
 import type { HeaderFinding } from "./find_header.ts";
 import { nameColumns } from "./names.ts";
 
@@ -31,7 +31,7 @@ export function checkHeader(
     case "title":
       throw new ContentError(describeTitle(subject, rows.slice(0, finding.index + 1)));
     case "short":
-      throw new ContentError(describeShort(subject, rows[0] as HeadRow));
+      throw new ContentError(describeShort(subject, rows));
     case "sparse":
       return doubt(describeTitle(subject, rows.slice(0, 2)), true);
     case "groups":
@@ -39,8 +39,8 @@ export function checkHeader(
       throw new ContentError(describeSeveral(subject, rows.slice(0, 2)));
     case "several":
       // Without types, such a row changes no other row.
-      if (detectTypes) doubt(describeSeveral(subject, rows.slice(0, finding.count)), true);
-      return;
+      if (!detectTypes) return;
+      return doubt(describeSeveral(subject, rows.slice(0, finding.count)), !finding.mayBeData);
     case "second":
       if (detectTypes) doubt(describeSecond(subject, rows[finding.index] as HeadRow), true);
       return;
@@ -54,6 +54,26 @@ export function checkHeader(
   }
 }
 
+/** For the option `headerRows`, which applies to all files and sheets. Throws FileError. */
+export function checkHeaderRows(
+  rows: readonly HeadRow[],
+  place: string,
+  options: FormatOptions,
+): void {
+  const { headerRows = 1, header, detectTypes, refusesDoubt, notices } = options;
+  const last = rows[headerRows - 1];
+  if (headerRows < 2 || header !== undefined || last === undefined) return;
+  const { alike, unlike } = compare(last, rows.slice(headerRows));
+  if (alike.length === 0 || unlike.length > 0) return;
+  const message: Message = {
+    text: `row ${headerRows} of the header${place}, ${quoteRow(last)}, looks like data; lower ` +
+      "headerRows, or set header: true if it has names",
+    options: [["headerRows", `${headerRows - 1}`], ["header", "true"]],
+  };
+  if (detectTypes && refusesDoubt) throw new ContentError(message);
+  notices?.onWarning(message);
+}
+
 function describeTitle(subject: string, rows: readonly HeadRow[]): Message {
   const header = rows.at(-1) as HeadRow;
   const count = filledColumns(header).length;
@@ -64,14 +84,31 @@ function describeTitle(subject: string, rows: readonly HeadRow[]): Message {
   };
 }
 
-function describeShort(subject: string, { cells, linesAbove }: HeadRow): Message {
-  const names = nameColumns(["", ...cells.map(({ text }) => text)]);
-  const list = names.length <= MAX_LISTED_COLUMNS ? JSON.stringify(names) : undefined;
-  const remedy = list === undefined ? "name all with columns" : `set columns: ${list}`;
+function describeShort(subject: string, [first, ...below]: readonly HeadRow[]): Message {
+  const { cells, linesAbove } = first as HeadRow;
+  const given = cells.map(({ text }) => text);
+  const problem = `${subject} names only ${given.length} of the ${
+    given.length + 1
+  } columns below it`;
+  const hasFractions = below.every((row) =>
+    /^-?[\d.]+,\d+$/.test(row.cells.map((it) => it.text).join())
+  );
+  if (given.length === 1 && hasFractions) {
+    return {
+      text:
+        `${problem}; if the commas are decimal marks, set delimiter: ";", else name both with columns`,
+      options: [["delimiter", '";"'], ["columns"]],
+    };
+  }
+  const [ifLast, ifFirst] = [[...given, ""], ["", ...given]].map((names) =>
+    names.length <= MAX_LISTED_COLUMNS ? JSON.stringify(nameColumns(names)) : undefined
+  );
+  const remedy = ifLast === undefined
+    ? "name all with columns"
+    : `if the last has no name, set columns: ${ifLast}; if the first has none, ${ifFirst}`;
   return {
-    text: `${subject} names only ${cells.length} of the ${names.length} columns below it; if the ` +
-      `first has no name, ${remedy}; if the row is a title, set skipRows: ${linesAbove + 1}`,
-    options: [["columns", list], ["skipRows", `${linesAbove + 1}`]],
+    text: `${problem}; ${remedy}; if the row is a title, set skipRows: ${linesAbove + 1}`,
+    options: [["columns", ifLast], ["columns", ifFirst], ["skipRows", `${linesAbove + 1}`]],
   };
 }
 

@@ -19,8 +19,8 @@ export type HeaderFinding =
   | { readonly kind: "sparse" }
   /** The first row is a title, or names the groups of columns whose names repeat in the second. */
   | { readonly kind: "groups" }
-  /** The first `count` rows are no data: names and units, groups and names, or a title and names. */
-  | { readonly kind: "several"; readonly count: number }
+  /** The first `count` rows are no data: names and units, groups and names, or a title and names. `mayBeData`: the last has few words. */
+  | { readonly kind: "several"; readonly count: number; readonly mayBeData: boolean }
   /** Another table with its own header starts at `index`. */
   | { readonly kind: "second"; readonly index: number }
   /** The first row looks like those below it. `mayBeNames`: it also looks like a scale, such as `10,20,30`. */
@@ -45,7 +45,9 @@ export function findHeader(sample: readonly HeadRow[]): HeaderFinding {
   if (first === undefined) return FIRST;
   if (isShort(first, rest)) return { kind: "short" };
   const index = findBelowComments(sample) ?? findBelowTitle(sample) ?? findWiderRows(sample);
-  if (index === 1 && hasGroups(first, rest[0] as HeadRow)) return { kind: "groups" };
+  if (index === 1 && (hasGroups(first, rest[0] as HeadRow) || mayHaveNames(first, rest))) {
+    return { kind: "groups" };
+  }
   if (index !== undefined && isSparse(first, rest)) return { kind: "sparse" };
   if (index !== undefined) return { kind: "title", index, isCertain: isTitle(sample, index) };
   // Files that were joined repeat their header.
@@ -139,6 +141,16 @@ function hasGroups(upper: HeadRow, lower: HeadRow): boolean {
     !lower.cells.some((cell) => isValue(cell) && !isYear(cell));
 }
 
+/** A row of several cells directly above a wider one can be a short header, or name the columns that the other does not. */
+function mayHaveNames(upper: HeadRow, [lower = upper, ...data]: readonly HeadRow[]): boolean {
+  if (upper.capacity < Infinity || lower.linesAbove > upper.linesAbove + 1) return false;
+  const texts = upper.cells.filter(({ kind }) => kind === "text");
+  const isLabel = texts.some(({ text }) => text.trim().endsWith(":"));
+  if (texts.length < 2 || isLabel || !hasNames(lower, data)) return false;
+  const fillsGap = filledColumns(upper).some((i) => (lower.cells[i]?.kind ?? "empty") === "empty");
+  return fillsGap || compare(lower, data).unlike.length === 0;
+}
+
 function countRepeats({ cells }: HeadRow): number {
   const names = cells.flatMap(({ text, kind }) => kind === "empty" ? [] : text.trim());
   return names.length - new Set(names).size;
@@ -207,7 +219,8 @@ function findData(first: HeadRow, below: readonly HeadRow[]): HeaderFinding | un
   // A matrix has no name in its corner.
   const isMatrix = first.cells[0]?.kind === "empty" && columnOf(below, 0).length === below.length;
   const hasScales = isMost(below, (row) => isScale(row.cells.filter(isValue)));
-  return dataFinding(alike, isMatrix || isCounted || (isScale(values) && !hasScales));
+  const isNamedScale = isScale(values) && (!hasScales || areNextYears(values));
+  return dataFinding(alike, isMatrix || isCounted || isNamedScale);
 }
 
 function dataFinding(cells: readonly HeadCell[], mayBeNames: boolean): HeaderFinding {
@@ -224,6 +237,11 @@ function isScale(values: readonly HeadCell[]): boolean {
   return isEven || values.every(isYear) || values.length >= MIN_SCALE_LENGTH;
 }
 
+function areNextYears(values: readonly HeadCell[]): boolean {
+  const start = Number(values[0]?.text);
+  return values.length > 2 && values.every((it, i) => isYear(it) && Number(it.text) === start + i);
+}
+
 /** One word among numbers can be a stray value, so a row of names needs more evidence. */
 function findSeveral(first: HeadRow, below: readonly HeadRow[]): HeaderFinding | undefined {
   const start = below.findIndex((row) => row.cells.some((it) => isValue(it) && !isYear(it)));
@@ -235,9 +253,13 @@ function findSeveral(first: HeadRow, below: readonly HeadRow[]): HeaderFinding |
   if (start === 1 && isSentence(first, last)) return { kind: "title", index: 1, isCertain: false };
   const hasGaps = filledColumns(last).some((i) => (first.cells[i]?.kind ?? "empty") === "empty");
   const hasUnits = unlike.every(({ text }) => /^\s*[([].*[)\]]\s*$/.test(text));
-  const isNames = hasGaps || hasUnits || new Set(unlike.map(({ text }) => text)).size > 1 ||
-    (unlike.length > 1 && last.cells[0]?.kind === "empty");
-  return isNames ? { kind: "several", count: start + 1 } : undefined;
+  const wordCount = new Set(unlike.map(({ text }) => text)).size;
+  const isClear = hasGaps || hasUnits || (unlike.length > 1 && last.cells[0]?.kind === "empty");
+  if (!isClear && wordCount < 2) return undefined;
+  // Such a row has a value of its own in a column of text, as `Ann,absent,unknown` has.
+  const hasOwnText = countOf(last) > unlike.length;
+  const mayBeData = !isClear && start === 1 && hasOwnText && wordCount < MIN_SECOND_NAMES;
+  return { kind: "several", count: start + 1, mayBeData };
 }
 
 /** Measurements often follow a small table that describes the station or the query. */

@@ -157,7 +157,7 @@ export class ColumnSurvey {
     const [reading, other] = this.#readings ?? [];
     const type = reading?.type;
     if (reading === undefined || type === undefined) {
-      return { type: STRING, doubt: this.#strays.explainText() };
+      return { type: STRING, doubt: this.#strays.explainText() ?? this.#clues.doubtOfShortYears };
     }
     if (this.#hasStrings && reading instanceof TimeReading && !reading.isIso) {
       return { type: STRING };

@@ -25,7 +25,7 @@ export class ColumnNames {
         text:
           `the columns ${quote(other)} and ${quote(original)} both become ${name}; rename one, ` +
           "name them with columns, or remove snakeCase",
-        options: [["columns", "[NAME,…]"]],
+        options: [["columns"]],
       });
     }
     return names;

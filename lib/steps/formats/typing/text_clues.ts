@@ -66,6 +66,7 @@ export class TextClues {
   readonly #orders = new Map<string, Choice<DateOrder>>();
   #order = new Choice<DateOrder>();
   #count = 0;
+  #shortYear: string | undefined;
 
   constructor(private readonly options: TypingOptions) {}
 
@@ -100,6 +101,15 @@ export class TextClues {
     const value = this.#allOrders.find((it) => it.isAmbiguous)?.example;
     if (value === undefined || this.options.dateOrder) return undefined;
     return ambiguous(`day and month of ${quote(value)}`, SET_ORDER);
+  }
+
+  /** Such values can also be versions or codes, so only a stated type converts them. */
+  get doubtOfShortYears(): Message | undefined {
+    if (this.#shortYear === undefined || this.misfits.has("time")) return undefined;
+    const text = `it has values such as ${
+      quote(this.#shortYear)
+    }; if they are dates, set types or dateFormat`;
+    return { text, options: [["types", "COLUMN=date"], ["dateFormat", "PATTERN"]] };
   }
 
   /** `doubtsPoint`: whether the point of `1.234` can separate thousands in this table. */
@@ -140,6 +150,7 @@ export class TextClues {
     const first = Number(match[1]);
     const second = Number(match[3]);
     const year = match[4] as string;
+    if (year.length === 2 && Math.min(first, second) <= 12) this.#shortYear ??= text;
     if (first <= 12 && second <= 12) return this.#order.leaveOpen(text, first !== second);
     if (first <= 12) return this.#order.decide("mdy");
     // 26/03/14 can start with its year.

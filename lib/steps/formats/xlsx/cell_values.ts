@@ -98,13 +98,17 @@ function isoDurationCell(text: string, style: Style): KnownCell | undefined {
   return { kind: isOfDay ? "time" : "text", text: sign + clockOf(ms) };
 }
 
+/** Below a microsecond of a time since 1970, and far below a cent. */
+const MAX_NOISE = 5e-7;
+
 function numberText(text: string, value: number): string {
   if (Number.isInteger(value)) return /^-?[1-9]\d*$/.test(text) ? text : `${value}`;
   const exact = `${value}`;
   if (exact.length <= 15) return exact;
   // 0.1 + 0.2 is 0.3 in the 15 digits that Excel shows. A third keeps all its digits.
   const shown = Number(value.toPrecision(15));
-  return shown === Number(value.toPrecision(12)) ? `${shown}` : exact;
+  const isNoise = shown === Number(value.toPrecision(12)) && Math.abs(value - shown) < MAX_NOISE;
+  return isNoise ? `${shown}` : exact;
 }
 
 /** Undefined if the number is no date. Excel has milliseconds. */

@@ -109,9 +109,12 @@ function readHeader({ sheet, sample }: Sampled, isOnly: boolean, options: Format
     return { sheet, header };
   } catch (error) {
     if (isOnly || !(error instanceof ContentError)) throw error;
+    // Such an option would apply to the other sheets too, and take rows from them.
     throw new ContentError({
-      text: `${error.message}; these apply to all sheets, and excludeSheets leaves one out`,
-      options: [...error.data.options ?? [], ["excludeSheets", sheet.name]],
+      text:
+        `${error.message}; such an option applies to all sheets, so read this one in a run of ` +
+        "its own with sheet, and the others with excludeSheets",
+      options: [["sheet", sheet.name], ["excludeSheets", sheet.name]],
     });
   }
 }

@@ -1,7 +1,7 @@
 /** Finds the columns of a sheet from its first rows. */
 import { ContentError, quote } from "../file_text.ts";
 import { type HeadCell, type HeadRow, kindOfText } from "../header/cells.ts";
-import { checkHeader, isHeaderOpen } from "../header/check_header.ts";
+import { checkHeader, checkHeaderRows, isHeaderOpen } from "../header/check_header.ts";
 import { findHeader } from "../header/find_header.ts";
 import { joinHeaderRows, matchColumns, nameColumns } from "../header/names.ts";
 import type { FormatOptions } from "../read_options.ts";
@@ -27,6 +27,7 @@ export function readSheetHeader(
   const { columns, header, headerRows = 1 } = options;
   const start = isHeaderOpen(options) ? findStart(sheet, sample, options) : 0;
   const rows = sample.slice(start);
+  if (headerRows > 1) checkHeaderRows(toHeadRows(rows), ` of sheet ${quote(sheet)}`, options);
   const first = rows[0] as SheetRow;
   const firstColumn = firstColumnOf(rows);
   const top = rows.slice(0, headerRows);
