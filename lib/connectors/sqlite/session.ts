@@ -13,7 +13,7 @@ import type { StepContext } from "../../steps/step.ts";
 import { alter } from "./alterations.ts";
 import { unavailable } from "./errors.ts";
 import { hasRows } from "./replaced_tables.ts";
-import { readTable, type SqliteColumn } from "./table.ts";
+import { readRules, readTable, type SqliteColumn } from "./table.ts";
 import { typeOf } from "./values.ts";
 import { writeRows } from "./write_rows.ts";
 
@@ -58,6 +58,7 @@ export function sessionOf(
     },
     readTable: (table) => now(() => readTable(database, { ...options, table })),
     hasRows: (name) => now(() => hasRows(database, name)),
+    readRules: (name) => now(() => readRules(database, name)),
     findValue: (table, column) =>
       now(() => {
         const name = quoteName(column);

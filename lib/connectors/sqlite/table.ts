@@ -10,6 +10,7 @@ import type {
   TableOptions,
   TableShape,
 } from "../../steps/database/sql/table_shape.ts";
+import type { TableRules } from "../../steps/step.ts";
 
 /** How SQLite converts the values of a column. `numeric` includes `integer`. */
 export type Affinity = "none" | "text" | "numeric" | "real";
@@ -66,6 +67,33 @@ export function readTable(
     affinity: affinityOf(String(column.type), schema?.strict === 1),
   }));
   return { columns, createdFields, primaryKey };
+}
+
+/** See `Session.readRules`. */
+export function readRules(database: DatabaseSync, table: string): TableRules | undefined {
+  const all = (select: string) => database.prepare(select).all(table);
+  const [kind] = all("select type from pragma_table_list(?)");
+  if (kind?.type !== "table") return undefined;
+  const columns = all("select name, type, pk, [notnull], dflt_value from pragma_table_info(?)");
+  const key = columns.filter(({ pk }) => pk !== 0);
+  const indexes = all(
+    `select (select json_group_array(coalesce(name, '')) from pragma_index_info(i.name))
+    as names from pragma_index_list(?) i where "unique"`,
+  );
+  const isRowId = key.length === 1 && /^integer$/i.test(String(key[0]?.type));
+  const required = columns.filter((it) =>
+    it.notnull === 1 && it.dflt_value === null && !(isRowId && it.pk !== 0)
+  );
+  const hasTriggers =
+    all("select 1 from sqlite_schema where type = 'trigger' and tbl_name = ? collate nocase")
+      .length > 0;
+  return {
+    uniqueKeys: [
+      ...key.length > 0 ? [key.map(({ name }) => String(name))] : [],
+      ...indexes.map(({ names }): string[] => JSON.parse(String(names))),
+    ],
+    requiredColumns: hasTriggers ? [] : required.map(({ name }) => String(name)),
+  };
 }
 
 /** The rules of https://sqlite.org/datatype3.html, in their order. */

@@ -85,7 +85,7 @@ function widenAll(first: FieldType, others: readonly NamedColumn[]): FieldType {
   return others.reduce<FieldType>((a, { type }) => widen(a, type) ?? { kind: "string" }, first);
 }
 
-/** The result depends on no order, so that the next run finds the same columns. */
+/** A shortened name depends on no order, so that the next run finds the same column. */
 function fitNames(
   columns: readonly NamedColumn[],
   taken: ReadonlySet<string>,
@@ -102,6 +102,16 @@ function fitNames(
     const unique = shorten(name, `_${crc32(name).toString(16).padStart(8, "0")}`, isValid);
     const isShared = counts.get(rules.normalize(short))?.length !== 1;
     renamed.set(name, isShared || taken.has(unique) ? unique : short);
+  }
+  const used = new Set(names.map((name) => rules.normalize(renamed.get(name) ?? name)));
+  // A database that ignores the letter case cannot have both `name` and `Name`.
+  for (const [, ...twins] of Map.groupBy(names.filter(isValid), rules.normalize).values()) {
+    for (const name of twins) {
+      let number = 2;
+      while (used.has(rules.normalize(shorten(name, `_${number}`, isValid)))) number++;
+      renamed.set(name, shorten(name, `_${number}`, isValid));
+      used.add(rules.normalize(renamed.get(name) as string));
+    }
   }
   const notes = Array.from(renamed, ([from, to]) => ({
     text: `column ${JSON.stringify(from)} becomes ${JSON.stringify(to)}, which the database allows`,

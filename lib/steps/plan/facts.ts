@@ -82,8 +82,17 @@ export type TargetFacts = {
 export type ExistingTable = {
   readonly name: string;
   readonly columns: readonly ExistingColumn[];
+  /** Undefined if they are not certain, as for a view. */
+  readonly rules?: TableRules | undefined;
   /** Why the sink cannot write to it in its mode, such as rows that it must not have. */
   readonly refusal?: Message | undefined;
+};
+
+export type TableRules = {
+  /** The columns of the primary key, and of each unique index. */
+  readonly uniqueKeys: readonly (readonly string[])[];
+  /** The columns that refuse null, and that neither a default nor a trigger can fill. */
+  readonly requiredColumns: readonly string[];
 };
 
 export type ExistingColumn = {

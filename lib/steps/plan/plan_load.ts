@@ -4,7 +4,14 @@ import { closestMatch, didYouMean } from "../../base/config/mod.ts";
 import { inAnyCase, toSnakeCase } from "../names.ts";
 import { chooseTable } from "./choose_table.ts";
 import { findColumn, nameColumns } from "./column_names.ts";
-import type { DatabaseRules, ExistingTable, Input, SinkRules, TargetFacts } from "./facts.ts";
+import type {
+  DatabaseRules,
+  ExistingTable,
+  Input,
+  SinkRules,
+  TableRules,
+  TargetFacts,
+} from "./facts.ts";
 import {
   type ColumnPlan,
   type Decision,
@@ -79,12 +86,15 @@ function checkColumns(
   const added = [...new Set(columns.filter(isAdded).map(({ field }) => field))];
   const refusals: Message[] = [];
   const invalid = rules.checkNames(fields);
-  if (invalid !== undefined) refusals.push({ text: invalid, options: [["columns", "[NAME,…]"]] });
+  if (invalid !== undefined) refusals.push({ text: invalid, options: [["columns"]] });
   const missingKey = rules.key.find((key) => !fields.includes(inAnyCase(fields, key)));
   if (missingKey !== undefined && fields.length > 0 && !input?.isTransformed) {
     const table = input?.metadata.get("table") ?? "the input";
     const hint = didYouMean(closestMatch(missingKey, fields));
     refusals.push({ text: `${table} has no column ${quote(missingKey)} for the key${hint}` });
+  }
+  if (existing?.rules !== undefined && missingKey === undefined && !input?.isTransformed) {
+    refusals.push(...checkRules(plan, existing.rules, rules));
   }
   if (!rules.creates || added.length === 0) return { value: undefined, refusals };
   const count = (existing?.columns.length ?? 0) + added.length;
@@ -98,6 +108,32 @@ function checkColumns(
   if (mismatch !== undefined) refusals.push(mismatch);
   const text = `table ${name} gets the ${added.length === 1 ? "column" : "columns"} ${list(added)}`;
   return { value: undefined, refusals, notes: mismatch === undefined ? [{ text }] : [] };
+}
+
+/** Returns what the table would refuse in every row. */
+function checkRules(
+  { name, columns, action }: TablePlan,
+  { uniqueKeys, requiredColumns }: TableRules,
+  { key }: DatabaseRules,
+): Message[] {
+  if (columns.length === 0) return [];
+  const refusals: Message[] = [];
+  const wanted = new Set(key.map((it) => it.toLowerCase()));
+  const isIndexed = uniqueKeys.some((names) => names.every((it) => wanted.has(it.toLowerCase())));
+  if (key.length > 0 && !isIndexed) {
+    const text = `table ${name} has no primary key or unique index on ${list(key)}; add one, or ` +
+      "correct the key";
+    refusals.push({ text });
+  }
+  const filled = new Set(columns.flatMap(({ target }) => target.kind === "new" ? [] : target.name));
+  const missing = requiredColumns.filter((it) => !filled.has(it));
+  // An update needs only the columns that it changes.
+  if (missing.length > 0 && action !== "update") {
+    const text = `table ${name} needs a value for ${list(missing)}, which the input lacks; add ` +
+      "that to the input, or give the column a default";
+    refusals.push({ text });
+  }
+  return refusals;
 }
 
 function isAdded({ target }: ColumnPlan): boolean {
@@ -126,7 +162,7 @@ function findMismatch(
   const rename = isOfFiles ? "name the input's columns with columns" : "rename them with a query";
   return {
     text: `${problem}; ${rename}, add them to the table, or choose another table`,
-    options: [isOfFiles ? ["columns", "[NAME,…]"] : ["query"]],
+    options: [isOfFiles ? ["columns"] : ["query"]],
   };
 }
 

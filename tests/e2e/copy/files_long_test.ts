@@ -81,3 +81,10 @@ Deno.test("SQLite reports a number that it stores as text", async () => {
   const { err } = await copy(folder.path, ["in.csv", "to.db"]);
   assert.match(err, /1 value was stored as text in column "p"/);
 });
+
+Deno.test("names that differ only in their case get a column each in SQLite", async () => {
+  await using folder = await jobFolder({ "in.csv": "name,Name\nx,y\n" });
+  await copy(folder.path, ["in.csv", "to.db"]);
+  const { out } = await copy(folder.path, ["to.db", "-", "--table", "in"]);
+  assert.equal(out, '{"name":"x","Name_2":"y"}\n');
+});

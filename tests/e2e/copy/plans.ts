@@ -30,6 +30,22 @@ export async function testPlans(
     ]]);
   });
 
+  await t.step("a dry run finds what the table would refuse in every row", async () => {
+    await run(`create table demanding (id int, extra varchar(9), must int not null,
+      may int not null default 1, unique (id, extra)); create table demanded (id int primary key);
+      create table demander (id int, foreign key (id) references demanded (id));
+      insert into demanded values (1); insert into demander values (1)`);
+    const errorsOf = async (table: string, flag: string) => {
+      const { out } = await copyTo("Planned.csv", "--into", table, flag, "--dry-run", "-o", "json");
+      return JSON.parse(out).errors.join();
+    };
+    assert.match(await errorsOf("demanding", "--append"), /needs a value for "must", which/);
+    assert.match(await errorsOf("demanding", "--key=id"), /no primary key or unique index on "id"/);
+    assert.equal(await errorsOf("demanding", "--key=extra,id"), "");
+    assert.match(await errorsOf("demanded", "--replace"), /demander has rows and a foreign key/);
+    await run("drop table demanding; drop table demander; drop table demanded");
+  });
+
   await t.step("the columns that a copy has made follow the next input", async () => {
     assert.equal((await copyTo("second.csv", "--into", "planned", "--replace")).code, 0);
     const days = "select count(*) from planned where day = '2026-04-30'";

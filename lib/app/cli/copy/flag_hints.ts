@@ -108,6 +108,10 @@ export class FlagHints {
   #findFlag(namedBy: Role, [name, value]: NamedOption): string | undefined {
     const role = ([namedBy, "source", "sink"] as const).find((it) => this.#hasOption(it, name));
     if (role === undefined) return undefined;
+    // Without `header`, the row with the old names would be data.
+    if (name === "columns" && role === "source" && value === undefined) {
+      return "--read 'columns=[NAME,…]' --read header=true";
+    }
     const [flag, placeholder] = OWN_FLAGS[role].get(name) ?? [];
     if (flag === undefined) {
       const general = role === "source" ? "--read" : "--write";

@@ -20,7 +20,7 @@ import type { ReplaceProof } from "../../../steps/database/sql/replace_proof.ts"
 import type { Row } from "../../../steps/database/sql/rows.ts";
 import type { Table, TableShape } from "../../../steps/database/sql/table_shape.ts";
 import { type ServerSettings, warnOfZone } from "../../../steps/options/server_settings.ts";
-import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
+import { type StepContext, StepUnavailableError, type TableRules } from "../../../steps/step.ts";
 import { alter, collationOf, statementOf } from "./alterations.ts";
 import { Client, Database } from "../connection/database.ts";
 import {
@@ -241,6 +241,17 @@ class MysqlSession implements Session<MysqlColumn> {
       if (DENIED.includes(errorNumber(error))) return undefined;
       throw error;
     }
+  }
+
+  async readRules(name: string): Promise<TableRules | undefined> {
+    const { isView, hasTriggers, indexes, columns } = await readTable(this.client, name);
+    if (isView) return undefined;
+    return {
+      uniqueKeys: indexes.filter(({ isUnique }) => isUnique).map((it) => it.columns),
+      // An enum without a default gets its first label.
+      requiredColumns: columns.filter((it) => it.isRequired && it.family !== "enum" && !hasTriggers)
+        .map((it) => it.name),
+    };
   }
 
   async findSpellings(table: string): Promise<readonly string[]> {

@@ -1,11 +1,32 @@
 /** What the plan of a job asks about its tables, beyond their columns. */
 import { DOT_IN_NAME, quoteName, quoteTable } from "../../../steps/database/sql/column_types.ts";
+import type { TableRules } from "../../../steps/step.ts";
 import type { Query } from "../connection/database.ts";
 
 const SPELLINGS = `
   select nspname as schema, relname as name from pg_class c join pg_namespace n on n.oid = relnamespace
   where lower(relname) = lower($1) and relkind in ('r', 'p', 'v', 'f') and nspname <> 'pg_catalog'
     and case $2 when '' then pg_table_is_visible(c.oid) else lower(nspname) = lower($2) end`;
+
+/** Triggers of a partition are not among those of its table, and a domain can have a default. */
+const RULES = `
+  select coalesce((
+      select json_agg(array(
+        select attname::text from pg_attribute
+        where attrelid = c.oid and attnum = any((indkey::int2[])[0:indnkeyatts - 1])))
+      from pg_index where indrelid = c.oid and (indisunique or indisexclusion)), '[]') as "uniqueKeys",
+    to_json(array(
+      select attname::text from pg_attribute join pg_type t on t.oid = atttypid
+      where attrelid = c.oid and attnum > 0 and attnotnull and not attisdropped and not atthasdef
+        and attidentity = '' and typdefault is null and relkind = 'r'
+        and not exists (select from pg_trigger where tgrelid = c.oid and not tgisinternal)
+      order by attnum)) as "requiredColumns"
+  from pg_class c where c.oid = to_regclass($1) and relkind in ('r', 'p') and not relhasrules`;
+
+/** See `Session.readRules`. */
+export async function readRules(query: Query, table: string): Promise<TableRules | undefined> {
+  return (await query<TableRules>(RULES, [quoteTable(table)]))[0];
+}
 
 /** See `Session.findSpellings`. */
 export async function findSpellings(query: Query, table: string): Promise<string[]> {

@@ -24,7 +24,8 @@ import { ENTER_SERVER_ZONE, LEAVE_SERVER_ZONE } from "../connection/server_zone.
 import type { Loads } from "./loads.ts";
 import { hasAnyRows } from "./hidden_rows.ts";
 import { AS_REPLICA } from "./replaced_tables.ts";
-import { findSpellings, findValue } from "./plan_facts.ts";
+import type { TableRules } from "../../../steps/step.ts";
+import { findSpellings, findValue, readRules } from "./plan_facts.ts";
 import { countSkipped, type Summary } from "./skipped_rows.ts";
 import {
   type Copy,
@@ -104,6 +105,10 @@ export class PostgresSession implements Session<PostgresColumn> {
 
   findValue(table: string, column: string): Promise<string | null | undefined> {
     return findValue(this.query, table, column);
+  }
+
+  readRules(name: string): Promise<TableRules | undefined> {
+    return readRules(this.query, name);
   }
 
   findSpellings(name: string): Promise<readonly string[]> {

@@ -2,7 +2,7 @@
 import { messageOf } from "../../../base/mod.ts";
 import type { Field, FieldType } from "../../../model/record/mod.ts";
 import type { RowReader } from "../mirror/ports.ts";
-import type { ExistingColumn } from "../../plan/facts.ts";
+import type { ExistingColumn, TableRules } from "../../plan/facts.ts";
 import { PermanentError, type StepUnavailableError } from "../../step.ts";
 import type { WriteError } from "../../write_records.ts";
 import type { BulkLines } from "./bulk_lines.ts";
@@ -188,6 +188,8 @@ export interface Session<C extends Column> {
   hasRows(name: string): Promise<boolean>;
   /** Returns any value of the column as text: null if it has only nulls, undefined if the role cannot know. */
   findValue(table: string, column: string): Promise<string | null | undefined>;
+  /** Of a table that exists. Undefined if they are not certain, as for a view. */
+  readRules(name: string): Promise<TableRules | undefined>;
   /** Returns the tables whose names differ from this one only in their letter case, if that makes them others. */
   findSpellings?(name: string): Promise<readonly string[]>;
   /** Keeps other sinks from altering the table until the transaction ends. */

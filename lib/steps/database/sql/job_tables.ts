@@ -6,6 +6,7 @@ import { shortValue } from "../../changed_values.ts";
 import { inAnyCase } from "../../names.ts";
 import { isWhole, targetHasData } from "../../options/job_target.ts";
 import { shapeOfPlan } from "../../plan/plan.ts";
+import { refusalOf } from "../../plan/plan_files.ts";
 import { planLoad } from "../../plan/plan_load.ts";
 import {
   type ColumnPlan,
@@ -58,22 +59,18 @@ export class JobTables<C extends Column> implements JobOutput {
     this.replacement = options.replace ? connection.replace(this.proof) : undefined;
   }
 
-  plan(input: Input, signal: AbortSignal): Promise<LoadPlan> {
-    const { dialect, options, connection } = this;
-    const read = async (session: Session<C>): Promise<LoadPlan> => {
-      const reader = new TargetReader(dialect, options, session);
-      const rules = await reader.readRules();
-      return planLoad(input, await reader.readTargets(input.tables, rules), rules);
-    };
-    return this.#turn.run(() => {
-      // Another source of the pipeline has started to replace, and holds the locks.
-      const isHeld = this.replacement && this.#claimed.size > 0 && !dialect.commitsAlterations;
-      const result = isHeld
-        ? this.#run(signal, read)
-        : connection.inspect?.(signal, read) ?? connection.transaction(signal, read);
-      return result.catch((error: unknown) => {
-        throw dialect.toTableError(error);
-      });
+  /** `isDryRun`: no `expect` follows, which would find the refusals of `replace`. */
+  plan(input: Input, signal: AbortSignal, isDryRun = false): Promise<LoadPlan> {
+    return this.#turn.run(async () => {
+      try {
+        const plan = await this.#readPlan(input, signal);
+        if (!isDryRun && plan.refusals.length === 0) return plan;
+        const names = plan.tables.filter(({ action }) => action === "replace").map((it) => it.name);
+        const refusal = await refusalOf(() => names.length > 0 && this.replacement?.inspect(names));
+        return refusal === undefined ? plan : { ...plan, refusals: [...plan.refusals, refusal] };
+      } catch (error) {
+        throw this.dialect.toTableError(error);
+      }
     });
   }
 
@@ -183,6 +180,19 @@ export class JobTables<C extends Column> implements JobOutput {
     this.#keys?.close();
     await this.replacement?.close();
     await this.connection.close();
+  }
+
+  #readPlan(input: Input, signal: AbortSignal): Promise<LoadPlan> {
+    const { dialect, options, connection } = this;
+    const read = async (session: Session<C>): Promise<LoadPlan> => {
+      const reader = new TargetReader(dialect, options, session);
+      const rules = await reader.readRules();
+      return planLoad(input, await reader.readTargets(input.tables, rules), rules);
+    };
+    // Another source of the pipeline has started to replace, and holds the locks.
+    const isHeld = this.replacement && this.#claimed.size > 0 && !dialect.commitsAlterations;
+    if (isHeld) return this.#run(signal, read);
+    return connection.inspect?.(signal, read) ?? connection.transaction(signal, read);
   }
 
   #claim(given: readonly string[], signal: AbortSignal): Promise<void> {

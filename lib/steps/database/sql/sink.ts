@@ -120,7 +120,7 @@ export class SqlSink<C extends Column> implements Step {
   }
 
   async plan(input: Input, signal: AbortSignal): Promise<LoadPlan> {
-    return await this.#job?.plan(input, signal) ?? NO_PLAN;
+    return await this.#job?.plan(input, signal, this.context.mode.job?.isDryRun) ?? NO_PLAN;
   }
 
   async expect(tables: readonly TablePlan[], signal: AbortSignal): Promise<void> {

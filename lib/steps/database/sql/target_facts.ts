@@ -128,7 +128,7 @@ export class TargetReader<C extends Column> {
         throw targetHasData(`table ${name}`);
       }
     });
-    return { name, columns, refusal };
+    return { name, columns, refusal, rules: await session.readRules(name) };
   }
 }
 
