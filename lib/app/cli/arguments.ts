@@ -118,7 +118,8 @@ function choicesHint({ choices }: Argument): string {
     : `; must be one of ${choices.join(", ")}`;
 }
 
-function invalidChoice(name: string, choices: readonly string[], value: string): string {
+function invalidChoice(name: string, choices: readonly string[], given: string): string {
+  const value = hideInArgument(given);
   const [keyword] = choices;
   if (choices.length === 1) return `expected "${keyword}", got ${JSON.stringify(value)}`;
   const suggestion = didYouMean(closestMatch(value, choices));
@@ -151,7 +152,7 @@ function parseServers(
   return servers.split(",").flatMap((server) => {
     const address = parseAddress(server.trim());
     if (address && address.port > 0) return [address];
-    errors.push(`${source}: must be HOST:PORT, got ${JSON.stringify(server)}`);
+    errors.push(`${source}: must be HOST:PORT, got ${JSON.stringify(hideInArgument(server))}`);
     return [];
   });
 }

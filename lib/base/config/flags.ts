@@ -1,3 +1,4 @@
+import { hideInArgument } from "../mod.ts";
 import { type FlagSyntax, parseFlags } from "./parse_flags.ts";
 import { type ConfigError, formatName, formatValue } from "./config_error.ts";
 import { parseValue } from "./parse_value.ts";
@@ -119,5 +120,5 @@ function missingValue(flag: Flag): ConfigError {
 }
 
 function unexpectedArgument(arg: string): ConfigError {
-  return { path: formatValue(arg), message: "unexpected argument" };
+  return { path: formatValue(hideInArgument(arg)), message: "unexpected argument" };
 }

@@ -9,7 +9,6 @@ import { type StepContext, StepUnavailableError } from "../../steps/step.ts";
 import { statementOf } from "./alterations.ts";
 import { DatabaseFile } from "./database_file.ts";
 import { isBusy, isConflict, lacksValue, toWriteError, unavailable } from "./errors.ts";
-import { isFile, openReadOnly } from "./read_only_file.ts";
 import { refuseReferrers, ReplacedTables } from "./replaced_tables.ts";
 import { SqliteRows } from "./row_reader.ts";
 import { sessionOf, type SqliteSession } from "./session.ts";
@@ -104,7 +103,8 @@ export class SqliteConnection implements Connection<SqliteColumn> {
     const tables = new ReplacedTables(proof);
     return {
       transaction: (_, body) => held.run(body),
-      inspect: (names) => this.#inspect(names),
+      inspect: (names) =>
+        this.inspect(signal, (session) => session.use((it) => refuseReferrers(it, names))),
       clear: (names) => held.run((session) => session.use((it) => tables.clear(it, names))),
       check: () => held.run((session) => session.use((it) => tables.check(it))),
       commit: () => held.commit(),
@@ -114,14 +114,6 @@ export class SqliteConnection implements Connection<SqliteColumn> {
 
   close(): Promise<void> {
     return this.inTurn(() => Promise.resolve(this.#closeFile()));
-  }
-
-  /** Opening the file for writes would create it, and change its journal mode. */
-  async #inspect(names: readonly string[]): Promise<void> {
-    const path = await this.context.files.resolve(this.options.path, "database");
-    if (!isFile(path)) return;
-    using file = await openReadOnly(path);
-    refuseReferrers(file.database, names);
   }
 
   async #openFile(): Promise<DatabaseFile> {

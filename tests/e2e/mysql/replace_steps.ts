@@ -16,6 +16,8 @@ export async function testReplaceProof(t: Deno.TestContext, server: TestMysql): 
   const write = (more: object = {}) =>
     writeInJob(MYSQL_SINK, options, [{ id: 7, ...more }, { id: 8 }]);
   const ownKey = "alter table t add foreign key (up) references parent (id)";
+  const selfKey =
+    "alter table t add foreign key (up) references t (id); insert into t values (2, 1)";
 
   await t.step("a foreign key that the role cannot see keeps the table", async () => {
     for (const setup of ["do 1", ownKey]) {
@@ -33,6 +35,20 @@ export async function testReplaceProof(t: Deno.TestContext, server: TestMysql): 
     }
   });
 
+  await t.step(
+    "it is found beside a key to the table itself, and named after the advised grant",
+    async () => {
+      await reset(
+        `${selfKey}; create table hidden.child (id int, foreign key (id) references own.t (id));
+      insert into hidden.child values (1)`,
+      );
+      await assert.rejects(write(), /may not read has a foreign key/);
+      await run("grant select on hidden.child to loader");
+      await assert.rejects(write(), /table hidden.child has rows/);
+      await run("revoke select on hidden.child from loader");
+    },
+  );
+
   await t.step("a role with only its own database replaces tables", async () => {
     const audit =
       "create table other (id int); create trigger x after delete on t for each row insert into other values (1)";
@@ -43,6 +59,7 @@ export async function testReplaceProof(t: Deno.TestContext, server: TestMysql): 
         "do 1",
         ownKey,
         child,
+        selfKey,
         `${ownKey}; ${audit}`,
         "alter table t partition by hash (id) partitions 2",
       ]

@@ -8,7 +8,7 @@ import { isTable, type MysqlTable } from "../columns/table.ts";
 import type { Client } from "../connection/database.ts";
 import { DENIED, errorNumber } from "../connection/errors.ts";
 import { partsOf, quoteName, quoteTable, quoteText } from "../connection/quote.ts";
-import { type Effects, executeCounted } from "./row_counters.ts";
+import { type Effects, executeCounted, NO_EFFECTS } from "./row_counters.ts";
 
 /** A row or table is referred to. */
 const IS_REFERRED_TO = [1217, 1451, 3776];
@@ -61,14 +61,17 @@ export async function probeHiddenKeys(
 /** Deletes the rows with foreign keys enforced, and rolls that back. Throws if it meets a hidden key. */
 export async function rehearseDelete(client: Client, table: string): Promise<void> {
   const referrers = await listReferrers(client, table);
-  // Its own rows would refuse the delete, or cascade.
-  if (referrers.includes(fullNameOf(client, table))) return;
+  const own = fullNameOf(client, table);
   const rehearse = async (checksKeys: boolean): Promise<Effects> => {
     const { execute } = client;
     await execute("set foreign_key_checks = 0");
     await execute("begin");
     try {
-      for (const it of referrers) if (await hasRows(client, it)) await execute(`delete from ${it}`);
+      // The rows that the role sees must neither refuse the delete nor follow it.
+      for (const it of referrers.filter((it) => it !== own)) {
+        if (await hasRows(client, it)) await execute(`delete from ${it}`);
+      }
+      if (referrers.includes(own) && !await clearOwnReferences(client, table)) return NO_EFFECTS;
       await execute(`set foreign_key_checks = ${Number(checksKeys)}`);
       return await executeCounted(client, `delete from ${quoteTable(table)}`);
     } catch (error) {
@@ -106,6 +109,17 @@ export async function checkForeignKeys({ rows }: Client, table: string): Promise
         and not exists (select 1 from ${database}.${parent} p where ${isSame}) limit 1`);
     if (found !== undefined) throw lacksParent(table, name, `(${found})`);
   }
+}
+
+/** Sets the columns to null by which a table refers to itself. Returns false if the server refuses that. */
+async function clearOwnReferences({ rows, execute }: Client, table: string): Promise<boolean> {
+  const columns = await rows(`select distinct column_name from information_schema.key_column_usage
+    where ${
+    isTable(table)
+  } and referenced_table_schema = table_schema and referenced_table_name = table_name`);
+  const changes = columns.map(([name]) => `${quoteName(String(name))} = null`);
+  return await execute(`update ${quoteTable(table)} set ${changes}`)
+    .then(() => true, (error: unknown) => errorNumber(error) > 0 ? false : Promise.reject(error));
 }
 
 /** The tables with a key that the role sees, as `fullNameOf` writes them. */

@@ -180,6 +180,8 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
       if ((await executeCounted(client, move)).deletedCount > 0) this.proof.onRowsLost(undefined);
     }
     for (const name of tables.keys()) {
+      // A row can have been added to a referrer before the delete locked its parent.
+      await refuseReferrers(client, name, [...this.#tables.keys()]);
       await this.#countRows(client, name, name);
       await checkForeignKeys(client, name);
     }

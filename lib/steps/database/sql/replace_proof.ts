@@ -1,4 +1,5 @@
 /** Compares what a database holds before the commit of `replace` with what the job has written. */
+import type { Message } from "../../../base/mod.ts";
 import { PermanentError, type StepStatus } from "../../step.ts";
 import type { SqlOptions } from "./options.ts";
 
@@ -70,10 +71,13 @@ export class ReplaceProof {
       this.status.report({ kind: "warning", key: problem, text: problem });
       return;
     }
-    throw new PermanentError({
+    const message: Message = {
       text: `nothing is replaced: ${problem}; ${remedy}, or set trustTriggers: true to accept it`,
       options: [["trustTriggers", "true"]],
-    });
+    };
+    // The end of a job passes on only the text of an error.
+    this.status.report({ kind: "error", ...message });
+    throw new PermanentError(message);
   }
 }
 
