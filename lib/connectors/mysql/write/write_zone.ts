@@ -8,7 +8,7 @@ import type { Link } from "../connection/link.ts";
 import { quoteText } from "../connection/quote.ts";
 import { setZone, UTC } from "../connection/session_settings.ts";
 
-const INSTANT = /from_unixtime\((\d+)/g;
+const INSTANT = /from_unixtime\((\d{1,10})[.)]/g;
 /** Offsets are read for so many hours at once. */
 const BLOCK_HOURS = 512;
 /** No zone has set its clocks back by more. */
