@@ -205,3 +205,9 @@ Deno.test("one column of decimal commas is not taken for two", async () => {
 Deno.test("a tab can follow a closing quote", async () => {
   assert.deepEqual((await readCsv('a,b / "x"\t,1')).rows, ['{"a":"x","b":1}']);
 });
+
+Deno.test("the first entry of a legend is not taken for its header", async () => {
+  const legend = "Data / by us / cite it / see there /  / gdp,product / pop,people / cpi,prices";
+  assert.match((await readSheet(legend)).error, /row 6 of sheet "S" can be a header or data/);
+  assert.equal((await readSheet(legend, { skipRows: 5, header: false })).rows.length, 3);
+});

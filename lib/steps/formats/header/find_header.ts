@@ -55,6 +55,13 @@ export function findHeader(sample: readonly HeadRow[]): HeaderFinding {
   return findData(first, below) ?? findSeveral(first, below) ?? findSecond(sample, below) ?? FIRST;
 }
 
+/** Whether the row at `index` can be the first entry of a list below a long text, as in a legend. */
+export function mayStartList(rows: readonly HeadRow[], index: number): boolean {
+  const [row, ...below] = rows.slice(index);
+  if (row === undefined || index <= MAX_TITLE_LINES || below.length === 0) return false;
+  return countOf(row) === 2 && compare(row, below).unlike.length === 0;
+}
+
 export function isComment(text: string): boolean {
   return /^(#|\/\/)/.test(text);
 }

@@ -2,7 +2,7 @@
 import { ContentError, quote } from "../file_text.ts";
 import { type HeadCell, type HeadRow, kindOfText } from "../header/cells.ts";
 import { checkHeader, checkHeaderRows, isHeaderOpen } from "../header/check_header.ts";
-import { findHeader } from "../header/find_header.ts";
+import { findHeader, mayStartList } from "../header/find_header.ts";
 import { joinHeaderRows, matchColumns, nameColumns } from "../header/names.ts";
 import type { FormatOptions } from "../read_options.ts";
 import type { SheetCell, SheetRow } from "./sheet_rows.ts";
@@ -65,6 +65,14 @@ function findStart(sheet: string, sample: readonly SheetRow[], options: FormatOp
   // A node goes on reading the workbooks whose groups earlier versions took for a title.
   const skipsGroups = finding.kind === "groups" && !options.refusesDoubt;
   const start = finding.kind === "title" && finding.isCertain ? finding.index : skipsGroups ? 1 : 0;
+  if (start > 0 && options.refusesDoubt && mayStartList(toHeadRows(rows), start)) {
+    const { number } = filled[start] as SheetRow;
+    throw new ContentError({
+      text: `row ${number} of sheet ${quote(sheet)} can be a header or data; set skipRows: ` +
+        `${number - 1}, and header: false if it is data`,
+      options: [["skipRows", `${number - 1}`]],
+    });
+  }
   if (start > 0 && options.detectTypes) {
     rows = filled.slice(start);
     finding = findHeader(toHeadRows(rows));
