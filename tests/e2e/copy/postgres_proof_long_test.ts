@@ -101,7 +101,6 @@ const ACCEPTED: readonly string[] = [
     ${trigger("trigger x before insert on t", "insert into other values (new.id); return null")}`,
   `drop table t; create table t (id int) partition by hash (id);
     create table other partition of t for values with (modulus 1, remainder 0); insert into t values (1)`,
-  trigger("trigger x before delete on t", "perform pg_sleep(0.6); return old"),
 ];
 
 Deno.test("replace proves its result in PostgreSQL, for an ordinary role", async (t) => {
@@ -110,7 +109,7 @@ Deno.test("replace proves its result in PostgreSQL, for an ordinary role", async
   const sql = stack.adopt(postgres(database.url, { max: 1, onnotice() {} }), (it) => it.end());
   const run = async (statements: string) => (await sql.unsafe(statements).values()).map(String);
   const role = uniqueName();
-  await run(`create role ${role} login; alter role ${role} set statement_timeout = 500;
+  await run(`create role ${role} login;
     alter role ${role} set default_transaction_isolation = 'repeatable read';
     alter default privileges grant all on tables to public`);
   const url = database.url.replace("postgres@", `${role}@`);
@@ -137,6 +136,12 @@ Deno.test("replace proves its result in PostgreSQL, for an ordinary role", async
       await write();
       assert.deepEqual(await ids(), ["7", "8"], setup);
     }
+  });
+
+  await t.step("a statement timeout does not end the delete", async () => {
+    await reset(trigger("trigger x before delete on t", "perform pg_sleep(0.6); return old"));
+    await write({ url: `${url}?statement_timeout=500`, replace: true });
+    assert.deepEqual(await ids(), ["7", "8"]);
   });
 
   await t.step("trustTriggers turns a refusal into a warning", async () => {
