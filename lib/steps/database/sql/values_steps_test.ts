@@ -62,10 +62,12 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
       await reset();
       const { errors, warnings } = await write({ create: true }, ...calls);
       assert.deepEqual(errors, []);
-      assert.match(
-        warnings.join(),
-        dialect === "mysql" ? /^column "f" .* widened to double/ : /^$/,
-      );
+      const expected = {
+        mysql: /^column "f" .* widened to double/,
+        postgres: /^$/,
+        sqlite: /^1 value was stored as text in column "n"/,
+      };
+      assert.match(warnings.join(), expected[dialect as keyof typeof expected]);
       const digits = async (name: string) =>
         (await column(name)).map((it) => it.replace(/(\.\d*?)0*$/, "$1").replace(/\.$/, ""));
       assert.deepEqual(await digits("p"), ["1.25", "1.2345", "0.123456789"]);
