@@ -195,7 +195,7 @@ Deno.test("lookup has the options that its messages advise", async () => {
     [
       "t.csv",
       "Title\nk,n\n1,a\n",
-      /skip 1 more line with skipRows/,
+      /set skipRows: 1/,
       { skipRows: 1 },
       '{"k":"1","n":"a"}',
     ],

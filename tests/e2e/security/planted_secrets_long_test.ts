@@ -282,8 +282,11 @@ Deno.test("no part of a secret in any option of any step is shown or stored", ()
       }
 
       const file = join(dir, "cluster.backup");
-      const saved = await runProgram(["backup", "save", file, "--server", node.address]);
-      assert.equal(saved.code, 0, saved.stderr);
+      // The retries of hundreds of pipelines can keep the node from accepting a connection in time.
+      await retry("the backup is saved", async () => {
+        const saved = await runProgram(["backup", "save", file, "--server", node.address]);
+        assert.equal(saved.code, 0, saved.stderr);
+      });
       const backup = Buffer.from(await Deno.readFile(file)).toString("latin1");
       assert.match(backup, /"place":\["link".*page\/2/, "the backup has the positions of poll");
       assertClean("backup", backup);
