@@ -56,10 +56,15 @@ async function runNode(args: readonly string[]): Promise<number> {
   }
 }
 
+/** Commands whose work or exit code counts, also if their output is not read. */
+const RUN_TO_END: ReadonlySet<string> = new Set(
+  "once copy apply validate test verify cutover doctor health".split(" "),
+);
+
 function createIo(command: { readonly name: string }): Io {
   return {
-    // The reader of a pipe, such as `head`, has seen enough. A job has an exit code of its own.
-    out: lineWriter(Deno.stdout, () => command.name !== "once" && Deno.exit(EXIT.ok)),
+    // The reader of a pipe, such as `head`, has seen enough.
+    out: lineWriter(Deno.stdout, () => !RUN_TO_END.has(command.name) && Deno.exit(EXIT.ok)),
     outBytes: async (bytes) => {
       for (let at = 0; at < bytes.length;) at += await Deno.stdout.write(bytes.subarray(at));
     },
