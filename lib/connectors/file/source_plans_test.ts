@@ -14,6 +14,7 @@ const DATABASE: DatabaseRules = {
   creates: true,
   maxColumns: 5,
   hasZones: true,
+  retypesEmptied: true,
   guessesDates: true,
   normalize: (name) => name,
   checkNames: (names) =>
@@ -82,7 +83,8 @@ Deno.test("other values in a column do not leave its numbers and dates to the da
   );
   assert.deepEqual(await convert("time", ["20260314"]), ['"2026-03-14"']);
   assert.deepEqual(await convert("boolean", ["Y", "no", "2"]), ["true", "false", '"2"']);
-  assert.deepEqual(await convert("json", ["[1]", "[x"]), ["[1]", '"[x"']);
+  assert.deepEqual(await convert("json", ["[1]", "12", "[x"]), ["[1]", "12", '"[x"']);
+  assert.deepEqual(await convert("list", ["[1]", "{}"]), ["[1]", '"{}"']);
   for (const cell of ["260314", "today", "3/4"]) {
     assert.match((await convert("time", [cell])).join(), /a\.csv:2: column x: .* known notation/);
   }
@@ -220,4 +222,22 @@ Deno.test("a comma is no decimal mark beside decimal points", async () => {
 Deno.test("dates with a year of two digits get a warning", async () => {
   const { warnings } = await readFiles({ "a.csv": "id,d\n1,22.02.18\n" }, { dateOrder: "dmy" });
   assert.match(warnings.join(), /"22.02.18"; if they are dates, set types or dateFormat/);
+});
+
+Deno.test("a database gets the notations that it reads in only one way", async () => {
+  const dates = ["03-APR-26", "03APR2026", "2026-Apr-03"];
+  assert.deepEqual(await convert("time", dates), dates.map((it) => `"${it}"`));
+  assert.deepEqual(await convert("time", ["3/14/2026 10:00 EST"]), ['"2026-03-14 10:00 EST"']);
+  assert.deepEqual(await convert("number", ["5.", "$1,234.50"]), ["5", '"$1,234.50"']);
+  for (const cell of ["$12,50", "12,50-", "(12,50)", "$1.234"]) {
+    assert.match((await convert("number", [cell], { decimalMark: "," })).join(), /known notation/);
+  }
+  assert.match((await convert("number", ["$12,50"])).join(), /known notation/);
+});
+
+Deno.test("the option that a first run has named corrects its column in a replace", async () => {
+  const files = { "a.csv": "d,zip\n03/04/2026,10115\n" };
+  const setting = { mode: "replace", options: { dateOrder: "dmy" } } as const;
+  const { targets } = await load(files, "d text created, zip text created", setting);
+  assert.deepEqual(targets, ["retyped date", "existing string"]);
 });

@@ -30,6 +30,8 @@ export type InputTable = {
 export type ColumnFindings = {
   /** Where the type comes from: the values, the schema of the file, or the option `types`. */
   readonly typedBy: "values" | "schema" | "option";
+  /** Whether an option says how its values are read, such as `dateOrder`, or which type they have. */
+  readonly isDecided: boolean;
   /** False if all values are null. */
   readonly hasValues: boolean;
   /** Whether a header or record also has this name in another letter case. */
@@ -60,6 +62,8 @@ export type DatabaseRules = {
   readonly normalize: (name: string) => string;
   /** Returns why these names cannot be the columns of one table. */
   readonly checkNames: (names: readonly string[]) => string | undefined;
+  /** Whether `replace` deletes the old rows before a column gets another type. */
+  readonly retypesEmptied: boolean;
   /** Whether it has timestamps both with and without a zone. */
   readonly hasZones: boolean;
   /** Whether it converts text for a column of dates by its own rules. Otherwise it stores the text. */
@@ -101,7 +105,9 @@ export type ExistingColumn = {
   readonly typeName: string;
   readonly type: FieldType | undefined;
   /** `time` means dates and timestamps. */
-  readonly holds: Family | "text" | "json" | "other";
+  readonly holds: Family | "text" | "json" | "list" | "other";
+  /** Set if a time without a zone is not taken for UTC. */
+  readonly hasOtherZone?: boolean | undefined;
   /** Whether a sink has created it. Only such a column gets another type. */
   readonly isCreated: boolean;
   /** True if it is known to have only nulls. */

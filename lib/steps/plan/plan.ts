@@ -41,17 +41,17 @@ export type Conversion =
    * The source reads the text as the column's kind of value. It passes on other text for the database to judge, unless
    * the database would guess its meaning.
    */
-  | { readonly kind: "parse"; readonly as: Family | "json"; readonly isGuessed: boolean };
+  | { readonly kind: "parse"; readonly as: Family | "json" | "list"; readonly isGuessed: boolean };
 
 export type ColumnTarget =
   | { readonly kind: "new" }
   | { readonly kind: "existing"; readonly name: string; readonly typeName: string }
-  /** The column gets the type of the values: it has only nulls, or the input no longer fits it. */
+  /** The column gets the type of the values: it is text and need not be, or the input no longer fits it. */
   | {
     readonly kind: "retyped";
     readonly name: string;
     readonly typeName: string;
-    readonly reason: "empty" | "misfit";
+    readonly reason: "text" | "misfit";
   };
 
 /** The plan of a sink that needs none. */

@@ -37,7 +37,8 @@ export function planColumn(
     case "text":
       return planText(plan, named, column, place);
     case "json":
-      return { value: withParsing(plan, named, "json", place) };
+    case "list":
+      return { value: withParsing(plan, named, column.holds, place) };
     case "boolean":
     case "number":
     case "time":
@@ -54,17 +55,20 @@ function planText(
   const { findings, type } = named;
   if (findings === undefined || familyOf(type) === undefined) return { value: plan };
   const where = describe(column, place);
-  if (mayRetype(column, place) && column.isEmpty) {
-    const target = { ...targetOf(column), kind: "retyped", reason: "empty" } as const;
+  const { mode, database } = place.rules;
+  // The first run can have left the column text, and named the option that this run has.
+  const isCorrected = mode === "replace" && mayRetype(column, place) && findings.isDecided;
+  if (mayRetype(column, place) && (column.isEmpty || (isCorrected && database?.retypesEmptied))) {
+    const target = { ...targetOf(column), kind: "retyped", reason: "text" } as const;
     return { value: { ...plan, target } };
   }
-  if (!place.canConvert || findings.typedBy !== "values") return { value: plan };
+  if (!place.canConvert || findings.typedBy !== "values" || isCorrected) return { value: plan };
   const text =
     `${where} stays text, although the input has ${shortTypeName(type)}; to change that, ` +
     "alter the column or drop the table";
   return {
     value: { ...plan, type: STRING, conversion: { kind: "text" } },
-    notes: column.isCreated && place.rules.mode === "replace" ? [{ text }] : [],
+    notes: column.isCreated && mode === "replace" ? [{ text }] : [],
   };
 }
 
@@ -96,7 +100,7 @@ function planTyped(
 function withParsing(
   plan: ColumnPlan,
   { type, findings }: NamedColumn,
-  as: Family | "json",
+  as: Family | "json" | "list",
   { canConvert, rules }: ColumnPlace,
 ): ColumnPlan {
   const isGuessed = as !== "time" || rules.database?.guessesDates === true;
@@ -114,11 +118,15 @@ function findZoneChange(
   place: ColumnPlace,
 ): Message[] {
   const own = column.type;
-  if (own?.kind !== "timestamp" || type.kind !== "timestamp" || source.native) return [];
-  if (own.hasZone === type.hasZone || !place.rules.database?.hasZones) return [];
+  const isMoment = type.kind === "timestamp" || type.kind === "date";
+  if (own?.kind !== "timestamp" || !isMoment || source.native) return [];
+  if (own.hasZone === (type.kind === "timestamp" && type.hasZone)) return [];
+  // Such a database has times with a zone in a column without one by design.
+  if (!own.hasZone && !place.rules.database?.hasZones) return [];
+  const zone = column.hasOtherZone ? "the zone in the URL" : "UTC";
   const change = own.hasZone
-    ? "has a time zone, so times without one are taken for UTC"
-    : "has no time zone, so times with one are converted to UTC";
+    ? `has a time zone, so times without one are taken for ${zone}`
+    : `has no time zone, so times with one are converted to ${zone}`;
   return [{ text: `${describe(column, place)} ${change}` }];
 }
 

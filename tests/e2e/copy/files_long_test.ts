@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { freeAddress } from "../../../scripts/ports.ts";
-import { copy, jobFolder, once, read } from "../../support/jobs.ts";
+import { copy, jobCommand, jobFolder, once, read } from "../../support/jobs.ts";
 import { MockS3 } from "../../support/s3/mock.ts";
 
 const ORDERS = "id,zip\n1,01067\n";
@@ -87,4 +87,20 @@ Deno.test("names that differ only in their case get a column each in SQLite", as
   await copy(folder.path, ["in.csv", "to.db"]);
   const { out } = await copy(folder.path, ["to.db", "-", "--table", "in"]);
   assert.equal(out, '{"name":"x","Name_2":"y"}\n');
+});
+
+Deno.test("a copy keeps its exit code when its output is not read", async () => {
+  await using folder = await jobFolder({ "in.csv": "a,b\n1,2\n3\n" });
+  const [command = "", ...args] = jobCommand(["copy", "in.csv", "to.db"]);
+  const job = new Deno.Command(command, { args, cwd: folder.path, stdout: "piped", stderr: "null" })
+    .spawn();
+  await job.stdout.cancel();
+  assert.equal((await job.status).code, 3);
+});
+
+Deno.test("the advice to name columns takes no row of a file without a header", async () => {
+  await using folder = await jobFolder({ "t.csv": "1,2\n3,4\n", "first.csv": "a,b\n5,6\n" });
+  await copy(folder.path, ["first.csv", "to.db", "--into", "t"]);
+  const { err } = await copy(folder.path, ["t.csv", "to.db", "--append", "--read", "header=false"]);
+  assert.match(err, /with copy: --read 'columns=\[NAME,…\]'$/m);
 });

@@ -24,6 +24,25 @@ Deno.test("a job replaces the rows of a PostgreSQL table", async (t) => {
   await testReplace(t, target);
   await testPlans(t, target);
 
+  await t.step(
+    "an exported array loads again, and guessed dates and zones are reported",
+    async () => {
+      const csv = 'ids,days,span,at\n"[1,2]",{03/04/2026},"[03/04/2026,)",2026-03-01\n';
+      await using folder = await jobFolder({ "nested.csv": csv });
+      await target.run(
+        "create table nested (ids int[], days date[], span daterange, at timestamptz)",
+      );
+      const { err } = await copy(folder.path, ["nested.csv", target.location]);
+      assert.deepEqual(await target.run("select ids::text from nested"), ["{1,2}"]);
+      assert.equal(err.match(/read month first in column "(days|span)"/g)?.length, 2, err);
+      assert.match(
+        err,
+        /"at" of table nested has a time zone, so times without one are taken for UTC/,
+      );
+      assert.doesNotMatch(err, /parse/);
+    },
+  );
+
   await t.step("a replay finds the table that the plan has found", async () => {
     await using folder = await jobFolder({ "Checked.csv": "id\n1\n2\n" });
     await target.run("create table checked (id int constraint small check (id < 2))");

@@ -67,7 +67,11 @@ export class FlagHints {
   /** What to do after dead letters are corrected. */
   get replayRemedy(): string {
     const { replace, requireEmpty } = this.steps.sink.options;
-    return replace ? "copy again" : `run with --replay${requireEmpty ? " --append" : ""}`;
+    if (replace) return "copy again";
+    const replay = `run with --replay${requireEmpty ? " --append" : ""}`;
+    return this.#readsDatabase
+      ? replay
+      : `${replay}; --read, --type and --null apply only to a new copy`;
   }
 
   /** Call it before the message is printed. */
@@ -110,7 +114,8 @@ export class FlagHints {
     if (role === undefined) return undefined;
     // Without `header`, the row with the old names would be data.
     if (name === "columns" && role === "source" && value === undefined) {
-      return "--read 'columns=[NAME,…]' --read header=true";
+      const header = "header" in this.steps.source.options ? "" : " --read header=true";
+      return `--read 'columns=[NAME,…]'${header}`;
     }
     const [flag, placeholder] = OWN_FLAGS[role].get(name) ?? [];
     if (flag === undefined) {

@@ -35,8 +35,9 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
   }
   const key = all("key").flatMap((list) => list.split(",")).map((name) => name.trim());
   const kind = (["append", "replace"] as const).find((name) => flagValues.has(name)) ?? "refuse";
-  if (flagValues.has("replay") && kind === "refuse" && key.length === 0) {
-    throw new UsageError("--replay: adds to the data of the first run; add --append or --key");
+  if (flagValues.has("replay") && kind !== "append" && key.length === 0) {
+    const remedy = kind === "replace" ? "copy again without --replay" : "add --append or --key";
+    throw new UsageError(`--replay: adds to the data of the first run; ${remedy}`);
   }
   // The name of a column can have the sign, and that of a type cannot.
   const types = all("type").map((text) => splitAt("type", text, text.lastIndexOf("=")));

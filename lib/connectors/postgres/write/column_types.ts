@@ -65,12 +65,14 @@ export function typeOf(type: FieldType): string {
 export function valuesOf(column: PostgresColumn): ColumnValues {
   const { baseType, modifier, isArray, hasEmptyString } = column;
   const item = itemTypeOf(column);
-  const hasDate = item?.kind === "date" || item?.kind === "timestamp";
+  const hasDate = item?.kind === "date" || item?.kind === "timestamp" ||
+    /^(date|ts|tstz)(multi)?range$/.test(baseType);
   const hasLength = /^(varchar|bpchar)$/.test(baseType) && modifier >= 0 && !isArray;
   return {
     type: item && isArray ? { kind: "list", items: item } : item,
     // Such as an enum, whose labels can look like numbers.
     holds: item === undefined && !isArray && !column.isComposite ? "text" : undefined,
+    hasOtherZone: !column.isInUtc,
     ignoresCase: baseType === "citext",
     isSpecial: /^(money|timetz|interval|char|name)$/.test(baseType),
     maxChars: hasLength ? modifier - 4 : isArray ? undefined : FIXED_LENGTHS.get(baseType),

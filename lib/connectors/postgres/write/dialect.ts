@@ -154,7 +154,14 @@ export class PostgresConnection implements Connection<PostgresColumn> {
     );
     const tables = new ReplacedTables(!this.options.triggers, proof);
     return {
-      transaction: (_, body) => held.run(body),
+      transaction: (_, body) =>
+        held.run(body).catch((error: unknown) => {
+          const cause = sqlState(error) === "23503" ? tables.whyCheckedAtOnce : undefined;
+          const text = "foreign keys are not checked at the end, so a row cannot come before the " +
+            `one that it refers to: ${cause}`;
+          if (cause) this.context.status.report({ kind: "warning", key: "foreign keys", text });
+          throw error;
+        }),
       inspect: async (names) =>
         void await this.#database.transaction(signal, (query) => tables.inspect(query, names)),
       clear: (names) => held.run(({ query }) => tables.clear(query, names)),

@@ -31,7 +31,7 @@ export async function hasAnyRows(query: Query, name: string): Promise<boolean> {
   if (role === undefined || await hasNoPages(query, name)) return false;
   throw new PermanentError(
     `row level security can hide rows of table ${name} from role ${role}, so it may have data; ` +
-      "use the role that owns it, or append to it",
+      "use a role to which no policy applies, or append to it",
   );
 }
 
@@ -41,7 +41,7 @@ export async function refuseHiddenRows(query: Query, name: string): Promise<void
   if (role === undefined) return;
   throw new PermanentError(
     `table ${name} cannot be replaced, since row level security can hide rows from role ${role}; ` +
-      "use the role that owns it, or give this role policies for select and delete with `using (true)`",
+      "use a role to which no policy applies, or give this role policies for select and delete with `using (true)`",
   );
 }
 

@@ -47,7 +47,7 @@ const TARGETS =
     array(select distinct tgrelid::regclass::text from pg_trigger
       where tgrelid = any(ids) and not tgisinternal and tgenabled = 'O') as triggered,
     exists (select from pg_constraint where conrelid = any(ids) and contype in ('p', 'u', 'x') and condeferrable)
-      or exists (select from pg_class where oid = any(ids) and relhasrules)
+      or exists (select from pg_rewrite where ev_class = any(ids))
       or (relkind = 'r' and cardinality(ids) > 1 and exists (
         select from pg_trigger where tgrelid = id and tgtype & 7 = 7)) as "needsTriggers",
     has_any_column_privilege(id, 'select') as "isReadable", has_table_privilege(id, 'delete') as "mayDelete",
@@ -71,6 +71,8 @@ export class ReplacedTables {
 
   /** The triggers of the tables that were cleared last do not fire. */
   isMuted = false;
+  /** Set if the foreign keys are checked with each row, and not at the end: the cause, with its remedy. */
+  whyCheckedAtOnce: string | undefined;
 
   /** `mayMute`: triggers need not fire. */
   constructor(private readonly mayMute: boolean, private readonly proof: ReplaceProof) {}
@@ -133,6 +135,7 @@ export class ReplacedTables {
     if (isMuted) this.#unchecked = sqlNames;
     this.#names.push(...names);
     this.isMuted = isMuted;
+    this.whyCheckedAtOnce = isMuted ? undefined : explainChecks(mutes, targets);
     return triggered;
   }
 
@@ -209,6 +212,12 @@ export class ReplacedTables {
   }
 }
 
+function explainChecks(wasTried: boolean, targets: readonly Target[]): string | undefined {
+  if (wasTried) return "the role needs `grant set on parameter session_replication_role`";
+  if (!targets.some((it) => it.needsTriggers)) return undefined;
+  return "a view, a rule or a deferrable unique key of the replaced tables prevents that";
+}
+
 async function findFilledHeir(
   query: Query,
   name: string,
@@ -233,11 +242,12 @@ async function deleteRows(
   await query(statement).catch((error: unknown) => {
     // A foreign key or trigger refuses it, or a view takes no delete.
     if (!/^(2[23]|P0|55000)/.test(sqlState(error) ?? "")) throw error;
+    const remedy = sqlState(error) === "23503"
+      ? "replace the tables that refer to it in the same job"
+      : "remove that cause";
     throw new PermanentError(
-      `table ${names.join(", ")} cannot be replaced, since deleting its rows fails: ${
-        messageOf(error)
-      }; ` +
-        "replace the tables that refer to it in the same job, or update its rows by key",
+      `table ${names.join(", ")} cannot be replaced, since deleting its rows fails: ` +
+        `${messageOf(error)}; ${remedy}, or update its rows by key`,
     );
   });
 }

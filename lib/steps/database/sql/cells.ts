@@ -20,7 +20,8 @@ type Place<C extends Column> = {
 type Check = (json: string) => void;
 
 const NO_CHECK = { check: undefined, isForOddStrings: false } as const;
-const YEAR_LAST = /^"\s*(\d\d?)([./-])\s?(\d\d?)\2\s?\d{2,4}\b/;
+/** It also finds the first date of a range or an array. */
+const YEAR_LAST = /^(?:"[\s{[(\\",]*|\[")(\d\d?)([./-])\s?(\d\d?)\2\s?\d{2,4}\b/;
 
 /** For one attempt to write rows. */
 export class CheckedCells<C extends Column> implements Cells<C> {
@@ -137,8 +138,17 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     }
     const remedy = `to store their content, add \`parse: { ${place.name}: json }\``;
     return (json) => {
-      if (!/^"\s*[[{]/.test(json) || !isJson(textOf(json) ?? "")) return;
-      this.#note(place, json, "stored as JSON strings", remedy, "advises_step");
+      if (!/^"\s*[[{]/.test(json)) return;
+      if (isJson(textOf(json) ?? "")) {
+        this.#note(place, json, "stored as JSON strings", remedy, "advises_step");
+      } else if (/^"\s*\[?\{\s*\\"/.test(json)) {
+        this.#note(
+          place,
+          json,
+          "kept as JSON strings",
+          "they start as JSON does, but are not valid",
+        );
+      }
     };
   }
 

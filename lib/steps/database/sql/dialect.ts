@@ -37,6 +37,8 @@ export type ColumnValues = {
   readonly type: FieldType | undefined;
   /** What its values mean, where `type` does not say it. */
   readonly holds?: ExistingColumn["holds"] | undefined;
+  /** Set if a time without a zone is not taken for UTC. */
+  readonly hasOtherZone?: boolean;
   /** Whether strings that differ only in their letter case are equal. */
   readonly ignoresCase?: boolean | undefined;
   /** Returns true for a number that the column stores as text. */

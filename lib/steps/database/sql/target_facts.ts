@@ -45,6 +45,7 @@ export class TargetReader<C extends Column> {
         maxColumns: dialect.maxColumns,
         normalize: dialect.normalize,
         checkNames: dialect.names.checkNames,
+        retypesEmptied: !dialect.commitsAlterations,
         hasZones: zoned !== local,
         guessesDates: local !== text,
       },
@@ -106,7 +107,7 @@ export class TargetReader<C extends Column> {
     const fields = [...input?.surveys?.keys() ?? []];
     const columns: ExistingColumn[] = [];
     for (const column of table.columns) {
-      const { type, holds = holdsOf(type) } = dialect.valuesOf(column);
+      const { type, holds = holdsOf(type), hasOtherZone } = dialect.valuesOf(column);
       const isCreated = shape.isCreated(column);
       const field = isCreated && holds === "text" ? inAnyCase(fields, column.name) : undefined;
       // Only for these columns do their values change the plan.
@@ -119,6 +120,7 @@ export class TargetReader<C extends Column> {
         typeName: column.type,
         type,
         holds: hasTimes ? "time" : holds,
+        hasOtherZone,
         isCreated,
         isEmpty: value === null,
       });
@@ -135,7 +137,7 @@ export class TargetReader<C extends Column> {
 function holdsOf(type: FieldType | undefined): ExistingColumn["holds"] {
   if (type === undefined || type.kind === "time") return "other";
   if (type.kind === "string") return "text";
-  return type.kind === "json" ? "json" : familyOf(type) ?? "other";
+  return type.kind === "json" || type.kind === "list" ? type.kind : familyOf(type) ?? "other";
 }
 
 /** Whether the field has numbers or times, or may have them among other text. */

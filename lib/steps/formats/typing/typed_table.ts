@@ -18,6 +18,8 @@ import { ContentError, FileError } from "../file_text.ts";
 import { isNullWord, STRING, type Verdict } from "./column_survey.ts";
 import { FormatReading } from "./format_reading.ts";
 import { ColumnNames } from "./names.ts";
+import { NumberReading } from "./number_reading.ts";
+import { TimeReading } from "./time_reading.ts";
 import { ParsedColumn } from "./parsed_column.ts";
 import { cellOf, type TableSurvey } from "./table_survey.ts";
 import { type ColumnConverter, jsonOf, TypedColumn } from "./typed_column.ts";
@@ -65,7 +67,9 @@ export class TypedTable {
         this.#toColumn(name, isUsed ? found : { ...found, type: STRING }, plan),
       );
       const typedBy = isDeclared ? "option" : isStated ? "schema" : "values";
-      this.findings.set(name, findingsOf(found, typedBy, survey?.hasTwin(name) === true));
+      const hasTwin = survey?.hasTwin(name) === true;
+      const isDecided = isDeclared || isDecidedBy(options, found);
+      this.findings.set(name, { ...findingsOf(found), typedBy, hasTwin, isDecided });
       const isText = plan !== undefined && plan.target.kind !== "new" &&
         (plan.conversion.kind !== "parse" || found.reading === undefined);
       if (isUsed && found.doubt && !isDeclared && !isText) this.doubts.set(name, found.doubt);
@@ -203,9 +207,7 @@ export class TypedTable {
 
 function findingsOf(
   { clues, doubt, ambiguousAs, isEmpty, doubtsPoint = false }: Verdict,
-  typedBy: ColumnFindings["typedBy"],
-  hasTwin: boolean,
-): ColumnFindings {
+): Pick<ColumnFindings, "hasValues" | "misfits" | "ambiguities"> {
   const doubts = [
     ["number", clues?.doubtOfNumbers(doubtsPoint)],
     ["time", clues?.doubtOfDates],
@@ -214,7 +216,15 @@ function findingsOf(
   const ambiguities = new Map<Family, Message>();
   for (const [family, message] of doubts) if (family && message) ambiguities.set(family, message);
   const misfits = clues?.misfits ?? new Set();
-  return { typedBy, hasValues: !isEmpty, hasTwin, misfits, ambiguities };
+  return { hasValues: !isEmpty, misfits, ambiguities };
+}
+
+function isDecidedBy({ decimalMark, dateOrder }: TypingOptions, { reading }: Verdict): boolean {
+  if (reading instanceof NumberReading) {
+    return decimalMark !== undefined && (reading.hasFraction || reading.hasSeparators);
+  }
+  if (reading instanceof TimeReading) return dateOrder !== undefined && reading.order !== "ymd";
+  return reading instanceof FormatReading;
 }
 
 /** Throws FileError if `types` names another column than these. */

@@ -51,6 +51,14 @@ export class ValueParser {
     return this.#isAmbiguous(text) ? undefined : POINT_NUMBERS.toJson(text);
   }
 
+  /** Whether the number has the value that it has with a decimal point, as databases read it. */
+  isReadWithPoint(text: string): boolean {
+    const json = POINT_NUMBERS.toJson(text);
+    if (json === undefined) return false;
+    if (this.#numbers !== undefined) return this.#numbers.toJson(text) === json;
+    return this.verdict.doubtsPoint !== true || !this.#isAmbiguous(text);
+  }
+
   toTime(text: string): string | undefined {
     return this.#format?.toJson(text) ?? ISO_TIMES.toJson(text) ??
       this.#yearLast?.toJson(text.replace(YEAR_LAST, withCentury)) ??
