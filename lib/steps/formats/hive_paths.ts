@@ -21,9 +21,7 @@ export function columnsInPath(path: string): ReadonlyMap<string, string | null> 
   const columns = new Map<string, string | null>();
   if (!path.includes("=")) return columns;
   for (const [, name = "", value = ""] of path.matchAll(COLUMN_FOLDER)) {
-    // DuckDB up to 1.4 writes null as this word.
-    const isNull = value === NULL_FOLDER || value === "NULL";
-    columns.set(unescape(name), isNull ? null : unescape(value));
+    columns.set(unescape(name), value === NULL_FOLDER ? null : unescape(value));
   }
   return columns;
 }
