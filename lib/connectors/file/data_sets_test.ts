@@ -256,3 +256,23 @@ Deno.test("changes adds operation, order and the names of unchanged values", () 
     assert.match((await write(folder, csv, records)).warnings, /large values of \["note"\]/);
     assert.equal((await write(folder, { ...csv, changes: false }, records)).warnings, "");
   }));
+
+Deno.test("a folder with NULL is null among numbers, and among strings depends on its writer", async () => {
+  const valuesOf = async (file: string, ...names: string[]) => {
+    let result: [unknown[], boolean] | undefined;
+    await withFolder(async (folder) => {
+      for (const [id, name] of names.entries()) {
+        await Deno.mkdir(`${folder}/y=${name}`);
+        await Deno.writeTextFile(`${folder}/y=${name}/${file}.jsonl`, `{"id":${id}}\n`);
+      }
+      const { rows, warnings } = await read(folder, "*/*.jsonl", { partitions: true });
+      result = [rows.map((it) => JSON.parse(it).y), warnings.includes("y=NULL is read as")];
+    });
+    return result;
+  };
+  assert.deepEqual(await valuesOf("a", "2025", "NULL"), [[2025, null], false]);
+  assert.deepEqual(await valuesOf("data_0", "x", "NULL", "%4EULL"), [["x", null, "NULL"], true]);
+  assert.deepEqual(await valuesOf("part-0", "x", "NULL"), [["x", "NULL"], true]);
+  const marked = await valuesOf("data_0", "NULL", "__HIVE_DEFAULT_PARTITION__");
+  assert.deepEqual(marked, [["NULL", null], false]);
+});

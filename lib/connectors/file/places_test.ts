@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { withFolder } from "../../steps/fixtures_test.ts";
-import { columnsInPath, toFolder } from "../../steps/formats/hive_paths.ts";
 import { readFiles } from "./fixtures_test.ts";
 import { FILE_PLACES } from "./places.ts";
 
@@ -17,9 +16,4 @@ Deno.test("the files of a folder that are not read are named, except lock files 
 Deno.test("a pattern skips the lock file of a workbook", async () => {
   const { rows, error } = await readFiles({ "a.csv": "n\n1\n", "~$a.xlsx": "\x05Alice" });
   assert.deepEqual([rows, error], [['{"n":1}'], ""]);
-});
-
-Deno.test("a folder with NULL, as DuckDB writes it, is null, and our string stays one", () => {
-  assert.equal(columnsInPath("y=NULL/a.parquet").get("y"), null);
-  assert.equal(columnsInPath(`${toFolder("y", "NULL")}a.parquet`).get("y"), "NULL");
 });

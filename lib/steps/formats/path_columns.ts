@@ -5,7 +5,7 @@ import type { Field, FieldType, SourceRecords } from "../../model/record/mod.ts"
 import { daysOf } from "../../model/values/mod.ts";
 import type { StepStatus } from "../step.ts";
 import { type AddedField, addingFields, lackedBy } from "./added_fields.ts";
-import { columnsInPath } from "./hive_paths.ts";
+import { columnsInPath, NULL_FOLDER } from "./hive_paths.ts";
 
 export type Extend = (records: SourceRecords) => SourceRecords;
 
@@ -13,6 +13,10 @@ const STRING: FieldType = { kind: "string" };
 const DATE: FieldType = { kind: "date" };
 const INTEGER: FieldType = { kind: "integer", bits: 64, isSigned: true };
 const JSON_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
+
+/** DuckDB up to 1.4 writes null so. Later versions and pyarrow write only this string so. */
+const NULL_WORD = "NULL";
+const FILE_OF_DUCKDB = /\/data_\d+\.[^/]+$/;
 
 const DIGITS = z.int().min(0).max(9);
 const STORED_TYPES = z.record(
@@ -39,6 +43,8 @@ const STORED_TYPES = z.record(
 export class PathColumns {
   /** By column: the type that all its values so far have. */
   readonly #inferred = new Map<string, FieldType>();
+  /** The columns whose writer has a folder of its own for null. */
+  readonly #withNullFolder = new Set<string>();
   #hasWarned = false;
 
   /** `isOn`: the option. Undefined warns of the columns. */
@@ -48,7 +54,8 @@ export class PathColumns {
   note(path: string): void {
     if (!this.isOn) return;
     for (const [name, value] of columnsInPath(path)) {
-      if (value === null) continue;
+      if (value === null) this.#withNullFolder.add(name);
+      if (value === null || hasNullWord(path, name)) continue;
       const type = inferType(value);
       this.#inferred.set(name, (this.#inferred.get(name) ?? type) === type ? type : STRING);
     }
@@ -66,10 +73,26 @@ export class PathColumns {
     return addingFields(
       Array.from(columns, ([name, value]) => {
         const type = stored.get(name) ?? this.#inferred.get(name) ?? STRING;
-        return toField({ name, type, isNullable: true }, value);
+        const isNull = hasNullWord(path, name) && this.#meansNull(name, type, path);
+        return toField({ name, type, isNullable: true }, isNull ? null : value);
       }),
       this.status,
     );
+  }
+
+  /** Among strings the word is ambiguous, unless the data set has another folder for null. */
+  #meansNull(name: string, type: FieldType, path: string): boolean {
+    if (type.kind !== "string") return true;
+    if (this.#withNullFolder.has(name)) return false;
+    const isNull = FILE_OF_DUCKDB.test(path);
+    this.status.report({
+      kind: "warning",
+      key: `null folder ${name}`,
+      text:
+        `the folder ${name}=${NULL_WORD} is read as ${isNull ? "null" : "a string"}; if that is ` +
+        `wrong, rename it to ${name}=${isNull ? "%4EULL" : NULL_FOLDER}`,
+    });
+    return isNull;
   }
 
   #warn(path: string, names: readonly string[], records: SourceRecords): SourceRecords {
@@ -87,6 +110,11 @@ export class PathColumns {
     });
     return records;
   }
+}
+
+/** With an escape, the word is a string. */
+function hasNullWord(path: string, name: string): boolean {
+  return `/${path}`.includes(`/${name}=${NULL_WORD}/`);
 }
 
 /** Only a type that gives the same text back: `01067` and `1.10` stay strings. */
