@@ -15,7 +15,13 @@ export function chooseTable(
     return { value: undefined, refusals: [{ text, options: [["table"]] }] };
   }
   const [other] = otherName === undefined ? [] : findSpellings(free, otherName);
-  if (other !== undefined && hasAllColumns(other, input) && !(own && hasAllColumns(own, input))) {
+  const isBetter = other && hasAllColumns(other, input) && !(own && hasAllColumns(own, input));
+  if (isBetter && own !== undefined && input?.otherName?.isLikely === false) {
+    const text = `table ${own.name} has the name of the file, but table ${other.name} has the ` +
+      "name and the columns of its sheet; name the one that is meant";
+    return { value: own, refusals: [{ text, options: [["table", other.name]] }] };
+  }
+  if (isBetter && input?.otherName?.isLikely !== false) {
     const text = `the rows of ${name} go to table ${other.name}, which has their columns; ` +
       "if another table is meant, name it";
     return { value: other, warnings: [{ text, options: [["table"]] }] };

@@ -21,8 +21,11 @@ export type InputTable = {
   readonly shape: Shape;
   /** What the first pass has found in each column. Only a source with `detectTypes` has it. */
   readonly surveys?: ReadonlyMap<string, ColumnFindings> | undefined;
-  /** The name under which an earlier run can have loaded the table. */
-  readonly otherName?: string | undefined;
+  /**
+   * The name under which an earlier run can have loaded the table. Unless that `isLikely`, the name only keeps the rows
+   * out of a table that they do not fit.
+   */
+  readonly otherName?: { readonly name: string; readonly isLikely: boolean } | undefined;
   /** Whether the table has passed a transform, which can add fields that the shape lacks. */
   readonly isTransformed?: boolean;
 };

@@ -84,7 +84,7 @@ export class TargetReader<C extends Column> {
 
   #findOtherName(input: InputTable | undefined): string | undefined {
     if (input?.otherName === undefined || this.options.table.fixed !== undefined) return undefined;
-    const metadata = new Map(input.metadata).set("table", input.otherName);
+    const metadata = new Map(input.metadata).set("table", input.otherName.name);
     try {
       const [name] = this.#targetsOf([{ ...input, metadata }]).keys();
       return name && this.dialect.names.checkTable(name, true) === undefined ? name : undefined;

@@ -25,8 +25,7 @@ type Table = {
   readonly origin: string;
   /** The file, if the table is a sheet and the only one that is read of it. */
   readonly soleOf: string | undefined;
-  /** See `Header.otherTableName`. */
-  readonly otherName: string | undefined;
+  readonly otherName: InputTable["otherName"];
   typed?: TypedTable | undefined;
   /** What was last said about it. */
   described?: string;
@@ -172,7 +171,7 @@ export class InputTables {
     const key = this.#keyOf(file, header);
     const origin = sheet === undefined ? file : `sheet ${JSON.stringify(sheet)} of ${file}`;
     const table = this.#tables.get(key) ??
-      { survey: new TableSurvey(this.options), origin, soleOf, otherName: header?.otherTableName };
+      { survey: new TableSurvey(this.options), origin, soleOf, otherName: otherNameOf(header) };
     if (key !== ALL && table.origin !== origin) {
       throw new PermanentError(
         `${table.origin} and ${origin} both become the table ${key}; rename one, or load them ` +
@@ -245,7 +244,7 @@ export class InputTables {
       if (shape === undefined) continue;
       const metadata = new Map(name === undefined ? [] : [["table", name]]);
       const surveys = options.detectTypes ? findings : undefined;
-      const otherName = table.otherName === name ? undefined : table.otherName;
+      const otherName = table.otherName?.name === name ? undefined : table.otherName;
       declared.set({ metadata, shape, surveys, otherName }, table);
     }
     const tables = [...declared.keys()] as InputTable[];
@@ -261,4 +260,9 @@ export class InputTables {
   #note(text: string): void {
     this.context.status.report({ kind: "note", text });
   }
+}
+
+function otherNameOf(header: Header | undefined): InputTable["otherName"] {
+  const name = header?.otherTableName ?? header?.loneSheetName;
+  return name === undefined ? undefined : { name, isLikely: header?.otherTableName !== undefined };
 }

@@ -59,6 +59,8 @@ export type Header = {
   readonly sheet?: string | undefined;
   /** The name of the file for such a table, else that of the sheet; only if an earlier load can have used it. */
   readonly otherTableName?: string | undefined;
+  /** The name of the only sheet of a workbook. It has named the table if the workbook once had others. */
+  readonly loneSheetName?: string | undefined;
   /** Of a workbook: whether no other sheet that is read has data. */
   readonly isOnlySheet?: boolean;
 };

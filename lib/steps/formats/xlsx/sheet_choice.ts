@@ -5,7 +5,10 @@ import type { FormatOptions } from "../read_options.ts";
 import type { Header } from "../typing/typing.ts";
 import type { Sheet } from "./workbook.ts";
 
-export type SheetNaming = Pick<Header, "sheet" | "otherTableName" | "isOnlySheet">;
+export type SheetNaming = Pick<
+  Header,
+  "sheet" | "otherTableName" | "loneSheetName" | "isOnlySheet"
+>;
 
 /** What spreadsheets call a new sheet, in the common languages. */
 const DEFAULT_NAME = new RegExp(
@@ -60,7 +63,9 @@ export function nameTable(
   const main = findMainSheet(all);
   if (sheet === main) {
     const hasOthers = all.some((it) => it !== sheet && !it.isHidden);
-    return { otherTableName: hasOthers ? sheet.name : undefined, isOnlySheet };
+    return hasOthers
+      ? { otherTableName: sheet.name, isOnlySheet }
+      : { loneSheetName: sheet.name, isOnlySheet };
   }
   // The table with the name of the file can be that of another sheet.
   const isTaken = all.some((it) => it !== sheet && fold(it.name) === fold(file));
