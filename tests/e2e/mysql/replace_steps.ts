@@ -49,6 +49,25 @@ export async function testReplaceProof(t: Deno.TestContext, server: TestMysql): 
     },
   );
 
+  await t.step(
+    "a key that the server cannot show gets a warning, whose remedy finds it",
+    async () => {
+      await reset(`update t set up = 1;
+      alter table t modify up int not null default 7, add foreign key (up) references t (id);
+      create table hidden.child (id int, foreign key (id) references own.t (id));
+      insert into hidden.child values (1)`);
+      assert.match(
+        String(await write()),
+        /can lack their parent now; `grant references on \*\.\*`/,
+      );
+      await run("grant references on *.* to loader");
+      await assert.rejects(write(), /child/);
+      await run("revoke references on *.* from loader");
+      await reset(ownKey);
+      assert.deepEqual(await write(), []);
+    },
+  );
+
   await t.step("a role with only its own database replaces tables", async () => {
     const audit =
       "create table other (id int); create trigger x after delete on t for each row insert into other values (1)";

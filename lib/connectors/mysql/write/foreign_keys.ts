@@ -8,12 +8,14 @@ import { isTable, type MysqlTable } from "../columns/table.ts";
 import type { Client } from "../connection/database.ts";
 import { DENIED, errorNumber } from "../connection/errors.ts";
 import { partsOf, quoteName, quoteTable, quoteText } from "../connection/quote.ts";
-import { type Effects, executeCounted, NO_EFFECTS } from "./row_counters.ts";
+import { type Effects, executeCounted } from "./row_counters.ts";
 
 /** A row or table is referred to. */
 const IS_REFERRED_TO = [1217, 1451, 3776];
 /** The engine cannot be changed in place, or not for a table with partitions, which has no foreign keys. */
 const NOT_IN_PLACE = [1178, 1845, 1846];
+/** MySQL counts the rows that a cascade changes from this version on. */
+const COUNTS_CASCADES = 90600;
 
 export async function hasRows({ rows }: Client, sqlName: string): Promise<boolean> {
   return (await rows(`select 1 from ${sqlName} limit 1`)).length > 0;
@@ -58,11 +60,14 @@ export async function probeHiddenKeys(
   return !NOT_IN_PLACE.includes(number);
 }
 
-/** Deletes the rows with foreign keys enforced, and rolls that back. Throws if it meets a hidden key. */
-export async function rehearseDelete(client: Client, table: string): Promise<void> {
+/**
+ * Deletes the rows with foreign keys enforced, and rolls that back. Throws if it meets a hidden key. Returns whether
+ * this rules one out.
+ */
+export async function rehearseDelete(client: Client, table: string): Promise<boolean> {
   const referrers = await listReferrers(client, table);
   const own = fullNameOf(client, table);
-  const rehearse = async (checksKeys: boolean): Promise<Effects> => {
+  const rehearse = async (checksKeys: boolean): Promise<Effects | undefined> => {
     const { execute } = client;
     await execute("set foreign_key_checks = 0");
     await execute("begin");
@@ -71,7 +76,7 @@ export async function rehearseDelete(client: Client, table: string): Promise<voi
       for (const it of referrers.filter((it) => it !== own)) {
         if (await hasRows(client, it)) await execute(`delete from ${it}`);
       }
-      if (referrers.includes(own) && !await clearOwnReferences(client, table)) return NO_EFFECTS;
+      if (referrers.includes(own) && !await clearOwnReferences(client, table)) return undefined;
       await execute(`set foreign_key_checks = ${Number(checksKeys)}`);
       return await executeCounted(client, `delete from ${quoteTable(table)}`);
     } catch (error) {
@@ -80,16 +85,25 @@ export async function rehearseDelete(client: Client, table: string): Promise<voi
       await execute("rollback");
     }
   };
-  const changesOf = (it: Effects): number => it.deletedCount + it.updatedCount - it.rowCount;
   const enforced = await rehearse(true);
-  // From 9.6, MySQL counts the rows that a cascade changes. Those of triggers also change without the keys.
-  const cascades = changesOf(enforced) > 0 &&
-    changesOf(enforced) > changesOf(await rehearse(false));
-  // MariaDB does not count them, but opens their table. So does a trigger, which then writes to it.
-  const opensTable = client.server.isMariaDb && referrers.length === 0 &&
-    enforced.openedTableCount > 1 &&
-    changesOf(enforced) + enforced.insertedCount === 0;
-  if (cascades || opensTable) throw hiddenReferrer(client, table);
+  if (enforced === undefined) return false;
+  const changesOf = (it = enforced): number => it.deletedCount + it.updatedCount - it.rowCount;
+  // Triggers also change rows without the keys, and cascades do not.
+  if (changesOf() > 0 && changesOf() > changesOf(await rehearse(false))) {
+    throw hiddenReferrer(client, table);
+  }
+  const { isMariaDb, version } = client.server;
+  if (!isMariaDb) return version >= COUNTS_CASCADES;
+  // MariaDB does not count the rows of a cascade, but opens their table. So does a trigger, which then writes to it.
+  if (referrers.length > 0) return false;
+  if (enforced.openedTableCount <= 1) return true;
+  if (changesOf() + enforced.insertedCount > 0) return false;
+  throw hiddenReferrer(client, table);
+}
+
+export function describeHiddenKeys({ server }: Client, table: string): string {
+  return `the server cannot show ${server.account} whether a table that it may not read refers to table ${table}; ` +
+    "rows of such a table can lack their parent now; `grant references on *.*` lets the job check that";
 }
 
 /** For rows that were written without `foreign_key_checks`. */

@@ -20,6 +20,7 @@ import { quoteTable } from "../connection/quote.ts";
 import { type MysqlColumn, type MysqlTable, readTable } from "../columns/table.ts";
 import {
   checkForeignKeys,
+  describeHiddenKeys,
   fullNameOf,
   probeHiddenKeys,
   refuseReferrers,
@@ -102,9 +103,10 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
       await this.#countRows(client, name, staging);
       renames.push(`${quoteTable(staging)} to ${quoteTable(name)}`);
     }
+    const doubts: string[] = [];
     for (const [name, { mayHaveHiddenKeys }] of existing) {
       await refuseReferrers(client, name, [...this.#tables.keys()]);
-      if (mayHaveHiddenKeys) await rehearseDelete(client, name);
+      if (mayHaveHiddenKeys && !await rehearseDelete(client, name)) doubts.push(name);
     }
     for (const [name, { alterations }] of existing) {
       for (const it of alterations) await this.#alter(client, name, it);
@@ -113,6 +115,7 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
     // The commit can take effect without an answer, and the columns then have values.
     this.#undoStatements = [];
     await client.execute("commit");
+    for (const name of doubts) this.proof.onDoubt(describeHiddenKeys(client, name));
     if (renames.length > 0) await client.execute(`rename table ${renames.join(", ")}`);
   }
 

@@ -11,14 +11,6 @@ export type Effects = {
   readonly openedTableCount: number;
 };
 
-export const NO_EFFECTS: Effects = {
-  rowCount: 0,
-  deletedCount: 0,
-  updatedCount: 0,
-  insertedCount: 0,
-  openedTableCount: 0,
-};
-
 const COUNTERS = `show session status where variable_name in
   ('Handler_delete', 'Handler_update', 'Handler_write', 'Table_open_cache_hits', 'Table_open_cache_misses')`;
 

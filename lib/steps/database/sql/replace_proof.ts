@@ -66,6 +66,11 @@ export class ReplaceProof {
     this.#refuse(problem, remedy);
   }
 
+  /** A harm cannot be ruled out, but most tables that are like this one are safe to replace. */
+  onDoubt(text: string): void {
+    this.status.report({ kind: "warning", key: text, text });
+  }
+
   #refuse(problem: string, remedy: string): void {
     if (this.options.trustTriggers) {
       this.status.report({ kind: "warning", key: problem, text: problem });
