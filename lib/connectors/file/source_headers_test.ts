@@ -44,6 +44,21 @@ Deno.test("an unusual first row that has the names is the header, in CSV and in 
   }
 });
 
+Deno.test("a header above columns of text is named once, since it can be data", async () => {
+  const noted = ({ notes }: JobResult) => notes.filter((it) => /is read as the header/.test(it));
+  for (const read of [readCsv, readSheet]) {
+    assert.match(String(noted(await read("Ann,Oslo / Bo,Rome"))), /"Ann.*set header: false/);
+    assert.deepEqual(noted(await read("Ann,Oslo / Bo,Rome", { header: true })), []);
+    assert.deepEqual(noted(await read("name,age / Bo,4")), []);
+  }
+  const files = {
+    "a.csv": "x,y\nAnn,Oslo\n",
+    "b.csv": "x,y\nBo,Rome\n",
+    "c.csv": "Cy,Bern\nDi,Riga\n",
+  };
+  assert.equal(noted(await readFiles(files, {})).length, 2);
+});
+
 Deno.test("a first row in doubt is refused with the option that reads the file", async () => {
   const cases: [table: string, advice: string, options: object, names: string, count: number][] = [
     ["7,7 / 8,9 / 7,7", "header: false", { header: false }, "column_1,column_2", 3],

@@ -19,7 +19,7 @@ export function checkHeader(
   finding: HeaderFinding,
   rows: readonly HeadRow[],
   subject: string,
-  { detectTypes, refusesDoubt, notices }: FormatOptions,
+  { detectTypes, refusesDoubt, notices, typing }: FormatOptions,
 ): void {
   const doubt = (message: Message, isStrong: boolean): void => {
     if (isStrong && detectTypes && refusesDoubt) throw new ContentError(message);
@@ -27,6 +27,11 @@ export function checkHeader(
   };
   switch (finding.kind) {
     case "first":
+      if (detectTypes && refusesDoubt && hasOnlyText(rows)) {
+        typing?.noteOnce?.(
+          `${subject} is read as the header, but all columns are text; if it is data, set header: false`,
+        );
+      }
       return;
     case "title":
       throw new ContentError(describeTitle(subject, rows.slice(0, finding.index + 1)));
@@ -72,6 +77,11 @@ export function checkHeaderRows(
   };
   if (detectTypes && refusesDoubt) throw new ContentError(message);
   notices?.onWarning(message);
+}
+
+/** Nothing then distinguishes a header from a row of data. */
+function hasOnlyText([first, ...below]: readonly HeadRow[]): boolean {
+  return first !== undefined && below.length > 0 && compare(first, below).unlike.length === 0;
 }
 
 function describeTitle(subject: string, rows: readonly HeadRow[]): Message {

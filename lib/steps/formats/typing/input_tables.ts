@@ -40,6 +40,7 @@ export class InputTables {
   readonly #files = new Map<string, InputFile>();
   readonly #fresh = new Set<string>();
   readonly #sharedSheets = new Set<string>();
+  readonly #givenNotes = new Set<string>();
   readonly #emptyFiles = new Set<string>();
   #refusal: { readonly listing: string; readonly error: PermanentError } | undefined;
   #isDeclared = false;
@@ -141,6 +142,10 @@ export class InputTables {
         return { ...objects, convert };
       },
       note: (text) => this.#note(`${name}: ${text}`),
+      noteOnce: (text) => {
+        if (!this.#givenNotes.has(text)) typing.note(text);
+        this.#givenNotes.add(text);
+      },
     };
     try {
       await file.use(async (content) => {

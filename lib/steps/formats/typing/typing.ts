@@ -102,4 +102,6 @@ export interface Typing {
   objects(shape: Shape | undefined): ObjectTyping;
   /** Tells the user what was skipped. */
   note(text: string): void;
+  /** Adds a note, unless another file has had the same one. */
+  readonly noteOnce?: (text: string) => void;
 }
