@@ -12,17 +12,17 @@ export type UrlParts = {
 
 type Span = readonly [start: number, end: number];
 
-/** As database clients read it: the login ends at the last `@`, and has a `?` unless that starts a parameter. */
+/** The parts of a database URL. Its login ends at the last `@`, and can have a `?` that starts no parameter. */
 const SERVER_URL =
   /^[^/]*\/\/(?:(?<login>[^/?]*|[^/=]*)@)?(?<hosts>[^/?]*)(?:\/(?<path>[^?]*))?(?:\?(?<query>.*))?$/ds;
-/** As `fetch` reads it. */
+/** The login and query of an HTTP URL, split as `fetch` does. */
 const WEB_URL = /^\s*https?:[/\\]*(?:(?<login>[^/\\?#]*)@)?[^?#]*(?:\?(?<query>[^#]*))?/dis;
 const HAS_SCHEME = /^[a-z][a-z0-9+.-]*:\/\//i;
 /** With `/`, `?` or `#` in it, which makes the URL invalid. What follows a port is no password. */
 const UNESCAPED_PASSWORD = /^[a-z][a-z0-9+.-]*:\/\/[^/?#:[]*:(?!\d*[/?#,])([^@]+)@/di;
 const SECRET_NAME = /^[\w-]*(password|secret|token|api_?key)$/i;
 
-/** For a URL of a database, which starts with its scheme. */
+/** Splits the URL of a database, which must start with its scheme. */
 export function splitUrl(url: string): UrlParts {
   const { login = "", hosts = "", path = "", query = "" } = SERVER_URL.exec(url)?.groups ?? {};
   const [user = "", ...password] = login.split(":");
@@ -34,7 +34,7 @@ export function foldParameter(name: string): string {
   return percentDecoded(name).toLowerCase().replaceAll(/[-_]/g, "");
 }
 
-/** As they are written: that of the login, and the parameters that hold a secret. None if `text` is no URL. */
+/** Returns the password of the login and the secret parameters, not decoded. None if `text` is no URL. */
 export function passwordsIn(text: string): string[] {
   return findSpans(text).map(([start, end]) => text.slice(start, end));
 }
@@ -50,7 +50,7 @@ export function hidePasswords(text: string): string {
   return hidden + text.slice(at);
 }
 
-/** For an argument of a command, which can also be a mistyped URL or another form of login. */
+/** Hides passwords in an argument of a command, which can also be a mistyped URL or another form of login. */
 export function hideInArgument(argument: string): string {
   return hidePasswords(argument.replace(/(?<=:)(?!\/\/).*(?=@)|(?<=password=).*/gis, "***"));
 }

@@ -32,7 +32,7 @@ export type PlanOptions = {
 
 export class JobPlans {
   readonly plans: SinkPlan[] = [];
-  /** By `PIPELINE/STAGE`. */
+  /** The sinks by `PIPELINE/STAGE`. */
   readonly #sinks = new Map<string, PromiseWithResolvers<JobSink>>();
   readonly #blockages = new Map<string, Blockage>();
   /** Aborted when the job has ended. */

@@ -69,7 +69,7 @@ type Outcome = {
 export type JobResult = Outcome & {
   /** Of this run, by pipeline. */
   readonly ledgers: ReadonlyMap<string, Ledger>;
-  /** By pipeline: the rows that had the key of an earlier row. */
+  /** The number of rows that had the key of an earlier row, by pipeline. */
   readonly repeatedKeys: ReadonlyMap<string, number>;
   readonly plans: readonly SinkPlan[];
   /** They are among the errors, also of later runs until they are dismissed. */

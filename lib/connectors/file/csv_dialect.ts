@@ -18,10 +18,10 @@ export type CsvDialect = FileStyle & {
 
 const MARK_BYTES = 3;
 const DECIMAL_COMMA = /^-?(\d+|\d{1,3}(\.\d{3})+),\d+$/;
-/** These can also have a separator of thousands. */
+/** Numbers whose point or comma can also separate thousands. */
 const AMBIGUOUS = /^-?[1-9]\d{0,2}[.,]\d{3}$/;
 const DECIMAL_POINT = /^-?\d*\.\d+$/;
-/** It has a character for every byte, so the names of any older encoding can be compared. */
+/** Decodes a header that is not UTF-8. This encoding has a character for every byte, so it never fails. */
 const FALLBACK = new TextDecoder("windows-1252");
 
 /** Throws TargetError for the first bytes of a file to which no UTF-8 can be appended. */

@@ -100,7 +100,7 @@ export class CsvFile {
     return { lines, results, added: { columns, oldCount: header.length } };
   }
 
-  /** For the `added` of the last lines. */
+  /** Adds the new columns of the last lines to the file. */
   async addColumns(path: string, { columns, oldCount }: Required<Lines>["added"]): Promise<void> {
     const { csv, dialect } = this.#known as Known;
     const added = columns.slice(oldCount);

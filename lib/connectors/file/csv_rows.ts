@@ -5,7 +5,7 @@ import { append, type LastLine, readFrom, syncFolder } from "../../steps/files/l
 
 const [QUOTE, NEWLINE, RETURN] = [0x22, 0x0a, 0x0d];
 const SCAN_BYTES = 256 * 1024;
-/** Of a larger file, only the start says what its encoding is. */
+/** The encoding of a file is detected from at most this many bytes. */
 const ENCODING_BYTES = 64 * SCAN_BYTES;
 
 /** `headerStart`: in bytes. What comes before it is no row. */

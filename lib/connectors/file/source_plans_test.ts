@@ -8,7 +8,7 @@ import { readFiles } from "./fixtures_test.ts";
 
 type Setting = { options?: object; mode?: WriteMode; isDirect?: boolean };
 
-/** As PostgreSQL with names of 12 characters, and 5 columns. */
+/** The rules of PostgreSQL, but with at most 12 characters in a name, and 5 columns. */
 const DATABASE: DatabaseRules = {
   key: [],
   creates: true,

@@ -128,7 +128,7 @@ export function mayCheckCertificate({ scheme }: SignatureOptions, headers: Heade
     Number(headers["content-length"]) <= HTTP_STEP_LIMITS.certificateCheckBytes;
 }
 
-/** For the resolved options. Throws PermanentError. */
+/** Throws PermanentError if a resolved secret is a public key. */
 export function refusePublicKeys(options: SignatureOptions): void {
   for (const name of ["secret", "previousSecret"] as const) {
     if (!/^\s*(v1a?,)?whpk_/.test(options[name] ?? "")) continue;

@@ -76,7 +76,7 @@ function removeLog(path: string, Database: typeof DatabaseSync): void {
       writer.close();
     }
   } catch {
-    // They are empty, or another connection's.
+    // The two files can stay: they are empty, or another connection uses them.
   }
 }
 

@@ -7,7 +7,7 @@ import { PermanentError } from "../../steps/step.ts";
 /** Text that is not valid in the encoding of the database is bytes. */
 export type Stored = null | bigint | number | string | Uint8Array;
 
-/** Stands for a value that no record can hold, and that can exceed the largest string. */
+/** The size of a value that is too large for a record. The value is not read, since it may not fit a string. */
 export type Oversized = { readonly bytes: number };
 
 /** Starts a text that is in hex. The driver cuts text at a null character, and replaces invalid bytes. */

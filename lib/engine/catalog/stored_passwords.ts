@@ -2,7 +2,7 @@
 import { hidePasswords } from "../../base/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 
-/** For display. The config of a service stays, since that service reads it. */
+/** Hides the passwords of built-in steps for display. The config of a service stays, since that service reads it. */
 export function withoutPasswords(spec: PipelineSpec): PipelineSpec {
   const { stages, deadLetter } = spec;
   return {

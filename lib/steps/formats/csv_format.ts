@@ -241,7 +241,7 @@ class CsvFormat implements RecordFormat {
 
 type RowPatterns = { readonly start: string; readonly anyValue: string };
 
-/** For rows whose values need no escape in JSON, and that are not empty, and have none of the `starts` of skipped rows. */
+/** Patterns that match rows whose values need no escape in JSON, except empty rows and those with one of `starts`. */
 function patternsOf(
   names: readonly string[],
   { delimiter, quote, escape }: Dialect,

@@ -85,7 +85,7 @@ function chooseDelimiter(
   const bestFit = Math.max(...possible.map(fitOf));
   const [best, second] = possible.filter((sample) => fitOf(sample) === bestFit);
   const titled = columns ? undefined : findTitled(samples);
-  // One column, or a title above the rows.
+  // The file has one column, or a title above its rows.
   if (best === undefined) {
     return titled?.sample ?? samples.find(({ delimiter }) => delimiter === ",")!;
   }

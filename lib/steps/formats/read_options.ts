@@ -31,7 +31,7 @@ export function noticesFor(status: StepStatus, input: string): ReadNotices {
 
 export type CsvOptions = {
   readonly delimiter?: string | undefined;
-  /** One character, or `none`. */
+  /** The character that quotes values, or `none`. */
   readonly quote?: string | undefined;
   readonly escape?: string | undefined;
   readonly comment?: string | undefined;
@@ -43,7 +43,7 @@ export type CsvOptions = {
 
 /** What a format gets to read a file. */
 export type FormatOptions = CsvOptions & TypingOptions & {
-  /** Of the file. Its extension can choose the format, and a table can get it. */
+  /** The name of the file. Its extension can choose the format, and a table can get it. */
   readonly name?: string;
   readonly follow?: boolean;
   /** Lines at the start of the file that are ignored. */

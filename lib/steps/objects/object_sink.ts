@@ -64,7 +64,7 @@ class ObjectSink implements JobOutput {
   readonly #rounds: Round[] = [];
   /** In place of rounds, with `stage`. */
   readonly #ofJob: OpenObjects | undefined;
-  /** By target. */
+  /** The staged objects, by target. */
   readonly #staged = new Map<string, Staged>();
   readonly #committed = new Set<string>();
   /** With `stage`: the targets that are written also without records. */

@@ -74,7 +74,7 @@ type DialectShape = {
   readonly excludeSheets: z.ZodType<string[] | undefined>;
 };
 
-/** Of the sources that read files. None has a default, since positions have a checksum of the options. */
+/** The dialect options of the `file` and `s3` sources. A default would change the checksum of options in stored positions. */
 export const FILE_DIALECT: DialectShape = {
   headerRows: integer(1, MAX_HEADER_ROWS).optional().meta({
     since: 6,

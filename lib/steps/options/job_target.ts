@@ -48,7 +48,7 @@ export function isWhole({ replace, requireEmpty }: WholeOptions, { mode }: StepC
   throw new PermanentError(whyWholeNeedsJob({ replace, requireEmpty }));
 }
 
-/** For a sink of files. `hasColumns`: whether its format has them. */
+/** The rules for the plan of a sink of files. `hasColumns`: whether its format has them. */
 export function fileRules(options: Partial<WholeOptions>, hasColumns: boolean): SinkRules {
   const mode = options.replace ? "replace" : options.requireEmpty ? "refuse" : "append";
   return { mode, kind: hasColumns ? "file" : "stream" };

@@ -104,7 +104,7 @@ export type TableRules = {
 
 export type ExistingColumn = {
   readonly name: string;
-  /** As the database writes it. */
+  /** The database's name of the type. */
   readonly typeName: string;
   readonly type: FieldType | undefined;
   /** `time` means dates and timestamps. */

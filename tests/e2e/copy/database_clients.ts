@@ -8,7 +8,7 @@ import { uniqueName } from "../../support/shared_servers.ts";
 import type { Kind } from "./seeded_files.ts";
 
 export type DatabaseClient = {
-  /** As an argument of `copy`. */
+  /** The URL or path that `copy` gets for this database. */
   readonly location: string;
   readonly types: Readonly<Record<Kind, string>>;
   /** Returns the rows of the last statement. */

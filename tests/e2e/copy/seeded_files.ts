@@ -16,7 +16,7 @@ export type SavedTable = {
   readonly files: ReadonlyMap<string, Uint8Array>;
   /** The flags of `copy` that describe the dialect. */
   readonly flags: readonly string[];
-  /** Stands for null in the files. */
+  /** The word that means null in the files. */
   readonly nullWord: string;
 };
 

@@ -7,7 +7,7 @@ export type PlannedColumn = {
   readonly source: string;
   readonly sourceType: string;
   readonly name: string;
-  /** That of the database for a column that exists. */
+  /** The database's name of the type, if the column exists. */
   readonly type: string;
   readonly change: "new" | "none" | "retype";
   readonly conversion: "none" | "text" | "parse";

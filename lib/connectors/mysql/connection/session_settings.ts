@@ -9,7 +9,7 @@ import type { Client } from "./database.ts";
 import { quoteText } from "./quote.ts";
 
 export const UTC = "+00:00";
-/** These change the result of a query, and a connection does not keep them. */
+/** The SQL modes that change the result of a query, and that a connection does not keep. */
 const RESULT_MODES =
   /NO_UNSIGNED_SUBTRACTION|REAL_AS_FLOAT|PAD_CHAR_TO_FULL_LENGTH|HIGH_NOT_PRECEDENCE|EMPTY_STRING_IS_NULL|ORACLE/;
 

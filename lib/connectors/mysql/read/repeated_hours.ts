@@ -17,7 +17,7 @@ export type Result = {
   readonly selectOf: (list: string) => string;
 };
 
-/** By how many seconds zones set their clocks back. */
+/** The steps by which zones set their clocks back, in seconds. */
 const SHIFTS = [1_800, 3_600, 7_200];
 
 export function losesRepeatedHours({ isMariaDb, zone }: Server): boolean {

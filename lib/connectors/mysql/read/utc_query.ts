@@ -9,7 +9,7 @@ import type { Statement } from "../../../steps/database/whole/statement.ts";
 
 export type UtcQuery = {
   readonly select: string;
-  /** Of the user's query. Those of the family `timestamp` are in UTC. */
+  /** The columns of the user's query. Those of the family `timestamp` are in UTC. */
   readonly columns: readonly NamedColumn[];
 };
 
@@ -18,7 +18,7 @@ const NO_LIMIT = "limit 18446744073709551615";
 /** A second limit after the parenthesis would replace this one in older servers. */
 const HAS_INNER_LIMIT = /\blimit\b[^()]*[)\s]+$/i;
 
-/** For a session in the zone of the server. Undefined if the query can run as it is, perhaps in UTC now. */
+/** Wraps a query for a session in the server's zone. Undefined if it can run as it is; the session may then be in UTC. */
 export async function toUtcQuery(
   client: Client,
   { text, isOrdered }: Statement,

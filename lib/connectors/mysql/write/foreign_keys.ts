@@ -106,7 +106,7 @@ export function describeHiddenKeys({ server }: Client, table: string): string {
     "rows of such a table can lack their parent now; `grant references on *.*` lets the job check that";
 }
 
-/** For rows that were written without `foreign_key_checks`. */
+/** Throws if a row that was written without `foreign_key_checks` lacks its parent. */
 export async function checkForeignKeys({ rows }: Client, table: string): Promise<void> {
   const parts = await rows(`
     select constraint_name, column_name, referenced_table_schema, referenced_table_name, referenced_column_name

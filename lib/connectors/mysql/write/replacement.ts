@@ -36,10 +36,10 @@ export type Staging = {
 };
 
 type Replaced = {
-  /** As it was before the job. */
+  /** The definition of the table before the job. */
   readonly table: MysqlTable;
   readonly mayHaveHiddenKeys: boolean;
-  /** Of its staging table. */
+  /** The changes of its staging table, which the table gets at the end. */
   readonly alterations: Alteration[];
 };
 
@@ -149,7 +149,7 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
     return found;
   }
 
-  /** It is committed at once, so `close` drops new columns if the rows are refused. */
+  /** An alteration is committed at once, so `close` drops new columns if the rows are refused. */
   async #alter(client: Client, name: string, alteration: Alteration): Promise<void> {
     const table = await readTable(client, name);
     await alter(client, name, table, alteration, false);
@@ -163,7 +163,7 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
     const moves: string[] = [];
     for (const [name, { table }] of tables) moves.push(await moveStatement(client, name, table));
     const { zone } = client.server;
-    // For the triggers. A `timestamp` goes from column to column without a conversion.
+    // Triggers run in the server's zone. A `timestamp` goes from column to column without a conversion.
     if (this.options.serverSettings && zone !== undefined) await setZone(client, zone.setting);
     // Tables can refer to each other, so their keys are checked when all have their rows.
     await client.execute("set foreign_key_checks = 0");

@@ -2,9 +2,9 @@
 import type { Client } from "../connection/database.ts";
 
 export type Effects = {
-  /** Of the statement's own table. */
+  /** The changed rows of the statement's own table. */
   readonly rowCount: number;
-  /** These three include the rows of the statement itself. */
+  /** The counts of deleted, updated and inserted rows include the rows of the statement itself. */
   readonly deletedCount: number;
   readonly updatedCount: number;
   readonly insertedCount: number;

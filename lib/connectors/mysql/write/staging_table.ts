@@ -10,7 +10,7 @@ export function stagingNameOf(table: string): string {
   return `${table.slice(0, at)}conveyor_new_${hash("sha256", table.slice(at), "hex").slice(0, 16)}`;
 }
 
-/** It gets no triggers, so it allows null in the columns that those of the table could fill. */
+/** A staging table has no triggers, so it allows null in the columns that a trigger could fill. */
 export async function createStaging(
   client: Client,
   name: string,

@@ -14,7 +14,7 @@ const BLOCK_HOURS = 512;
 /** No zone has set its clocks back by more. */
 const OVERLAP_HOURS = 3;
 
-/** By block: the hours since 1970 in which a local time can occur twice. */
+/** The hours since 1970 in which a local time can occur twice, by block. */
 const OVERLAPS = new WeakMap<Link, Map<number, ReadonlySet<number>>>();
 
 export class WriteZone {

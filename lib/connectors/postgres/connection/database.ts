@@ -77,11 +77,11 @@ export type DatabaseOptions = {
 };
 
 export type TransactionOptions = {
-  /** For each statement. */
+  /** The time limit of each statement. */
   readonly limitMs?: number;
   /** The transaction lasts as long as its job. No lower limit of the role ends it, and each statement sees the latest commit. */
   readonly isPatient?: boolean;
-  /** Otherwise it is in UTC. */
+  /** Whether the transaction runs in the server's zone instead of UTC. */
   readonly isInServerZone?: boolean | undefined;
 };
 

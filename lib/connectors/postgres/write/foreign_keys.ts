@@ -14,12 +14,12 @@ export type Referrer = {
 type ForeignKey = {
   readonly name: string;
   readonly table: string;
-  /** These two are for a `from` clause. */
+  /** `child` and `parent` are written for a `from` clause. */
   readonly child: string;
   readonly parent: string;
   readonly pairs: readonly { readonly own: string; readonly other: string }[];
   readonly isFull: boolean;
-  /** Its last column is a period, which rows of the parent must cover. */
+  /** Whether the last column of the key is a period, which rows of the parent must cover. */
   readonly hasPeriod: boolean;
   /** The role can read all rows of both tables. */
   readonly isVisible: boolean;
@@ -75,7 +75,7 @@ export async function canCheckForeignKeys(
   return keys.every(({ isVisible }) => isVisible);
 }
 
-/** For rows that were written as a replica, which checks no foreign key. */
+/** Throws if a row lacks its parent. The server does not check that for rows that were written as a replica. */
 export async function checkForeignKeys(query: Query, sqlNames: readonly string[]): Promise<void> {
   for (const key of await query<ForeignKey>(FOREIGN_KEYS, [JSON.stringify(sqlNames)])) {
     const [found] = await query<{ readonly value: string }>(selectOrphan(key));

@@ -4,7 +4,7 @@ import { PermanentError } from "../../../steps/step.ts";
 import type { Query } from "../connection/database.ts";
 import { attempt } from "./alterations.ts";
 
-/** As in `pg_policy.polcmd`. */
+/** The codes of commands in `pg_policy.polcmd`. */
 const COMMANDS = { select: "r", delete: "d" } as const;
 
 type Command = keyof typeof COMMANDS;

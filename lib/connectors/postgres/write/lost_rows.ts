@@ -9,7 +9,7 @@ export type Loss = {
   readonly parent: string | null;
 };
 
-/** As JSON. A session's counters can include its earlier transactions, so only their change counts. */
+/** The row counters of all tables, as JSON. They can include its earlier transactions, so only their change counts. */
 export type Counters = string;
 
 const COUNTERS = `

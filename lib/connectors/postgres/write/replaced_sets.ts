@@ -2,7 +2,8 @@
 
 /**
  * Starts a statement whose `$1` has the names of the tables, as JSON. `own`: each by its `position` in that list,
- * with its partitions and heirs. `replaced`: these without the heirs. `reached`: all, and the tables behind views.
+ * with its partitions and child tables. `replaced`: these without the child tables.
+ * `reached`: all, and the tables behind views.
  */
 export const WITH_REPLACED = `with recursive named as (
     select position::int - 1 as position, to_regclass(name)::oid as id

@@ -18,19 +18,19 @@ type Target = {
   readonly position: number;
   /** The positions of the other targets whose rows it includes. */
   readonly parts: readonly number[];
-  /** It has heirs, and no trigger or rule that could pass its new rows on to them. */
+  /** Whether the table has child tables, and no trigger or rule that could pass new rows on to them. */
   readonly isOnly: boolean;
-  /** The ids of its heirs that are no target. */
-  readonly otherHeirs: readonly string[];
+  /** The ids of the child tables that are not replaced. */
+  readonly otherChildren: readonly string[];
   /** A trigger or rule can change what a statement does to it, or it is a view or foreign table. */
   readonly hasRules: boolean;
-  /** Those of its tables whose triggers do not fire for a replica. */
+  /** The table and its child tables, as far as their triggers do not fire for a replica. */
   readonly triggered: readonly string[];
   /** A replica checks no deferrable unique key, and a view or rule passes rows to tables that are not checked here. */
   readonly needsTriggers: boolean;
   readonly isReadable: boolean;
   readonly mayDelete: boolean;
-  /** Of the connection, quoted. */
+  /** The role of the connection, quoted. */
   readonly role: string;
 };
 
@@ -41,7 +41,7 @@ const TARGETS =
       and (part.id <> named.id or part.position > named.position)) as parts,
     relkind = 'r' and cardinality(ids) > 1 and not relhasrules and not exists (
       select from pg_trigger where tgrelid = id and tgtype & 7 = 7 and tgenabled <> 'D') as "isOnly",
-    array(select unnest(ids)::text except select id::text from replaced) as "otherHeirs",
+    array(select unnest(ids)::text except select id::text from replaced) as "otherChildren",
     relhasrules or relkind = 'f' or exists (
       select from pg_trigger where tgrelid = any(ids) and not tgisinternal) as "hasRules",
     array(select distinct tgrelid::regclass::text from pg_trigger
@@ -154,7 +154,7 @@ export class ReplacedTables {
       );
       const names = [target.position, ...target.parts].map((it) => this.#names[it] as string);
       this.proof.onCounted(names, Number(found?.count));
-      await this.#checkHeirs(query, names[0] as string, target);
+      await this.#checkChildren(query, names[0] as string, target);
     }
   }
 
@@ -165,7 +165,7 @@ export class ReplacedTables {
   }
 
   async #inspectTarget(query: Query, name: string, target: Target): Promise<void> {
-    const { role, isReadable, otherHeirs } = target;
+    const { role, isReadable, otherChildren } = target;
     const grant = (right: string): string =>
       `run \`grant ${right} on ${quoteTable(name)} to ${role}\``;
     if (!target.mayDelete) {
@@ -181,24 +181,28 @@ export class ReplacedTables {
         `table ${name} has triggers or rules, and the role may not read what they leave in it`;
       this.proof.onUnknown(problem, grant("select"));
     }
-    if (!target.isOnly || otherHeirs.length === 0) return;
-    const heir = await findFilledHeir(query, name, otherHeirs);
-    if (heir === undefined) return;
+    if (!target.isOnly || otherChildren.length === 0) return;
+    const child = await findFilledChild(query, name, otherChildren);
+    if (child === undefined) return;
     throw new PermanentError(
-      `table ${name} cannot be replaced, since table ${heir} inherits from it and has rows; ` +
+      `table ${name} cannot be replaced, since table ${child} inherits from it and has rows; ` +
         "replace both in one job, or update its rows by key",
     );
   }
 
-  /** Heirs count as partitions if a trigger or rule fills them. If all new rows are in the parent, none does. */
-  async #checkHeirs(query: Query, name: string, { isOnly, otherHeirs }: Target): Promise<void> {
-    if (isOnly || otherHeirs.length === 0 || this.#counters === undefined) return;
+  /** Child tables count as partitions if a trigger or rule fills them. If all new rows are in the parent, none does. */
+  async #checkChildren(
+    query: Query,
+    name: string,
+    { isOnly, otherChildren }: Target,
+  ): Promise<void> {
+    if (isOnly || otherChildren.length === 0 || this.#counters === undefined) return;
     const [emptied] = await query<{ readonly name: string }>(
       "select id::regclass::text as name from unnest($1::oid[]) id where pg_stat_get_xact_tuples_deleted(id) > 0",
-      [`{${otherHeirs}}`],
+      [`{${otherChildren}}`],
     );
     if (emptied === undefined || !await hasRows(query, `only ${quoteTable(name)}`)) return;
-    if (await findFilledHeir(query, name, otherHeirs) === undefined) {
+    if (await findFilledChild(query, name, otherChildren) === undefined) {
       this.proof.onRowsLost(emptied.name);
     }
   }
@@ -218,7 +222,7 @@ function explainChecks(wasTried: boolean, targets: readonly Target[]): string | 
   return "a view, a rule or a deferrable unique key of the replaced tables prevents that";
 }
 
-async function findFilledHeir(
+async function findFilledChild(
   query: Query,
   name: string,
   ids: readonly string[],

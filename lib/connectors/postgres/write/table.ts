@@ -33,9 +33,9 @@ export type PostgresColumn = Column & {
   readonly needsUtc: boolean;
   /** A default or trigger may fill it with the local time. */
   readonly takesLocalTime: boolean;
-  /** Of the database. */
+  /** Whether the encoding of the database is UTF-8. */
   readonly isInUtf8: boolean;
-  /** For `money`: the text of 0. */
+  /** How the server writes 0 as `money`, if the column has that type. */
   readonly moneySample: string | null;
   readonly isArray: boolean;
   readonly isComposite: boolean;

@@ -20,7 +20,7 @@ type Place<C extends Column> = {
 type Check = (json: string) => void;
 
 const NO_CHECK = { check: undefined, isForOddStrings: false } as const;
-/** It also finds the first date of a range or an array. */
+/** A date whose year comes last, also as the first date of a range or an array. */
 const YEAR_LAST = /^(?:"[\s{[(\\",]*|\[")(\d\d?)([./-])\s?(\d\d?)\2\s?\d{2,4}\b/;
 
 /** For one attempt to write rows. */

@@ -148,7 +148,7 @@ export interface Connection<C extends Column> {
   probe(signal: AbortSignal): Promise<void>;
   /** A job has committed its last row of this table. */
   finishLoad?(table: string): Promise<void>;
-  /** For a job with `replace`. It reports to `proof` what its tables hold, before it commits. */
+  /** Starts the replacement of a job, which reports to `proof` what its tables hold before it commits. */
   replace(proof: ReplaceProof): Replacement<C>;
   close(): Promise<void>;
 }
@@ -186,11 +186,11 @@ export interface Session<C extends Column> {
    * unless the error is a StepUnavailableError.
    */
   attempt<T>(body: (session: Session<C>) => Promise<T>): Promise<T>;
-  /** Of a table that exists. Throws PermanentError if rows can be hidden from the role. */
+  /** The table must exist. Throws PermanentError if rows can be hidden from the role. */
   hasRows(name: string): Promise<boolean>;
   /** Returns any value of the column as text: null if it has only nulls, undefined if the role cannot know. */
   findValue(table: string, column: string): Promise<string | null | undefined>;
-  /** Of a table that exists. Undefined if they are not certain, as for a view. */
+  /** The table must exist. Returns undefined if its rules are not certain, as for a view. */
   readRules(name: string): Promise<TableRules | undefined>;
   /** Returns the tables whose names differ from this one only in their letter case, if that makes them others. */
   findSpellings?(name: string): Promise<readonly string[]>;

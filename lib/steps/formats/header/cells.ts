@@ -28,7 +28,7 @@ const MAX_VALUE_CHARS = 300;
 /** The share of a column's cells that must have one kind. */
 const TYPED_SHARE = 0.8;
 
-/** For a cell whose kind the file does not state. */
+/** Guesses the kind of a cell from its text, as CSV requires. */
 export function guessKind(given: string): CellKind {
   const text = given.trim();
   if (text.length > MAX_VALUE_CHARS) return "text";

@@ -59,7 +59,7 @@ export function checkHeader(
   }
 }
 
-/** For the option `headerRows`, which applies to all files and sheets. Throws FileError. */
+/** Checks that `headerRows`, which applies to all files and sheets, covers no data. Throws FileError. */
 export function checkHeaderRows(
   rows: readonly HeadRow[],
   place: string,

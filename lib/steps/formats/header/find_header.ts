@@ -141,7 +141,7 @@ function startsEmptyTable(rows: readonly HeadRow[], index: number): boolean {
     (isLast || ((hasGap || index === 1) && countOf(row) > 2));
 }
 
-/** Names that repeat are told apart by the row above them, as in `2025,,2026,` above `net,tax,net,tax`. */
+/** Whether `upper` groups the repeated names of `lower`, as `2025,,2026,` does for `net,tax,net,tax`. */
 function hasGroups(upper: HeadRow, lower: HeadRow): boolean {
   return countOf(upper) > 1 && upper.capacity >= extentOf(lower) &&
     countRepeats(lower) >= countOf(lower) / 5 &&
@@ -249,7 +249,7 @@ function areNextYears(values: readonly HeadCell[]): boolean {
   return values.length > 2 && values.every((it, i) => isYear(it) && Number(it.text) === start + i);
 }
 
-/** One word among numbers can be a stray value, so a row of names needs more evidence. */
+/** Finds a header of several rows. A single word above numbers is not enough, since it can be a stray value. */
 function findSeveral(first: HeadRow, below: readonly HeadRow[]): HeaderFinding | undefined {
   const start = below.findIndex((row) => row.cells.some((it) => isValue(it) && !isYear(it)));
   const last = below[start - 1];

@@ -43,7 +43,7 @@ export type TableMarks = {
 
 export class ColumnSurvey {
   readonly #clues: TextClues;
-  /** That of `dateFormat`, while all values fit it. It comes before all other readings. */
+  /** The reading by `dateFormat`, while all values fit it. It comes before all other readings. */
   #format: Reading | undefined;
   /** Undefined before the first value. */
   #readings: readonly Reading[] | undefined;

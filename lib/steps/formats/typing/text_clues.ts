@@ -62,7 +62,7 @@ class Choice<T> {
 export class TextClues {
   readonly misfits: Set<Family> = new Set();
   readonly #mark = new Choice<DecimalMark>();
-  /** By the dialect of the files, since those of another region have another order. */
+  /** The order of dates by CSV dialect, since files from another region have another order. */
   readonly #orders = new Map<string, Choice<DateOrder>>();
   #order = new Choice<DateOrder>();
   #count = 0;

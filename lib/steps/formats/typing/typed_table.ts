@@ -41,7 +41,7 @@ export class TypedTable {
   readonly shape: Shape | undefined;
   /** By column: why it is a string. */
   readonly doubts = new Map<string, Message>();
-  /** By column, for the plan of a job. */
+  /** What the plan of a job needs to know about each column. */
   readonly findings = new Map<string, ColumnFindings>();
   readonly #declared: ReadonlyMap<string, FieldType>;
   readonly #columns = new Map<string, Column>();
@@ -78,7 +78,7 @@ export class TypedTable {
     this.shape = isKnown ? shapeOf([...this.#columns.values()]) : undefined;
   }
 
-  /** As the input has them. */
+  /** The names of the columns in the input. */
   get columnNames(): string[] {
     return [...this.#columns.keys()];
   }

@@ -61,7 +61,7 @@ export type Header = {
   readonly otherTableName?: string | undefined;
   /** The name of the only sheet of a workbook. It has named the table if the workbook once had others. */
   readonly loneSheetName?: string | undefined;
-  /** Of a workbook: whether no other sheet that is read has data. */
+  /** Whether this is the only sheet with data that is read of its workbook. */
   readonly isOnlySheet?: boolean;
 };
 

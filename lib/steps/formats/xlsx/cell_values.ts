@@ -50,7 +50,7 @@ export function styleOf(pattern: string): Style {
   }
 }
 
-/** For a pattern that the library refuses, such as one with microseconds. Other programs write and read them. */
+/** Guesses the style of a number format that the library refuses, such as one with microseconds. */
 function styleByLetters(pattern: string): Style {
   const [first = ""] = pattern.replaceAll(/"[^"]*"|[\\_*].|general/gi, "").split(";");
   if (/\[(h+|m+|s+)\]/i.test(first)) return { kind: "duration" };

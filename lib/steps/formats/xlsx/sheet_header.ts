@@ -62,7 +62,7 @@ function findStart(sheet: string, sample: readonly SheetRow[], options: FormatOp
   const filled = sample.filter((row) => titleOf(row) !== "");
   let rows = filled;
   let finding = findHeader(toHeadRows(rows));
-  // A node goes on reading the workbooks whose groups earlier versions took for a title.
+  // A node skips a row of groups as a title, so that stored pipelines continue to read such workbooks.
   const skipsGroups = finding.kind === "groups" && !options.refusesDoubt;
   const start = finding.kind === "title" && finding.isCertain ? finding.index : skipsGroups ? 1 : 0;
   if (start > 0 && options.refusesDoubt && mayStartList(toHeadRows(rows), start)) {
