@@ -1,5 +1,10 @@
 import { type Bench, format, percentile } from "./bench.ts";
-import { exportJob, loadJob, tableJob } from "./pipelines/copy_job.ts";
+import { convertJob } from "./pipelines/copy/convert_job.ts";
+import { exportCsvJob, exportJob, exportJsonJob } from "./pipelines/copy/export_jobs.ts";
+import { loadJob, loadParquetJob } from "./pipelines/copy/load_jobs.ts";
+import { mysqlTableJob } from "./pipelines/copy/mysql_table_job.ts";
+import { loadSqliteJob } from "./pipelines/copy/sqlite_job.ts";
+import { tableJob } from "./pipelines/copy/table_job.ts";
 import { fileJob, nestedJob } from "./pipelines/file_job.ts";
 import type { Job, Run } from "./pipelines/job.ts";
 import { avroJob, kafkaJob } from "./pipelines/kafka_job.ts";
@@ -41,7 +46,17 @@ const JOBS: readonly Job[] = [
   fromLakeJob,
 ];
 
-const COPY_JOBS: readonly Job[] = [loadJob, exportJob, tableJob];
+const COPY_JOBS: readonly Job[] = [
+  exportCsvJob,
+  exportJsonJob,
+  exportJob,
+  loadJob,
+  loadParquetJob,
+  convertJob,
+  loadSqliteJob,
+  tableJob,
+  mysqlTableJob,
+];
 
 export const pipelines = benchOf("pipelines", "whole jobs with built-in steps", JOBS);
 

@@ -133,27 +133,6 @@ export async function runCommand(
   return run;
 }
 
-/** Runs a program until it exits. Its usage is that of the last sample before. */
-export async function runSampled([command = "", ...args]: readonly string[]): Promise<Run> {
-  const start = performance.now();
-  const child = new Deno.Command(command, { args, stdout: "null", stderr: "piped" }).spawn();
-  const ended = child.output().then(({ success, stderr }) => ({
-    success,
-    stderr,
-    at: performance.now(),
-  }));
-  let usage = usageOf(child.pid);
-  for (;;) {
-    const result = await Promise.race([ended, sleep(100)]);
-    if (result?.success) return { seconds: (result.at - start) / 1_000, usage };
-    if (result) {
-      throw new Error(`${command} has failed: ${new TextDecoder().decode(result.stderr)}`);
-    }
-    const sample = usageOf(child.pid);
-    if (sample.peakBytes > 0) usage = sample;
-  }
-}
-
 /** An entry of `runs` if Bento is on PATH. */
 export function ifBento(run: () => Promise<Run>): [string, () => Promise<Run>][] {
   return isInstalled("bento") ? [["bento", run]] : [];
