@@ -1,6 +1,7 @@
 import { NO_BYTES } from "../../base/mod.ts";
 import type { RecordRun, RunPart } from "../buffer/mod.ts";
 import {
+  type CellRows,
   type Delivery,
   ENVELOPE_BYTES,
   type Lines,
@@ -98,6 +99,14 @@ class BatchOrigin implements RecordOrigin<StepRecord> {
 
   linesOf(from: number, to: number, bulkShape?: Shape): Lines | undefined {
     return this.batch.records.linesOf(this.from + from, this.from + to, bulkShape);
+  }
+
+  get hasColumns(): boolean {
+    return this.batch.records.parts.payloads.cells !== undefined;
+  }
+
+  addCells(from: number, to: number, rows: CellRows): number {
+    return this.batch.records.addCells(this.from + from, this.from + to, rows);
   }
 }
 

@@ -3,10 +3,17 @@
  *
  * In:  what a built-in source has read (`SourceBatch`), or an encoded `common.Record`.
  * Out: `RecordList`, which waits for a stage; `StepRecord`, a view of one record as text, fields or
- *      parsed JSON; envelopes for services, dead letters, taps and the store.
+ *      parsed JSON; `CellRows`, for tabular sinks; envelopes for services, dead letters, taps and
+ *      the store.
  * Never: converts a record into a form that nothing asks for, or changes a field that was not edited.
  */
 export * from "./annotation.ts";
+export { addLines } from "./cells/batch_cells.ts";
+export { ByteOutput, copyRange } from "./cells/byte_output.ts";
+export * from "./cells/cell_reader.ts";
+export * from "./cells/cell_rows.ts";
+export { JsonCells } from "./cells/json_cells.ts";
+export { measureJson, toJsonLines } from "./cells/json_lines.ts";
 export type { Change, ChangeOp } from "./change.ts";
 export * from "./delivery_id.ts";
 export { type Origin, ReadBatch, withMetadata } from "./envelope.ts";

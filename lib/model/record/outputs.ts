@@ -1,4 +1,5 @@
 /** The outputs of a pass, while they wait for the next stage: their payloads as lines of a few strings. */
+import type { CellRows } from "./cells/cell_rows.ts";
 import type { Layout } from "./json/layout.ts";
 import type { StepRecord } from "./record.ts";
 import { type Lines, RecordList, type RecordOrigin } from "./record_list.ts";
@@ -69,6 +70,17 @@ export class Outputs implements RecordOrigin<StepRecord> {
     const text = page.text.slice(this.#startOf(at, page), (this.#ends[at] as number) - 1);
     const { layout, shape } = this.#forms[at] as Form;
     return input.restore(text, this.#sizes[at] as number, layout, shape);
+  }
+
+  get hasColumns(): boolean {
+    return this.#pages[this.#pageNumbers[0] as number] === undefined && this.inputs.hasColumns;
+  }
+
+  /** Records that the pass has only filtered keep their cells. */
+  addCells(from: number, to: number, rows: CellRows): number {
+    let end = from;
+    while (end < to && this.#pages[this.#pageNumbers[end] as number] === undefined) end++;
+    return this.inputs.pick(this.#positions.slice(from, end)).readCells(0, end - from, rows);
   }
 
   linesOf(from: number, to: number, bulkShape?: Shape): Lines | undefined {

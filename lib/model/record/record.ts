@@ -210,7 +210,7 @@ export class StepRecord implements ConditionRecord {
     return origin.records.parts.shapeAt?.(this.#at);
   }
 
-  /** Set while it is a line in the format in which its database loads a table: the shape of that table. */
+  /** The shape of its table, while the record is a line of PostgreSQL's `COPY`. */
   get bulkShape(): Shape | undefined {
     const origin = this.#origin;
     const isAsRead = origin instanceof ReadBatch && !this.#isChanged;

@@ -1,4 +1,5 @@
 /** What waits for a stage: two numbers per record. A record is an object only while something reads it. */
+import type { CellRows } from "./cells/cell_rows.ts";
 import type { StepRecord } from "./record.ts";
 import type { Shape } from "./shape.ts";
 
@@ -11,6 +12,10 @@ export interface RecordOrigin<R> {
   recordAt(at: number): R;
   /** The payloads from `from` up to and excluding `to` as lines, if that needs no record. */
   linesOf?(from: number, to: number, bulkShape?: Shape): Lines | undefined;
+  /** Whether `addCells`, or `linesOf` with a shape, can succeed. */
+  readonly hasColumns?: boolean;
+  /** As `RecordList.readCells`. */
+  addCells?(from: number, to: number, rows: CellRows): number;
 }
 
 /** Parts of a text in which each payload is a line, with its newline. */
@@ -131,6 +136,27 @@ export class RecordList<R extends Listed = StepRecord> implements Iterable<R> {
       for (const part of own) parts.push(part);
     }
     return parts;
+  }
+
+  /**
+   * Adds the records from `position` up to and excluding `end` to `rows`, and returns their number. It stops before
+   * one that has no cells, other fields or another shape: a sink takes that as a record.
+   */
+  readCells(position: number, end: number, rows: CellRows): number {
+    let at = position;
+    while (at < end) {
+      const { origin, from, start, count } = this.#spanAt(at);
+      const last = Math.min(end, start + count);
+      at += origin.addCells?.(from + at - start, from + last - start, rows) ?? 0;
+      if (at < last) break;
+    }
+    return at - position;
+  }
+
+  /** False if the first record is neither cells nor a line of `COPY`. */
+  get hasColumns(): boolean {
+    const [first] = this.spans;
+    return first?.origin.hasColumns === true;
   }
 
   #spanAt(position: number): Span<R> {

@@ -2,6 +2,9 @@
 import { Buffer, isAscii } from "node:buffer";
 import { NO_BYTES, STEP_LIMITS } from "../../base/mod.ts";
 import { decodeString } from "../../base/protobuf/mod.ts";
+import { addCells } from "./cells/batch_cells.ts";
+import type { CellReader } from "./cells/cell_reader.ts";
+import type { CellRows } from "./cells/cell_rows.ts";
 import { JsonObject } from "./json/json_object.ts";
 import type { Shape } from "./shape.ts";
 import type { Fit } from "./json/layout.ts";
@@ -39,7 +42,7 @@ export type SourceDetails = {
   readonly error?: string | undefined;
 };
 
-/** For ranges that are lines in the format in which their database loads a table. */
+/** For ranges that are the rows of a table, as lines of PostgreSQL's `COPY`. */
 export type BulkRows = {
   /** Of the table. */
   readonly shape: Shape;
@@ -64,6 +67,8 @@ export type Payloads = {
   /** Set if the ranges are rows, such as those of CSV, which the payloads are made of. */
   readonly toRow?: ((text: string) => Row) | undefined;
   readonly bulk?: BulkRows | undefined;
+  /** Set if the source knows its columns. The payloads in `others` must then be valid JSON, or dead letters. */
+  readonly cells?: CellReader | undefined;
   /** Set if all ranges are JSON that fits it. */
   readonly fit?: Fit | undefined;
   /** By index: those that are not what their range has. */
@@ -185,6 +190,14 @@ export class SourceBatch implements Iterable<SourceRecord> {
       start = textRanges[2 * i + 2];
     }
     return parts;
+  }
+
+  /** See `RecordList.readCells`. */
+  addCells(from: number, to: number, rows: CellRows): number {
+    const { payloads, failed } = this.parts;
+    let end = failed.size === 0 ? to : from;
+    while (end < to && !failed.has(end)) end++;
+    return addCells(payloads, from, end, rows);
   }
 
   /** With the error as metadata. */

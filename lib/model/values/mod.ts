@@ -15,4 +15,5 @@ export * from "./parse.ts";
 export * from "./print.ts";
 export * from "./times.ts";
 export * from "./type_names.ts";
+export * from "./usual_bytes.ts";
 export * from "./widen.ts";

@@ -25,7 +25,12 @@ export const MODEL: Layers = {
     purpose: "A record and a batch of them in all their forms, and the result of a step",
     folders: ["base", "base/protobuf", "model/expressions", "model/pipeline"],
     packages: ["node:buffer", "node:zlib"],
+    shared: ["shape.ts"],
     subfolders: {
+      cells: {
+        purpose: "Rows as cells, for tabular sources and sinks",
+        folders: ["json"],
+      },
       json: { purpose: "Changes JSON text without touching the rest", folders: [] },
     },
   }),

@@ -1,0 +1,88 @@
+import { Buffer } from "node:buffer";
+
+/** Copies move four bytes at a time, so they read and write a little beyond their end. */
+export const SLACK_BYTES = 8;
+const KEPT_BYTES = 16 * 1024 ** 2;
+const ENCODER = new TextEncoder();
+
+/** Bytes that are being written. A loop sets `bytes` directly, after `reserve`, and then moves `size`. */
+export class ByteOutput {
+  bytes: Uint8Array<ArrayBuffer> = new Uint8Array(SLACK_BYTES);
+  view: DataView = new DataView(this.bytes.buffer);
+  size = 0;
+
+  /** Keeps the memory, unless a large value has needed it. */
+  clear(): this {
+    this.size = 0;
+    if (this.bytes.length > KEPT_BYTES) this.#resize(SLACK_BYTES);
+    return this;
+  }
+
+  /** Makes room for `count` more bytes. It can replace `bytes` and `view`. */
+  reserve(count: number): void {
+    const needed = this.size + count + SLACK_BYTES;
+    if (needed > this.bytes.length) this.#resize(Math.max(needed, 2 * this.bytes.length));
+  }
+
+  addByte(byte: number): void {
+    this.reserve(1);
+    this.bytes[this.size++] = byte;
+  }
+
+  addRange(source: ByteOutput, start: number, end: number): void {
+    this.reserve(end - start);
+    this.size = copyRange(source.view, start, end, this.view, this.size);
+  }
+
+  addBytes(bytes: Uint8Array): void {
+    this.reserve(bytes.length);
+    this.bytes.set(bytes, this.size);
+    this.size += bytes.length;
+  }
+
+  addText(text: string): void {
+    // A UTF-16 unit has at most 3 bytes in UTF-8.
+    this.reserve(3 * text.length);
+    if (text.length <= 64 && this.#addAscii(text)) return;
+    this.size += ENCODER.encodeInto(text, this.bytes.subarray(this.size)).written;
+  }
+
+  /** Valid until the next change. */
+  get written(): Buffer {
+    return Buffer.from(this.bytes.buffer, 0, this.size);
+  }
+
+  copy(): Buffer {
+    return Buffer.from(this.bytes.buffer.slice(0, this.size));
+  }
+
+  /** For a short text, a loop costs less than a call of the runtime. */
+  #addAscii(text: string): boolean {
+    const { bytes, size } = this;
+    for (let i = 0; i < text.length; i++) {
+      const unit = text.charCodeAt(i);
+      if (unit >= 0x80) return false;
+      bytes[size + i] = unit;
+    }
+    this.size += text.length;
+    return true;
+  }
+
+  #resize(length: number): void {
+    this.bytes = new Uint8Array(this.bytes.buffer.transfer(length));
+    this.view = new DataView(this.bytes.buffer);
+  }
+}
+
+/** Returns the end in `to`. Both views need `SLACK_BYTES` after the range. */
+export function copyRange(
+  from: DataView,
+  start: number,
+  end: number,
+  to: DataView,
+  at: number,
+): number {
+  const shift = at - start;
+  for (let i = start; i < end; i += 4) to.setInt32(i + shift, from.getInt32(i, true), true);
+  return end + shift;
+}

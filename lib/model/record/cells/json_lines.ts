@@ -1,0 +1,111 @@
+/** The one way from cells to the payloads of their records. */
+import { ByteOutput, copyRange } from "./byte_output.ts";
+import { type CellRows, MARKED_CELL, NULL_CELL, PLAIN_CELL } from "./cell_rows.ts";
+import { prefixesOf } from "./json_cells.ts";
+
+const NEWLINE = 0x0a;
+const QUOTE = 0x22;
+const CLOSE_BRACE = 0x7d;
+/** The bytes of `null`, in little-endian order. */
+const NULL_WORD = 0x6c6c756e;
+/** By byte, as `JSON.stringify` writes it; undefined for one that needs no escape. */
+const ESCAPES: readonly (string | undefined)[] = Array.from({ length: 256 }, (_, byte) => {
+  const json = byte < 0x80 ? JSON.stringify(String.fromCharCode(byte)).slice(1, -1) : "";
+  return json.length > 1 ? json : undefined;
+});
+const OUTPUT = new ByteOutput();
+
+/** Returns a line for each row, valid until the next call. `lineEnds` gets the end of each, after its LF. */
+export function toJsonLines(rows: CellRows, lineEnds?: number[]): ByteOutput {
+  const { view: cells, ends, rowCount } = rows;
+  const { view: names, ends: nameEnds, size: nameBytes } = prefixesOf(rows.form);
+  const width = nameEnds.length - 1;
+  const output = OUTPUT.clear();
+  let cell = 0;
+  for (let row = 0; row < rowCount; row++) {
+    // An escape has at most 6 bytes.
+    output.reserve(
+      6 * (rows.startAt(cell + width) - rows.startAt(cell)) + nameBytes + 4 * width + 2,
+    );
+    const { bytes, view } = output;
+    let at = output.size;
+    for (let column = 0; column < width; column++, cell++) {
+      at = copyRange(names, nameEnds[column]!, nameEnds[column + 1]!, view, at);
+      const start = ends[cell]! >> 3;
+      const end = ends[cell + 1]! >> 3;
+      const kind = ends[cell + 1]! & 7;
+      if (kind === PLAIN_CELL || kind === MARKED_CELL) {
+        bytes[at++] = QUOTE;
+        at = kind === PLAIN_CELL
+          ? copyRange(cells, start, end, view, at)
+          : copyEscaped(rows.bytes, start, end, bytes, at);
+        bytes[at++] = QUOTE;
+      } else if (kind === NULL_CELL) {
+        view.setInt32(at, NULL_WORD, true);
+        at += 4;
+      } else at = copyRange(cells, start, end, view, at);
+    }
+    bytes[at++] = CLOSE_BRACE;
+    bytes[at++] = NEWLINE;
+    output.size = at;
+    lineEnds?.push(at);
+  }
+  return output;
+}
+
+/** The length that the payload of each row has as a string. Limits of files count it. */
+export function measureJson(rows: CellRows): Int32Array {
+  const { bytes, ends, rowCount, form: { names: { length: width } } } = rows;
+  const punctuation = prefixesOf(rows.form).chars + 1;
+  const lengths = new Int32Array(rowCount);
+  let cell = 0;
+  for (let row = 0; row < rowCount; row++) {
+    const start = ends[cell]! >> 3;
+    let added = punctuation;
+    for (const last = cell + width; cell < last; cell++) {
+      const kind = ends[cell + 1]! & 7;
+      if (kind === NULL_CELL) added += 4;
+      else if (kind === PLAIN_CELL) added += 2;
+      else if (kind === MARKED_CELL) {
+        added += 2 + countEscapes(bytes, ends[cell]! >> 3, ends[cell + 1]! >> 3);
+      }
+    }
+    const end = ends[cell]! >> 3;
+    lengths[row] = added + (rows.isAscii ? end - start : countUnits(bytes, start, end));
+  }
+  return lengths;
+}
+
+function copyEscaped(
+  from: Uint8Array,
+  start: number,
+  end: number,
+  to: Uint8Array,
+  first: number,
+): number {
+  let at = first;
+  for (let i = start; i < end; i++) {
+    const byte = from[i] as number;
+    const escape = ESCAPES[byte];
+    if (escape === undefined) to[at++] = byte;
+    else for (let k = 0; k < escape.length; k++) to[at++] = escape.charCodeAt(k);
+  }
+  return at;
+}
+
+/** Returns the number of characters that escapes add. */
+function countEscapes(bytes: Uint8Array, start: number, end: number): number {
+  let count = 0;
+  for (let at = start; at < end; at++) count += (ESCAPES[bytes[at] as number]?.length ?? 1) - 1;
+  return count;
+}
+
+/** Counts the UTF-16 units of UTF-8. */
+function countUnits(bytes: Uint8Array, start: number, end: number): number {
+  let count = end - start;
+  for (let at = start; at < end; at++) {
+    const byte = bytes[at] as number;
+    if (byte >= 0x80) count += byte >= 0xf0 ? 1 : byte >= 0xc0 ? 0 : -1;
+  }
+  return count;
+}
