@@ -45,3 +45,11 @@ export async function inSlices<T>(time: Time, work: Work<T>): Promise<T> {
     if (slices.isOver()) await slices.pause();
   }
 }
+
+/** Runs the work without a pause. */
+export function finish<T>(work: Work<T>): T {
+  for (;;) {
+    const next = work.next();
+    if (next.done) return next.value;
+  }
+}

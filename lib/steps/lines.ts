@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import type { Lines, RecordList } from "../model/record/mod.ts";
+import { CellRows, type Lines, type RecordList, toJsonLines } from "../model/record/mod.ts";
 import { DONE, rejected, type StepResult, type StepStatus } from "./step.ts";
 import { warnOfTombstone } from "./tombstone.ts";
 
@@ -15,12 +15,8 @@ export function toLines(records: RecordList, status: StepStatus): {
   readonly results: StepResult[];
 } {
   const known = records.lines();
-  if (known !== undefined) {
-    return {
-      lines: encode(known),
-      results: records.indexes.map(() => DONE),
-    };
-  }
+  const lines = known === undefined ? encodeCells(records) : encode(known);
+  if (lines !== undefined) return { lines, results: records.indexes.map(() => DONE) };
   const parts: Uint8Array[] = [];
   const results = Array.from(records, (record) => {
     const line = toLine(record.payload);
@@ -29,6 +25,12 @@ export function toLines(records: RecordList, status: StepStatus): {
     return line === undefined ? NO_LINE : DONE;
   });
   return { lines: Buffer.concat(parts), results };
+}
+
+function encodeCells(records: RecordList): Buffer | undefined {
+  using rows = CellRows.borrow();
+  const isWhole = records.readCells(0, records.length, rows) === records.length;
+  return isWhole ? toJsonLines(rows).copy() : undefined;
 }
 
 function encode(parts: Lines): Buffer {

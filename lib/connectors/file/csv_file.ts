@@ -81,21 +81,21 @@ export class CsvFile {
     }
     const csv = known?.csv ?? this.own;
     const header = known && columnsOf(known.dialect, csv);
-    const { columns, rows, results, isMatched } = await inSlices(
+    const { columns, rows: lines, results, isMatched } = await inSlices(
       this.context,
       csv.toRows(records, header ?? first),
     );
     if (header === undefined) {
-      this.writers.hasRows ||= rows !== "";
-      return { lines: Buffer.from(rows && csv.headerOf(columns) + rows), results };
+      if (lines.length === 0) return { lines, results };
+      this.writers.hasRows = true;
+      return { lines: Buffer.concat([Buffer.from(csv.headerOf(columns)), lines]), results };
     }
     const added = columns.slice(header.length);
     if (!isMatched && added.length > 0) this.#refuseUnmatched(header, added);
-    const lines = Buffer.from(rows);
     if (known !== undefined && !(isAscii(lines) && isAscii(Buffer.from(added.join())))) {
       await checkEncoding(file, known);
     }
-    this.writers.hasRows ||= rows !== "";
+    this.writers.hasRows ||= lines.length > 0;
     if (added.length === 0) return { lines, results };
     return { lines, results, added: { columns, oldCount: header.length } };
   }

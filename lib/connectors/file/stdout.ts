@@ -137,12 +137,12 @@ class Printer implements Step {
     const header = this.#header;
     const { columns, rows, results } = await inSlices(this.context, csv.toRows(records, header));
     csv.missing.report(this.context.status);
-    if (header === undefined && rows !== "") {
+    if (header === undefined && rows.length > 0) {
       this.#header = columns;
-      return { lines: Buffer.from(csv.headerOf(columns) + rows), results };
+      return { lines: Buffer.concat([Buffer.from(csv.headerOf(columns)), rows]), results };
     }
     if (header === undefined || columns.length === header.length) {
-      return { lines: Buffer.from(rows), results };
+      return { lines: rows, results };
     }
     const known = new Set(header);
     const checked = Array.from(records, (record, i) => {

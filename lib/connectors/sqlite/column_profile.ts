@@ -1,6 +1,6 @@
 /** Chooses the type of a column from its declared type and its values, since SQLite enforces none. */
 import { type FieldType, isJson, quoteString } from "../../model/record/mod.ts";
-import type { ToJson } from "../../steps/database/changes/row_format.ts";
+import { inNotation, type ToJson } from "../../steps/database/changes/row_format.ts";
 import type { Stored } from "./stored_values.ts";
 
 /** A type, and how the text of a value becomes JSON. Bytes are in hex. */
@@ -163,7 +163,7 @@ export class ColumnProfile {
       hasZone: moments.has("zoned"),
       precision: TIME_DIGITS,
     } as const;
-    return { ...STRING, type, toJson: timestampJson };
+    return { ...STRING, type, toJson: inNotation("timestamp", timestampJson) };
   }
 
   #ofEmpty(): Reading {
@@ -214,15 +214,15 @@ const TIME_OF_DAY: Reading = {
 };
 const INTEGER: Reading = {
   type: { kind: "integer", bits: 64, isSigned: true },
-  toJson: unchanged,
+  toJson: inNotation("number", unchanged),
 };
 const BOOLEAN: Reading = {
   type: { kind: "boolean" },
-  toJson: (text) => text === "1" ? "true" : "false",
+  toJson: inNotation("boolean", (text) => text === "1" ? "true" : "false"),
 };
 const FLOAT: Reading = {
   type: { kind: "float", bits: 64 },
-  toJson: (text) => text.endsWith("Infinity") ? `"${text}"` : text,
+  toJson: inNotation("number", (text) => text.endsWith("Infinity") ? `"${text}"` : text),
 };
 const BYTES: Reading = {
   type: { kind: "bytes", encoding: "hex" },

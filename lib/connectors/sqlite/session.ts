@@ -15,6 +15,7 @@ import { unavailable } from "./errors.ts";
 import { hasRows } from "./replaced_tables.ts";
 import { readRules, readTable, type SqliteColumn } from "./table.ts";
 import { typeOf } from "./values.ts";
+import { writeCells } from "./write_cells.ts";
 import { writeRows } from "./write_rows.ts";
 
 export interface SqliteSession extends Session<SqliteColumn> {
@@ -92,6 +93,10 @@ export function sessionOf(
     execute: (statement, values) =>
       now(() => database.prepare(statement).all(...values) as TextRow[]),
     write: (tables, rows, cells) => run(writeRows(database, tables, rows, cells, options)),
+    async writeCells(table, placed, cells) {
+      await run(writeCells(database, table, placed, cells, options.blobs ?? false));
+      return true;
+    },
   };
   return session;
 }

@@ -9,6 +9,9 @@ import { inNotationOf } from "./time_notation.ts";
 
 export type Value = null | string | number | bigint | Uint8Array;
 
+/** A float holds each of these. */
+const SHORT_FRACTION = /^(?=.{3,15}$)-?\d+\.\d+$/;
+
 /** The type of a new column. Without one, SQLite does not round numbers that are stored as text. */
 export function typeOf(type: FieldType, blobs = false): string {
   if (type.kind === "bytes" && blobs) return "blob";
@@ -118,6 +121,7 @@ function toNumber(text: string, { name, affinity, isKey }: SqliteColumn): Value 
 function toExact(text: string): number | bigint | undefined {
   if (/^-?\d+$/.test(text)) return text.length < 19 ? BigInt(text) : toInteger(text);
   const float = Number(text);
+  if (SHORT_FRACTION.test(text)) return float;
   const isExact = isSameNumber(text, String(float));
   // Above 2^53 a float equals another integer than the one that it is printed as.
   if (isExact && Math.abs(float) <= Number.MAX_SAFE_INTEGER) return float;

@@ -63,7 +63,7 @@ export function* writeRows(
 }
 
 /** SQLite does not count what the triggers of a view write. */
-function isView(database: DatabaseSync, name: string): boolean {
+export function isView(database: DatabaseSync, name: string): boolean {
   const statement = "select 1 from sqlite_master where type = 'view' and name = ? collate nocase";
   return prepare(database, statement).get(name) !== undefined;
 }
@@ -110,7 +110,7 @@ export function keyValuesOf(
   });
 }
 
-function createWriter(
+export function createWriter(
   database: DatabaseSync,
   table: string,
   columns: readonly SqliteColumn[],
@@ -153,7 +153,7 @@ function createWriter(
 }
 
 /** No record is at fault if the statement does not fit the table. */
-function prepare(database: DatabaseSync, statement: string): StatementSync {
+export function prepare(database: DatabaseSync, statement: string): StatementSync {
   try {
     return database.prepare(statement);
   } catch (error) {

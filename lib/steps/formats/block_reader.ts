@@ -1,7 +1,13 @@
 /** Reads a binary format whose rows come in blocks. Its positions count rows. */
 import { Buffer } from "node:buffer";
 import { NO_BYTES } from "../../base/mod.ts";
-import { type Shape, SourceBatch, type SourceRecords } from "../../model/record/mod.ts";
+import {
+  cachedByShape,
+  JsonCells,
+  type Shape,
+  SourceBatch,
+  type SourceRecords,
+} from "../../model/record/mod.ts";
 import { FileRecords, LARGE_BYTES } from "./file_records.ts";
 import type { FileOrigin, FileRecord, Mark, RecordReader, Records } from "./input.ts";
 
@@ -113,12 +119,12 @@ class BlockRecords implements Records {
 
   toSourceRecords(origin: FileOrigin): SourceRecords {
     const { block: { rows, text, ...details }, from, checksum } = this;
-    const { errors } = details;
+    const { errors, shape } = details;
     const payloads = payloadsOf(rows, text);
     const numbers = new Float64Array(rows.length);
     for (let i = 0; i < rows.length; i++) numbers[i] = i + 1;
     const batch = new SourceBatch({
-      payloads: { ...payloads, areLines: !errors?.size },
+      payloads: { ...payloads, areLines: !errors?.size, cells: shape && cellsOf(shape) },
       base: origin.base + BigInt(from),
       numbers,
       failed: new Set(errors?.keys()),
@@ -128,6 +134,12 @@ class BlockRecords implements Records {
     return (payloads.ranges.at(-1) as number) >= LARGE_BYTES ? [...batch] : batch;
   }
 }
+
+const cellsOf = cachedByShape((shape) => {
+  const names = shape.fields.map(({ name }) => name);
+  const areDistinct = names.length > 0 && new Set(names).size === names.length;
+  return areDistinct ? new JsonCells({ names, shape }) : undefined;
+});
 
 /** No row has a line break. */
 export function payloadsOf(

@@ -123,7 +123,7 @@ class CsvFormat implements RecordFormat {
     const columns = typed.plainColumns();
     if (columns === this.#plainColumns) return this.#plain;
     this.#plainColumns = columns;
-    return this.#plain = typedPlainRows(typed.layout, columns, this.detected, this.#patterns);
+    return this.#plain = typedPlainRows(typed, columns, this.detected, this.#patterns);
   }
 
   cut(text: FileText, start: number): Cut | Incomplete {

@@ -1,19 +1,23 @@
 /** Records as rows of a CSV file. */
+import { Buffer } from "node:buffer";
 import { findMessage, STEP_LIMITS } from "../../base/mod.ts";
 import { OutputNotices, shortValue } from "../changed_values.ts";
 import { parseCsvRow } from "../csv.ts";
 import type { Work } from "../in_slices.ts";
 import {
+  CellRows,
   type Entry,
   InvalidJsonError,
   LayoutMatcher,
   membersOf,
   RecordError,
   type RecordList,
+  SPECIAL_BYTES,
   type StepRecord,
   stringOf,
 } from "../../model/record/mod.ts";
 import { DONE, rejected, type StepResult } from "../step.ts";
+import { type CsvLayout, writeCsvRows } from "./csv_cell_output.ts";
 
 export type CsvOutputOptions = {
   readonly columns?: readonly string[] | undefined;
@@ -34,7 +38,7 @@ export type FileStyle = {
 export type CsvRows = {
   /** Those of the file, followed by new ones. */
   readonly columns: readonly string[];
-  readonly rows: string;
+  readonly rows: Buffer;
   readonly results: readonly StepResult[];
   /** Whether a field has gone to a column of the file. */
   readonly isMatched: boolean;
@@ -77,6 +81,10 @@ export class CsvOutput {
   *toRows(records: RecordList, header: readonly string[] = []): Work<CsvRows> {
     const isFixed = this.options.columns !== undefined;
     const columns = [...this.options.columns ?? header];
+    const whole = this.#writeAsCells(records, columns);
+    if (whole !== undefined) {
+      return { columns, rows: whole, results: records.indexes.map(() => DONE), isMatched: true };
+    }
     const indexes = new Map(columns.map((name, i) => [name, i]));
     const parsed: (Fields | StepResult)[] = [];
     let known: readonly string[] | undefined;
@@ -107,7 +115,36 @@ export class CsvOutput {
       if (typeof row === "string") rows += row;
       results.push(typeof row === "string" ? DONE : row);
     }
-    return { columns, rows, results, isMatched };
+    return { columns, rows: Buffer.from(rows), results, isMatched };
+  }
+
+  /** Undefined if the rows need a new column, or must be written as records. */
+  layoutOf({ form: { names } }: CellRows, columns: readonly string[]): CsvLayout | undefined {
+    const { delimiter, options: { quoteEmpty } } = this;
+    const places = new Map(names.map((name, i) => [name, i]));
+    const missing = columns.filter((name) => !places.has(name));
+    // Such a column can be a path into a value.
+    const isDirect = this.options.columns === undefined && !missing.some((it) => it.includes("."));
+    const isWhole = new Set(columns).size === columns.length &&
+      columns.length - missing.length === names.length;
+    const byte = delimiter.length === 1 ? delimiter.charCodeAt(0) : -1;
+    if (!isDirect || !isWhole || SPECIAL_BYTES[byte] !== 1) return undefined;
+    return {
+      places: Int32Array.from(columns, (name) => places.get(name) ?? -1),
+      delimiter: byte,
+      lineEnd: this.style?.lineEnd ?? "\n",
+      hasDecimalComma: Uint8Array.from(columns, (_, i) => Number(this.#hasDecimalComma(i))),
+      isNullSilent: quoteEmpty === false || (quoteEmpty === true && columns.length > 1),
+      format: (json, column) => this.#format(json, column, columns),
+    };
+  }
+
+  #writeAsCells(records: RecordList, columns: readonly string[]): Buffer | undefined {
+    if (columns.length === 0 || records.length === 0) return undefined;
+    using rows = CellRows.borrow();
+    const isWhole = records.readCells(0, records.length, rows) === records.length;
+    const layout = isWhole ? this.layoutOf(rows, columns) : undefined;
+    return layout && writeCsvRows(rows, layout).copy();
   }
 
   headerOf(columns: readonly string[]): string {
@@ -146,15 +183,21 @@ export class CsvOutput {
     return this.#join(columns.map((name, i) => {
       const found = values[i] ?? nestedValue(objects, name);
       if (this.options.columns !== undefined) this.missing.note(name, found !== undefined, record);
-      const json = found ?? "null";
-      if (found === "null" || found === '""') this.#noteEmpty(name, found);
-      if (json === "null") return this.#nullOf(columns);
-      if (json === '""' && this.options.quoteEmpty) return json;
-      if (json[0] === '"') return this.#textOf(stringOf(json), name);
-      if (!this.#hasDecimalComma(i) || !/^[-\d]/.test(json)) return this.#quote(json);
-      const number = json.replace(".", ",");
-      return this.delimiter === "," ? this.#quote(number) : number;
+      return this.#format(found, i, columns);
     }));
+  }
+
+  /** `found`: the JSON of the value; undefined if the record lacks the field. */
+  #format(found: string | undefined, column: number, columns: readonly string[]): string {
+    const name = columns[column] as string;
+    const json = found ?? "null";
+    if (found === "null" || found === '""') this.#noteEmpty(name, found);
+    if (json === "null") return this.#nullOf(columns);
+    if (json === '""' && this.options.quoteEmpty) return json;
+    if (json[0] === '"') return this.#textOf(stringOf(json), name);
+    if (!this.#hasDecimalComma(column) || !/^[-\d]/.test(json)) return this.#quote(json);
+    const number = json.replace(".", ",");
+    return this.delimiter === "," ? this.#quote(number) : number;
   }
 
   #hasDecimalComma(column: number): boolean {

@@ -3,12 +3,11 @@ import { crc32 } from "node:zlib";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import {
   type Fit,
-  type Row,
   SourceBatch,
   type SourceDetails,
   type SourceRecords,
 } from "../../model/record/mod.ts";
-import { FileText } from "./file_text.ts";
+import { FileText, type PlainLines } from "./file_text.ts";
 import type { FileOrigin, FileRecord, Mark, Records } from "./input.ts";
 import type { TableLabel } from "./typing/typing.ts";
 
@@ -48,7 +47,7 @@ export class FileRecords implements Records {
   constructor(
     private readonly text: FileText,
     private readonly from: Mark,
-    private readonly toRow?: (line: string) => Row,
+    private readonly plain?: PlainLines,
     private readonly label?: TableLabel,
   ) {}
 
@@ -100,7 +99,8 @@ export class FileRecords implements Records {
 
   #toBatch(origin: FileOrigin): SourceBatch {
     const { name, metadata: common = [["file", name]], base, detected, positionAt } = origin;
-    const { text, from, end, toRow } = this;
+    const { text, from, end } = this;
+    const { toRow, cells } = this.plain ?? {};
     const { name: table, shape } = this.label ?? {};
     const [others, lines, ends] = [
       this.#others,
@@ -132,6 +132,7 @@ export class FileRecords implements Records {
         fit: this.fit,
         ranges: new Uint32Array(this.#ranges),
         toRow,
+        cells,
         others: payloads,
       },
       base: base + BigInt(from.offset),

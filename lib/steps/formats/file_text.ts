@@ -1,7 +1,12 @@
 /** What the formats of files have in common. They are pure: they get a part of a file and cut it. */
 import { Buffer, isAscii, isUtf8 } from "node:buffer";
 import { type Message, MessageError } from "../../base/mod.ts";
-import { type LayoutMatcher, RecordError, type Row } from "../../model/record/mod.ts";
+import {
+  type CellReader,
+  type LayoutMatcher,
+  RecordError,
+  type Row,
+} from "../../model/record/mod.ts";
 import type { SkipReason } from "./skipped_rows.ts";
 import type { LinePattern } from "./typing/pattern_chain.ts";
 import type { TableLabel } from "./typing/typing.ts";
@@ -60,6 +65,7 @@ export type PlainLines = {
   readonly pattern: LinePattern;
   /** Without it, the line is the payload. */
   readonly toRow?: (line: string) => Row;
+  readonly cells?: CellReader | undefined;
   /** For JSON. Lines that match its pattern need neither this one, nor a second match in a step. */
   readonly matcher?: LayoutMatcher;
 };

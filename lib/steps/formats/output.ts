@@ -1,11 +1,19 @@
 /** Writes whole files and bodies, in two passes: a header or schema needs all records. */
 import { Buffer } from "node:buffer";
 import { NO_BYTES } from "../../base/mod.ts";
-import { RecordError, RecordList, type Shape, StepRecord } from "../../model/record/mod.ts";
+import {
+  CellRows,
+  RecordError,
+  RecordList,
+  type Shape,
+  StepRecord,
+  toJsonLines,
+} from "../../model/record/mod.ts";
 import type { DeclaredTypes } from "../../model/values/mod.ts";
 import type { OutputNotices } from "../changed_values.ts";
-import type { Work } from "../in_slices.ts";
+import { finish } from "../in_slices.ts";
 import { type Compression, COMPRESSIONS } from "./compression.ts";
+import { checkCsvRows, writeCsvRows } from "./csv_cell_output.ts";
 import { CsvOutput, type CsvOutputOptions } from "./csv_output.ts";
 import type { ReadableFile } from "./input.ts";
 
@@ -16,19 +24,22 @@ export type OutputOptions = CsvOutputOptions & {
   readonly types?: "all" | "spark" | undefined;
 };
 
-/** Payloads, each followed by a newline. A part has whole lines. */
-export type Lines = AsyncIterable<Buffer> | Iterable<Buffer>;
+/** Whole payloads, each followed by a newline; or cells that were accepted, which are valid until the next part. */
+export type Part = Buffer | CellRows;
+export type Parts = AsyncIterable<Part> | Iterable<Part>;
 
 /** Writes the files of one target. What it has learned of the fields carries over to the next file. */
 export interface Encoder {
   /** The first pass. Throws RecordError or InvalidJsonError if the format cannot have the record. */
   accept(record: StepRecord): void;
+  /** As `accept` for each row. Returns false, and changes nothing, if they must be accepted as records. */
+  acceptCells?(rows: CellRows): boolean;
   /** Of the columns of a file that is encoded now, by their paths. */
   types?(): ReadonlyMap<string, string>;
   /** Before any record: keeps to the types of an earlier file where it can, and returns them. */
   follow?(earlier: ReadableFile): Promise<ReadonlyMap<string, string>>;
   /** The file with records that were accepted. `pathTypes`: for the entry `PATH_TYPES_KEY`, if the format has one. */
-  encode(lines: Lines, pathTypes?: string): AsyncIterable<Uint8Array>;
+  encode(parts: Parts, pathTypes?: string): AsyncIterable<Uint8Array>;
 }
 
 export type CreateEncoder = (shape: Shape | undefined) => Encoder;
@@ -44,7 +55,11 @@ export type FormatOutput = {
 export const JSON_LINES_OUTPUT: FormatOutput = {
   ...{ extension: ".jsonl", contentType: "application/x-ndjson", isBinary: false },
   load: (options) =>
-    Promise.resolve(() => ({ accept() {}, encode: (lines) => compress(lines, options) })),
+    Promise.resolve(() => ({
+      accept() {},
+      acceptCells: () => true,
+      encode: (parts) => compress(toLines(parts), options),
+    })),
 };
 
 export const CSV_OUTPUT: FormatOutput = {
@@ -58,9 +73,17 @@ export function outerCompression({ compression }: OutputOptions): Compression | 
   return compression === "gzip" || compression === "zstd" ? compression : undefined;
 }
 
+/** The payloads of the parts, each followed by a newline. */
+export async function* toLines(parts: Parts): AsyncGenerator<Buffer> {
+  for await (const part of parts) yield part instanceof CellRows ? toJsonLines(part).copy() : part;
+}
+
 const MEMBER_BYTES = 4 * 1024 ** 2;
 
-async function* compress(parts: Lines, options: OutputOptions): AsyncGenerator<Uint8Array> {
+async function* compress(
+  parts: AsyncIterable<Buffer>,
+  options: OutputOptions,
+): AsyncGenerator<Uint8Array> {
   const name = outerCompression(options);
   if (name === undefined) return yield* parts;
   let [waiting, bytes, isEmpty]: [Buffer[], number, boolean] = [[], 0, true];
@@ -103,25 +126,30 @@ class CsvEncoder implements Encoder {
     this.#columns = columns;
   }
 
-  encode(lines: Lines): AsyncIterable<Uint8Array> {
+  acceptCells(rows: CellRows): boolean {
+    const layout = this.csv.layoutOf(rows, this.#columns);
+    if (layout !== undefined) checkCsvRows(rows, layout);
+    return layout !== undefined;
+  }
+
+  encode(parts: Parts): AsyncIterable<Uint8Array> {
     const declared = this.shape?.fields.map(({ name }) => name) ?? [];
     const columns = this.#columns.length > 0 ? this.#columns : declared;
-    return compress(this.#toRows(lines, columns), this.options);
+    return compress(this.#toRows(parts, columns), this.options);
   }
 
-  async *#toRows(lines: Lines, columns: readonly string[]): AsyncGenerator<Buffer> {
+  async *#toRows(parts: Parts, columns: readonly string[]): AsyncGenerator<Buffer> {
     const csv = new CsvOutput(this.options);
     if (columns.length > 0) yield Buffer.from(csv.headerOf(columns));
-    for await (const part of lines) {
-      const records = splitLines(part).map((line) => BLANK.withPayload(line));
-      yield Buffer.from(finish(csv.toRows(RecordList.of(records), columns)).rows);
+    for await (const part of parts) {
+      const layout = part instanceof CellRows ? csv.layoutOf(part, columns) : undefined;
+      if (layout !== undefined) {
+        yield writeCsvRows(part as CellRows, layout).copy();
+        continue;
+      }
+      const lines = splitLines(part instanceof CellRows ? toJsonLines(part).written : part);
+      const records = lines.map((line) => BLANK.withPayload(line));
+      yield finish(csv.toRows(RecordList.of(records), columns)).rows;
     }
-  }
-}
-
-function finish<T>(work: Work<T>): T {
-  for (;;) {
-    const next = work.next();
-    if (next.done) return next.value;
   }
 }

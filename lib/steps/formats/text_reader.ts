@@ -189,7 +189,7 @@ export class TextReader implements RecordReader {
     const { bytes } = text;
     const from = this.#mark;
     const { plain, label } = format;
-    const records = new FileRecords(text, from, plain?.toRow, label);
+    const records = new FileRecords(text, from, plain, label);
     const pattern = ending === "limit" ? undefined : plain?.pattern;
     records.fit = pattern && fitOf(text, plain?.matcher);
     let [at, lineBreaks] = [0, from.lineBreaks];

@@ -1,7 +1,7 @@
 /** A sink that collects records over many calls, and writes them as whole objects or files. */
 import { Semaphore } from "../../base/concurrency.ts";
 import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
-import type { RecordList, Shape } from "../../model/record/mod.ts";
+import { CellRows, type RecordList, type Shape } from "../../model/record/mod.ts";
 import { inSlices } from "../in_slices.ts";
 import {
   DONE,
@@ -23,7 +23,7 @@ import { planFiles } from "../plan/plan_files.ts";
 import { WriteError } from "../write_records.ts";
 import type { Encoders, ReadFile } from "./encoders.ts";
 import type { FileLayout, Placed } from "./file_layout.ts";
-import { type Content, type OpenObject, OpenObjects } from "./open_objects.ts";
+import { type Content, countLineBytes, type OpenObject, OpenObjects } from "./open_objects.ts";
 import { type Put, Round } from "./round.ts";
 
 export interface ObjectStore {
@@ -56,6 +56,9 @@ export type ObjectSinkOptions = {
   /** Set for one object per target, at the end of a job. */
   readonly stage?: Stage | undefined;
 };
+
+/** A shorter run of cells saves little. */
+const MIN_RUN_ROWS = 8;
 
 /** It outlives the instances of its step: `update` gives it the newest options. */
 class ObjectSink implements JobOutput {
@@ -125,7 +128,8 @@ class ObjectSink implements JobOutput {
 
   async prepare(): Promise<void> {
     const { options: { layout: { fixed }, stage, encoders } } = this;
-    const [objects, { signal }] = [this.#ofJob as OpenObjects, new AbortController()];
+    const objects = this.#ofJob as OpenObjects;
+    const { signal } = new AbortController();
     const expected = this.#expected;
     if (fixed !== undefined && !expected.has(fixed)) expected.set(fixed, undefined);
     await encoders.load();
@@ -159,12 +163,14 @@ class ObjectSink implements JobOutput {
     this.options.store.close?.();
   }
 
-  async #addAll(
-    { records, targetAt, pathTypesAt, results }: Placed,
-    signal: AbortSignal,
-  ): Promise<void> {
+  async #addAll(placed: Placed, signal: AbortSignal): Promise<void> {
+    const { records, targetAt, pathTypesAt, results } = placed;
     const { encoders, store, maxBytes } = this.options;
     const refused = new Map<string, StepResult>();
+    // Cells are asked for again from this position on. The pause doubles while their runs are short.
+    let cellsFrom = 0;
+    let pause = 1;
+    let targetEnd = 0;
     if (this.#ofJob) await this.#save(this.#ofJob);
     for (let index = 0; index < records.length;) {
       if (results[index] !== undefined) {
@@ -173,14 +179,21 @@ class ObjectSink implements JobOutput {
       }
       const round = this.#ofJob ? undefined : this.#openRound ?? await this.#startRound(signal);
       const objects = round?.objects ?? this.#ofJob as OpenObjects;
-      const [record, target] = [records.at(index), targetAt(index)];
+      const record = records.at(index);
+      const target = targetAt(index);
       const pathTypes = pathTypesAt(index);
       const key = round ? pathTypes + encoders.keyOf(target, record.shape) : target;
       const object = objects.byKey.get(key);
       // A round can end during any pause.
       if (round?.isOpen === false) continue;
       if (refused.has(target)) results[index] = refused.get(target);
-      else if (object !== undefined) {
+      else if (object !== undefined && object.bytes > 0 && index >= cellsFrom) {
+        if (targetEnd <= index) targetEnd = findTargetEnd(placed, index);
+        const count = this.#addCells(records, [index, targetEnd], objects, object);
+        results.fill(round?.result ?? DONE, index, index += count ?? 0);
+        pause = (count ?? 0) < MIN_RUN_ROWS ? 2 * pause : 1;
+        cellsFrom = count === undefined ? targetEnd : index + pause;
+      } else if (object !== undefined) {
         const line = encoders.toLine(object.encoder, record, this.context.status);
         if (typeof line === "string" || line instanceof Uint8Array) objects.add(object, line);
         results[index] = typeof line === "object" && "kind" in line ? line : round?.result ?? DONE;
@@ -211,6 +224,25 @@ class ObjectSink implements JobOutput {
     const round = this.#openRound;
     // Without room on the disk, the objects are smaller.
     await round?.objects.save().catch(() => round.flush());
+  }
+
+  /** Adds records while they are cells. Returns their number; undefined if the object refuses them. */
+  #addCells(
+    records: RecordList,
+    [start, end]: readonly [number, number],
+    objects: OpenObjects,
+    object: OpenObject,
+  ): number | undefined {
+    if (object.encoder.acceptCells === undefined) return undefined;
+    using rows = CellRows.borrow();
+    const count = records.readCells(start, end, rows);
+    if (count === 0) return 0;
+    const bytes = countLineBytes(rows);
+    // The record that fills an object is found one by one.
+    const fills = (object.bytes + bytes) * (object.ratio ?? 1) >= this.options.maxBytes;
+    if ((fills && !this.#ofJob) || !object.encoder.acceptCells(rows)) return undefined;
+    objects.addCells(object, rows, bytes);
+    return count;
   }
 
   async #save(objects: OpenObjects): Promise<void> {
@@ -277,6 +309,14 @@ class ObjectSink implements JobOutput {
     const error = this.#rounds[0]?.error;
     if (error !== undefined) throw error;
   }
+}
+
+/** Returns the position after the records from `start` on that have the same target, and no result yet. */
+function findTargetEnd({ records, targetAt, results }: Placed, start: number): number {
+  const target = targetAt(start);
+  let end = start;
+  while (end < records.length && results[end] === undefined && targetAt(end) === target) end++;
+  return end;
 }
 
 export function objectStep(

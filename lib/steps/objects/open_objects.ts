@@ -1,7 +1,9 @@
 /** Objects that are being filled, and are completed together. */
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
-import type { Encoder } from "../formats/output.ts";
+import { CellRows, measureJson } from "../../model/record/mod.ts";
+import type { Encoder, Part } from "../formats/output.ts";
+import { packCells, packLines, unpackParts } from "./object_parts.ts";
 import { Spool } from "./spool.ts";
 
 /** The bytes of a complete object. */
@@ -31,6 +33,11 @@ export type OpenObject = {
 const SAMPLE_BYTES = 4 * 1024 ** 2;
 const NEWLINE = Uint8Array.of(0x0a);
 
+/** What the rows would add to `OpenObject.bytes` as lines. */
+export function countLineBytes(rows: CellRows): number {
+  return measureJson(rows).reduce((sum, length) => sum + length + 1, 0);
+}
+
 export class OpenObjects {
   readonly byKey = new Map<string, OpenObject>();
   readonly #spool: Spool<OpenObject>;
@@ -43,7 +50,14 @@ export class OpenObjects {
     object.bytes += line.length + 1;
     if (typeof line === "string") return void object.texts.push(line);
     this.#pack(object);
-    this.#spool.add(object, Buffer.concat([line, NEWLINE]));
+    this.#spool.add(object, packLines(Buffer.concat([line, NEWLINE])));
+  }
+
+  /** `bytes`: the result of `countLineBytes`. */
+  addCells(object: OpenObject, rows: CellRows, bytes: number): void {
+    object.bytes += bytes;
+    this.#pack(object);
+    this.#spool.add(object, packCells(rows));
   }
 
   /** After each call: a line can be a slice of a much larger string. Throws if the disk fails. */
@@ -55,13 +69,16 @@ export class OpenObjects {
   /** Encodes the beginning of the object, and returns its `ratio`. */
   async measure(object: OpenObject): Promise<number> {
     this.#pack(object);
-    const sample: Buffer[] = [];
+    const parts = this.#read(object);
     let [given, encoded] = [0, 0];
-    for await (const part of this.#spool.read(object)) {
-      sample.push(part);
-      if ((given += part.length) >= SAMPLE_BYTES) break;
+    async function* sample(): AsyncGenerator<Part> {
+      for await (const part of parts) {
+        given += part instanceof CellRows ? countLineBytes(part) : part.length;
+        yield part;
+        if (given >= SAMPLE_BYTES) return;
+      }
     }
-    for await (const { length } of object.encoder.encode(sample)) encoded += length;
+    for await (const { length } of object.encoder.encode(sample())) encoded += length;
     return encoded / Math.max(1, given);
   }
 
@@ -76,7 +93,7 @@ export class OpenObjects {
     const [spool, hash] = [new Spool<0>(this.folder), createHash("md5")];
     try {
       let size = 0;
-      for await (const part of object.encoder.encode(this.#spool.read(object), object.pathTypes)) {
+      for await (const part of object.encoder.encode(this.#read(object), object.pathTypes)) {
         signal.throwIfAborted();
         hash.update(part);
         size += part.length;
@@ -93,10 +110,14 @@ export class OpenObjects {
     return this.#spool.close();
   }
 
+  #read(object: OpenObject): AsyncGenerator<Part> {
+    return unpackParts(this.#spool.read(object));
+  }
+
   #pack(object: OpenObject): void {
     if (object.texts.length === 0) return;
     object.texts.push("");
-    this.#spool.add(object, Buffer.from(object.texts.join("\n")));
+    this.#spool.add(object, packLines(object.texts.join("\n")));
     object.texts = [];
   }
 }

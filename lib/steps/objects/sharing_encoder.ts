@@ -1,5 +1,5 @@
 import { RecordError, type StepRecord } from "../../model/record/mod.ts";
-import type { Encoder, Lines } from "../formats/output.ts";
+import type { Encoder, Parts } from "../formats/output.ts";
 
 /**
  * Writes one folder of a template with the types of all its folders. These can have unrelated records, so
@@ -28,7 +28,7 @@ export class SharingEncoder implements Encoder {
     }
   }
 
-  encode(lines: Lines, pathTypes?: string): AsyncIterable<Uint8Array> {
-    return this.writer.encode(lines, pathTypes);
+  encode(parts: Parts, pathTypes?: string): AsyncIterable<Uint8Array> {
+    return this.writer.encode(parts, pathTypes);
   }
 }

@@ -73,7 +73,7 @@ Deno.test("a learned layout changes no row of CSV", async () => {
       const work = new CsvOutput({ columns }).toRows(
         RecordList.of(payloads.map((it) => record(it))),
       );
-      return (await inSlices(testContext(), work)).rows;
+      return (await inSlices(testContext(), work)).rows.toString();
     };
     for (const payloads of SEEDS.map(payloadsOf)) {
       const alone = await Promise.all(payloads.map((it) => run([it])));

@@ -1,7 +1,11 @@
 /** From a column to JSON. The text of a value is the same in a `select` and in the binary log. */
 import { isJson, quoteString } from "../../../model/record/mod.ts";
 import { floatText, nearestFloat } from "../../../model/values/mod.ts";
-import type { DatabaseTraits, ToJson } from "../../../steps/database/changes/row_format.ts";
+import {
+  type DatabaseTraits,
+  inNotation,
+  type ToJson,
+} from "../../../steps/database/changes/row_format.ts";
 import type { Family, MysqlType } from "./types.ts";
 import { ZERO_DATE } from "./zero_dates.ts";
 
@@ -43,26 +47,25 @@ function converterOfFamily(family: Family): ToJson {
     case "bit":
     case "year":
       // `zerofill` adds zeros.
-      return (text) => text[0] === "0" ? text.replace(/^0+(?=\d)/, "") : text;
+      return inNotation("number", (text) => text[0] === "0" ? text.replace(/^0+(?=\d)/, "") : text);
     case "float":
     case "double": {
       const bits = family === "float" ? 32 : 64;
       // Not every server keeps the sign of a zero, and `verify` must find them equal.
       return (text) => floatText(nearestFloat(text, bits) || 0, bits);
     }
-    case "date":
-      return (text) => `"${text}"`;
     case "time":
       return (text) => `"${withoutZeros(text)}"`;
     case "datetime":
-      return (text) => `"${text.slice(0, 10)}T${withoutZeros(text.slice(11))}"`;
+      return inNotation("padded timestamp", (text) => `"${toIso(text)}"`);
     case "timestamp":
-      return (text) => `"${text.slice(0, 10)}T${withoutZeros(text.slice(11))}+00:00"`;
+      return inNotation("padded UTC timestamp", (text) => `"${toIso(text)}+00:00"`);
     case "bytes":
       return (text) => `"\\\\x${text}"`;
     case "json":
       // MariaDB stores text, which can be older than its check.
       return (text) => isJson(text) ? text : quoteString(text);
+    case "date":
     case "string":
     case "enum":
     case "set":
@@ -73,6 +76,10 @@ function converterOfFamily(family: Family): ToJson {
       return rest;
     }
   }
+}
+
+function toIso(text: string): string {
+  return `${text.slice(0, 10)}T${withoutZeros(text.slice(11))}`;
 }
 
 function withoutZeros(time: string): string {

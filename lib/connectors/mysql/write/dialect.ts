@@ -47,6 +47,7 @@ import {
   takesLocalTime,
 } from "../columns/table.ts";
 import { columnTypeOf, valuesOf } from "../columns/types.ts";
+import type { TableCells } from "../../../steps/database/sql/bulk.ts";
 import { RowWriter } from "./write_rows.ts";
 import { MYSQL_LIMITS } from "../limits.ts";
 
@@ -369,6 +370,16 @@ class MysqlSession implements Session<MysqlColumn> {
   ): Promise<void> {
     this.#warnOfZone(tables, rows);
     return new RowWriter(this.client, this.options, cells, this.staging.nameOf).write(tables, rows);
+  }
+
+  writeCells(
+    table: TableShape<MysqlColumn>,
+    placed: TableCells<MysqlColumn>,
+    cells: Cells<MysqlColumn>,
+  ): Promise<boolean> {
+    const { client, options, staging } = this;
+    this.#warnOfZone(new Map([[placed.first.table, table]]), [placed.first]);
+    return new RowWriter(client, options, cells, staging.nameOf).writeCells(table, placed);
   }
 
   #warnOfZone(tables: ReadonlyMap<string, TableShape<MysqlColumn>>, rows: readonly Row[]): void {

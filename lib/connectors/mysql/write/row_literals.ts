@@ -10,19 +10,21 @@ export class Misfit extends WriteError {}
 
 const PLAIN_STRING = /^"[^'\\]*$/;
 
-/** For rows with these names and cells: the result of `literalOf` for each column, in parentheses. */
+/**
+ * For rows with these names and cells: the result of `literalOf` for each column, in parentheses. `values`: the
+ * JSON of the row's fields.
+ */
 export function rowLiterals(
   columns: readonly MysqlColumn[],
   names: readonly string[],
   cells: RowCells<MysqlColumn>,
-): (row: Row) => string {
+): (row: Row, values: readonly string[]) => string {
   const places = columns.map((column) => {
     const cell = cells.get(column) as Cell;
     const takesAnyString = column.family === "string" && column.base !== "char";
     return { column, cell, index: names.lastIndexOf(cell.name), takesAnyString };
   });
-  return (row) => {
-    const { values } = row.object;
+  return (row, values) => {
     let text = "";
     for (const { column, cell, index, takesAnyString } of places) {
       const given = values[index] as string;

@@ -34,7 +34,10 @@ Deno.test("mysql: a row has the literals and errors of its single values", () =>
     for (const json of VALUES) {
       const row = { object: JsonObject.parse(`{"v":0,"other":1,"v":${json}}`) } as Row;
       const single = (): string => literalOf(json, row, column, cell);
-      assert.equal(outcomeOf(() => literalsOf(row)), outcomeOf(() => `(${single()},${single()})`));
+      assert.equal(
+        outcomeOf(() => literalsOf(row, row.object.values)),
+        outcomeOf(() => `(${single()},${single()})`),
+      );
     }
   }
 });

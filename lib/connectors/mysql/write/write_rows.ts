@@ -1,5 +1,6 @@
 /** Writes rows to their tables, with the result of writing them one by one. */
 import { Buffer } from "node:buffer";
+import type { TableCells } from "../../../steps/database/sql/bulk.ts";
 import { valueIn } from "../../../steps/database/sql/cells.ts";
 import type { Cells, RowCells } from "../../../steps/database/sql/dialect.ts";
 import { netChanges, splitByOperation, withKey } from "../../../steps/database/sql/changes.ts";
@@ -27,7 +28,7 @@ type Plan = {
   readonly head: string;
   /** Undefined if each row needs an update first. */
   readonly tail: string | undefined;
-  readonly literalsOf: (row: Row) => string;
+  readonly literalsOf: (row: Row, values: readonly string[]) => string;
 };
 
 /** Of the first statement. The server runs each while the next one is encoded, so that can be twice as long. */
@@ -52,11 +53,8 @@ export class RowWriter {
   ) {}
 
   /** `shapes`: by table. */
-  async write(shapes: ReadonlyMap<string, Shape>, rows: readonly Row[]): Promise<void> {
-    const isInZone = shapes.values().some(({ columns }) => columns[0]?.isInZone);
-    if (isInZone) this.#zone = new WriteZone(this.client, () => this.#settle());
-    try {
-      await this.#zone?.enter("");
+  write(shapes: ReadonlyMap<string, Shape>, rows: readonly Row[]): Promise<void> {
+    return this.#run([...shapes.values()], async () => {
       for (const part of this.#order(shapes, rows).flatMap(splitByOperation)) {
         const [{ table, op }] = part;
         const shape = shapes.get(table) as Shape;
@@ -64,6 +62,36 @@ export class RowWriter {
         else if (op === "delete") await this.#delete(quoteTable(table), shape, part);
         else await this.#upsert(table, shape, part);
       }
+    });
+  }
+
+  /** Returns false, and writes nothing, if each row needs an update first. */
+  async writeCells(shape: Shape, { first, rows }: TableCells<MysqlColumn>): Promise<boolean> {
+    checkKey(first.table, shape.table as MysqlTable, shape.keyColumns());
+    const { head, tail, literalsOf } = this.#plan(
+      first.table,
+      shape,
+      first,
+      this.cells.of(first, shape),
+    );
+    if (tail === undefined) return false;
+    const values = [...rows.form.names];
+    await this.#run([shape], async () => {
+      for (let cell = 0; cell < rows.cellCount;) {
+        for (let i = 0; i < values.length; i++) values[i] = rows.jsonAt(cell++);
+        const literals = literalsOf(first, values);
+        if (!this.#join(head, literals)) await this.#add({ head, tail, values: literals });
+      }
+    });
+    return true;
+  }
+
+  async #run(shapes: readonly Shape[], send: () => Promise<void>): Promise<void> {
+    const isInZone = shapes.some(({ columns }) => columns[0]?.isInZone);
+    if (isInZone) this.#zone = new WriteZone(this.client, () => this.#settle());
+    try {
+      await this.#zone?.enter("");
+      await send();
       await this.#flush();
     } finally {
       await this.#running.finally(() => this.#zone?.leave());
@@ -123,16 +151,29 @@ export class RowWriter {
         await this.#updateOrInsert(plan, shape, row);
         continue;
       }
-      const values = plan.literalsOf(row);
-      if (this.#zone !== undefined) await this.#zone.enter(values);
-      if (this.#batch !== undefined && this.#batch.head !== head) await this.#flush();
-      if ((this.#batch?.values.length ?? 0) + values.length > this.#batchChars) {
-        await this.#flush();
-        this.#batchChars = Math.min(2 * this.#batchChars, STATEMENT_CHARS);
-      }
-      if (this.#batch === undefined) this.#batch = { head, tail, values };
-      else this.#batch.values += `,${values}`;
+      const values = plan.literalsOf(row, row.object.values);
+      if (!this.#join(head, values)) await this.#add({ head, tail, values });
     }
+  }
+
+  /** Adds a row to the open statement, if that needs no wait. */
+  #join(head: string, values: string): boolean {
+    const batch = this.#batch;
+    const fits = this.#zone === undefined && batch?.head === head &&
+      batch.values.length + values.length <= this.#batchChars;
+    if (fits) batch.values += `,${values}`;
+    return fits;
+  }
+
+  async #add(row: Batch): Promise<void> {
+    if (this.#zone !== undefined) await this.#zone.enter(row.values);
+    if (this.#batch !== undefined && this.#batch.head !== row.head) await this.#flush();
+    if ((this.#batch?.values.length ?? 0) + row.values.length > this.#batchChars) {
+      await this.#flush();
+      this.#batchChars = Math.min(2 * this.#batchChars, STATEMENT_CHARS);
+    }
+    if (this.#batch === undefined) this.#batch = row;
+    else this.#batch.values += `,${row.values}`;
   }
 
   #plan(name: string, shape: Shape, row: Row, cells: RowCells<MysqlColumn>): Plan {

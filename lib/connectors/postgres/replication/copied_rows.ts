@@ -2,7 +2,7 @@
 import { type Buffer, isAscii } from "node:buffer";
 import type { RowLines, ScannedRows, Tuple } from "../../../steps/database/changes/ports.ts";
 import type { Inbox } from "./inbox.ts";
-import { decodeCopyLine, decodeCopyRow } from "./pgoutput.ts";
+import { decodeCopyRow } from "./pgoutput.ts";
 
 export class CopiedRows implements ScannedRows {
   constructor(private readonly inbox: Inbox) {}
@@ -25,7 +25,7 @@ export class CopiedRows implements ScannedRows {
     const isPlain = isAscii(bytes);
     const content = bytes.toString(isPlain ? "latin1" : "utf8");
     const textRanges = isPlain ? ranges : findLines(content, ends.length);
-    return { content, ranges, textRanges, decode: decodeCopyLine };
+    return { content, ranges, textRanges };
   }
 }
 

@@ -1,6 +1,6 @@
 /** Turns the text of a value into the JSON that `row_to_json` makes of it. */
 import { quoteString } from "../../../model/record/mod.ts";
-import type { ToJson } from "../../../steps/database/changes/row_format.ts";
+import { inNotation, type ToJson } from "../../../steps/database/changes/row_format.ts";
 import type { Types } from "../read/fields.ts";
 import { toUtcText } from "./utc_text.ts";
 
@@ -9,19 +9,23 @@ const HSTORE_PAIR = new RegExp(`${QUOTED}=>(?:NULL|${QUOTED})`, "gs");
 const COMPOSITE_FIELD = /[(,](?:"([^"]*(?:""[^"]*)*)"|([^,)]*))/gs;
 
 /** `NaN` and `Infinity` are strings. */
-const number: ToJson = (text) => /^-?\d/.test(text) ? text : quoteString(text);
+const number = inNotation("number", (text) => /^-?\d/.test(text) ? text : quoteString(text));
 const unchanged: ToJson = (text) => text;
-const timestamp: ToJson = (text) => quoteString(text.replace(" ", "T"));
+const timestamp = inNotation("timestamp", (text) => quoteString(text.replace(" ", "T")));
+const zonedTimestamp = inNotation(
+  "timestamp",
+  (text) => timestamp(text.replace(/([+-]\d\d)( BC)?$/, "$1:00$2")),
+);
 
 const TIMESTAMPTZ = 1184;
 
 /** By the ids of the built-in types, which never change. */
 const BUILT_IN = new Map<number, ToJson>([
-  [16, (text) => text === "t" ? "true" : "false"],
-  ...[20, 21, 23, 114, 3802].map((oid) => [oid, unchanged] as const),
-  ...[700, 701, 1700].map((oid) => [oid, number] as const),
+  [16, inNotation("boolean", (text) => text === "t" ? "true" : "false")],
+  ...[114, 3802].map((oid) => [oid, unchanged] as const),
+  ...[20, 21, 23, 700, 701, 1700].map((oid) => [oid, number] as const),
   [1114, timestamp],
-  [TIMESTAMPTZ, (text) => timestamp(text.replace(/([+-]\d\d)( BC)?$/, "$1:00$2"))],
+  [TIMESTAMPTZ, zonedTimestamp],
 ]);
 
 /** The values of a type that was dropped are strings. `toUtc`: the session is in another zone. */

@@ -2,6 +2,7 @@
 import type { Buffer } from "node:buffer";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { Tuple } from "../../../steps/database/changes/ports.ts";
+import { decodeLine, decodeValue } from "../../../steps/database/changes/row_lines.ts";
 import { StepUnavailableError } from "../../../steps/step.ts";
 
 export type WireColumn = {
@@ -45,14 +46,6 @@ const TAB = 0x09;
 /** Up to this size, a message becomes one string: each call of the decoder costs more than its work. */
 const SHORT_BYTES = 4_096;
 const NOT_ASCII = /[\x80-\xff]/;
-const ESCAPES: Readonly<Record<string, string>> = {
-  b: "\b",
-  f: "\f",
-  n: "\n",
-  r: "\r",
-  t: "\t",
-  v: "\v",
-};
 
 /** Throws StepUnavailableError for a message that ends too early. */
 export function decodeMessage(bytes: Buffer): Message {
@@ -109,24 +102,15 @@ function readRelation(reader: Reader): Message {
 
 /** A line in the text format of `copy`. */
 export function decodeCopyRow(line: Buffer): Tuple {
-  if (line.length <= SHORT_BYTES) return decodeCopyLine(line.toString("utf8", 0, line.length - 1));
+  if (line.length <= SHORT_BYTES) return decodeLine(line.toString("utf8", 0, line.length - 1));
   const values: (string | null)[] = [];
   for (let from = 0; from < line.length;) {
     const tab = line.indexOf(TAB, from);
     const to = tab < 0 ? line.length - 1 : tab;
-    values.push(unescape(textOf(line, from, to)));
+    values.push(decodeValue(textOf(line, from, to)));
     from = to + 1;
   }
   return values;
-}
-
-/** The same as text, without its LF. */
-export function decodeCopyLine(line: string): Tuple {
-  return line.includes("\\") ? line.split("\t").map(unescape) : line.split("\t");
-}
-
-function unescape(text: string): string | null {
-  return text === "\\N" ? null : text.replaceAll(/\\(.)/gs, (_, c: string) => ESCAPES[c] ?? c);
 }
 
 /** A value can exceed the largest string. Its stand-in is too large for a record as well. */

@@ -52,8 +52,8 @@ export class CopyBuffer {
     return true;
   }
 
-  add(text: string): void {
-    const escaped = text.replace(SPECIAL, (char) => ESCAPES[char] as string);
+  /** Adds a value that has its escapes. */
+  add(escaped: string): void {
     const bytes = this.#reserve(maxBytesOf(escaped));
     this.#at += bytes.write(escaped, this.#at);
     bytes[this.#at++] = TAB;
@@ -105,13 +105,6 @@ export class CopyBuffer {
     this.#at = this.#lineStart;
   }
 
-  addNull(): void {
-    const bytes = this.#reserve(2);
-    bytes[this.#at++] = BACKSLASH;
-    bytes[this.#at++] = CAPITAL_N;
-    bytes[this.#at++] = TAB;
-  }
-
   /** Call after the last value of a row. */
   endLine(): void {
     this.#bytes[this.#at - 1] = NEWLINE;
@@ -126,6 +119,10 @@ export class CopyBuffer {
     larger.set(this.bytes);
     return this.#bytes = larger;
   }
+}
+
+export function escapeText(text: string): string {
+  return text.replace(SPECIAL, (char) => ESCAPES[char] as string);
 }
 
 /** A UTF-16 unit has at most 3 bytes in UTF-8. */

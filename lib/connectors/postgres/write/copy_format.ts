@@ -10,11 +10,11 @@ import {
 import type { RowCells } from "../../../steps/database/sql/dialect.ts";
 import { quoteName, quoteTable } from "../../../steps/database/sql/column_types.ts";
 import type { Row, Run } from "../../../steps/database/sql/rows.ts";
-import { CopyBuffer } from "./copy_buffer.ts";
+import { CopyBuffer, escapeText } from "./copy_buffer.ts";
 import type { PostgresColumn } from "./table.ts";
 import { type Convert, converterFor, convertValid } from "./values.ts";
 
-type ColumnPlan = {
+export type ColumnPlan = {
   readonly name: string;
   /** In the values of the layout; -1 without one. */
   readonly index: number;
@@ -145,7 +145,7 @@ function planFor(
   return { cells, layout, columns, nameBytes, places: new Uint32Array(2 * columns.length) };
 }
 
-function planColumn(
+export function planColumn(
   column: PostgresColumn,
   cells: RowCells<PostgresColumn>,
   layout: Layout | undefined,
@@ -164,21 +164,25 @@ function planColumn(
   };
 }
 
-/** As `json_to_recordset` gives the value to the input function of the type. */
 function addValue(buffer: CopyBuffer, json: string, plan: ColumnPlan): boolean {
-  const { takesJson, column } = plan;
+  const quotes = json.charCodeAt(0) === QUOTE && !plan.takesJson ? 1 : 0;
+  if (json !== "null" && buffer.addPlain(json, quotes, json.length - quotes)) return true;
+  const text = copyTextOf(json, plan);
+  if (text !== undefined) buffer.add(text);
+  return text !== undefined;
+}
+
+/**
+ * The value as `json_to_recordset` gives it to the input function of the type, with the escapes of `COPY`.
+ * Undefined if it needs the ordinary statement.
+ */
+export function copyTextOf(json: string, { takesJson, column }: ColumnPlan): string | undefined {
+  if (json === "null" && !(takesJson && column.isNotNull)) return "\\N";
+  if (json.includes("\\u") && (!column.isInUtf8 || hasNoCharacter(json))) return undefined;
   const isString = json.charCodeAt(0) === QUOTE;
-  if (!isString && json === "null" && !(takesJson && column.isNotNull)) {
-    buffer.addNull();
-    return true;
-  }
-  const quotes = isString && !takesJson ? 1 : 0;
-  if (buffer.addPlain(json, quotes, json.length - quotes)) return true;
-  if (json.includes("\\u") && (!column.isInUtf8 || hasNoCharacter(json))) return false;
   const text = isString ? stringOf(json) : json;
   // The server normalizes the escapes of a JSON string, so COPY does the same.
-  buffer.add(isString && takesJson ? JSON.stringify(text) : text);
-  return true;
+  return escapeText(isString && takesJson ? JSON.stringify(text) : text);
 }
 
 /** False unless an escape can be NUL or half of a surrogate pair. */

@@ -1,6 +1,6 @@
 import type { RowReader } from "../../../steps/database/mirror/ports.ts";
 import { Database, type Query } from "../connection/database.ts";
-import type { BulkLines } from "../../../steps/database/sql/bulk_lines.ts";
+import type { Bulk } from "../../../steps/database/sql/bulk.ts";
 import { quoteTable } from "../../../steps/database/sql/column_types.ts";
 import {
   type Connection,
@@ -25,6 +25,7 @@ import {
   toWriteError,
   unavailable,
 } from "../connection/errors.ts";
+import { canEncode } from "./copy_format.ts";
 import { type Loads, MIN_COPIED_ROWS } from "./loads.ts";
 import { remedyFor } from "./remedies.ts";
 import { ReplacedTables } from "./replaced_tables.ts";
@@ -108,9 +109,16 @@ export class PostgresConnection implements Connection<PostgresColumn> {
     );
   }
 
-  takesLines(table: TableShape<PostgresColumn>, bulk: BulkLines): boolean {
-    return bulk.count >= MIN_COPIED_ROWS && this.#parts.loads.isOpen(bulk.first.table, table) &&
-      planLines(table, bulk) !== undefined;
+  takesLines(table: TableShape<PostgresColumn>, bulk: Bulk): boolean {
+    return this.#mayCopy(table, bulk) && planLines(table, bulk.first) !== undefined;
+  }
+
+  takesCells(table: TableShape<PostgresColumn>, bulk: Bulk): boolean {
+    return this.#mayCopy(table, bulk) && table.fieldsOf(bulk.first).keys().every(canEncode);
+  }
+
+  #mayCopy(table: TableShape<PostgresColumn>, { count, first }: Bulk): boolean {
+    return count >= MIN_COPIED_ROWS && this.#parts.loads.isOpen(first.table, table);
   }
 
   inTurn<T>(call: () => Promise<T>): Promise<T> {

@@ -1,6 +1,6 @@
 /** One transaction of the sink. */
-import type { Field } from "../../../model/record/mod.ts";
-import type { BulkLines } from "../../../steps/database/sql/bulk_lines.ts";
+import type { Field, Lines } from "../../../model/record/mod.ts";
+import type { Bulk, TableCells } from "../../../steps/database/sql/bulk.ts";
 import {
   type Alteration,
   type Cells,
@@ -21,6 +21,7 @@ import { typesOf } from "./column_types.ts";
 import type { Query } from "../connection/database.ts";
 import { tableError, toWriteError, unavailable } from "../connection/errors.ts";
 import { ENTER_SERVER_ZONE, LEAVE_SERVER_ZONE } from "../connection/server_zone.ts";
+import { canEncode } from "./copy_format.ts";
 import type { Loads } from "./loads.ts";
 import { hasAnyRows } from "./hidden_rows.ts";
 import { AS_REPLICA } from "./replaced_tables.ts";
@@ -30,6 +31,7 @@ import { countSkipped, type Summary } from "./skipped_rows.ts";
 import {
   type Copy,
   type Ordinary,
+  planCells,
   planLines,
   planStatements,
   type Statement,
@@ -184,11 +186,8 @@ export class PostgresSession implements Session<PostgresColumn> {
     tables: Shapes,
     rows: readonly Row[],
     cells: Cells<PostgresColumn>,
-    areChanges: boolean,
-    bulk?: BulkLines,
   ): Promise<boolean> {
-    const isMuted = areChanges && !this.parts.options.triggers && await this.#mute();
-    if (bulk !== undefined) return await this.#writeLines(tables, bulk, isMuted);
+    const isMuted = this.#mayMute(rows[0]) && await this.#mute();
     const checks = Array.from(
       tables,
       ([name, { table }]) => isUnchanged(this.query, name, table as PostgresTable, isMuted),
@@ -215,16 +214,35 @@ export class PostgresSession implements Session<PostgresColumn> {
   }
 
   /** `COPY` has locked the table before the check, so no second one is needed. */
-  async #writeLines(tables: Shapes, bulk: BulkLines, isMuted: boolean): Promise<boolean> {
-    const { table: name } = bulk.first;
-    const shape = tables.get(name) as TableShape<PostgresColumn>;
-    const copy = planLines(shape, bulk);
-    if (copy === undefined) return false;
-    const copied = this.#copy(copy);
+  async writeLines(
+    shape: TableShape<PostgresColumn>,
+    { first, count }: Bulk,
+    lines: Lines,
+  ): Promise<boolean> {
+    const isMuted = this.#mayMute(first) && await this.#mute();
+    const { table: name } = first;
+    const text = planLines(shape, first);
+    if (text === undefined) return false;
+    const copied = this.#copy({ text, table: name, count, input: () => lines });
     const isSame = isUnchanged(this.query, name, shape.table as PostgresTable, isMuted);
     isSame.catch(() => {});
     await copied;
     return await isSame;
+  }
+
+  async writeCells(
+    shape: TableShape<PostgresColumn>,
+    placed: TableCells<PostgresColumn>,
+    cells: Cells<PostgresColumn>,
+  ): Promise<boolean> {
+    const { first, places } = placed;
+    if (!this.parts.loads.isOpen(first.table, shape) || !places.keys().every(canEncode)) {
+      return false;
+    }
+    const tables = new Map([[first.table, shape]]);
+    this.#warnOfZone(tables, [first]);
+    await this.#run(tables, planCells(placed, cells.of(first, shape)), cells);
+    return true;
   }
 
   /** Each statement is sent when it is encoded, so the server runs it while the next one is. */
@@ -292,6 +310,10 @@ export class PostgresSession implements Session<PostgresColumn> {
         column.serverZone,
       );
     }
+  }
+
+  #mayMute(row: Row | undefined): boolean {
+    return row?.isChange === true && !this.parts.options.triggers;
   }
 
   #mute(): Promise<boolean> {

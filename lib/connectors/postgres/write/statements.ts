@@ -1,11 +1,12 @@
 /** The statements that write rows to their tables, with the result of writing them one by one. */
-import type { BulkLines } from "../../../steps/database/sql/bulk_lines.ts";
+import type { TableCells } from "../../../steps/database/sql/bulk.ts";
 import { valueIn } from "../../../steps/database/sql/cells.ts";
 import type { Cells, RowCells } from "../../../steps/database/sql/dialect.ts";
 import { netChanges, splitByOperation, withKey } from "../../../steps/database/sql/changes.ts";
 import { quoteTable } from "../../../steps/database/sql/column_types.ts";
 import { isPartial, type Row, type Run, splitIntoRuns } from "../../../steps/database/sql/rows.ts";
 import type { TableShape } from "../../../steps/database/sql/table_shape.ts";
+import { CopyCells } from "./copy_cells.ts";
 import { canEncode, copyStatement, encodeLines, readsAsWritten } from "./copy_format.ts";
 import type { CopyInput } from "../connection/database.ts";
 import { type Loads, MIN_COPIED_ROWS } from "./loads.ts";
@@ -34,6 +35,8 @@ export type Copy = {
 
 /** Of one statement: the server runs it while the next one is encoded. */
 const STATEMENT_ROWS = 500;
+/** Cells are encoded several times as fast. */
+const CELL_ROWS = 4 * STATEMENT_ROWS;
 
 export type Plan = {
   /** By name. */
@@ -46,11 +49,8 @@ export type Plan = {
   readonly loads: Loads | undefined;
 };
 
-/** Undefined unless each value of the lines has a column that stores it unchanged. */
-export function planLines(
-  shape: TableShape<PostgresColumn>,
-  { first, count, lines }: BulkLines,
-): Copy | undefined {
+/** Returns the `COPY` for lines like that of `first`; undefined unless each value has a column that stores it unchanged. */
+export function planLines(shape: TableShape<PostgresColumn>, first: Row): string | undefined {
   const byField = new Map(Array.from(shape.fieldsOf(first), ([column, name]) => [name, column]));
   const fields = first.shape?.fields ?? [];
   const columns = fields.flatMap((field) => {
@@ -64,8 +64,25 @@ export function planLines(
   if (!hasKey || columns.length < fields.length || fields.length !== first.names.length) {
     return undefined;
   }
-  const { table } = first;
-  return { text: copyStatement(table, columns), table, count, input: () => lines };
+  return copyStatement(first.table, columns);
+}
+
+export function planCells(
+  placed: TableCells<PostgresColumn>,
+  cells: RowCells<PostgresColumn>,
+): Copy[] {
+  const { first: { table }, rows: { rowCount }, places } = placed;
+  const text = copyStatement(table, [...places.keys()]);
+  const encoder = new CopyCells(placed, cells);
+  return Array.from({ length: Math.ceil(rowCount / CELL_ROWS) }, (_, i) => {
+    const from = i * CELL_ROWS;
+    const count = Math.min(CELL_ROWS, rowCount - from);
+    const input = (): CopyInput | undefined => {
+      const lines = encoder.encode(from, from + count);
+      return lines && [lines];
+    };
+    return { text, table, count, input };
+  });
 }
 
 export function planStatements(rows: readonly Row[], plan: Plan): Statement[] {

@@ -1,5 +1,5 @@
 /** Reads the existing rows of a table. */
-import { linesOf, RecentPages, toLineBatch } from "./line_batch.ts";
+import { linesOf, RecentPages, toLineBatch, tupleAt } from "./line_batch.ts";
 import { ChangeMetadata } from "./metadata.ts";
 import type { ChangeBatcher } from "./change_batcher.ts";
 import {
@@ -69,10 +69,10 @@ export async function copyTable<T extends LoggedTable>(
   });
   const recent = new RecentPages();
   const pushLines = (lines: RowLines): Promise<void> => {
-    const { content, textRanges, decode } = lines;
+    const count = lines.ranges.length / 2;
     const { position } = batcher;
-    const last = decode(content.slice(textRanges.at(-2), textRanges.at(-1)));
-    total += textRanges.length / 2;
+    const last = tupleAt(lines, count - 1);
+    total += count;
     return batcher.pushBatch(positionAfter(last, position), (base, encode) =>
       toLineBatch(lines, {
         format,
@@ -97,7 +97,7 @@ export async function copyTable<T extends LoggedTable>(
     const before = total;
     // A table that is read again shares the batcher with the changes.
     const isAlone = isFirstRead(batcher.position) && !batcher.isHolding;
-    const lines = isAlone ? linesOf(rows, format) : undefined;
+    const lines = isAlone && rows.toLines ? linesOf(rows, format) : undefined;
     const pushed = lines === undefined ? pushRows(rows) : pushLines(lines);
     copy.onRows(total - before);
     const cancel = patienceMs < Infinity && run.context.timers.after(patienceMs, close);

@@ -1,9 +1,17 @@
-/** Rows as the lines in which their database has sent them. They become JSON only if something reads them. */
+/** The rows of a database as lines. They become cells or JSON only if something asks for that. */
 import { Buffer } from "node:buffer";
 import { DELIVERY_LIMITS, STEP_LIMITS } from "../../../base/mod.ts";
-import { type Shape, SourceBatch } from "../../../model/record/mod.ts";
+import {
+  addLines,
+  CellRows,
+  measureJson,
+  type Shape,
+  SourceBatch,
+  toJsonLines,
+} from "../../../model/record/mod.ts";
 import type { RowLines, ScannedRows, Tuple } from "./ports.ts";
 import type { RowFormat } from "./row_format.ts";
+import { decodeLine, encodeLines } from "./row_lines.ts";
 
 /** The JSON of a longer line could exceed the limit of a record, which only a list is checked for. */
 const MAX_LINE_BYTES = STEP_LIMITS.sourceRecordBytes / 128;
@@ -11,12 +19,13 @@ const MAX_LINE_BYTES = STEP_LIMITS.sourceRecordBytes / 128;
 /** Lines become JSON a page at a time, so that a look at one record costs little. */
 const PAGE_ROWS = 32;
 const KEPT_CHARS = 1.25 * DELIVERY_LIMITS.batchBytes;
+const DECODER = new TextDecoder("utf-8", { ignoreBOM: true });
 
 /** A sink reads a record several times. A string for each would cost the collector more. */
 type Page = {
   readonly payloads: string;
   readonly keys: Uint8Array;
-  /** Of each row, after a 0. */
+  /** After a 0, the end of each row; that of a payload is after its LF. */
   readonly payloadEnds: readonly number[];
   readonly keyEnds: readonly number[];
   readonly shapes: readonly Shape[];
@@ -53,27 +62,26 @@ export type LineOrigin = {
 
 /** Undefined if the rows must be taken one by one. */
 export function linesOf(rows: ScannedRows, format: RowFormat): RowLines | undefined {
-  return format.columns.length > 0 ? rows.toLines?.(MAX_LINE_BYTES) : undefined;
+  if (format.columns.length === 0) return undefined;
+  return rows.toLines ? rows.toLines(MAX_LINE_BYTES) : encodeLines(rows, MAX_LINE_BYTES);
 }
 
 export function toLineBatch(lines: RowLines, origin: LineOrigin): SourceBatch {
-  const { content, ranges, textRanges, decode } = lines;
+  const { content, ranges, textRanges } = lines;
   const { format, metadata, hasKeys, recent, base, positionAfter } = origin;
   const count = ranges.length / 2;
   const numbers = new Float64Array(count);
   for (let i = 0; i < count; i++) numbers[i] = i + 1;
-  const tupleAt = (index: number): Tuple =>
-    decode(content.slice(textRanges[2 * index], textRanges[2 * index + 1]));
   const pages = new Array<Page | undefined>(Math.ceil(count / PAGE_ROWS));
   const pageOf = (index: number): Page => {
     const first = index - index % PAGE_ROWS;
     const end = Math.min(count, first + PAGE_ROWS);
     const at = first / PAGE_ROWS;
-    return pages[at] ?? recent.keep(toPage(tupleAt, first, end, origin), pages, at);
+    return pages[at] ?? recent.keep(toPage(lines, first, end, origin), pages, at);
   };
   const payloadAt = (index: number): string => {
     const { payloads, payloadEnds } = pageOf(index);
-    return payloads.slice(payloadEnds[index % PAGE_ROWS], payloadEnds[index % PAGE_ROWS + 1]);
+    return payloads.slice(payloadEnds[index % PAGE_ROWS], payloadEnds[index % PAGE_ROWS + 1]! - 1);
   };
   const keyAt = (index: number): Uint8Array => {
     const { keys, keyEnds } = pageOf(index);
@@ -82,48 +90,54 @@ export function toLineBatch(lines: RowLines, origin: LineOrigin): SourceBatch {
   const details = { metadata };
   const bulk = { shape: format.shape, addedBytes: format.punctuationChars, payloadAt };
   return new SourceBatch({
-    payloads: { content, ranges, textRanges, areLines: true, bulk },
+    payloads: { content, ranges, textRanges, areLines: true, bulk, cells: format.cells },
     base,
     numbers,
     failed: new Set(),
     // A source reads as far ahead as it would with JSON.
     detailBytes: count * bulk.addedBytes,
     detailsAt: hasKeys ? (index) => ({ metadata, key: keyAt(index) }) : () => details,
-    positionAt: (index) => positionAfter(tupleAt(index)),
-    shapeAt: (index) => pageOf(index).shapes[index % PAGE_ROWS],
+    positionAt: (index) => positionAfter(tupleAt(lines, index)),
+    shapeAt: (index) => format.hasLiterals ? pageOf(index).shapes[index % PAGE_ROWS] : format.shape,
   });
 }
 
-function toPage(
-  tupleAt: (index: number) => Tuple,
-  first: number,
-  end: number,
-  { format, hasKeys }: LineOrigin,
-): Page {
-  const payloads: string[] = [];
-  const keys: string[] = [];
-  const shapes: Shape[] = [];
-  for (let index = first; index < end; index++) {
-    const tuple = tupleAt(index);
-    payloads.push(format.payloadOf(tuple));
-    shapes.push(format.shapeOf(tuple));
-    if (hasKeys) keys.push(format.keyOf(tuple));
+export function tupleAt({ content, textRanges }: RowLines, index: number): Tuple {
+  return decodeLine(content.slice(textRanges[2 * index], textRanges[2 * index + 1]));
+}
+
+function toPage(lines: RowLines, first: number, end: number, origin: LineOrigin): Page {
+  const { format, hasKeys } = origin;
+  using rows = CellRows.borrow();
+  rows.admit(format.cells.form);
+  const shapes = new Array<Shape>(end - first).fill(format.shape);
+  while (first + rows.rowCount < end) {
+    if (addLines(lines, format.cells, first + rows.rowCount, end, rows)) break;
+    shapes[rows.rowCount - 1] = format.shapeOf(tupleAt(lines, first + rows.rowCount - 1));
   }
+  const keys = hasKeys ? shapes.map((_, i) => format.keyOf(tupleAt(lines, first + i))) : [];
   const keyText = keys.join("");
   const { buffer, byteOffset, length } = Buffer.from(keyText);
   return {
-    payloads: payloads.join(""),
+    ...toPayloads(rows),
     // Views of a Node Buffer are several times slower.
     keys: new Uint8Array(buffer, byteOffset, length),
-    payloadEnds: endsOf(payloads, (it) => it.length),
     keyEnds: endsOf(keys, (it) => length === keyText.length ? it.length : Buffer.byteLength(it)),
     shapes,
   };
 }
 
-function endsOf(texts: readonly string[], sizeOf: (text: string) => number): number[] {
+function toPayloads(rows: CellRows): Pick<Page, "payloads" | "payloadEnds"> {
+  const payloadEnds = [0];
+  const { written } = toJsonLines(rows, payloadEnds);
+  const payloads = DECODER.decode(written);
+  if (payloads.length === written.length) return { payloads, payloadEnds };
+  return { payloads, payloadEnds: endsOf([...measureJson(rows)], (length) => length + 1) };
+}
+
+function endsOf<T>(items: readonly T[], sizeOf: (item: T) => number): number[] {
   const ends = [0];
   let end = 0;
-  for (const text of texts) ends.push(end += sizeOf(text));
+  for (const item of items) ends.push(end += sizeOf(item));
   return ends;
 }

@@ -9,18 +9,17 @@ export type Run = PartitionRead & { readonly context: SourceContext<"changes"> }
 /** The text of each value; undefined for one that the log leaves out. */
 export type Tuple = readonly (string | null | undefined)[];
 
-/** Rows in the format in which their database loads a table. Each line ends with LF. */
+/** Rows in the format of `row_lines.ts`. Each line ends with LF. */
 export type RowLines = {
   readonly content: string;
   /** Start and end of each line without its LF, in bytes and in UTF-16 units. */
   readonly ranges: Uint32Array;
   readonly textRanges: Uint32Array;
-  readonly decode: (line: string) => Tuple;
 };
 
 /** Rows that have arrived together. */
 export interface ScannedRows extends Iterable<Tuple> {
-  /** Undefined if a line is longer. */
+  /** For a database that sends lines. Undefined if one is longer. */
   toLines?(maxLineBytes: number): RowLines | undefined;
 }
 

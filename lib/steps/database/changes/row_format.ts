@@ -1,8 +1,14 @@
 import { STEP_LIMITS } from "../../../base/mod.ts";
-import { type Field, quoteString, type Shape } from "../../../model/record/mod.ts";
+import {
+  type CellNotation,
+  type Field,
+  quoteString,
+  type Shape,
+} from "../../../model/record/mod.ts";
+import { LineCells } from "./line_cells.ts";
 import type { Tuple } from "./ports.ts";
 
-export type ToJson = (text: string) => string;
+export type ToJson = ((text: string) => string) & { readonly notation?: CellNotation };
 type IsInexact = (text: string) => boolean;
 
 export type DatabaseTraits = {
@@ -12,6 +18,11 @@ export type DatabaseTraits = {
   readonly inexactOf?: (field: Field, position: number) => IsInexact | undefined;
 };
 
+/** Declares what `convert` does with usual texts, which then become cells without it. */
+export function inNotation(notation: CellNotation, convert: (text: string) => string): ToJson {
+  return Object.assign((text: string) => convert(text), { notation });
+}
+
 /** Makes the payload, the key and the shape of the rows of one table. */
 export class RowFormat {
   readonly #prefixes: readonly string[];
@@ -19,6 +30,7 @@ export class RowFormat {
   /** The columns whose JSON can stand for several values. */
   readonly #inexact: readonly (readonly [position: number, isInexact: IsInexact])[];
   readonly #partial: Shape;
+  #cells: LineCells | undefined;
 
   /** `key`: positions in `columns`, which are fields of `shape`. */
   constructor(
@@ -40,6 +52,23 @@ export class RowFormat {
   /** Of a payload without its values. */
   get punctuationChars(): number {
     return this.#prefixes.reduce((sum, { length }) => sum + length + 1, 1);
+  }
+
+  /** Whether a row can have another shape than `shape`. */
+  get hasLiterals(): boolean {
+    return this.#inexact.length > 0;
+  }
+
+  /** Reads whole rows. */
+  get cells(): LineCells {
+    return this.#cells ??= new LineCells(
+      { names: this.columns.map(({ name }) => name), shape: this.shape },
+      this.columns.map((_, i) => {
+        const toJson = this.converters[i] as ToJson;
+        const notation = toJson === quoteString ? "string" : toJson.notation ?? "other";
+        return { notation, toJson, isInexact: this.#inexact.find(([at]) => at === i)?.[1] };
+      }),
+    );
   }
 
   /** For changes from before the other columns were added. */

@@ -1,11 +1,11 @@
 /** What a database gives the SQL sink. `C` is its description of a column. */
 import { messageOf } from "../../../base/mod.ts";
-import type { Field, FieldType } from "../../../model/record/mod.ts";
+import type { Field, FieldType, Lines } from "../../../model/record/mod.ts";
 import type { RowReader } from "../mirror/ports.ts";
 import type { ExistingColumn, TableRules } from "../../plan/facts.ts";
 import { PermanentError, type StepUnavailableError } from "../../step.ts";
 import type { WriteError } from "../../write_records.ts";
-import type { BulkLines } from "./bulk_lines.ts";
+import type { Bulk, TableCells } from "./bulk.ts";
 import type { ValueType } from "./column_types.ts";
 import type { ReplaceProof } from "./replace_proof.ts";
 import type { NameRules, Row } from "./rows.ts";
@@ -136,8 +136,10 @@ export type Dialect<C extends Column> = ColumnRules & {
 export interface Connection<C extends Column> {
   /** Whether its sessions have `writeIfUnchanged`. */
   readonly sendsAhead?: boolean;
-  /** Whether `writeIfUnchanged` can load the lines into the table as they are. */
-  takesLines?(table: TableShape<C>, bulk: BulkLines): boolean;
+  /** Whether `writeLines` can load the records into the table, if they are lines of `COPY`. */
+  takesLines?(table: TableShape<C>, bulk: Bulk): boolean;
+  /** False if `writeCells` would return that. */
+  takesCells?(table: TableShape<C>, bulk: Bulk): boolean;
   /** Commits unless `body` throws. It can call `body` again after a rollback. */
   transaction<T>(signal: AbortSignal, body: (session: Session<C>) => Promise<T>): Promise<T>;
   /** As `transaction`, for a body that only reads. A database needs it if `transaction` itself changes something. */
@@ -214,16 +216,17 @@ export interface Session<C extends Column> {
   ): Promise<void>;
   /**
    * As `write`, without waiting for the check that the tables are still as known. If it returns false, they are
-   * not, and the transaction must be rolled back. `areChanges`: as `isMirror`, for all rows. With `bulk`,
-   * its lines are written in place of their first row.
+   * not, and the transaction must be rolled back. The rows are all changes, or none is.
    */
   writeIfUnchanged?(
     tables: ReadonlyMap<string, TableShape<C>>,
     rows: readonly Row[],
     cells: Cells<C>,
-    areChanges: boolean,
-    bulk?: BulkLines,
   ): Promise<boolean>;
+  /** As `writeIfUnchanged`, for the records of `bulk` as lines of `COPY`. */
+  writeLines?(table: TableShape<C>, bulk: Bulk, lines: Lines): Promise<boolean>;
+  /** As `write`. If it returns false, the rows need that, and the transaction must be rolled back. */
+  writeCells(table: TableShape<C>, placed: TableCells<C>, cells: Cells<C>): Promise<boolean>;
   /** Runs the statements for `rows` without them. */
   rehearse?(
     tables: ReadonlyMap<string, TableShape<C>>,

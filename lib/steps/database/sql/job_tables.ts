@@ -19,6 +19,7 @@ import {
   StepUnavailableError,
   type TablePlan,
 } from "../../step.ts";
+import type { Bulk } from "./bulk.ts";
 import type { Connection, Dialect, Replacement, Session } from "./dialect.ts";
 import type { SqlOptions } from "./options.ts";
 import { keyFormOf, RepeatedKeys } from "./repeated_keys.ts";
@@ -104,19 +105,47 @@ export class JobTables<C extends Column> implements JobOutput {
     }
   }
 
+  get countsKeys(): boolean {
+    return this.#keys !== undefined;
+  }
+
   /** Call with rows that are committed, all of one table. */
   async countKeys(rows: readonly Row[], table: TableShape<C> | undefined): Promise<void> {
     const [first] = rows;
-    if (this.#keys === undefined || first === undefined || table === undefined) return;
-    const columns = table.keyColumns();
-    const forms = columns.map((column) => keyFormOf(this.dialect.valuesOf(column)));
-    const keyOf = (row: Row): string => {
-      if (columns.length === 1) return (forms[0] ?? String)(row.key ?? "");
-      const fields = table.fieldsOf(row);
-      const values = columns.map((column) => row.object.get(fields.get(column) ?? "") ?? "");
-      return forms.map((form, i) => form(values[i] ?? "")).join();
-    };
-    await this.#keys.add(first.table, rows.map(keyOf));
+    if (first === undefined || table === undefined) return;
+    await this.#addKeys(first.table, table, rows.length, (index, column) => {
+      const row = rows[index] as Row;
+      if (table.key.length === 1) return row.key ?? "";
+      return row.object.get(table.fieldsOf(row).get(column) ?? "") ?? "";
+    });
+  }
+
+  /** Call with a bulk that is committed. */
+  async countBulkKeys(bulk: Bulk, table: TableShape<C>): Promise<void> {
+    const rows = this.#keys && bulk.readCells();
+    if (rows === undefined) return;
+    const { names } = rows.form;
+    const fields = table.fieldsOf(bulk.first);
+    const places = new Map(table.keyColumns().map((it) => [it, names.indexOf(fields.get(it)!)]));
+    const valueOf = (index: number, column: C): string =>
+      rows.jsonAt(index * names.length + (places.get(column) as number));
+    await this.#addKeys(bulk.first.table, table, rows.rowCount, valueOf);
+  }
+
+  async #addKeys(
+    name: string,
+    table: TableShape<C>,
+    count: number,
+    valueOf: (index: number, column: C) => string,
+  ): Promise<void> {
+    if (this.#keys === undefined) return;
+    const forms = table.keyColumns().map((column) => {
+      const form = keyFormOf(this.dialect.valuesOf(column));
+      return (index: number): string => form(valueOf(index, column));
+    });
+    const keyAt = (index: number): string =>
+      forms.length === 1 ? forms[0]!(index) : forms.map((form) => form(index)).join();
+    await this.#keys.add(name, Array.from({ length: count }, (_, index) => keyAt(index)));
   }
 
   /** Call before each write. */

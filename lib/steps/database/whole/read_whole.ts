@@ -1,13 +1,13 @@
 /** Reads tables or a query once, from one snapshot, for a job that keeps no position. */
-import { NO_BYTES } from "../../../base/mod.ts";
-import type { SourceRecords } from "../../../model/record/mod.ts";
+import { Buffer } from "node:buffer";
+import { NO_BYTES, STEP_LIMITS } from "../../../base/mod.ts";
+import type { SourceRecord, SourceRecords } from "../../../model/record/mod.ts";
 import { baseNumber } from "../../numbering.ts";
 import { PermanentError } from "../../step.ts";
-import { linesOf, RecentPages, toLineBatch } from "../changes/line_batch.ts";
+import { type LineOrigin, linesOf, RecentPages, toLineBatch } from "../changes/line_batch.ts";
 import { CatalogChanged, type Run, type ScannedRows } from "../changes/ports.ts";
 import type { RowFormat } from "../changes/row_format.ts";
 import type { SkippedTable, TableName } from "../changes/selection.ts";
-import { RowBatch } from "./row_batch.ts";
 
 /** A table, view or query. */
 export type WholeTable = {
@@ -46,20 +46,12 @@ export async function readWhole(
     const metadata = metadataOf(table);
     const recent = new RecentPages();
     const origin = { format, metadata, recent, hasKeys: false, positionAfter: () => NO_BYTES };
-    const batch = new RowBatch(format, metadata);
-    const flush = async (records: SourceRecords = batch.take(sequence)): Promise<void> => {
-      await push(records);
-      sequence += BigInt(records.length);
-    };
     try {
       for await (const rows of table.scan()) {
-        const lines = linesOf(rows, format);
-        if (lines !== undefined) await flush(toLineBatch(lines, { ...origin, base: sequence }));
-        for (const row of lines === undefined ? rows : []) {
-          batch.add(row);
-          if (batch.isFull) await flush();
+        for (const records of toRecords(rows, { ...origin, base: sequence })) {
+          if (records.length > 0) await push(records);
+          sequence += BigInt(records.length);
         }
-        if (batch.length > 0) await flush();
       }
     } catch (error) {
       if (signal.aborted) throw error;
@@ -72,6 +64,27 @@ export async function readWhole(
       );
     }
   }
+}
+
+/** Rows with a long value become lists, which are checked for the limit of a record. */
+function* toRecords(rows: ScannedRows, origin: LineOrigin): Generator<SourceRecords> {
+  const { format, metadata } = origin;
+  const lines = linesOf(rows, format);
+  if (lines !== undefined) return yield toLineBatch(lines, origin);
+  let records: SourceRecord[] = [];
+  let sequence = origin.base;
+  let bytes = 0;
+  for (const row of rows) {
+    const payload = Buffer.from(format.payloadOf(row));
+    const shape = format.shapeOf(row);
+    records.push({ sequence: ++sequence, position: NO_BYTES, payload, shape, metadata });
+    bytes += payload.length;
+    if (bytes < STEP_LIMITS.pushBytes && records.length < STEP_LIMITS.pushRecords) continue;
+    yield records;
+    records = [];
+    bytes = 0;
+  }
+  yield records;
 }
 
 /** A job that cannot read all that it was asked to reads nothing. */

@@ -1,10 +1,13 @@
 /** The columns of the Parquet files of one target. They widen as far as no earlier value changes. */
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import {
+  type CellRows,
   type Field,
   type FieldType,
+  InvalidJsonError,
   itemsOf,
   membersOf,
+  NULL_CELL,
   RecordError,
   type Shape,
 } from "../../../model/record/mod.ts";
@@ -20,6 +23,7 @@ import {
   withValue,
 } from "./leaves.ts";
 import { NO_DOUBLES, NO_NUMBERS, typeOfNumbers, withNumber } from "./numbers.ts";
+import { testOfUsual } from "./usual_cells.ts";
 
 export type Struct = { readonly kind: "object"; readonly fields: ReadonlyMap<string, Column> };
 
@@ -81,6 +85,29 @@ export class Columns {
     this.root = root;
     this.#source = source;
     for (const { key, text } of this.#changes) this.options.changed.note(key, () => text);
+  }
+
+  /** As `add` for each row. Returns false, and changes nothing, if a row is refused or needs a new column. */
+  addCells(rows: CellRows): boolean {
+    const { names, shape } = rows.form;
+    const known = shape === this.#source.shape ? undefined : this.#withShape(this.root, shape);
+    const { root: before = this.root, source = this.#source } = known ?? {};
+    const isKnown = source.conflicts.length === 0 && names.every((it) => before.fields.has(it));
+    // A type of `schema` can change values, which `add` counts.
+    if (!isKnown || this.options.declared.size > 0) return false;
+    try {
+      const fields = new Map(before.fields);
+      names.forEach((name, i) => fields.set(name, this.#withCells(fields.get(name)!, rows, i)));
+      const isSame = names.every((name) => fields.get(name) === before.fields.get(name));
+      const root: Struct = isSame ? before : { kind: "object", fields };
+      if (root !== this.root) this.#check(root);
+      this.root = root;
+      this.#source = source;
+      return true;
+    } catch (error) {
+      if (error instanceof RecordError || error instanceof InvalidJsonError) return false;
+      throw error;
+    }
   }
 
   /** Numbers stay doubles where an earlier file has them, also if all new ones are whole. */
@@ -163,6 +190,19 @@ export class Columns {
     return type === undefined ? ONLY_NULL : create(type);
   }
 
+  /** `place`: that of the column's cell in a row. */
+  #withCells(before: Column, rows: CellRows, place: number): Column {
+    const { cellCount, form: { names } } = rows;
+    let column = before;
+    let isUsual = testOf(column);
+    for (let cell = place; cell < cellCount; cell += names.length) {
+      if (rows.kindAt(cell) === NULL_CELL || isUsual(rows, cell)) continue;
+      const next = this.#withValue(column, rows.jsonAt(cell), names[place] as string, 0);
+      if (next !== column) isUsual = testOf(column = next);
+    }
+    return column;
+  }
+
   #withFields(
     struct: Struct,
     names: readonly string[],
@@ -214,6 +254,10 @@ export class Columns {
     }
     return items === column.items ? column : { kind: "list", items };
   }
+}
+
+function testOf(column: Column): ReturnType<typeof testOfUsual> {
+  return column.kind === "list" || column.kind === "object" ? () => false : testOfUsual(column);
 }
 
 function firstColumnFor(json: string): Column {

@@ -1,15 +1,20 @@
 /** A column of scalars in a row group. Its values wait as bytes; the library would need several objects for each. */
 import type { SchemaElement } from "hyparquet";
 import type { ParquetWriter } from "hyparquet-writer";
+import type { CellRows } from "../../../model/record/mod.ts";
+import type { ScalarType } from "../../../model/values/mod.ts";
 import { type ColumnChunk, type Statistics, writeChunk } from "./chunk_writer.ts";
 import { findDictionary } from "./dictionary.ts";
 import { PlainValues } from "./plain_values.ts";
 import type { Convert } from "./scalars.ts";
+import { cellReaderOf, isStringCell, type ReadCell } from "./usual_cells.ts";
 
 /** A top-level column, for one row group after the other. */
 export interface GroupColumn {
   /** For a row after the last one that was set. The rows in between are null. */
   set(row: number, json: string): void;
+  /** As `set`. Returns false, and does nothing, if the cell needs that. */
+  trySetCell?(row: number, rows: CellRows, cell: number): boolean;
   /** Writes the pages, and starts the next group. */
   write(writer: ParquetWriter, rowCount: number): ColumnChunk[];
   /** After the last group. */
@@ -30,7 +35,21 @@ export class FlatColumn implements GroupColumn {
   #nanCount = 0;
   #hasNegativeZero = false;
 
-  constructor(private readonly element: SchemaElement, private readonly convert: Convert) {
+  readonly #readCell: ReadCell | undefined;
+  /** The bytes of a number. */
+  readonly #size: number;
+  /** The bounds of the integers of cells, which become `#min` and `#max` without a bigint for each. */
+  #leastCell = Infinity;
+  #greatestCell = -Infinity;
+
+  constructor(
+    private readonly element: SchemaElement,
+    private readonly convert: Convert,
+    type?: ScalarType,
+  ) {
+    this.#readCell = type && cellReaderOf(type);
+    this.#size = element.type_length ??
+      (element.type === "INT32" || element.type === "FLOAT" ? 4 : 8);
     this.#values = new PlainValues(element.type === "BYTE_ARRAY" ? 4 : 0);
     this.#isString = element.logical_type?.type === "STRING";
   }
@@ -47,7 +66,24 @@ export class FlatColumn implements GroupColumn {
     this.#rows.push(values.count > index ? index : -1);
   }
 
+  trySetCell(row: number, rows: CellRows, cell: number): boolean {
+    const index = this.#values.count;
+    if (this.#isString) {
+      if (!isStringCell(rows, cell)) return false;
+      this.#values.addCell(rows, cell);
+    } else {
+      const value = this.#readCell?.(rows, cell) ?? NaN;
+      if (Number.isNaN(value)) return false;
+      if (this.element.type === "DOUBLE") this.#addNumber(value);
+      else this.#addInteger(value);
+    }
+    while (this.#rows.length < row) this.#rows.push(-1);
+    this.#rows.push(index);
+    return true;
+  }
+
   write(writer: ParquetWriter, rowCount: number): ColumnChunk[] {
+    this.#adoptCellBounds();
     const { element } = this;
     const values = this.#values;
     const rows = this.#rows;
@@ -78,8 +114,8 @@ export class FlatColumn implements GroupColumn {
 
   #addNumber(value: Ordered): void {
     const values = this.#values;
-    const { type, type_length: length } = this.element;
-    const size = length ?? (type === "INT32" || type === "FLOAT" ? 4 : 8);
+    const { type } = this.element;
+    const size = this.#size;
     const at = values.addFixed(size);
     const { view } = values;
     if (type === "INT64") view.setBigInt64(at, value as bigint, true);
@@ -89,6 +125,38 @@ export class FlatColumn implements GroupColumn {
     else setDecimal(view, at, size, value as bigint);
     if (Number.isNaN(value)) return void this.#nanCount++;
     this.#hasNegativeZero ||= isFloat(this.element) && Object.is(value, -0);
+    this.#widenBounds(value);
+  }
+
+  /** `value` is a safe integer. */
+  #addInteger(value: number): void {
+    const size = this.#size;
+    const at = this.#values.addFixed(size);
+    const { view } = this.#values;
+    const high = Math.floor(value / 2 ** 32);
+    if (this.element.type === "FIXED_LEN_BYTE_ARRAY") {
+      for (let i = at; i < at + size - 8; i++) view.setInt8(i, high >> 31);
+      view.setInt32(at + size - 8, high);
+      view.setInt32(at + size - 4, value | 0);
+    } else {
+      view.setInt32(at, value | 0, true);
+      if (size === 8) view.setInt32(at + 4, high, true);
+    }
+    if (value < this.#leastCell) this.#leastCell = value;
+    if (value > this.#greatestCell) this.#greatestCell = value;
+  }
+
+  #adoptCellBounds(): void {
+    const { type, converted_type: meaning } = this.element;
+    const isWide = type !== "INT32" || meaning === "DECIMAL";
+    for (const bound of [this.#leastCell, this.#greatestCell].filter(Number.isFinite)) {
+      this.#widenBounds(isWide ? BigInt(bound) : bound);
+    }
+    this.#leastCell = Infinity;
+    this.#greatestCell = -Infinity;
+  }
+
+  #widenBounds(value: Ordered): void {
     if (this.#min === undefined || value < this.#min) this.#min = value;
     if (this.#max === undefined || value > this.#max) this.#max = value;
   }

@@ -1,4 +1,6 @@
 /** The values of a column other than null, in the encoding PLAIN. */
+import { type CellRows, copyRange } from "../../../model/record/mod.ts";
+
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 /** For a longer string, the calls of the runtime cost less than a loop. */
@@ -7,7 +9,7 @@ const ENCODER = new TextEncoder();
 
 export class PlainValues {
   count = 0;
-  /** Whether the characters of some string differ in number from its bytes. */
+  /** Whether the characters of some string can differ in number from its bytes. */
   #hasWideText = false;
   #bytes = new Uint8Array(64);
   #view = new DataView(this.#bytes.buffer);
@@ -45,6 +47,17 @@ export class PlainValues {
     const at = this.#reserve(bytes.length);
     this.#bytes.set(bytes, at);
     this.#end(at, bytes.length);
+  }
+
+  /** Adds the content of a string. */
+  addCell(rows: CellRows, cell: number): void {
+    const start = rows.startAt(cell);
+    const size = rows.endAt(cell) - start;
+    // The copy can write three bytes more.
+    const at = this.#reserve(size + 3);
+    copyRange(rows.view, start, start + size, this.#view, at);
+    this.#hasWideText ||= !rows.isAscii;
+    this.#end(at, size);
   }
 
   addText(text: string): void {

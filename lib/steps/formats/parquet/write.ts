@@ -6,9 +6,11 @@ import { STEP_LIMITS } from "../../../base/mod.ts";
 import { systemTimers } from "../../../base/system.ts";
 import { yieldToIo } from "../../../base/wait.ts";
 import {
+  CellRows,
   type Fields,
   itemsOf,
   LayoutMatcher,
+  measureJson,
   membersOf,
   RecordError,
   type Shape,
@@ -18,7 +20,7 @@ import type { ScalarType } from "../../../model/values/mod.ts";
 import type { OutputNotices } from "../../changed_values.ts";
 import { PATH_TYPES_KEY } from "../hive_paths.ts";
 import type { ReadableFile } from "../input.ts";
-import { type Encoder, type Lines, type OutputOptions, splitLines } from "../output.ts";
+import { type Encoder, type OutputOptions, type Parts, splitLines } from "../output.ts";
 import type { ColumnChunk } from "./chunk_writer.ts";
 import { type Column, Columns, type Struct, typesIn } from "./columns.ts";
 import { FlatColumn, type GroupColumn } from "./flat_column.ts";
@@ -58,6 +60,10 @@ export class ParquetEncoder implements Encoder {
     if (this.#unseen.size > 0) this.#noteSeen(names, record);
   }
 
+  acceptCells(rows: CellRows): boolean {
+    return this.#columns.addCells(rows);
+  }
+
   #noteSeen(names: readonly string[], record: StepRecord): void {
     for (const path of this.#unseen) {
       const isFound = names.includes(path) ||
@@ -83,19 +89,24 @@ export class ParquetEncoder implements Encoder {
     return types;
   }
 
-  async *encode(lines: Lines, pathTypes?: string): AsyncGenerator<Uint8Array> {
+  async *encode(parts: Parts, pathTypes?: string): AsyncGenerator<Uint8Array> {
     const file = new OutputFile(this.#columns.root, this.options);
-    let bytes = 0;
-    for await (const part of lines) {
-      for (const line of splitLines(part)) {
-        file.add(this.#fieldsOf(line));
-        if ((bytes += line.length) < STEP_LIMITS.parquetGroupBytes && !file.isGroupFull) continue;
-        yield await file.writeGroup();
-        bytes = 0;
+    for await (const part of parts) {
+      if (part instanceof CellRows) {
+        const lengths = measureJson(part);
+        for (let row = 0; row < part.rowCount;) {
+          row = file.addCells(part, row, lengths);
+          if (file.isGroupFull) yield await file.writeGroup();
+        }
+      } else {
+        for (const line of splitLines(part)) {
+          file.add(this.#fieldsOf(line), line.length);
+          if (file.isGroupFull) yield await file.writeGroup();
+        }
       }
       await yieldToIo(systemTimers);
     }
-    if (bytes > 0) yield await file.writeGroup();
+    if (file.hasOpenGroup) yield await file.writeGroup();
     yield file.finish(pathTypes);
   }
 
@@ -111,6 +122,8 @@ class OutputFile {
   readonly #writer: ParquetWriter;
   readonly #columns = new Map<string, GroupColumn>();
   #rowCount = 0;
+  /** The length of the JSON of those rows. */
+  #groupChars = 0;
   /** Of the last row. */
   #names: readonly string[] = [];
   /** Where they have the value for each column. Of equal names, the last counts. */
@@ -126,7 +139,7 @@ class OutputFile {
         type === "FLOAT" || type === "DOUBLE"
       );
       const stored = FlatColumn.supports(element)
-        ? new FlatColumn(element, convert)
+        ? new FlatColumn(element, convert, scalarTypeOf(column))
         : new LibraryColumn(name, convert, hasFloats);
       this.#columns.set(name, stored);
     }
@@ -141,12 +154,38 @@ class OutputFile {
 
   /** A column is encoded without a pause, and absent fields take memory too. */
   get isGroupFull(): boolean {
-    const { parquetGroupRows, parquetGroupValues } = STEP_LIMITS;
-    return this.#rowCount >= parquetGroupRows ||
+    const { parquetGroupBytes, parquetGroupRows, parquetGroupValues } = STEP_LIMITS;
+    return this.#groupChars >= parquetGroupBytes || this.#rowCount >= parquetGroupRows ||
       this.#rowCount * this.#columns.size >= parquetGroupValues;
   }
 
-  add({ names, values }: Fields): void {
+  get hasOpenGroup(): boolean {
+    return this.#rowCount > 0;
+  }
+
+  /** Adds the rows from `from` on, until the group is full. Returns the next one. `lengths`: of their JSON. */
+  addCells(rows: CellRows, from: number, lengths: Int32Array): number {
+    const { names } = rows.form;
+    const first = this.#rowCount;
+    let to = from;
+    for (; to < rows.rowCount && !this.isGroupFull; this.#rowCount++) {
+      this.#groupChars += lengths[to++] as number;
+    }
+    names.forEach((name, place) => {
+      const column = this.#columns.get(name) as GroupColumn;
+      for (let row = from; row < to; row++) {
+        const cell = row * names.length + place;
+        if (!column.trySetCell?.(first + row - from, rows, cell)) {
+          column.set(first + row - from, rows.jsonAt(cell));
+        }
+      }
+    });
+    return to;
+  }
+
+  /** `length`: that of the row's JSON. */
+  add({ names, values }: Fields, length: number): void {
+    this.#groupChars += length;
     if (names !== this.#names) {
       this.#names = names;
       this.#indexes = new Map(names.map((name, i) => [this.#columns.get(name)!, i]));
@@ -166,7 +205,7 @@ class OutputFile {
     const size = columns.reduce((sum, it) => sum + it.meta_data!.total_uncompressed_size, 0n);
     writer.row_groups.push({ columns, num_rows: rowCount, total_byte_size: size });
     writer.num_rows += rowCount;
-    this.#rowCount = 0;
+    this.#rowCount = this.#groupChars = 0;
     return this.#take();
   }
 
@@ -186,6 +225,11 @@ class OutputFile {
     this.#bytes.index = 0;
     return bytes;
   }
+}
+
+function scalarTypeOf(column: Column): ScalarType | undefined {
+  if (column.kind === "numbers") return typeOfNumbers(column);
+  return column.kind === "typed" ? column.type : undefined;
 }
 
 /** Appends the elements of a column to `schema`. Returns what makes its values of JSON. */
@@ -223,11 +267,7 @@ function describe(
     return () => null;
   }
   // Parquet has no group without fields.
-  const type: ScalarType = column.kind === "object"
-    ? { kind: "json" }
-    : column.kind === "numbers"
-    ? typeOfNumbers(column)
-    : column.type;
+  const type = scalarTypeOf(column) ?? { kind: "json" };
   const convert = converterOf(type);
   schema.push({ ...elementOf(type), ...common });
   return (json) => json === "null" ? null : convert(json);

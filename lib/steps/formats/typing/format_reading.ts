@@ -10,6 +10,7 @@ export class FormatReading implements Reading {
   readonly family = "time";
   readonly pattern: string = NO_MATCH;
   readonly plainToJson: ToJson = String;
+  readonly notation = "other";
   readonly #read: ReturnType<typeof compilePattern>;
   readonly #iso = new TimeReading("ymd");
 

@@ -1,4 +1,4 @@
-import type { FieldType } from "../../../model/record/mod.ts";
+import type { CellNotation, FieldType } from "../../../model/record/mod.ts";
 import { parseInteger } from "../../../model/values/mod.ts";
 import { literalPattern, type Reading, type ToJson } from "./reading.ts";
 
@@ -117,6 +117,10 @@ export class NumberReading implements Reading {
     if (this.hasSeparators) return (text) => this.toJson(text) as string;
     if (this.mark === "," && this.hasFraction) return (text) => text.replace(",", ".");
     return (text) => text;
+  }
+
+  get notation(): CellNotation {
+    return this.hasSeparators || (this.mark === "," && this.hasFraction) ? "other" : "number";
   }
 
   #match(given: string): RegExpExecArray | null {

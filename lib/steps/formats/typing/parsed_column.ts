@@ -24,6 +24,7 @@ export class ParsedColumn implements ColumnConverter {
   readonly plain: PlainColumn = {
     pattern: "[]",
     toJson: String,
+    notation: "other",
     empty: "null",
     quotedEmpty: "null",
   };

@@ -1,5 +1,5 @@
 /** One way to read the values of a column, such as "dates with the day first". */
-import type { FieldType } from "../../../model/record/mod.ts";
+import type { CellNotation, FieldType } from "../../../model/record/mod.ts";
 import type { Family } from "../../plan/facts.ts";
 
 export type ToJson = (text: string) => string;
@@ -19,6 +19,8 @@ export interface Reading {
   readonly pattern: string;
   /** A faster `toJson` for what `pattern` matches. */
   readonly plainToJson: ToJson;
+  /** What `plainToJson` does with usual texts. */
+  readonly notation: CellNotation;
 }
 
 export const NO_MATCH = "[]";
@@ -28,6 +30,7 @@ export class BooleanReading implements Reading {
   readonly type: FieldType = { kind: "boolean" };
   readonly pattern = "true|false|TRUE|FALSE|True|False";
   readonly plainToJson: ToJson = (text) => text.length === 4 ? "true" : "false";
+  readonly notation = "boolean";
 
   toJson(text: string): string | undefined {
     return /^(true|false)$/i.test(text) ? text.toLowerCase() : undefined;

@@ -91,7 +91,7 @@ export class TableSurvey {
         const isSame = plain.length > 0 && plain.every((it, i) => it.pattern === patterns[i]);
         if (isSame) return plain;
         return plain = patterns.map((pattern) => {
-          return { pattern, toJson: String, empty: "", quotedEmpty: "" };
+          return { pattern, toJson: String, notation: "other", empty: "", quotedEmpty: "" };
         });
       },
       toJson: (cells) => {

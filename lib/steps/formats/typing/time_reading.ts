@@ -1,4 +1,4 @@
-import type { FieldType } from "../../../model/record/mod.ts";
+import type { CellNotation, FieldType } from "../../../model/record/mod.ts";
 import { daysOf } from "../../../model/values/mod.ts";
 import type { Reading, ToJson } from "./reading.ts";
 
@@ -86,6 +86,12 @@ export class TimeReading implements Reading {
   get plainToJson(): ToJson {
     if (!this.#isIso) return (text) => this.toJson(text) as string;
     return (text) => text[10] === " " ? `"${text.slice(0, 10)}T${text.slice(11)}"` : `"${text}"`;
+  }
+
+  get notation(): CellNotation {
+    const form = this.#form;
+    if (form === "date" || form === "time") return this.#isIso ? "string" : "other";
+    return this.order === "ymd" ? "timestamp" : "other";
   }
 
   get #form(): Form | undefined {

@@ -130,6 +130,7 @@ export class TypedColumn implements ColumnConverter {
         toJson: words.size === 0
           ? (text) => `"${text}"`
           : (text) => words.has(text) || words.has(text.trim()) ? "null" : `"${text}"`,
+        notation: words.size === 0 ? "string" : "other",
         empty: detectTypes ? "null" : quotedEmpty,
         quotedEmpty,
       };
@@ -138,12 +139,15 @@ export class TypedColumn implements ColumnConverter {
     const isPlain = found instanceof NumberReading && this.declared
       ? found.fitsIn(type)
       : foundType?.kind === type.kind && widen(type, foundType) === type;
-    const { pattern = NO_MATCH, plainToJson = String } = isPlain && found ? found : {};
+    const { pattern = NO_MATCH, plainToJson = String, notation = "other" } = isPlain && found
+      ? found
+      : {};
     return {
       pattern: withWords(pattern, nulls),
       toJson: words.size === 0
         ? plainToJson
         : (text) => words.has(text) ? "null" : plainToJson(text),
+      notation: words.size === 0 ? notation : "other",
       empty: "null",
       quotedEmpty: "null",
     };

@@ -1,15 +1,16 @@
 /** The rows of CSV that one pattern checks, so that their values need only be cut out. */
-import type { Layout } from "../../../model/record/mod.ts";
+import { SPECIAL_BYTES } from "../../../model/record/mod.ts";
 import type { PlainLines } from "../file_text.ts";
+import { CsvCells } from "./csv_cells.ts";
 import { PatternChain } from "./pattern_chain.ts";
 import { literalPattern, NO_MATCH } from "./reading.ts";
-import type { PlainColumn } from "./typing.ts";
+import type { PlainColumn, RowTyping } from "./typing.ts";
 
 const QUOTE = 0x22;
 
 /** `start`: a pattern for what the line must not begin with. `anyValue`: one for a value of text. */
 export function typedPlainRows(
-  layout: Layout,
+  { layout, label: { shape } }: Pick<RowTyping, "layout" | "label">,
   columns: readonly PlainColumn[],
   delimiter: string,
   { start, anyValue }: { readonly start: string; readonly anyValue: string },
@@ -22,9 +23,13 @@ export function typedPlainRows(
     return String.raw`(?:${quoted.replaceAll(separator, NO_MATCH)}|"(?:${quoted})?"|)` +
       String.raw`(?![^${separator}\r\n])`;
   });
+  const { names } = layout;
+  const byte = delimiter.charCodeAt(0);
+  const hasCells = SPECIAL_BYTES[byte] === 1 && new Set(names).size === names.length;
   return {
     pattern: new PatternChain(values.map((value, i) => (i === 0 ? start : separator) + value)),
     toRow: (line) => ({ layout, values: toValues(line, delimiter, columns) }),
+    cells: hasCells ? new CsvCells({ names, shape }, columns, byte) : undefined,
   };
 }
 

@@ -1,5 +1,5 @@
 /** What a format needs to give its records names and types. The first pass has the same interface, and makes no records. */
-import type { Layout, Shape } from "../../../model/record/mod.ts";
+import type { CellNotation, Layout, Shape } from "../../../model/record/mod.ts";
 import type { Family } from "../../plan/facts.ts";
 import type { LinePattern } from "./pattern_chain.ts";
 import type { DecimalMark } from "./number_reading.ts";
@@ -71,6 +71,8 @@ export type PlainColumn = {
   readonly pattern: string | undefined;
   /** Gets no empty text. */
   readonly toJson: ToJson;
+  /** What `toJson` does with usual texts. */
+  readonly notation: CellNotation;
   /** The JSON of an empty cell, without and with quotes. */
   readonly empty: string;
   readonly quotedEmpty: string;

@@ -1,0 +1,118 @@
+/** Cells as rows of CSV. Most are copied; `CsvOutput` writes each one that needs a rule of its own. */
+import {
+  ByteOutput,
+  type CellRows,
+  copyRange,
+  MARKED_CELL,
+  NULL_CELL,
+  PLAIN_CELL,
+  WORD_CELL,
+} from "../../model/record/mod.ts";
+
+export type CsvLayout = {
+  /** For each column, the place of its cell in a row; -1 if it has none. */
+  readonly places: Int32Array;
+  /** One of `SPECIAL_BYTES`. */
+  readonly delimiter: number;
+  readonly lineEnd: string;
+  /** 1 for each column whose numbers need `format`. */
+  readonly hasDecimalComma: Uint8Array;
+  /** Whether null is an empty value, without a warning. */
+  readonly isNullSilent: boolean;
+  /** Gets undefined for a column without a cell. */
+  readonly format: (json: string | undefined, column: number) => string;
+};
+
+const SPACE = 0x20;
+const QUOTE = 0x22;
+/** The first bytes of what can be a formula, also of Unicode spaces and full-width signs. */
+const SUSPECT = byteSet([..."\t\n\v\f\r +-=@\xc2\xe1\xe2\xe3\xef"]);
+const QUOTED = byteSet([...'"\r\n,;\t']);
+const OUTPUT = new ByteOutput();
+
+/** The result is valid until the next call. */
+export function writeCsvRows(rows: CellRows, layout: CsvLayout): ByteOutput {
+  const { places, delimiter, lineEnd, format } = layout;
+  const { view: cells, ends, cellCount, form: { names: { length: width } } } = rows;
+  const output = OUTPUT.clear();
+  for (let first = 0; first < cellCount; first += width) {
+    const rowStart = output.size;
+    for (let column = 0; column < places.length; column++) {
+      const cell = first + (places[column] as number);
+      if (cell < first || needsRule(rows, cell, column, layout)) {
+        output.addText(format(cell < first ? undefined : rows.jsonAt(cell), column));
+        output.addByte(delimiter);
+        continue;
+      }
+      const start = ends[cell]! >> 3;
+      const end = ends[cell + 1]! >> 3;
+      output.reserve(2 * (end - start) + 3);
+      const at = (ends[cell + 1]! & 7) === MARKED_CELL
+        ? copyQuoted(rows.bytes, start, end, output, delimiter)
+        : copyRange(cells, start, end, output.view, output.size);
+      output.bytes[at] = delimiter;
+      output.size = at + 1;
+    }
+    // An empty line would be no row.
+    if (--output.size === rowStart) output.addText('""');
+    output.addText(lineEnd);
+  }
+  return output;
+}
+
+/** Calls `format` as `writeCsvRows` does, for its warnings. */
+export function checkCsvRows(rows: CellRows, layout: CsvLayout): void {
+  const { places, format } = layout;
+  const { cellCount, form: { names: { length: width } } } = rows;
+  for (let first = 0; first < cellCount; first += width) {
+    for (let column = 0; column < places.length; column++) {
+      const cell = first + (places[column] as number);
+      if (cell < first) format(undefined, column);
+      else if (needsRule(rows, cell, column, layout)) format(rows.jsonAt(cell), column);
+    }
+  }
+}
+
+function needsRule(
+  { bytes, ends }: CellRows,
+  cell: number,
+  column: number,
+  layout: CsvLayout,
+): boolean {
+  const start = ends[cell]! >> 3;
+  const end = ends[cell + 1]! >> 3;
+  const kind = ends[cell + 1]! & 7;
+  if (kind === PLAIN_CELL || kind === MARKED_CELL) {
+    return end === start || SUSPECT[bytes[start] as number] === 1 || bytes[end - 1] === SPACE;
+  }
+  if (kind === WORD_CELL) return layout.hasDecimalComma[column] === 1;
+  return kind !== NULL_CELL || !layout.isNullSilent;
+}
+
+/** Adds quotes if the text needs them. Returns the end. */
+function copyQuoted(
+  from: Uint8Array,
+  start: number,
+  end: number,
+  { bytes: to, size }: ByteOutput,
+  delimiter: number,
+): number {
+  let needsQuotes = false;
+  for (let i = start; i < end && !needsQuotes; i++) {
+    needsQuotes = QUOTED[from[i] as number] === 1 || from[i] === delimiter;
+  }
+  let at = size;
+  if (needsQuotes) to[at++] = QUOTE;
+  for (let i = start; i < end; i++) {
+    to[at++] = from[i] as number;
+    if (from[i] === QUOTE) to[at++] = QUOTE;
+  }
+  if (needsQuotes) to[at++] = QUOTE;
+  return at;
+}
+
+function byteSet(chars: readonly string[]): Uint8Array {
+  const set = new Uint8Array(256);
+  for (const char of chars) set[char.charCodeAt(0)] = 1;
+  return set;
+}
