@@ -30,6 +30,8 @@ import { portWithoutPeers } from "../../cluster/transport/without_peers.ts";
 
 type Pipeline = Pick<CompiledPipeline, "spec" | "unnamedIds">;
 
+export type BatchLimits = { readonly bulkFactor: number; readonly batchBytes: number };
+
 export type JobNodeOptions = {
   readonly pipelines: readonly Pipeline[];
   /** The path of the data directory, or the result of `createJobMemory`. */
@@ -37,6 +39,8 @@ export type JobNodeOptions = {
   readonly config: Pick<Config, "buffer" | "cluster" | "limits" | "retention" | "records">;
   /** For calls to services over TLS. */
   readonly certificates: Reloaded<Certificates> | undefined;
+  /** Larger batches than those of a node. */
+  readonly batchLimits?: BatchLimits | undefined;
   readonly onFatal: (error: FatalError) => void;
 };
 
@@ -124,6 +128,7 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
         limits: {
           storedDeadLetterBytes: config.records.maxDeadLetterBytes,
           deadLettersInARow: Infinity,
+          ...options.batchLimits,
         },
       });
       // Their sinks get the tables that a source declares.

@@ -57,6 +57,9 @@ export const RECORD_LIMITS = {
   movesReserve: 0.125,
 } as const;
 
+/** In place of those of `DELIVERY_LIMITS`, for the command `copy`. It calls no service, and each call has a commit. */
+export const COPY_BATCH_LIMITS = { bulkFactor: 10, batchBytes: 2 * MIB } as const;
+
 /** Limits of the delivery of records to services. */
 export const DELIVERY_LIMITS = {
   /** Records per call. */

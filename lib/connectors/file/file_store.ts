@@ -15,7 +15,7 @@ import { targetHasData } from "../../steps/options/job_target.ts";
 import { type StepContext, StepUnavailableError } from "../../steps/step.ts";
 import { TargetError } from "../../steps/write_records.ts";
 import type { ObjectStore, PutState, Staged } from "../../steps/objects/object_sink.ts";
-import type { Content } from "../../steps/objects/open_objects.ts";
+import type { Content } from "../../steps/objects/content.ts";
 
 export type FileStoreOptions = {
   /** Returns the real path. */
@@ -50,7 +50,7 @@ export class FileStore implements ObjectStore {
     const path = await resolve(name);
     await explained(name, async () => {
       if (state.name === undefined) {
-        const temporary = await this.#writeBeside(path, content);
+        const temporary = await this.#writeBeside(path, content.read());
         try {
           let free = path;
           while (!await publish(temporary, free)) {
@@ -80,7 +80,7 @@ export class FileStore implements ObjectStore {
   }
 
   /** For a job that replaces the file. */
-  async stage(name: string, content: Content): Promise<Staged> {
+  async stage(name: string, bytes: AsyncIterable<Uint8Array>): Promise<Staged> {
     // Another program can have written it since.
     await this.check(name);
     const path = await this.options.resolve(name);
@@ -90,7 +90,7 @@ export class FileStore implements ObjectStore {
       throw new TargetError(`${name} would be replaced twice; give each sink its own file`);
     }
     REPLACED.set(job, replaced.add(path));
-    const temporary = await explained(name, () => this.#writeBeside(path, content));
+    const temporary = await explained(name, () => this.#writeBeside(path, bytes));
     return {
       commit: () =>
         explained(name, async () => {
@@ -106,7 +106,7 @@ export class FileStore implements ObjectStore {
   }
 
   /** With a data directory, the next run uses the same name, and so removes what a crash has left. */
-  async #writeBeside(path: string, content: Content): Promise<string> {
+  async #writeBeside(path: string, bytes: AsyncIterable<Uint8Array>): Promise<string> {
     const { pipelineId, stageId, mode } = this.context;
     const writer = mode.kind === "whole_job" ? randomHex(8) : "";
     const id = hash("sha256", `${basename(path)}/${pipelineId}/${stageId}/${writer}`, "hex");
@@ -115,14 +115,28 @@ export class FileStore implements ObjectStore {
     await Deno.remove(temporary).catch(() => {});
     using file = await Deno.open(temporary, { write: true, createNew: true });
     try {
-      for await (const part of content.read()) await append(file, part);
-      await file.sync();
+      await writeDurably(file, bytes);
       return temporary;
     } catch (error) {
       await Deno.remove(temporary).catch(() => {});
       throw error;
     }
   }
+}
+
+/** The disk writes each part while the next one is made. */
+async function writeDurably(file: Deno.FsFile, bytes: AsyncIterable<Uint8Array>): Promise<void> {
+  let writing: Promise<void> = Promise.resolve();
+  try {
+    for await (const part of bytes) {
+      await writing;
+      writing = append(file, part);
+      writing.catch(() => {});
+    }
+  } finally {
+    await writing;
+  }
+  await file.sync();
 }
 
 /** False if the name is taken. */

@@ -212,7 +212,7 @@ function createSink(given: Options, context: SinkContext): Step {
     maxBytes,
     everyMs: Math.min(every, PERIODS.day),
     encoders: new Encoders(output, options, toLine),
-    stage: isOfJob ? (name, content) => store.stage(name, content) : undefined,
+    stage: isOfJob ? (name, bytes) => store.stage(name, bytes) : undefined,
   }, context);
 }
 

@@ -62,8 +62,8 @@ a dead letter. Parquet and compression are for [\`once\`](../once.md); Parquet i
     }
     if (!output.isBinary) return context.keep("printer", () => new Printer(options, context));
     const done = () => Promise.resolve();
-    const stage: Stage = async (_, content) => {
-      for await (const bytes of content.read()) {
+    const stage: Stage = async (_, parts) => {
+      for await (const bytes of parts) {
         await writeStandardOutput(bytes, new AbortController().signal).catch(explain);
       }
       return { commit: done, discard: done };

@@ -1,12 +1,10 @@
 /** Writes each object under a new key, or for a job under the key that it names. */
-import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
 import { sleep } from "../../base/wait.ts";
 import { withoutValues } from "../../steps/formats/hive_paths.ts";
 import type { ReadFile } from "../../steps/objects/encoders.ts";
 import type { ObjectStore, PutState, Staged } from "../../steps/objects/object_sink.ts";
-import type { Content } from "../../steps/objects/open_objects.ts";
-import { Spool } from "../../steps/objects/spool.ts";
+import { type Content, spoolContent } from "../../steps/objects/content.ts";
 import { targetHasData } from "../../steps/options/job_target.ts";
 import { PermanentError, type StepContext } from "../../steps/step.ts";
 import { WriteError } from "../../steps/write_records.ts";
@@ -71,17 +69,12 @@ export class S3Store implements ObjectStore {
   }
 
   /** For a job. The upload is its commit. */
-  async stage(key: string, { size, md5, read }: Content): Promise<Staged> {
+  async stage(key: string, bytes: AsyncIterable<Uint8Array>): Promise<Staged> {
     const { options: { contentType }, context: { spoolDir, timers } } = this;
     const { signal } = new AbortController();
-    const spool = new Spool<0>(spoolDir);
-    for await (const part of read()) {
-      spool.add(0, Buffer.from(part));
-      await spool.spill();
-    }
+    const content = await spoolContent(bytes, spoolDir);
     if (this.options.requireEmpty) await this.#requireEmpty(key, signal);
     const upload = async () => {
-      const content = { size, md5, read: () => spool.read(0) };
       await (await this.#open()).create(key, content, contentType, signal, true);
     };
     const commit = async () => {
@@ -95,7 +88,7 @@ export class S3Store implements ObjectStore {
       }
       await upload();
     };
-    return { commit, discard: () => spool.close() };
+    return { commit, discard: content.close };
   }
 
   async readFirst(dataSet: string, signal: AbortSignal, read: ReadFile): Promise<void> {

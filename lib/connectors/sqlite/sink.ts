@@ -55,6 +55,7 @@ ${CHANGE_DETAILS}`,
     ...checkTemplate("table", written.table),
   ],
   ...sqlCapabilities(NAME_RULES, (name) => name.toLowerCase()),
+  isBulk: true,
   files: { isLocal: true, outputPath: (config) => config.get("path") },
   create: async (...args) => (await import("./open_sink.ts")).openSink(...args),
 });

@@ -1,6 +1,7 @@
 /** Writes cells, with the result that `writeRows` has for their records. */
 import type { DatabaseSync } from "node:sqlite";
-import { MARKED_CELL, PLAIN_CELL } from "../../model/record/mod.ts";
+import { MARKED_CELL, PLAIN_CELL, WORD_CELL } from "../../model/record/mod.ts";
+import { readUnscaled } from "../../model/values/mod.ts";
 import type { TableCells } from "../../steps/database/sql/bulk.ts";
 import { quoteName } from "../../steps/database/sql/column_types.ts";
 import type { Cell, Cells } from "../../steps/database/sql/dialect.ts";
@@ -81,12 +82,18 @@ function readerOf(
   const place = places.get(column) as number;
   const keepsText = check === undefined &&
     (column.affinity === "text" || column.affinity === "none");
+  const takesIntegers = check === undefined && column.affinity === "numeric" && !column.isKey;
   return (first) => {
     const cell = first + place;
     const kind = rows.kindAt(cell);
     if (keepsText && (kind === PLAIN_CELL || kind === MARKED_CELL)) {
       return fromField(rows.textAt(cell), field, column, blobs);
     }
+    // SQLite stores a whole float as an integer in such a column.
+    const integer = takesIntegers && kind === WORD_CELL
+      ? readUnscaled(rows.bytes, rows.startAt(cell), rows.endAt(cell), 0, false)
+      : NaN;
+    if (!Number.isNaN(integer)) return integer;
     const json = rows.jsonAt(cell);
     return fromField(toValue(check ? check(json) : json, column), field, column, blobs);
   };

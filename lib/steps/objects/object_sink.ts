@@ -21,9 +21,10 @@ import type { SinkRules } from "../plan/facts.ts";
 import { shapeOfPlan } from "../plan/plan.ts";
 import { planFiles } from "../plan/plan_files.ts";
 import { WriteError } from "../write_records.ts";
+import type { Content } from "./content.ts";
 import type { Encoders, ReadFile } from "./encoders.ts";
 import type { FileLayout, Placed } from "./file_layout.ts";
-import { type Content, countLineBytes, type OpenObject, OpenObjects } from "./open_objects.ts";
+import { countLineBytes, type OpenObject, OpenObjects } from "./open_objects.ts";
 import { type Put, Round } from "./round.ts";
 
 export interface ObjectStore {
@@ -43,7 +44,7 @@ export interface ObjectStore {
 export type PutState = { name?: string };
 
 /** Prepares an object that is visible only after the job has succeeded. */
-export type Stage = (target: string, content: Content) => Promise<Staged>;
+export type Stage = (target: string, bytes: AsyncIterable<Uint8Array>) => Promise<Staged>;
 export type Staged = { commit(): Promise<void>; discard(): Promise<void> };
 
 export type ObjectSinkOptions = {
@@ -129,7 +130,6 @@ class ObjectSink implements JobOutput {
   async prepare(): Promise<void> {
     const { options: { layout: { fixed }, stage, encoders } } = this;
     const objects = this.#ofJob as OpenObjects;
-    const { signal } = new AbortController();
     const expected = this.#expected;
     if (fixed !== undefined && !expected.has(fixed)) expected.set(fixed, undefined);
     await encoders.load();
@@ -138,9 +138,10 @@ class ObjectSink implements JobOutput {
     }
     for (const object of objects.byKey.values()) {
       if (object.bytes === 0 && !expected.has(object.target)) continue;
-      await objects.encode(object, signal, async (content) => {
-        this.#staged.set(object.target, await (stage as Stage)(object.target, content));
-      });
+      this.#staged.set(
+        object.target,
+        await (stage as Stage)(object.target, objects.encode(object)),
+      );
     }
   }
 

@@ -1,18 +1,9 @@
 /** Objects that are being filled, and are completed together. */
 import { Buffer } from "node:buffer";
-import { createHash } from "node:crypto";
 import { CellRows, measureJson } from "../../model/record/mod.ts";
 import type { Encoder, Part } from "../formats/output.ts";
 import { packCells, packLines, unpackParts } from "./object_parts.ts";
 import { Spool } from "./spool.ts";
-
-/** The bytes of a complete object. */
-export type Content = {
-  readonly size: number;
-  /** In base64. */
-  readonly md5: string;
-  read(): AsyncIterable<Uint8Array>;
-};
 
 export type OpenObject = {
   /** A prefix or path. */
@@ -42,7 +33,7 @@ export class OpenObjects {
   readonly byKey = new Map<string, OpenObject>();
   readonly #spool: Spool<OpenObject>;
 
-  constructor(private readonly folder: string | undefined) {
+  constructor(folder: string | undefined) {
     this.#spool = new Spool(folder);
   }
 
@@ -82,28 +73,11 @@ export class OpenObjects {
     return encoded / Math.max(1, given);
   }
 
-  /** The content is valid until `use` ends. */
-  async encode(
-    object: OpenObject,
-    signal: AbortSignal,
-    use: (content: Content) => Promise<void>,
-  ): Promise<void> {
+  /** The bytes of the complete object. */
+  encode(object: OpenObject): AsyncIterable<Uint8Array> {
     this.#pack(object);
     object.onEncode();
-    const [spool, hash] = [new Spool<0>(this.folder), createHash("md5")];
-    try {
-      let size = 0;
-      for await (const part of object.encoder.encode(this.#read(object), object.pathTypes)) {
-        signal.throwIfAborted();
-        hash.update(part);
-        size += part.length;
-        spool.add(0, Buffer.from(part.buffer, part.byteOffset, part.length));
-        await spool.spill();
-      }
-      await use({ size, md5: hash.digest("base64"), read: () => spool.read(0) });
-    } finally {
-      await spool.close();
-    }
+    return object.encoder.encode(this.#read(object), object.pathTypes);
   }
 
   close(): Promise<void> {

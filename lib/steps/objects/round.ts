@@ -3,7 +3,8 @@ import { backoffPause, type Cancel, type Millis } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { held, type Hold } from "../hold.ts";
 import { PermanentError, type SinkContext, type StepResult } from "../step.ts";
-import { type Content, OpenObjects } from "./open_objects.ts";
+import { type Content, spoolContent } from "./content.ts";
+import { OpenObjects } from "./open_objects.ts";
 
 /** One attempt to write an object under a new name. A repetition must not write it a second time. */
 export type Put = (content: Content, signal: AbortSignal) => Promise<void>;
@@ -80,8 +81,10 @@ export class Round implements Hold {
       for (const object of objects.byKey.values()) {
         if (object.bytes === 0) continue;
         const put = putterOf(object.target);
-        const upload = (content: Content) => this.#retry(() => put(content, signal), MAX_RETRY_MS);
-        await this.#retry(() => objects.encode(object, signal, upload), DISK_RETRY_MS);
+        await this.#retry(async () => {
+          const content = await spoolContent(objects.encode(object), context.spoolDir, signal);
+          await this.#retry(() => put(content, signal), MAX_RETRY_MS).finally(content.close);
+        }, DISK_RETRY_MS);
         writtenCount++;
       }
       this.state = "written";

@@ -42,7 +42,7 @@ export class Spool<Key> {
           const count = parts.findIndex((it) => (length += it.length) >= EXTENT_BYTES) + 1 ||
             parts.length;
           const bytes = count === 1 ? parts[0] as Buffer : Buffer.concat(parts.slice(0, count));
-          await file.seek(this.#fileBytes, Deno.SeekMode.Start);
+          file.seekSync(this.#fileBytes, Deno.SeekMode.Start);
           await append(file, bytes).catch(cannotWriteTemporary(this.folder));
           parts.splice(0, count);
           extents.push({ at: this.#fileBytes, length });
@@ -56,14 +56,17 @@ export class Spool<Key> {
   /** What was added so far. No part is split. */
   async *read(key: Key): AsyncGenerator<Buffer> {
     const { extents = [], parts = [] } = this.#sequences.get(key) ?? {};
-    for (const part of [...extents, ...parts]) {
-      if (part instanceof Uint8Array) yield part;
-      else {
-        const bytes = await this.#turn.run(() => readFrom(this.#file!, part.at, part.length));
-        if (bytes.length < part.length) throw new Error("a temporary file was cut");
-        yield Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-      }
+    const written = [...extents];
+    const waiting = [...parts];
+    let next = written[0] && this.#readExtent(written[0]);
+    for (let i = 1; next !== undefined; i++) {
+      const bytes = await next;
+      // The disk reads on while the caller works.
+      next = written[i] && this.#readExtent(written[i]!);
+      next?.catch(() => {});
+      yield bytes;
     }
+    yield* waiting;
   }
 
   close(): Promise<void> {
@@ -72,5 +75,11 @@ export class Spool<Key> {
       this.#file?.close();
       return Promise.resolve(this.#file = undefined);
     });
+  }
+
+  async #readExtent({ at, length }: Extent): Promise<Buffer> {
+    const bytes = await this.#turn.run(() => readFrom(this.#file!, at, length));
+    if (bytes.length < length) throw new Error("a temporary file was cut");
+    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   }
 }

@@ -41,7 +41,9 @@ export async function runPipelines(
   pipelines: readonly CompiledPipeline[],
   invocation: Invocation,
   io: Io,
-  { canContinue, ...wording }: JobWording & { readonly canContinue: boolean },
+  { canContinue, batchLimits, ...wording }: JobWording & Pick<JobOptions, "batchLimits"> & {
+    readonly canContinue: boolean;
+  },
 ): Promise<number> {
   const lastValue = (name: "timeout" | "rejects") => invocation.flagValues.get(name)?.at(-1);
   const timeoutMs = parseSeconds("timeout", lastValue("timeout") ?? DEFAULT_TIMEOUT) * 1_000;
@@ -81,6 +83,7 @@ export async function runPipelines(
       input,
       storage: invocation.dataDir ?? await createJobMemory(),
       config,
+      batchLimits,
       timeoutMs,
       clock,
       timers,

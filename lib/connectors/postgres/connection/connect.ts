@@ -1,4 +1,5 @@
 /** Opens a connection as libpq does: the hosts in turn, each with and without TLS as `sslmode` says. */
+import type { Buffer } from "node:buffer";
 import { userInfo } from "node:os";
 import type { Duplex } from "node:stream";
 import type { ConnectionOptions } from "node:tls";
@@ -7,6 +8,7 @@ import type { Client, ClientConfig } from "pg";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { withTimeLimit } from "../../../steps/time_limit.ts";
+import { CopyDataFilter, type OnCopyData } from "./copy_data.ts";
 import { isLastingState, messageOf, sqlState } from "./errors.ts";
 import { listTransports } from "./tls.ts";
 import type { Server, SessionKind, Target } from "./url.ts";
@@ -16,6 +18,7 @@ export type Connection = { readonly client: Client; readonly name: string };
 
 type Context = Pick<StepContext, "timers" | "status" | "files">;
 
+const FILTERS = new WeakMap<Client, CopyDataFilter>();
 const NO_TLS = "The server does not support SSL connections";
 const UNTRUSTED = /self.signed|unable to (verify|get)|UnknownIssuer/;
 const NO_PASSWORD = "the server needs a password; add it to the URL";
@@ -55,6 +58,11 @@ export async function connect(
   throw new (isPermanent ? PermanentError : StepUnavailableError)(
     `PostgreSQL: ${[...errors.values()].join("; ")}`,
   );
+}
+
+/** `listener` gets the output of `copy` and of replication, which the library does not see. */
+export function listenToCopyData(client: Client, listener: OnCopyData): void {
+  (FILTERS.get(client) as CopyDataFilter).onCopyData = listener;
 }
 
 /** Closes the socket without waiting for the server. Statements that are under way fail. */
@@ -144,7 +152,7 @@ async function createClient(
     offersBinding = mechanisms.includes("SCRAM-SHA-256-PLUS");
   });
   client.connection.on("authenticationSASLFinal", () => hasProvedItself = true);
-  catchParserErrors(client);
+  filterMessages(client);
   const logIn = async () => {
     await client.connect();
     // The input of `COPY` is sent behind its statement. The library would answer that it has none.
@@ -154,15 +162,18 @@ async function createClient(
   return { client, logIn };
 }
 
-/** The library throws from its `data` listener, as for GSSAPI, which would end the process. */
-function catchParserErrors({ connection }: Client): void {
+/** Also catches what the library throws from its `data` listener, as for GSSAPI, which would end the process. */
+function filterMessages(client: Client): void {
+  const { connection } = client;
   const attach: (stream: Duplex) => void = Reflect.get(connection, "attachListeners");
   Reflect.set(connection, "attachListeners", (stream: Duplex) => {
     attach.call(connection, stream);
     const parse = stream.listeners("data").at(-1) as (bytes: Uint8Array) => void;
-    stream.off("data", parse).on("data", (bytes: Uint8Array) => {
+    const filter = new CopyDataFilter(parse);
+    FILTERS.set(client, filter);
+    stream.off("data", parse).on("data", (bytes: Buffer) => {
       try {
-        parse(bytes);
+        filter.add(bytes);
       } catch (error) {
         stream.destroy(error as Error);
       }

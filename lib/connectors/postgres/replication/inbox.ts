@@ -1,12 +1,19 @@
 import { Buffer } from "node:buffer";
 
 const FIRST_BYTES = 4_096;
+/** A larger message is rare. */
+const KEPT_BYTES = 512 * 1_024;
 
 /** Copies of messages in one buffer. An object for each would outlive several runs of the collector. */
 export class Inbox implements Iterable<Buffer> {
-  #bytes = Buffer.allocUnsafe(FIRST_BYTES);
+  #bytes: Buffer;
   readonly #ends: number[] = [];
   size = 0;
+
+  /** `expectedBytes`: such as the size of the inbox before it. */
+  constructor(expectedBytes = 0) {
+    this.#bytes = Buffer.allocUnsafe(Math.min(KEPT_BYTES, FIRST_BYTES + 1.25 * expectedBytes | 0));
+  }
 
   /** All messages. */
   get bytes(): Buffer {

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { STEP_LIMITS } from "../../../base/mod.ts";
-import { connect, type Connection, destroy } from "../connection/connect.ts";
+import { connect, type Connection, destroy, listenToCopyData } from "../connection/connect.ts";
 import { setFormats, setKnown } from "../connection/database.ts";
 import { sqlState } from "../connection/errors.ts";
 import { READER_NAME } from "../connection/open_transactions.ts";
@@ -27,13 +27,17 @@ const SETTINGS = {
 };
 /** Rows take several times their size in memory. */
 const READ_AHEAD_BYTES = STEP_LIMITS.pushBytes / 4;
+const GATHER_MS = 5;
+const NOTHING = (): void => {};
 const POOLER =
   "connect to PostgreSQL itself: a pooler such as PgBouncer does not pass replication on";
 
 /** A connection that streams the output of statements. */
 export class Link implements Disposable {
   #inbox = new Inbox();
-  #wake = () => {};
+  #wake: () => void = NOTHING;
+  /** The size of the inbox from which a message calls `#wake`. */
+  #wakeBytes = 0;
   #isReplicating = false;
   #receivedLsn = 0n;
 
@@ -42,7 +46,7 @@ export class Link implements Disposable {
     private readonly context: StepContext,
     private readonly signal: AbortSignal,
   ) {
-    connection.client.connection.on("copyData", ({ chunk }: { chunk: Buffer }) => this.#add(chunk));
+    listenToCopyData(connection.client, (body) => this.#add(body));
   }
 
   /** A replication connection, whose statements take no parameters. */
@@ -128,8 +132,9 @@ export class Link implements Disposable {
         await this.#wait(wait, () => woken);
         continue;
       }
+      if (!this.#isReplicating && !hasEnded) await this.#gather();
       const inbox = this.#inbox;
-      this.#inbox = new Inbox();
+      this.#inbox = new Inbox(inbox.size);
       this.#setReading(true);
       yield inbox;
     }
@@ -152,15 +157,33 @@ export class Link implements Disposable {
     destroy(this.connection.client);
   }
 
-  #add(chunk: Buffer): void {
-    if (this.#isReplicating && (this.#receivedLsn === 0n || isKeepalive(chunk))) {
+  /** Waits briefly for more rows, since each part of them costs a push. */
+  async #gather(): Promise<void> {
+    if (this.#inbox.size >= READ_AHEAD_BYTES) return;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#wake = resolve;
+    this.#wakeBytes = READ_AHEAD_BYTES;
+    const cancel = this.context.timers.after(GATHER_MS, resolve);
+    await promise;
+    cancel();
+    this.#wakeBytes = 0;
+  }
+
+  #add(body: Uint8Array): void {
+    if (this.#isReplicating) this.#noteLsn(Buffer.from(body.buffer, body.byteOffset, body.length));
+    this.#inbox.add(body);
+    if (this.#inbox.size >= READ_AHEAD_BYTES) this.#setReading(false);
+    if (this.#inbox.size < this.#wakeBytes) return;
+    this.#wake();
+    this.#wake = NOTHING;
+  }
+
+  #noteLsn(chunk: Buffer): void {
+    if (this.#receivedLsn === 0n || isKeepalive(chunk)) {
       this.#receivedLsn = chunk.readBigUInt64BE(1) || 1n;
       // A server that shuts down waits until all is confirmed, or without a confirmation, received.
       if (isKeepalive(chunk) && chunk[17] === 1) this.sendStatus(0n, false);
     }
-    this.#inbox.add(chunk);
-    if (this.#inbox.size >= READ_AHEAD_BYTES) this.#setReading(false);
-    this.#wake();
   }
 
   #setReading(isReading: boolean): void {

@@ -10,6 +10,8 @@ export class ByteOutput {
   bytes: Uint8Array<ArrayBuffer> = new Uint8Array(SLACK_BYTES);
   view: DataView = new DataView(this.bytes.buffer);
   size = 0;
+  /** Without the slack. The length of an array costs more to read. */
+  #capacity = 0;
 
   /** Keeps the memory, unless a large value has needed it. */
   clear(): this {
@@ -20,8 +22,7 @@ export class ByteOutput {
 
   /** Makes room for `count` more bytes. It can replace `bytes` and `view`. */
   reserve(count: number): void {
-    const needed = this.size + count + SLACK_BYTES;
-    if (needed > this.bytes.length) this.#resize(Math.max(needed, 2 * this.bytes.length));
+    if (this.size + count > this.#capacity) this.#resize(2 * (this.size + count) + SLACK_BYTES);
   }
 
   addByte(byte: number): void {
@@ -71,6 +72,7 @@ export class ByteOutput {
   #resize(length: number): void {
     this.bytes = new Uint8Array(this.bytes.buffer.transfer(length));
     this.view = new DataView(this.bytes.buffer);
+    this.#capacity = length - SLACK_BYTES;
   }
 }
 

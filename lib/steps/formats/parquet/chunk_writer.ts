@@ -80,6 +80,10 @@ export function writeChunk(file: ParquetWriter, content: ChunkContent): ColumnCh
 
 /** The row after each page. */
 function findPageEnds({ values, rows, dictionary }: ChunkContent): number[] {
+  const totalBytes = dictionary
+    ? INDEX_BYTES * values.count
+    : values.encoded(0, values.count).length;
+  if (totalBytes < PAGE_BYTES) return [rows.length];
   const ends: number[] = [];
   let bytes = 0;
   for (let row = 0; row < rows.length; row++) {

@@ -1,7 +1,7 @@
 /** A column of scalars in a row group. Its values wait as bytes; the library would need several objects for each. */
 import type { SchemaElement } from "hyparquet";
 import type { ParquetWriter } from "hyparquet-writer";
-import type { CellRows } from "../../../model/record/mod.ts";
+import { type CellRows, NULL_CELL } from "../../../model/record/mod.ts";
 import type { ScalarType } from "../../../model/values/mod.ts";
 import { type ColumnChunk, type Statistics, writeChunk } from "./chunk_writer.ts";
 import { findDictionary } from "./dictionary.ts";
@@ -9,12 +9,15 @@ import { PlainValues } from "./plain_values.ts";
 import type { Convert } from "./scalars.ts";
 import { cellReaderOf, isStringCell, type ReadCell } from "./usual_cells.ts";
 
+/** One cell of each row, from the cell `start` up to `end`. */
+export type ColumnCells = { readonly rows: CellRows; readonly start: number; readonly end: number };
+
 /** A top-level column, for one row group after the other. */
 export interface GroupColumn {
   /** For a row after the last one that was set. The rows in between are null. */
   set(row: number, json: string): void;
-  /** As `set`. Returns false, and does nothing, if the cell needs that. */
-  trySetCell?(row: number, rows: CellRows, cell: number): boolean;
+  /** As `set`, for the rows from `firstRow` on. */
+  setCells(firstRow: number, cells: ColumnCells): void;
   /** Writes the pages, and starts the next group. */
   write(writer: ParquetWriter, rowCount: number): ColumnChunk[];
   /** After the last group. */
@@ -66,20 +69,16 @@ export class FlatColumn implements GroupColumn {
     this.#rows.push(values.count > index ? index : -1);
   }
 
-  trySetCell(row: number, rows: CellRows, cell: number): boolean {
-    const index = this.#values.count;
-    if (this.#isString) {
-      if (!isStringCell(rows, cell)) return false;
-      this.#values.addCell(rows, cell);
-    } else {
-      const value = this.#readCell?.(rows, cell) ?? NaN;
-      if (Number.isNaN(value)) return false;
-      if (this.element.type === "DOUBLE") this.#addNumber(value);
-      else this.#addInteger(value);
+  setCells(firstRow: number, { rows, start, end }: ColumnCells): void {
+    const step = rows.form.names.length;
+    const indexes = this.#rows;
+    while (indexes.length < firstRow) indexes.push(-1);
+    for (let cell = start; cell < end; cell += step) {
+      const index = this.#values.count;
+      if (rows.kindAt(cell) === NULL_CELL) indexes.push(-1);
+      else if (this.#addCell(rows, cell)) indexes.push(index);
+      else this.set(indexes.length, rows.jsonAt(cell));
     }
-    while (this.#rows.length < row) this.#rows.push(-1);
-    this.#rows.push(index);
-    return true;
   }
 
   write(writer: ParquetWriter, rowCount: number): ColumnChunk[] {
@@ -126,6 +125,20 @@ export class FlatColumn implements GroupColumn {
     if (Number.isNaN(value)) return void this.#nanCount++;
     this.#hasNegativeZero ||= isFloat(this.element) && Object.is(value, -0);
     this.#widenBounds(value);
+  }
+
+  /** Returns false, and adds nothing, if the cell is not usual. */
+  #addCell(rows: CellRows, cell: number): boolean {
+    if (this.#isString) {
+      if (!isStringCell(rows, cell)) return false;
+      this.#values.addCell(rows, cell);
+      return true;
+    }
+    const value = this.#readCell?.(rows, cell) ?? NaN;
+    if (Number.isNaN(value)) return false;
+    if (this.element.type === "DOUBLE") this.#addNumber(value);
+    else this.#addInteger(value);
+    return true;
   }
 
   /** `value` is a safe integer. */

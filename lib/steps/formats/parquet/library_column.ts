@@ -1,7 +1,7 @@
 /** A column of a row group that the library writes: lists, objects and booleans. */
 import type { ParquetWriter } from "hyparquet-writer";
 import type { ColumnChunk } from "./chunk_writer.ts";
-import type { GroupColumn } from "./flat_column.ts";
+import type { ColumnCells, GroupColumn } from "./flat_column.ts";
 import type { Convert } from "./scalars.ts";
 
 export class LibraryColumn implements GroupColumn {
@@ -16,6 +16,13 @@ export class LibraryColumn implements GroupColumn {
   set(row: number, json: string): void {
     while (this.#data.length < row) this.#data.push(null);
     this.#data.push(this.convert(json));
+  }
+
+  setCells(firstRow: number, { rows, start, end }: ColumnCells): void {
+    let row = firstRow;
+    for (let cell = start; cell < end; cell += rows.form.names.length) {
+      this.set(row++, rows.jsonAt(cell));
+    }
   }
 
   /** The library writes a group per call, which is taken back. */

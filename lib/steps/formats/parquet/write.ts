@@ -172,13 +172,8 @@ class OutputFile {
       this.#groupChars += lengths[to++] as number;
     }
     names.forEach((name, place) => {
-      const column = this.#columns.get(name) as GroupColumn;
-      for (let row = from; row < to; row++) {
-        const cell = row * names.length + place;
-        if (!column.trySetCell?.(first + row - from, rows, cell)) {
-          column.set(first + row - from, rows.jsonAt(cell));
-        }
-      }
+      const cells = { rows, start: from * names.length + place, end: to * names.length };
+      (this.#columns.get(name) as GroupColumn).setCells(first, cells);
     });
     return to;
   }

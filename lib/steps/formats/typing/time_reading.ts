@@ -21,6 +21,8 @@ const MONTHS =
   );
 const CLOCK =
   /^(\d\d?):([0-5]\d)(?::([0-5]\d)(?:\.(\d{1,9}))?)?(?:[ \u202f]?([AP])M)?(?: ?(Z|UTC)| ?([+-](?:0\d|1[0-5]))(?::?([0-5]\d))?)?$/i;
+/** As PostgreSQL writes a timestamp. */
+const SHORT_OFFSET = /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?[+-]\d\d$/;
 /** `2024.1.5` is a version. */
 const VERSION = /^\d{4}\.(\d\.\d+|\d+\.\d)$/;
 /** Months, and the days that they have in every year. */
@@ -84,7 +86,12 @@ export class TimeReading implements Reading {
   }
 
   get plainToJson(): ToJson {
-    if (!this.#isIso) return (text) => this.toJson(text) as string;
+    if (!this.#isIso) {
+      return (text) =>
+        SHORT_OFFSET.test(text)
+          ? `"${text.slice(0, 10)}T${text.slice(11)}:00"`
+          : this.toJson(text) as string;
+    }
     return (text) => text[10] === " " ? `"${text.slice(0, 10)}T${text.slice(11)}"` : `"${text}"`;
   }
 

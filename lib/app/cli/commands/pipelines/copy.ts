@@ -1,3 +1,4 @@
+import { COPY_BATCH_LIMITS } from "../../../../base/mod.ts";
 import { formatYaml } from "../../../../api/operations/format_yaml.ts";
 import { loadPipelines } from "../../../../api/operations/load_pipelines.ts";
 import type { CompiledPipeline, ManifestError } from "../../../../model/manifest/mod.ts";
@@ -40,6 +41,7 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   const hinting = { ...io, err: (text: string) => io.err(hints.apply(text)) };
   return await runPipelines(pipelines, invocation, hinting, {
     canContinue: false,
+    batchLimits: COPY_BATCH_LIMITS,
     replayRemedy: hints.replayRemedy,
     onMessage: (stageId, message) => hints.add(stageId === "from" ? "source" : "sink", message),
   });
