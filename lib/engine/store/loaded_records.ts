@@ -101,10 +101,6 @@ class BatchOrigin implements RecordOrigin<StepRecord> {
     return this.batch.records.linesOf(this.from + from, this.from + to, bulkShape);
   }
 
-  get hasColumns(): boolean {
-    return this.batch.records.parts.payloads.cells !== undefined;
-  }
-
   addCells(from: number, to: number, rows: CellRows): number {
     return this.batch.records.addCells(this.from + from, this.from + to, rows);
   }

@@ -72,10 +72,6 @@ export class Outputs implements RecordOrigin<StepRecord> {
     return input.restore(text, this.#sizes[at] as number, layout, shape);
   }
 
-  get hasColumns(): boolean {
-    return this.#pages[this.#pageNumbers[0] as number] === undefined && this.inputs.hasColumns;
-  }
-
   /** Records that the pass has only filtered keep their cells. */
   addCells(from: number, to: number, rows: CellRows): number {
     let end = from;

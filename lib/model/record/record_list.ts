@@ -12,8 +12,6 @@ export interface RecordOrigin<R> {
   recordAt(at: number): R;
   /** The payloads from `from` up to and excluding `to` as lines, if that needs no record. */
   linesOf?(from: number, to: number, bulkShape?: Shape): Lines | undefined;
-  /** Whether `addCells`, or `linesOf` with a shape, can succeed. */
-  readonly hasColumns?: boolean;
   /** As `RecordList.readCells`. */
   addCells?(from: number, to: number, rows: CellRows): number;
 }
@@ -151,12 +149,6 @@ export class RecordList<R extends Listed = StepRecord> implements Iterable<R> {
       if (at < last) break;
     }
     return at - position;
-  }
-
-  /** False if the first record is neither cells nor a line of `COPY`. */
-  get hasColumns(): boolean {
-    const [first] = this.spans;
-    return first?.origin.hasColumns === true;
   }
 
   #spanAt(position: number): Span<R> {

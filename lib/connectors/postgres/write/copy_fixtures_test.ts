@@ -229,8 +229,39 @@ export async function compareLines(
   assert.deepEqual(await target.run(select("t")), await source.run(select("s")));
 }
 
-/** The records of a whole read, as delivery gives them to a sink. */
-export async function readLines(url: string, table: string): Promise<RecordList> {
+/** The same rows by each strategy of a write: as lines, as cells, as `COPY` of records, and by the ordinary statement. */
+export async function compareStrategies(source: TestTarget, target: TestTarget): Promise<void> {
+  const rng = seededRng(SEED);
+  const count = 4 * MIN_COPIED_ROWS;
+  // Lines need equal types, and the others no arrays. A value of `json` can need a literal.
+  const types = TYPES.filter((it) => !/\[|pair|positive|^json$|not null|money/.test(it));
+  const columns = columnsFor(types);
+  const payloads = Array.from({ length: count }, (_, id) => payloadOf(id, valuesFor(rng, types)));
+  await source.run(`drop table if exists s; create table s (${columns})`);
+  const given = RecordList.of(payloads.map((it) => record(it)));
+  await writeInCalls({ url: source.url, table: "s" }, given, count);
+  const names = columns.map((it) => it.split(" ")[0]);
+  const select = (table: string) => `select row(${names})::text from ${table} order by id`;
+  for (const form of ["lines", "cells", "records"] as const) {
+    const made = new Set<number>();
+    const records = await readLines(source.url, "s", form, (at) => made.add(at));
+    assert.equal(await compare(target, columns, { key: ["id"] }, records), count, form);
+    assert.deepEqual(await target.run(select("t")), await source.run(select("s")), form);
+    await target.run("truncate t");
+    made.clear();
+    await writeInCalls({ url: target.url }, records, MIN_COPIED_ROWS);
+    // The first call reads the table, and each later one makes its first record.
+    assert.equal(made.size, form === "records" ? count : MIN_COPIED_ROWS + 3, form);
+  }
+}
+
+/** The records of a whole read, as delivery gives them to a sink. `form`: the one that they have besides. */
+export async function readLines(
+  url: string,
+  table: string,
+  form: "lines" | "cells" | "records" = "lines",
+  onRecord: (position: number) => void = () => {},
+): Promise<RecordList> {
   const lists: RecordList[] = [];
   const context = testContext({ mode: { kind: "whole_job", job: {} } });
   await openSource(POSTGRES_SOURCE, { url, table }, context).run({
@@ -240,9 +271,14 @@ export async function readLines(url: string, table: string): Promise<RecordList>
       const records = toSourceBatch(pushed);
       const batch = new ReadBatch(records, { sourceId: "", partition: 0, wallMs: 0 });
       const indexes = Array.from({ length: records.length }, (_, i) => i);
+      const first = RecordList.concat(lists).length;
       const origin = {
-        recordAt: (at: number) => new StepRecord(batch, at, at),
-        linesOf: records.linesOf.bind(records),
+        recordAt(at: number) {
+          onRecord(first + at);
+          return new StepRecord(batch, at, at);
+        },
+        ...form === "lines" && { linesOf: records.linesOf.bind(records) },
+        ...form === "cells" && { addCells: records.addCells.bind(records) },
       };
       lists.push(RecordList.from(origin, indexes, indexes.map((i) => records.sizeAt(i))));
       return Promise.resolve();

@@ -4,6 +4,7 @@ import { record } from "../../../steps/fixtures_test.ts";
 import {
   compareLines,
   compareRecords,
+  compareStrategies,
   createTarget,
   ODD_SETTINGS,
   readLines,
@@ -28,6 +29,11 @@ Deno.test("COPY has the result of the ordinary statement", async (t) => {
   await t.step("for the lines of a table", async () => {
     await using source = await createTarget();
     await compareLines(source, target);
+  });
+
+  await t.step("with each strategy of a write", async () => {
+    await using source = await createTarget();
+    await compareStrategies(source, target);
   });
 
   await t.step(

@@ -30,7 +30,6 @@ export class Bulk implements Disposable {
   ): Bulk | undefined {
     const { table: template } = options;
     if (records.length === 0 || !template.expressions.every(isPartOfSourceName)) return undefined;
-    if (!records.hasColumns) return undefined;
     const [first] = finish(toRows(records.pick([0]), options, rules, context, matchers)).rows;
     return first && !first.shape?.table?.isOutdated ? new Bulk(records, first) : undefined;
   }
