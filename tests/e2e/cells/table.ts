@@ -28,6 +28,7 @@ export type Repertoire = {
 };
 
 const PLAIN_KINDS: readonly Kind[] = ["text", "amount", "double", "boolean", "date", "instant"];
+const ARRAY_KINDS: readonly Kind[] = ["integers", "texts"];
 const ROW_COUNT = 8_000;
 /** A SQL sink writes its first batch from records. */
 export const FIRST_BATCH_ROWS = 2_000;
@@ -85,7 +86,8 @@ function chooseColumns(rng: Rng, level: Level, { kinds }: Repertoire): Column[] 
   if (chance(rng, 0.1)) return [columnOf(pick(rng, ["text", pick(rng, kinds)]))];
   // One column that has no cells can keep a whole table from them, so most tables have few kinds.
   const share = pick(rng, [0.2, 0.3, 0.6]);
-  const chosen = kinds.filter((kind) => kind === "text" || chance(rng, share));
+  const shareOf = (kind: Kind): number => ARRAY_KINDS.includes(kind) ? share / 3 : share;
+  const chosen = kinds.filter((kind) => kind === "text" || chance(rng, shareOf(kind)));
   const turn = integerBetween(rng, 0, chosen.length);
   return [id, ...[...chosen.slice(turn), ...chosen.slice(0, turn)].map(columnOf)];
 }

@@ -62,8 +62,11 @@ function defineTable({ rng, table }: TargetRequest, dialect: Dialect, mode: Mode
   if (hasId && isStrict && chance(rng, 0.4)) definitions.push("check (id <> 5000)");
   const statements = [`create table target (${definitions})`];
   const acceptsOnlyId = hasId && !definitions.some((it) => it.endsWith("not null"));
-  if (acceptsOnlyId) statements.push("insert into target (id) values (0), (4500)");
+  // PostgreSQL takes cells for a key only if the table was empty.
+  if (acceptsOnlyId && chance(rng, 0.4)) {
+    statements.push("insert into target (id) values (0), (4500)");
+  }
   // With a key and a trigger, MySQL takes seconds.
-  if (hasExtra && chance(rng, mode === "--key=id" ? 0.1 : 0.5)) statements.push(dialect.trigger);
+  if (hasExtra && chance(rng, mode === "--key=id" ? 0.03 : 0.3)) statements.push(dialect.trigger);
   return statements.join(";\n");
 }
