@@ -1,6 +1,6 @@
 /** A table, query or selection of tables, read with the scanner of a mirror's first read. */
 import { Buffer } from "node:buffer";
-import type { Run, Tuple } from "../../steps/database/changes/ports.ts";
+import type { Run, ScannedRows, Tuple } from "../../steps/database/changes/ports.ts";
 import { listNames, parentsFirst } from "../../steps/database/changes/selection.ts";
 import type { SourceOptions } from "../../steps/database/polling/options.ts";
 import {
@@ -95,7 +95,7 @@ async function* scanView(
   view: Table,
   { serverSettings }: SourceOptions,
   status: StepStatus,
-): AsyncGenerator<Iterable<Tuple>> {
+): AsyncGenerator<ScannedRows> {
   const { client } = scanner;
   const subject = `view ${view.name}`;
   const [[ownMode] = []] = await client.rows("select @@sql_mode");

@@ -5,6 +5,7 @@ import type {
   IsVisible,
   LoggedDatabase,
   Run,
+  ScannedRows,
   Scanner,
   Tuple,
 } from "../../../steps/database/changes/ports.ts";
@@ -20,6 +21,7 @@ import { explainUnreadable, type Table } from "./catalog.ts";
 import type { GtidSet } from "./gtids.ts";
 import { readEnd, startSnapshot, takeSnapshot, waitUntilCommitted } from "./server.ts";
 import { MYSQL_LIMITS } from "../limits.ts";
+import { TextRows } from "./text_rows.ts";
 
 const DEFINITION_CHANGED = 1412;
 
@@ -142,7 +144,7 @@ export class MysqlScanner implements Scanner<Table> {
     table: Table,
     after: readonly string[],
     limit: number,
-  ): AsyncGenerator<Iterable<Tuple>> {
+  ): AsyncGenerator<ScannedRows> {
     const key = keyColumns(table);
     const rest = after.length > 0
       ? compareKey(key.map((it) => [columnOf(it), it]), ">", after)
@@ -154,7 +156,14 @@ export class MysqlScanner implements Scanner<Table> {
       limit < Infinity ? `limit ${limit}` : ""
     }`;
     try {
-      yield* this.client.link.stream(select, this.client.wait);
+      const { link, wait } = this.client;
+      const rows = new TextRows();
+      const batches = link.streamPackets(
+        select,
+        wait,
+        (packet, start, end) => rows.add(packet, start, end),
+      );
+      for await (const sizes of batches) yield rows.take(sizes);
     } catch (error) {
       throw errorNumber(error) === DEFINITION_CHANGED ? new CatalogChanged() : error;
     }

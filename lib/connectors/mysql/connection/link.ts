@@ -43,6 +43,7 @@ type Packet = {
   readonly offset: number;
   readonly end: number;
   asError(encoding: string): Error;
+  isEOF(): boolean;
 };
 /** What the library needs to run a command that it does not know. */
 type Internals = {
@@ -51,11 +52,15 @@ type Internals = {
   sequenceId: number;
   readonly stream: Socket;
 };
+/** A state of a command of the library. It returns the next one. */
+type State = (packet: Packet, connection: Connection) => unknown;
 type Answer = { readonly result: unknown; readonly fields: readonly FieldPacket[] };
 type Feed<T> = { add(item: T, bytes: number): void; end(error?: Error): void };
 
 const LOCK_WAIT_S = MYSQL_LIMITS.lockWaitMs / 1_000;
 const QUEUED_BYTES = 256 * 1_024;
+/** Each batch of rows costs a push. */
+const GATHER_MS = 5;
 /** These change how a query of the user is parsed. */
 const KEPT_MODES = ["ANSI_QUOTES", "PIPES_AS_CONCAT", "NO_BACKSLASH_ESCAPES"]
   .map((mode) => `if(find_in_set('${mode}', @@sql_mode), '${mode}', null)`);
@@ -154,6 +159,26 @@ export class Link implements Disposable {
     });
   }
 
+  /** As `stream`, but `add` gets the packet of each row. The batches have the sizes that it returns. */
+  streamPackets(
+    sql: string,
+    wait: Wait,
+    add: (packet: Buffer, start: number, end: number) => number,
+  ): AsyncGenerator<readonly number[]> {
+    return this.#batches<number>(wait, (feed) => {
+      const query = this.connection.query(sql) as unknown as EventEmitter & { row: State };
+      const endRows = query.row.bind(query);
+      const addRow: State = (packet, connection) => {
+        if (packet.isEOF()) return endRows(packet, connection);
+        const size = add(packet.buffer, packet.offset, packet.end);
+        feed.add(size, size);
+        return addRow;
+      };
+      query.row = addRow;
+      query.on("error", feed.end).on("end", () => feed.end());
+    }, GATHER_MS);
+  }
+
   /** As `stream`, for any `select`. It is prepared, since a `float` loses digits as text. */
   streamValues(
     sql: string,
@@ -244,7 +269,12 @@ export class Link implements Disposable {
     }
   }
 
-  async *#batches<T>(wait: Wait, start: (feed: Feed<T>) => void): AsyncGenerator<readonly T[]> {
+  /** `gatherMs`: how long a batch that is not full waits for more items. */
+  async *#batches<T>(
+    wait: Wait,
+    start: (feed: Feed<T>) => void,
+    gatherMs = 0,
+  ): AsyncGenerator<readonly T[]> {
     if (this.#error !== undefined) throw this.#error;
     const state = {
       items: [] as T[],
@@ -261,7 +291,7 @@ export class Link implements Disposable {
     const add = (item: T, bytes: number) => {
       state.items.push(item);
       if ((state.bytes += bytes) >= QUEUED_BYTES) this.#setReading(false);
-      wake();
+      if (state.items.length === 1 || state.bytes >= QUEUED_BYTES) wake();
     };
     this.#onEnd.add(end);
     try {
@@ -272,6 +302,10 @@ export class Link implements Disposable {
           const next = new Promise<void>((resolve) => wake = resolve);
           await withTimeLimit(this.context, { waitsFor: this.name, ...wait }, () => next);
           continue;
+        }
+        if (gatherMs > 0 && !state.isDone && state.bytes < QUEUED_BYTES) {
+          const full = new Promise<void>((resolve) => wake = resolve);
+          await full.finally(this.context.timers.after(gatherMs, wake));
         }
         const { items, bytes } = state;
         [state.items, state.bytes] = [[], 0];

@@ -1,8 +1,7 @@
-/** Decodes what PostgreSQL sends in version 1 of the protocol of `pgoutput`, and rows of `copy`. */
+/** Decodes what PostgreSQL sends in version 1 of the protocol of `pgoutput`. */
 import type { Buffer } from "node:buffer";
-import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { Tuple } from "../../../steps/database/changes/ports.ts";
-import { decodeLine, decodeValue } from "../../../steps/database/changes/row_lines.ts";
+import { decodeText } from "../../../steps/database/changes/received_lines.ts";
 import { StepUnavailableError } from "../../../steps/step.ts";
 
 export type WireColumn = {
@@ -42,7 +41,6 @@ export type Message =
 const EPOCH_MICROS = 946_684_800_000_000n;
 /** Of the envelope of a change: its type, two LSNs and a time. */
 const HEADER_BYTES = 25;
-const TAB = 0x09;
 /** Up to this size, a message becomes one string: each call of the decoder costs more than its work. */
 const SHORT_BYTES = 4_096;
 const NOT_ASCII = /[\x80-\xff]/;
@@ -100,26 +98,6 @@ function readRelation(reader: Reader): Message {
   return { type: "relation", oid, isIdentityFull, columns };
 }
 
-/** A line in the text format of `copy`. */
-export function decodeCopyRow(line: Buffer): Tuple {
-  if (line.length <= SHORT_BYTES) return decodeLine(line.toString("utf8", 0, line.length - 1));
-  const values: (string | null)[] = [];
-  for (let from = 0; from < line.length;) {
-    const tab = line.indexOf(TAB, from);
-    const to = tab < 0 ? line.length - 1 : tab;
-    values.push(decodeValue(textOf(line, from, to)));
-    from = to + 1;
-  }
-  return values;
-}
-
-/** A value can exceed the largest string. Its stand-in is too large for a record as well. */
-function textOf(bytes: Buffer, from: number, to: number): string {
-  const limit = STEP_LIMITS.sourceRecordBytes;
-  if (to - from <= 8 * limit) return bytes.toString("utf8", from, to);
-  return `a value of ${to - from} bytes`.padEnd(2 * limit);
-}
-
 class Reader {
   constructor(private readonly bytes: Buffer, private at = HEADER_BYTES) {}
 
@@ -166,7 +144,7 @@ class Reader {
         const from = this.#pass(length);
         const text = latin1?.slice(from, from + length);
         values.push(
-          text === undefined || NOT_ASCII.test(text) ? textOf(bytes, from, this.at) : text,
+          text === undefined || NOT_ASCII.test(text) ? decodeText(bytes, from, this.at) : text,
         );
       } else values.push(kind === "n" ? null : undefined);
     }

@@ -10,7 +10,7 @@ import { quoteText } from "../connection/database.ts";
 import { messageOf, sqlState } from "../connection/errors.ts";
 import { quoteName } from "../../../steps/database/sql/column_types.ts";
 import { PermanentError } from "../../../steps/step.ts";
-import { CopiedRows } from "./copied_rows.ts";
+import { ReceivedLines } from "../../../steps/database/changes/received_lines.ts";
 import type { Link, Wait } from "./link.ts";
 import { type Table, treeOf } from "./tables.ts";
 import { parseSnapshot, SNAPSHOT } from "./visibility.ts";
@@ -69,7 +69,7 @@ export async function* copyRows(
   wait: Wait,
 ): AsyncGenerator<ScannedRows> {
   for await (const lines of link.stream(`copy (${select}) to stdout`, wait)) {
-    yield new CopiedRows(lines);
+    yield new ReceivedLines(lines.bytes, lines.ends);
   }
 }
 

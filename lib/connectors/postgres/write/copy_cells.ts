@@ -4,6 +4,7 @@ import {
   ByteOutput,
   type CellRows,
   copyRange,
+  ESCAPE_LETTERS,
   MARKED_CELL,
   PLAIN_CELL,
   WORD_CELL,
@@ -30,11 +31,6 @@ type CellPlan = ColumnPlan & {
 const TAB = 0x09;
 const NEWLINE = 0x0a;
 const BACKSLASH = 0x5c;
-/** By byte: the letter of its escape; 0 for none. */
-const ESCAPES = new Uint8Array(256);
-for (const [char, letter] of Object.entries({ "\\": "\\", "\t": "t", "\n": "n", "\r": "r" })) {
-  ESCAPES[char.charCodeAt(0)] = letter.charCodeAt(0);
-}
 const USUAL: ReadonlyMap<string, Usual> = new Map([
   ["date", "date"],
   ["timestamp without time zone", "timestamp"],
@@ -119,7 +115,7 @@ function copyEscaped(from: Uint8Array, start: number, end: number, output: ByteO
   let at = output.size;
   for (let i = start; i < end; i++) {
     const byte = from[i] as number;
-    const letter = ESCAPES[byte] as number;
+    const letter = ESCAPE_LETTERS[byte] as number;
     if (letter === 0 && byte < 0x20) return false;
     if (letter !== 0) bytes[at++] = BACKSLASH;
     bytes[at++] = letter || byte;

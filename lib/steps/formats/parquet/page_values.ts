@@ -4,12 +4,14 @@ import { readDataPage } from "hyparquet/src/datapage.js";
 import { readPlain } from "hyparquet/src/plain.js";
 import type { JsonBytes } from "../schemas/json_bytes.ts";
 import type { PageHeader } from "./page_header.ts";
+import type { WriteUsual } from "./usual_values.ts";
 import type { ToJson } from "./values.ts";
 
 /** What the pages of a column share, in all row groups. */
 export type Column = {
   readonly element: SchemaElement;
   readonly toJson: ToJson;
+  readonly writeUsual?: WriteUsual | undefined;
   /** Whether its values are UTF-8, and become JSON strings. */
   readonly isString: boolean;
   /** The highest levels. */

@@ -177,7 +177,11 @@ export class JsonValues {
   /** Throws GroupError or RecordError, and then adds nothing. */
   write(index: number, output: JsonBytes): void {
     if (this.#strings?.tryToWrite(index, output)) return;
-    if (!this.isDictionary) return output.text(this.#textAt(index, "it lacks values"));
+    if (!this.isDictionary) {
+      const { values, column } = this;
+      if (!(values instanceof ByteArrays) && column.writeUsual?.(values[index], output)) return;
+      return output.text(this.#textAt(index, "it lacks values"));
+    }
     const texts = this.#texts ??= new Array(this.values.length);
     output.text(texts[index] ??= this.#textAt(index, "an index is not in its dictionary"));
   }

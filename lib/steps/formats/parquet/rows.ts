@@ -4,6 +4,7 @@ import { type Field, type FieldType, quoteString, RecordError } from "../../../m
 import { constantOf, type JsonBytes } from "../schemas/json_bytes.ts";
 import type { Column } from "./page_values.ts";
 import { type ChunkPages, GroupError, type Page } from "./pages.ts";
+import { usualWriterOf } from "./usual_values.ts";
 import { leafTypeOf } from "./values.ts";
 
 const COMMA = 0x2c;
@@ -149,7 +150,8 @@ export class RowReader {
   #leaf(path: readonly SchemaTree[], { definition, repetition }: Levels): Node {
     const { element } = last(path);
     const { type, toJson, isString = false } = leafTypeOf(element);
-    const leaf = new Leaf({ element, toJson, isString, definition, repetition });
+    const writeUsual = usualWriterOf(element, type);
+    const leaf = new Leaf({ element, toJson, writeUsual, isString, definition, repetition });
     this.leaves.push(leaf);
     const { output } = this;
     const write = (): void => {

@@ -1,6 +1,8 @@
 /** JSON that is put together as UTF-8, so that a value needs no string. */
+import { POWERS_OF_TEN } from "../../../model/values/mod.ts";
 
 const QUOTE = 0x22;
+const ZERO = 0x30;
 const ENCODER = new TextEncoder();
 /** For a long text, five times as fast as a Buffer. */
 const DECODER = new TextDecoder();
@@ -45,6 +47,22 @@ export class JsonBytes {
       bytes[at++] = unit;
     }
     this.length = at;
+  }
+
+  /** Adds a safe integer that is not negative, with leading zeros up to `minCount` digits. */
+  digits(value: number, minCount: number): void {
+    let count = minCount;
+    while (value >= (POWERS_OF_TEN[count] ?? Infinity)) count++;
+    this.#reserve(count);
+    const bytes = this.#bytes;
+    let rest = value;
+    for (let at = this.length + count - 1; at >= this.length; at--) {
+      // The remainder of a float is far slower.
+      const next = Math.floor(rest / 10);
+      bytes[at] = ZERO + (rest - 10 * next);
+      rest = next;
+    }
+    this.length += count;
   }
 
   /** Faster than `text`. */
