@@ -58,7 +58,7 @@ export const RECORD_LIMITS = {
 } as const;
 
 /** In place of those of `DELIVERY_LIMITS`, for the command `copy`. It calls no service, and each call has a commit. */
-export const COPY_BATCH_LIMITS = { bulkFactor: 10, batchBytes: 2 * MIB } as const;
+export const COPY_BATCH_LIMITS = { bulkFactor: 20, batchBytes: 4 * MIB } as const;
 
 /** Limits of the delivery of records to services. */
 export const DELIVERY_LIMITS = {

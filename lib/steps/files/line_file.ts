@@ -119,7 +119,7 @@ export async function readFrom(
   start: number,
   length: number,
 ): Promise<Uint8Array> {
-  await file.seek(start, Deno.SeekMode.Start);
+  file.seekSync(start, Deno.SeekMode.Start);
   const bytes = new Uint8Array(length);
   for (let at = 0; at < length;) {
     const count = await file.read(bytes.subarray(at));

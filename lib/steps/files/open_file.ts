@@ -93,7 +93,8 @@ export class OpenFile implements ReadableFile {
 
   async read(at: number, count: number): Promise<Buffer> {
     const handle = this.#handle!;
-    await handle.seek(at, Deno.SeekMode.Start);
+    // A seek does not wait for the disk, so it needs no thread.
+    handle.seekSync(at, Deno.SeekMode.Start);
     const bytes = Buffer.allocUnsafe(count);
     let length = 0;
     while (length < count) {

@@ -238,7 +238,8 @@ class ObjectSink implements JobOutput {
     using rows = CellRows.borrow();
     const count = records.readCells(start, end, rows);
     if (count === 0) return 0;
-    const bytes = countLineBytes(rows);
+    // The object of a job has no limit, so its size need not be exact.
+    const bytes = this.#ofJob ? count + rows.size : countLineBytes(rows);
     // The record that fills an object is found one by one.
     const fills = (object.bytes + bytes) * (object.ratio ?? 1) >= this.options.maxBytes;
     if ((fills && !this.#ofJob) || !object.encoder.acceptCells(rows)) return undefined;

@@ -44,7 +44,7 @@ export class OpenObjects {
     this.#spool.add(object, packLines(Buffer.concat([line, NEWLINE])));
   }
 
-  /** `bytes`: the result of `countLineBytes`. */
+  /** `bytes`: what the rows add to the size of the object. */
   addCells(object: OpenObject, rows: CellRows, bytes: number): void {
     object.bytes += bytes;
     this.#pack(object);

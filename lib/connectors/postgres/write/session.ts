@@ -21,7 +21,6 @@ import { typesOf } from "./column_types.ts";
 import type { Query } from "../connection/database.ts";
 import { tableError, toWriteError, unavailable } from "../connection/errors.ts";
 import { ENTER_SERVER_ZONE, LEAVE_SERVER_ZONE } from "../connection/server_zone.ts";
-import { canEncode } from "./copy_format.ts";
 import type { Loads } from "./loads.ts";
 import { hasAnyRows } from "./hidden_rows.ts";
 import { AS_REPLICA } from "./replaced_tables.ts";
@@ -213,7 +212,6 @@ export class PostgresSession implements Session<PostgresColumn> {
     await this.#run(tables, planStatements(rows, plan), cells);
   }
 
-  /** `COPY` has locked the table before the check, so no second one is needed. */
   async writeLines(
     shape: TableShape<PostgresColumn>,
     { first, count }: Bulk,
@@ -223,11 +221,8 @@ export class PostgresSession implements Session<PostgresColumn> {
     const { table: name } = first;
     const text = planLines(shape, first);
     if (text === undefined) return false;
-    const copied = this.#copy({ text, table: name, count, input: () => lines });
-    const isSame = isUnchanged(this.query, name, shape.table as PostgresTable, isMuted);
-    isSame.catch(() => {});
-    await copied;
-    return await isSame;
+    const copy = { text, table: name, count, input: () => lines };
+    return await this.#copyIfUnchanged(name, shape, [copy], isMuted);
   }
 
   async writeCells(
@@ -235,14 +230,26 @@ export class PostgresSession implements Session<PostgresColumn> {
     placed: TableCells<PostgresColumn>,
     cells: Cells<PostgresColumn>,
   ): Promise<boolean> {
-    const { first, places } = placed;
-    if (!this.parts.loads.isOpen(first.table, shape) || !places.keys().every(canEncode)) {
-      return false;
-    }
-    const tables = new Map([[first.table, shape]]);
-    this.#warnOfZone(tables, [first]);
-    await this.#run(tables, planCells(placed, cells.of(first, shape)), cells);
-    return true;
+    const { first } = placed;
+    // A `COPY` of lines can just have failed.
+    if (!this.parts.loads.isOpen(first.table, shape)) return false;
+    this.#warnOfZone(new Map([[first.table, shape]]), [first]);
+    const copies = planCells(placed, cells.of(first, shape));
+    return await this.#copyIfUnchanged(first.table, shape, copies, false);
+  }
+
+  /** `COPY` has locked the table before the check, so no second one is needed. */
+  async #copyIfUnchanged(
+    name: string,
+    { table }: TableShape<PostgresColumn>,
+    copies: readonly Copy[],
+    isMuted: boolean,
+  ): Promise<boolean> {
+    const answers = copies.map((it) => this.#copy(it));
+    const isSame = isUnchanged(this.query, name, table as PostgresTable, isMuted);
+    isSame.catch(() => {});
+    for (const answer of answers) await answer;
+    return await isSame;
   }
 
   /** Each statement is sent when it is encoded, so the server runs it while the next one is. */

@@ -36,7 +36,7 @@ export type Copy = {
 /** Of one statement: the server runs it while the next one is encoded. */
 const STATEMENT_ROWS = 500;
 /** Cells are encoded several times as fast. */
-const CELL_ROWS = 4 * STATEMENT_ROWS;
+const CELL_ROWS = 5 * STATEMENT_ROWS;
 
 export type Plan = {
   /** By name. */

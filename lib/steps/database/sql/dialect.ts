@@ -225,7 +225,10 @@ export interface Session<C extends Column> {
   ): Promise<boolean>;
   /** As `writeIfUnchanged`, for the records of `bulk` as lines of `COPY`. */
   writeLines?(table: TableShape<C>, bulk: Bulk, lines: Lines): Promise<boolean>;
-  /** As `write`. If it returns false, the rows need that, and the transaction must be rolled back. */
+  /**
+   * As `write`, or with `sendsAhead` as `writeIfUnchanged`. If it returns false, the transaction must be rolled
+   * back, and the rows need `write`.
+   */
   writeCells(table: TableShape<C>, placed: TableCells<C>, cells: Cells<C>): Promise<boolean>;
   /** Runs the statements for `rows` without them. */
   rehearse?(

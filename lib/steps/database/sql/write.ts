@@ -145,8 +145,10 @@ export class Write<C extends Column> {
     const { first } = bulk;
     const rows = bulk.readCells();
     return rows && (async (session, cells) => {
-      const tables = await this.target.prepare(session, [first], this.#prepared, this.signal);
-      const table = tables.get(first.table) as TableShape<C>;
+      const tables = this.target.connection.sendsAhead
+        ? this.#expected
+        : await this.target.prepare(session, [first], this.#prepared, this.signal);
+      const table = tables?.get(first.table) as TableShape<C>;
       const placed = table.table.lacksTransactions ? undefined : placeCells(first, rows, table);
       return placed !== undefined && await session.writeCells(table, placed, cells);
     });

@@ -18,7 +18,7 @@ export type ChunkContent = {
   readonly element: SchemaElement;
   readonly values: PlainValues;
   /** The number of the value in each, or -1 for null. */
-  readonly rows: readonly number[];
+  readonly rows: Int32Array;
   readonly dictionary: Dictionary | undefined;
   readonly statistics: Statistics;
 };
@@ -39,7 +39,7 @@ export function writeChunk(file: ParquetWriter, content: ChunkContent): ColumnCh
   for (const end of ends) {
     const definitions = new Uint32Array(end - row);
     let count = 0;
-    for (let i = 0; row < end; i++, row++) count += definitions[i] = Number(rows[row]! >= 0);
+    for (let i = 0; row < end; i++, row++) count += definitions[i] = rows[row]! >= 0 ? 1 : 0;
     const levels = new ByteWriter();
     const levelBytes = writeRleBitPackedHybrid(levels, definitions, 1);
     const data = dictionary

@@ -15,7 +15,7 @@ const MAX_PROBES = 64;
 /** `rows`: the number of the value in each, or -1 for null. Undefined if a dictionary would save little. */
 export function findDictionary(
   values: PlainValues,
-  rows: readonly number[],
+  rows: Int32Array,
   isText: boolean,
 ): Dictionary | undefined {
   const sizeAt = (index: number): number => values.lengthAt(index) + values.prefixBytes;
@@ -36,13 +36,13 @@ export function findDictionary(
   return 2 * (sizeOf(entries) + indexSize) > plainSize ? undefined : dictionary;
 }
 
-function isVaried(values: PlainValues, rows: readonly number[]): boolean {
+function isVaried(values: PlainValues, rows: Int32Array): boolean {
   const stride = Math.ceil(rows.length / SAMPLE_ROWS);
   const sample = sampleOf(rows, Math.ceil(rows.length / stride), (i) => i * stride);
   return (distinctIn(values, sample)?.entries ?? sample).length > 0.8 * sample.length;
 }
 
-function sampleOf(rows: readonly number[], count: number, rowOf: (i: number) => number): number[] {
+function sampleOf(rows: Int32Array, count: number, rowOf: (i: number) => number): number[] {
   const sample: number[] = [];
   for (let i = 0; i < count; i++) {
     const index = rows[rowOf(i)] as number;
@@ -65,8 +65,13 @@ function distinctIn(
   let probesLeft = MAX_PROBES * count;
   for (let i = 0; i < count; i++) {
     const index = some === undefined ? i : some[i] as number;
+    // Neighbours are often equal.
+    if (i > 0 && some === undefined && values.isEqual(index - 1, index)) {
+      indexes[i] = indexes[i - 1] as number;
+      continue;
+    }
     let slot = values.hashAt(index) & mask;
-    while (slots[slot] !== 0 && values.compare(entries[slots[slot]! - 1]!, index) !== 0) {
+    while (slots[slot] !== 0 && !values.isEqual(entries[slots[slot]! - 1]!, index)) {
       if (--probesLeft < 0) return undefined;
       slot = slot + 1 & mask;
     }

@@ -30,8 +30,9 @@ export class FlatColumn implements GroupColumn {
   readonly #values: PlainValues;
   /** Its values are the content of JSON strings. */
   readonly #isString: boolean;
-  /** The number of the value in each, or -1 for null. */
-  #rows: number[] = [];
+  /** The number of the value in each, or -1 for null. Only the first `#rowCount` are set. */
+  #rows = new Int32Array(16);
+  #rowCount = 0;
   /** Of numbers. */
   #min: Ordered | undefined;
   #max: Ordered | undefined;
@@ -65,19 +66,19 @@ export class FlatColumn implements GroupColumn {
     const values = this.#values;
     const index = values.count;
     if (!this.#isString || !values.tryString(json)) this.#add(this.convert(json));
-    while (this.#rows.length < row) this.#rows.push(-1);
-    this.#rows.push(values.count > index ? index : -1);
+    this.#extendTo(row + 1);
+    if (values.count > index) this.#rows[row] = index;
   }
 
   setCells(firstRow: number, { rows, start, end }: ColumnCells): void {
     const step = rows.form.names.length;
-    const indexes = this.#rows;
-    while (indexes.length < firstRow) indexes.push(-1);
-    for (let cell = start; cell < end; cell += step) {
+    this.#extendTo(firstRow + Math.ceil((end - start) / step));
+    let row = firstRow;
+    for (let cell = start; cell < end; cell += step, row++) {
+      if (rows.kindAt(cell) === NULL_CELL) continue;
       const index = this.#values.count;
-      if (rows.kindAt(cell) === NULL_CELL) indexes.push(-1);
-      else if (this.#addCell(rows, cell)) indexes.push(index);
-      else this.set(indexes.length, rows.jsonAt(cell));
+      if (this.#addCell(rows, cell)) this.#rows[row] = index;
+      else this.set(row, rows.jsonAt(cell));
     }
   }
 
@@ -85,8 +86,8 @@ export class FlatColumn implements GroupColumn {
     this.#adoptCellBounds();
     const { element } = this;
     const values = this.#values;
-    const rows = this.#rows;
-    while (rows.length < rowCount) rows.push(-1);
+    this.#extendTo(rowCount);
+    const rows = this.#rows.subarray(0, rowCount);
     // As in a nested column, where the library would take 0 and -0 for one entry.
     const dictionary = this.#hasNegativeZero
       ? undefined
@@ -94,7 +95,7 @@ export class FlatColumn implements GroupColumn {
     const statistics = this.#statistics(dictionary?.entries);
     const chunk = writeChunk(writer, { element, values, rows, dictionary, statistics });
     values.clear();
-    this.#rows = [];
+    this.#rowCount = 0;
     this.#min = this.#max = undefined;
     this.#nanCount = 0;
     this.#hasNegativeZero = false;
@@ -103,6 +104,14 @@ export class FlatColumn implements GroupColumn {
 
   free(): void {
     this.#values.free();
+  }
+
+  /** Adds rows that are null, up to this number of rows. */
+  #extendTo(count: number): void {
+    if (count > this.#rows.length) {
+      this.#rows = new Int32Array(this.#rows.buffer.transfer(8 * count));
+    }
+    for (; this.#rowCount < count; this.#rowCount++) this.#rows[this.#rowCount] = -1;
   }
 
   #add(value: unknown): void {
@@ -178,7 +187,7 @@ export class FlatColumn implements GroupColumn {
   #statistics(distinct: readonly number[] | undefined): Statistics {
     const values = this.#values;
     const counts = {
-      null_count: BigInt(this.#rows.length - values.count),
+      null_count: BigInt(this.#rowCount - values.count),
       ...isFloat(this.element) && { nan_count: BigInt(this.#nanCount) },
     };
     if (values.count === this.#nanCount) return counts;

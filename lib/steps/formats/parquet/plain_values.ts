@@ -118,6 +118,22 @@ export class PlainValues {
     return mix(hash);
   }
 
+  isEqual(first: number, second: number): boolean {
+    const view = this.#view;
+    const start = this.#starts[first] as number;
+    const shift = (this.#starts[second] as number) - start;
+    let end = this.#starts[first + 1] as number;
+    if (this.#starts[second + 1] !== end + shift) return false;
+    // Values differ more often at their end.
+    for (; end - 4 >= start; end -= 4) {
+      if (view.getInt32(end - 4, true) !== view.getInt32(end - 4 + shift, true)) return false;
+    }
+    for (; end > start; end--) {
+      if (view.getUint8(end - 1) !== view.getUint8(end - 1 + shift)) return false;
+    }
+    return true;
+  }
+
   /** In the order of their bytes. */
   compare(first: number, second: number): number {
     const view = this.#view;
