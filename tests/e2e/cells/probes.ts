@@ -1,8 +1,16 @@
 // Turns cells off, or counts in which form the sinks read their rows. The product has no switch for that.
 
+import { COPY_BATCH_LIMITS } from "../../../lib/base/mod.ts";
 import { RecordList, type StepRecord } from "../../../lib/model/record/mod.ts";
 
 const LIST: RecordList = RecordList.prototype;
+
+/** Gives `copy` batches of 1,000 rows, so that a small table has several. */
+export function shrinkBatches(): Disposable {
+  const original = { ...COPY_BATCH_LIMITS };
+  Object.assign(COPY_BATCH_LIMITS, { bulkFactor: 2 });
+  return { [Symbol.dispose]: () => void Object.assign(COPY_BATCH_LIMITS, original) };
+}
 
 export function disableCells(): Disposable {
   return replaceMethod("readCells", () => 0);

@@ -12,7 +12,7 @@ import type { Program } from "../../../scripts/program.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
 import { findDifferences, type Outcome } from "./differences.ts";
 import { openPlaces, type Places } from "./places.ts";
-import { countCells, countRecords, disableCells } from "./probes.ts";
+import { countCells, countRecords, disableCells, shrinkBatches } from "./probes.ts";
 import { runCopy } from "./run_copy.ts";
 import { CSV } from "./sources/csv.ts";
 import { MYSQL } from "./sources/mysql.ts";
@@ -56,6 +56,7 @@ type Case = {
   readonly input: Input;
   readonly target: Target;
   readonly places: Places;
+  readonly needsCells: boolean;
 };
 
 /** `seeds` is a number, or a range such as `1..30`. */
@@ -67,6 +68,7 @@ export async function testSeededPairs(
   const selection = Deno.env.get("CELLS");
   const [sourceName = "*", sinkName = "*", range = seeds] = selection?.split(":") ?? [];
   await using stack = new AsyncDisposableStack();
+  stack.use(shrinkBatches());
   const places = await openPlaces(stack, mysqlServer);
   const withoutAwkwardCells = new Set([...Object.keys(SOURCES), ...Object.keys(SINKS).map(toSink)]);
   for (const seed of parseSeeds(range)) {
@@ -79,8 +81,10 @@ export async function testSeededPairs(
         // Between equal types, the lines of COPY pass unchanged.
         const needsOtherTypes = from === "postgres" && to === "postgres";
         const target = sink({ rng: seededRng(hashOf(name)), table, places, needsOtherTypes });
+        // Parquet is read as JSON lines, which are appended unchanged.
+        const needsCells = !(from === "parquet" && to === "jsonl_append");
         await t.step(`CELLS=${name}`, async () => {
-          const cellCount = await compare({ table, input, target, places });
+          const cellCount = await compare({ table, input, target, places, needsCells });
           if (table.level === "plain" || cellCount === 0) return;
           withoutAwkwardCells.delete(from);
           withoutAwkwardCells.delete(toSink(to));
@@ -104,7 +108,7 @@ async function compare(testCase: Case): Promise<number> {
   const report = `${context}\n${without.messages.join("\n")}\n${without.summary}`;
   assert([0, 3].includes(without.code), `the copy without cells has not finished:\n${report}`);
   using cells = countCells();
-  using records = table.level === "plain" ? countRecords() : undefined;
+  using records = table.level === "plain" && testCase.needsCells ? countRecords() : undefined;
   const differences = findDifferences(without, await copy(testCase));
   assert(differences.length === 0, `${context}\n${differences.join("\n")}`);
   if (records !== undefined) {

@@ -29,9 +29,9 @@ export type Repertoire = {
 
 const PLAIN_KINDS: readonly Kind[] = ["text", "amount", "double", "boolean", "date", "instant"];
 const ARRAY_KINDS: readonly Kind[] = ["integers", "texts"];
-const ROW_COUNT = 8_000;
+const ROW_COUNT = 5_000;
 /** A SQL sink writes its first batch from records. */
-export const FIRST_BATCH_ROWS = 2_000;
+export const FIRST_BATCH_ROWS = 1_000;
 const MAX_REPEATED_LENGTH = 1_000;
 
 export function levelOf(seed: number): Level {
