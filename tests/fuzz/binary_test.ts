@@ -6,10 +6,8 @@ import {
 } from "../../lib/cluster/node/forwarding/request_codec.ts";
 import { decodeProposal } from "../../lib/cluster/state/command_codec.ts";
 import { SnapshotDecoder } from "../../lib/cluster/state/snapshot/decoder.ts";
-import {
-  decodeCopyRow,
-  decodeMessage,
-} from "../../lib/connectors/postgres/replication/pgoutput.ts";
+import { decodeMessage } from "../../lib/connectors/postgres/replication/pgoutput.ts";
+import { ReceivedLines } from "../../lib/steps/database/changes/received_lines.ts";
 import { StepUnavailableError } from "../../lib/steps/step.ts";
 import { loadFrameCodec } from "../../lib/cluster/transport/frames/frame_codec.ts";
 import { FrameReader, HEADER_BYTES } from "../../lib/cluster/transport/frames/frame_reader.ts";
@@ -93,4 +91,7 @@ fuzz("replication messages", {
   parse: decodeMessage,
 });
 
-fuzz("rows of copy", { samples: ["1\t\\N\ta\\tb\\\\\té\n"], parse: decodeCopyRow });
+fuzz("rows of copy", {
+  samples: ["1\t\\N\ta\\tb\\\\\té\n"],
+  parse: (line) => [...new ReceivedLines(line, [line.length])],
+});
