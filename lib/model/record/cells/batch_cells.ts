@@ -31,7 +31,7 @@ export function addCells(payloads: Payloads, from: number, to: number, rows: Cel
     while (!other && end < Math.min(to, index + WINDOW_ROWS) && !others?.has(end)) end++;
     const isUsual = ofJson && other
       ? ofJson.addRow(INPUT.load(other), 0, other.length, rows)
-      : addLines(payloads, reader, index, end, rows);
+      : addLines(payloads, reader, [index, end], rows, () => false);
     if (!isUsual) {
       rows.truncate(rows.rowCount - 1);
       break;
@@ -41,13 +41,13 @@ export function addCells(payloads: Payloads, from: number, to: number, rows: Cel
   return rows.rowCount - before;
 }
 
-/** Adds the lines of a window. Returns false, after it has added that row, at an unusual one. */
+/** Adds the lines of a window. After an unusual row is added, it stops and returns false unless `keeps` is true for it. */
 export function addLines(
   { content, ranges, textRanges = ranges }: LineRanges,
   reader: CellReader,
-  from: number,
-  to: number,
+  [from, to]: readonly [number, number],
   rows: CellRows,
+  keeps: (index: number) => boolean,
 ): boolean {
   const base = ranges[2 * from] as number;
   INPUT.load(
@@ -56,7 +56,8 @@ export function addLines(
       : content.subarray(base, ranges[2 * to - 1]),
   );
   for (let i = from; i < to; i++) {
-    if (!reader.addRow(INPUT, ranges[2 * i]! - base, ranges[2 * i + 1]! - base, rows)) return false;
+    const isUsual = reader.addRow(INPUT, ranges[2 * i]! - base, ranges[2 * i + 1]! - base, rows);
+    if (!isUsual && !keeps(i)) return false;
   }
   return true;
 }

@@ -176,7 +176,11 @@ export function packRows(rows: CellRows, headBytes: number): Buffer {
 /** Replaces the content of `rows`. */
 export function unpackRows(packed: Buffer, rows: CellRows): void {
   const endsAt = 8 + packed.readUInt32LE(4);
-  const names: string[] = JSON.parse(packed.toString("utf8", 8, endsAt));
+  const listed = packed.toString("utf8", 8, endsAt);
+  // Writers keep what they have prepared for the same list.
+  const names: readonly string[] = listed === JSON.stringify(rows.form.names)
+    ? rows.form.names
+    : JSON.parse(listed);
   const rowCount = packed.readUInt32LE(0);
   const endCount = rowCount * names.length + 1;
   rows.clear().admit({ names, shape: undefined });

@@ -4,6 +4,7 @@ import { DELIVERY_LIMITS, STEP_LIMITS } from "../../../base/mod.ts";
 import {
   addLines,
   CellRows,
+  type FieldType,
   measureJson,
   type Shape,
   SourceBatch,
@@ -13,8 +14,8 @@ import type { RowLines, ScannedRows, Tuple } from "./ports.ts";
 import type { RowFormat } from "./row_format.ts";
 import { decodeLine, encodeLines } from "./row_lines.ts";
 
-/** The JSON of a longer line could exceed the limit of a record, which only a list is checked for. */
-const MAX_LINE_BYTES = STEP_LIMITS.sourceRecordBytes / 128;
+/** How many times as long as its line a payload can be: with escapes, and with the names in composite values. */
+const MAX_GROWTH = { flat: 8, nested: 128 } as const;
 
 /** Lines become JSON a page at a time, so that a look at one record costs little. */
 const PAGE_ROWS = 32;
@@ -63,7 +64,15 @@ export type LineOrigin = {
 /** Undefined if the rows must be taken one by one. */
 export function linesOf(rows: ScannedRows, format: RowFormat): RowLines | undefined {
   if (format.columns.length === 0) return undefined;
-  return rows.toLines ? rows.toLines(MAX_LINE_BYTES) : encodeLines(rows, MAX_LINE_BYTES);
+  const growth =
+    MAX_GROWTH[format.shape.fields.some(({ type }) => hasNames(type)) ? "nested" : "flat"];
+  // The JSON of a longer line could exceed the limit of a record, which only a list is checked for.
+  const maxBytes = (STEP_LIMITS.sourceRecordBytes - 3 * format.punctuationChars) / growth;
+  return rows.toLines ? rows.toLines(maxBytes) : encodeLines(rows, maxBytes);
+}
+
+function hasNames(type: FieldType): boolean {
+  return type.kind === "list" ? hasNames(type.items) : type.kind === "object";
 }
 
 export function toLineBatch(lines: RowLines, origin: LineOrigin): SourceBatch {
@@ -111,10 +120,10 @@ function toPage(lines: RowLines, first: number, end: number, origin: LineOrigin)
   using rows = CellRows.borrow();
   rows.admit(format.cells.form);
   const shapes = new Array<Shape>(end - first).fill(format.shape);
-  while (first + rows.rowCount < end) {
-    if (addLines(lines, format.cells, first + rows.rowCount, end, rows)) break;
-    shapes[rows.rowCount - 1] = format.shapeOf(tupleAt(lines, first + rows.rowCount - 1));
-  }
+  addLines(lines, format.cells, [first, end], rows, (index) => {
+    shapes[index - first] = format.shapeOf(tupleAt(lines, index));
+    return true;
+  });
   const keys = hasKeys ? shapes.map((_, i) => format.keyOf(tupleAt(lines, first + i))) : [];
   const keyText = keys.join("");
   const { buffer, byteOffset, length } = Buffer.from(keyText);

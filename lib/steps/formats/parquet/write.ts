@@ -28,6 +28,8 @@ import { LibraryColumn } from "./library_column.ts";
 import { typeOfNumbers } from "./numbers.ts";
 import { type Convert, converterOf, elementOf, NULL_ELEMENT } from "./scalars.ts";
 
+/** Other work runs after parts of this size. */
+const SLICE_BYTES = 64 * 1_024;
 const CODECS = { none: "UNCOMPRESSED", snappy: "SNAPPY", gzip: "GZIP", zstd: "ZSTD" } as const;
 
 export class ParquetEncoder implements Encoder {
@@ -91,6 +93,7 @@ export class ParquetEncoder implements Encoder {
 
   async *encode(parts: Parts, pathTypes?: string): AsyncGenerator<Uint8Array> {
     const file = new OutputFile(this.#columns.root, this.options);
+    let bytes = 0;
     for await (const part of parts) {
       if (part instanceof CellRows) {
         const lengths = measureJson(part);
@@ -104,6 +107,8 @@ export class ParquetEncoder implements Encoder {
           if (file.isGroupFull) yield await file.writeGroup();
         }
       }
+      if ((bytes += part instanceof CellRows ? part.size : part.length) < SLICE_BYTES) continue;
+      bytes = 0;
       await yieldToIo(systemTimers);
     }
     if (file.hasOpenGroup) yield await file.writeGroup();
