@@ -53,6 +53,8 @@ export type RecordRouterOptions = {
   readonly makesCopies?: boolean;
   /** False if no later start reads the store: built-in sources then wait for their sinks. */
   readonly hasLateWrites?: boolean;
+  /** In place of that of `RECORD_LIMITS`. */
+  readonly unstoredSourceBytes?: number | undefined;
   /** `records.owner_timeout_secs`. */
   readonly ownerTimeoutMs?: Millis;
   readonly nodeId: NodeId;
@@ -227,6 +229,7 @@ export class RecordRouter {
       ...common,
       intake,
       lateWrites,
+      unstoredSourceBytes: options.unstoredSourceBytes,
       positions,
       lease,
       onRecords: onStored,

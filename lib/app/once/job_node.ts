@@ -30,7 +30,11 @@ import { portWithoutPeers } from "../../cluster/transport/without_peers.ts";
 
 type Pipeline = Pick<CompiledPipeline, "spec" | "unnamedIds">;
 
-export type BatchLimits = { readonly bulkFactor: number; readonly batchBytes: number };
+export type BatchLimits = {
+  readonly bulkFactor: number;
+  readonly batchBytes: number;
+  readonly unstoredSourceBytes: number;
+};
 
 export type JobNodeOptions = {
   readonly pipelines: readonly Pipeline[];
@@ -100,6 +104,7 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
     ...{ ...common, onFatal },
     ...{ settings: config.buffer, store: dir.records },
     hasLateWrites: dataDir !== undefined,
+    unstoredSourceBytes: options.batchLimits?.unstoredSourceBytes,
   });
   const standardInput = new StandardInput(Deno.stdin, systemTimers);
   let stopDelivery = async () => {};

@@ -57,8 +57,13 @@ export const RECORD_LIMITS = {
   movesReserve: 0.125,
 } as const;
 
-/** In place of those of `DELIVERY_LIMITS`, for the command `copy`. It calls no service, and each call has a commit. */
-export const COPY_BATCH_LIMITS = { bulkFactor: 20, batchBytes: 4 * MIB } as const;
+/** What the command `copy` has in place of other limits. It calls no service, and each of its calls can have a commit. */
+export const COPY_BATCH_LIMITS = {
+  bulkFactor: 20,
+  batchBytes: 4 * MIB,
+  /** The batch that is being written, and the next. */
+  unstoredSourceBytes: 8 * MIB,
+} as const;
 
 /** Limits of the delivery of records to services. */
 export const DELIVERY_LIMITS = {

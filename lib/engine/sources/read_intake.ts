@@ -26,6 +26,7 @@ import type { LateWrites } from "./late_writes.ts";
 export type ReadIntakeOptions = NodeParts & {
   readonly intake: Intake;
   readonly lateWrites: LateWrites | undefined;
+  readonly unstoredSourceBytes?: number | undefined;
   readonly positions: SourcePositions;
   readonly audiences: Audiences;
   readonly repair: StoreRepair;
@@ -164,8 +165,9 @@ export class ReadIntake {
 
   #lacksMemory({ sourceId, numbered }: Partition): boolean {
     const { buffer: { provisional }, lateWrites } = this.options;
+    const { unstoredSourceBytes = RECORD_LIMITS.unstoredSourceBytes } = this.options;
     const isAtLimit = provisional.bytes >= RECORD_LIMITS.unstoredBytes ||
-      provisional.bytesOf(sourceId) >= RECORD_LIMITS.unstoredSourceBytes ||
+      provisional.bytesOf(sourceId) >= unstoredSourceBytes ||
       provisional.totalBytesOf(sourceId) >= RECORD_LIMITS.unstoredHeldBytes;
     // Each partition can have one batch, if a late write frees its memory again. Otherwise each source can.
     const hasBatch = lateWrites
