@@ -53,8 +53,8 @@ export function writeCsvRows(rows: CellRows, layout: CsvLayout): ByteOutput {
       output.bytes[at] = delimiter;
       output.size = at + 1;
     }
-    // An empty line would be no row.
-    if (--output.size === rowStart) output.addText('""');
+    output.size--;
+    if (output.size - rowStart <= 2) quoteShortLine(output, rowStart);
     output.addText(lineEnd);
   }
   return output;
@@ -71,6 +71,14 @@ export function checkCsvRows(rows: CellRows, layout: CsvLayout): void {
       else if (needsRule(rows, cell, column, layout)) format(rows.jsonAt(cell), column);
     }
   }
+}
+
+/** As `CsvOutput` does, for the lines that a reader would not take for a row. */
+function quoteShortLine(output: ByteOutput, start: number): void {
+  const line = String.fromCharCode(...output.bytes.subarray(start, output.size));
+  if (line !== "" && line !== "\\.") return;
+  output.size = start;
+  output.addText(`"${line}"`);
 }
 
 function needsRule(

@@ -230,9 +230,10 @@ export class CsvOutput {
     return "";
   }
 
-  /** An empty line would be no row. */
+  /** An empty line would be no row, and PostgreSQL takes the line `\.` for the end of the data. */
   #join(values: readonly string[]): string {
-    return `${values.join(this.delimiter) || '""'}${this.style?.lineEnd ?? "\n"}`;
+    const line = values.join(this.delimiter);
+    return `${line === "" || line === "\\." ? `"${line}"` : line}${this.style?.lineEnd ?? "\n"}`;
   }
 
   /** `column`: undefined for a name in the header. */

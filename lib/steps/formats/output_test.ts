@@ -174,6 +174,13 @@ Deno.test("csv warns of a column with both null and an empty string", async () =
   }
 });
 
+Deno.test("csv quotes the line that ends the input of PostgreSQL's COPY", async () => {
+  const { bytes } = await roundTrip("a.csv", ['{"a":"\\\\."}', '{"a":"\\\\.x"}'], {
+    format: "csv",
+  });
+  assert.equal(bytes.toString(), 'a\n"\\."\n\\.x\n');
+});
+
 Deno.test("the hidden sheet of a body is named", async () => {
   const sheets = { One: rowsOf(["a"], [1]), Old: rowsOf(["c"], [2]) };
   const body = new Uint8Array(workbookOf(sheets, { hidden: ["Old"] }));

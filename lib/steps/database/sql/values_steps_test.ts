@@ -85,7 +85,12 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
     ];
     assert.deepEqual(await write({ create: true }, [at(1, "5")]), NONE);
     if (dialect !== "sqlite") assert.match((await column("at")).join(), /^2026-03-01 12:00:00.5/);
-    assert.deepEqual(await write({ create: true }, [at(2, "123456789")]), NONE);
+    const { warnings, ...rest } = await write({ create: true }, [at(2, "123456789")]);
+    assert.deepEqual({ ...NONE, ...rest }, NONE);
+    assert.match(
+      `${warnings}`,
+      dialect === "sqlite" ? /^$/ : /^column "at" of table v became text for/,
+    );
     assert.match((await column("at")).join(), /12:00:00.5.*,2026-03-01T12:00:00.123456789Z$/);
   });
 

@@ -78,8 +78,26 @@ export class Widening<C extends Column> {
             "shows as 0.10000000149011612; to correct such rows, load them again",
         });
       }
+      if (
+        old?.kind === "timestamp" && wide.kind === "timestamp" && wide.precision > SQL_TIME_DIGITS
+      ) {
+        await this.#warnOfNotation(session, demand);
+      }
       shape = await read();
     }
+  }
+
+  /** The database has converted the earlier times to text in its own notation. */
+  async #warnOfNotation(session: Session<C>, demand: Demand): Promise<void> {
+    const earlier = await session.findValue(demand.table, demand.column);
+    if (earlier === null) return;
+    this.context.status.report({
+      kind: "warning",
+      key: `widened ${idOf(demand)}`,
+      text: `column "${demand.column}" of table ${demand.table} became text for a time with ` +
+        "nanoseconds; earlier rows have a space before the time, and later ones a T, so equal times " +
+        "can differ; to get one notation, load the rows again",
+    });
   }
 
   #giveUp(demand: Demand, type: string, error: unknown): never {

@@ -39,3 +39,16 @@ Deno.test("a usual value of a file is written as its converter writes it", () =>
     }
   }
 });
+
+Deno.test("the largest date and timestamp are infinity, except in nanoseconds", () => {
+  const read = (element: object, value: unknown) =>
+    leafTypeOf(element as SchemaElement).toJson(value);
+  const timestamp = (unit: string) => ({
+    type: "INT64",
+    logical_type: { type: "TIMESTAMP", unit },
+  });
+  assert.equal(read(timestamp("MILLIS"), 2n ** 63n - 1n), '"infinity"');
+  assert.equal(read(timestamp("MICROS"), 1n - 2n ** 63n), '"-infinity"');
+  assert.equal(read(timestamp("NANOS"), 2n ** 63n - 1n), '"2262-04-11T23:47:16.854775807"');
+  assert.equal(read({ type: "INT32", converted_type: "DATE" }, 2 ** 31 - 1), '"infinity"');
+});

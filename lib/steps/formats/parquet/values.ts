@@ -25,11 +25,22 @@ export type LeafType = {
 const DIGITS = { MILLIS: 3, MICROS: 6, NANOS: 9 } as const;
 const JULIAN_1970 = 2_440_588n;
 const DAY_NANOS = 86_400_000_000_000n;
+const MAX_INT32 = 2 ** 31 - 1;
+const MAX_INT64 = 2n ** 63n - 1n;
 const INTERVAL_BYTES = 12;
 
 /** For a type whose physical values need no unpacking. */
 function leafOf(type: ScalarType): LeafType {
   return { type, toJson: printerOf(type, {}) };
+}
+
+/** DuckDB writes the largest value for infinity, and its negative for -infinity. */
+function withInfinity({ type, toJson }: LeafType, max: number | bigint): LeafType {
+  const min = -max;
+  return {
+    type,
+    toJson: (value) => value === max ? '"infinity"' : value === min ? '"-infinity"' : toJson(value),
+  };
 }
 
 export function leafTypeOf(element: SchemaElement): LeafType {
@@ -47,11 +58,13 @@ export function leafTypeOf(element: SchemaElement): LeafType {
       decimalText(typeof value === "object" ? integerOfBytes(value) : value, digits);
     return { type: { kind: "decimal", precision, scale }, toJson };
   }
-  if (isInteger && name === "DATE") return leafOf({ kind: "date" });
+  if (isInteger && name === "DATE") return withInfinity(leafOf({ kind: "date" }), MAX_INT32);
   if (isInteger && name === "TIME" && precision) return leafOf({ kind: "time", precision });
   if (isInteger && name === "TIMESTAMP" && precision) {
     const hasZone = logical?.type === "TIMESTAMP" ? logical.isAdjustedToUTC : true;
-    return leafOf({ kind: "timestamp", hasZone, precision });
+    const leaf = leafOf({ kind: "timestamp", hasZone, precision });
+    // The last nanosecond is a time that programs use, in the year 2262.
+    return precision === DIGITS.NANOS ? leaf : withInfinity(leaf, MAX_INT64);
   }
   if (isInteger) {
     const isSigned = logical?.type === "INTEGER" ? logical.isSigned : name !== "UINT";
