@@ -235,7 +235,9 @@ class MysqlSession implements Session<MysqlColumn> {
     const name = quoteName(column);
     try {
       const [row] = await this.client.rows(
-        `select left(${name}, 100) from ${quoteTable(table)} where ${name} is not null limit 1`,
+        `select left(${name}, 100) from ${
+          quoteTable(this.staging.nameOf(table))
+        } where ${name} is not null limit 1`,
       );
       return row === undefined ? null : String(row[0]);
     } catch (error) {
