@@ -53,7 +53,7 @@ export type RecordRouterOptions = {
   readonly makesCopies?: boolean;
   /** False if no later start reads the store: built-in sources then wait for their sinks. */
   readonly hasLateWrites?: boolean;
-  /** In place of that of `RECORD_LIMITS`. */
+  /** Replaces the limit of that name in `RECORD_LIMITS`. */
   readonly unstoredSourceBytes?: number | undefined;
   /** `records.owner_timeout_secs`. */
   readonly ownerTimeoutMs?: Millis;

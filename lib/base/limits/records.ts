@@ -57,7 +57,7 @@ export const RECORD_LIMITS = {
   movesReserve: 0.125,
 } as const;
 
-/** What the command `copy` has in place of other limits. It calls no service, and each of its calls can have a commit. */
+/** The limits that differ for the command `copy`, which calls no service. Larger batches mean fewer commits. */
 export const COPY_BATCH_LIMITS = {
   bulkFactor: 20,
   batchBytes: 4 * MIB,

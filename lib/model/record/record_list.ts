@@ -12,7 +12,7 @@ export interface RecordOrigin<R> {
   recordAt(at: number): R;
   /** The payloads from `from` up to and excluding `to` as lines, if that needs no record. */
   linesOf?(from: number, to: number, bulkShape?: Shape): Lines | undefined;
-  /** As `RecordList.readCells`. */
+  /** Adds records to `rows`, and returns their number. See `RecordList.readCells`. */
   addCells?(from: number, to: number, rows: CellRows): number;
 }
 

@@ -42,7 +42,7 @@ export type SourceDetails = {
   readonly error?: string | undefined;
 };
 
-/** For ranges that are the rows of a table, as lines of PostgreSQL's `COPY`. */
+/** Describes ranges that are the rows of a table, as lines of PostgreSQL's `COPY`. */
 export type BulkRows = {
   /** Of the table. */
   readonly shape: Shape;

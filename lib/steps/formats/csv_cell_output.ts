@@ -10,7 +10,7 @@ import {
 } from "../../model/record/mod.ts";
 
 export type CsvLayout = {
-  /** For each column, the place of its cell in a row; -1 if it has none. */
+  /** The place in a row of the cell of each column; -1 if it has none. */
   readonly places: Int32Array;
   /** One of `SPECIAL_BYTES`. */
   readonly delimiter: number;
@@ -73,7 +73,7 @@ export function checkCsvRows(rows: CellRows, layout: CsvLayout): void {
   }
 }
 
-/** As `CsvOutput` does, for the lines that a reader would not take for a row. */
+/** Quotes a line that a reader would not take for a row, as `CsvOutput` does. */
 function quoteShortLine(output: ByteOutput, start: number): void {
   const line = String.fromCharCode(...output.bytes.subarray(start, output.size));
   if (line !== "" && line !== "\\.") return;

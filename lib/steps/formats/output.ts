@@ -32,7 +32,7 @@ export type Parts = AsyncIterable<Part> | Iterable<Part>;
 export interface Encoder {
   /** The first pass. Throws RecordError or InvalidJsonError if the format cannot have the record. */
   accept(record: StepRecord): void;
-  /** As `accept` for each row. Returns false, and changes nothing, if they must be accepted as records. */
+  /** Accepts all rows. Returns false, and changes nothing, if they must be accepted as records. */
   acceptCells?(rows: CellRows): boolean;
   /** Of the columns of a file that is encoded now, by their paths. */
   types?(): ReadonlyMap<string, string>;

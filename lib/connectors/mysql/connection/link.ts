@@ -159,7 +159,7 @@ export class Link implements Disposable {
     });
   }
 
-  /** As `stream`, but `add` gets the packet of each row. The batches have the sizes that it returns. */
+  /** Runs a `select`, and gives `add` the packet of each row. The batches have the sizes that `add` returns. */
   streamPackets(
     sql: string,
     wait: Wait,

@@ -11,7 +11,7 @@ export class Misfit extends WriteError {}
 const PLAIN_STRING = /^"[^'\\]*$/;
 
 /**
- * For rows with these names and cells: the result of `literalOf` for each column, in parentheses. `values`: the
+ * Returns a function that gives a row the result of `literalOf` for each column, in parentheses. `values`: the
  * JSON of the row's fields.
  */
 export function rowLiterals(

@@ -10,7 +10,7 @@ export class ByteOutput {
   bytes: Uint8Array<ArrayBuffer> = new Uint8Array(SLACK_BYTES);
   view: DataView = new DataView(this.bytes.buffer);
   size = 0;
-  /** Without the slack. The length of an array costs more to read. */
+  /** The length of `bytes` without the slack. A field is faster to read than the length of an array. */
   #capacity = 0;
 
   /** Keeps the memory, unless a large value has needed it. */
@@ -57,7 +57,7 @@ export class ByteOutput {
     return Buffer.from(this.bytes.buffer.slice(0, this.size));
   }
 
-  /** For a short text, a loop costs less than a call of the runtime. */
+  /** A loop copies a short text faster than a call of the runtime. */
   #addAscii(text: string): boolean {
     const { bytes, size } = this;
     for (let i = 0; i < text.length; i++) {

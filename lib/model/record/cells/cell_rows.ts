@@ -21,7 +21,7 @@ export type CellKind = 0 | 1 | 2 | 3 | 4;
 export const SPECIAL_BYTES: Uint8Array = new Uint8Array(256).fill(1, 0, 0x20);
 for (const char of '"\\,;|') SPECIAL_BYTES[char.charCodeAt(0)] = 1;
 
-/** By byte: the letter that follows a backslash for it in a line of `COPY`; 0 if it needs no escape. */
+/** The letter that follows a backslash in a line of `COPY`, by the byte that it means; 0 for no escape. */
 export const ESCAPE_LETTERS: Uint8Array = new Uint8Array(256);
 for (const [char, letter] of Object.entries({ "\\": "\\", "\t": "t", "\n": "n", "\r": "r" })) {
   ESCAPE_LETTERS[char.charCodeAt(0)] = letter.charCodeAt(0);

@@ -8,7 +8,7 @@ const QUOTE = 0x22;
 const CLOSE_BRACE = 0x7d;
 /** The bytes of `null`, in little-endian order. */
 const NULL_WORD = 0x6c6c756e;
-/** By byte, as `JSON.stringify` writes it; undefined for one that needs no escape. */
+/** The escape that `JSON.stringify` writes for each byte; undefined if it needs none. */
 const ESCAPES: readonly (string | undefined)[] = Array.from({ length: 256 }, (_, byte) => {
   const json = byte < 0x80 ? JSON.stringify(String.fromCharCode(byte)).slice(1, -1) : "";
   return json.length > 1 ? json : undefined;

@@ -27,7 +27,7 @@ const UNESCAPED_BYTES = Uint8Array.from(
   (_, byte) => UNESCAPED[String.fromCharCode(byte)]?.charCodeAt(0) ?? byte,
 );
 
-/** It adds all cells of an unusual row too, since the payloads of its batch are made of them. */
+/** This reader adds all cells of an unusual row too, since the payloads of its batch are made of them. */
 export class LineCells implements CellReader {
   constructor(readonly form: RowForm, private readonly columns: readonly LineColumn[]) {}
 

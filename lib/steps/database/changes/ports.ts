@@ -19,7 +19,7 @@ export type RowLines = {
 
 /** Rows that have arrived together. */
 export interface ScannedRows extends Iterable<Tuple> {
-  /** For a database that sends lines. Undefined if one is longer. */
+  /** Returns the rows as the lines in which they have arrived; undefined if one is longer. */
   toLines?(maxLineBytes: number): RowLines | undefined;
 }
 

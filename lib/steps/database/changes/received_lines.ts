@@ -7,7 +7,7 @@ import { decodeLine, decodeValue } from "./row_lines.ts";
 const TAB = 0x09;
 /** Up to this size, a line becomes one string: each call of the decoder costs more than its work. */
 const SHORT_BYTES = 4_096;
-/** For a long text, five times as fast as a Buffer. */
+/** This decoder reads a long text five times as fast as a Buffer. */
 const DECODER = new TextDecoder("utf-8", { ignoreBOM: true });
 
 export class ReceivedLines implements ScannedRows {

@@ -5,7 +5,7 @@
 import { Buffer } from "node:buffer";
 import type { RowLines, Tuple } from "./ports.ts";
 
-/** By the character after a backslash. Any other character means itself. */
+/** What the character after a backslash means. Any other character means itself. */
 export const UNESCAPED: Readonly<Record<string, string>> = {
   b: "\b",
   f: "\f",

@@ -62,7 +62,7 @@ export class Bulk implements Disposable {
 export type TableCells<C> = {
   readonly first: Row;
   readonly rows: CellRows;
-  /** For each column with a field, in the order of the table: the place of its cell in a row. */
+  /** The place in a row of the cell of each column that has a field, in the order of the table. */
   readonly places: ReadonlyMap<C, number>;
 };
 

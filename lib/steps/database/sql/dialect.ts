@@ -223,11 +223,11 @@ export interface Session<C extends Column> {
     rows: readonly Row[],
     cells: Cells<C>,
   ): Promise<boolean>;
-  /** As `writeIfUnchanged`, for the records of `bulk` as lines of `COPY`. */
+  /** Writes the records of `bulk` as lines of `COPY`, with the result of `writeIfUnchanged`. */
   writeLines?(table: TableShape<C>, bulk: Bulk, lines: Lines): Promise<boolean>;
   /**
-   * As `write`, or with `sendsAhead` as `writeIfUnchanged`. If it returns false, the transaction must be rolled
-   * back, and the rows need `write`.
+   * Writes cells as `write` does their records; with `sendsAhead`, it also checks that the table is unchanged.
+   * If it returns false, the transaction must be rolled back, and the rows need `write`.
    */
   writeCells(table: TableShape<C>, placed: TableCells<C>, cells: Cells<C>): Promise<boolean>;
   /** Runs the statements for `rows` without them. */

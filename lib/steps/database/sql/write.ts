@@ -37,7 +37,7 @@ type Body<C extends Column> = (session: Session<C>, cells: CheckedCells<C>) => P
 export class Write<C extends Column> {
   /** The strategies that have declined, in order. */
   readonly declined: Strategy[] = [];
-  /** For a bulk, only the first row. */
+  /** The rows to write. A bulk has only its first one here. */
   readonly #rows: readonly Row[];
   readonly #bulk: Bulk | undefined;
   readonly #widening: Widening<C>;

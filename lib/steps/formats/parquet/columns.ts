@@ -87,7 +87,7 @@ export class Columns {
     for (const { key, text } of this.#changes) this.options.changed.note(key, () => text);
   }
 
-  /** As `add` for each row. Returns false, and changes nothing, if a row is refused or needs a new column. */
+  /** Adds all rows. Returns false, and changes nothing, if a row is refused or needs a new column. */
   addCells(rows: CellRows): boolean {
     const { names, shape } = rows.form;
     const known = shape === this.#source.shape ? undefined : this.#withShape(this.root, shape);

@@ -16,7 +16,7 @@ export type ColumnCells = { readonly rows: CellRows; readonly start: number; rea
 export interface GroupColumn {
   /** For a row after the last one that was set. The rows in between are null. */
   set(row: number, json: string): void;
-  /** As `set`, for the rows from `firstRow` on. */
+  /** Sets the rows from `firstRow` on, which is after the last one that was set. */
   setCells(firstRow: number, cells: ColumnCells): void;
   /** Writes the pages, and starts the next group. */
   write(writer: ParquetWriter, rowCount: number): ColumnChunk[];

@@ -21,7 +21,7 @@ const MONTHS =
   );
 const CLOCK =
   /^(\d\d?):([0-5]\d)(?::([0-5]\d)(?:\.(\d{1,9}))?)?(?:[ \u202f]?([AP])M)?(?: ?(Z|UTC)| ?([+-](?:0\d|1[0-5]))(?::?([0-5]\d))?)?$/i;
-/** As PostgreSQL writes a timestamp. */
+/** A timestamp as PostgreSQL writes it. */
 const SHORT_OFFSET = /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?[+-]\d\d$/;
 /** `2024.1.5` is a version. */
 const VERSION = /^\d{4}\.(\d\.\d+|\d+\.\d)$/;

@@ -14,7 +14,7 @@ type Dialect = {
   readonly quotesAll: boolean;
 };
 
-/** For `--type`. */
+/** The names of the types in `--type`. */
 const TYPES: Partial<Record<Kind, string>> = {
   text: "string",
   code: "string",
