@@ -82,18 +82,18 @@ function readerOf(
   const place = places.get(column) as number;
   const keepsText = check === undefined &&
     (column.affinity === "text" || column.affinity === "none");
-  const takesIntegers = check === undefined && column.affinity === "numeric" && !column.isKey;
+  const takesIntegers = check === undefined && column.affinity === "numeric";
   return (first) => {
     const cell = first + place;
     const kind = rows.kindAt(cell);
     if (keepsText && (kind === PLAIN_CELL || kind === MARKED_CELL)) {
       return fromField(rows.textAt(cell), field, column, blobs);
     }
-    // SQLite stores a whole float as an integer in such a column.
     const integer = takesIntegers && kind === WORD_CELL
       ? readUnscaled(rows.bytes, rows.startAt(cell), rows.endAt(cell), 0, false)
       : NaN;
-    if (!Number.isNaN(integer)) return integer;
+    // The driver binds a number as a float, which a view does not convert.
+    if (!Number.isNaN(integer)) return BigInt(integer);
     const json = rows.jsonAt(cell);
     return fromField(toValue(check ? check(json) : json, column), field, column, blobs);
   };
