@@ -9,7 +9,7 @@ import { inNotationOf } from "./time_notation.ts";
 
 export type Value = null | string | number | bigint | Uint8Array;
 
-/** A float holds each of these. */
+/** Matches a number with a point and at most 14 digits, which a float holds exactly. */
 const SHORT_FRACTION = /^(?=.{3,15}$)-?\d+\.\d+$/;
 
 /** The type of a new column. Without one, SQLite does not round numbers that are stored as text. */

@@ -10,7 +10,7 @@ import type { SqliteColumn, SqliteShape } from "./table.ts";
 import { fromField, toValue, type Value } from "./values.ts";
 import { createWriter, isView, prepare } from "./write_rows.ts";
 
-/** Gets the number of the first cell of a row. */
+/** Returns the value of a column in the row that starts with the cell `first`. */
 type ReadValue = (first: number) => Value;
 
 /** Values of one statement. Each call of the driver costs as much as binding several. */

@@ -12,7 +12,7 @@ import {
 export type CsvLayout = {
   /** The place in a row of the cell of each column; -1 if it has none. */
   readonly places: Int32Array;
-  /** One of `SPECIAL_BYTES`. */
+  /** The byte between two values. It must be in `SPECIAL_BYTES`, so that no plain cell has it. */
   readonly delimiter: number;
   readonly lineEnd: string;
   /** 1 for each column whose numbers need `format`. */

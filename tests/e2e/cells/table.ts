@@ -84,7 +84,7 @@ function chooseColumns(rng: Rng, level: Level, { kinds }: Repertoire): Column[] 
   const id: Column = { name: "id", kind: "int64" };
   if (level === "plain") return [id, ...PLAIN_KINDS.map(columnOf)];
   if (chance(rng, 0.1)) return [columnOf(pick(rng, ["text", pick(rng, kinds)]))];
-  // One column that has no cells can keep a whole table from them, so most tables have few kinds.
+  // A single column, such as an array, can make a sink refuse cells. So most tables get few kinds of columns.
   const share = pick(rng, [0.2, 0.3, 0.6]);
   const shareOf = (kind: Kind): number => ARRAY_KINDS.includes(kind) ? share / 3 : share;
   const chosen = kinds.filter((kind) => kind === "text" || chance(rng, shareOf(kind)));

@@ -1,4 +1,4 @@
-/** One write of a SQL sink, with each of the strategies of `write_plan.ts`. */
+/** Writes rows to a SQL database. Each strategy of `write_plan.ts` has its implementation here. */
 import { PermanentError } from "../../step.ts";
 import { WriteError } from "../../write_records.ts";
 import { type Bulk, placeCells } from "./bulk.ts";
@@ -96,7 +96,7 @@ export class Write<C extends Column> {
     };
   }
 
-  /** One transaction, so that a record that fails leaves no column behind either. */
+  /** Tries a strategy in one transaction, so that a refused record leaves no new column behind. */
   async #attempt(strategy: Strategy): Promise<Outcome> {
     const body = this.#bodyOf(strategy);
     try {

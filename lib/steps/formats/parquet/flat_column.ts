@@ -9,7 +9,7 @@ import { PlainValues } from "./plain_values.ts";
 import type { Convert } from "./scalars.ts";
 import { cellReaderOf, isStringCell, type ReadCell } from "./usual_cells.ts";
 
-/** One cell of each row, from the cell `start` up to `end`. */
+/** The cells of a column: the cell `start`, and the same place in each later row, up to the cell `end`. */
 export type ColumnCells = { readonly rows: CellRows; readonly start: number; readonly end: number };
 
 /** A top-level column, for one row group after the other. */

@@ -104,7 +104,7 @@ function chooseDialect(rng: Rng, { columns }: Table): Dialect {
 
 type Part = { readonly columns: readonly Column[]; readonly rows: readonly Row[] };
 
-/** One of two files lacks the last column, and has the others in reverse order. */
+/** Splits the rows into two files. One lacks the last column, and has the others in reverse order. */
 function splitIntoFiles(rng: Rng, table: Table): Part[] {
   const { level, columns, rows } = table;
   if (level === "plain" || columns.length < 3 || chance(rng, 0.6)) return [table];
