@@ -101,6 +101,7 @@ export class PipelineTargetTables implements TargetTables {
       (unknown && await exists() ? unknown.pipelineId : undefined);
     return {
       ...{ stageId: stage.id, table: target.table, creates: target.creates, names, isDirect },
+      conversions: new Map(),
       sharedWith,
       obstacle: obstacle ?? (sharedWith && `pipeline ${sharedWith} writes to the same table`),
       read,

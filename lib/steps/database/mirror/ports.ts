@@ -86,6 +86,14 @@ export interface MirrorSource {
   barrier(table: MirroredTable): Promise<(position: Uint8Array) => boolean>;
 }
 
+/** A conversion that the sink applies to a column. The functions take and return expressions in the sink's SQL. */
+export type ColumnConversion = {
+  /** The name in the option `convert`, such as `microseconds`. */
+  readonly name: string;
+  readonly toTarget: (sql: string) => string;
+  readonly toSource: (sql: string) => string;
+};
+
 /** The table of one sink for one table of the source. */
 export type TargetTable = {
   readonly stageId: string;
@@ -93,6 +101,8 @@ export type TargetTable = {
   readonly creates: boolean;
   /** Names in the sink by those in the source, for the fields that no transform changes. */
   readonly names: ReadonlyMap<string, string>;
+  /** The conversions of the sink, by the names of the columns in the source. */
+  readonly conversions: ReadonlyMap<string, ColumnConversion>;
   /** Whether the sink gets the records of the source as they are. */
   readonly isDirect: boolean;
   /** Why its rows need not equal those of the source. */

@@ -30,6 +30,8 @@ export type Verdict = {
   unsettled: number;
   /** The first ones. */
   readonly differences: Difference[];
+  /** The columns of the source in which values differ, as far as that is known. */
+  readonly differingColumns: string[];
   /** Columns that transforms change. */
   ignoredColumns: readonly string[];
   /** Why the tables cannot be compared; empty if they can. */
@@ -50,7 +52,7 @@ const [RANGE_ROWS, VALUE_ROWS, ROUNDS] = [25_000, 1_000, 4];
 
 export function newVerdict(problem = ""): Verdict {
   const counts = { rows: 0, differing: 0, repaired: 0, unsettled: 0 };
-  return { ...counts, differences: [], ignoredColumns: [], problem };
+  return { ...counts, differences: [], differingColumns: [], ignoredColumns: [], problem };
 }
 
 export class Verification {
