@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { TARGET_ROWS_OPTION } from "../../steps/database/changes/options.ts";
 import {
   checkOwnTables,
   EXCLUDE_OPTION,
@@ -28,6 +29,7 @@ const OPTIONS = z.strictObject({
   snapshot: z.boolean().default(true).meta({
     description: "Whether to read the existing rows before the changes",
   }),
+  targetRows: TARGET_ROWS_OPTION,
   oldValues: z.boolean().default(false).meta({
     since: 4,
     description:

@@ -7,6 +7,7 @@ import { SHORT_CASES } from "../cutover/cases.ts";
 import { type Cases, runCases, T, waitForEndOfRead } from "./cases.ts";
 import { JOB_CASES } from "./job_cases.ts";
 import { SINK_CASES } from "./sink_cases.ts";
+import { SHORT_TARGET_ROWS_CASES } from "./target_rows_cases.ts";
 import { TRANSACTION_CASES } from "./transaction_cases.ts";
 
 const CASES: Cases = {
@@ -128,5 +129,6 @@ testMirrors(
       ...TRANSACTION_CASES,
       ...JOB_CASES,
       ...SINK_CASES,
+      ...SHORT_TARGET_ROWS_CASES,
     }),
 );

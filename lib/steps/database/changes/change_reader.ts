@@ -12,8 +12,9 @@ import { baseNumber } from "../../numbering.ts";
 import { endsWithInput, PermanentError } from "../../step.ts";
 import type { ChangeLog, LogCursor } from "./change_log.ts";
 import { ChangeEmitter, type EmitterPorts } from "./emitter.ts";
-import { type FirstRead, inspectCopies, NOT_STARTED, readFirst } from "./first_read.ts";
+import { findMissing, type FirstRead, NOT_STARTED, readFirst } from "./first_read.ts";
 import { LogLag } from "./log_lag.ts";
+import type { TargetRows } from "./options.ts";
 import { ChangeBatcher } from "./change_batcher.ts";
 import {
   CatalogChanged,
@@ -27,10 +28,12 @@ import { Rereads } from "./rereads.ts";
 import { Review } from "./review.ts";
 import { runTasks } from "./run_tasks.ts";
 import { checksumOf, needsListing, type Selection } from "./selection.ts";
+import { checkReplaceable, checkTargetRows, warnOfTargetRows } from "./target_rows.ts";
 
 export type ReaderOptions = Selection & {
   readonly snapshot: boolean;
   readonly oldValues: boolean;
+  readonly targetRows?: TargetRows | undefined;
 };
 
 export type Phase<T> =
@@ -110,7 +113,8 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
     const { snapshot, oldValues } = options;
     const isListed = (): boolean =>
       options.tables !== undefined && batcher.position.listed === this.#listed;
-    const rereads = new Rereads({ database, run, batcher, tables, isListed });
+    const replacesRows = options.targetRows === "replace";
+    const rereads = new Rereads({ database, run, batcher, tables, isListed, replacesRows });
     const ports = { log, batcher, rereads, run, snapshot };
     this.#ports = { ...ports, review: new Review(ports), lag: new LogLag(), oldValues };
     this.#listed = checksumOf(options);
@@ -132,6 +136,7 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
     if (!isNew) this.run.context.status.report({ kind: "warning", key: "snapshot", text: warning });
     this.#isNew = isNew;
     await this.log.tables.refresh();
+    if (isNew) await checkTargetRows(this.log.tables, this.options.targetRows);
     using scanner = await this.log.openSnapshot();
     await this.#readTables(scanner, "alone");
   }
@@ -160,6 +165,12 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
 
   async #start(): Promise<Phase<T>> {
     const { log, batcher, review, snapshot: readsRows } = this.#ports;
+    const { targetRows } = this.options;
+    if (targetRows === "refuse" || targetRows === "replace") {
+      // A refusal must leave no slot behind, which would retain the log.
+      await review.refresh();
+      await checkTargetRows(log.tables, targetRows);
+    }
     const { place, snapshot } = await log.start(() => review.refresh());
     using cleanUp = new DisposableStack();
     cleanUp.use(snapshot);
@@ -262,9 +273,13 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
 
   async #readTables(scanner: Scanner<T>, snapshot: FirstRead<T>["snapshot"]): Promise<void> {
     const { log: { database, tables }, batcher, run } = this;
-    const missing = await inspectCopies(tables, this.#isNew);
+    const { targetRows } = this.options;
+    const replacesRows = targetRows === "replace";
+    if (replacesRows) await checkReplaceable(tables, tables.catalog.tables);
+    if (this.#isNew) await warnOfTargetRows(tables, targetRows, run);
+    const missing = await findMissing(tables);
     this.#isNew = false;
-    await readFirst({ database, scanner, run, batcher, tables, snapshot, missing });
+    await readFirst({ database, scanner, run, batcher, tables, snapshot, missing, replacesRows });
   }
 
   async #follow(): Promise<Phase<T>> {

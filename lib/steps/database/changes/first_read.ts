@@ -1,9 +1,8 @@
 /** Reads the rows of all tables, before any change. */
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import { PermanentError } from "../../step.ts";
-import { keyViewOf } from "../mirror/keys.ts";
 import { copyIdOf, copyTable, INTERRUPTED } from "./copy_table.ts";
-import { type MirroredTables, toMirrored } from "./mirrored_tables.ts";
+import type { MirroredTables } from "./mirrored_tables.ts";
 import type { ChangeBatcher } from "./change_batcher.ts";
 import { hasKey, type LoggedDatabase, type LoggedTable, type Run, type Scanner } from "./ports.ts";
 
@@ -22,11 +21,13 @@ export type FirstRead<T extends LoggedTable> = {
   readonly snapshot: "exact" | "newer" | "alone";
   /** Tables that `create` has yet to make. */
   readonly missing: ReadonlySet<number>;
+  /** `targetRows` is `replace`. */
+  readonly replacesRows: boolean;
 };
 
 /** Returns early, with `copy` still in the position, if it had to close the scanner. */
 export async function readFirst<T extends LoggedTable>(read: FirstRead<T>): Promise<void> {
-  const { database, scanner, run, batcher, tables, snapshot, missing } = read;
+  const { database, scanner, run, batcher, tables, snapshot, missing, replacesRows } = read;
   const startMs = run.context.clock.monotonic();
   const { copy } = batcher.position;
   const isBegun = ({ oid }: T): boolean => copy?.table.startsWith(`${oid} `) === true;
@@ -48,6 +49,7 @@ export async function readFirst<T extends LoggedTable>(read: FirstRead<T>): Prom
       await database.estimateRows(table),
       startMs + QUIET_MS,
     );
+    const replaces = replacesRows || tables.truncatesFirst || startsAgain;
     const result = await copyTable({
       database,
       scanner,
@@ -55,13 +57,15 @@ export async function readFirst<T extends LoggedTable>(read: FirstRead<T>): Prom
       batcher,
       table,
       format,
-      replaces: tables.truncatesFirst || startsAgain,
+      replaces,
       patienceMs: snapshot === "alone" ? Infinity : STEP_LIMITS.snapshotStallMs,
       onRows: (count) => progress.add(count),
     });
     if (result === "closed") return;
     // It carries the definition to the sink.
-    if (progress.count === 0 && missing.has(table.oid)) batcher.addTruncate(table, format);
+    if (progress.count === 0 && missing.has(table.oid) && !replacesRows) {
+      batcher.addTruncate(table, format);
+    }
     batcher.markRead(table.oid, database.markOf(table), NOT_STARTED);
     await batcher.mark();
   }
@@ -84,31 +88,19 @@ function checkRestart<T extends LoggedTable>(
   );
 }
 
-/** Returns the tables that `create` has yet to make. `isNew`: warns of those that have rows already. */
-export function inspectCopies<T extends LoggedTable>(
+/** Returns the tables that `create` has yet to make. */
+export function findMissing<T extends LoggedTable>(
   tables: MirroredTables<T>,
-  isNew: boolean,
 ): Promise<Set<number>> {
   return tables.withCopies(async (copiesOf) => {
     const missing = new Set<number>();
     for (const table of tables.catalog.tables) {
       const copies = (await copiesOf(table)).filter((it) => typeof it !== "string");
-      const exist = await Promise.all(copies.map((copy) =>
-        copy.read(async (reader) => {
-          const [column] = (await reader.columns(copy.table)).keys();
-          if (column === undefined) return !copy.creates;
-          const key = hasKey(table) ? keyViewOf(toMirrored(table), copy)?.key : [column];
-          if (!isNew || key === undefined) return true;
-          // Not every column can be sorted.
-          const rows = await reader.list({ table: copy.table, key, columns: [] }, {}, 1)
-            .catch(() => []);
-          const result = hasKey(table)
-            ? "those that the source lacks stay"
-            : "has no key, so they stay beside those that are read";
-          if (rows.length > 0) tables.warn(table, `had rows in the sink before, and ${result}`);
-          return true;
-        })
-      ));
+      const exist = await Promise.all(
+        copies.map(async (copy) =>
+          !copy.creates || (await copy.read((reader) => reader.columns(copy.table))).size > 0
+        ),
+      );
       if (copies.length > 0 && !exist.includes(true)) missing.add(table.oid);
     }
     return missing;

@@ -19,6 +19,7 @@ import type { ChangeBatcher } from "./change_batcher.ts";
 import type { IsVisible, LoggedDatabase, LoggedTable, Run, Scanner } from "./ports.ts";
 import { CatalogChanged, hasKey, isFirstRead } from "./ports.ts";
 import { listNames } from "./selection.ts";
+import { checkReplaceable } from "./target_rows.ts";
 
 export type RereadPorts<T extends LoggedTable> = {
   readonly database: LoggedDatabase<T>;
@@ -27,6 +28,8 @@ export type RereadPorts<T extends LoggedTable> = {
   readonly tables: MirroredTables<T>;
   /** The option `tables` has had this table's name before. */
   readonly isListed: () => boolean;
+  /** `targetRows` is `replace`. */
+  readonly replacesRows: boolean;
 };
 
 type Job<T> = {
@@ -206,6 +209,10 @@ export class Rereads<T extends LoggedTable> {
     await database.waitForWriters(table, (names) => progress.show(`it waits for ${names}`));
     // Changes from before a gap must not be repeated on the rows.
     await this.#waitForStream(job);
+    // A read that continues may have started without the option, so it ends with a sweep.
+    const isContinued = isBegun && batcher.position.copy?.after.length !== 0;
+    const isEmptied = this.ports.replacesRows && !isContinued;
+    if (isEmptied) await checkReplaceable(tables, [table]);
     await tables.withCopies(async (copiesOf) => {
       const [mirrored, all] = [toMirrored(table), await copiesOf(table)];
       const copies = all.filter((it) => typeof it !== "string");
@@ -214,8 +221,9 @@ export class Rereads<T extends LoggedTable> {
       const swept = copies.filter((copy) => !isShared && canSweep(mirrored, copy));
       const isReplaced = this.ports.isListed() &&
         (all.length === 0 || (swept.length === 0 && !isShared && !this.scheduled.has(table.oid)));
-      const replaces = tables.truncatesFirst || isReplaced || (!hasKey(table) && !isShared);
-      if (replaces && await hasRows(copies)) this.#warnOfDeletion(table, "all rows");
+      const replaces = isEmptied || tables.truncatesFirst || isReplaced ||
+        (!hasKey(table) && !isShared);
+      if (replaces && !isEmptied && await hasRows(copies)) this.#warnOfDeletion(table, "all rows");
       await this.#readRows(job, progress, replaces);
       if (!hasKey(table)) await this.#waitForStream(job);
       progress.show("rows that are gone are deleted");
