@@ -1,13 +1,15 @@
 import { Database } from "./connection/database.ts";
 import { unavailable } from "./connection/errors.ts";
+import { whyNoZeroDates, type ZeroDates } from "./columns/zero_dates.ts";
 import { MysqlPolled } from "./read/polled.ts";
 import { openWhole } from "./whole_read.ts";
 import { readWhole } from "../../steps/database/whole/read_whole.ts";
 import { checkPolled, type SourceOptions } from "../../steps/database/polling/options.ts";
 import { Reader } from "../../steps/database/polling/reader.ts";
 import type { Run } from "../../steps/database/changes/ports.ts";
+import { PermanentError } from "../../steps/step.ts";
 
-export async function readTables(options: SourceOptions, run: Run): Promise<void> {
+export async function readTables(options: SourceOptions & ZeroDates, run: Run): Promise<void> {
   const { context, signal } = run;
   using database = new Database(options.url, 1, context);
   if (context.mode.kind === "whole_job") {
@@ -15,6 +17,8 @@ export async function readTables(options: SourceOptions, run: Run): Promise<void
     return await readWhole({ open, toError: unavailable }, run);
   }
   checkPolled(options);
+  const problem = whyNoZeroDates(options);
+  if (problem !== undefined) throw new PermanentError(problem);
   try {
     const polled = await MysqlPolled.open(options, database, context, signal);
     await new Reader(options, polled, context, run).poll();

@@ -1,6 +1,7 @@
 import { source } from "../../steps/define_step.ts";
 import { checkOptions, URL_OPTION } from "./connection/options.ts";
 import { URL_DETAILS } from "./connection/url.ts";
+import { WHOLE_ZERO_DATES_OPTION, whyNoZeroDates } from "./columns/zero_dates.ts";
 import { checkInput } from "../../steps/database/whole/options.ts";
 import { pollingOptions, whyNotPolled } from "../../steps/database/polling/options.ts";
 
@@ -24,9 +25,11 @@ ${URL_DETAILS}`,
   url: { env: DATABASE_URL }
   table: orders
   cursor: [updated_at]`,
-  options: pollingOptions(URL_OPTION, "Name of the table, or `database.table`"),
+  options: pollingOptions(URL_OPTION, "Name of the table, or `database.table`", {
+    zeroDates: WHOLE_ZERO_DATES_OPTION,
+  }),
   check: (written) => [...checkOptions(written), ...checkInput(written)],
-  whyJobOnly: whyNotPolled,
+  whyJobOnly: (written) => whyNotPolled(written) ?? whyNoZeroDates(written),
   input: () => "rereadable",
   create: (options, context) => ({
     run: async (read) =>

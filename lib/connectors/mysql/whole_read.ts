@@ -23,13 +23,14 @@ import { applyServerSettings, passOnWarnings, UTC } from "./connection/session_s
 import { avoidRepeatedHours, type Result } from "./read/repeated_hours.ts";
 import { toUtcQuery } from "./read/utc_query.ts";
 import { type NamedColumn, toColumn } from "./columns/result_columns.ts";
+import { withZeroDates, type ZeroDates } from "./columns/zero_dates.ts";
 
 const { readMs } = MYSQL_LIMITS;
 const NAME = /`(?:[^`]|``)*`|"(?:[^"]|"")*"/g;
 const REFERENCE = new RegExp(` REFERENCES ((?:${NAME.source})(?:\\.(?:${NAME.source}))?)`, "g");
 
 export async function openWhole(
-  options: SourceOptions,
+  options: SourceOptions & ZeroDates,
   database: Database,
   run: Run,
   cleanUp: AsyncDisposableStack,
@@ -73,7 +74,8 @@ export async function openWhole(
   }
   const scanner = new MysqlScanner(client, database);
   for (const it of catalog.tables) await scanner.lock(it);
-  return inOrder(catalog.tables, link).map((it) => {
+  return inOrder(catalog.tables, link).map((found) => {
+    const it = { ...found, columns: withZeroDates(found.columns, found.key, options) };
     const key = [...new Set([...findCursor(cursor, it.columns, foldCase), ...it.key])];
     const reader = it.facts.isView || cursor.length > 0
       ? new MysqlScanner(patient, database)
@@ -142,7 +144,7 @@ function foldCase(name: string): string {
 async function openQuery(
   client: Client,
   query: string,
-  options: SourceOptions,
+  options: SourceOptions & ZeroDates,
   status: StepStatus,
 ): Promise<WholeTable> {
   const { link, wait } = client;
@@ -169,7 +171,7 @@ async function openQuery(
   const toTuple = (row: readonly Value[]): Tuple => columns.map((it, i) => textOf(row[i], it));
   return {
     name: undefined,
-    format: formatOf(columns, [], undefined),
+    format: formatOf(withZeroDates(columns, [], options), [], undefined),
     async *scan() {
       if (!first.done) yield first.value.map(toTuple);
       for await (const rows of batches) yield rows.map(toTuple);

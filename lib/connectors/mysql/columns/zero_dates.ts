@@ -1,5 +1,6 @@
 /** The option `zeroDates`: a date whose year, month or day is 0 can be read as null. */
 import * as z from "zod";
+import { JOB_ONLY } from "../../../steps/database/whole/options.ts";
 import type { NamedColumn } from "./result_columns.ts";
 
 export const ZERO_DATES_OPTION = z.union([z.enum(["keep", "null"]), z.null()], {
@@ -9,6 +10,21 @@ export const ZERO_DATES_OPTION = z.union([z.enum(["keep", "null"]), z.null()], {
   description:
     "With `null`, a date such as `0000-00-00` or `2021-00-00` is null, except in the key",
 });
+
+export const WHOLE_ZERO_DATES_OPTION = ZERO_DATES_OPTION.meta({
+  since: 6,
+  description:
+    "For a job: with `null`, a date such as `0000-00-00` or `2021-00-00` is null, except in the key",
+});
+
+/** For `whyJobOnly`. */
+export function whyNoZeroDates(
+  { zeroDates = "keep" }: { zeroDates?: unknown },
+): string | undefined {
+  if (zeroDates === "keep") return undefined;
+  return `${JOB_ONLY} can read with \`zeroDates\`; to follow a table, use mysql_changes, or a ` +
+    "`query` that replaces these dates";
+}
 
 export type ZeroDates = { readonly zeroDates?: "keep" | "null" | null };
 

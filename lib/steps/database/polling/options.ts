@@ -14,9 +14,11 @@ import type { ReadOptions } from "./polled.ts";
 
 export type SourceOptions = ReadOptions & WholeOptions & { readonly url: string };
 
+/** `own`: the options that only this database has. */
 export function pollingOptions(
   url: z.ZodString,
   tableDescription: string,
+  own: Readonly<Record<string, z.ZodType>> = {},
 ): z.ZodType<SourceOptions> {
   return z.strictObject({
     url,
@@ -34,6 +36,7 @@ export function pollingOptions(
     intervalMs: integer(100, 86_400_000).default(1_000).meta({
       description: "Polling interval",
     }),
+    ...own,
   }).refine(hasOneInput, { error: NEEDS_ONE_INPUT, when: isMap });
 }
 
