@@ -5,6 +5,9 @@ import { withNode } from "../support/nodes.ts";
 import { until } from "../support/until.ts";
 import { checkFloods, flood, limitedTo, metric } from "./descriptors.ts";
 
+Deno.test("a node with 1,024 descriptors serves during and after floods of its ports", () =>
+  checkFloods(1_024, 640));
+
 Deno.test("a node with 128 descriptors serves during and after floods of its ports", () =>
   checkFloods(128, 24));
 

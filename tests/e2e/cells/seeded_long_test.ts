@@ -3,6 +3,6 @@ import { testSeededPairs } from "./seeded_pairs.ts";
 
 testWithMysql(
   "cells change nothing that a copy writes or reports",
-  (t, server) => testSeededPairs(t, server, "0..2"),
+  (t, server) => testSeededPairs(t, server, "2"),
   ["MariaDB"],
 );

@@ -7,3 +7,9 @@ testWithMysql(
   "cells change nothing that many seeded copies write or report",
   (t, server) => testSeededPairs(t, server, SEEDS[server.flavor]),
 );
+
+testWithMysql(
+  "cells change nothing that copies of plain and awkward values write or report",
+  (t, server) => testSeededPairs(t, server, "0..1"),
+  ["MariaDB"],
+);

@@ -7,7 +7,6 @@ import { withNode } from "../support/nodes.ts";
 import { until } from "../support/until.ts";
 import {
   assertServes,
-  checkFloods,
   limitedTo,
   metric,
   openConnection,
@@ -15,9 +14,6 @@ import {
   PORTS,
   request,
 } from "./descriptors.ts";
-
-Deno.test("a node with 1,024 descriptors serves during and after floods of its ports", () =>
-  checkFloods(1_024, 640));
 
 Deno.test("ports that die without descriptors fail /livez, and then listen again", () =>
   withNode(async (node, dataDir) => {
