@@ -22,9 +22,10 @@ export type {
 export { STEP_ADVICE, type StepAdvice } from "./advice.ts";
 export { listNames } from "./database/changes/selection.ts";
 export { CutoverRefused } from "./database/cutover/apply.ts";
-export { cutOver, prepare, readPlan } from "./database/cutover/cutover.ts";
+export { cutOver, prepare, review } from "./database/cutover/cutover.ts";
 export type { Move, MovingPipeline } from "./database/cutover/move.ts";
-export type { Mapping, Plan } from "./database/cutover/plan/draft.ts";
+export type { Plan } from "./database/cutover/plan/draft.ts";
+export type { Mapping } from "./database/cutover/plan/pair.ts";
 export { sendRequests } from "./database/mirror/requests.ts";
 export { type OtherSink, sharesTarget } from "./database/mirror/shared_target.ts";
 export { newVerdict, type Verdict, Verification } from "./database/mirror/verify.ts";

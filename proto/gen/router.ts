@@ -66,6 +66,10 @@ import type {
   CutoverEvent__Output as _conveyor_etl_router_CutoverEvent__Output,
 } from "./conveyor_etl/router/CutoverEvent.ts";
 import type {
+  CutoverMissing as _conveyor_etl_router_CutoverMissing,
+  CutoverMissing__Output as _conveyor_etl_router_CutoverMissing__Output,
+} from "./conveyor_etl/router/CutoverMissing.ts";
+import type {
   CutoverRequest as _conveyor_etl_router_CutoverRequest,
   CutoverRequest__Output as _conveyor_etl_router_CutoverRequest__Output,
 } from "./conveyor_etl/router/CutoverRequest.ts";
@@ -461,6 +465,10 @@ export interface ProtoGrpcType {
       CutoverEvent: MessageTypeDefinition<
         _conveyor_etl_router_CutoverEvent,
         _conveyor_etl_router_CutoverEvent__Output
+      >;
+      CutoverMissing: MessageTypeDefinition<
+        _conveyor_etl_router_CutoverMissing,
+        _conveyor_etl_router_CutoverMissing__Output
       >;
       CutoverRequest: MessageTypeDefinition<
         _conveyor_etl_router_CutoverRequest,

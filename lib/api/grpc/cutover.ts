@@ -32,7 +32,7 @@ const LISTED_DEAD_LETTERS = 20;
 export function addCutover(methods: MethodRegistrar, dependencies: Dependencies): void {
   const { admin, context } = dependencies;
   const add = (method: typeof admin.PlanCutover, action: CutoverAction) =>
-    methods.serverStream(method, ({ pipeline_id }, stream) => {
+    methods.serverStream(method, ({ pipeline_id, strict, accept }, stream) => {
       const pipelineId = requireId("pipeline_id", pipeline_id);
       const ended = new AbortController();
       stream.onEnd(() => ended.abort(new ConveyorError("cancelled", "the call has ended")));
@@ -40,6 +40,8 @@ export function addCutover(methods: MethodRegistrar, dependencies: Dependencies)
         const outcome = await runCutover(await mirrorsOf(context, stream), {
           action,
           pipelineId,
+          isStrict: strict,
+          accepted: accept,
           pipeline: pipelineOf(pipelineId, dependencies, stream),
           whyBlocked: () => whyBlocked(pipelineId, context),
           report: (progress) => stream.send(encodeResponse(method, { progress })),
@@ -115,9 +117,8 @@ function refuseUnreachable(nodeIds: readonly unknown[]): void {
   );
 }
 
-function toResult(
-  { steps, leftOut, differences, problems, verdicts, advice }: CutoverOutcome,
-): CutoverResult {
+function toResult(outcome: CutoverOutcome): CutoverResult {
+  const { steps, leftOut, missing, differences, problems, verdicts, notes, advice } = outcome;
   return {
     problems: [...problems],
     steps: steps.map(({ phase, subject, statements }) => ({
@@ -125,9 +126,22 @@ function toResult(
       subject,
       statements: [...statements],
     })),
-    left_out: [...leftOut],
-    differences: [...differences],
+    left_out: leftOut.map(formatLeftOut),
+    differences: differences.map(({ name, reason }) => `${name} ${reason}`),
     tables: verdicts.map(toVerifiedTable),
     advice,
+    missing: missing.map(({ name, reason, isAccepted, topic }) => ({
+      name,
+      reason,
+      accepted: isAccepted,
+      topic,
+    })),
+    difference_topics: differences.map(({ topic }) => topic),
+    schema_origin: outcome.schemaOrigin,
+    notes: [...notes],
   };
+}
+
+function formatLeftOut({ name, reason }: CutoverOutcome["leftOut"][number]): string {
+  return reason === "" ? name : `${name}: ${reason}`;
 }

@@ -5,6 +5,13 @@ import { toVerification, type Verification } from "./verification.ts";
 
 type Step = { readonly phase: string; readonly subject: string; readonly statements: string[] };
 
+type Missing = {
+  readonly name: string;
+  readonly reason: string;
+  readonly accepted: boolean;
+  readonly topic: string;
+};
+
 export type Cutover = {
   readonly ok: boolean;
   readonly problems: string[];
@@ -13,6 +20,11 @@ export type Cutover = {
   readonly differences: string[];
   readonly tables: Verification["tables"];
   readonly advice: string;
+  readonly missing: Missing[];
+  readonly difference_topics: string[];
+  /** Empty from a node of 0.5.0, which lists nothing as missing, and ignores `strict`. */
+  readonly schema_origin: string;
+  readonly notes: string[];
 };
 
 const PHASES: Readonly<Record<string, string>> = {
@@ -46,7 +58,22 @@ export async function readCutover(
   );
 }
 
-export function formatPlan({ steps, problems, left_out, differences }: Cutover): string {
+export function formatMissing(missing: Missing): string {
+  return `${asLeftOut(missing)}${missing.accepted ? " (accepted)" : ""}`;
+}
+
+function asLeftOut({ name, reason }: Missing): string {
+  return reason === "" ? name : `${name}: ${reason}`;
+}
+
+/** What is left out, but not missing. */
+export function harmlessOf({ left_out, missing }: Cutover): string[] {
+  const listed = new Set(missing.map(asLeftOut));
+  return left_out.filter((it) => !listed.has(it));
+}
+
+export function formatPlan(cutover: Cutover): string {
+  const { steps, problems, missing, differences } = cutover;
   const phases = Object.entries(PHASES).flatMap(([phase, title]) => {
     const statements = steps.filter((it) => it.phase === phase).flatMap((it) => it.statements);
     return statements.length === 0
@@ -55,8 +82,9 @@ export function formatPlan({ steps, problems, left_out, differences }: Cutover):
   });
   const notes = Object.entries({
     "Problems": problems,
-    "Left out": left_out,
+    "Missing": missing.map(formatMissing),
     "Differences": differences,
+    "Left out": harmlessOf(cutover),
   })
     .filter(([, lines]) => lines.length > 0)
     .map(([title, lines]) =>

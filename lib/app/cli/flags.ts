@@ -34,6 +34,8 @@ export type FlagName =
   | "partition"
   | "plan"
   | "prepare"
+  | "strict"
+  | "accept"
   | "repair"
   | "reason"
   | "where"
@@ -145,6 +147,13 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
   },
   plan: { name: "plan", help: "Print the statements that the target still needs; change nothing" },
   prepare: { name: "prepare", help: "Run the slow statements while changes flow" },
+  strict: { name: "strict", help: "Fail if the target lacks anything that is not accepted" },
+  accept: {
+    name: "accept",
+    value: "NAME",
+    isRepeatable: true,
+    help: "What the target may lack, or a pattern such as 'view *'; can be repeated",
+  },
   repair: { name: "repair", help: "Send the rows that differ through the pipeline again" },
   reason: {
     name: "reason",

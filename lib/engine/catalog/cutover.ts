@@ -11,7 +11,7 @@ import {
   type MovingPipeline,
   type Plan,
   prepare,
-  readPlan,
+  review,
   type SinkKind,
   type SourceKind,
   writtenOptions,
@@ -23,10 +23,10 @@ import { findStep } from "./steps.ts";
 
 export type CutoverAction = "plan" | "prepare" | "finish";
 
-export type CutoverRequest = {
+export type CutoverRequest = Pick<Move, "isStrict" | "accepted"> & {
   readonly action: CutoverAction;
   readonly pipelineId: string;
-  readonly pipeline: Omit<MovingPipeline, "verify" | "offset">;
+  readonly pipeline: Pick<MovingPipeline, "deadLetters" | "nextChange" | "disable">;
   /** Undefined if no stage is blocked or paused. */
   readonly whyBlocked: () => Promise<string | undefined>;
   readonly report: (progress: string) => void;
@@ -34,14 +34,19 @@ export type CutoverRequest = {
 };
 
 /** With a problem, the pipeline is as it was. */
-export type CutoverOutcome = Pick<Plan, "steps" | "leftOut" | "differences" | "problems"> & {
-  readonly verdicts: readonly TableVerdict[];
-  /** What is left to do for the source, after `finish`. */
-  readonly advice: string;
-};
+export type CutoverOutcome =
+  & Pick<Plan, "steps" | "leftOut" | "missing" | "differences" | "problems">
+  & {
+    readonly schemaOrigin: Plan["schemaOrigin"] | "unknown";
+    readonly verdicts: readonly TableVerdict[];
+    /** Failures that have not stopped it. */
+    readonly notes: readonly string[];
+    /** What is left to do for the source, after `finish`. */
+    readonly advice: string;
+  };
 
-const ACTIONS = { plan: readPlan, prepare, finish: cutOver };
-const SHOWN_KEYS = 3;
+const ACTIONS = { plan: review, prepare, finish: cutOver };
+const NO_PLAN = { leftOut: [], missing: [], differences: [], schemaOrigin: "unknown" } as const;
 
 export async function runCutover(
   mirrors: Mirrors,
@@ -49,29 +54,27 @@ export async function runCutover(
 ): Promise<CutoverOutcome> {
   const { action, pipelineId, signal } = request;
   let verdicts: readonly TableVerdict[] = [];
+  const notes: string[] = [];
   return await mirrors.withMirror(pipelineId, signal, async (mirror) => {
-    const verify = async (signal: AbortSignal) => {
-      verdicts = await mirrors.verify(pipelineId, "", false, signal);
-      return verdicts.flatMap((it) => problemsOf(it, mirror));
+    const pipeline: MovingPipeline = {
+      ...request.pipeline,
+      isEnabled: mirror.spec.enabled,
+      offset: mirror.offset,
+      verify: async (signal) => verdicts = await mirrors.verify(pipelineId, "", false, signal),
+      verifyTable: (table, repairs, signal) => mirrors.verify(pipelineId, table, repairs, signal),
     };
     try {
-      const plan = await withMove(
-        mirror,
-        request,
-        { ...request.pipeline, verify, offset: mirror.offset },
-        ACTIONS[action],
-      );
-      return { ...plan, verdicts, advice: action === "finish" ? adviceOf(mirror) : "" };
+      const note = (text: string) => void notes.push(text);
+      const plan = await withMove(mirror, request, { pipeline, note }, ACTIONS[action]);
+      // An earlier cut-over has removed the comments by which the sink's tables are known.
+      const isUnknown = plan.schemaOrigin === "own" && !pipeline.isEnabled;
+      const schemaOrigin = isUnknown ? "unknown" : plan.schemaOrigin;
+      const advice = action === "finish" ? adviceOf(mirror) : "";
+      return { ...plan, schemaOrigin, verdicts, notes, advice };
     } catch (error) {
       if (!(error instanceof CutoverRefused)) throw error;
-      return {
-        steps: [],
-        leftOut: [],
-        differences: [],
-        problems: error.problems,
-        verdicts,
-        advice: "",
-      };
+      const { plan = NO_PLAN, problems } = error;
+      return { ...plan, steps: [], problems, verdicts, notes, advice: "" };
     }
   });
 }
@@ -79,10 +82,10 @@ export async function runCutover(
 async function withMove(
   mirror: OpenMirror,
   request: CutoverRequest,
-  pipeline: MovingPipeline,
+  parts: Pick<Move, "pipeline" | "note">,
   task: (move: Move) => Promise<Plan>,
 ): Promise<Plan> {
-  const { pipelineId, report, signal } = request;
+  const { pipelineId, isStrict, accepted, report, signal } = request;
   const { spec, mirrorSource, contextOf } = mirror;
   const from = sourceOfChanges(spec) as Stage;
   const to = targetOf(mirror);
@@ -101,7 +104,19 @@ async function withMove(
   const { clock, timers } = contextOf(to);
   const catchUp = (ids: readonly string[]) =>
     catchUpWith(mirror, request, tables.filter((it) => ids.includes(it.sqlName)));
-  const move = { pipelineId, pipeline, tables, mappings, clock, timers, report, signal, catchUp };
+  const move = {
+    ...parts,
+    pipelineId,
+    isStrict,
+    accepted,
+    tables,
+    mappings,
+    clock,
+    timers,
+    report,
+    signal,
+    catchUp,
+  };
   const run = (origin: Move["origin"], destination: Move["destination"]) =>
     task({ ...move, origin, destination }).catch((error: unknown) => {
       // The steps would report it as an error of their database.
@@ -157,7 +172,8 @@ async function mappingsOf(
     const changed = table.shape.fields.map(({ name }) => name).filter((name) =>
       !copy.names.has(name)
     );
-    mappings.push({ source: table.sqlName, target: copy.table, names: copy.names, changed });
+    const { names, conversions } = copy;
+    mappings.push({ source: table.sqlName, target: copy.table, names, changed, conversions });
   }
   if (problems.length > 0) throw new CutoverRefused(problems);
   return mappings;
@@ -184,26 +200,6 @@ async function catchUpWith(
       ]);
     }
   }
-}
-
-function problemsOf(verdict: TableVerdict, { spec }: OpenMirror): string[] {
-  const { table, problem, differing, differences, unsettled } = verdict;
-  if (problem === "" && differing + unsettled === 0) return [];
-  if (!spec.enabled) {
-    return [
-      `table ${table} is not equal, and the pipeline is disabled; if the application already uses the target, ` +
-      `the cut-over is done; otherwise run \`enable pipeline ${spec.id}\``,
-    ];
-  }
-  if (problem !== "") return [`table ${table} cannot be compared: ${problem}`];
-  if (differing === 0) {
-    return [`the source is still written to: table ${table} has changed; stop the application`];
-  }
-  const keys = differences.slice(0, SHOWN_KEYS).map(({ key }) => key).join(", ");
-  const rows = keys === ""
-    ? ""
-    : ` in ${differing === 1 ? "the row" : `${differing} rows, such as`} ${keys}`;
-  return [`table ${table} differs${rows}; run \`verify ${spec.id} --repair\``];
 }
 
 function adviceOf({ spec }: OpenMirror): string {

@@ -118,10 +118,10 @@ export async function testFromMysql(mirrors: TestMirrors, server: TestMysql): Pr
     ["update language set id = 7 where id = 1; select distinct language_id from film", "7"],
     isMariaDb
       ? ["select ticket from language where name = 'French'", "41"]
-      : ["insert into language (name) values ('FRENCH')", /language_lowered/],
-    ["insert into language (name) values ('French')", /language_(name|lowered)/],
+      : ["insert into language (name) values ('FRENCH')", /"lowered"/],
+    ["insert into language (name) values ('French')", /"(language_name|lowered)"/],
     ["insert into language (id, name) values (256, 'x')", /language_id_check/],
-    ["insert into posts (slug) values ('first one')", /posts_slug/],
+    ["insert into posts (slug) values ('first one')", /"slug"/],
     ["insert into posts (slug, parent) values ('child', 99)", /foreign key/],
     [`${film}) values (null, 7, '1')`, /not-null/],
     [`${film}) values (repeat('x', 31), 7, '1')`, /too long/],

@@ -73,7 +73,7 @@ export async function testFromPostgres(mirrors: TestMirrors): Promise<void> {
 
   assert.match(
     await cutover(mirror),
-    /the application can start[^]*delete pipeline pagila.*pg_drop_replication_slot/,
+    /the target lacks 11 objects[^]*delete pipeline pagila.*pg_drop_replication_slot/,
   );
   assert.equal(await isEnabled(mirror), false);
   const film = "insert into film (title, language_id";

@@ -7,6 +7,10 @@ const PROGRAM = "conveyor-etl-router";
 
 type Pipeline = { readonly id: string };
 type Stage = Pipeline & { readonly stage_id?: string | undefined };
+type Cutover = Pipeline & {
+  readonly strict?: boolean | undefined;
+  readonly accept?: readonly string[] | undefined;
+};
 type DeadLetters = {
   readonly pipeline_id: string;
   readonly stage_id?: string | undefined;
@@ -31,9 +35,9 @@ export const COMMANDS = {
     readonly table?: string | undefined;
     readonly repair?: boolean | undefined;
   }) => command("verify", id, ...(table ? [table] : []), ...(repair ? ["--repair"] : [])),
-  planCutover: ({ id }: Pipeline) => command("cutover", id, "--plan"),
-  prepareCutover: ({ id }: Pipeline) => command("cutover", id, "--prepare"),
-  finishCutover: ({ id }: Pipeline) => command("cutover", id),
+  planCutover: (input: Cutover) => cutover(input, "--plan"),
+  prepareCutover: (input: Cutover) => cutover(input, "--prepare"),
+  finishCutover: (input: Cutover) => cutover(input),
   deletePipeline: ({ id, force }: Pipeline & { readonly force?: boolean | undefined }) =>
     command("delete", "pipeline", id, ...(force ? ["--force"] : [])),
   tapPipeline: ({ id, stage_id, where }: Stage & { readonly where?: string | undefined }) =>
@@ -76,6 +80,11 @@ function command(...args: readonly string[]): string {
 
 function flag(name: string, value: string | number | undefined): string[] {
   return value === undefined ? [] : [`--${name}`, String(value)];
+}
+
+function cutover({ id, strict, accept = [] }: Cutover, ...flags: readonly string[]): string {
+  const accepted = accept.flatMap((name) => flag("accept", name));
+  return command("cutover", id, ...flags, ...(strict ? ["--strict"] : []), ...accepted);
 }
 
 function selection({ pipeline_id, stage_id, ids = [], reason, where }: DeadLetters): string[] {

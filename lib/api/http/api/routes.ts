@@ -25,6 +25,11 @@ const { admin, checkpoint, registry, sidecars } = PERMISSIONS;
 
 const none = z.object({});
 const pipelineId = z.object({ id: z.string() });
+const cutoverInput = pipelineId.extend({
+  strict: z.boolean().optional().describe("Anything missing that is not accepted is a problem"),
+  accept: z.array(z.string()).optional()
+    .describe("The names of what may be missing; `*` stands for any characters"),
+});
 const changed = z.object({ pipeline_id: z.string() });
 
 export const ROUTES = {
@@ -121,21 +126,21 @@ export const ROUTES = {
   "POST /api/pipelines/{id}/cutover/plan": {
     summary: "List what the target of a mirror lacks of the source's schema",
     roles: admin.PlanCutover.roles,
-    input: pipelineId,
+    input: cutoverInput,
     output: cutover,
     command: COMMANDS.planCutover,
   },
   "POST /api/pipelines/{id}/cutover/prepare": {
     summary: "Add the slow parts of the schema while changes flow",
     roles: admin.PrepareCutover.roles,
-    input: pipelineId,
+    input: cutoverInput,
     output: cutover,
     command: COMMANDS.prepareCutover,
   },
   "POST /api/pipelines/{id}/cutover": {
     summary: "Verify a mirror, complete its schema, set its sequences, and disable it",
     roles: admin.FinishCutover.roles,
-    input: pipelineId,
+    input: cutoverInput,
     output: cutover,
     command: COMMANDS.finishCutover,
   },

@@ -85,14 +85,16 @@ export const PIPELINE_COMMANDS: readonly CliCommand[] = [
     summary: "Make the target of a mirror ready for the application",
     description:
       "Run it without a flag once the application has stopped writing. It waits for the last change, " +
-      "verifies all rows, completes the schema, sets the sequences, and disables the pipeline. Exits with 0 " +
-      "if the application can start; otherwise the mirror continues. Each form can be repeated.",
+      "verifies all rows, completes the schema, sets the sequences, and disables the pipeline. With exit " +
+      "code 1 the mirror continues. The result names what the target lacks, such as routines and policies; " +
+      "only --strict makes that a failure. Each form can be repeated.",
     arguments: [{ name: "PIPELINE", isRequired: true }],
-    flags: ["plan", "prepare", "output", "server"],
+    flags: ["plan", "prepare", "strict", "accept", "output", "server"],
     examples: [
       ["Review what the target lacks", "cutover move --plan"],
       ["Build indexes and constraints while the application runs", "cutover move --prepare"],
-      ["Finish the move", "cutover move"],
+      ["Finish the move, unless anything is missing", "cutover move --strict"],
+      ["Finish it without the views", "cutover move --strict --accept 'view *'"],
     ],
     load: () => import("../commands/pipelines/cutover.ts"),
   },

@@ -1,10 +1,10 @@
 /** A column of `show create table`, in the terms of the target. */
 import { Buffer } from "node:buffer";
-import type { Column, Constraint, Sql } from "../../../steps/database/cutover/plan/schema.ts";
+import type { Column, Constraint, Gap, Sql } from "../../../steps/database/cutover/plan/schema.ts";
 import { quoteName, quoteText } from "../../../steps/database/cutover/plan/sql.ts";
 import { hasCollation, type MysqlType, parseType } from "../columns/types.ts";
 import { nowFor, translate } from "./expressions.ts";
-import { after, inside, splitList, textOf, type Token, wordOf } from "./tokens.ts";
+import { after, inside, namesIn, splitList, textOf, type Token, wordOf } from "./tokens.ts";
 
 /** What the parts of one table share. */
 export type Reading = {
@@ -12,8 +12,10 @@ export type Reading = {
   readonly columns: ReadonlyMap<string, MysqlType>;
   /** Whether the source delivers the zero dates of a column as null. */
   readonly nullsZeroDates: (column: string) => boolean;
-  readonly leaveOut: (what: string, reason: string) => undefined;
+  readonly leaveOut: (part: TablePart, reason: string) => undefined;
 };
+
+export type TablePart = Omit<Gap, "reason">;
 
 const INTEGER_BITS: Readonly<Record<string, number>> = {
   tinyint: 8,
@@ -58,16 +60,19 @@ export function toColumn(name: string, tokens: readonly Token[], reading: Readin
   const isNotNull = isRequired && !isZero && !(isDate && reading.nullsZeroDates(name));
   if (isZero) {
     reading.leaveOut(
-      `zero default ${isRequired ? "and not null " : ""}of column ${name}`,
+      partOfType("defaults", `zero default ${isRequired ? "and not null" : ""}`.trim(), name),
       "the target has no such date, so the default is null",
     );
   } else if (isRequired && !isNotNull) {
-    reading.leaveOut(`not null of column ${name}`, "the source delivers zero dates as null");
+    reading.leaveOut(
+      partOfType("constraints", "not null", name),
+      "the source delivers zero dates as null",
+    );
   }
   const as = after(tokens, "generated", "always", "as");
   const generated = as === 0
     ? undefined
-    : translateOrName(inside(tokens[as]), `expression of column ${name}`, reading, type);
+    : translateOrName(inside(tokens[as]), partOf("expressions", "expression", name), reading, type);
   const hasLength = /^(var)?char$/.test(type.base) && (type.size ?? 0) > 0;
   // An enum that is required has its first label as the default.
   const implicit = type.family === "enum" && isRequired && as === 0
@@ -78,11 +83,34 @@ export function toColumn(name: string, tokens: readonly Token[], reading: Readin
     type: hasLength
       ? translated(`character varying(${type.size})`)
       : generated && translated(typeInTarget(type)),
+    plainType: typeInTarget(type),
+    trait: traitOf(type, tokens),
+    isInvisible: after(tokens, "invisible") > 0,
     isNotNull,
     generated,
     default: isZero ? undefined : defaultOf(name, start === 0 ? implicit : value, type, reading),
     onUpdate: after(tokens, "on", "update") > 0 ? nowFor(type) : undefined,
   };
+}
+
+function traitOf({ type, family }: MysqlType, [base]: readonly Token[]): Column["trait"] {
+  if (type === "tinyint(1)") return "flag";
+  if (family === "json" && base?.text === "longtext") return "json text";
+  return family === "datetime" ? "local time" : undefined;
+}
+
+function partOf(topic: Gap["topic"], what: string, column: string): TablePart {
+  return { topic, what: `${what} of column ${column}`, columns: [column] };
+}
+
+function partOfType(topic: Gap["topic"], what: string, column: string): TablePart {
+  return { ...partOf(topic, what, column), isOfType: true };
+}
+
+/** The columns that an expression or a list uses, as the table writes their names. */
+export function columnsIn(tokens: readonly Token[], { columns }: Reading): string[] {
+  const used = new Set(namesIn(tokens).map((it) => it.toLowerCase()));
+  return [...columns.keys()].filter((it) => used.has(it.toLowerCase()));
 }
 
 function defaultOf(
@@ -93,14 +121,14 @@ function defaultOf(
 ): Sql | undefined {
   const [first, second] = value;
   if (first === undefined || (wordOf(first) === "null" && value.length === 1)) return undefined;
-  const what = `default of column ${name}`;
+  const part = partOf("defaults", "default", name);
   const isHex = first.kind === "number" && /^0x/i.test(first.text);
   const hex = isHex ? first.text.slice(2) : wordOf(first) === "x" ? second?.text : undefined;
   if (wordOf(first) === "b") return translated(BigInt(`0b0${second?.text}`).toString());
   const literal = first.kind === "string" && value.length === 1 ? first.text : undefined;
   if (type.family === "bytes" && (hex ?? literal) !== undefined) {
     if (hex === undefined && /[?\ufffd]/.test(literal ?? "")) {
-      return reading.leaveOut(what, "the catalog does not show its bytes");
+      return reading.leaveOut(part, "the catalog does not show its bytes");
     }
     return translated(`decode('${hex ?? Buffer.from(literal ?? "").toString("hex")}', 'hex')`);
   }
@@ -112,17 +140,17 @@ function defaultOf(
     return translated(quoteText(`${literal}+00`));
   }
   const expression = value.length === 1 && first.kind === "group" ? first.tokens : value;
-  return translateOrName(expression, what, reading, type);
+  return translateOrName(expression, part, reading, type);
 }
 
 export function translateOrName(
   tokens: readonly Token[],
-  what: string,
+  part: TablePart,
   { columns, leaveOut }: Reading,
   result?: MysqlType,
 ): Sql | undefined {
   return translate(tokens, { columns, ...result && { result } }) ??
-    leaveOut(what, `${textOf(tokens)} is not translated`);
+    leaveOut(part, `${textOf(tokens)} is not translated`);
 }
 
 /** What the type of the column in the target does not enforce. */
@@ -130,14 +158,18 @@ export function checksOf(name: string, tokens: readonly Token[], reading: Readin
   const type = reading.columns.get(name) as MysqlType;
   const own = type.family === "json" ? undefined : checkOf(tokens);
   const condition = conditionOf(name, type, reading);
+  const check = {
+    kind: "check",
+    name: `${reading.name}_${name}_check`,
+    isValidated: true,
+  } as const;
+  const body = own && translateOrName(own, partOf("constraints", "check", name), reading);
   return [
-    condition === undefined ? undefined : translated(condition, [name]),
-    own && translateOrName(own, `check of column ${name}`, reading),
-  ].flatMap((body) =>
-    body === undefined
+    ...condition === undefined
       ? []
-      : { kind: "check", name: `${reading.name}_${name}_check`, body, isValidated: true }
-  );
+      : [{ ...check, body: translated(condition, [name]), isOfType: true }],
+    ...body === undefined ? [] : [{ ...check, body }],
+  ];
 }
 
 function conditionOf(name: string, type: MysqlType, { leaveOut }: Reading): string | undefined {
@@ -146,7 +178,7 @@ function conditionOf(name: string, type: MysqlType, { leaveOut }: Reading): stri
   if (family === "enum" || family === "set") {
     if (labels.some((it) => /[?\0\ufffd]/.test(it))) {
       return leaveOut(
-        `labels of column ${name}`,
+        partOfType("constraints", "labels", name),
         "one has a ?, which can stand for another character",
       );
     }
@@ -163,7 +195,7 @@ function conditionOf(name: string, type: MysqlType, { leaveOut }: Reading): stri
   return bits === 8 || bits === 24 ? `${column} BETWEEN ${-half} AND ${half - 1}` : undefined;
 }
 
-/** For a virtual column, which the mirror has not created. */
+/** The type that the sink gives a column without a conversion. */
 function typeInTarget({ family, base, size, scale = 0, isUnsigned }: MysqlType): string {
   switch (family) {
     case "integer":

@@ -2,7 +2,7 @@
 import type { Sql } from "../../../steps/database/cutover/plan/schema.ts";
 import { quoteName, quoteText } from "../../../steps/database/cutover/plan/sql.ts";
 import type { MysqlType } from "../columns/types.ts";
-import { inside, splitList, type Token, wordOf } from "./tokens.ts";
+import { inside, namesIn, splitList, type Token, wordOf } from "./tokens.ts";
 
 export type Scope = {
   /** By name. */
@@ -178,12 +178,6 @@ class Translation {
 
 function isArithmetic(token: Token | undefined): boolean {
   return token?.kind === "symbol" && ["+", "-", "*"].includes(token.text);
-}
-
-function namesIn(tokens: readonly Token[]): string[] {
-  return tokens.flatMap((it) =>
-    it.kind === "group" ? namesIn(it.tokens) : it.kind === "name" ? it.text : []
-  );
 }
 
 /** Whether the target gives it the type `boolean`, where MySQL has 0 and 1. */

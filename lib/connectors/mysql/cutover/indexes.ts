@@ -2,7 +2,7 @@
 import { type Index, plainSql, type Sql } from "../../../steps/database/cutover/plan/schema.ts";
 import { quoteName } from "../../../steps/database/cutover/plan/sql.ts";
 import type { MysqlType } from "../columns/types.ts";
-import { type Reading, translateOrName } from "./columns.ts";
+import { columnsIn, type Reading, type TablePart, translateOrName } from "./columns.ts";
 import { after, inside, splitList, type Token, wordOf } from "./tokens.ts";
 
 /** The target refuses a row whose entry in a B-tree exceeds 2,704 bytes. */
@@ -12,11 +12,21 @@ const BYTES_PER_CHAR = 4;
 export function toIndex(tokens: readonly Token[], reading: Reading): Index | undefined {
   const kind = wordOf(tokens[0]);
   const name = tokens.find((it) => it.kind === "name")?.text ?? "pkey";
+  const list = inside(tokens.find((it) => it.kind === "group"));
+  const own = { name, columns: columnsIn(list, reading) };
   if (!["primary", "unique", "key"].includes(kind)) {
-    return reading.leaveOut(`${kind} index ${name}`, "the target has other means for that search");
+    return reading.leaveOut(
+      { ...own, topic: "search indexes", what: `${kind} index ${name}` },
+      "the target has other means for that search",
+    );
   }
   const isUnique = kind !== "key";
-  const parts = splitList(inside(tokens.find((it) => it.kind === "group")));
+  const index: TablePart = {
+    ...own,
+    topic: isUnique ? "unique indexes" : "indexes",
+    what: `index ${name}`,
+  };
+  const parts = splitList(list);
   const types = parts.map(([first]) => reading.columns.get(first?.text ?? ""));
   const fits = fitsInEntry(types);
   const [[only, prefix] = []] = parts;
@@ -29,7 +39,7 @@ export function toIndex(tokens: readonly Token[], reading: Reading): Index | und
   const items: Sql[] = [];
   for (const [i, part] of parts.entries()) {
     // The mirror has made the whole columns its primary key.
-    const item = toItem(part, name, reading, kind === "primary" || (fits && !isUnique), types[i]);
+    const item = toItem(part, index, reading, kind === "primary" || (fits && !isUnique), types[i]);
     if (item === undefined) return undefined;
     const isDescending = after(part, "desc") > 0 && !isUnique;
     items.push({ ...item, text: isDescending ? `${item.text} DESC` : item.text });
@@ -53,13 +63,13 @@ export function toIndex(tokens: readonly Token[], reading: Reading): Index | und
 /** `isWhole`: a prefix is not needed. */
 function toItem(
   [first, prefix]: readonly Token[],
-  index: string,
+  index: TablePart,
   reading: Reading,
   isWhole: boolean,
   type: MysqlType | undefined,
 ): Sql | undefined {
   if (first?.kind !== "name") {
-    const sql = translateOrName(inside(first), `index ${index}`, reading);
+    const sql = translateOrName(inside(first), index, reading);
     return sql && { ...sql, text: `(${sql.text})` };
   }
   const column = quoteName(first.text);

@@ -1,5 +1,12 @@
 /** A database of MySQL or MariaDB that an application leaves. */
-import type { Sequence, SourceSchema } from "../../../steps/database/cutover/plan/schema.ts";
+import type { LeftOut } from "../../../steps/database/cutover/plan/findings.ts";
+import type {
+  SchemaObject,
+  Sequence,
+  SourceSchema,
+  TableName,
+  Zone,
+} from "../../../steps/database/cutover/plan/schema.ts";
 import type { Origin, SourceTable } from "../../../steps/database/cutover/ports.ts";
 import type { Client, Database } from "../connection/database.ts";
 import { DENIED, errorNumber } from "../connection/errors.ts";
@@ -9,6 +16,14 @@ import { type DescribedTable, describeTable } from "./table.ts";
 
 /** With other modes, `show create table` has other quotes, or leaves things out. */
 const SETTINGS = "set sql_mode = '', sql_quote_show_create = 1";
+const TOPICS = {
+  table: "views",
+  trigger: "triggers",
+  routine: "routines",
+  event: "routines",
+} as const;
+const LOGS_CASCADES =
+  "show global variables where variable_name = 'innodb_native_foreign_keys' and value = 'OFF'";
 const OWN_TABLES = /^conveyor_(tables|requests|progress)$/;
 /** A prepared transaction has no connection once its client has left. */
 const WRITERS = `select trx_mysql_thread_id, db from information_schema.innodb_trx
@@ -38,6 +53,7 @@ export class MysqlOrigin implements Origin {
           from information_schema.columns where table_schema in (${schemas}) and collation_name is not null`),
         ([schema, name]) => keyOf(schema ?? "", name ?? ""),
       );
+      const logsCascades = (await client.rows(LOGS_CASCADES)).length > 0;
       const described: DescribedTable[] = [];
       const counters: Sequence[] = [];
       for (const table of tables) {
@@ -47,6 +63,7 @@ export class MysqlOrigin implements Origin {
         const own = collations.get(keyOf(table.schema, table.name)) ?? [];
         described.push(describeTable(table, String(statement), {
           nullsZeroDates: this.nullsZeroDates,
+          logsCascades,
           idOf: (schema, name) => ids.get(keyOf(schema, name)) ?? `${schema}.${name}`,
           collations: new Map(
             own.map(([, , column, collation]) => [column ?? "", collation ?? ""]),
@@ -61,22 +78,26 @@ export class MysqlOrigin implements Origin {
         schemas,
         (schema, name) => ids.has(keyOf(schema, name)),
       );
-      const unseen: string[] = [];
+      const unseen: LeftOut[] = [];
       for (const schema of new Set(tables.map((it) => it.schema))) {
         unseen.push(...await describeHidden(client, schema));
       }
       return {
         tables: described.map(({ table }) => table),
+        ...others,
         sequences: [...counters, ...others.sequences],
-        objects: [],
+        materializedViews: [],
+        grants: [],
+        largeObjects: [],
         collation: undefined,
-        hasLocalNames: true,
-        leftOut: [
-          ...described.flatMap(({ leftOut }) => leftOut),
-          ...unseen,
-          ...others.leftOut,
-          "comments, users and privileges",
-        ],
+        zone: await readZone(client),
+        release: undefined,
+        isForeign: true,
+        leftOut: [...unseen, {
+          topic: "comments",
+          name: "comments, users and privileges",
+          reason: "",
+        }],
         differences: described.flatMap(({ differences }) => differences),
       };
     });
@@ -122,27 +143,52 @@ async function readOthers(
   client: Client,
   schemas: string,
   isMirrored: (schema: string, name: string) => boolean,
-): Promise<{ readonly sequences: readonly Sequence[]; readonly leftOut: readonly string[] }> {
+): Promise<Pick<SourceSchema, "sequences" | "objects" | "otherTables">> {
   const sequences: Sequence[] = [];
-  const leftOut: string[] = [];
-  for (const view of ["table", "trigger", "routine", "event"]) {
+  const objects: SchemaObject[] = [];
+  const otherTables: TableName[] = [];
+  for (const [view, topic] of Object.entries(TOPICS)) {
     const kind = view === "table" || view === "routine" ? `${view}_type` : `'${view}'`;
     const rows = await client.rows(`select ${kind}, ${view}_schema, ${view}_name
       from information_schema.${view}s where ${view}_schema in (${schemas}) order by 1, 2, 3`);
     for (const [type = "", schema = "", name = ""] of rows.map((row) => row.map(String))) {
       if (type === "SEQUENCE") sequences.push(await readSequence(client, schema, name));
       else if (view !== "table" || type === "VIEW") {
-        leftOut.push(`${type.toLowerCase()} ${schema}.${name}`);
+        objects.push({ id: `${type.toLowerCase()} ${schema}.${name}`, topic, name });
       } else if (!isMirrored(schema, name) && !OWN_TABLES.test(name)) {
-        leftOut.push(`table ${schema}.${name}: the pipeline does not mirror it`);
+        otherTables.push({ id: `${schema}.${name}`, schema, name });
       }
     }
   }
-  return { sequences, leftOut };
+  return { sequences, objects, otherTables };
+}
+
+async function readZone({ rows, server: { zone } }: Client): Promise<Zone> {
+  if (zone === undefined) return { name: "UTC", setting: "UTC", offsetsS: [0, 0] };
+  const offsets = ["utc_timestamp()", "utc_timestamp() + interval 6 month"].map((time) =>
+    `timestampdiff(second, ${time}, convert_tz(${time}, '+00:00', ${quoteText(zone.setting)}))`
+  );
+  const [row = []] = await rows(`select ${offsets.join(", ")}`);
+  const offsetsS = row.map(Number);
+  const isNamed = zone.setting !== "SYSTEM" && !/^[+-]/.test(zone.setting);
+  const [now = 0, later] = offsetsS;
+  return {
+    name: zone.name,
+    setting: isNamed ? zone.setting : now === later ? fixedZoneOf(now) : undefined,
+    offsetsS,
+  };
+}
+
+/** PostgreSQL reads a bare offset as POSIX does, with the opposite sign. */
+function fixedZoneOf(offsetS: number): string {
+  const minutes = Math.abs(offsetS) / 60;
+  const time = [Math.floor(minutes / 60), minutes % 60].map((it) => String(it).padStart(2, "0"))
+    .join(":");
+  return offsetS < 0 ? `<-${time}>+${time}` : `<+${time}>-${time}`;
 }
 
 /** What the server hides from the user in a database. */
-async function describeHidden(client: Client, schema: string): Promise<string[]> {
+async function describeHidden(client: Client, schema: string): Promise<LeftOut[]> {
   // A grant escapes the wildcards in the name of a database.
   const grants = (await client.rows("show grants")).map(([line]) =>
     String(line).replaceAll("\\", "")
@@ -155,9 +201,11 @@ async function describeHidden(client: Client, schema: string): Promise<string[]>
   const hidden = Object.entries({ triggers: "TRIGGER", routines: "EXECUTE", events: "EVENT" })
     .filter(([, privilege]) => !isGranted(privilege));
   if (!await seesAllTables(client, schema)) hidden.unshift(["other tables", "SELECT"]);
-  return hidden.map(([kind, privilege]) =>
-    `any ${kind} of ${schema}: the user sees their names only with the privilege ${privilege.toLowerCase()}`
-  );
+  return hidden.map(([kind, privilege]) => ({
+    topic: "hidden objects",
+    name: `any ${kind} of ${schema}`,
+    reason: `the user sees their names only with the privilege ${privilege.toLowerCase()}`,
+  }));
 }
 
 /** Of MariaDB. The values in its cache are skipped. */

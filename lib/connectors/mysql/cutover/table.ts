@@ -2,21 +2,34 @@
  * Describes a table by its `show create table`. That needs only `select`, has the real counter, and is
  * alike in both servers; `information_schema` hides constraints from such a user, and caches counters.
  */
+import type { Difference } from "../../../steps/database/cutover/plan/findings.ts";
 import type {
   Constraint,
   ForeignKey,
+  Gap,
   Index,
   Sequence,
   Table,
 } from "../../../steps/database/cutover/plan/schema.ts";
 import type { SourceTable } from "../../../steps/database/cutover/ports.ts";
 import { hasCollation } from "../columns/types.ts";
-import { checksOf, type Reading, toColumn, translateOrName, typeOf } from "./columns.ts";
+import { checksOf, columnsIn, type Reading, toColumn, translateOrName, typeOf } from "./columns.ts";
 import { fitsInEntry, toIndex } from "./indexes.ts";
-import { after, inside, splitList, textOf, type Token, tokenize, wordOf } from "./tokens.ts";
+import {
+  after,
+  inside,
+  namesIn,
+  splitList,
+  textOf,
+  type Token,
+  tokenize,
+  wordOf,
+} from "./tokens.ts";
 
 export type TableOptions = {
   readonly nullsZeroDates: boolean;
+  /** Rows that a foreign key changes are in the log. */
+  readonly logsCascades: boolean;
   /** Returns the id of a table. */
   readonly idOf: (schema: string, name: string) => string;
   /** By column. */
@@ -26,8 +39,7 @@ export type TableOptions = {
 export type DescribedTable = {
   readonly table: Table;
   readonly sequences: readonly Sequence[];
-  readonly leftOut: readonly string[];
-  readonly differences: readonly string[];
+  readonly differences: readonly Difference[];
 };
 
 export function describeTable(
@@ -45,12 +57,12 @@ export function describeTable(
     ),
   );
   const key = inside(items.find(([first]) => wordOf(first) === "primary")?.[2]);
-  const leftOut: string[] = [];
+  const gaps: Gap[] = [];
   const reading: Reading = {
     name,
     columns: new Map(Array.from(definitions, ([column, rest]) => [column, typeOf(rest)])),
     nullsZeroDates: (column) => options.nullsZeroDates && !key.some(({ text }) => text === column),
-    leaveOut: (what, reason) => void leftOut.push(`${what} of table ${id}: ${reason}`),
+    leaveOut: (part, reason) => void gaps.push({ ...part, reason }),
   };
   const columns = Array.from(definitions, ([column, rest]) => toColumn(column, rest, reading));
   const constraints = [...definitions].flatMap(([column, rest]) => checksOf(column, rest, reading));
@@ -65,7 +77,14 @@ export function describeTable(
       after(inside(item.find((it) => it.kind === "group")), "without") === 0
     ) {
       indexes.push(...[toIndex(item, reading) ?? []].flat());
-    } else reading.leaveOut(textOf(item), "it is not translated");
+    } else {
+      const part = {
+        topic: "constraints",
+        what: textOf(item),
+        columns: columnsIn(item, reading),
+      } as const;
+      reading.leaveOut(part, "it is not translated");
+    }
   }
   const rest = tokens.slice(start + 1);
   const isPartitioned = after(rest, "partition", "by") > 0;
@@ -79,6 +98,7 @@ export function describeTable(
     constraints,
     foreignKeys,
     triggers: [],
+    gaps,
   };
   const counted = [...definitions].filter(([, it]) => after(it, "auto_increment") > 0);
   const next = after(rest, "auto_increment");
@@ -95,7 +115,6 @@ export function describeTable(
       cycles: false,
       counter: { value: BigInt(next === 0 ? 1 : rest[next + 1]?.text ?? 1), isUsed: false },
     })),
-    leftOut,
     differences: [
       ...describeCollations(table, reading, options.collations),
       ...describeMarks(table),
@@ -107,9 +126,11 @@ export function describeTable(
 
 function toCheck(item: readonly Token[], reading: Reading): Constraint[] {
   const name = item[1]?.text ?? "";
+  const condition = inside(item[after(item, "check")]);
+  const part = { what: `check ${name}`, name, columns: columnsIn(condition, reading) };
   const body = after(item, "not", "enforced") > 0
-    ? reading.leaveOut(`check ${name}`, "it is not enforced")
-    : translateOrName(inside(item[after(item, "check")]), `check ${name}`, reading);
+    ? reading.leaveOut({ ...part, topic: "unenforced constraints" }, "it is not enforced")
+    : translateOrName(condition, { ...part, topic: "constraints" }, reading);
   return body === undefined ? [] : [{ kind: "check", name, body, isValidated: true }];
 }
 
@@ -117,13 +138,12 @@ function toForeignKey(
   item: readonly Token[],
   schema: string,
   { columns }: Reading,
-  { idOf }: TableOptions,
+  { idOf, logsCascades }: TableOptions,
 ): ForeignKey {
   const [own, parent] = item.filter(({ kind }) => kind === "group");
-  const namesIn = (tokens: readonly Token[]) =>
-    tokens.flatMap((it) => it.kind === "name" ? it.text : []);
-  const [name = "", parentSchema = schema] = namesIn(item.slice(after(item, "references")))
-    .reverse();
+  const [name = "", parentSchema = schema] = namesIn(
+    item.slice(after(item, "references"), item.indexOf(parent as Token)),
+  ).reverse();
   const actions = item.slice(item.indexOf(parent as Token) + 1).map(wordOf);
   return {
     name: item[1]?.text ?? "",
@@ -134,6 +154,7 @@ function toForeignKey(
     parentColumns: namesIn(inside(parent)),
     suffix: actions.map((word) => ` ${word}`).join(""),
     isValidated: true,
+    hasUnloggedAction: !logsCascades && actions.some((it) => it === "cascade" || it === "set"),
   };
 }
 
@@ -141,13 +162,16 @@ function describeCollations(
   { id, indexes, constraints }: Table,
   { columns }: Reading,
   collations: ReadonlyMap<string, string>,
-): string[] {
+): Difference[] {
   const names = [...columns].flatMap(([name, type]) =>
     hasCollation(type) && collations.has(name) ? name : []
   );
   return Array.from(Map.groupBy(names, (it) => collations.get(it) ?? ""), ([collation, own]) => {
-    const start = `table ${id} has the collation ${collation} in ${own.join(", ")}`;
-    if (!collation.endsWith("_ci")) return `${start}; the target can sort them in another order`;
+    const start = `has the collation ${collation} in ${own.join(", ")}`;
+    const finding = { topic: "collations", name: `table ${id}` } as const;
+    if (!collation.endsWith("_ci")) {
+      return { ...finding, reason: `${start}; the target can sort them in another order` };
+    }
     const unique = indexes.filter((it) =>
       it.isUnique && it.body.columns.some((name) => own.includes(name))
     );
@@ -158,29 +182,36 @@ function describeCollations(
     const inChecks = checks.length === 0
       ? ""
       : `, and in the check ${checks.map((it) => it.name).join(", ")}`;
-    return `${start}, which ignores case; the target tells a from A${also}${inChecks}`;
+    const reason = `${start}, which ignores case; the target tells a from A${also}${inChecks}`;
+    return { ...finding, reason };
   });
 }
 
-function describeMarks({ id, columns }: Table): string[] {
-  return columns.filter((it) => it.default?.text.includes("?")).map(({ name }) =>
-    `check the default of column ${name} of table ${id}: the catalog can show an emoji as ?`
-  );
+function describeMarks({ id, columns }: Table): Difference[] {
+  return columns.filter((it) => it.default?.text.includes("?")).map(({ name }) => ({
+    topic: "uncertain defaults",
+    name: `default of column ${name} of table ${id}`,
+    reason: "has a ?, which the catalog can show for an emoji; check it",
+  }));
 }
 
-function describeLongIndexes({ id, indexes }: Table, { columns }: Reading): string[] {
+function describeLongIndexes({ id, indexes }: Table, { columns }: Reading): Difference[] {
   return indexes.filter(({ key, body }) =>
     key !== undefined && body.text.startsWith("btree") &&
     !fitsInEntry(key.map((it) => columns.get(it)))
-  ).map(({ name }) =>
-    `index ${name} of table ${id}: the target refuses a row whose entry exceeds 2,704 bytes, compressed`
-  );
+  ).map(({ name }) => ({
+    topic: "long indexes",
+    name: `index ${name} of table ${id}`,
+    reason: "makes the target refuse a row whose entry exceeds 2,704 bytes, compressed",
+  }));
 }
 
 /** MyISAM counts per value of the columns before it in an index. */
-function describeGroups({ id, indexes }: Table, column: string): string[] {
+function describeGroups({ id, indexes }: Table, column: string): Difference[] {
   if (indexes.some(({ body }) => body.columns[0] === column)) return [];
-  return [
-    `column ${column} of table ${id} counts per group; the target has one counter for all rows`,
-  ];
+  return [{
+    topic: "counters",
+    name: `column ${column} of table ${id}`,
+    reason: "counts per group; the target has one counter for all rows",
+  }];
 }

@@ -7,6 +7,7 @@ function describe(parts: string, nullsZeroDates = false): DescribedTable {
     `CREATE TABLE \`t\` (${parts}) ENGINE=InnoDB AUTO_INCREMENT=18446744073709551000 COMMENT='(x'`;
   return describeTable(source, statement, {
     nullsZeroDates,
+    logsCascades: false,
     idOf: (...names) => names.join("."),
     collations: new Map(),
   });
@@ -34,19 +35,19 @@ Deno.test("a default stays a value, and a function a function", () => {
       ["json DEFAULT (json_array())", "'[]'"],
     ]
   ) {
-    const { table, leftOut } = describe(`\`c\` ${definition}`);
+    const { table } = describe(`\`c\` ${definition}`);
     assert.equal(table.columns[0]?.default?.text, expected);
-    assert.deepEqual(leftOut, []);
+    assert.deepEqual(table.gaps, []);
   }
 });
 
 Deno.test("what has no equal is named", () => {
-  const { table, leftOut } = describe(
+  const { table } = describe(
     `\`a\` int DEFAULT (sleep(1)), \`g\` point NOT NULL, SPATIAL KEY \`s\` (\`g\`),
     CONSTRAINT \`c\` CHECK ((\`a\` > 0)) /*!80016 NOT ENFORCED */, KEY \`e\` (((\`a\` / 2)))`,
   );
   assert.deepEqual([...table.indexes, ...table.constraints], []);
-  assert.deepEqual(leftOut.map((it) => it.split(" of table")[0]), [
+  assert.deepEqual(table.gaps.map((it) => it.what), [
     "default of column a",
     "spatial index s",
     "check c",
@@ -58,9 +59,9 @@ Deno.test("a date that can arrive as null is not required", () => {
   const parts =
     "`a` date NOT NULL, `b` datetime NOT NULL DEFAULT '0000-00-00 00:00:00', `c` int NOT NULL";
   assert.deepEqual(describe(parts).table.columns.map((it) => it.isNotNull), [true, false, true]);
-  const { table, leftOut } = describe(parts, true);
+  const { table } = describe(parts, true);
   assert.deepEqual(table.columns.map((it) => it.isNotNull), [false, false, true]);
-  assert.equal(leftOut.length, 2);
+  assert.equal(table.gaps.length, 2);
 });
 
 Deno.test("no index refuses a long value, and a unique prefix stays one", () => {
@@ -89,6 +90,7 @@ Deno.test("a counter keeps its digits, and a foreign key its parent and actions"
       parentColumns: ["x"],
       suffix: " on delete set null",
       isValidated: true,
+      hasUnloggedAction: true,
     },
   ]);
 });

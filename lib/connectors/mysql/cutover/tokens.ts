@@ -65,6 +65,13 @@ export function inside(token: Token | undefined): readonly Token[] {
   return token?.kind === "group" ? token.tokens : [];
 }
 
+/** All names, also those in parentheses. */
+export function namesIn(tokens: readonly Token[]): string[] {
+  return tokens.flatMap((it) =>
+    it.kind === "group" ? namesIn(it.tokens) : it.kind === "name" ? it.text : []
+  );
+}
+
 /** For messages. */
 export function textOf(tokens: readonly Token[]): string {
   return tokens.map((it, i) => {

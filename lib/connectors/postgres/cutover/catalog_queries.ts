@@ -1,6 +1,6 @@
-/** The queries that describe a schema. They run with an empty search path, so names have their schema. */
+/** The queries that describe tables and sequences. They run with an empty search path, so names have their schema. */
 
-const FIRST_USER_OID = 16_384;
+export const FIRST_USER_OID = 16_384;
 
 export const IS_USER_SCHEMA = "nspname !~ '^(pg_|information_schema$)'";
 
@@ -15,7 +15,7 @@ function idOf(catalog: string, oid: string): string {
 }
 
 /** The ids of what the objects depend on. `objects` is a condition on `pg_depend d`. */
-function needsOf(objects: string): string {
+export function needsOf(objects: string): string {
   return `array(select distinct ${
     idOf("d.refclassid", "d.refobjid")
   } from pg_depend d where (${objects})
@@ -23,7 +23,7 @@ function needsOf(objects: string): string {
     and (d.refobjid >= ${FIRST_USER_OID} or d.refclassid = 'pg_collation'::regclass))`;
 }
 
-function is(catalog: string, oid: string): string {
+export function is(catalog: string, oid: string): string {
   return `d.classid = '${catalog}'::regclass and d.objid = ${oid}`;
 }
 
@@ -47,6 +47,7 @@ export const OIDS = `
 /** In this and the next queries, `$1` is an array of the oids of tables. */
 export const TABLES = `
   select c.oid, nspname as schema, relname as name, relkind = 'p' as "isPartitioned",
+    coalesce(pg_stat_get_last_analyze_time(c.oid), pg_stat_get_last_autoanalyze_time(c.oid)) is not null as "isAnalyzed",
     array(select tgname::text from pg_trigger where tgrelid = c.oid and not tgisinternal) as triggers
   from pg_class c join pg_namespace n on n.oid = relnamespace where c.oid = any($1::oid[])`;
 
@@ -75,7 +76,7 @@ export const COLUMNS = `
   where a.attrelid = any($1::oid[]) and a.attnum > 0 and not a.attisdropped order by a.attrelid, a.attnum`;
 
 /** The tables and their partitions. */
-const PARTS = `(
+export const PARTS = `(
   select root, root as part, null as partition from unnest($1::oid[]) root union all
   select root, relid, relid::text from unnest($1::oid[]) root, pg_partition_tree(root) where level > 0) parts`;
 
@@ -104,21 +105,21 @@ const CONSTRAINT_PARTS = `(${is("pg_constraint", "k.oid")}) or (contype <> 'f' a
 const CONSTRAINT_TEXT =
   "case contype when 'c' then pg_get_expr(conbin, conrelid) else pg_get_constraintdef(k.oid) end";
 
+/** Those that a cut-over can create. */
 export const CONSTRAINTS = `
-  select root as "table", partition, conname as name, contype as type, convalidated as "isValidated",
+  select conrelid as "table", conname as name, contype as type, convalidated as "isValidated",
     ${sqlOf(CONSTRAINT_TEXT, "conrelid", CONSTRAINT_PARTS)} as body, connoinherit as "isNoInherit",
     ${namesOf("conrelid", "conkey")} as columns, ${
   namesOf("confrelid", "confkey")
 } as "parentColumns",
-    confrelid as parent, confrelid::regclass::text as "parentName",
-    coalesce((to_jsonb(k) ->> 'conenforced')::boolean, true) as "isEnforced",
-    coalesce((to_jsonb(k) ->> 'conperiod')::boolean, false) as "hasPeriod"
-  from ${PARTS} join pg_constraint k on conrelid = part
-  where (contype in ('c', 'f', 'x') or (contype in ('p', 'u')
+    confrelid as parent, confrelid::regclass::text as "parentName"
+  from pg_constraint k
+  where conrelid = any($1::oid[]) and (contype in ('c', 'f', 'x') or (contype in ('p', 'u')
       and exists (select from pg_index where indexrelid = conindid and (indisexclusion or not indimmediate))))
-    and ((partition is null and contype <> 'f') or (conparentid = 0 and coninhcount = 0) or (partition is null and
-      (select conrelid from pg_constraint where oid = k.conparentid) <> k.conrelid))
-  order by root, partition nulls first, conname`;
+    and (contype <> 'f' or conparentid = 0 or (select conrelid from pg_constraint where oid = k.conparentid) <> k.conrelid)
+    and coalesce((to_jsonb(k) ->> 'conenforced')::boolean, true)
+    and not (contype = 'f' and coalesce((to_jsonb(k) ->> 'conperiod')::boolean, false))
+  order by conrelid, conname`;
 
 export const SEQUENCES = `
   select c.oid::regclass::text as id, nspname as schema, relname as name, format_type(seqtypid, null) as type,
@@ -137,59 +138,3 @@ export const SEQUENCES = `
 } and refclassid = 'pg_class'::regclass and deptype in ('a', 'i')
     left join pg_attribute on attrelid = refobjid and attnum = refobjsubid
   where ${IS_USER_SCHEMA} order by 1`;
-
-const DOMAIN =
-  `format('create domain %s as %s', t.oid::regtype, format_type(typbasetype, typtypmod))
-  || coalesce((select format(' collate %s.%I', collnamespace::regnamespace, collname) from pg_collation
-    where oid = t.typcollation and collname <> 'default'), '')
-  || coalesce(' default ' || pg_get_expr(typdefaultbin, 0), '') || case when typnotnull then ' not null' else '' end
-  || coalesce((select string_agg(format(' constraint %I %s', conname, pg_get_constraintdef(oid)), '' order by conname)
-    from pg_constraint where contypid = t.oid and contype = 'c' and convalidated), '')`;
-const DOMAIN_PARTS = `(${is("pg_type", "t.oid")}) or (d.classid = 'pg_constraint'::regclass
-  and d.objid in (select oid from pg_constraint where contypid = t.oid))`;
-
-/** Without the parts of extensions and of other objects. */
-export const OBJECTS = `
-  with objects (catalog, oid) as (
-    select tableoid, oid from pg_class where relkind in ('v', 'm', 'f')
-    union all select tableoid, oid from pg_type t where typtype in ('e', 'd', 'r', 'b')
-      or (select relkind from pg_class where oid = typrelid) = 'c'
-    union all select tableoid, oid from pg_proc
-    union all select tableoid, oid from pg_trigger where not tgisinternal and tgparentid = 0
-    union all select tableoid, oid from pg_rewrite where rulename <> '_RETURN'
-    ${
-  [
-    "policy",
-    "operator",
-    "opclass",
-    "collation",
-    "ts_config",
-    "cast",
-    "statistic_ext",
-    "event_trigger",
-  ]
-    .map((it) => `union all select tableoid, oid from pg_${it}`).join(" ")
-})
-  select found.type || ' ' || found.identity as id, o.oid < ${FIRST_USER_OID} as "isBuiltIn", nspname as schema,
-    case typtype when 'd' then ${DOMAIN} when 'e' then format('create type %s as enum', t.oid::regtype) end as statement,
-    case when typtype = 'd' then array_remove(${
-  needsOf(DOMAIN_PARTS)
-}, found.type || ' ' || found.identity) else '{}' end as needs,
-    case when typtype = 'e' then array(
-      select enumlabel::text from pg_enum where enumtypid = t.oid order by enumsortorder) end as labels
-  from objects o left join pg_type t on catalog = 'pg_type'::regclass and t.oid = o.oid
-    left join pg_namespace n on n.oid = typnamespace, pg_identify_object(catalog, o.oid, 0) found
-  where (o.oid >= ${FIRST_USER_OID} or catalog = 'pg_collation'::regclass) and coalesce(found.schema, '') !~ '^pg_temp'
-    and not exists (select from pg_depend where classid = catalog and objid = o.oid and deptype in ('e', 'i'))
-  union all
-  select 'extension ' || extname, e.oid < ${FIRST_USER_OID}, nspname,
-    format('create extension %I schema %I cascade', extname, nspname), '{}', null
-  from pg_extension e join pg_namespace n on n.oid = extnamespace
-  union all
-  select 'schema ' || nspname, true, null, null, '{}', null from pg_namespace
-  order by 1`;
-
-/** The column of the locale has another name in each of the last versions. */
-export const COLLATION = `
-  select coalesce(to_jsonb(d) ->> 'datlocale', to_jsonb(d) ->> 'daticulocale', datcollate::text) as name
-  from pg_database d where datname = current_database()`;

@@ -1,7 +1,10 @@
 /** A PostgreSQL database that an application moves to. */
 import type { TargetSchema } from "../../../steps/database/cutover/plan/schema.ts";
+import { quoteText } from "../../../steps/database/cutover/plan/sql.ts";
 import { type Destination, StatementError } from "../../../steps/database/cutover/ports.ts";
 import { quoteTable } from "../../../steps/database/sql/column_types.ts";
+import { NOTES_TABLE } from "../../../steps/database/sql/dialect.ts";
+import { ownerOf } from "../../../steps/database/sql/tables.ts";
 import type { StepContext } from "../../../steps/step.ts";
 import { attempt } from "../write/alterations.ts";
 import { connect, type Connection, destroy } from "../connection/connect.ts";
@@ -27,7 +30,8 @@ const SESSION = `
 const CHECK_CLIENT = "set client_connection_check_interval = 1000";
 
 const FACTS = `
-  select quote_ident(current_user) as role,
+  select quote_ident(current_user) as role, current_database() as database,
+    has_database_privilege(current_database(), 'temporary') as "mayCreateTemporary",
     array(select 'extension ' || name from pg_available_extensions) as installable,
     (select coalesce(json_agg(json_build_object('schema', nspname, 'name', relname)), '[]')
       from pg_class join pg_namespace n on n.oid = relnamespace where ${IS_USER_SCHEMA}) as names`;
@@ -92,13 +96,15 @@ class PostgresDestination implements Destination {
 
   read(tables: readonly string[]): Promise<TargetSchema> {
     return this.database.transaction(this.signal, async (query) => {
-      const schema = await readSchema(
+      const { sessionZone, ...schema } = await readSchema(
         query,
         new Map(tables.map((it) => [it, quoteTable(it)])),
-        "all",
+        "target",
       );
-      const [{ role, installable, names }] = await query(FACTS) as [
-        Pick<TargetSchema, "installable" | "names"> & { role: string },
+      const [{ role, ...facts }] = await query(FACTS) as [
+        Pick<TargetSchema, "database" | "mayCreateTemporary" | "installable" | "names"> & {
+          role: string;
+        },
       ];
       const mayMute = await attempt(
         query,
@@ -110,7 +116,7 @@ class PostgresDestination implements Destination {
         : mayMute
         ? undefined
         : `they would fire for the mirror; to avoid that, run \`grant set on parameter session_replication_role to ${role}\`, then disable and enable the pipeline`;
-      return { ...schema, installable, names, whyTriggersFire };
+      return { ...schema, ...facts, sinkZone: sessionZone, whyTriggersFire };
     }, { limitMs: POSTGRES_LIMITS.readMs }).catch((error: unknown) => {
       throw unavailable(error);
     });
@@ -152,6 +158,19 @@ class PostgresDestination implements Destination {
       // Otherwise it could cancel the next statement.
       await cancelled;
     }
+  }
+
+  /** The lock keeps the sink of another pipeline from adding a note to a table that is about to be dropped. */
+  async removeNotes(pipelineId: string): Promise<void> {
+    const block = `begin
+      if to_regclass('${NOTES_TABLE}') is null then return; end if;
+      lock table ${NOTES_TABLE};
+      delete from ${NOTES_TABLE} where starts_with(owner, ${
+      quoteText(ownerOf({ pipelineId, table: "" }))
+    });
+      if not exists (select from ${NOTES_TABLE}) then drop table ${NOTES_TABLE}; end if;
+    end`;
+    await this.run(`do ${quoteText(block)}`, this.signal);
   }
 
   async progress(): Promise<string | undefined> {

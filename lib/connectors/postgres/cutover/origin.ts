@@ -3,26 +3,7 @@ import type { SourceSchema } from "../../../steps/database/cutover/plan/schema.t
 import type { Origin, SourceTable } from "../../../steps/database/cutover/ports.ts";
 import type { Database } from "../connection/database.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
-import { IS_USER_SCHEMA } from "./catalog_queries.ts";
 import { readSchema } from "./read_schema.ts";
-
-const LEFT_OUT = `
-  select format('table %s: the pipeline does not mirror it', c.oid::regclass) as text
-  from pg_class c join pg_namespace n on n.oid = relnamespace
-  where relkind in ('r', 'p') and ${IS_USER_SCHEMA} and c.oid <> all($1::oid[])
-    and relname !~ '^conveyor_(tables|progress)$'
-    and not exists (select from pg_partition_ancestors(c.oid) where relid = any($1::oid[]))
-    and not exists (select from pg_depend where classid = c.tableoid and objid = c.oid and deptype = 'e')
-  union all select format('row level security of table %s', oid::regclass) from pg_class
-    where oid = any($1::oid[]) and relrowsecurity
-  union all select format('inheritance of table %s from %s', inhrelid::regclass, inhparent::regclass)
-    from pg_inherits where inhrelid = any($1::oid[])
-  union all select format('check %I of domain %s: it is not valid', conname, contypid::regtype)
-    from pg_constraint where contypid <> 0 and not convalidated
-  union all select 'large objects' where exists (select from pg_largeobject_metadata)
-  union all select 'comments' where exists (
-    select from pg_description where classoid = 'pg_class'::regclass and objoid = any($1::oid[]))
-  union all select 'roles, owners, privileges and settings'`;
 
 const WRITERS = `
   select distinct format('%s has an open transaction on table %s',
@@ -39,8 +20,8 @@ export class PostgresOrigin implements Origin {
       const schema = await readSchema(
         query,
         new Map(tables.map(({ sqlName }) => [sqlName, sqlName])),
+        "source",
       );
-      const others = await query<{ text: string }>(LEFT_OUT, [schema.oids]);
       return {
         ...schema,
         // An index of a failed build is not used.
@@ -48,8 +29,8 @@ export class PostgresOrigin implements Origin {
           ...it,
           indexes: it.indexes.filter(({ isInvalid }) => !isInvalid),
         })),
-        hasLocalNames: false,
-        leftOut: [...schema.leftOut, ...others.map(({ text }) => text)],
+        isForeign: false,
+        leftOut: [],
         differences: [],
       };
     }, { limitMs: POSTGRES_LIMITS.readMs });

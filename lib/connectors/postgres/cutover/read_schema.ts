@@ -5,19 +5,20 @@ import type {
   ForeignKey,
   Index,
   Schema,
-  SchemaObject,
   Sequence,
   Sql,
   Table,
+  Zone,
 } from "../../../steps/database/cutover/plan/schema.ts";
 import type { Query } from "../connection/database.ts";
 import { CREATED_FOR } from "../write/table.ts";
 import * as queries from "./catalog_queries.ts";
+import { readObjects, readZones, type Side } from "./read_objects.ts";
 
-type Part = { readonly table: number; readonly partition: string | null; readonly name: string };
+type Part = { readonly table: number; readonly name: string };
 type Nullable<T> = { readonly [Key in keyof T]-?: Exclude<T[Key], undefined> | null };
 
-type TableRow = Pick<Table, "schema" | "name" | "isPartitioned" | "triggers"> & {
+type TableRow = Pick<Table, "schema" | "name" | "isPartitioned" | "isAnalyzed" | "triggers"> & {
   readonly oid: number;
 };
 type ColumnRow = Part & Required<Pick<Column, "type" | "isComposite" | "isNotNull">> & {
@@ -28,14 +29,13 @@ type ColumnRow = Part & Required<Pick<Column, "type" | "isComposite" | "isNotNul
 };
 type IndexRow =
   & Part
+  & { readonly partition: string | null }
   & Omit<Index, "key" | "constraint">
   & Nullable<Pick<Index, "key" | "constraint">>;
 type ConstraintRow = Part & Pick<ForeignKey, "columns" | "parentColumns" | "isValidated"> & {
   readonly type: string;
   readonly body: Sql;
   readonly isNoInherit: boolean;
-  readonly isEnforced: boolean;
-  readonly hasPeriod: boolean;
   readonly parent: number;
   readonly parentName: string;
 };
@@ -48,31 +48,19 @@ type SequenceRow = Pick<Sequence, "id" | "schema" | "name" | "type" | "options" 
   readonly isUsed: boolean;
   readonly role: string;
 };
-type ObjectRow = Nullable<Pick<SchemaObject, "schema" | "labels">> & {
-  readonly id: string;
-  readonly isBuiltIn: boolean;
-  readonly statement: string | null;
-  readonly needs: readonly string[];
-};
-
-export type Described = Schema & {
-  /** Of the tables, as an array for a parameter. */
-  readonly oids: string;
-  readonly leftOut: readonly string[];
-};
 
 /** Each counter is read with a lock, and a statement has a limited size. */
 const COUNTERS_PER_QUERY = 200;
 
 /**
- * `names`: of the tables in SQL, by their ids. A target needs `all` sequences: one that a cut-over has created may be
- * unused so far. The search path of the transaction is empty afterwards.
+ * `names`: of the tables in SQL, by their ids. `sessionZone`: the zone that the transaction had. Afterwards it has
+ * that of other clients, and an empty search path.
  */
 export async function readSchema(
   query: Query,
   names: ReadonlyMap<string, string>,
-  scope: "all" | "near" = "near",
-): Promise<Described> {
+  side: Side,
+): Promise<Schema & { readonly sessionZone: Zone }> {
   const found = await query<{ oid: number | null }>(queries.OIDS, [
     JSON.stringify([...names.values()]),
   ]);
@@ -80,7 +68,7 @@ export async function readSchema(
     [...names.keys()].flatMap((id, i) => found[i]?.oid ? [[found[i].oid, id] as const] : []),
   );
   const oids = `{${[...ids.keys()].join()}}`;
-  const [, tables, columns, indexes, constraints, sequences, objects, [collation]] = await Promise
+  const [, tables, columns, indexes, constraints, sequences, objects] = await Promise
     .all([
       query("set local search_path = ''"),
       query<TableRow>(queries.TABLES, [oids]),
@@ -88,29 +76,29 @@ export async function readSchema(
       query<IndexRow>(queries.INDEXES, [oids]).then(byTable),
       query<ConstraintRow>(queries.CONSTRAINTS, [oids]).then(byTable),
       query<SequenceRow>(queries.SEQUENCES, [oids]),
-      query<ObjectRow>(queries.OBJECTS),
-      query<{ name: string }>(queries.COLLATION),
+      readObjects(query, ids, side),
     ]);
-  const leftOut: string[] = [];
+  const [sessionZone, zone] = await readZones(query);
   const schemas = new Set(tables.map(({ schema }) => schema));
-  const isWanted = ({ table, schema, isUsed }: SequenceRow) =>
-    isUsed || (table === null ? scope === "all" || schemas.has(schema) : ids.has(table));
-  for (const { id, table } of sequences.filter((it) => !isWanted(it))) {
-    if (table === null) leftOut.push(`sequence ${id}`);
-  }
+  const wanted = sequences.filter(({ table, isUsed }) =>
+    isUsed || table === null || ids.has(table)
+  );
   return {
-    oids,
-    leftOut,
+    ...objects,
+    zone,
+    sessionZone,
     tables: tables.map(({ oid, ...table }): Table => ({
       ...table,
       id: ids.get(oid) ?? "",
       columns: (columns.get(oid) ?? []).map(toColumn),
-      indexes: toIndexes(indexes.get(oid) ?? [], leftOut),
-      ...toConstraints(constraints.get(oid) ?? [], ids, leftOut),
+      indexes: toIndexes(indexes.get(oid) ?? []),
+      ...toConstraints(constraints.get(oid) ?? [], ids),
+      gaps: [],
     })),
-    sequences: await withCounters(query, sequences.filter(isWanted), ids),
-    objects: objects.map(toObject),
-    collation: collation?.name.replace(/utf-?8$/i, "UTF-8"),
+    sequences: (await withCounters(query, wanted, ids)).map((it, i) => ({
+      ...it,
+      isUnrelated: !wanted[i]?.isUsed && it.owner === undefined && !schemas.has(it.schema),
+    })),
   };
 }
 
@@ -136,12 +124,11 @@ function toColumn(row: ColumnRow): Column {
 }
 
 /** An index of a partition serves the whole table too, unless it is unique. */
-function toIndexes(rows: readonly IndexRow[], leftOut: string[]): Index[] {
+function toIndexes(rows: readonly IndexRow[]): Index[] {
   const indexes: Index[] = [];
   for (const { table: _, partition, key, constraint, ...index } of rows) {
-    if (partition !== null && index.isUnique) {
-      leftOut.push(`unique index ${index.name} of partition ${partition}`);
-    } else if (partition === null || !indexes.some(({ body }) => body.text === index.body.text)) {
+    const isNew = () => !indexes.some(({ body }) => body.text === index.body.text);
+    if (partition === null || (!index.isUnique && isNew())) {
       indexes.push({ ...index, key: key ?? undefined, constraint: constraint ?? undefined });
     }
   }
@@ -154,26 +141,20 @@ const FOREIGN_KEY = /^(?:(?:"[^"]*"|[^")])*\)){2}(.*?)(?: NOT VALID)?$/s;
 function toConstraints(
   rows: readonly ConstraintRow[],
   ids: ReadonlyMap<number, string>,
-  leftOut: string[],
 ): Pick<Table, "constraints" | "foreignKeys"> {
   const constraints: Constraint[] = [];
   const foreignKeys: ForeignKey[] = [];
   for (const row of rows) {
-    const { name, type, body, isValidated, columns, parentColumns, partition } = row;
-    if (partition !== null) leftOut.push(`constraint ${name} of partition ${partition}`);
-    else if (!row.isEnforced || (type === "f" && row.hasPeriod)) {
-      leftOut.push(
-        `constraint ${name} of table ${ids.get(row.table)}: ${
-          row.isEnforced ? "it has a period" : "it is not enforced"
-        }`,
-      );
-    } else if (type === "f") {
+    const { name, type, body, isValidated, columns, parentColumns } = row;
+    if (type === "f") {
       const parent = ids.get(row.parent) ?? row.parentName;
       const suffix = FOREIGN_KEY.exec(body.text)?.[1] ?? "";
       foreignKeys.push({ name, columns, parent, parentColumns, suffix, isValidated });
     } else {
       const suffix = type === "c" && row.isNoInherit ? " no inherit" : "";
-      constraints.push({ kind: type === "c" ? "check" : "other", name, body, isValidated, suffix });
+      const kind = type === "c" ? "check" : "other";
+      const key = type === "p" || type === "u" ? columns : undefined;
+      constraints.push({ kind, name, body, isValidated, suffix, key });
     }
   }
   return { constraints, foreignKeys };
@@ -213,17 +194,4 @@ async function withCounters(
         `the role may not read sequence ${id}; in the source, run \`grant select on sequence ${id} to ${role}\``,
     };
   });
-}
-
-function toObject({ id, schema, statement, needs, labels, isBuiltIn }: ObjectRow): SchemaObject {
-  const list = labels === null
-    ? ""
-    : ` (${labels.map((it) => `'${it.replaceAll("'", "''")}'`).join(", ")})`;
-  return {
-    id,
-    isBuiltIn,
-    schema: schema ?? undefined,
-    labels: labels ?? undefined,
-    definition: statement === null ? undefined : { text: statement + list, columns: [], needs },
-  };
 }

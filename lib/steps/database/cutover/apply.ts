@@ -1,12 +1,12 @@
 /** Runs the steps of a plan in the target. */
 import type { Timers } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
-import type { PlanStep } from "./plan/draft.ts";
+import type { Plan, PlanStep } from "./plan/draft.ts";
 import { type Destination, StatementError } from "./ports.ts";
 
-/** Ends a cut-over. Each problem has its remedy. */
+/** Ends a cut-over. Each problem has its remedy. `plan`: the one whose findings are the problem. */
 export class CutoverRefused extends Error {
-  constructor(readonly problems: readonly string[]) {
+  constructor(readonly problems: readonly string[], readonly plan?: Plan) {
     super(problems.join("\n"));
   }
 }
@@ -149,13 +149,16 @@ async function withProgress(
   await task().finally(() => ended.abort());
 }
 
-function refuse({ pipelineId }: Applier, { subject, violations }: PlanStep, error: unknown): never {
+function refuse(
+  { pipelineId }: Applier,
+  { subject, violations, remedy }: PlanStep,
+  error: unknown,
+): never {
   if (!(error instanceof StatementError)) throw error;
   const find = violations === undefined ? "" : `; in the target, \`${violations}\` finds them`;
   const problem = {
-    violation:
-      `rows violate ${subject}: ${error.message}${find}; correct them in the source, or run ` +
-      `\`verify ${pipelineId} --repair\` if only the target has them`,
+    violation: `rows violate ${subject}: ${error.message}${find}; ` + (remedy ??
+      `correct them in the source, or run \`verify ${pipelineId} --repair\` if only the target has them`),
     busy:
       `cannot add ${subject}: ${error.message}; end the sessions of the target that lock the table`,
     refused:

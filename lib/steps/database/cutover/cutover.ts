@@ -5,14 +5,26 @@ import type { Plan, PlanStep } from "./plan/draft.ts";
 import { planCutover } from "./plan/plan.ts";
 import type { Move } from "./move.ts";
 import { StatementError } from "./ports.ts";
+import {
+  describeComputed,
+  describeDeadLetters,
+  describeUnaccepted,
+  describeUnequal,
+} from "./problems.ts";
+import { analyze, removeMarks } from "./tidy.ts";
 import { WriteWatch } from "./write_watch.ts";
 
 const LOCK_POLL_MS = 250;
 /** A replaced column loses its indexes, which the next plan has. */
 const ROUNDS = 3;
 
-export async function readPlan(move: Move): Promise<Plan> {
-  const { origin, destination, mappings, signal } = move;
+export async function review(move: Move): Promise<Plan> {
+  const plan = await readPlan(move);
+  return { ...plan, problems: [...plan.problems, ...describeUnaccepted(move, plan)] };
+}
+
+async function readPlan(move: Move): Promise<Plan> {
+  const { origin, destination, mappings, pipelineId, accepted, signal } = move;
   const [source, target] = await Promise.all([
     origin.read(move.tables),
     destination.read(mappings.map((it) => it.target)),
@@ -20,13 +32,14 @@ export async function readPlan(move: Move): Promise<Plan> {
   const refusals = new Map<string, string>();
   const tried = new Set<string>();
   for (;;) {
-    const plan = planCutover({ source, target, mappings, refusals });
+    const plan = planCutover({ pipelineId, accepted, source, target, mappings, refusals });
     const before = refusals.size;
     for (const probe of plan.probes.filter((it) => !tried.has(it))) {
       tried.add(probe);
-      await destination.run(probe, signal).catch((error: unknown) => {
+      await destination.run(`begin; ${probe}; rollback`, signal).catch((error: unknown) => {
         if (!(error instanceof StatementError)) throw error;
         refusals.set(probe, error.message);
+        return destination.run("rollback", signal);
       });
     }
     if (refusals.size === before) return plan;
@@ -38,8 +51,21 @@ export async function prepare(move: Move): Promise<Plan> {
   await lock(move);
   const plan = await applyPrepared(move, await catchUpAndPlan(move));
   // What would fail the last step fails now, while the application runs.
-  for (const step of stepsOf(plan, "final")) await rehearse(move, step);
-  return plan;
+  for (const step of stepsOf(plan, "final")) if (!step.needsRepair) await rehearse(move, step);
+  await analyze(move, plan.copies);
+  await compareComputed(move, plan);
+  return { ...plan, problems: describeUnaccepted(move, plan) };
+}
+
+/** Other differences are left to the last step: rows are still changing. */
+async function compareComputed(move: Move, plan: Plan): Promise<void> {
+  const problems: string[] = [];
+  for (const table of new Set(plan.computed.map((it) => it.table))) {
+    move.report(`comparing the generated columns of table ${table}`);
+    const comparisons = await move.pipeline.verifyTable(table, false, move.signal);
+    problems.push(...comparisons.flatMap((it) => describeComputed(plan, it) ?? []));
+  }
+  if (problems.length > 0) throw new CutoverRefused(problems);
 }
 
 /** Returns a plan without steps. Until the last change is confirmed, it adds only what `prepare` does. */
@@ -54,15 +80,25 @@ export async function cutOver(move: Move): Promise<Plan> {
   const settled = early.catch(() => {});
   try {
     const first = await catchUpAndPlan(move);
+    refuseUnaccepted(move, first);
+    const stale = pipeline.isEnabled ? first.copies.filter((it) => it.missesCascades) : [];
+    if (stale.length > 0) {
+      hurry.abort();
+      await settled;
+      await repair(move, stale.map(({ id }) => id));
+    }
     using watch = new WriteWatch(move);
     const watched = { ...move, signal: watch.signal };
     watch.signal.addEventListener("abort", () => hurry.abort());
-    const isCurrent = watch.offset === offsetBefore && stepsOf(first, "prepare").length === 0;
+    const isCurrent = stale.length === 0 && watch.offset === offsetBefore &&
+      stepsOf(first, "prepare").length === 0;
     if (!isCurrent) hurry.abort();
     try {
       const plan = isCurrent ? first : await applyPrepared(watched, await readPlan(watched));
+      refuseUnaccepted(move, plan);
       move.report("comparing all rows");
-      const compared = isCurrent ? early : settled.then(() => pipeline.verify(watch.signal));
+      const compared = (isCurrent ? early : settled.then(() => pipeline.verify(watch.signal)))
+        .then((all) => all.flatMap((it) => describeUnequal(move, plan, it) ?? []));
       // Differences come first: they can be the cause of a violation.
       const [problems, rechecked] = await Promise.allSettled([compared, recheck(watched, plan)]);
       if (problems.status === "rejected") throw problems.reason;
@@ -76,6 +112,20 @@ export async function cutOver(move: Move): Promise<Plan> {
     hurry.abort();
     await settled;
   }
+}
+
+function refuseUnaccepted(move: Move, plan: Plan): void {
+  const problems = describeUnaccepted(move, plan);
+  if (problems.length > 0) throw new CutoverRefused(problems, plan);
+}
+
+/** A repair passes the pipeline as changes, so it has to end before writes are watched for. */
+async function repair(move: Move, tables: readonly string[]): Promise<void> {
+  for (const table of tables) {
+    move.report(`applying the cascades that the log lacks to table ${table}`);
+    await move.pipeline.verifyTable(table, true, move.signal);
+  }
+  await move.catchUp(tables.slice(-1));
 }
 
 async function recheck(move: Move, { rechecks }: Plan): Promise<void> {
@@ -104,6 +154,8 @@ async function finish(
   await applyCounters(move, stepsOf(await readPlan(move), "counter"));
   move.signal.throwIfAborted();
   await move.pipeline.disable();
+  await removeMarks(move, plan.copies);
+  await analyze(move, plan.copies.filter((it) => !it.isAnalyzed));
   return { ...plan, steps: [] };
 }
 
@@ -122,9 +174,7 @@ async function lock({ destination, report, timers, signal }: Move): Promise<void
 async function refuseDeadLetters({ pipeline, pipelineId }: Move): Promise<void> {
   const letters = await pipeline.deadLetters();
   if (letters === undefined) return;
-  throw new CutoverRefused([
-    `${letters}; correct the cause that \`dead list ${pipelineId}\` shows, then run \`dead replay ${pipelineId}\``,
-  ]);
+  throw new CutoverRefused([describeDeadLetters(pipelineId, letters)]);
 }
 
 async function catchUpAndPlan(move: Move): Promise<Plan> {

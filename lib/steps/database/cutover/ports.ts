@@ -30,6 +30,8 @@ export interface Destination {
   tryLock(): Promise<boolean>;
   /** Returns the rows. Throws StatementError. `signal` cancels it; there is no time limit. */
   run(statement: string, signal: AbortSignal): Promise<readonly object[]>;
+  /** Removes what the sink has noted about the tables of this pipeline. */
+  removeNotes(pipelineId: string): Promise<void>;
   /** Progress of the running statement, if the database reports it. */
   progress(): Promise<string | undefined>;
 }

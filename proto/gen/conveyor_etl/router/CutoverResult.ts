@@ -8,6 +8,10 @@ import type {
   VerifiedTable as _conveyor_etl_router_VerifiedTable,
   VerifiedTable__Output as _conveyor_etl_router_VerifiedTable__Output,
 } from "../../conveyor_etl/router/VerifiedTable.ts";
+import type {
+  CutoverMissing as _conveyor_etl_router_CutoverMissing,
+  CutoverMissing__Output as _conveyor_etl_router_CutoverMissing__Output,
+} from "../../conveyor_etl/router/CutoverMissing.ts";
 
 export interface CutoverResult {
   /**
@@ -34,6 +38,23 @@ export interface CutoverResult {
    * Of FinishCutover: how to free the source.
    */
   "advice"?: string;
+  /**
+   * The part of left_out that can break an application, the worst first.
+   */
+  "missing"?: (_conveyor_etl_router_CutoverMissing)[];
+  /**
+   * The topic of each of the differences, such as "collations".
+   */
+  "difference_topics"?: (string)[];
+  /**
+   * Where the target's schema comes from: "source" (both are PostgreSQL), "own" (the user has created all tables),
+   * "translated" (from MySQL), or "unknown".
+   */
+  "schema_origin"?: string;
+  /**
+   * Failures that have not stopped it.
+   */
+  "notes"?: (string)[];
 }
 
 export interface CutoverResult__Output {
@@ -61,4 +82,21 @@ export interface CutoverResult__Output {
    * Of FinishCutover: how to free the source.
    */
   "advice": string;
+  /**
+   * The part of left_out that can break an application, the worst first.
+   */
+  "missing": (_conveyor_etl_router_CutoverMissing__Output)[];
+  /**
+   * The topic of each of the differences, such as "collations".
+   */
+  "difference_topics": (string)[];
+  /**
+   * Where the target's schema comes from: "source" (both are PostgreSQL), "own" (the user has created all tables),
+   * "translated" (from MySQL), or "unknown".
+   */
+  "schema_origin": string;
+  /**
+   * Failures that have not stopped it.
+   */
+  "notes": (string)[];
 }

@@ -3,21 +3,26 @@ import { type Cutover, formatPlan, readCutover } from "../../../operations/mod.t
 import type { ApiCaller, Handlers } from "../handler.ts";
 
 type CutoverRoute = `POST /api/pipelines/{id}/cutover${"" | "/plan" | "/prepare"}`;
+type Input = {
+  readonly id: string;
+  readonly strict?: boolean | undefined;
+  readonly accept?: string[] | undefined;
+};
 
 export const CUTOVER_HANDLERS: Handlers<CutoverRoute> = {
-  "POST /api/pipelines/{id}/cutover/plan": ({ id }, { grpc }) => call("PlanCutover", id, grpc),
-  "POST /api/pipelines/{id}/cutover/prepare": ({ id }, { grpc }) =>
-    call("PrepareCutover", id, grpc),
-  "POST /api/pipelines/{id}/cutover": ({ id }, { grpc }) => call("FinishCutover", id, grpc),
+  "POST /api/pipelines/{id}/cutover/plan": (input, { grpc }) => call("PlanCutover", input, grpc),
+  "POST /api/pipelines/{id}/cutover/prepare": (input, { grpc }) =>
+    call("PrepareCutover", input, grpc),
+  "POST /api/pipelines/{id}/cutover": (input, { grpc }) => call("FinishCutover", input, grpc),
 };
 
 async function call(
   method: `${"Plan" | "Prepare" | "Finish"}Cutover`,
-  pipeline_id: string,
+  { id, strict = false, accept = [] }: Input,
   grpc: ApiCaller,
 ): Promise<Cutover & { readonly sql: string }> {
   const result = await readCutover((onEvent) =>
-    grpc.stream(loadProtos().admin[method], { pipeline_id }, onEvent)
+    grpc.stream(loadProtos().admin[method], { pipeline_id: id, strict, accept }, onEvent)
   );
   return { ...result, sql: formatPlan(result) };
 }

@@ -19,7 +19,9 @@ export const verification = z.object({
 });
 
 export const cutover = z.object({
-  ok: z.boolean().describe("There is no problem; after the last step, the application can start"),
+  ok: z.boolean().describe(
+    "There is no problem. Without `strict`, the application can still lack what `missing` lists",
+  ),
   problems: z.array(z.string()).describe("Why it has stopped, each with its remedy"),
   steps: z.array(z.object({
     phase: z.string().describe("`prepare`, then `final`, then `counter`"),
@@ -31,4 +33,15 @@ export const cutover = z.object({
   sql: z.string().describe("All of the above as a script"),
   tables: verification.shape.tables.describe("As the last step has compared them"),
   advice: z.string().describe("After the last step: how to free the source"),
+  missing: z.array(z.object({
+    name: z.string().describe("For `accept`"),
+    reason: z.string(),
+    accepted: z.boolean(),
+    topic: z.string().describe("Such as `routines`"),
+  })).describe("The part of `left_out` that can break an application, the worst first"),
+  difference_topics: z.array(z.string()).describe("The topic of each of `differences`"),
+  schema_origin: z.string().describe(
+    "`source` (both are PostgreSQL), `own` (you have created all tables), `translated` (from MySQL) or `unknown`",
+  ),
+  notes: z.array(z.string()).describe("Failures that have not stopped it"),
 });

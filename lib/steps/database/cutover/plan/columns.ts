@@ -1,5 +1,6 @@
-/** Types, lengths, `not null`, generated columns, defaults and `on update` times. */
-import type { Draft, Pair } from "./draft.ts";
+/** Types, lengths, `not null`, defaults and `on update` times. */
+import type { Draft } from "./draft.ts";
+import { columnOf, type Pair } from "./pair.ts";
 import type { Column } from "./schema.ts";
 import { fitName, isSameSql, qualify, quoteName, quoteText } from "./sql.ts";
 
@@ -11,14 +12,14 @@ export function planTypes(draft: Draft, pair: Pair): void {
     if (pair.changed.includes(column.name)) {
       draft.leaveOut(
         pair,
-        `type, default and not null of column ${column.name}`,
+        { topic: "defaults", what: `type, default and not null of column ${column.name}` },
         "a transform changes it",
       );
     }
-    const own = draft.columnOf(pair, column.name);
+    const own = columnOf(pair, column.name);
     if (own === undefined) continue;
     if (column.isNotNull && !own.isNotNull) required.push(own);
-    retypes.push(...retypeOf(draft, pair, column, own));
+    if (!pair.conversions.has(column.name)) retypes.push(...retypeOf(draft, pair, column, own));
   }
   const changes = [
     ...retypes,
@@ -43,17 +44,23 @@ export function planTypes(draft: Draft, pair: Pair): void {
 
 function retypeOf(draft: Draft, pair: Pair, column: Column, own: Column): string[] {
   const present = own.type?.text ?? "";
-  const what = `type ${column.type?.text} of column ${column.name}`;
+  const part = {
+    topic: "types",
+    what: `type ${column.type?.text} of column ${column.name}`,
+  } as const;
   const isRight = column.type === undefined || isSameSql(column.type.text, present) ||
     (column.type.isTranslated === true && present !== "text");
   const isCollated = column.collation === undefined || own.collation !== undefined;
   if ((isRight && isCollated) || own.generated !== undefined) return [];
+  if (!own.isCreated && draft.input.source.isForeign) return [];
   // The sink has the built-in types of its own dialect, so another one is the user's choice.
   const isChosen = !isRight && !column.type?.isTranslated && column.type?.needs.length === 0;
   if (!own.isCreated || isChosen) {
     const wanted = [column.type?.text, column.collation?.text].filter(Boolean).join(" collate ");
-    draft.differences.push(
-      `column ${own.name} of ${pair.label} keeps the type ${present} that you gave it; the source has ${wanted}`,
+    draft.differ(
+      "column types",
+      `column ${own.name} of ${pair.label}`,
+      `keeps the type ${present} that you gave it; the source has ${wanted}`,
     );
     return [];
   }
@@ -63,16 +70,16 @@ function retypeOf(draft: Draft, pair: Pair, column: Column, own: Column): string
     : present === "jsonb" && column.isComposite
     ? draft.leaveOut(
       pair,
-      what,
+      part,
       "the column stays jsonb; create the type in the target before the mirror starts",
     )
-    : draft.render(pair, what, column.type);
+    : draft.render(pair, part, column.type);
   if (type === undefined) {
     pair.names.delete(column.name);
     return [];
   }
   const collation = column.collation &&
-    draft.render(pair, `collation of column ${column.name}`, column.collation);
+    draft.render(pair, { ...part, what: `collation of column ${column.name}` }, column.collation);
   if (isRight && collation === undefined) return [];
   const name = quoteName(own.name);
   const collate = collation === undefined ? "" : ` collate ${collation}`;
@@ -81,58 +88,20 @@ function retypeOf(draft: Draft, pair: Pair, column: Column, own: Column): string
   return [`alter ${name} type ${type}${collate}${using}`];
 }
 
-export function planGenerated(draft: Draft, pair: Pair): void {
-  for (const column of pair.from.columns) {
-    const { name, generated } = column;
-    if (generated === undefined || pair.changed.includes(name)) continue;
-    const ownName = pair.names.get(name) ?? name;
-    const own = pair.to.columns.find((it) => it.name === ownName);
-    const what = `expression of column ${name}`;
-    if (own?.generated !== undefined) {
-      pair.names.set(name, ownName);
-      continue;
-    }
-    if (own !== undefined && (!own.isCreated || isInKey(pair, ownName))) {
-      draft.leaveOut(pair, what, "the column is part of the key, or the mirror has not created it");
-      continue;
-    }
-    const type = own !== undefined && (own.type?.text !== "text" || column.type === undefined)
-      ? own.type?.text
-      : column.type && draft.render(pair, what, column.type);
-    const text = type && draft.render(pair, what, generated, (it) => `(${it})::${type}`);
-    if (text === undefined) continue;
-    pair.names.set(name, ownName);
-    const quoted = quoteName(ownName);
-    const drop = own === undefined ? "" : `drop ${quoted}, `;
-    const notNull = column.isNotNull ? " not null" : "";
-    draft.add("prepare", pair, `generated column ${ownName}`, [
-      `alter table ${pair.sqlName} ${drop}add ${quoted} ${type} generated always as (${text}) stored${notNull}`,
-    ], {
-      violations: own &&
-        `select * from ${pair.sqlName} where ${quoted}::text is distinct from (${text})::${type}::text`,
-    });
-  }
-}
-
-function isInKey({ to }: Pair, name: string): boolean {
-  return to.indexes.some(({ constraint, key }) =>
-    constraint === "primary key" && key?.includes(name)
-  );
-}
-
 export function planDefaults(draft: Draft, pair: Pair): void {
   const changes = pair.from.columns.flatMap((column) => {
-    const own = draft.columnOf(pair, column.name);
+    const own = columnOf(pair, column.name);
     if (column.default === undefined || own === undefined || own.default !== undefined) return [];
     const isIdentity = draft.input.target.sequences.some(({ identity, owner }) =>
       identity !== undefined && owner?.table === pair.to.id && owner.column === own.name
     );
     if (isIdentity) return [];
     // The sequence of a probe would not exist yet.
-    const probe = column.default.text.includes("::regclass")
+    const use = column.default.text.includes("::regclass")
       ? undefined
-      : (text: string) => `(${text})::${own.type?.text}`;
-    const text = draft.render(pair, `default of column ${column.name}`, column.default, probe);
+      : { kind: "default", type: own.type?.text ?? "text" } as const;
+    const part = { topic: "defaults", what: `default of column ${column.name}` } as const;
+    const text = draft.render(pair, part, column.default, use, column);
     return text === undefined ? [] : `alter ${quoteName(own.name)} set default ${text}`;
   });
   if (changes.length === 0) return;
@@ -150,9 +119,8 @@ export function planDefaults(draft: Draft, pair: Pair): void {
 export function planUpdateTimes(draft: Draft, pair: Pair): void {
   const name = fitName(`${pair.to.name}_on_update`);
   const assignments = pair.from.columns.flatMap(({ name, onUpdate }) => {
-    if (onUpdate === undefined || !draft.hasColumns(pair, `on update of column ${name}`, [name])) {
-      return [];
-    }
+    const part = { topic: "triggers", what: `on update of column ${name}` } as const;
+    if (onUpdate === undefined || !draft.hasColumns(pair, part, [name])) return [];
     const own = quoteName(pair.names.get(name) ?? name);
     return `if new.${own} is not distinct from old.${own} then new.${own} := ${onUpdate}; end if;`;
   });

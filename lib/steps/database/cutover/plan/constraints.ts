@@ -1,22 +1,31 @@
 /** Checks, exclusion constraints and foreign keys. */
-import type { Draft, Pair } from "./draft.ts";
+import type { Draft } from "./draft.ts";
+import { hasChosenType, isSameColumns, type Pair } from "./pair.ts";
 import type { Constraint, ForeignKey } from "./schema.ts";
 import { fitName, freeName, isSameSql, quoteName, quoteNames, rewrite } from "./sql.ts";
 
 export function planConstraints(draft: Draft, pair: Pair): void {
-  const unmatched = new Set(pair.to.constraints);
+  const { from, to, matched } = pair;
   const taken = new Set<string>();
-  for (const constraint of pair.from.constraints) {
-    const { kind, isValidated, suffix = "" } = constraint;
+  const all = from.constraints.map((constraint) => {
     const name = freeName(constraint.name, (it) => !taken.has(it));
     taken.add(name);
+    const isSkipped = constraint.isOfType && hasChosenType(pair, constraint.body.columns[0] ?? "");
+    return { constraint, name, isSkipped };
+  });
+  const wanted = all.filter((it) => !it.isSkipped);
+  for (const { constraint, name } of wanted) {
+    const { kind, isValidated, suffix = "" } = constraint;
     const what = `${kind === "check" ? kind : "constraint"} ${name}`;
-    const named = [...unmatched].find((it) => it.name === name);
-    const body = named?.body.text ??
-      draft.render(pair, what, constraint.body, (it) => `not (${it})`);
+    const unmatched = to.constraints.filter((it) => !matched.has(it.name));
+    const known = unmatched.find((it) => it.name === name) ??
+      unmatched.find((it) =>
+        isOwnVersion(pair, constraint, it) && !wanted.some(({ name }) => name === it.name)
+      );
+    const body = known?.body.text ?? renderBody(draft, pair, what, constraint);
     if (body === undefined) continue;
-    const present = named ?? [...unmatched].find((it) => isSameSql(it.body.text, body));
-    if (present !== undefined) unmatched.delete(present);
+    const present = known ?? unmatched.find((it) => isSameSql(it.body.text, body));
+    if (present !== undefined) matched.add(present.name);
     if (present !== undefined && (present.isValidated || !isValidated)) continue;
     const own = present?.name ?? (kind === "check" ? name : draft.takeName(pair.to.schema, name));
     const definition = kind === "check" ? `check (${body})${suffix}` : body;
@@ -31,9 +40,26 @@ export function planConstraints(draft: Draft, pair: Pair): void {
     });
     draft.add(phase, pair, what, statements, { undo, violations });
   }
-  for (const { name } of unmatched) {
-    draft.differences.push(`constraint ${name} of ${pair.label} is only in the target`);
-  }
+  // After a cut-over, the columns of the sink pass for the user's, and still have their checks.
+  for (const { name, isSkipped } of all) if (isSkipped) matched.add(name);
+}
+
+/** The application's own migrations write a check for each dialect, under any name. */
+function isOwnVersion(pair: Pair, { body, isOfType }: Constraint, own: Constraint): boolean {
+  return pair.isOwn && body.isTranslated === true && !isOfType && own.kind === "check" &&
+    isSameColumns(pair, body.columns, own.body.columns);
+}
+
+function renderBody(
+  draft: Draft,
+  pair: Pair,
+  what: string,
+  { kind, body }: Constraint,
+): string | undefined {
+  const part = { topic: "constraints", what } as const;
+  if (kind === "check") return draft.render(pair, part, body, { kind });
+  // The parts of a key are columns, whatever their types.
+  return draft.render({ ...pair, conversions: new Map() }, part, body);
 }
 
 function holdsForEveryChange({ kind, isValidated, body }: Constraint): boolean {
@@ -46,17 +72,18 @@ export function planForeignKeys(
   pair: Pair,
   keys: ReadonlyMap<string, readonly (readonly string[])[]>,
 ): void {
-  const unmatched = new Set(pair.to.foreignKeys);
+  // The rows that one key leaves behind can violate any other key of their table.
+  const needsRepair = pair.from.foreignKeys.some((it) => it.hasUnloggedAction);
   for (const key of pair.from.foreignKeys) {
-    const what = `foreign key ${key.name}`;
+    const part = { topic: "constraints", what: `foreign key ${key.name}` } as const;
     const parent = draft.pairs.get(key.parent);
     if (parent === undefined) {
-      draft.leaveOut(pair, what, `table ${key.parent} is not mirrored`);
+      draft.leaveOut(pair, part, `table ${key.parent} is not mirrored`);
       continue;
     }
     if (
-      !draft.hasColumns(pair, what, key.columns) ||
-      !draft.hasColumns(parent, what, key.parentColumns)
+      !draft.hasColumns(pair, part, key.columns) ||
+      !draft.hasColumns(parent, part, key.parentColumns)
     ) continue;
     const columns = key.columns.map((it) => pair.names.get(it) ?? it);
     const parentColumns = key.parentColumns.map((it) => parent.names.get(it) ?? it);
@@ -64,17 +91,22 @@ export function planForeignKeys(
       it.length === parentColumns.length && it.every((name) => parentColumns.includes(name))
     );
     if (!isUnique) {
-      draft.leaveOut(pair, what, `(${parentColumns.join(", ")}) is not unique in ${parent.label}`);
+      draft.leaveOut(pair, part, `(${parentColumns.join(", ")}) is not unique in ${parent.label}`);
       continue;
     }
-    const present = [...unmatched].find((it) =>
-      it.parent === parent.to.id && quoteNames(it.columns) === quoteNames(columns) &&
+    const present = pair.to.foreignKeys.find((it) =>
+      !pair.matched.has(it.name) && it.parent === parent.to.id &&
+      quoteNames(it.columns) === quoteNames(columns) &&
       quoteNames(it.parentColumns) === quoteNames(parentColumns)
     );
-    if (present !== undefined) unmatched.delete(present);
+    if (present !== undefined) {
+      pair.matched.add(present.name);
+      compareActions(draft, pair, key, present);
+    }
     const name = present?.name ?? freeName(key.name, (it) => !hasConstraint(pair, key, it));
     const step = {
-      phase: draft.triggerPhase,
+      phase: needsRepair ? "final" : draft.triggerPhase,
+      needsRepair,
       subject: `foreign key ${name} of ${pair.label}`,
       tables: [pair.from.id, parent.from.id],
       violations: key.isValidated ? orphansOf(pair, columns, parent, parentColumns) : undefined,
@@ -95,9 +127,20 @@ export function planForeignKeys(
       }),
     });
   }
-  for (const { name } of unmatched) {
-    draft.differences.push(`foreign key ${name} of ${pair.label} is only in the target`);
-  }
+}
+
+function compareActions(draft: Draft, pair: Pair, wanted: ForeignKey, own: ForeignKey): void {
+  const [inSource, inTarget] = [wanted, own].map(({ suffix }) =>
+    ["delete", "update"].flatMap((event) =>
+      new RegExp(`on ${event} (cascade|set null|set default)`).exec(suffix.toLowerCase())?.[0] ?? []
+    ).join(" ") || "no action"
+  );
+  if (inSource === inTarget) return;
+  draft.differ(
+    "actions of foreign keys",
+    `foreign key ${own.name} of ${pair.label}`,
+    `has ${inSource} in the source, and ${inTarget} in the target`,
+  );
 }
 
 function hasConstraint({ from, to }: Pair, own: ForeignKey, name: string): boolean {
@@ -106,7 +149,7 @@ function hasConstraint({ from, to }: Pair, own: ForeignKey, name: string): boole
     ...from.foreignKeys,
     ...to.constraints,
     ...to.foreignKeys,
-    ...to.indexes,
+    ...to.indexes.filter(({ constraint }) => constraint !== undefined),
   ]
     .some((it) => it !== own && fitName(it.name) === name);
 }

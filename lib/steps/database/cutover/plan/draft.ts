@@ -1,6 +1,9 @@
 /** A plan while its parts are added. */
-import type { Column, SourceSchema, Sql, Table, TargetSchema } from "./schema.ts";
-import { freeName, qualify, quoteName, rewrite } from "./sql.ts";
+import type { Difference, DifferenceTopic, LeftOut, Missing } from "./findings.ts";
+import { columnOf, type Mapping, type Pair, pairOf } from "./pair.ts";
+import { probeOf, type Use } from "./probes.ts";
+import type { Column, Part, SourceSchema, Sql, TargetSchema } from "./schema.ts";
+import { freeName, isPlainPart, qualify, rewrite, shellQuote } from "./sql.ts";
 
 /**
  * `prepare`: safe while changes flow. `final`: can refuse or slow down changes, so these are one
@@ -22,6 +25,34 @@ export type PlanStep = {
   readonly isInstant?: boolean;
   /** Selects the rows that make it fail. */
   readonly violations?: string | undefined;
+  /** The target can have such rows until the last step has repaired its tables. */
+  readonly needsRepair?: boolean;
+  /** What to do about such rows, if they are not wrong. */
+  readonly remedy?: string | undefined;
+};
+
+/** Who has made the schema of the target: `source` means that both have one dialect. */
+export type SchemaOrigin = "source" | "own" | "translated";
+
+/** A table of the target. */
+export type Copy = {
+  /** The id of the source's table. */
+  readonly id: string;
+  readonly sqlName: string;
+  readonly isOwn: boolean;
+  readonly isAnalyzed: boolean;
+  /** Foreign keys of the source change its rows without the log. */
+  readonly missesCascades: boolean;
+  /** The columns that have the sink's comment. */
+  readonly createdColumns: readonly string[];
+};
+
+/** A column that the target generates with another expression than the source. The names are the source's. */
+export type Computed = {
+  readonly table: string;
+  readonly column: string;
+  /** What to do if its values differ. */
+  readonly remedy: string;
 };
 
 export type Plan = {
@@ -29,27 +60,26 @@ export type Plan = {
   readonly steps: readonly PlanStep[];
   /** Foreign keys that the target has, but has not enforced for the mirror. They have no statements. */
   readonly rechecks: readonly PlanStep[];
-  /** Queries that read no table. If one fails, the plan has to be made again without it. */
+  /** Statements that are rolled back. If one fails, the plan has to be made again without it. */
   readonly probes: readonly string[];
-  readonly leftOut: readonly string[];
-  readonly differences: readonly string[];
+  /** The worst come first, as in the next two. */
+  readonly leftOut: readonly LeftOut[];
+  /** The part of `leftOut` that can break an application. */
+  readonly missing: readonly Missing[];
+  readonly differences: readonly Difference[];
   /** Each prevents the cut-over. */
   readonly problems: readonly string[];
   /** The ids of the source's tables that have no copy yet. */
   readonly absent: readonly string[];
-};
-
-/** A table of the source and its copy. */
-export type Mapping = {
-  readonly source: string;
-  readonly target: string;
-  /** Names in the target by those in the source, for the columns that no transform changes. */
-  readonly names: ReadonlyMap<string, string>;
-  /** The other columns that the source delivers. */
-  readonly changed: readonly string[];
+  readonly schemaOrigin: SchemaOrigin;
+  readonly copies: readonly Copy[];
+  readonly computed: readonly Computed[];
 };
 
 export type PlanInput = {
+  readonly pipelineId: string;
+  /** The names and patterns of what may be missing. */
+  readonly accepted: readonly string[];
   readonly source: SourceSchema;
   readonly target: TargetSchema;
   readonly mappings: readonly Mapping[];
@@ -57,23 +87,13 @@ export type PlanInput = {
   readonly refusals: ReadonlyMap<string, string>;
 };
 
-export type Pair = {
-  readonly from: Table;
-  readonly to: Table;
-  /** As in `Mapping`. Generated columns are added, and those that lack their type are removed. */
-  readonly names: Map<string, string>;
-  readonly changed: readonly string[];
-  /** Of `to`, in statements and in messages. */
-  readonly sqlName: string;
-  readonly label: string;
-};
-
 export class Draft {
   readonly steps: PlanStep[] = [];
   readonly rechecks: PlanStep[] = [];
   readonly probes: Set<string> = new Set();
-  readonly leftOut: string[] = [];
-  readonly differences: string[] = [];
+  readonly leftOut: LeftOut[] = [];
+  readonly differences: Difference[] = [];
+  readonly computed: Computed[] = [];
   readonly problems: string[] = [];
   /** By the id of the source's table. */
   readonly pairs: Map<string, Pair> = new Map();
@@ -101,14 +121,7 @@ export class Draft {
         );
         continue;
       }
-      this.pairs.set(from.id, {
-        from,
-        to,
-        names: new Map(mapping.names),
-        changed: mapping.changed,
-        sqlName: qualify(to),
-        label: `table ${to.schema}.${to.name}`,
-      });
+      this.pairs.set(from.id, pairOf(mapping, from, to, source.isForeign));
     }
   }
 
@@ -134,49 +147,76 @@ export class Draft {
     return this.#names.has(qualify({ schema, name }));
   }
 
-  /** The column of the target that has the values of this one. */
-  columnOf({ names, to }: Pair, name: string): Column | undefined {
-    const own = names.get(name);
-    return to.columns.find((it) => it.name === own);
-  }
-
-  /** Whether the target has all these columns. If not, `what` is named as left out. */
-  hasColumns(pair: Pair, what: string, columns: readonly string[]): boolean {
+  /** Whether the target has all these columns. If not, `part` is named as left out. */
+  hasColumns(pair: Pair, part: Part, columns: readonly string[]): boolean {
     const lacking = columns.find((it) => !pair.names.has(it));
     if (lacking === undefined) return true;
-    this.leaveOut(pair, what, `column ${lacking} is not the same in the target`);
+    this.leaveOut(pair, part, `column ${lacking} is not the same in the target`);
     return false;
   }
 
   /**
-   * The text for the target; undefined if `what` is left out. `probe` makes a select list of the text,
-   * which fails if the target does not understand it.
+   * The text for the target; undefined if `part` is left out. With `use`, a text that is not the source's own is
+   * tried there. `result`: the column that gets the value.
    */
-  render(pair: Pair, what: string, sql: Sql, probe?: (text: string) => string): string | undefined {
-    if (!this.hasColumns(pair, what, sql.columns)) return undefined;
+  render(pair: Pair, part: Part, sql: Sql, use?: Use, result?: Column): string | undefined {
+    if (!this.hasColumns(pair, part, sql.columns)) return undefined;
     const lacking = sql.needs.find((it) => !this.objects.has(it));
     if (lacking !== undefined) {
-      return this.leaveOut(pair, what, `it needs ${lacking}; create that in the target first`);
+      return this.leaveOut(pair, part, `it needs ${lacking}; create that in the target first`);
     }
     const used = new Map(sql.columns.map((it) => [it, pair.names.get(it) ?? it]));
-    const text = rewrite(sql.text, used, this.sequences);
-    if (!sql.isTranslated || probe === undefined) return text;
-    const row = Array.from(used, ([name, own]) => {
-      const { type } = this.columnOf(pair, name) ?? pair.from.columns.find((it) =>
-        it.name === name
-      ) ?? {};
-      return `null::${type?.text ?? "text"} as ${quoteName(own)}`;
+    const value = rewrite(sql.text, used, this.sequences, (name, quoted, at) => {
+      const conversion = pair.conversions.get(name);
+      if (use?.kind === "index" && isPlainPart(sql.text, at)) return undefined;
+      return conversion && `(${conversion.toSource(quoted)})`;
     });
-    const query = `select ${probe(text)} from (select ${row.join(", ")}) t limit 0`;
-    const refusal = this.input.refusals.get(query);
+    const text = result === undefined ? value : convert(pair, result, value);
+    const isConverted = text !== value || sql.columns.some((it) => pair.conversions.has(it));
+    if (use === undefined || !(sql.isTranslated || isConverted)) return text;
+    const columns = Array.from(used, ([name, own]) => {
+      const { type } = columnOf(pair, name) ?? pair.from.columns.find((it) => it.name === name) ??
+        {};
+      return { name: own, type: type?.text ?? "text" };
+    });
+    const probe = probeOf(use, text, columns, this.input.target.mayCreateTemporary);
+    const refusal = this.input.refusals.get(probe);
     if (refusal !== undefined) {
-      return this.leaveOut(pair, what, `the target refuses ${text}: ${refusal}`);
+      return this.leaveOut(pair, part, `the target refuses ${text}: ${refusal}`);
     }
-    this.probes.add(query);
+    this.probes.add(probe);
     return text;
   }
 
-  leaveOut({ from }: Pair, what: string, reason: string): undefined {
-    this.leftOut.push(`${what} of table ${from.id}: ${reason}`);
+  leaveOut({ from }: Pair, { topic, what }: Part, reason: string): undefined {
+    this.leftOut.push({ topic, name: `${what} of table ${from.id}`, reason });
   }
+
+  differ(topic: DifferenceTopic, name: string, reason: string): void {
+    this.differences.push({ topic, name, reason });
+  }
+
+  /** The command that reads the table again, for a message. */
+  rereadOf({ from }: Pair): string {
+    return rereadOf(this.input.pipelineId, from.id);
+  }
+}
+
+export function rereadOf(pipelineId: string, table: string): string {
+  return `\`reread ${pipelineId} ${/^[\w.]+$/.test(table) ? table : shellQuote(table)}\``;
+}
+
+/** Gives a value of the source's column the type that the column has in the target. */
+function convert(
+  pair: Pair,
+  { name, type, plainType = type?.text }: Column,
+  value: string,
+): string {
+  const conversion = pair.conversions.get(name);
+  if (conversion === undefined) return value;
+  const bit = /^'?([01])'?$/.exec(value)?.[1];
+  if (bit !== undefined && columnOf(pair, name)?.type?.text === "boolean") {
+    return String(bit === "1");
+  }
+  return `(${conversion.toTarget(`((${value})::${plainType})`)})`;
 }

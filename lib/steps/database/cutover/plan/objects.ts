@@ -1,4 +1,4 @@
-/** Types and extensions that the tables need, and the names of all other objects. */
+/** Types and extensions that the tables need. */
 import type { Draft } from "./draft.ts";
 import type { SchemaObject, Table } from "./schema.ts";
 import { quoteName, quoteText, rewrite } from "./sql.ts";
@@ -22,12 +22,6 @@ export function planObjects(draft: Draft): void {
   for (const { from } of draft.pairs.values()) needsOf(from).forEach(create);
   for (const { id, labels } of target.objects) {
     if (labels !== undefined) planLabels(draft, objects.get(id), labels);
-  }
-  for (const { id, isBuiltIn } of source.objects) {
-    if (!isBuiltIn && !draft.objects.has(id)) draft.leftOut.push(id);
-  }
-  for (const { id } of target.objects.filter(({ id }) => id.startsWith("materialized view "))) {
-    draft.differences.push(`${id} of the target is not refreshed; run \`refresh ${id}\``);
   }
 }
 

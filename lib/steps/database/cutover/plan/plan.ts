@@ -1,15 +1,22 @@
 /** What the target of a mirror lacks of the schema of its source. It is empty once it has been applied. */
-import { planDefaults, planGenerated, planTypes, planUpdateTimes } from "./columns.ts";
+import { compareColumnTraits, compareSettings } from "./behavior.ts";
+import { compareCatalogs, planRefreshes } from "./catalog.ts";
+import { planDefaults, planTypes, planUpdateTimes } from "./columns.ts";
 import { planConstraints, planForeignKeys } from "./constraints.ts";
 import { Draft, type Plan, type PlanInput } from "./draft.ts";
+import { findMissing, sortByWeight } from "./findings.ts";
+import { findSurplusConstraints, planGaps } from "./gaps.ts";
+import { planGenerated } from "./generated.ts";
 import { planIndexes } from "./indexes.ts";
 import { planObjects } from "./objects.ts";
+import { comparePlaces } from "./places.ts";
 import { planSequences } from "./sequences.ts";
 
 export function planCutover(input: PlanInput): Plan {
   const { source, target } = input;
   const draft = new Draft(input);
   const pairs = [...draft.pairs.values()];
+  comparePlaces(draft);
   planObjects(draft);
   for (const pair of pairs) {
     planTypes(draft, pair);
@@ -22,29 +29,47 @@ export function planCutover(input: PlanInput): Plan {
     planConstraints(draft, pair);
     planForeignKeys(draft, pair, keys);
     planUpdateTimes(draft, pair);
+    planGaps(draft, pair);
+    findSurplusConstraints(draft, pair);
+    if (source.isForeign) compareColumnTraits(draft, pair);
     if (pair.from.isPartitioned && !pair.to.isPartitioned) {
-      draft.leaveOut(pair, "partitions", "the target has their rows in one table");
+      const part = { topic: "partitions", what: "partitions" } as const;
+      draft.leaveOut(pair, part, "the target has their rows in one table");
     }
   }
-  if (source.collation !== undefined && source.collation !== target.collation) {
-    draft.differences.push(
-      `the source sorts strings by ${source.collation}, the target by ${target.collation}`,
-    );
-  }
+  planRefreshes(draft);
+  compareCatalogs(draft);
+  compareSettings(draft);
   if (
     target.whyTriggersFire !== undefined && pairs.some(({ from }) => from.foreignKeys.length > 0)
   ) {
-    draft.differences.push(
-      `foreign keys are added only in the last step, which takes longer, since ${target.whyTriggersFire}`,
-    );
+    const reason =
+      `are added only in the last step, which takes longer, since ${target.whyTriggersFire}`;
+    draft.differ("downtime", "foreign keys", reason);
   }
+  const leftOut = sortByWeight([...draft.leftOut, ...source.leftOut]);
   return {
     steps: draft.steps,
     rechecks: draft.rechecks,
     probes: [...draft.probes],
-    leftOut: [...draft.leftOut, ...source.leftOut],
-    differences: [...draft.differences, ...source.differences],
+    leftOut,
+    missing: findMissing(leftOut, input.accepted),
+    differences: sortByWeight([...draft.differences, ...source.differences]),
     problems: draft.problems,
     absent: input.mappings.map((it) => it.source).filter((id) => !draft.pairs.has(id)),
+    schemaOrigin: !source.isForeign
+      ? "source"
+      : pairs.every(({ isOwn }) => isOwn)
+      ? "own"
+      : "translated",
+    computed: draft.computed,
+    copies: pairs.map(({ from, to, sqlName, isOwn }) => ({
+      id: from.id,
+      sqlName,
+      isOwn,
+      isAnalyzed: to.isAnalyzed ?? false,
+      missesCascades: from.foreignKeys.some((it) => it.hasUnloggedAction),
+      createdColumns: to.columns.flatMap((it) => it.isCreated ? it.name : []),
+    })),
   };
 }

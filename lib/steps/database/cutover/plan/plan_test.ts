@@ -1,101 +1,8 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import type { Plan } from "./draft.ts";
-import { planCutover } from "./plan.ts";
-import {
-  type Column,
-  type Index,
-  plainSql,
-  type Sequence,
-  type SourceSchema,
-  type Table,
-  type TargetSchema,
-} from "./schema.ts";
+import { index, leftOutOf, planOf, sequence, statementsOf, table } from "./fixtures_test.ts";
+import { type Index, plainSql, type Sequence } from "./schema.ts";
 import { fitName, isSameSql, quoteName, quoteText, rewrite } from "./sql.ts";
-
-function column(name: string, type: string, more: Partial<Column> = {}): Column {
-  return { name, type: plainSql(type), isNotNull: false, isCreated: true, ...more };
-}
-
-function table(name: string, more: Partial<Table> = {}): Table {
-  const columns = [column("id", "integer"), column("v", "text")];
-  return {
-    id: name,
-    schema: "s",
-    name,
-    isPartitioned: false,
-    columns,
-    indexes: [],
-    constraints: [],
-    foreignKeys: [],
-    triggers: [],
-    ...more,
-  };
-}
-
-function index(name: string, key: string, more: Partial<Index> = {}): Index {
-  return {
-    name,
-    isUnique: false,
-    body: plainSql(`btree (${key})`, [key]),
-    key: [key],
-    constraint: undefined,
-    ...more,
-  };
-}
-
-function sequence(value: bigint, more: Partial<Sequence> = {}): Sequence {
-  const counter = { value, isUsed: true };
-  return {
-    id: "s.n",
-    schema: "s",
-    name: "n",
-    options: "",
-    increment: 1n,
-    cycles: false,
-    counter,
-    ...more,
-  };
-}
-
-function planOf(
-  from: Partial<SourceSchema>,
-  to: Partial<TargetSchema> = {},
-  refusals = new Map<string, string>(),
-): Plan {
-  const empty = {
-    tables: [table("t")],
-    sequences: [],
-    objects: [{ id: "schema s", isBuiltIn: true }],
-    collation: "C",
-  };
-  const source = {
-    ...empty,
-    hasLocalNames: false,
-    leftOut: [],
-    differences: [],
-    ...from,
-  };
-  const tables = to.tables ?? source.tables.map(({ name }) => table(name));
-  const names = tables.flatMap((it) => [it, ...it.indexes]).map(({ name }) => ({
-    schema: "s",
-    name,
-  }));
-  const target = { ...empty, names, installable: [], whyTriggersFire: undefined, ...to, tables };
-  const mappings = source.tables.map(({ id, columns }) => {
-    return {
-      source: id,
-      target: id,
-      names: new Map(columns.map(({ name }) => [name, name])),
-      changed: [],
-    };
-  });
-  return planCutover({ source, target, mappings, refusals });
-}
-
-function statementsOf({ steps }: Plan): string[] {
-  return steps.flatMap(({ phase, statements }) => statements.map((it) => `${phase}: ${it}`));
-}
 
 Deno.test("names and values have no control character, and keep their meaning", () => {
   assert.equal(quoteName('a"b'), '"a""b"');
@@ -126,15 +33,25 @@ Deno.test("a name fits 63 bytes, and stays apart from one with the same start", 
   }
 });
 
-Deno.test("an index gets a name that is free in its schema", () => {
+Deno.test("an index keeps a free name, and gets that of its table before one that is taken or shared", () => {
   const tables = [
-    table("a", { indexes: [index("b_c", "v")] }),
-    table("a_b", { indexes: [index("c", "v")] }),
+    table("a", { indexes: [index("b_c", "v"), index("by_id", "id")] }),
+    table("a_b", { indexes: [index("c", "v"), index("a", "id")] }),
+    table("d", { indexes: [index("c", "v"), index("b_c", "id")] }),
   ];
-  assert.deepEqual(statementsOf(planOf({ tables, hasLocalNames: true })), [
-    'prepare: create index concurrently "a_b_c" on "s"."a" using btree (v)',
-    'prepare: create index concurrently "a_b_c_2" on "s"."a_b" using btree (v)',
-  ]);
+  const names = statementsOf(planOf({ tables, isForeign: true })).map((it) => it.split('"')[1]);
+  assert.deepEqual(names, ["a_b_c", "by_id", "a_b_c_2", "a_b_a", "d_c", "d_b_c"]);
+});
+
+Deno.test("an index with the prefix of 0.5.0 is not built again", () => {
+  const tablesWith = (prefix: string, text: string) => [table("t", {
+    indexes: [
+      index(`${prefix}by_id`, "id"),
+      index(`${prefix}low`, "v", { key: undefined, body: plainSql(text, ["v"]) }),
+    ],
+  })];
+  const source = { tables: tablesWith("", "btree ((lower(v)))"), isForeign: true };
+  assert.deepEqual(planOf(source, { tables: tablesWith("t_", "btree (lower(v))") }).steps, []);
 });
 
 Deno.test("each state of an interrupted unique constraint gets what it lacks", () => {
@@ -165,7 +82,7 @@ Deno.test("a counter only moves forward", () => {
     countersFor(sequence(-8n, { increment: -1n }), sequence(-7n, { increment: -1n })).length,
     1,
   );
-  assert.match(planOf({ sequences: [sequence(2n ** 63n)] }).leftOut.join(), /above the limit/);
+  assert.match(leftOutOf(planOf({ sequences: [sequence(2n ** 63n)] })).join(), /above the limit/);
 });
 
 Deno.test("a translated check comes last, or is left out if the target refuses it", () => {
@@ -177,9 +94,11 @@ Deno.test("a translated check comes last, or is left out if the target refuses i
   assert.deepEqual(statementsOf(plan), [
     'final: alter table "s"."t" add constraint "c" check ("id")',
   ]);
-  const second = planOf(source, {}, new Map(plan.probes.map((it) => [it, "no boolean"])));
+  const second = planOf(source, {}, {
+    refusals: new Map(plan.probes.map((it) => [it, "no boolean"])),
+  });
   assert.deepEqual(second.steps, []);
-  assert.deepEqual(second.leftOut, ['check c of table t: the target refuses "id": no boolean']);
+  assert.deepEqual(leftOutOf(second), ['check c of table t: the target refuses "id": no boolean']);
 });
 
 Deno.test("a foreign key waits for the last step if it would fire, and needs a unique parent", () => {
@@ -199,13 +118,15 @@ Deno.test("a foreign key waits for the last step if it would fire, and needs a u
     planOf(source, { tables, whyTriggersFire }).steps.map((it) => it.phase);
   assert.deepEqual(phasesFor(), ["prepare"]);
   assert.deepEqual(phasesFor("no privilege"), ["final"]);
-  assert.deepEqual(planOf(source).leftOut, [
+  assert.deepEqual(leftOutOf(planOf(source)), [
     "foreign key f of table t: (id) is not unique in table s.t",
   ]);
 });
 
 Deno.test("an enum gets the labels that the source has added, in their places", () => {
-  const objectsOf = (labels: string[]) => ({ objects: [{ id: "type s.e", labels }] });
+  const objectsOf = (labels: string[]) => ({
+    objects: [{ id: "type s.e", topic: "types" as const, labels }],
+  });
   assert.deepEqual(statementsOf(planOf(objectsOf(["a", "b", "c"]), objectsOf(["b"]))), [
     "prepare: alter type s.e add value 'a' before 'b'",
     "prepare: alter type s.e add value 'c'",

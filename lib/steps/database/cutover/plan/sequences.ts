@@ -1,6 +1,7 @@
 /** Identities and sequences, and their counters. */
-import type { Draft, Pair } from "./draft.ts";
+import type { Draft } from "./draft.ts";
 import { planSchema } from "./objects.ts";
+import { columnOf, type Pair } from "./pair.ts";
 import type { Column, Sequence } from "./schema.ts";
 import { qualify, quoteName, quoteText } from "./sql.ts";
 
@@ -13,17 +14,23 @@ type Found = { readonly reference: string; readonly present?: Sequence };
 export function planSequences(draft: Draft): void {
   for (const sequence of draft.input.source.sequences) {
     const pair = sequence.owner && draft.pairs.get(sequence.owner.table);
-    const column = pair && draft.columnOf(pair, sequence.owner?.column ?? "");
+    const column = pair && columnOf(pair, sequence.owner?.column ?? "");
     const { counter, id } = sequence;
-    if (pair !== undefined && column === undefined && sequence.identity !== undefined) {
+    const leaveOut = (name: string, reason: string) =>
+      draft.leftOut.push({ topic: "sequences", name, reason });
+    if (sequence.isUnrelated && find(draft, sequence, undefined) === undefined) {
+      leaveOut(`sequence ${id}`, "");
+    } else if (pair !== undefined && column === undefined && sequence.identity !== undefined) {
       draft.leaveOut(
         pair,
-        `counter of column ${sequence.owner?.column}`,
+        { topic: "sequences", what: `counter of column ${sequence.owner?.column}` },
         "the column is not the same in the target",
       );
-    } else if (typeof counter === "string") draft.problems.push(counter);
-    else if (counter.value > MAX_COUNTER) {
-      draft.leftOut.push(`counter of ${id}: ${counter.value} is above the limit of a sequence`);
+    } else if (typeof counter === "string") {
+      if (sequence.isUnrelated) leaveOut(`counter of ${id}`, counter);
+      else draft.problems.push(counter);
+    } else if (counter.value > MAX_COUNTER) {
+      leaveOut(`counter of ${id}`, `${counter.value} is above the limit of a sequence`);
     } else if (pair !== undefined || sequence.identity === undefined) {
       const owner = pair && column && { pair, column };
       const { reference, present } = find(draft, sequence, owner) ?? create(draft, sequence, owner);
@@ -36,12 +43,39 @@ export function planSequences(draft: Draft): void {
       });
     }
   }
+  for (const pair of draft.pairs.values()) planOwnCounters(draft, pair);
+}
+
+/** A sequence that only the target has would return the values of copied rows. */
+function planOwnCounters(draft: Draft, pair: Pair): void {
+  const { source, target } = draft.input;
+  const counted = new Set(draft.sequences.values());
+  for (const sequence of target.sequences.filter((it) => it.owner?.table === pair.to.id)) {
+    const { owner, increment } = sequence;
+    const [name = ""] = pair.names.entries().find(([, own]) => own === owner?.column) ?? [];
+    const column = columnOf(pair, name);
+    const hasCounter = counted.has(qualify(sequence)) ||
+      source.sequences.some((it) => it.owner?.table === pair.from.id && it.owner.column === name);
+    if (hasCounter || !/^(smallint|integer|bigint|numeric)/.test(column?.type?.text ?? "")) {
+      continue;
+    }
+    const [extreme, reaches] = increment > 0n ? ["max", ">="] : ["min", "<="];
+    const last = `${extreme}(${quoteName(column?.name ?? "")})`;
+    draft.add("counter", pair, `counter of column ${column?.name}`, [
+      `select setval(${quoteText(qualify(sequence))}, ${last}::bigint) from ${pair.sqlName} ` +
+      `having ${last} ${reaches} ${nextOf(sequence) ?? 1n}`,
+    ]);
+  }
+}
+
+function nextOf({ counter, increment }: Sequence): bigint | undefined {
+  return typeof counter === "string"
+    ? undefined
+    : counter.value + (counter.isUsed ? increment : 0n);
 }
 
 /** A counter never goes back: the application may already have used it. */
 function isBehind(present: Sequence, wanted: Sequence): boolean {
-  const nextOf = ({ counter, increment }: Sequence) =>
-    typeof counter === "string" ? undefined : counter.value + (counter.isUsed ? increment : 0n);
   const own = nextOf(present);
   const next = nextOf(wanted) ?? 0n;
   if (own === undefined) return true;

@@ -33,11 +33,20 @@ export function quoteText(text: string): string {
   return `E${quoted.replaceAll("\\", "\\\\").replace(INVISIBLE, (it) => `\\U${hexOf(it, 8)}`)}`;
 }
 
-/** Gives columns and sequences their names in the target. `sequences`: by their ids. */
+/** Quotes an argument for a POSIX shell. */
+export function shellQuote(text: string): string {
+  return `'${text.replaceAll("'", `'\\''`)}'`;
+}
+
+/**
+ * Gives columns and sequences their names in the target. `sequences`: by their ids. `wrap` can replace the quoted
+ * name of a column, which stands at `at`, with an expression.
+ */
 export function rewrite(
   text: string,
   columns: ReadonlyMap<string, string>,
   sequences: ReadonlyMap<string, string>,
+  wrap: (column: string, quoted: string, at: number) => string | undefined = () => undefined,
 ): string {
   return text.replace(TOKEN, (token: string, at: number) => {
     const end = at + token.length;
@@ -47,16 +56,23 @@ export function rewrite(
       return quoteText((text.startsWith("::regclass", end) && sequences.get(value)) || value);
     }
     if (token.startsWith('U&"')) {
-      const [, name] = [...columns].find(([it]) => quoteName(it) === token) ?? [];
-      return name === undefined ? token : quoteName(name);
+      const [column = "", name] = [...columns].find(([it]) => quoteName(it) === token) ?? [];
+      return name === undefined ? token : wrap(column, quoteName(name), at) ?? quoteName(name);
     }
     const isQuoted = token.startsWith('"');
     const name = isQuoted ? token.slice(1, -1).replaceAll('""', '"') : token;
     const isColumn = !/[(.]/.test(text.charAt(end)) && !/[:.]/.test(text.charAt(at - 1)) &&
       (isQuoted || name === name.toLowerCase());
     const renamed = (isColumn && columns.get(name)) || name;
-    return isQuoted || renamed !== name ? quoteName(renamed) : token;
+    const wrapped = isColumn && columns.has(name) ? wrap(name, quoteName(renamed), at) : undefined;
+    return wrapped ?? (isQuoted || renamed !== name ? quoteName(renamed) : token);
   });
+}
+
+/** Whether the name at `at` in the body of an index is a plain part of it, and not in an expression or condition. */
+export function isPlainPart(body: string, at: number): boolean {
+  const before = body.slice(0, at).replace(TOKEN, (token) => token === "WHERE" ? "((" : "x");
+  return before.split("(").length - before.split(")").length === 1;
 }
 
 /** Whether two texts differ only in the quotes of their names. */

@@ -1,0 +1,106 @@
+/** The result of `cutover` as text. What can break the application comes first, and the verdict last. */
+import { type Cutover, formatMissing, harmlessOf, onOneLine } from "../../../api/operations/mod.ts";
+import { formatCount } from "./format.ts";
+
+type Line = { readonly topic: string; readonly text: string };
+
+/** A topic with more lines is cut to the first ones. */
+const FULL_TOPIC_LINES = 3;
+const CUT_TOPIC_LINES = 2;
+
+export function formatPrepared(id: string, result: Cutover): string {
+  const count = result.missing.filter((it) => !it.accepted).length;
+  const create = count === 0 ? "" : "create what is missing, ";
+  return paragraphs([
+    ...findingsOf(result),
+    [`pipeline ${id} is prepared; ${create}stop the application, then run "cutover ${id}"`],
+  ]);
+}
+
+export function formatFinished(id: string, result: Cutover): string {
+  const { tables, advice } = result;
+  const rows = formatCount(tables.reduce((sum, it) => sum + it.rows, 0), "row");
+  return paragraphs([...findingsOf(result), [
+    `${formatCount(tables.length, "table")} with ${rows} verified, and pipeline ${id} disabled`,
+    ...verdictOf(result),
+    `then ${advice}`,
+  ]]);
+}
+
+export function formatRefusal({ problems, missing, notes }: Cutover): string {
+  const open = missing.filter((it) => !it.accepted);
+  const flags = open.map(({ name }, i) =>
+    `--accept ${quote(name)}${i < open.length - 1 ? " \\" : ""}`
+  );
+  return paragraphs([
+    section("Missing:", collapse(open.map(toLine))),
+    section("To accept them:", flags),
+    section("Notes:", notes),
+    problems,
+    ["the cut-over has stopped; the pipeline is unchanged"],
+  ]);
+}
+
+function findingsOf(result: Cutover): string[][] {
+  const { missing, differences, difference_topics: topics, notes, schema_origin } = result;
+  const harmless = harmlessOf(result);
+  const lines = differences.map((text, i) => ({ topic: topics[i] ?? "differences", text }));
+  const [open = [], accepted = []] = [false, true].map((is) =>
+    missing.filter((it) => it.accepted === is)
+  );
+  return [
+    section("Missing:", [open, accepted].flatMap((some) => collapse(some.map(toLine)))),
+    section("Differences:", collapse(lines)),
+    // An older node lists nothing as missing, so any of its lines can matter.
+    section(
+      "Left out:",
+      schema_origin === ""
+        ? harmless
+        : collapse(harmless.map((text) => ({ topic: "left out", text }))),
+    ),
+    section("Notes:", notes),
+  ];
+}
+
+function verdictOf({ missing, schema_origin: origin }: Cutover): string[] {
+  const doubts = [
+    ...origin === "source" || origin === "own" ? [] : [
+      origin === "translated"
+        ? "the schema is a translation from MySQL; test it with the application before you start that"
+        : "test the application on the target before you start it",
+    ],
+    ...missing.length === 0 ? [] : [
+      `the target lacks ${
+        formatCount(missing.length, "object")
+      } of the source; the application can fail without ${missing.length === 1 ? "it" : "them"}`,
+    ],
+  ];
+  return doubts.length > 0 ? doubts : ["the application can start on the target"];
+}
+
+function toLine(missing: Cutover["missing"][number]): Line {
+  return { topic: missing.topic, text: formatMissing(missing) };
+}
+
+function collapse(lines: readonly Line[]): string[] {
+  return [...Map.groupBy(lines, ({ topic }) => topic)].flatMap(([topic, all]) => {
+    const texts = all.map(({ text }) => text);
+    if (texts.length <= FULL_TOPIC_LINES) return texts;
+    const more = `and ${texts.length - CUT_TOPIC_LINES} more (${topic}); --plan lists all`;
+    return [...texts.slice(0, CUT_TOPIC_LINES), more];
+  });
+}
+
+/** Quotes a name for a POSIX shell. A wildcard stands for each character that a terminal would not show. */
+function quote(name: string): string {
+  return `'${name.replaceAll(/[\p{Cc}\u2028\u2029]/gu, "*").replaceAll("'", `'\\''`)}'`;
+}
+
+function section(title: string, lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : [title, ...lines.map((it) => `  ${it}`)];
+}
+
+function paragraphs(all: readonly (readonly string[])[]): string {
+  return all.filter((lines) => lines.length > 0).map((lines) => lines.map(onOneLine).join("\n"))
+    .join("\n\n");
+}
