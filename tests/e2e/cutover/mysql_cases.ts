@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import type { MysqlMirror } from "../../support/mysql/mirror.ts";
-import { assertHas, cutover, expectInTarget, underWrites } from "./move.ts";
+import { assertHas, cutover, expectInTarget, refused, underWrites } from "./move.ts";
 
 const INDEXES = "select indexname from pg_indexes where schemaname = 'public' order by 1";
 const CONSTRAINTS =
@@ -71,16 +71,79 @@ export const MYSQL_CASES: Readonly<Record<string, (m: MysqlMirror) => Promise<vo
 
   async "a move ends although cascades leave orphans"(m) {
     await m.from(`create table p (id int primary key); create table t (id int primary key, p int,
-      constraint up foreign key (p) references p (id) on delete cascade)`);
+      slot int, constraint one unique (slot), constraint up foreign key (p) references p (id) on delete cascade)`);
     await m.apply({ tables: undefined });
     const writes = (id: number) =>
-      `insert into p values (${id}); insert into t values (${id}, ${id}); delete from p where id < ${id}; do sleep(0.05)`;
+      `insert into p values (${id}); insert into t values (${id}, ${id}, ${
+        id % 2
+      }); delete from p where id < ${id}; do sleep(0.05)`;
     await underWrites(m, writes, () => cutover(m, "--prepare"));
     await cutover(m);
     assert.deepEqual(await m.to("table t"), await m.from("select * from t"));
     await expectInTarget(m, [
       ["select convalidated from pg_constraint where conname = 'up'", "true"],
+      ["insert into t (id, slot) values (-1, 0), (-2, 1)", /"one"/],
       ["delete from p; select count(*) from t", "0"],
+    ]);
+  },
+
+  async "the remedy for rows that a migration has seeded works"(m) {
+    const table = "create table t (id int primary key, name varchar(9) unique)";
+    await m.from(`${table}; insert into t values (1, 'b'), (2, 'a')`);
+    await m.to(`${table}; insert into t values (1, 'a'), (2, 'b')`);
+    await m.apply({}, { create: false });
+    await m.says(/has refused changes/);
+    await refused(
+      m,
+      /dead replay .*`targetRows: replace` and run `reread \w+ TABLE` before the replay/,
+    );
+    await m.apply({ targetRows: "replace" }, { create: false });
+    await m.mirrors.cli("reread", m.name, "t");
+    await m.equal("select * from t order by 1");
+    await m.mirrors.cli("dead", "replay", m.name);
+    await cutover(m, "--strict");
+  },
+
+  async "a generated column with other values shows in --prepare, and can be left out"(m) {
+    await m.from(`create table t (id int primary key, n int(5) zerofill, st varchar(9),
+        code varchar(20) as (concat('INV-', n)) virtual, is_open int as (st = 'open') stored);
+      insert into t (id, n, st) values (1, 42, 'Open')`);
+    await m.apply();
+    const accept = (
+      name: string,
+    ) => ["--accept", `expression of column ${name} of table ${m.name}_from.t`];
+    await refused(
+      m,
+      /violate generated column is_open .*--accept 'expression of column is_open/,
+      "--prepare",
+    );
+    await refused(
+      m,
+      /differs in the row {"id":1}, in column code; .*`alter table "public"."t" drop "code"`, and pass `--accept/,
+      "--prepare",
+      ...accept("is_open"),
+    );
+    await m.to("alter table t drop code");
+    await cutover(m, "--strict", ...accept("is_open"), ...accept("code"));
+    await expectInTarget(m, [["table t", "1,42,Open,1"]]);
+  },
+
+  async "a converted column keeps its default, indexes and checks"(m) {
+    await m.from(
+      `create table t (id int primary key, live tinyint(1) not null default 1, token binary(16),
+        wait bigint unsigned not null default 90000000, twice int as (live * 2) stored,
+        unique key by_token (token), key by_wait (wait), constraint short check (wait < 3600000000));
+      insert into t (id, token) values (1, unhex(repeat('ab', 16)))`,
+    );
+    const convert = { "tinyint(1)": "boolean", "t.token": "uuid", "t.wait": "microseconds" };
+    await m.apply({}, { convert });
+    assert.doesNotMatch(await cutover(m, "--strict"), /smallint/);
+    await expectInTarget(m, [
+      ["insert into t (id) values (2) returning live, wait::text, twice", "true,00:01:30,2"],
+      ["insert into t (id, wait) values (3, '2 hours')", /short/],
+      ["insert into t (id, wait) values (3, null)", /not-null/],
+      ["insert into t (id, token) values (3, repeat('ab', 16)::uuid)", /by_token/],
+      [INDEXES, "by_token by_wait t_pkey"],
     ]);
   },
 };

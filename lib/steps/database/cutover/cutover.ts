@@ -147,7 +147,7 @@ async function finish(
   await applyAtOnce(
     move,
     stepsOf(plan, "final"),
-    () => watch.confirm().then(() => refuseDeadLetters(move)),
+    () => watch.confirm().then(() => refuseDeadLetters(move, plan)),
   );
   move.report("setting the counters");
   // A session can take values of a sequence without a change.
@@ -171,10 +171,10 @@ async function lock({ destination, report, timers, signal }: Move): Promise<void
   do await sleep(timers, LOCK_POLL_MS, signal); while (!await destination.tryLock());
 }
 
-async function refuseDeadLetters({ pipeline, pipelineId }: Move): Promise<void> {
-  const letters = await pipeline.deadLetters();
+async function refuseDeadLetters(move: Move, plan?: Plan): Promise<void> {
+  const letters = await move.pipeline.deadLetters();
   if (letters === undefined) return;
-  throw new CutoverRefused([describeDeadLetters(pipelineId, letters)]);
+  throw new CutoverRefused([describeDeadLetters(move, plan ?? await readPlan(move), letters)]);
 }
 
 async function catchUpAndPlan(move: Move): Promise<Plan> {

@@ -15,9 +15,19 @@ export function describeUnaccepted({ isStrict }: Move, { missing }: Plan): strin
   ];
 }
 
-export function describeDeadLetters(pipelineId: string, letters: string): string {
-  return `${letters}; correct the cause that \`dead list ${pipelineId}\` shows, then run \`dead replay ${pipelineId}\`; ` +
-    `${replaceRows(rereadOf(pipelineId, "TABLE"))} before the replay`;
+export function describeDeadLetters(
+  { pipelineId }: Move,
+  { copies }: Plan,
+  letters: string,
+): string {
+  return [
+    letters,
+    `correct the cause that \`dead list ${pipelineId}\` shows, then run \`dead replay ${pipelineId}\``,
+    copies.some((it) => it.missesCascades) &&
+    `if a row that a cascade has deleted is in the way, run \`verify ${pipelineId} --repair\` before the replay`,
+    copies.some((it) => it.isOwn) &&
+    `${replaceRows(rereadOf(pipelineId, "TABLE"))} before the replay`,
+  ].filter(Boolean).join("; ");
 }
 
 /** Undefined if the table is equal. */

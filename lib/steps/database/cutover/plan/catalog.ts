@@ -78,7 +78,9 @@ function compareLargeObjects(draft: Draft): void {
 
 function countShared(a: readonly IdRange[], b: readonly IdRange[]): number {
   let count = 0;
-  for (let i = 0, j = 0;;) {
+  let i = 0;
+  let j = 0;
+  for (;;) {
     const x = a[i];
     const y = b[j];
     if (x === undefined || y === undefined) return count;

@@ -1,6 +1,12 @@
 /** Checks, exclusion constraints and foreign keys. */
 import type { Draft } from "./draft.ts";
-import { hasChosenType, isSameColumns, type Pair } from "./pair.ts";
+import {
+  canClashWithOrphan,
+  hasChosenType,
+  isSameColumns,
+  missesCascades,
+  type Pair,
+} from "./pair.ts";
 import type { Constraint, ForeignKey } from "./schema.ts";
 import { fitName, freeName, isSameSql, quoteName, quoteNames, rewrite } from "./sql.ts";
 
@@ -72,8 +78,6 @@ export function planForeignKeys(
   pair: Pair,
   keys: ReadonlyMap<string, readonly (readonly string[])[]>,
 ): void {
-  // The rows that one key leaves behind can violate any other key of their table.
-  const needsRepair = pair.from.foreignKeys.some((it) => it.hasUnloggedAction);
   for (const key of pair.from.foreignKeys) {
     const part = { topic: "constraints", what: `foreign key ${key.name}` } as const;
     const parent = draft.pairs.get(key.parent);
@@ -104,6 +108,8 @@ export function planForeignKeys(
       compareActions(draft, pair, key, present);
     }
     const name = present?.name ?? freeName(key.name, (it) => !hasConstraint(pair, key, it));
+    // The rows that one key leaves behind can violate any other, and delay the unique index of a parent.
+    const needsRepair = missesCascades(pair) || canClashWithOrphan(parent, key.parentColumns);
     const step = {
       phase: needsRepair ? "final" : draft.triggerPhase,
       needsRepair,

@@ -1,13 +1,12 @@
 /** Indexes, and the constraints that they enforce. */
 import type { Draft } from "./draft.ts";
-import { isSameColumns, type Pair } from "./pair.ts";
+import { canClashWithOrphan, isSameColumns, type Pair } from "./pair.ts";
 import type { Index } from "./schema.ts";
 import { fitName, isSameSql, qualify, quoteName } from "./sql.ts";
 
 /** Returns the unique keys that the table has afterwards. */
 export function planIndexes(draft: Draft, pair: Pair): (readonly string[])[] {
   const { to } = pair;
-  const concurrently = to.isPartitioned ? "" : " concurrently";
   const unmatched = new Set(to.indexes);
   const keys = to.indexes.flatMap((it) => it.isUnique && !it.isInvalid && it.key ? [it.key] : []);
   const isOwn = pair.isOwn && draft.input.source.isForeign;
@@ -27,10 +26,12 @@ export function planIndexes(draft: Draft, pair: Pair): (readonly string[])[] {
     }
     if (index.isUnique && key !== undefined) keys.push(key);
     const name = present?.name ?? takeName(draft, pair, index, names);
+    const isLate = index.isUnique && canClashWithOrphan(pair, index.body.columns);
+    const concurrently = to.isPartitioned || isLate ? "" : " concurrently";
     const drop = `drop index${concurrently} if exists ${qualify({ schema: to.schema, name })}`;
     if (present === undefined || present.isInvalid) {
       const kind = index.isUnique ? "unique index" : "index";
-      draft.add("prepare", pair, `${kind} ${name}`, [
+      draft.add(isLate ? "final" : "prepare", pair, `${kind} ${name}`, [
         ...present === undefined ? [] : [drop],
         `create ${kind}${concurrently} ${quoteName(name)} on ${pair.sqlName} using ${body}`,
       ], { undo: drop });
@@ -43,9 +44,9 @@ export function planIndexes(draft: Draft, pair: Pair): (readonly string[])[] {
     }
     const hasKey = to.indexes.some(({ constraint }) => constraint === "primary key");
     // A new primary key would change how the sink finds its rows.
-    const phase = index.constraint === "primary key" && !hasKey ? "final" : "prepare";
-    const kind = phase === "final" ? "primary key" : "unique";
-    draft.add(phase, pair, `constraint ${name}`, [
+    const isNewKey = index.constraint === "primary key" && !hasKey;
+    const kind = isNewKey ? "primary key" : "unique";
+    draft.add(isNewKey || isLate ? "final" : "prepare", pair, `constraint ${name}`, [
       `alter table ${pair.sqlName} add constraint ${quoteName(name)} ${kind} using index ${
         quoteName(name)
       }`,

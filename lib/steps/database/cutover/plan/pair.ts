@@ -85,6 +85,18 @@ export function hasChosenType(pair: Pair, name: string): boolean {
   return own !== undefined && !own.isCreated && (pair.isOwn || own.generated === undefined);
 }
 
+/** Whether the copy keeps rows that foreign keys have changed in the source, until the last step repairs it. */
+export function missesCascades({ from }: Pair): boolean {
+  return from.foreignKeys.some((it) => it.hasUnloggedAction);
+}
+
+/** Whether such a row can have the values of a newer one in these columns. The key of its deleted parent is not reused. */
+export function canClashWithOrphan({ from }: Pair, columns: readonly string[]): boolean {
+  const covers = (key: readonly string[] | undefined) => key?.every((it) => columns.includes(it));
+  return from.foreignKeys.some((it) => it.hasUnloggedAction && !covers(it.columns)) &&
+    !from.indexes.some((it) => it.constraint === "primary key" && covers(it.key));
+}
+
 /** Whether `own`, of the target, are these columns of the source, in any order. */
 export function isSameColumns(
   pair: Pair,

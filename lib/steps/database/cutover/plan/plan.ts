@@ -9,6 +9,7 @@ import { findSurplusConstraints, planGaps } from "./gaps.ts";
 import { planGenerated } from "./generated.ts";
 import { planIndexes } from "./indexes.ts";
 import { planObjects } from "./objects.ts";
+import { missesCascades } from "./pair.ts";
 import { comparePlaces } from "./places.ts";
 import { planSequences } from "./sequences.ts";
 
@@ -63,13 +64,13 @@ export function planCutover(input: PlanInput): Plan {
       ? "own"
       : "translated",
     computed: draft.computed,
-    copies: pairs.map(({ from, to, sqlName, isOwn }) => ({
-      id: from.id,
-      sqlName,
-      isOwn,
-      isAnalyzed: to.isAnalyzed ?? false,
-      missesCascades: from.foreignKeys.some((it) => it.hasUnloggedAction),
-      createdColumns: to.columns.flatMap((it) => it.isCreated ? it.name : []),
+    copies: pairs.map((pair) => ({
+      id: pair.from.id,
+      sqlName: pair.sqlName,
+      isOwn: pair.isOwn,
+      isAnalyzed: pair.to.isAnalyzed ?? false,
+      missesCascades: missesCascades(pair),
+      createdColumns: pair.to.columns.flatMap((it) => it.isCreated ? it.name : []),
     })),
   };
 }
