@@ -179,6 +179,15 @@ export const CATALOG_CASES: Cases = {
     ]);
   },
 
+  async "a mark that cannot be removed is only a note"(m) {
+    await m.from(T);
+    await m.apply();
+    await m.equal();
+    await m.to("create view notes as table conveyor_tables");
+    assert.match(await cutover(m), /^Notes:\n {2}cannot remove the rows of conveyor_tables/m);
+    assert.equal(await isEnabled(m), false);
+  },
+
   async "the notes of another pipeline stay"(m) {
     await m.from(T);
     await m.apply();

@@ -171,14 +171,16 @@ export const GRANTS = `
     union all select c.tableoid, c.oid, relowner, attacl, format(' (%I)', attname)
     from pg_attribute join pg_class c on c.oid = attrelid where attacl is not null and not attisdropped
     union all select tableoid, oid, proowner, coalesce(proacl, acldefault('f', proowner)), '' from pg_proc
-    union all select tableoid, oid, nspowner, coalesce(nspacl, acldefault('n', nspowner)), '' from pg_namespace)
+    union all select tableoid, oid, nspowner, coalesce(nspacl, acldefault('n', nspowner)), '' from pg_namespace),
+  own as materialized (select * from objects
+    where (oid >= ${FIRST_USER_OID} or (catalog = 'pg_namespace'::regclass and oid = to_regnamespace('public')))
+      and not ${isInExtension("catalog", "objects.oid")})
   select (select type || ' ' || identity from pg_identify_object(catalog, oid, 0)) as object,
     case grantee when 0 then 'public' else grantee::regrole::text end as role,
     array_agg(lower(privilege_type) || suffix order by privilege_type, suffix) as privileges
-  from objects, aclexplode(acl)
-  where (oid >= ${FIRST_USER_OID} or (catalog = 'pg_namespace'::regclass and oid = to_regnamespace('public') and grantee <> 0))
+  from own, aclexplode(acl)
+  where (oid >= ${FIRST_USER_OID} or grantee <> 0) and privilege_type <> 'MAINTAIN'
     and ($1::boolean or grantee not in (owner, (select oid from pg_roles where rolname = current_user)))
-    and privilege_type <> 'MAINTAIN' and not ${isInExtension("catalog", "objects.oid")}
   group by catalog, oid, grantee order by 2, 1`;
 
 export const LARGE_OBJECTS = `
