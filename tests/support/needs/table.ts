@@ -25,6 +25,7 @@ export const INSTALLED_FILE = ".installed";
 const APICURIO = "io.apicurio:apicurio-registry-app:2.3.1.Final:tar.gz:all";
 const JAVA = ["default-jre-headless", "maven"];
 const KAFKA_PROJECT = Deno.readTextFileSync(join(ROOT, "tests/support/kafka/pom.xml"));
+const APPLICATIONS = Deno.readTextFileSync(join(ROOT, "tests/e2e/applications/requirements.txt"));
 const GRPC_PACKAGES = [manifest.imports["@grpc/grpc-js"], manifest.imports["@grpc/proto-loader"]]
   .map((specifier) => specifier.replace(/^npm:/, ""));
 
@@ -129,6 +130,18 @@ mv ./*-runner.jar runner.jar`,
       "clickhouse",
       `apt-get download clickhouse-server
 dpkg -x clickhouse-server_*.deb .`,
+    ),
+  },
+  applications: {
+    description: "Python with Wagtail and Procrastinate",
+    isForRelease: true,
+    debian: ["python3-venv"],
+    ...downloaded(
+      "applications",
+      `python3 -m venv .
+cat > requirements.txt <<'END'
+${APPLICATIONS}END
+bin/pip install --quiet --only-binary=:all: --requirement requirements.txt`,
     ),
   },
   "python-grpc": {
